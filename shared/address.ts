@@ -29,7 +29,7 @@ export function isSocketPath(host: string): boolean {
 }
 
 /** As `net.connect` and ioredis take it. */
-export function connectOptions({ host, port }: Address): { path: string } | { host: string; port: number } {
+export function socketConnectOptions({ host, port }: Address): { path: string } | { host: string; port: number } {
   return isSocketPath(host) ? { path: host } : { host, port };
 }
 
@@ -40,7 +40,7 @@ export function isLoopback(host: string): boolean {
 }
 
 /** Without what copying adds: direction marks, a prompt, the name of a variable, and quotes. A port gets Latin digits. */
-export function cleanAddress(pasted: string): string {
+export function cleanPastedAddress(pasted: string): string {
   return pasted
     .replaceAll(/[\u061C\u200B\u200E\u200F\u202A-\u202E\u2066-\u2069\uFEFF]/g, '')
     .trim()
@@ -60,7 +60,7 @@ const FORMS = {
   servers: /^(?:\/[^/]|(?:[^\s/]*@)?(?:\[[^\]]+\]|[\w.-]+):\d+(?:$|[\s,/?]))/,
 } as const;
 
-/** Of what `cleanAddress` returns. Null: it is no address. */
-export function addressForm(address: string): keyof typeof FORMS | null {
+/** Of what `cleanPastedAddress` returns. Null: it is no address. */
+export function detectAddressFormat(address: string): keyof typeof FORMS | null {
   return (Object.keys(FORMS) as (keyof typeof FORMS)[]).find((form) => FORMS[form].test(address)) ?? null;
 }

@@ -10,7 +10,7 @@ export interface Clock {
 }
 
 /** True if a rest of `restMs` until `untilMs` is over. One that seems longer is: the clock was set back meanwhile. */
-export function isRested(untilMs: number, restMs: number, nowMs: number): boolean {
+export function isCooldownOver(untilMs: number, restMs: number, nowMs: number): boolean {
   return nowMs >= untilMs || untilMs - nowMs > restMs;
 }
 

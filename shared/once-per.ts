@@ -1,7 +1,7 @@
 // Remembers what was made of an object for as long as the object lives. For states, which are never changed in place: a screen asks for the
 // shards or the rows of the same one many times.
 
-export function oncePer<From extends object, Made>(make: (from: From) => Made): (from: From) => Made {
+export function memoiseByObject<From extends object, Made>(make: (from: From) => Made): (from: From) => Made {
   const known = new WeakMap<From, { readonly made: Made }>();
   return (from) => {
     const before = known.get(from);

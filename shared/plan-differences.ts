@@ -37,7 +37,7 @@ export function planDifferences(before: Plan, now: Plan): PlanDifference[] {
 }
 
 /** One difference as a sentence. `words` says the texts of the runbook, `say` those of the engine. */
-export function differenceSentence(
+export function describePlanDifference(
   difference: PlanDifference,
   words: (text: Text) => string,
   say: (text: Text) => string,
@@ -67,13 +67,13 @@ export function differenceSentence(
 }
 
 /** Behind an error: the differences in that language, line by line. */
-export function differencesIn(details: ErrorData['details'], language: Language): readonly string[] {
-  const lines = details?.[DETAIL[language]];
+export function planDifferencesInError(details: ErrorData['details'], language: Language): readonly string[] {
+  const lines = details?.[PLAN_DIFF_DETAIL_KEYS[language]];
   return typeof lines === 'string' ? lines.split('\n') : [];
 }
 
 /** Where the details of an error carry them. */
-export const DETAIL = { en: 'differences', ar: 'differencesInArabic' } as const;
+export const PLAN_DIFF_DETAIL_KEYS = { en: 'differences', ar: 'differencesInArabic' } as const;
 
 function checkDifferences(before: readonly PlannedStep[], now: readonly PlannedStep[]): PlanDifference[] {
   return now.flatMap((step): PlanDifference[] => {

@@ -8,27 +8,35 @@ type Run = Pick<RunSummary, 'runbookId' | 'ownRunbook'>;
 
 const SUFFIX = /@(?:shipped|own)$/;
 
-export const plainId = (id: string): string => id.replace(SUFFIX, '');
-export const shippedId = (id: string): string => `${plainId(id)}@shipped`;
-export const ownId = (id: string): string => `${plainId(id)}@own`;
+export const unqualifiedRunbookId = (id: string): string => id.replace(SUFFIX, '');
+export const shippedRunbookId = (id: string): string => `${unqualifiedRunbookId(id)}@shipped`;
+export const customRunbookId = (id: string): string => `${unqualifiedRunbookId(id)}@own`;
 
 /** Goes on meaning this runbook when the other one of its id comes or goes. */
-export const exactId = ({ id, origin }: Listed): string => (origin === 'own' ? ownId(id) : shippedId(id));
+export const qualifiedRunbookId = ({ id, origin }: Listed): string =>
+  origin === 'own' ? customRunbookId(id) : shippedRunbookId(id);
 
 export function findRunbook<Runbook extends Listed>(runbooks: readonly Runbook[], id: string): Runbook | undefined {
   const listed = runbooks.find((runbook) => runbook.id === id);
   if (listed !== undefined || !SUFFIX.test(id)) return listed;
-  const plain = plainId(id);
-  return runbooks.find((runbook) => runbook.id === plain && (runbook.origin === 'own') === (id === ownId(id)));
+  const plain = unqualifiedRunbookId(id);
+  return runbooks.find(
+    (runbook) => runbook.id === plain && (runbook.origin === 'own') === (id === customRunbookId(id)),
+  );
 }
 
 /** The shipped runbook whose id this one of the user's has. */
-export function displacedBy<Runbook extends Listed>(runbooks: readonly Runbook[], own: Listed): Runbook | undefined {
-  return own.origin === 'own' ? runbooks.find(({ id }) => id === shippedId(own.id)) : undefined;
+export function findShadowedRunbook<Runbook extends Listed>(
+  runbooks: readonly Runbook[],
+  own: Listed,
+): Runbook | undefined {
+  return own.origin === 'own' ? runbooks.find(({ id }) => id === shippedRunbookId(own.id)) : undefined;
 }
 
 /** Means the runbook that the run was started with, whatever has been shipped, written or deleted since. */
-export const runbookIdOfRun = ({ runbookId, ownRunbook }: Run): string => (ownRunbook ? ownId : shippedId)(runbookId);
+export const runbookIdOfRun = ({ runbookId, ownRunbook }: Run): string =>
+  (ownRunbook ? customRunbookId : shippedRunbookId)(runbookId);
 
 /** For comparing with the ids that Marsad's code knows. Empty for a run of the user's own runbook, which proves nothing of a shipped one. */
-export const shippedIdOfRun = ({ runbookId, ownRunbook }: Run): string => (ownRunbook ? '' : plainId(runbookId));
+export const shippedRunbookIdOfRun = ({ runbookId, ownRunbook }: Run): string =>
+  ownRunbook ? '' : unqualifiedRunbookId(runbookId);

@@ -1,14 +1,14 @@
 // Beginnings of runbook files: each is whole and without faults, so that one can start from something that works.
 
-export const TEMPLATE_NAMES = ['health', 'guided', 'rolling'] as const;
-export type TemplateName = (typeof TEMPLATE_NAMES)[number];
+export const RUNBOOK_TEMPLATE_NAMES = ['health', 'guided', 'rolling'] as const;
+export type RunbookTemplateName = (typeof RUNBOOK_TEMPLATE_NAMES)[number];
 
 /** The text of a new file that calls itself `id`. */
-export function runbookTemplate(name: TemplateName, id: string): string {
+export function runbookTemplate(name: RunbookTemplateName, id: string): string {
   return TEMPLATES[name].replace('{{id}}', id);
 }
 
-const TEMPLATES: Readonly<Record<TemplateName, string>> = {
+const TEMPLATES: Readonly<Record<RunbookTemplateName, string>> = {
   health: `runbook: {{id}}
 title: { en: Look after the servers, ar: تفقّد الخوادم }
 summary: { en: Reads what matters and says what is not as it should be., ar: يقرأ المهم ويقول ما ليس كما ينبغي. }

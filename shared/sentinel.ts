@@ -4,10 +4,10 @@ import type { ErrorCode } from './errors.ts';
 import type { Wording } from './text.ts';
 
 /** Why a replica would be passed over, in the order in which Sentinel looks. */
-export type CandidateObstacle = 'down' | 'disconnected' | 'silent' | 'priority' | 'old-info' | 'link-down';
+export type SentinelPromotionBlocker = 'down' | 'disconnected' | 'silent' | 'priority' | 'old-info' | 'link-down';
 
 /** A replica as a Sentinel sees it, to take over from the primary. */
-export interface SentinelCandidate {
+export interface SentinelFailoverCandidate {
   /** `host:port`, as the Sentinel calls it. */
   readonly address: string;
   /** `replica-priority`: the lowest is chosen, 0 never. */
@@ -16,7 +16,7 @@ export interface SentinelCandidate {
   readonly offset: number;
   readonly runId: string;
   /** Null: it may be chosen. */
-  readonly obstacle: CandidateObstacle | null;
+  readonly obstacle: SentinelPromotionBlocker | null;
 }
 
 export interface SentinelPeer {
@@ -25,7 +25,7 @@ export interface SentinelPeer {
   readonly isDown: boolean;
 }
 
-export interface SentinelOpinion {
+export interface SentinelMasterReport {
   /** It leads clients to this `host:port`. */
   readonly primary: string;
   /** It watches this `host:port` as the primary. Until its own failover has ended, that is still the former one. */
@@ -44,7 +44,7 @@ export interface SentinelOpinion {
   /** CKQUORUM: enough Sentinels answer it to declare the primary down, and to elect. Null: it may not be asked. */
   readonly hasQuorum: boolean | null;
   /** Whoever would be chosen comes first; those that would be passed over come last. */
-  readonly candidates: readonly SentinelCandidate[];
+  readonly candidates: readonly SentinelFailoverCandidate[];
 }
 
 export interface SentinelView {
@@ -62,7 +62,7 @@ export interface SentinelView {
   /** It found its own clock unreliable, and does nothing for a while. */
   readonly isTilted: boolean;
   /** Null: it was not read, or it does not watch this primary. */
-  readonly opinion: SentinelOpinion | null;
+  readonly opinion: SentinelMasterReport | null;
 }
 
 export interface SentinelGroup {
@@ -72,13 +72,13 @@ export interface SentinelGroup {
 }
 
 /** Gives what those think who answer and watch it. */
-export function opinionsIn({ sentinels }: SentinelGroup): readonly SentinelOpinion[] {
+export function sentinelMasterReports({ sentinels }: SentinelGroup): readonly SentinelMasterReport[] {
   return sentinels.flatMap(({ presence, opinion }) => (presence === 'live' && opinion !== null ? [opinion] : []));
 }
 
 /** Where clients are led: what is said with the highest epoch counts, for the other Sentinels take it over. Null: none of them says. */
-export function agreedPrimary(group: SentinelGroup): string | null {
-  const opinions = opinionsIn(group);
+export function sentinelAgreedPrimary(group: SentinelGroup): string | null {
+  const opinions = sentinelMasterReports(group);
   const count = (primary: string): number => opinions.filter((opinion) => opinion.primary === primary).length;
   return [...opinions].sort((a, b) => b.epoch - a.epoch || count(b.primary) - count(a.primary))[0]?.primary ?? null;
 }
@@ -87,19 +87,22 @@ export function agreedPrimary(group: SentinelGroup): string | null {
  * Those that answer, and those that they name. A seed that is neither may be one of these under another name: counted twice, it would make
  * a majority out of reach.
  */
-export function membersOf({ sentinels }: SentinelGroup): readonly SentinelView[] {
+export function distinctSentinels({ sentinels }: SentinelGroup): readonly SentinelView[] {
   const members = sentinels.filter(({ runId, presence }) => runId !== '' || presence === 'live');
   return members.length === 0 ? sentinels : members;
 }
 
 /** Every Sentinel that anybody has ever met, dead ones included: more than half of them must vote for a failover. */
-export function knownSentinels(group: SentinelGroup): number {
-  return Math.max(membersOf(group).length, ...opinionsIn(group).map(({ peers }) => peers.length + 1));
+export function countKnownSentinels(group: SentinelGroup): number {
+  return Math.max(
+    distinctSentinels(group).length,
+    ...sentinelMasterReports(group).map(({ peers }) => peers.length + 1),
+  );
 }
 
 /** Whom each of them would choose now; several where they see the replicas differently. Empty: nobody could take over. */
-export function successorsIn(group: SentinelGroup): readonly SentinelCandidate[] {
-  const chosen = opinionsIn(group).flatMap(
+export function sentinelPreferredReplicas(group: SentinelGroup): readonly SentinelFailoverCandidate[] {
+  const chosen = sentinelMasterReports(group).flatMap(
     ({ candidates }) => candidates.filter(({ obstacle }) => obstacle === null)[0] ?? [],
   );
   return [...new Map(chosen.map((candidate) => [candidate.address, candidate])).values()];
@@ -111,12 +114,12 @@ export const SENTINEL_OPTIONS = {
   downAfterMs: 'down-after-milliseconds',
   failoverTimeoutMs: 'failover-timeout',
   parallelSyncs: 'parallel-syncs',
-} as const satisfies Partial<Record<keyof SentinelOpinion, string>>;
+} as const satisfies Partial<Record<keyof SentinelMasterReport, string>>;
 export type SentinelSetting = keyof typeof SENTINEL_OPTIONS;
 
 /** The settings that are not the same on all of them. */
-export function settingsThatDiffer(group: SentinelGroup): readonly SentinelSetting[] {
-  const opinions = opinionsIn(group);
+export function mismatchedSentinelSettings(group: SentinelGroup): readonly SentinelSetting[] {
+  const opinions = sentinelMasterReports(group);
   return (Object.keys(SENTINEL_OPTIONS) as SentinelSetting[]).filter(
     (setting) => new Set(opinions.map((opinion) => opinion[setting])).size > 1,
   );

@@ -5,12 +5,12 @@ import { SHOP_COUNTERS, type ShopCounters, type ShopFigures } from './model/scho
 const each = (value: (name: keyof ShopCounters) => number): ShopCounters =>
   Object.fromEntries(SHOP_COUNTERS.map((name) => [name, value(name)])) as ShopCounters;
 
-export const NO_COUNTS: ShopCounters = each(() => 0);
+export const ZERO_SHOP_COUNTERS: ShopCounters = each(() => 0);
 
-export const sumOfCounters = (all: readonly ShopCounters[]): ShopCounters =>
+export const sumShopCounters = (all: readonly ShopCounters[]): ShopCounters =>
   each((name) => all.reduce((sum, counters) => sum + counters[name], 0));
 
-export const countersSince = (before: ShopCounters, now: ShopCounters): ShopCounters =>
+export const shopCountersDelta = (before: ShopCounters, now: ShopCounters): ShopCounters =>
   each((name) => now[name] - before[name]);
 
 export function shopFigures(counters: ShopCounters): ShopFigures {

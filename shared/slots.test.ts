@@ -1,7 +1,7 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
-import { countSlots, formatRanges, hashTagOf, hasSlot, SLOT_COUNT, slotOfKey, toRanges } from './slots.ts';
+import { countSlots, formatSlotRanges, hashTagOf, hasSlot, SLOT_COUNT, slotOfKey, toSlotRanges } from './slots.ts';
 
 /** What CLUSTER KEYSLOT of Redis 7.0.15 answers. */
 const KNOWN: readonly (readonly [string, number])[] = [
@@ -61,7 +61,7 @@ test('text and its UTF-8 bytes have the same slot', () => {
 test('ranges are the fewest, hold the same slots and count them', () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 60 })), (slots) => {
-      const ranges = toRanges(slots);
+      const ranges = toSlotRanges(slots);
       const unique = new Set(slots);
       assert.equal(countSlots(ranges), unique.size);
       for (let slot = 0; slot <= 60; slot += 1) assert.equal(hasSlot(ranges, slot), unique.has(slot));
@@ -75,11 +75,11 @@ test('ranges are the fewest, hold the same slots and count them', () => {
 
 test('ranges as people write them', () => {
   assert.equal(
-    formatRanges([
+    formatSlotRanges([
       { from: 0, to: 5460 },
       { from: 10_923, to: 10_923 },
     ]),
     '0–5460, 10923',
   );
-  assert.equal(formatRanges([]), '');
+  assert.equal(formatSlotRanges([]), '');
 });

@@ -3,8 +3,8 @@
 export const SLOT_COUNT = 16_384;
 
 /** What a slot may have more or less of. */
-export const SLOT_WEIGHTS = ['keys', 'memory', 'traffic'] as const;
-export type SlotWeight = (typeof SLOT_WEIGHTS)[number];
+export const SLOT_WEIGHT_METRICS = ['keys', 'memory', 'traffic'] as const;
+export type SlotWeightMetric = (typeof SLOT_WEIGHT_METRICS)[number];
 
 /** A run of slots, both ends included. */
 export interface SlotRange {
@@ -63,17 +63,17 @@ export function hasSlot(ranges: readonly SlotRange[], slot: number): boolean {
 }
 
 /** `0–5460, 10923`: ranges as people write them. */
-export function formatRanges(ranges: readonly SlotRange[]): string {
+export function formatSlotRanges(ranges: readonly SlotRange[]): string {
   return ranges.map(({ from, to }) => (from === to ? `${from}` : `${from}–${to}`)).join(', ');
 }
 
 /** Every slot of them, range by range. */
-export function slotsIn(ranges: readonly SlotRange[]): number[] {
+export function slotsInRanges(ranges: readonly SlotRange[]): number[] {
   return ranges.flatMap(({ from, to }) => Array.from({ length: to - from + 1 }, (_, index) => from + index));
 }
 
 /** Slots as the fewest ranges, ascending. */
-export function toRanges(slots: Iterable<number>): SlotRange[] {
+export function toSlotRanges(slots: Iterable<number>): SlotRange[] {
   const ranges: { from: number; to: number }[] = [];
   for (const slot of [...new Set(slots)].sort((a, b) => a - b)) {
     const last = ranges.at(-1);

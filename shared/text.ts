@@ -8,19 +8,19 @@ import nounsEn from './texts/nouns.en.json' with { type: 'json' };
 export type Wording = Readonly<Record<Language, string>>;
 
 /** Several, one after the other. */
-export function joinedWords(parts: readonly Wording[]): Wording {
+export function joinWordings(parts: readonly Wording[]): Wording {
   return { en: parts.map(({ en }) => en).join('; '), ar: parts.map(({ ar }) => ar).join('؛ ') };
 }
 
-export function inBoth(write: (language: Language) => string): Wording {
+export function inBothLanguages(write: (language: Language) => string): Wording {
   return { en: write('en'), ar: write('ar') };
 }
 
-export type TextValue = string | number | Wording;
+export type TextPlaceholderValue = string | number | Wording;
 
 export interface Text {
   readonly key: string;
-  readonly values?: Readonly<Record<string, TextValue>>;
+  readonly values?: Readonly<Record<string, TextPlaceholderValue>>;
 }
 
 export type Language = 'en' | 'ar';
@@ -32,40 +32,40 @@ export type Language = 'en' | 'ar';
 export type Catalogue = Readonly<Record<string, string>>;
 
 /** The keys of a scope. A counted text is asked for without the ending of its plural form. */
-export type KeyOf<Words> = keyof Words extends infer Key
+export type TranslationKeyOf<Words> = keyof Words extends infer Key
   ? Key extends `${infer Counted}_${'zero' | 'one' | 'other'}`
     ? Counted
     : Key & string
   : never;
 
-export function text(key: string, values?: Readonly<Record<string, TextValue>>): Text {
+export function text(key: string, values?: Readonly<Record<string, TextPlaceholderValue>>): Text {
   return values === undefined ? { key } : { key, values };
 }
 
 /** Words as a text, which needs no catalogue. */
-export function wordsText(words: Wording): Text {
+export function wordingToText(words: Wording): Text {
   return { key: 'words', values: { en: words.en, ar: words.ar } };
 }
 
 /** How a figure is written: `{lagMs:ms}` in a text, `as` of a column in a view. `rate`: `1.2k`. `ratio`: two digits behind the point. */
-export const FORMATS = ['ms', 'bytes', 'percent', 'number', 'rate', 'ratio', 'time', 'when'] as const;
-export type Format = (typeof FORMATS)[number];
+export const DISPLAY_FORMATS = ['ms', 'bytes', 'percent', 'number', 'rate', 'ratio', 'time', 'when'] as const;
+export type DisplayFormat = (typeof DISPLAY_FORMATS)[number];
 
 const VALUES = Object.fromEntries(
-  ['name', ...FORMATS, ...Object.keys(nounsEn).map((key) => key.replace(/_\w+$/, ''))].map((format) => [
+  ['name', ...DISPLAY_FORMATS, ...Object.keys(nounsEn).map((key) => key.replace(/_\w+$/, ''))].map((format) => [
     `value.${format}`,
     `{value:${format}}`,
   ]),
 );
 
 /** Keys that need no catalogue: the words, or one value, travel in the text itself. */
-export const CARRIED_WORDS: Readonly<Record<Language, Catalogue>> = {
+export const PASSTHROUGH_TEXT_TEMPLATES: Readonly<Record<Language, Catalogue>> = {
   en: { words: '{en:words}', 'check.failed': '{reason}', ...VALUES },
   ar: { words: '{ar:words}', 'check.failed': '{reason}', ...VALUES },
 };
 
 /** What a screen writes differently from a terminal and a report, which can be searched and copied from. */
-export interface Manner {
+export interface TextFormatOptions {
   /** Parts thousands; a comma elsewhere. */
   readonly groupMark?: string;
   /** A moment as short as it is clear, for `{atMs:when}`; elsewhere the whole date and time. */
@@ -76,7 +76,7 @@ export interface Manner {
 
 const UTC_TIME = /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d(?:\.\d{3})?) UTC$/;
 
-function inZone(value: string, { zoned }: Manner): string {
+function inZone(value: string, { zoned }: TextFormatOptions): string {
   const [, day, time] = (zoned && UTC_TIME.exec(value)) || [];
   const atMs = day === undefined ? Number.NaN : Date.parse(`${day}T${time}Z`);
   return zoned && !Number.isNaN(atMs) ? zoned(atMs) : value;
@@ -91,17 +91,20 @@ export function say(
   catalogue: Catalogue,
   { key, values = {} }: Text,
   language: Language = 'en',
-  manner: Manner = {},
+  manner: TextFormatOptions = {},
 ): string {
   const template =
-    templateOf(catalogue, key, values, language) ?? templateOf(CARRIED_WORDS[language], key, values, language) ?? key;
+    findTextTemplate(catalogue, key, values, language) ??
+    findTextTemplate(PASSTHROUGH_TEXT_TEMPLATES[language], key, values, language) ??
+    key;
   return template.replace(/\{(\w+)(?::(\w+))?\}/g, (place, name: string, format: string | undefined) => {
     const value = Object.hasOwn(values, name) ? values[name] : undefined;
     if (value === undefined) return place;
     if (typeof value === 'object') return value[language];
     if (format === 'words') return String(value);
-    if (typeof value === 'number' && isNoun(format)) return countOf(value, format, language, manner);
-    return isolate(
+    if (typeof value === 'number' && isCountableNoun(format))
+      return formatCountWithNoun(value, format, language, manner);
+    return bidiIsolate(
       typeof value === 'number' ? formatFigure(value, format, language, manner) : inZone(value, manner),
       language,
     );
@@ -109,10 +112,10 @@ export function say(
 }
 
 /** Undefined where the catalogue has no such text. */
-export function templateOf(
+export function findTextTemplate(
   catalogue: Catalogue,
   key: string,
-  values: Readonly<Record<string, TextValue>>,
+  values: Readonly<Record<string, TextPlaceholderValue>>,
   language: Language,
 ): string | undefined {
   if (Object.hasOwn(catalogue, key)) return catalogue[key];
@@ -126,7 +129,7 @@ export function templateOf(
  * A value inside a sentence of that language. In Arabic it is wrapped in Unicode isolates, so that `host:port`, commands and
  * figures keep their own direction and do not reorder the words around them.
  */
-export function isolate(value: string, language: Language): string {
+export function bidiIsolate(value: string, language: Language): string {
   return language === 'ar' && value !== '' ? `\u2068${value}\u2069` : value;
 }
 
@@ -135,14 +138,23 @@ const PLURALS = { en: new Intl.PluralRules('en'), ar: new Intl.PluralRules('ar')
 const NOUNS = { en: nounsEn, ar: nounsAr } as const;
 
 /** What is counted: `{restored:keys}` in a text, `countOf(restored, 'keys')` in code. */
-export type Noun = keyof typeof nounsEn extends infer Key ? (Key extends `${infer Name}_one` ? Name : never) : never;
+export type CountableNoun = keyof typeof nounsEn extends infer Key
+  ? Key extends `${infer Name}_one`
+    ? Name
+    : never
+  : never;
 
-export function isNoun(format: string | undefined): format is Noun {
+export function isCountableNoun(format: string | undefined): format is CountableNoun {
   return format !== undefined && Object.hasOwn(nounsEn, `${format}_one`);
 }
 
 /** A count with its noun in the form that belongs to it: `1 key`, `2,048 keys`, `مفتاحان`. */
-export function countOf(count: number, noun: Noun, language: Language = 'en', manner: Manner = {}): string {
+export function formatCountWithNoun(
+  count: number,
+  noun: CountableNoun,
+  language: Language = 'en',
+  manner: TextFormatOptions = {},
+): string {
   return say(NOUNS[language], { key: noun, values: { count } }, language, manner);
 }
 
@@ -160,7 +172,12 @@ function formatTime(ms: number): string {
   return `${year}-${rest[0]}-${rest[1]} ${rest.slice(2).join(':')}`;
 }
 
-function formatFigure(value: number, format: string | undefined, language: Language, manner: Manner): string {
+function formatFigure(
+  value: number,
+  format: string | undefined,
+  language: Language,
+  manner: TextFormatOptions,
+): string {
   switch (format) {
     case 'ms':
       return formatDuration(value, language);
@@ -238,7 +255,7 @@ export function formatBytes(bytes: number, language: Language = 'en'): string {
 export function wordingsOf<Words extends Catalogue>(
   words: Words,
   arabic: Catalogue,
-): (key: KeyOf<Words>, values?: Text['values']) => Wording {
+): (key: TranslationKeyOf<Words>, values?: Text['values']) => Wording {
   return (key, values = {}) => ({ en: say(words, { key, values }), ar: say(arabic, { key, values }, 'ar') });
 }
 

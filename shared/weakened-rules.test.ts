@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Profile } from './model/profile.ts';
-import { loosenedBy, weakenedRules } from './weakened-rules.ts';
+import { findLoosenedProfileRules, weakenedSafetyRules } from './weakened-rules.ts';
 
 const someone = { name: 'Second', publicKey: 'a' };
 const other = { name: 'Second too', publicKey: 'b' };
@@ -13,22 +13,24 @@ const strict: Pick<Profile, 'environment' | 'approval' | 'localCommands'> = {
 const two = { ...strict, approval: { asks: 'changes' as const, approvers: [someone, other] } };
 
 test('each way to loosen a rule is seen, and what keeps or tightens one is not', () => {
-  assert.deepEqual(weakenedRules(strict, null), ['removal']);
-  assert.deepEqual(weakenedRules(strict, { ...strict, environment: 'staging' }), ['environment']);
-  assert.deepEqual(weakenedRules(strict, { environment: 'production' }), ['approval', 'approvers']);
-  assert.deepEqual(weakenedRules(strict, { ...strict, approval: { asks: 'destroy', approvers: [someone] } }), [
+  assert.deepEqual(weakenedSafetyRules(strict, null), ['removal']);
+  assert.deepEqual(weakenedSafetyRules(strict, { ...strict, environment: 'staging' }), ['environment']);
+  assert.deepEqual(weakenedSafetyRules(strict, { environment: 'production' }), ['approval', 'approvers']);
+  assert.deepEqual(weakenedSafetyRules(strict, { ...strict, approval: { asks: 'destroy', approvers: [someone] } }), [
     'approval',
   ]);
-  assert.deepEqual(weakenedRules(strict, { ...strict, approval: { asks: 'changes', approvers: [other] } }), [
+  assert.deepEqual(weakenedSafetyRules(strict, { ...strict, approval: { asks: 'changes', approvers: [other] } }), [
     'approvers',
   ]);
   for (const approvers of [[], [{ ...someone, name: 'Second, called otherwise' }]])
-    assert.deepEqual(weakenedRules(strict, { ...strict, approval: { asks: 'changes', approvers } }), ['approvers']);
-  assert.deepEqual(weakenedRules(strict, { ...strict, localCommands: true }), ['commands']);
-  assert.deepEqual(weakenedRules(strict, strict), []);
-  assert.deepEqual(weakenedRules(two, strict), [], 'one approver less');
-  assert.deepEqual(weakenedRules({ environment: 'production' }, strict), [], 'the first approvers make the rule');
-  assert.deepEqual(weakenedRules({ environment: 'staging' }, null), [], 'nothing asks for anything there');
+    assert.deepEqual(weakenedSafetyRules(strict, { ...strict, approval: { asks: 'changes', approvers } }), [
+      'approvers',
+    ]);
+  assert.deepEqual(weakenedSafetyRules(strict, { ...strict, localCommands: true }), ['commands']);
+  assert.deepEqual(weakenedSafetyRules(strict, strict), []);
+  assert.deepEqual(weakenedSafetyRules(two, strict), [], 'one approver less');
+  assert.deepEqual(weakenedSafetyRules({ environment: 'production' }, strict), [], 'the first approvers make the rule');
+  assert.deepEqual(weakenedSafetyRules({ environment: 'staging' }, null), [], 'nothing asks for anything there');
 });
 
 const shop: Profile = {
@@ -44,7 +46,7 @@ const second: Profile = { ...shop, id: 'second', name: 'Second', environment: 's
 
 test('no second way leads past the rules of a connection', () => {
   const loosened = (before: Profile | null, after: Profile | null, ...stored: Profile[]) => {
-    const found = loosenedBy({ before, after }, stored);
+    const found = findLoosenedProfileRules({ before, after }, stored);
     return found && [found.of.id, ...found.rules];
   };
   const REDIS_2 = { seeds: ['REDIS-2:7000'] };
@@ -70,8 +72,8 @@ test('another command for nginx loosens as much as allowing commands does', () =
     localCommands: true,
     apps: { instances: [], nginx: { upstreamFile: '/etc/nginx/shop.conf', command: [program] } },
   });
-  assert.deepEqual(weakenedRules(withNginx('nginx'), withNginx('nginx')), []);
-  assert.deepEqual(weakenedRules(withNginx('nginx'), withNginx('rm')), ['commands']);
+  assert.deepEqual(weakenedSafetyRules(withNginx('nginx'), withNginx('nginx')), []);
+  assert.deepEqual(weakenedSafetyRules(withNginx('nginx'), withNginx('rm')), ['commands']);
 });
 
 test('no second connection leads past the rules to the same nginx, load balancer or deployment', () => {
@@ -83,6 +85,6 @@ test('no second connection leads past the rules to the same nginx, load balancer
   ]) {
     const apps = { instances: [instance], ...part };
     const after = { ...second, redis: { seeds: ['redis-9:7000'] }, apps };
-    assert.deepEqual(loosenedBy({ before: null, after }, [{ ...shop, apps }])?.rules, ['environment']);
+    assert.deepEqual(findLoosenedProfileRules({ before: null, after }, [{ ...shop, apps }])?.rules, ['environment']);
   }
 });

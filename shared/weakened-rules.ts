@@ -9,14 +9,14 @@ import type { RunbookInfo } from './model/run.ts';
 import { isSame } from './wire/same.ts';
 
 const WEAKENINGS = ['removal', 'environment', 'approval', 'approvers', 'commands', 'restarts'] as const;
-export type Weakening = (typeof WEAKENINGS)[number];
+export type WeakenedSafetyRule = (typeof WEAKENINGS)[number];
 
 const STRICTNESS = ['never', 'destroy', 'changes'] as const;
 
 type Rules = Pick<Profile, 'environment' | 'approval' | 'localCommands' | 'apps' | 'restarts'>;
 
 /** Empty where nothing is loosened, or where there was no rule to keep. `after` null: the connection is removed. */
-export function weakenedRules(before: Rules, after: Rules | null): readonly Weakening[] {
+export function weakenedSafetyRules(before: Rules, after: Rules | null): readonly WeakenedSafetyRule[] {
   const asked = askedBy(before);
   if (before.environment !== 'production' && asked === 'never') return [];
   if (after === null) return ['removal'];
@@ -28,7 +28,7 @@ export function weakenedRules(before: Rules, after: Rules | null): readonly Weak
   // The command that runs nginx could be any program, and draining asks for less than a runbook file with a command does.
   const nginx = after.apps?.nginx;
   const isOtherNginx = nginx !== undefined && !isSame(nginx, before.apps?.nginx ?? null);
-  const weakened: Readonly<Record<Exclude<Weakening, 'removal'>, boolean>> = {
+  const weakened: Readonly<Record<Exclude<WeakenedSafetyRule, 'removal'>, boolean>> = {
     environment: before.environment === 'production' && after.environment !== 'production',
     approval: STRICTNESS.indexOf(askedBy(after)) < STRICTNESS.indexOf(asked),
     // The first ones make a rule possible; later ones could be the same person with another key. Without any, the next would be first.
@@ -39,34 +39,34 @@ export function weakenedRules(before: Rules, after: Rules | null): readonly Weak
   return WEAKENINGS.filter((rule) => rule !== 'removal' && weakened[rule]);
 }
 
-export interface Loosened {
+export interface LoosenedProfileRules {
   /** The stored connection whose rules are loosened: its name is typed, and its approvers agree. */
   readonly of: Profile;
-  readonly rules: readonly Weakening[];
+  readonly rules: readonly WeakenedSafetyRule[];
 }
 
 /**
  * What saving `after` loosens: rules of the connection it replaces (`before`; null: it is new), and of others to the same servers, which
  * would hold no longer if a second way led past them. `after` null: the connection is removed. Of several, one that wants a second person.
  */
-export function loosenedBy(
+export function findLoosenedProfileRules(
   { before, after }: { readonly before: Profile | null; readonly after: Profile | null },
   stored: readonly Profile[],
-): Loosened | null {
-  const found: Loosened[] = [];
+): LoosenedProfileRules | null {
+  const found: LoosenedProfileRules[] = [];
   if (before !== null) {
     // A server that it names no more is left without its rules.
     const isLedAway = after !== null && !seedsOf(before).every((seed) => seedsOf(after).includes(seed));
-    found.push({ of: before, rules: weakenedRules(before, isLedAway ? null : after) });
+    found.push({ of: before, rules: weakenedSafetyRules(before, isLedAway ? null : after) });
   }
   for (const of of after === null ? [] : stored) {
     if (of.id === after!.id || !meet(of, after!)) continue;
     // What the connection may do already it may go on doing.
-    const known = before !== null && meet(of, before) ? weakenedRules(of, before) : [];
-    found.push({ of, rules: weakenedRules(of, after).filter((rule) => !known.includes(rule)) });
+    const known = before !== null && meet(of, before) ? weakenedSafetyRules(of, before) : [];
+    found.push({ of, rules: weakenedSafetyRules(of, after).filter((rule) => !known.includes(rule)) });
   }
   const loosened = found.filter(({ rules }) => rules.length > 0);
-  return loosened.find(({ of }) => needsSecondPerson(of)) ?? loosened[0] ?? null;
+  return loosened.find(({ of }) => looseningNeedsApproval(of)) ?? loosened[0] ?? null;
 }
 
 /** They name a server that is the same. */
@@ -90,7 +90,7 @@ function placesOf({ instances, balancer, nginx }: AppsTarget): readonly string[]
 }
 
 /** True if a second person must agree to that: where the rule until now asks for one at all. */
-export function needsSecondPerson(before: Rules): boolean {
+export function looseningNeedsApproval(before: Rules): boolean {
   return askedBy(before) !== 'never';
 }
 

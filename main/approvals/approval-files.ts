@@ -8,7 +8,7 @@ import { SLOT_COUNT } from '../../shared/slots.ts';
 import { canonicalJson, hashPlan } from '../runbook/records/plan-hash.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
 import { schemaIssueWithPath } from '../kit/issue-wording.ts';
-import { joinedWords, type Wording } from '../../shared/text.ts';
+import { joinWordings, type Wording } from '../../shared/text.ts';
 import { plainLines } from '../../shared/input/decode-text.ts';
 import { describeFault } from '../../shared/input/fault.ts';
 import { parseJson } from '../../shared/input/json-text.ts';
@@ -155,6 +155,6 @@ function parseFile<Value>(text: string, schema: z.ZodType<Value>, what: Wording,
   if (parsed.success) return parsed.data;
   throw appError('bad_request', 'approvals.cannot-read', {
     what,
-    fault: joinedWords(parsed.error.issues.slice(0, 1).map(schemaIssueWithPath)),
+    fault: joinWordings(parsed.error.issues.slice(0, 1).map(schemaIssueWithPath)),
   });
 }

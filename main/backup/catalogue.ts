@@ -23,7 +23,7 @@ import type { BackupVerification } from './set/verification.ts';
 import { createLocalBackupStore } from './stores/local-store.ts';
 import type { BackupSetStore, StoredBackup, UnfinishedBackup } from './stores/set-store.ts';
 import { appError, errorWording } from '../kit/app-error.ts';
-import { joinedWords } from '../../shared/text.ts';
+import { joinWordings } from '../../shared/text.ts';
 
 export interface BackupReadOptions {
   /** The store whose copy is read. Default: the one that holds the set. */
@@ -241,7 +241,7 @@ async function readStore(store: BackupSetStore): Promise<StoreRead> {
   try {
     const { sets, troubles, freeBytes, unfinished } = await store.read();
     return {
-      state: { ...base, freeBytes, trouble: troubles.length > 0 ? joinedWords(troubles) : null },
+      state: { ...base, freeBytes, trouble: troubles.length > 0 ? joinWordings(troubles) : null },
       sets,
       unfinished,
     };

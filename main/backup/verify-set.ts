@@ -10,7 +10,7 @@ import { BACKUP_VERIFICATION_FILE } from './set/verification.ts';
 import type { VerifyFileResult, BackupFileKind, VerifyFileTask } from './workers/tasks.ts';
 import { verifyBackupFile } from './workers/check-file.ts';
 import { WorkerPool } from './workers/worker-pool.ts';
-import { countOf, type Noun, type Wording } from '../../shared/text.ts';
+import { formatCountWithNoun, type CountableNoun, type Wording } from '../../shared/text.ts';
 import type { FileFault } from '../../shared/model/backup.ts';
 import { errorPart, errorWording } from '../kit/app-error.ts';
 import { unlessAborted } from '../kit/within-time.ts';
@@ -138,8 +138,11 @@ function otherDocuments(found: NonNullable<VerifyFileResult['bson']>, written: B
   return found.contentHash === written.contentHash ? null : errorPart('damage.other-documents');
 }
 
-function otherCount(found: number, written: number, noun: Noun): Wording {
-  const counted = (count: number): Wording => ({ en: countOf(count, noun), ar: countOf(count, noun, 'ar') });
+function otherCount(found: number, written: number, noun: CountableNoun): Wording {
+  const counted = (count: number): Wording => ({
+    en: formatCountWithNoun(count, noun),
+    ar: formatCountWithNoun(count, noun, 'ar'),
+  });
   return errorPart('damage.other-count', { found: counted(found), written: counted(written) });
 }
 

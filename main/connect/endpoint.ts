@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { connectOptions, type Address } from '../../shared/address.ts';
+import { socketConnectOptions, type Address } from '../../shared/address.ts';
 import type { TlsMaterial } from './tls-files.ts';
 import type { Tunnel } from './tunnel.ts';
 
@@ -23,7 +23,9 @@ export async function openRawSocket(
 ): Promise<Duplex> {
   signal.throwIfAborted();
   const stream =
-    tunnel === null ? connect({ ...connectOptions({ host, port }), noDelay: true }) : await tunnel.reach(host, port);
+    tunnel === null
+      ? connect({ ...socketConnectOptions({ host, port }), noDelay: true })
+      : await tunnel.reach(host, port);
   stream.on('error', () => undefined); // whoever waits for an answer hears of it
   const close = (): void => void stream.destroy();
   if (signal.aborted) close();

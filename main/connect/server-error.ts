@@ -2,7 +2,7 @@
 // (sockets, DNS, TLS) is the same for all kinds of servers.
 
 import type { AppError, ErrorCode } from '../../shared/errors.ts';
-import type { TextValue } from '../../shared/text.ts';
+import type { TextPlaceholderValue } from '../../shared/text.ts';
 import { appError, errorWording, errorHintOptions, type ErrorKey } from '../kit/app-error.ts';
 
 export interface ServerErrorSpec {
@@ -15,7 +15,7 @@ export interface ServerErrorSpec {
 
 export function serverError(
   { key, code, retryable }: ServerErrorSpec,
-  values: Readonly<Record<string, TextValue>>,
+  values: Readonly<Record<string, TextPlaceholderValue>>,
   details?: AppError['details'],
 ): AppError {
   return appError(code, key, values, { ...(retryable !== undefined && { retryable }), ...(details && { details }) });
@@ -69,7 +69,7 @@ export function classifyConnectionError(said: string): ConnectionErrorSpec | und
 }
 
 /** Without `timeoutMs` in words that stay the same while the silence goes on. */
-export function noResponseError(server: TextValue, timeoutMs?: number): AppError {
+export function noResponseError(server: TextPlaceholderValue, timeoutMs?: number): AppError {
   const key = timeoutMs === undefined ? 'connect.paused' : 'connect.late';
   return serverError({ key, code: 'timeout' }, { server, timeoutMs: timeoutMs ?? 0 });
 }

@@ -1,9 +1,9 @@
 // What is known about one server from asking it once a tick: the newest answer, and since when it is silent.
 // A server that does not answer is asked once and then waited for, never asked again on top: polls must not pile up.
 
-import { isRested, type Clock } from '../../shared/clock.ts';
+import { isCooldownOver, type Clock } from '../../shared/clock.ts';
 import type { AppError } from '../../shared/errors.ts';
-import type { TextValue } from '../../shared/text.ts';
+import type { TextPlaceholderValue } from '../../shared/text.ts';
 import { withTimeout } from '../kit/within-time.ts';
 import { noResponseError } from './server-error.ts';
 
@@ -24,11 +24,11 @@ export abstract class ServerPoller<Answer, Question> {
   protected pending: Promise<void> | undefined;
   /** Ends the wait for an answer that cannot come any more. */
   protected giveUp: () => void = () => undefined;
-  readonly #name: TextValue;
+  readonly #name: TextPlaceholderValue;
   #retryAtMs = 0;
 
   /** `name`: `Redis at 10.0.0.4:7000`. */
-  constructor(name: TextValue, clock: Clock) {
+  constructor(name: TextPlaceholderValue, clock: Clock) {
     this.#name = name;
     this.clock = clock;
     this.lastSeenMs = clock.now();
@@ -65,7 +65,7 @@ export abstract class ServerPoller<Answer, Question> {
     const { clock } = this;
     const nowMs = clock.now();
     if (this.lastSeenMs > nowMs) this.lastSeenMs = nowMs - 1; // the clock was set back: an old answer is not one of now
-    if (this.pending !== undefined || !isRested(this.#retryAtMs, AUTH_FAILURE_BACKOFF_MS, nowMs)) return;
+    if (this.pending !== undefined || !isCooldownOver(this.#retryAtMs, AUTH_FAILURE_BACKOFF_MS, nowMs)) return;
     const patienceMs = this.lastError === null ? timeoutMs : Math.min(timeoutMs, PATIENCE_WITH_DOWN_MS);
     this.pending = this.#take(question).finally(() => (this.pending = undefined));
     const givenUp = new Promise<void>((resolve) => (this.giveUp = resolve));

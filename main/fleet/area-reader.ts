@@ -2,7 +2,7 @@
 // hold up the others. It never asks again while the last question is unanswered, and waits only briefly for an area that
 // has just been late or failed: what it says then counts in the tick after.
 
-import { isRested, type Clock } from '../../shared/clock.ts';
+import { isCooldownOver, type Clock } from '../../shared/clock.ts';
 import { AppError } from '../../shared/errors.ts';
 import { SERVER_DOWN_AFTER_MS } from '../connect/server-watch.ts';
 import { withTimeout } from '../kit/within-time.ts';
@@ -45,7 +45,7 @@ export function createFleetAreaReader<Reading>({
 
   async function read(deadlineMs: number, signal: AbortSignal): Promise<ReadingOutcome<Reading>> {
     if (pending === undefined) {
-      if (ask === null || !isRested(dueMs, periodMs, clock.now())) return { kind: 'same' };
+      if (ask === null || !isCooldownOver(dueMs, periodMs, clock.now())) return { kind: 'same' };
       dueMs = clock.now() + periodMs;
       pending = outcomeOf(ask);
     }
@@ -57,7 +57,7 @@ export function createFleetAreaReader<Reading>({
     if (outcome.kind === 'read') downAtMs = clock.now() + SERVER_DOWN_AFTER_MS;
     // A pause of their host or of the network delays all servers at once. They get the patience that a single one gets.
     const isSilent = outcome.kind === 'failed' && outcome.error.code === 'timeout';
-    return isSilent && !isRested(downAtMs, SERVER_DOWN_AFTER_MS, clock.now()) ? { kind: 'late' } : outcome;
+    return isSilent && !isCooldownOver(downAtMs, SERVER_DOWN_AFTER_MS, clock.now()) ? { kind: 'late' } : outcome;
   }
 
   return {

@@ -2,8 +2,8 @@
 // they removed.
 
 import { isGoingOn, type RunState, type RunsState } from '../../shared/model/run.ts';
-import { hasSlot, SLOT_COUNT, slotsIn, toRanges, type SlotRange } from '../../shared/slots.ts';
-import { shippedIdOfRun } from '../../shared/runbook-id.ts';
+import { hasSlot, SLOT_COUNT, slotsInRanges, toSlotRanges, type SlotRange } from '../../shared/slots.ts';
+import { shippedRunbookIdOfRun } from '../../shared/runbook-id.ts';
 import { REMOVED_SERVER_RETENTION_MS } from './areas/rows.ts';
 
 export interface RunTopologyChanges {
@@ -43,9 +43,10 @@ export function topologyChangesByRuns(
 
 function slotWork({ run, plan }: RunState): RunSlotMigration[] {
   const { id: runId, runbookId } = run;
-  if (AT_ALL_SLOTS.has(shippedIdOfRun(run))) return [{ runId, runbookId, ranges: [{ from: 0, to: SLOT_COUNT - 1 }] }];
+  if (AT_ALL_SLOTS.has(shippedRunbookIdOfRun(run)))
+    return [{ runId, runbookId, ranges: [{ from: 0, to: SLOT_COUNT - 1 }] }];
   const moved = plan.changes.flatMap(({ slots }) =>
-    slots === undefined ? [] : slotsIn(slots.after).filter((slot) => !hasSlot(slots.now, slot)),
+    slots === undefined ? [] : slotsInRanges(slots.after).filter((slot) => !hasSlot(slots.now, slot)),
   );
-  return moved.length === 0 ? [] : [{ runId, runbookId, ranges: toRanges(moved) }];
+  return moved.length === 0 ? [] : [{ runId, runbookId, ranges: toSlotRanges(moved) }];
 }

@@ -4,18 +4,18 @@ import ar from '../../shared/errors/ar.json' with { type: 'json' };
 import en from '../../shared/errors/en.json' with { type: 'json' };
 import { AppError, type ErrorCode, type ErrorOptions } from '../../shared/errors.ts';
 import {
-  CARRIED_WORDS,
+  PASSTHROUGH_TEXT_TEMPLATES,
   say,
   type Catalogue,
   type Language,
   type Text,
-  type TextValue,
+  type TextPlaceholderValue,
   type Wording,
 } from '../../shared/text.ts';
 
 const ENGLISH: Catalogue = en;
 /** An error may also bring its words along. */
-const ARABIC: Catalogue = { ...CARRIED_WORDS.ar, ...ar };
+const ARABIC: Catalogue = { ...PASSTHROUGH_TEXT_TEMPLATES.ar, ...ar };
 
 export type ErrorKey = Exclude<keyof typeof en, `${string}.hint`>;
 
@@ -38,7 +38,7 @@ export interface ErrorMessageAndHint {
 export function appError(
   code: ErrorCode,
   key: ErrorKey,
-  known: Readonly<Record<string, TextValue | undefined>> = {},
+  known: Readonly<Record<string, TextPlaceholderValue | undefined>> = {},
   { advice, ...options }: ErrorOptions & { readonly advice?: ErrorHintKey } = {},
 ): AppError {
   const values = Object.fromEntries(Object.entries(known).map(([name, value]) => [name, value ?? '?']));
@@ -53,7 +53,7 @@ export function appError(
 }
 
 /** Words that stand inside the sentence of an error: who did not answer, what is not allowed. */
-export function errorPart(key: ErrorKey, values: Readonly<Record<string, TextValue>> = {}): Wording {
+export function errorPart(key: ErrorKey, values: Readonly<Record<string, TextPlaceholderValue>> = {}): Wording {
   return { en: say(ENGLISH, { key, values }), ar: say(ARABIC, { key, values }, 'ar') };
 }
 

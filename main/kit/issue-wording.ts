@@ -1,7 +1,7 @@
 // What a schema says of a value that does not fit, in both languages. Words of our own are keys: `schema.host-port` in shared/errors.
 
 import { z } from 'zod';
-import { isolate, joinedWords, type Wording } from '../../shared/text.ts';
+import { bidiIsolate, joinWordings, type Wording } from '../../shared/text.ts';
 import { appError, errorPart, isErrorKey } from './app-error.ts';
 
 const english = z.locales.en().localeError;
@@ -23,7 +23,7 @@ export function schemaIssueWithPath(issue: z.core.$ZodIssue): Wording {
   const words = schemaIssueWording(issue);
   if (issue.path.length === 0) return words;
   const field = issue.path.join('.');
-  return { en: `${field}: ${words.en}`, ar: `${isolate(field, 'ar')}: ${words.ar}` };
+  return { en: `${field}: ${words.en}`, ar: `${bidiIsolate(field, 'ar')}: ${words.ar}` };
 }
 
 /** Throws `bad_request`. The value itself never gets into the message. */
@@ -32,6 +32,6 @@ export function parseInput<Value>(schema: z.ZodType<Value>, input: unknown, what
   if (parsed.success) return parsed.data;
   throw appError('bad_request', 'settings.cannot-stored', {
     what,
-    problems: joinedWords(parsed.error.issues.map(schemaIssueWithPath)),
+    problems: joinWordings(parsed.error.issues.map(schemaIssueWithPath)),
   });
 }

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { MongoClient, MongoClientOptions } from 'mongodb';
 import type { Clock } from '../../shared/clock.ts';
-import { connectOptions, formatAddress, isSocketPath, parseAddress } from '../../shared/address.ts';
+import { socketConnectOptions, formatAddress, isSocketPath, parseAddress } from '../../shared/address.ts';
 import { AppError } from '../../shared/errors.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { MongoTarget } from '../../shared/model/profile.ts';
@@ -239,7 +239,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
 }
 
 const reach: ProxyDialer = async (host, port) => {
-  const socket = connect({ ...connectOptions({ host, port }), noDelay: true, keepAlive: true });
+  const socket = connect({ ...socketConnectOptions({ host, port }), noDelay: true, keepAlive: true });
   socket.setTimeout(CONNECT_MS, () => socket.destroy(new Error('ETIMEDOUT')));
   await once(socket, 'connect');
   socket.setTimeout(0);

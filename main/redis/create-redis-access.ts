@@ -6,7 +6,7 @@ import { parseAddress } from '../../shared/address.ts';
 import type { Clock } from '../../shared/clock.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { RedisTarget } from '../../shared/model/profile.ts';
-import { membersOf, type SentinelGroup } from '../../shared/sentinel.ts';
+import { distinctSentinels, type SentinelGroup } from '../../shared/sentinel.ts';
 import { loadTlsOptions, tlsOptionsFor, type ReadFile, type TlsMaterial } from '../connect/tls-files.ts';
 import type { CredentialsProvider } from '../connect/sign-in/credentials.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
@@ -175,7 +175,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
   /** Lost ones too: a majority of all must keep a lease. In the same order for every console, whatever addresses lead it there. */
   async function voterIds(): Promise<readonly string[]> {
     if (poller.sentinels === null) return nodeIds();
-    const members = membersOf(await sentinels());
+    const members = distinctSentinels(await sentinels());
     return members.toSorted((a, b) => (a.runId < b.runId ? -1 : 1)).map(({ id }) => id);
   }
 

@@ -8,7 +8,7 @@ import type { Log } from '../kit/log.ts';
 import { type AnyContract, toClientSafeError, type OpenedRpcStream } from '../kit/handlers.ts';
 import { appError } from '../kit/app-error.ts';
 import { schemaIssueWithPath } from '../kit/issue-wording.ts';
-import { joinedWords } from '../../shared/text.ts';
+import { joinWordings } from '../../shared/text.ts';
 
 export interface RpcDispatcher {
   /** Rejects with an AppError that may be shown to anybody. */
@@ -74,7 +74,7 @@ export function createRpcDispatcher({ serviceOf, authorise, log }: RpcDispatcher
 function parseInput(name: string, schema: z.ZodType, input: unknown): unknown {
   const result = schema.safeParse(input, { reportInput: false });
   if (result.success) return result.data;
-  const faults = joinedWords(result.error.issues.slice(0, 5).map(schemaIssueWithPath));
+  const faults = joinWordings(result.error.issues.slice(0, 5).map(schemaIssueWithPath));
   throw appError(
     'bad_request',
     'rpc.cannot-done-like',

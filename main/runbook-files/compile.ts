@@ -2,9 +2,9 @@
 
 import { z } from 'zod';
 import type { ParameterField, RunbookInfo } from '../../shared/model/run.ts';
-import { wordsOf } from '../../shared/name-patterns.ts';
-import { CARRIED_WORDS, type Catalogue, text, type Text, wordsText } from '../../shared/text.ts';
-import { plainId } from '../../shared/runbook-id.ts';
+import { splitCommaList } from '../../shared/name-patterns.ts';
+import { PASSTHROUGH_TEXT_TEMPLATES, type Catalogue, text, type Text, wordingToText } from '../../shared/text.ts';
+import { unqualifiedRunbookId } from '../../shared/runbook-id.ts';
 import type { Runbook } from '../runbook/runbook.ts';
 import { ANY_COLLECTION } from '../runbook/harm/losses.ts';
 import { writableNamespaces } from '../runbook/harm/plan-scope.ts';
@@ -79,7 +79,8 @@ export function compileRunbookFile(file: RunbookFile, { hash, origin, find }: Co
     async plan(context, values) {
       const given = values as TemplateValues;
       const { steps, changes, warnings, waysBack } = await expandRunbookFile(file, context, given);
-      const say = (words: BilingualMarkdown): Text => wordsText(fillWordingTemplate(toBilingualWording(words), given));
+      const say = (words: BilingualMarkdown): Text =>
+        wordingToText(fillWordingTemplate(toBilingualWording(words), given));
       const own = file['way-back'];
       // That of a single call is the way back of all.
       const only = own === undefined && waysBack.length === 1 ? waysBack[0]! : null;
@@ -119,11 +120,14 @@ function textsOf(file: RunbookFile, called: readonly Runbook[]): RunbookInfo['te
   const words = [['title', file.title], ['summary', file.summary], ...fieldWords(file.parameters ?? [])] as const;
   const own = words.map(([key, each]) => [key, toBilingualWording(each)] as const);
   const textsIn = (language: 'en' | 'ar'): Catalogue => ({
-    ...CARRIED_WORDS[language],
+    ...PASSTHROUGH_TEXT_TEMPLATES[language],
     ...Object.fromEntries(own.map(([key, wording]) => [key, wording[language]])),
     ...Object.fromEntries(
       called.flatMap(({ id, texts }) =>
-        Object.entries({ ...texts.en, ...texts[language] }).map(([key, each]) => [`${plainId(id)}/${key}`, each]),
+        Object.entries({ ...texts.en, ...texts[language] }).map(([key, each]) => [
+          `${unqualifiedRunbookId(id)}/${key}`,
+          each,
+        ]),
       ),
     ),
   });
@@ -182,7 +186,7 @@ function valueSchema({ kind, required, choices, initial }: RunbookFileParameter)
     number: () => written.refine((value) => parseNumber(value) !== undefined, 'schema.number').overwrite(plainNumber),
     boolean: () => z.enum(['true', 'false']),
     choice: () => z.enum((choices ?? []).map(valueOf)),
-    list: () => written.refine((value) => wordsOf(value).length > 0, 'schema.empty-list'),
+    list: () => written.refine((value) => splitCommaList(value).length > 0, 'schema.empty-list'),
   } as const;
   const schema: z.ZodType = Object.hasOwn(checked, kind) ? checked[kind as keyof typeof checked]() : written;
   if (initial !== undefined) return schema.default(kind === 'number' ? plainNumber(String(initial)) : String(initial));

@@ -2,8 +2,8 @@
 // is kept in the plan, in the reading's own unit, and read and compared while the run goes on.
 
 import { AppError } from '../../shared/errors.ts';
-import { UNMET } from '../../shared/unmet.ts';
-import { wordsText, type Language, type Wording } from '../../shared/text.ts';
+import { FAILED_CHECK_PREFIX } from '../../shared/unmet.ts';
+import { wordingToText, type Language, type Wording } from '../../shared/text.ts';
 import { READING_DEFINITIONS } from '../readings/all-readings.ts';
 import {
   exampleValueForUnit,
@@ -120,9 +120,9 @@ export async function evaluateReadingAssertions(
   const results = await Promise.all(tests.map((test) => readTest(test, context)));
   const line = (language: Language): string =>
     results
-      .map(({ ok, words }) => `${ok || (results.length === 1 && !report) ? '' : UNMET}${words[language]}`)
+      .map(({ ok, words }) => `${ok || (results.length === 1 && !report) ? '' : FAILED_CHECK_PREFIX}${words[language]}`)
       .join('\n');
-  return { ok: report || results.every(({ ok }) => ok), text: wordsText({ en: line('en'), ar: line('ar') }) };
+  return { ok: report || results.every(({ ok }) => ok), text: wordingToText({ en: line('en'), ar: line('ar') }) };
 }
 
 /** True if the condition holds now. What is not known does not hold. */

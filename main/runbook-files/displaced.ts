@@ -2,7 +2,7 @@
 // mention of it in other shipped runbooks, which must never call or offer the user's runbook in its place.
 
 import type { RunbookOffer } from '../../shared/model/run.ts';
-import { plainId, shippedId } from '../../shared/runbook-id.ts';
+import { unqualifiedRunbookId, shippedRunbookId } from '../../shared/runbook-id.ts';
 import type { Reading, Runbook, Step } from '../runbook/runbook.ts';
 import type { RunbookFile } from './format.ts';
 import { flattenRunbookSteps } from './placed-steps.ts';
@@ -11,7 +11,7 @@ import { flattenRunbookSteps } from './placed-steps.ts';
 export type OverriddenRunbookIds = ReadonlySet<string>;
 
 const listedId = (id: string, displaced: OverriddenRunbookIds): string =>
-  displaced.has(plainId(id)) ? shippedId(id) : plainId(id);
+  displaced.has(unqualifiedRunbookId(id)) ? shippedRunbookId(id) : unqualifiedRunbookId(id);
 
 export function renameOverriddenRunbooks(
   runbooks: readonly Runbook[],
@@ -50,7 +50,7 @@ export function renameOverriddenIdsInFile(
     ...(manual === undefined || manual === true ? [] : (manual.offers ?? [])),
   ]);
   for (const mention of [renamed, ...mentions]) {
-    const isShipped = origin === 'shipped' || mention.runbook !== plainId(mention.runbook);
+    const isShipped = origin === 'shipped' || mention.runbook !== unqualifiedRunbookId(mention.runbook);
     if (isShipped) mention.runbook = listedId(mention.runbook, displaced);
   }
   return renamed;

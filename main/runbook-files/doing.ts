@@ -3,7 +3,7 @@
 import type { Plan } from '../../shared/model/run.ts';
 import type { Text } from '../../shared/text.ts';
 import { wordingsOf } from '../../shared/text.ts';
-import { plainId } from '../../shared/runbook-id.ts';
+import { unqualifiedRunbookId } from '../../shared/runbook-id.ts';
 import { requireRunbookAvailable } from '../runbook/harm/service-limits.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
 import { compileReadingAssertion } from './conditions.ts';
@@ -167,7 +167,10 @@ export async function planRunbookCall(
   }
   await requireRunbookAvailable(context, runbook);
   const draft = await runbook.plan(context, parsed.data);
-  const words = createTextKeyPrefixer({ textPrefix: `${plainId(call.runbook)}/`, catalogue: runbook.texts.en });
+  const words = createTextKeyPrefixer({
+    textPrefix: `${unqualifiedRunbookId(call.runbook)}/`,
+    catalogue: runbook.texts.en,
+  });
   return {
     does: { kind: 'call', runbook: call.runbook, fromFile: runbook.origin !== 'code', data: draft.data },
     changes: draft.changes.map(({ where, now, after }) => ({ where, now: words(now), after: words(after) })),

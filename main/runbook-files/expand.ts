@@ -4,7 +4,7 @@
 import { formatAddress } from '../../shared/address.ts';
 import { shardsOf, type RedisNode } from '../../shared/model/redis.ts';
 import type { Plan, PlannedCommand } from '../../shared/model/run.ts';
-import { wordsOf } from '../../shared/name-patterns.ts';
+import { splitCommaList } from '../../shared/name-patterns.ts';
 import type { Text } from '../../shared/text.ts';
 import { mongoReading, redisReading } from '../readings/shared-reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
@@ -153,7 +153,7 @@ async function loopRounds(
 ): Promise<readonly TemplateValues[]> {
   const rounds =
     loop.nodes === undefined
-      ? wordsOf(parameters[loop.parameter ?? ''] ?? '').map((value) => ({ ...parameters, [loop.as]: value }))
+      ? splitCommaList(parameters[loop.parameter ?? ''] ?? '').map((value) => ({ ...parameters, [loop.as]: value }))
       : (await nodesOf(loop.nodes, context)).map((node) => ({
           ...parameters,
           [loop.as]: formatAddress(node),

@@ -8,7 +8,7 @@ import type { Reading } from '../runbook/runbook.ts';
 import type { CompiledHttpStep } from './plan-data.ts';
 import { fillTemplate, placeholdersIn, type TemplateValues } from './wording.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
-import { joinedWords, type Wording, wordsText } from '../../shared/text.ts';
+import { joinWordings, type Wording, wordingToText } from '../../shared/text.ts';
 
 /** Asks once. A server that cannot be reached is a reading that does not hold, with the reason. */
 export async function runHttpStep(http: CompiledHttpStep, signal: AbortSignal): Promise<Reading> {
@@ -18,12 +18,12 @@ export async function runHttpStep(http: CompiledHttpStep, signal: AbortSignal): 
     const answer = await sendHttp({ url, method, body, timeoutMs, caFile, signal, allowLinkLocal: true });
     const fault = faultOf(http, answer);
     const answered = errorPart('http.answered', { ...asked(http), status: answer.status, tookMs: answer.tookMs });
-    return { ok: fault === null, text: wordsText(fault ? joinedWords([answered, fault]) : answered) };
+    return { ok: fault === null, text: wordingToText(fault ? joinWordings([answered, fault]) : answered) };
   } catch (error) {
     signal.throwIfAborted();
     return {
       ok: false,
-      text: wordsText(errorPart('http.failed', { ...asked(http), reason: httpFailureReason(error) })),
+      text: wordingToText(errorPart('http.failed', { ...asked(http), reason: httpFailureReason(error) })),
     };
   }
 }

@@ -9,12 +9,12 @@ import { quoteShellCommand } from '../kit/process/shell-words.ts';
 import { effectiveStepConditions, flattenRunbookSteps, type FlattenedRunbookStep } from './placed-steps.ts';
 import { resolveRunbookFiles, type RunbookSourceFile } from './resolve-files.ts';
 import { stepGuidanceOf, toBilingualWording } from './wording.ts';
-import { wordsText } from '../../shared/text.ts';
+import { wordingToText } from '../../shared/text.ts';
 
 function previewStep(placed: FlattenedRunbookStep): PreviewStep {
   const { step, phase, loop } = placed;
   const { manual, commands = [] } = step;
-  const words = (given: BilingualMarkdown) => wordsText(toBilingualWording(given));
+  const words = (given: BilingualMarkdown) => wordingToText(toBilingualWording(given));
   const offers = manual === undefined || manual === true ? [] : (manual.offers ?? []);
   return {
     id: step.id,
@@ -24,7 +24,9 @@ function previewStep(placed: FlattenedRunbookStep): PreviewStep {
     guide: stepGuidanceOf(step, words),
     commands: commands.map(({ where = '', command }) => ({ where, command })),
     answers:
-      manual === undefined ? [] : manualStepAnswers(manual).map((each) => ({ ...each, label: wordsText(each.label) })),
+      manual === undefined
+        ? []
+        : manualStepAnswers(manual).map((each) => ({ ...each, label: wordingToText(each.label) })),
     offers: offers.map((offer) => ({ runbookId: offer.runbook, parameters: offer.with ?? {} })),
     does: doesOf(step),
     forEach: loop === null ? null : (loop.source.nodes ?? loop.source.parameter ?? null),

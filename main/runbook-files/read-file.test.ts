@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { describe, test } from 'node:test';
-import { runbookTemplate, TEMPLATE_NAMES } from '../../shared/runbook-templates.ts';
+import { runbookTemplate, RUNBOOK_TEMPLATE_NAMES } from '../../shared/runbook-templates.ts';
 import { REMEDY_RUNBOOKS } from '../fleet/areas/remedies.ts';
 import { parseQuantity } from '../readings/reading.ts';
 import { builtInRunbooks } from '../runbooks/index.ts';
@@ -51,7 +51,7 @@ test('every shipped file and every template is without faults, and is named afte
     assert.deepEqual(problems, [], fileName);
     assert.equal(fileName, `${id}.yaml`);
   }
-  for (const name of TEMPLATE_NAMES) assert.deepEqual(faults(runbookTemplate(name, 'own.first')), [], name);
+  for (const name of RUNBOOK_TEMPLATE_NAMES) assert.deepEqual(faults(runbookTemplate(name, 'own.first')), [], name);
 });
 
 test('the runbook that leads out of a problem is there, and takes what it is given', async () => {

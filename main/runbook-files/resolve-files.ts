@@ -3,7 +3,7 @@
 
 import { AppError } from '../../shared/errors.ts';
 import type { RunbookInfo } from '../../shared/model/run.ts';
-import { findRunbook, plainId, shippedId } from '../../shared/runbook-id.ts';
+import { findRunbook, unqualifiedRunbookId, shippedRunbookId } from '../../shared/runbook-id.ts';
 import { isReservedRunbookId } from '../runbook/records/earlier-releases.ts';
 import type { Runbook } from '../runbook/runbook.ts';
 import { calledRunbookIds, compileRunbookFile, toParameterField } from './compile.ts';
@@ -60,8 +60,8 @@ export function resolveRunbookFiles(
   }
   const shipped = [...listed].filter(([, { origin }]) => origin !== 'own');
   const known = {
-    shipped: new Map(shipped.map(([id, runbook]) => [plainId(id), runbook])),
-    own: new Map([...listed, ...shipped.map(([id, runbook]) => [shippedId(id), runbook] as const)]),
+    shipped: new Map(shipped.map(([id, runbook]) => [unqualifiedRunbookId(id), runbook])),
+    own: new Map([...listed, ...shipped.map(([id, runbook]) => [shippedRunbookId(id), runbook] as const)]),
   };
   const find = (id: string): Runbook | undefined => compiled.get(id) ?? findRunbook([...compiled.values()], id);
   const resolved = sources.map((source, index): ResolvedRunbookFile => {

@@ -2,10 +2,10 @@
 // The steps of a called runbook become steps of the calling one: ids, records, measures and keys of words get a prefix, so that two calls
 // of one runbook never see each other's memory. What the steps do and how they are observed stays their own.
 
-import { UNMET } from '../../shared/unmet.ts';
-import { type Catalogue, inBoth, type Language, say, type Text, wordsText } from '../../shared/text.ts';
+import { FAILED_CHECK_PREFIX } from '../../shared/unmet.ts';
+import { type Catalogue, inBothLanguages, type Language, say, type Text, wordingToText } from '../../shared/text.ts';
 import type { Wording } from '../../shared/text.ts';
-import { plainId, shippedId } from '../../shared/runbook-id.ts';
+import { unqualifiedRunbookId, shippedRunbookId } from '../../shared/runbook-id.ts';
 import type { ActStep, Reading, Runbook, Step, StepContext } from '../runbook/runbook.ts';
 import { conditionHolds, evaluateReadingAssertions } from './conditions.ts';
 import { runHttpStep } from './http-request.ts';
@@ -41,7 +41,7 @@ function stepOf(data: CompiledStep, find: FindRunbook): readonly Step[] {
       ];
     }
     case 'manual': {
-      const answers = does.answers.map((answer) => ({ ...answer, label: wordsText(answer.label) }));
+      const answers = does.answers.map((answer) => ({ ...answer, label: wordingToText(answer.label) }));
       return [{ ...base, kind: 'manual', answers, offers: does.offers }];
     }
     case 'http':
@@ -58,11 +58,11 @@ function stepOf(data: CompiledStep, find: FindRunbook): readonly Step[] {
 function baseOf(
   data: CompiledStep,
 ): Pick<Step, 'id' | 'title' | 'phase' | 'guide' | 'commands' | 'limitMs' | 'outside' | 'when'> {
-  const guide = Object.entries(data.guide).map(([name, words]: [string, Wording]) => [name, wordsText(words)]);
+  const guide = Object.entries(data.guide).map(([name, words]: [string, Wording]) => [name, wordingToText(words)]);
   return {
     id: data.id,
-    title: wordsText(data.title),
-    ...(data.phase ? { phase: wordsText(data.phase) } : {}),
+    title: wordingToText(data.title),
+    ...(data.phase ? { phase: wordingToText(data.phase) } : {}),
     ...(guide.length > 0 ? { guide: Object.fromEntries(guide) } : {}),
     ...(data.commands.length > 0 ? { commands: data.commands } : {}),
     ...(data.does.kind === 'http' || data.does.kind === 'command' ? { outside: true } : {}),
@@ -91,7 +91,7 @@ function readStep(
   data: CompiledStep,
   read: (
     context: Parameters<Extract<Step, { kind: 'check' }>['read']>[0],
-  ) => Promise<{ ok: boolean; text: ReturnType<typeof wordsText> }>,
+  ) => Promise<{ ok: boolean; text: ReturnType<typeof wordingToText> }>,
 ): Step {
   if (data.later) return { ...baseOf(data), kind: 'verify', ...ONE_LOOK, read };
   return {
@@ -112,7 +112,10 @@ function httpStep(data: CompiledStep, { http, polling, report, changes, repeatab
   const read = async (context: { readonly signal: AbortSignal }) => {
     const reading = await runHttpStep(http, context.signal);
     if (!report || reading.ok) return reading;
-    return { ok: true, text: wordsText(inBoth((language) => UNMET + say({}, reading.text, language))) };
+    return {
+      ok: true,
+      text: wordingToText(inBothLanguages((language) => FAILED_CHECK_PREFIX + say({}, reading.text, language))),
+    };
   };
   if (polling) return { ...baseOf(data), kind: 'verify', timeoutMs: polling.withinMs, pollMs: polling.everyMs, read };
   if (!changes) return readStep(data, read);
@@ -133,7 +136,7 @@ function commandStep(data: CompiledStep, does: Doings<'command'>): Step {
   const words = (fault: Wording | null, output: string) => {
     const wordsIn = (language: Language): string =>
       [fault === null ? line : `${line}: ${fault[language]}`, output].filter(Boolean).join('\n');
-    return wordsText({ en: wordsIn('en'), ar: wordsIn('ar') });
+    return wordingToText({ en: wordsIn('en'), ar: wordsIn('ar') });
   };
   if (polling) {
     const read = async (context: StepContext) => {
@@ -203,7 +206,7 @@ export function calledRunbook(
   { runbook: id, fromFile }: Pick<Doings<'call'>, 'runbook' | 'fromFile'>,
   find: FindRunbook,
 ): ReturnType<FindRunbook> {
-  if (!fromFile) return find(shippedId(id));
+  if (!fromFile) return find(shippedRunbookId(id));
   const found = find(id);
   return found?.origin === 'code' ? undefined : found;
 }
@@ -221,9 +224,9 @@ function callSteps(
   const { phase, when, guide } = baseOf(data);
   return inlineSteps(steps, {
     prefix: `${data.id}.`,
-    textPrefix: `${plainId(id)}/`,
+    textPrefix: `${unqualifiedRunbookId(id)}/`,
     catalogue: called?.texts.en ?? {},
-    base: { phase: phase ?? wordsText(data.title), ...(when ? { when } : {}) },
+    base: { phase: phase ?? wordingToText(data.title), ...(when ? { when } : {}) },
     firstGuide: guide,
     later: data.later,
   });

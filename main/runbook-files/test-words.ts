@@ -1,7 +1,14 @@
 // What a test of a reading says, in both languages: the reading, its value, and what it should have been.
 
 import { RECORDED } from '../../shared/readings/recorded.ts';
-import { isolate, say, type Catalogue, type Language, type TextValue, type Wording } from '../../shared/text.ts';
+import {
+  bidiIsolate,
+  say,
+  type Catalogue,
+  type Language,
+  type TextPlaceholderValue,
+  type Wording,
+} from '../../shared/text.ts';
 import { sayServer } from '../../shared/texts/say-server.ts';
 import type { ReadingDetailLine, ReadingDefinition, ReadingValue } from '../readings/reading.ts';
 import readingsAr from '../readings/ar.json' with { type: 'json' };
@@ -21,7 +28,7 @@ export function describeAssertionResult(
   ok: boolean,
 ): Wording {
   const wordsIn = (language: Language): string => {
-    const tell = (key: keyof typeof en, values: Readonly<Record<string, TextValue>> = {}): string =>
+    const tell = (key: keyof typeof en, values: Readonly<Record<string, TextPlaceholderValue>> = {}): string =>
       say(WORDS[language], { key, values }, language);
     const valueOf = (value: AssertionValue): string =>
       ownWord(definition.name, value, language) ?? formatValue(value, definition.as, language);
@@ -50,11 +57,11 @@ function figureName(figure: string, language: Language): string {
 }
 
 function lineWords(line: ReadingDetailLine, language: Language): string {
-  return typeof line === 'string' ? isolate(line, language) : line[language];
+  return typeof line === 'string' ? bidiIsolate(line, language) : line[language];
 }
 
 function formatValue(value: AssertionValue, as: ReadingDefinition['as'], language: Language): string {
-  if (typeof value === 'string') return isolate(value, language);
+  if (typeof value === 'string') return bidiIsolate(value, language);
   if (value >= Number.MAX_SAFE_INTEGER) return '∞';
   return say({}, { key: `value.${as}`, values: { value } }, language);
 }

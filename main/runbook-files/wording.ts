@@ -3,7 +3,7 @@
 // Places like `{server}` or `{node.host}` are filled in here. A value is never searched for places, split, or read by a shell.
 // `{{name}}` stands for braces that are meant.
 
-import { isolate } from '../../shared/text.ts';
+import { bidiIsolate } from '../../shared/text.ts';
 import type { Wording } from '../../shared/text.ts';
 import type { RunbookFileStep, BilingualMarkdown } from './format.ts';
 import { appError } from '../kit/app-error.ts';
@@ -18,7 +18,7 @@ const FIGURE = /\d[\d.,]* (?:%|ms|s|min|h|[KMGT]?B)(?!\w)/g;
 
 /** `100 ms` in an Arabic sentence would be shown as `ms 100`. */
 function isolateFigures(arabic: string): string {
-  return arabic.replaceAll(FIGURE, (figure) => isolate(figure, 'ar'));
+  return arabic.replaceAll(FIGURE, (figure) => bidiIsolate(figure, 'ar'));
 }
 
 /** `code` is shown from left to right and copied. */
@@ -29,7 +29,7 @@ function besideCode(words: string, change: (part: string) => string, changeCode 
 
 /** Values in Arabic are isolated, but for those in `code`. */
 export function fillWordingTemplate({ en, ar }: Wording, values: TemplateValues): Wording {
-  const isolated = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, isolate(value, 'ar')]));
+  const isolated = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, bidiIsolate(value, 'ar')]));
   return {
     en: fillTemplate(en, values),
     ar: besideCode(

@@ -3,7 +3,15 @@
 
 import { AppError, isCancelled, type ErrorData } from '../../shared/errors.ts';
 import type { Aftermath, RunStatus } from '../../shared/model/run.ts';
-import { inBoth, joinedWords, say, text, wordsText, type Language, type Wording } from '../../shared/text.ts';
+import {
+  inBothLanguages,
+  joinWordings,
+  say,
+  text,
+  wordingToText,
+  type Language,
+  type Wording,
+} from '../../shared/text.ts';
 import { describeRunAftermath, startRunHarmCheck } from './harm/around-run.ts';
 import type { HarmCheck } from './harm/harm-check.ts';
 import type { StepCompletionVerdict } from './records/journal.ts';
@@ -38,7 +46,7 @@ export async function runSteps(execution: RunExecutionContext): Promise<RunOutco
   const noted = await harm.noted().catch((error: unknown) => void execution.report(error));
   if (noted?.length) {
     const rest = aftermath ?? { harm: [], rollback: [], now: [] };
-    return { ...outcome, aftermath: { ...rest, byOthers: noted.map(wordsText) } };
+    return { ...outcome, aftermath: { ...rest, byOthers: noted.map(wordingToText) } };
   }
   return aftermath === null ? outcome : { ...outcome, aftermath };
 }
@@ -68,7 +76,7 @@ async function runChecked(
     if (found.length > 0)
       return {
         status: 'incomplete',
-        error: appError('conflict', 'harm.done', { harm: joinedWords(found) }, { retryable: false }).toData(),
+        error: appError('conflict', 'harm.done', { harm: joinWordings(found) }, { retryable: false }).toData(),
       };
     if (!isFinished) return { status: 'incomplete', error: appError('cancelled', 'harm.cut-short').toData() };
     const isComplete = Object.keys(view.record().state.missing).length === 0;
@@ -120,9 +128,9 @@ async function writeFailure(execution: RunExecutionContext, step: Step, cancelle
 function withLeftovers(error: AppError | null, leftovers: readonly Wording[]): ErrorData | null {
   if (leftovers.length === 0) return error?.toData() ?? null;
   const base = error ?? appError('cancelled', 'runbook.run-cancelled');
-  const left = errorPart('runbook.not-cleaned-up', { leftovers: joinedWords(leftovers) });
-  const hint = inBoth((language) => `${localiseError(base, language).hint ?? ''} ${left[language]}`.trim());
-  return { ...base.toData(), hint: hint.en, hintText: wordsText(hint) };
+  const left = errorPart('runbook.not-cleaned-up', { leftovers: joinWordings(leftovers) });
+  const hint = inBothLanguages((language) => `${localiseError(base, language).hint ?? ''} ${left[language]}`.trim());
+  return { ...base.toData(), hint: hint.en, hintText: wordingToText(hint) };
 }
 
 /** The signal's reason when the console closes while the run waits for people. */
@@ -173,7 +181,7 @@ async function cleanUp(execution: RunExecutionContext): Promise<readonly Wording
       const said = errorWording(error);
       const titleIn = (language: Language): string =>
         say(runbook.texts[language] ?? runbook.texts.en, step.title, language);
-      failures.push(inBoth((language) => `${titleIn(language)}: ${said[language]}`));
+      failures.push(inBothLanguages((language) => `${titleIn(language)}: ${said[language]}`));
     }
     await write({ type: 'cleaned', step: id, error: error?.toData() ?? null }).catch(report);
   }
@@ -184,7 +192,7 @@ async function cleanUp(execution: RunExecutionContext): Promise<readonly Wording
 export async function undoSteps(execution: RunExecutionContext): Promise<RunOutcome> {
   const leftovers = await cleanUp(execution);
   if (leftovers.length === 0) return { status: 'cancelled', error: null };
-  const error = appError('internal', 'runbook.not-cleaned-up', { leftovers: joinedWords(leftovers) });
+  const error = appError('internal', 'runbook.not-cleaned-up', { leftovers: joinWordings(leftovers) });
   return { status: 'failed', error: error.toData() };
 }
 

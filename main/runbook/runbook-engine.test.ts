@@ -23,7 +23,7 @@ import { systemClock } from '../kit/system-clock.ts';
 import type { OpenLeasedRun } from '../lease/lease.ts';
 import type { RunbookEngine } from './runbook-engine.ts';
 import type { RunbookContext } from './runbook.ts';
-import { differencesIn } from '../../shared/plan-differences.ts';
+import { planDifferencesInError } from '../../shared/plan-differences.ts';
 
 test('a run is planned, acts, verifies, is journalled and audited', () =>
   engineBench(async ({ folder, server, engine }) => {
@@ -128,8 +128,10 @@ test('when the servers changed since the plan, the start is refused and says wha
     await writeFile(server, 'other');
     await assert.rejects(startRun(engine, 'x', { planHash }), (error: AppError) => {
       assert.equal(error.code, 'conflict');
-      assert.deepEqual(differencesIn(error.details, 'en'), ['file is now it says other and will be it says x.']);
-      assert.match(differencesIn(error.details, 'ar').join(), /الآن/);
+      assert.deepEqual(planDifferencesInError(error.details, 'en'), [
+        'file is now it says other and will be it says x.',
+      ]);
+      assert.match(planDifferencesInError(error.details, 'ar').join(), /الآن/);
       return true;
     });
     await assert.rejects(startRun(engine, 'x', { planHash: 'a hash from elsewhere' }), {

@@ -2,7 +2,7 @@
 // does the run begin. A run that is refused leaves no journal.
 
 import type { Plan } from '../../shared/model/run.ts';
-import { DETAIL, differenceSentence, planDifferences } from '../../shared/plan-differences.ts';
+import { PLAN_DIFF_DETAIL_KEYS, describePlanDifference, planDifferences } from '../../shared/plan-differences.ts';
 import { type Language, say, type Text, type Wording } from '../../shared/text.ts';
 import { ownProcessIdentity } from '../kit/process/process-identity.ts';
 import { newTimestampedId } from '../kit/files/timed-id.ts';
@@ -140,9 +140,12 @@ function requireSamePlan(confirmedHash: string, plan: Plan, before: Plan | undef
   const wordsIn = (language: Language) => (said: Text) => say(texts[language] ?? texts.en, said, language);
   const linesIn = (language: Language): string =>
     differences
-      .map((each) => differenceSentence(each, wordsIn(language), (said) => sayServer(said, language)))
+      .map((each) => describePlanDifference(each, wordsIn(language), (said) => sayServer(said, language)))
       .join('\n');
-  const details = differences.length === 0 ? {} : { [DETAIL.en]: linesIn('en'), [DETAIL.ar]: linesIn('ar') };
+  const details =
+    differences.length === 0
+      ? {}
+      : { [PLAN_DIFF_DETAIL_KEYS.en]: linesIn('en'), [PLAN_DIFF_DETAIL_KEYS.ar]: linesIn('ar') };
   if (!plan.blocked) {
     throw appError('conflict', 'runbook.servers-no-longer-they-were', {}, { details });
   }

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { CARRIED_WORDS, say } from '../../shared/text.ts';
+import { PASSTHROUGH_TEXT_TEMPLATES, say } from '../../shared/text.ts';
 import { placesOf } from '../../test/fixtures/places.ts';
 import { builtInRunbooks } from './index.ts';
 import { failedCheckResult } from './parts.ts';
@@ -35,7 +35,7 @@ test('the parts that every runbook may use need no words of the runbook', () => 
   assert.equal(say({}, failedCheckResult('nothing listens').text), 'nothing listens');
   const keys = keysIn(readFileSync(new URL('parts.ts', import.meta.url), 'utf8'));
   assert.deepEqual(
-    [...keys].filter((key) => !Object.hasOwn(CARRIED_WORDS.en, key)),
+    [...keys].filter((key) => !Object.hasOwn(PASSTHROUGH_TEXT_TEMPLATES.en, key)),
     [],
   );
 });
@@ -55,7 +55,7 @@ for (const runbook of builtInRunbooks) {
       ...(choices ?? []).map((choice) => choice.label.key),
     ]);
     const missing = ['title', 'summary', ...fields, ...literalKeys(runbook.id)].filter(
-      (key) => !Object.hasOwn({ ...CARRIED_WORDS.en, ...en }, key),
+      (key) => !Object.hasOwn({ ...PASSTHROUGH_TEXT_TEMPLATES.en, ...en }, key),
     );
     assert.deepEqual(missing, []);
     assert.doesNotMatch(en['wayBack'] ?? '', /Cancel at any time/, 'it is still shown when the run is over');

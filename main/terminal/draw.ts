@@ -2,7 +2,7 @@
 
 import arabic from '../../shared/views/ar.json' with { type: 'json' };
 import english from '../../shared/views/en.json' with { type: 'json' };
-import { CARRIED_WORDS, isolate, say as sayIn, type Language, type Text } from '../../shared/text.ts';
+import { PASSTHROUGH_TEXT_TEMPLATES, bidiIsolate, say as sayIn, type Language, type Text } from '../../shared/text.ts';
 import {
   cellOf,
   isFigure,
@@ -22,8 +22,8 @@ import { styleTerminalText, type TerminalStyle } from './printer.ts';
 import { formatSection, formatTable } from './table.ts';
 
 const WORDS = {
-  en: { ...CARRIED_WORDS.en, ...SERVER_TEXTS.en, ...english },
-  ar: { ...CARRIED_WORDS.ar, ...SERVER_TEXTS.ar, ...arabic },
+  en: { ...PASSTHROUGH_TEXT_TEMPLATES.en, ...SERVER_TEXTS.en, ...english },
+  ar: { ...PASSTHROUGH_TEXT_TEMPLATES.ar, ...SERVER_TEXTS.ar, ...arabic },
 };
 
 const STYLES: Readonly<Record<Tone, TerminalStyle>> = {
@@ -61,7 +61,7 @@ export function createTerminalRenderer(language: Language): TerminalRenderer {
     return sayIn(WORDS[language], { key, values: Object.fromEntries(safe) }, language);
   };
   /** In Arabic, what stands side by side in a line would change places. */
-  const apart = (words: string): string => (/^\u2068[^\u2068]*$/.test(words) ? words : isolate(words, language));
+  const apart = (words: string): string => (/^\u2068[^\u2068]*$/.test(words) ? words : bidiIsolate(words, language));
   const cell = (shown: Cell): string => {
     const words = apart(wordsOf(shown, say));
     return shown.tone === undefined ? words : styleTerminalText(STYLES[shown.tone], words);
@@ -71,7 +71,7 @@ export function createTerminalRenderer(language: Language): TerminalRenderer {
     say,
     cell,
     health: (health, word = viewText(`health.${health}`)) => cell({ value: word, tone: toneOf(health) }),
-    command: (words) => styleTerminalText('dim', `  ${isolate(`→ marsad ${words}`, language)}`),
+    command: (words) => styleTerminalText('dim', `  ${bidiIsolate(`→ marsad ${words}`, language)}`),
     table: (columns, rows) =>
       formatTable(
         columns.map((column) => ({

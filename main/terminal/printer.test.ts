@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { test, type TestContext } from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
 import { AppError } from '../../shared/errors.ts';
-import { wordsText } from '../../shared/text.ts';
+import { wordingToText } from '../../shared/text.ts';
 import { notConnected } from '../../shared/wire/wire.ts';
 import { appError, localiseError } from '../kit/app-error.ts';
 import { createTerminalRenderer } from './draw.ts';
@@ -99,7 +99,7 @@ test('an error of the page’s way to the engine brings its Arabic along', () =>
 });
 
 test('a finished Arabic sentence keeps its isolates unseen, and still moves no cursor', () => {
-  const said = createTerminalRenderer('ar').say(wordsText({ en: '', ar: 'الدرجة \u20684.5\u2069\u001B[2J' }));
+  const said = createTerminalRenderer('ar').say(wordingToText({ en: '', ar: 'الدرجة \u20684.5\u2069\u001B[2J' }));
   assert.equal(said, 'الدرجة \u20684.5\u2069\\u001b[2J');
 });
 

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { RunbookInfo } from '../../shared/model/run.ts';
-import { say, type Catalogue, type KeyOf, type Language, type Text } from '../../shared/text.ts';
+import { say, type Catalogue, type TranslationKeyOf, type Language, type Text } from '../../shared/text.ts';
 import { localiseError, type ErrorMessageAndHint } from '../kit/app-error.ts';
 import { escapeForTerminal, escapeMessageForTerminal } from './printable.ts';
 import { readUserFile } from '../kit/files/user-file.ts';
@@ -33,7 +33,7 @@ export async function readLanguageSetting(settingsFolder: string): Promise<Langu
 export function terminalWords<Words extends Catalogue>(
   en: Words,
   ar: Catalogue,
-): (key: KeyOf<Words>, values?: Text['values']) => string {
+): (key: TranslationKeyOf<Words>, values?: Text['values']) => string {
   return (key, values = {}) => {
     const safe = Object.entries(values).map(([name, value]) => [
       name,

@@ -5,8 +5,8 @@ import {
   formatDuration,
   formatNumber as numberWords,
   formatRate as rateWords,
-  isolate,
-  type Manner,
+  bidiIsolate,
+  type TextFormatOptions,
 } from '../../shared/text.ts';
 import { uiStore } from '../stores/ui-store.ts';
 
@@ -24,7 +24,7 @@ function locale(): string {
 const THIN_SPACE = '\u202f';
 
 /** How texts are said on a screen. */
-export const SCREEN_FORMAT_OPTIONS: Manner = {
+export const SCREEN_FORMAT_OPTIONS: TextFormatOptions = {
   groupMark: THIN_SPACE,
   when: formatTimeOrDateTime,
   zoned: formatZonedTime,
@@ -49,7 +49,7 @@ export function formatLocalisedDuration(ms: number): string {
 
 /** A figure and its unit stay in this order among words that run from right to left. */
 function figure(words: string): string {
-  return isolate(words, uiStore.getState().language);
+  return bidiIsolate(words, uiStore.getState().language);
 }
 
 /** Several things in one line, parted as the reader's language does. */

@@ -2,12 +2,12 @@
 // shared/views. English is bundled, Arabic is a lazy chunk; what is missing in it is said in English.
 
 import {
-  CARRIED_WORDS,
+  PASSTHROUGH_TEXT_TEMPLATES,
   type Catalogue,
-  type KeyOf,
+  type TranslationKeyOf,
   type Language,
   say,
-  templateOf,
+  findTextTemplate,
   type Text,
   type Wording,
 } from '../../shared/text.ts';
@@ -37,14 +37,14 @@ export async function setUiLanguage(language: Language): Promise<void> {
   if (language === 'ar' && !engineTexts.ar) {
     const { ARABIC, ENGINE_ARABIC, ERRORS_ARABIC } = await import('./arabic.ts');
     arabic = ARABIC;
-    errorsArabic = { ...CARRIED_WORDS.ar, ...ERRORS_ARABIC }; // an error may also bring its words along
+    errorsArabic = { ...PASSTHROUGH_TEXT_TEMPLATES.ar, ...ERRORS_ARABIC }; // an error may also bring its words along
     engineTexts.ar = ENGINE_ARABIC;
   }
   rememberLanguage(language);
 }
 
 /** Says one text of a scope in the reader's language. A key that is not there does not compile. */
-export type UiTranslator<Words> = (key: KeyOf<Words>, values?: Text['values']) => string;
+export type UiTranslator<Words> = (key: TranslationKeyOf<Words>, values?: Text['values']) => string;
 
 const speakers = new Map<string, UiTranslator<Catalogue>>();
 
@@ -70,8 +70,8 @@ export function getUiTranslator<Words extends Catalogue>(english: Words): UiTran
 export function sayText(text: Text, own: Readonly<Partial<Record<Language, Catalogue>>> = engineTexts): string {
   const { language } = uiStore.getState();
   const has = (words: Catalogue | undefined, spoken: Language): words is Catalogue =>
-    words !== undefined && templateOf(words, text.key, text.values ?? {}, spoken) !== undefined;
-  for (const texts of [own, engineTexts, CARRIED_WORDS]) {
+    words !== undefined && findTextTemplate(words, text.key, text.values ?? {}, spoken) !== undefined;
+  for (const texts of [own, engineTexts, PASSTHROUGH_TEXT_TEMPLATES]) {
     if (has(texts[language], language)) return say(texts[language], text, language, SCREEN_FORMAT_OPTIONS);
     // A language that lacks these words: English, and no other direction around its values.
     if (has(texts.en, 'en')) return say(texts.en, text, 'en', SCREEN_FORMAT_OPTIONS);

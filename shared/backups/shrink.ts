@@ -4,7 +4,7 @@
 // previous set alone would miss a slow decline, and would call the second empty night normal.
 
 import { newestFirst, type BackupSet } from '../model/backup.ts';
-import { countSlots, formatRanges, SLOT_COUNT } from '../slots.ts';
+import { countSlots, formatSlotRanges, SLOT_COUNT } from '../slots.ts';
 import { DATABASE_KINDS, type SetSizes, type ShardSize, type Shrink, type DatabaseKind } from './marks.ts';
 
 /** A figure may fall to this share of what it was. Keys with a TTL come and go by themselves, so they may fall further. */
@@ -176,7 +176,7 @@ function emptyNewShards({ sizes, redis }: BackupSet, peaks: ReadonlyMap<string, 
   const total = peaks.get('redis/total/');
   if (total === undefined) return [];
   return (sizes?.shards ?? []).flatMap(({ ranges, keys }) => {
-    const name = formatRanges(ranges);
+    const name = formatSlotRanges(ranges);
     const value = Math.round((total.value * countSlots(ranges)) / SLOT_COUNT);
     const expected: Peak = { ...total, of: 'shard', name, value };
     const isLost = keys === 0 && !peaks.has(`redis/shard/${name}`) && total.value - redis!.keys >= value / 2;
@@ -216,7 +216,7 @@ function figuresOf({ mongo, redis, sizes }: BackupSet, database: DatabaseKind): 
     figure('database', keys - keysElsewhere, Math.min(1, keysWithTtl / Math.max(1, keys - keysElsewhere)), '0'),
     figure('other-databases', keysElsewhere, Math.min(1, keysWithTtl / Math.max(1, keysElsewhere))),
     ...sizes.shards.map((shard) =>
-      figure('shard', shard.keys, shard.keysWithTtl / Math.max(1, shard.keys), formatRanges(shard.ranges)),
+      figure('shard', shard.keys, shard.keysWithTtl / Math.max(1, shard.keys), formatSlotRanges(shard.ranges)),
     ),
   ];
 }

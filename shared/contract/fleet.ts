@@ -8,7 +8,7 @@ import type { ExportedDocument } from '../model/run.ts';
 import type { Text } from '../text.ts';
 import type { ErrorData } from '../errors.ts';
 import { CHARTS } from '../readings/reading.ts';
-import { SLOT_WEIGHTS } from '../slots.ts';
+import { SLOT_WEIGHT_METRICS } from '../slots.ts';
 
 export interface ProfileRow {
   readonly profile: Profile;
@@ -164,7 +164,10 @@ export const fleetContract = {
     }),
     HISTORY_TABLES,
   ),
-  'redis.slotWeights': call<SlotWeights>()('read', z.strictObject({ profileId: z.string(), by: z.enum(SLOT_WEIGHTS) })),
+  'redis.slotWeights': call<SlotWeights>()(
+    'read',
+    z.strictObject({ profileId: z.string(), by: z.enum(SLOT_WEIGHT_METRICS) }),
+  ),
   'redis.slotKeys': call<SlotKeys>()(
     'read',
     z.strictObject({

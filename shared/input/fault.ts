@@ -1,12 +1,12 @@
 // What is wrong with something that a person wrote, in both languages, so that the page and the command line say the same.
 
-import { wordingsOf, type KeyOf, type Text, type Wording } from '../text.ts';
+import { wordingsOf, type TranslationKeyOf, type Text, type Wording } from '../text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const words = wordingsOf(en, ar);
 
-export type FaultKind = KeyOf<typeof en>;
+export type FaultKind = TranslationKeyOf<typeof en>;
 
 /** Lines and columns count from 1. */
 export interface TextPosition {

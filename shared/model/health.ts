@@ -1,6 +1,6 @@
 // One health grammar for everything that can be well or unwell.
 
-import { oncePer } from '../once-per.ts';
+import { memoiseByObject } from '../once-per.ts';
 import type { Text } from '../text.ts';
 import { rowsIn } from '../wire/table.ts';
 
@@ -24,7 +24,7 @@ export function isPresent({ presence }: { readonly presence: string }): boolean 
 }
 
 /** Every rule and every screen asks for them: they are found once for each table. */
-export const presentIn = oncePer((rows: Readonly<Record<string, { readonly presence: string }>>) =>
+export const presentIn = memoiseByObject((rows: Readonly<Record<string, { readonly presence: string }>>) =>
   rowsIn(rows).filter(isPresent),
 ) as <Row extends { readonly presence: string }>(rows: Readonly<Record<string, Row>>) => readonly Row[];
 

@@ -1,7 +1,7 @@
 // What a Redis Cluster (or a standalone server) is, as the console shows it. Nodes are known by node id, never by host.
 
 import type { ErrorCode } from '../errors.ts';
-import { oncePer } from '../once-per.ts';
+import { memoiseByObject } from '../once-per.ts';
 import { FAILOVER_LAG_BYTES, FAILOVER_LAG_MS } from '../readings/reading.ts';
 import { REDIS_READINGS, type RedisFigure, type RedisFigures } from '../readings/redis.ts';
 import type { SlotRange } from '../slots.ts';
@@ -311,7 +311,7 @@ export function shardsInUse({
   return led.length > 0 ? led : shards;
 }
 
-export const shardsOf = oncePer((nodes: Readonly<Record<string, RedisNode>>): readonly Shard[] => {
+export const shardsOf = memoiseByObject((nodes: Readonly<Record<string, RedisNode>>): readonly Shard[] => {
   const numbered: RedisNode[] = [];
   const others: RedisNode[] = [];
   const replicas = new Map<string, RedisNode[]>();

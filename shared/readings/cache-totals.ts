@@ -4,7 +4,7 @@
 import { presentIn } from '../model/health.ts';
 import type { FleetState } from '../model/fleet.ts';
 import { columnOf, holdsKeys, isOutsideCluster, type FiguresRow, type RedisNode } from '../model/redis.ts';
-import { oncePer } from '../once-per.ts';
+import { memoiseByObject } from '../once-per.ts';
 import { rowsIn } from '../wire/table.ts';
 import { shareOf } from './reading.ts';
 import type { RedisFigure } from './redis.ts';
@@ -77,7 +77,7 @@ function hitRatioOf({ redisFigures }: View): number | null {
 }
 
 /** Each server's ratio of the last minute is weighed by how much was asked of it. Where that is not known, all count alike. */
-const lookupsIn = oncePer((figures: View['redisFigures']) => {
+const lookupsIn = memoiseByObject((figures: View['redisFigures']) => {
   let [perSecond, weighed, weight, ratios, servers, leftOutMs] = [0, 0, 0, 0, 0, 0];
   const [ofLookups, ofLeftOut] = [columnOf('lookupsPerSecond'), columnOf('leftOutMs')];
   const [ofRatio, ofHits, ofMisses] = [columnOf('hitRatio'), columnOf('hitsPerSecond'), columnOf('missesPerSecond')];
@@ -96,7 +96,7 @@ const lookupsIn = oncePer((figures: View['redisFigures']) => {
 });
 
 /** Outside a cluster a replica has all keys, too: it stands in for a primary that cannot be read. */
-const holdersOf = oncePer((redisNodes: View['redisNodes']): readonly RedisNode[] => {
+const holdersOf = memoiseByObject((redisNodes: View['redisNodes']): readonly RedisNode[] => {
   const nodes = presentIn(redisNodes);
   const holders = nodes.filter(holdsKeys);
   if (holders.some(({ presence }) => presence === 'live') || !Object.keys(redisNodes).some(isOutsideCluster))

@@ -2,7 +2,7 @@
 // it can become and its name in runbook files are made from that row.
 
 import type { Problem } from '../model/health.ts';
-import type { Format, KeyOf } from '../text.ts';
+import type { DisplayFormat, TranslationKeyOf } from '../text.ts';
 import type { ProblemKind } from '../texts/texts.ts';
 import type words from '../views/en.json';
 
@@ -12,9 +12,9 @@ export type Chart = (typeof CHARTS)[number];
 /** `Server`: whose figure it is, as far as its limit depends on that. `Figures`: what it is made of, where it is not read itself. */
 export interface Reading<Server = never, Figures = never> {
   /** How it is written. Says as well how precisely it is told to the page. */
-  readonly as: Extract<Format, 'ms' | 'bytes' | 'percent' | 'number' | 'rate' | 'ratio'>;
+  readonly as: Extract<DisplayFormat, 'ms' | 'bytes' | 'percent' | 'number' | 'rate' | 'ratio'>;
   /** The heading of its column, from `shared/views/en.json`. Absent: no table shows it. */
-  readonly title?: KeyOf<typeof words>;
+  readonly title?: TranslationKeyOf<typeof words>;
   /** Only changes of this size are told to the page. */
   readonly grain?: number;
   readonly charts?: readonly Chart[];

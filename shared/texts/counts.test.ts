@@ -1,10 +1,10 @@
-// "1 keys" cannot be written: a count and its noun are one place, `{restored:keys}`, or one call of `countOf`.
+// "1 keys" cannot be written: a count and its noun are one place, `{restored:keys}`, or one call of `formatCountWithNoun`.
 
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import nouns from './nouns.en.json' with { type: 'json' };
-import { countOf, say, text } from '../text.ts';
+import { formatCountWithNoun, say, text } from '../text.ts';
 
 const root = new URL('../../', import.meta.url);
 const plurals = Object.entries(nouns).flatMap(([key, words]) =>
@@ -47,5 +47,5 @@ test('a count and its noun agree, in English and in Arabic', () => {
     '11 مفتاحًا',
     '100 مفتاح',
   ]);
-  assert.equal(countOf(1, 'entries'), '1 entry');
+  assert.equal(formatCountWithNoun(1, 'entries'), '1 entry');
 });

@@ -1,6 +1,6 @@
 // Puts the engine's own texts into words where both languages are at hand: in the engine and on the command line.
 
-import { say, type Catalogue, type Language, type Manner, type Text, type Wording } from '../text.ts';
+import { say, type Catalogue, type Language, type TextFormatOptions, type Text, type Wording } from '../text.ts';
 import arabic from './ar.json' with { type: 'json' };
 import { ENGLISH, withSpokenValues } from './texts.ts';
 import { writeConcernText, type Shortfall, type W } from '../readings/write-concern.ts';
@@ -9,7 +9,7 @@ import type { KeystoreGap } from '../contract/app.ts';
 export const SERVER_TEXTS: Readonly<Record<Language, Catalogue>> = { en: ENGLISH, ar: arabic };
 
 /** A text of the engine (not of a runbook) in words. */
-export function sayServer(text: Text, language: Language = 'en', manner?: Manner): string {
+export function sayServer(text: Text, language: Language = 'en', manner?: TextFormatOptions): string {
   const spoken = withSpokenValues(text, (key) => say(SERVER_TEXTS[language], { key }, language));
   return say(SERVER_TEXTS[language], spoken, language, manner);
 }

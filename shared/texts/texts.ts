@@ -3,7 +3,7 @@
 
 import type { RunbookInfo } from '../model/run.ts';
 import type { Catalogue, Language, Text } from '../text.ts';
-import { findRunbook, plainId } from '../runbook-id.ts';
+import { findRunbook, unqualifiedRunbookId } from '../runbook-id.ts';
 import english from './en.json' with { type: 'json' };
 
 export const ENGLISH: Readonly<Record<TextKey, string>> = english;
@@ -45,7 +45,10 @@ export function textsOfRun(
   const called = (language: Language): Catalogue =>
     Object.fromEntries(
       runbooks.flatMap(({ id, texts }) =>
-        Object.entries({ ...texts.en, ...texts[language] }).map(([key, words]) => [`${plainId(id)}/${key}`, words]),
+        Object.entries({ ...texts.en, ...texts[language] }).map(([key, words]) => [
+          `${unqualifiedRunbookId(id)}/${key}`,
+          words,
+        ]),
       ),
     );
   return { en: called('en'), ar: called('ar') };

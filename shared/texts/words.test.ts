@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { placesOf } from '../../test/fixtures/places.ts';
-import { FORMATS, isNoun, type Catalogue } from '../text.ts';
+import { DISPLAY_FORMATS, isCountableNoun, type Catalogue } from '../text.ts';
 
 const root = new URL('../../', import.meta.url);
 const scopes = globSync('{main,shared,renderer,electron}/**/{en,*.en}.json', { cwd: root });
@@ -29,7 +29,7 @@ for (const path of scopes) {
     for (const [key, words] of Object.entries(english)) {
       if (arabic[key] !== undefined) assert.equal(arabic[key] === '', words === '', key);
       for (const [, format] of words.matchAll(/\{\w+:(\w+)\}/g))
-        assert.ok([...FORMATS, 'words'].includes(format!) || isNoun(format), words);
+        assert.ok([...DISPLAY_FORMATS, 'words'].includes(format!) || isCountableNoun(format), words);
       if (!FORM.test(key)) assert.deepEqual(placesOf(arabic[key]!), placesOf(words), key);
     }
     for (const [key, words] of Object.entries(arabic)) {

@@ -20,7 +20,7 @@ import { inconsistencyWords, leftOutWords, shrinksWords, shrinkWords } from '../
 import { isInherent, DATABASE_NAMES, databaseKindOf } from '../backups/marks.ts';
 import { openShrinks } from '../backups/shrink.ts';
 import { isExpired, type StoreRetention } from '../backups/retention.ts';
-import { roundedAge, type Text, wordsText } from '../text.ts';
+import { roundedAge, type Text, wordingToText } from '../text.ts';
 import { counted, pick, toneOf, viewText, type Columns, type Fact, type Shown, type ViewKey } from './view.ts';
 
 export type BackupsView = ReturnType<typeof backupsView>;
@@ -106,14 +106,14 @@ export function markSections(set: BackupSet): readonly MarkSection[] {
     {
       title: 'mark.shrunk.title',
       health: isOpen ? 'attention' : 'unknown',
-      lines: [...shrinksWords(isOpen ? openShrinks(set) : shrinks).map(wordsText), ...(isOpen ? [] : acceptance)],
+      lines: [...shrinksWords(isOpen ? openShrinks(set) : shrinks).map(wordingToText), ...(isOpen ? [] : acceptance)],
     },
     {
       title: 'mark.inconsistent.title',
       health: healthOfConsistency(set),
-      lines: inconsistent.map(inconsistencyWords).map(wordsText),
+      lines: inconsistent.map(inconsistencyWords).map(wordingToText),
     },
-    { title: 'mark.leftOut.title', health: 'unknown', lines: leftOutWords(set).map(wordsText) },
+    { title: 'mark.leftOut.title', health: 'unknown', lines: leftOutWords(set).map(wordingToText) },
   ];
   return sections.filter(({ lines }) => lines.length > 0);
 }
@@ -274,7 +274,7 @@ export const SET_COLUMNS = pick(COLUMNS, 'finishedMs', 'ageMs', 'sizeBytes', 'mo
 export const NAMED_SET_COLUMNS = [...pick(COLUMNS, 'id', 'stores'), ...SET_COLUMNS];
 
 export function storeWords({ trouble, freeBytes, kind }: BackupStoreState): Text {
-  if (trouble !== null) return wordsText(trouble);
+  if (trouble !== null) return wordingToText(trouble);
   if (freeBytes !== null) return viewText('store.free', { free: freeBytes });
   return viewText(kind === 's3' ? 'store.ok' : 'store.freeUnknown');
 }

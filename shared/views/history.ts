@@ -3,7 +3,7 @@
 import type { RecordedEvents, RecordedLines } from '../contract/recorder.ts';
 import type { Health } from '../model/health.ts';
 import { RECORDED, type RecordedFigure } from '../readings/recorded.ts';
-import { text, wordsText, type Text, type Wording } from '../text.ts';
+import { text, wordingToText, type Text, type Wording } from '../text.ts';
 import { sharedText } from '../texts/texts.ts';
 import { serverWording } from '../texts/say-server.ts';
 import { toneOf, type NamedColumn } from './view.ts';
@@ -92,7 +92,7 @@ export const EVENT_COLUMNS: readonly NamedColumn<EventRow>[] = [
   {
     id: 'event',
     title: 'history.event',
-    value: ({ event }) => wordsText(event),
+    value: ({ event }) => wordingToText(event),
     tone: ({ health }) => toneOf(health),
   },
 ];

@@ -6,13 +6,13 @@ import type { FleetState } from '../model/fleet.ts';
 import { chainedReplicasOf, redisFigure, serviceOf, shardsOf, type RedisNode, type Shard } from '../model/redis.ts';
 import {
   countSlots,
-  formatRanges,
+  formatSlotRanges,
   hashTagOf,
   hasSlot,
   SLOT_COUNT,
   slotOfKey,
   type SlotRange,
-  type SlotWeight,
+  type SlotWeightMetric,
 } from '../slots.ts';
 import type { Text } from '../text.ts';
 import { rowsIn } from '../wire/table.ts';
@@ -71,7 +71,7 @@ export function slotsSummary({ slotsCovered, slotsAssigned, state, shards, movin
 
 /** A line of `marsad slots --by`. */
 export interface HeavySlotLine extends HeavySlot {
-  readonly by: SlotWeight;
+  readonly by: SlotWeightMetric;
   readonly shards: readonly Shard[];
 }
 
@@ -208,7 +208,7 @@ export const SHARD_COLUMNS: readonly NamedColumn<OwnerRow>[] = [
       return viewText('slots.chained', { direct, chained: chained.map(formatAddress).join(', ') });
     },
   },
-  { id: 'ranges', title: 'slots.ranges', value: ({ shard }) => shard && formatRanges(shard.primary.ranges) },
+  { id: 'ranges', title: 'slots.ranges', value: ({ shard }) => shard && formatSlotRanges(shard.primary.ranges) },
 ];
 
 export interface OwnedRange extends SlotRange, Owned {}

@@ -3,10 +3,10 @@
 
 import type { Health } from '../model/health.ts';
 import { isPast, type Reading } from '../readings/reading.ts';
-import type { Format, KeyOf, Noun, Text } from '../text.ts';
+import type { DisplayFormat, TranslationKeyOf, CountableNoun, Text } from '../text.ts';
 import en from './en.json' with { type: 'json' };
 
-export type ViewKey = KeyOf<typeof en>;
+export type ViewKey = TranslationKeyOf<typeof en>;
 export type Tone = 'healthy' | 'attention' | 'critical' | 'muted';
 
 /** A figure, a name as servers have it, or words. Null: not known, or there is none. Several are told one after the other. */
@@ -15,7 +15,7 @@ export type Shown = number | string | Text | null | readonly Shown[];
 export interface Cell {
   readonly value: Shown;
   /** How a figure is written. `tag`: a name as a small word. */
-  readonly as?: Format | 'tag' | undefined;
+  readonly as?: DisplayFormat | 'tag' | undefined;
   readonly tone?: Tone | undefined;
 }
 
@@ -50,7 +50,7 @@ export function viewText(key: ViewKey, values?: Text['values']): Text {
 }
 
 /** `2,048 keys` */
-export function counted(noun: Noun, value: number): Text {
+export function counted(noun: CountableNoun, value: number): Text {
   return { key: `value.${noun}`, values: { value } };
 }
 

@@ -3,7 +3,7 @@
 
 import { AppError, type ErrorData } from '../errors.ts';
 import type { Patch } from './patch.ts';
-import { wordingsOf, wordsText } from '../text.ts';
+import { wordingsOf, wordingToText } from '../text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -50,13 +50,13 @@ const words = wordingsOf(en, ar);
 export function notConnected(why: 'closed' | 'none' | 'silent'): AppError {
   const [message, hint] = [words(why), words(`${why}.hint`)];
   return new AppError('unreachable', message.en, {
-    text: wordsText(message),
+    text: wordingToText(message),
     hint: hint.en,
-    hintText: wordsText(hint),
+    hintText: wordingToText(hint),
   });
 }
 
 export function wasCancelled(name: string): AppError {
   const message = words('cancelled', { name });
-  return new AppError('cancelled', message.en, { text: wordsText(message) });
+  return new AppError('cancelled', message.en, { text: wordingToText(message) });
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Cluster, Redis } from 'ioredis';
 import { findProgram } from '../../main/lab/programs/programs.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
-import { formatRanges, toRanges } from '../../shared/slots.ts';
+import { formatSlotRanges, toSlotRanges } from '../../shared/slots.ts';
 import { serversIn } from '../fixtures/servers.ts';
 import { waitFor } from '../fixtures/wait-for.ts';
 import { median, quantile, type BenchRow } from './bench.ts';
@@ -118,7 +118,7 @@ async function someSlotsOf(node: string, client: Redis): Promise<string> {
   const own = ranges
     .filter(([, , owner]) => owner?.[2] === node)
     .flatMap(([from, to]) => Array.from({ length: to - from + 1 }, (_, index) => from + index));
-  return formatRanges(toRanges(own.slice(0, SKEW)));
+  return formatSlotRanges(toSlotRanges(own.slice(0, SKEW)));
 }
 
 /** Waits until every node has the same map: redis-cli refuses to start before. */

@@ -17,7 +17,7 @@ import { createRunbookLibrary, type Runbook } from '../../main/runbook/runbook.t
 import { builtInRunbooks as code } from '../../main/runbooks/index.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import type { Schedule } from '../../shared/model/schedule.ts';
-import { runbookIdOfRun, shippedIdOfRun } from '../../shared/runbook-id.ts';
+import { runbookIdOfRun, shippedRunbookIdOfRun } from '../../shared/runbook-id.ts';
 import { parseRecord } from './record.ts';
 
 const BEFORE_SECOND_RELEASE_MS = Date.parse('2026-12-01T00:00:00Z');
@@ -159,5 +159,5 @@ test('a journal leads to the runbook that wrote it, also without an origin', asy
   assert.deepEqual(found(), ['code', 'code', 'own', 'own']);
   await own({});
   assert.deepEqual(found(), ['code', 'code', undefined, undefined]);
-  assert.deepEqual(runs.map(shippedIdOfRun), ['mongo.measure-writes', 'mongo.measure-writes', '', '']);
+  assert.deepEqual(runs.map(shippedRunbookIdOfRun), ['mongo.measure-writes', 'mongo.measure-writes', '', '']);
 });

@@ -9,7 +9,7 @@ import {
 import type { AlertSettings } from '../../../shared/model/alerting/notification.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { FleetEvent } from '../../../shared/model/health.ts';
-import { isRested, type Clock } from '../../../shared/clock.ts';
+import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { problemsInOrder } from '../../../shared/texts/problem-order.ts';
 import { isSame } from '../../../shared/wire/same.ts';
@@ -271,7 +271,7 @@ async function beat(
     if (
       heartbeat !== null &&
       watched() > 0 &&
-      isRested(lastMs + heartbeat.minutes * 60_000, heartbeat.minutes * 60_000, nowMs)
+      isCooldownOver(lastMs + heartbeat.minutes * 60_000, heartbeat.minutes * 60_000, nowMs)
     ) {
       lastMs = nowMs;
       const options = { settings: { url: heartbeat.url, secretHeader: 'Authorization' }, secret: undefined, clock };

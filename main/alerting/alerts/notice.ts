@@ -2,10 +2,10 @@
 
 import type { AlertNotice } from '../../../shared/model/alerting/notification.ts';
 import type { FleetEvent, Problem } from '../../../shared/model/health.ts';
-import { say, type Language, type Wording, inBoth } from '../../../shared/text.ts';
+import { say, type Language, type Wording, inBothLanguages } from '../../../shared/text.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import { findRunbookInfo } from '../../runbook/runbook.ts';
-import { shippedId } from '../../../shared/runbook-id.ts';
+import { shippedRunbookId } from '../../../shared/runbook-id.ts';
 import type { RunbookSource } from '../../runbook/runbook.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -43,15 +43,15 @@ export function buildAlertNotification(about: AlertToNotify, library: RunbookSou
   const others = problems.filter(({ id }) => id !== cause.id);
   const problem = serverWording(cause.title);
   const overMs = Math.max(...episode.told.map(({ goneMs }) => goneMs ?? nowMs));
-  const title = inBoth(line(news, { connection: profile.name, problem, tookMs: overMs - episode.sinceMs }));
-  const named = inBoth((language) => {
+  const title = inBothLanguages(line(news, { connection: profile.name, problem, tookMs: overMs - episode.sinceMs }));
+  const named = inBothLanguages((language) => {
     const titles = others.slice(0, MAX_NAMED).map((other) => serverWording(other.title)[language]);
     const left = others.length - titles.length;
     return [...titles, ...(left > 0 ? [`+${left}`] : [])].join(language === 'ar' ? '؛ ' : '; ');
   });
   const runbook = cause.runbook && titleOf(library, cause.runbook.id);
   const isOver = news === 'over' || news === 'ended';
-  const text = inBoth((language) =>
+  const text = inBothLanguages((language) =>
     [
       ...(news === 'over' ? [line('was', { problem })(language)] : []),
       ...(isOver ? [] : [serverWording(cause.cause)[language]]),
@@ -88,8 +88,8 @@ export function buildEventNotification(
   profile: Connection,
   library: RunbookSource,
 ): AlertNotification {
-  const text = inBoth(line('runbook', { runbook: titleOf(library, WAY_OUT) }));
-  const title = inBoth(line('logged', { connection: profile.name, event: serverWording(event) }));
+  const text = inBothLanguages(line('runbook', { runbook: titleOf(library, WAY_OUT) }));
+  const title = inBothLanguages(line('logged', { connection: profile.name, event: serverWording(event) }));
   return {
     notice: { id, atMs, health, title, text },
     document: {
@@ -104,7 +104,7 @@ export function buildEventNotification(
 }
 
 function titleOf(library: RunbookSource, id: string): Wording {
-  const texts = findRunbookInfo(library, shippedId(id))?.texts;
+  const texts = findRunbookInfo(library, shippedRunbookId(id))?.texts;
   const title = (language: Language): string => say(texts?.[language] ?? texts?.en ?? {}, { key: 'title' }, language);
   return texts === undefined ? { en: id, ar: id } : { en: title('en'), ar: title('ar') };
 }

@@ -3,7 +3,7 @@
 
 import { sendHttp } from '../../connect/http.ts';
 import type { Clock } from '../../../shared/clock.ts';
-import { literally } from '../../../shared/name-patterns.ts';
+import { escapeRegExp } from '../../../shared/name-patterns.ts';
 import { say } from '../../../shared/text.ts';
 import type { Log } from '../../kit/log.ts';
 import en from './en.json' with { type: 'json' };
@@ -64,7 +64,7 @@ export function createAlertSilences({ alertmanager, clock, log }: AlertSilencesO
     // An alert of the whole connection names no server: only its own name says what it is about.
     const others = (['redis', 'mongo'] as const).filter((area) => !areas.includes(area)).map((area) => ALERTS[area]);
     const matchers = [
-      [{ name: 'instance', value: `(.*[/@])?(${servers.map(literally).join('|')})`, isRegex: true, isEqual: true }],
+      [{ name: 'instance', value: `(.*[/@])?(${servers.map(escapeRegExp).join('|')})`, isRegex: true, isEqual: true }],
       [
         { name: 'connection', value: connection, isRegex: false, isEqual: true },
         { name: 'instance', value: '', isRegex: false, isEqual: true },

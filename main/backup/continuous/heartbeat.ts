@@ -2,7 +2,7 @@
 // and every console reads the RPO from it. No restore needs it.
 
 import { z } from 'zod';
-import { isRested, type Clock } from '../../../shared/clock.ts';
+import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import { GAP_REASONS } from '../../../shared/model/redis-coverage.ts';
 import type { BackupSetCatalogue } from '../catalogue.ts';
@@ -87,7 +87,7 @@ export function createBackupHeartbeatReader(backups: BackupSetCatalogue, profile
   let dueMs = Number.NEGATIVE_INFINITY;
   return {
     async read(): Promise<BackupHeartbeat | null> {
-      if (!isRested(dueMs, OFF_LASTS_MS, clock.now())) return last;
+      if (!isCooldownOver(dueMs, OFF_LASTS_MS, clock.now())) return last;
       if (!last?.on && (await backups.find()).objects.isRemote) dueMs = clock.now() + OFF_LASTS_MS;
       last = await readBackupHeartbeat(backups, profileId);
       if (last?.on) dueMs = Number.NEGATIVE_INFINITY;

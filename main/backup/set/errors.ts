@@ -1,7 +1,7 @@
 // Errors of stored bytes and of the files that hold them, each with what to do next.
 
 import { AppError } from '../../../shared/errors.ts';
-import type { TextValue, Wording } from '../../../shared/text.ts';
+import type { TextPlaceholderValue, Wording } from '../../../shared/text.ts';
 import { appError, errorPart, errorWording, type ErrorKey } from '../../kit/app-error.ts';
 
 export type CorruptionErrorKey = Extract<ErrorKey, `damage.${string}`>;
@@ -9,7 +9,7 @@ export type CorruptionErrorKey = Extract<ErrorKey, `damage.${string}`>;
 /** Stored bytes are not what was written. `offset`: the byte where that was seen. */
 export function damaged(
   key: CorruptionErrorKey,
-  { offset, ...values }: Readonly<Record<string, TextValue>> & { readonly offset?: number } = {},
+  { offset, ...values }: Readonly<Record<string, TextPlaceholderValue>> & { readonly offset?: number } = {},
 ): AppError {
   return backupCorruptionError(errorPart(key, values), offset);
 }

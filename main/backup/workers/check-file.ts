@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto';
 import { RdbReader } from '../redis/rdb/rdb-reader.ts';
 import { AppError } from '../../../shared/errors.ts';
-import { joinedWords, type Wording } from '../../../shared/text.ts';
+import { joinWordings, type Wording } from '../../../shared/text.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import { freeChunk } from '../set/compression.ts';
 import { isBucketFailure, readFailureReason, toBackupStoreError } from '../set/errors.ts';
@@ -130,7 +130,7 @@ async function checkWhole(files: BackupFiles, task: VerifyFileTask, onBytes: OnB
     }
   } catch (error) {
     faults.push(evidenceIn(error));
-    return { fault: joinedWords(faults), bson: null, rdb: null };
+    return { fault: joinWordings(faults), bson: null, rdb: null };
   }
   return endOf(reader, faults);
 }
@@ -143,7 +143,7 @@ function compareSize({ foundBytes: size, file: { sizeBytes } }: VerifyFileTask):
 
 async function endOf(reader: ContentReader | null, faults: readonly Wording[]): Promise<VerifyFileResult> {
   const nothing = { bson: null, rdb: null };
-  if (faults.length > 0) return { ...nothing, fault: joinedWords(faults) };
+  if (faults.length > 0) return { ...nothing, fault: joinWordings(faults) };
   try {
     return { ...nothing, ...(await reader?.end()), fault: null };
   } catch (error) {

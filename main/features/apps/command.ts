@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { APP_COLUMNS, isNoneServing } from '../../../shared/views/apps.ts';
-import { wordsText } from '../../../shared/text.ts';
+import { wordingToText } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
@@ -54,7 +54,7 @@ export function registerApps(program: Command): void {
       ...draw.table(APP_COLUMNS, servers),
       ...servers.flatMap(({ name, why, trafficWhy }) =>
         [why, trafficWhy].flatMap((words) =>
-          words === null ? [] : `${draw.cell({ value: name })}: ${draw.say(wordsText(words))}`,
+          words === null ? [] : `${draw.cell({ value: name })}: ${draw.say(wordingToText(words))}`,
         ),
       ),
     ],

@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { setsOfConnection } from '../../../shared/backups/own-sets.ts';
 import type { BackupSet, BackupsState, BackupStoreState } from '../../../shared/model/backup.ts';
-import { wordsText } from '../../../shared/text.ts';
+import { wordingToText } from '../../../shared/text.ts';
 import { leftOutWords } from '../../../shared/backups/mark-words.ts';
 import { INCONSISTENCIES, OMISSIONS } from '../../../shared/backups/marks.ts';
 import { holdsOn } from '../../../shared/backups/shrink.ts';
@@ -177,7 +177,7 @@ export function registerBackups(program: Command): void {
 }
 
 function leftOutLines(newest: BackupSet, draw: TerminalRenderer): readonly string[] {
-  return draw.section('mark.leftOut.newest', leftOutWords(newest).map(wordsText).map(draw.say));
+  return draw.section('mark.leftOut.newest', leftOutWords(newest).map(wordingToText).map(draw.say));
 }
 
 function overIn({ fates }: StoreRetention): readonly string[] {

@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import type { RedisSettingsInSet } from '../../../shared/model/backup.ts';
 import { aclFileText, configurationText } from '../../../shared/backups/redis-files.ts';
-import { formatRanges } from '../../../shared/slots.ts';
+import { formatSlotRanges } from '../../../shared/slots.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
 import { styleTerminalText } from '../../terminal/printer.ts';
@@ -60,7 +60,7 @@ function fileOf(typed: string | undefined): File | null {
 
 function linesOf(each: RedisSettingsInSet, file: File | null): string[] {
   const { node, ranges, settings } = each;
-  const title = styleTerminalText('bold', `${node}  ${formatRanges(ranges)}`);
+  const title = styleTerminalText('bold', `${node}  ${formatSlotRanges(ranges)}`);
   if (settings === null) return [title, `  ${t('noSettings')}`, ''];
   const leftOut =
     settings.leftOut.length === 0

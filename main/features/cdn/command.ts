@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import type { AuditedAddress, CdnAudit, Tally } from '../../../shared/model/ready/cdn.ts';
-import { wordsText } from '../../../shared/text.ts';
+import { wordingToText } from '../../../shared/text.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
 import type { TerminalRenderer } from '../../terminal/draw.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
@@ -72,7 +72,7 @@ function addressLines(one: AuditedAddress, { ADDRESS_HEALTH }: Model, draw: Term
   return [
     `${draw.cell({ value: address })}  ${health === null ? word : draw.health(health, word)}`,
     ...(read === '' ? [] : [`  ${draw.cell({ value: read })}`]),
-    ...(one.why === null ? [] : [`  ${draw.say(wordsText(one.why))}`]),
+    ...(one.why === null ? [] : [`  ${draw.say(wordingToText(one.why))}`]),
   ];
 }
 
@@ -82,6 +82,6 @@ function rateLines(
   draw: TerminalRenderer,
 ): readonly string[] {
   const of = (tally: Tally) => ({ rate: tally.hitRate ?? 0, counts: countsLine(tally), aim: HIT_RATE_AIM });
-  const ofLog = log && (log.why ? draw.say(wordsText(log.why)) : t('rate.log', { ...of(log), file: log.file }));
+  const ofLog = log && (log.why ? draw.say(wordingToText(log.why)) : t('rate.log', { ...of(log), file: log.file }));
   return [own.hitRate === null ? t('rate.none') : t('rate.own', of(own)), ofLog ?? t('rate.no-log')];
 }

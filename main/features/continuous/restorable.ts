@@ -2,7 +2,7 @@
 // they name no data.
 
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
-import { joinedWords } from '../../../shared/text.ts';
+import { joinWordings } from '../../../shared/text.ts';
 import { readOplogEntries } from '../../backup/mongo/oplog/entries.ts';
 import { openOplogSlice } from '../../backup/mongo/oplog/open-slice.ts';
 import { surveyOplog } from '../../backup/mongo/oplog/survey.ts';
@@ -54,7 +54,7 @@ async function requireMongo(context: RunbookContext, readsWrites: boolean): Prom
     // Either way of restoring will do.
     const inPlace = await findMissingPrivileges(client, privilegesForOplogReplay(mongo!.databases, true));
     const beside = inPlace?.length ? await findMissingPrivileges(client, privilegesForOplogReplay([], false)) : null;
-    if (beside?.length) throw appError('denied', 'backup.restore-needs-rights', { missing: joinedWords(beside) });
+    if (beside?.length) throw appError('denied', 'backup.restore-needs-rights', { missing: joinWordings(beside) });
     const stats = await client
       .db('admin')
       .stats()

@@ -3,13 +3,13 @@
 
 import type { LooseningConsent } from '../../../shared/contract/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { loosenedBy, needsSecondPerson } from '../../../shared/weakened-rules.ts';
+import { findLoosenedProfileRules, looseningNeedsApproval } from '../../../shared/weakened-rules.ts';
 import type { Approvals } from '../../approvals/approvals.ts';
 import { profileChangeToApprove } from '../../approvals/profile-change.ts';
 import { systemClock } from '../../kit/system-clock.ts';
 import { appError } from '../../kit/app-error.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
-import { joinedWords } from '../../../shared/text.ts';
+import { joinWordings } from '../../../shared/text.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 
 export interface RuleRelaxationConsent {
@@ -28,15 +28,15 @@ export async function requireConsentToRelaxRules(
   stored: readonly Profile[],
   { confirmation, reason, approval }: LooseningConsent,
 ): Promise<RuleRelaxationConsent> {
-  const loosened = loosenedBy(change, stored);
+  const loosened = findLoosenedProfileRules(change, stored);
   if (loosened === null) return NOBODY_ASKED;
   const { of, rules } = loosened;
   const details = { weakened: rules.join(',') };
-  const what = joinedWords(rules.map((rule) => serverWording(sharedText(`loosens.${rule}`))));
+  const what = joinWordings(rules.map((rule) => serverWording(sharedText(`loosens.${rule}`))));
   if (confirmation !== of.name || reason.trim() === '') {
     throw appError('bad_request', 'fleet.type-name-say-why', { what, name: of.name }, { details });
   }
-  if (!needsSecondPerson(of)) return NOBODY_ASKED;
+  if (!looseningNeedsApproval(of)) return NOBODY_ASKED;
   if (approval === null) {
     throw appError(
       'denied',

@@ -4,7 +4,7 @@
 import type { SlotWeights } from '../../../shared/contract/fleet.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
-import { SLOT_COUNT, slotsIn, type SlotWeight } from '../../../shared/slots.ts';
+import { SLOT_COUNT, slotsInRanges, type SlotWeightMetric } from '../../../shared/slots.ts';
 import { requireRedisWithState, type Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { RedisAccess, RedisBufferReply } from '../../redis/redis-access.ts';
@@ -20,20 +20,24 @@ type Read = (
   node: RedisNode,
   signal: AbortSignal,
 ) => Promise<readonly (readonly [number, number])[]>;
-const READERS: Readonly<Record<SlotWeight, Read>> = { keys: keysOf, memory: memoryOf, traffic: trafficOf };
+const READERS: Readonly<Record<SlotWeightMetric, Read>> = { keys: keysOf, memory: memoryOf, traffic: trafficOf };
 
 /**
  * A node that cannot be read leaves its slots null; where none can, its error is thrown. Throws `unsupported` where the servers do not count
  * this, and `not_found` where the keys must be scanned first.
  */
-export async function readSlotWeights(session: Session, by: SlotWeight, signal: AbortSignal): Promise<SlotWeights> {
+export async function readSlotWeights(
+  session: Session,
+  by: SlotWeightMetric,
+  signal: AbortSignal,
+): Promise<SlotWeights> {
   const weights = await weightsBy(session, by, signal);
   return { ...weights, heaviest: await heaviestSlots(session, weights.slots, signal) };
 }
 
 async function weightsBy(
   session: Session,
-  by: SlotWeight,
+  by: SlotWeightMetric,
   signal: AbortSignal,
 ): Promise<Omit<SlotWeights, 'heaviest'>> {
   if (by !== 'memory') return { slots: await slotFigures(session, by, signal), scan: null };
@@ -53,7 +57,11 @@ async function weightsBy(
   return { slots, scan: { endedMs, share } };
 }
 
-async function slotFigures(session: Session, by: SlotWeight, signal: AbortSignal): Promise<readonly (number | null)[]> {
+async function slotFigures(
+  session: Session,
+  by: SlotWeightMetric,
+  signal: AbortSignal,
+): Promise<readonly (number | null)[]> {
   const { redis, fleet } = await requireRedisWithState(session);
   const slots = Array<number | null>(SLOT_COUNT).fill(null);
   const owners = Object.values(fleet.redisNodes).filter(({ role, ranges }) => role === 'primary' && ranges.length > 0);
@@ -74,7 +82,7 @@ async function slotFigures(session: Session, by: SlotWeight, signal: AbortSignal
 }
 
 async function keysOf(...[redis, node, signal]: Parameters<Read>): ReturnType<Read> {
-  const slots = slotsIn(node.ranges);
+  const slots = slotsInRanges(node.ranges);
   const counted: [number, number][] = [];
   for (let at = 0; at < slots.length; at += AT_ONCE) {
     const some = slots.slice(at, at + AT_ONCE);

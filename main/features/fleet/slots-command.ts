@@ -5,7 +5,7 @@ import type { SlotWeights } from '../../../shared/contract/fleet.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { troubleError } from '../../../shared/model/fleet.ts';
 import { shardsOf, type Shard } from '../../../shared/model/redis.ts';
-import { SLOT_WEIGHTS, type SlotWeight } from '../../../shared/slots.ts';
+import { SLOT_WEIGHT_METRICS, type SlotWeightMetric } from '../../../shared/slots.ts';
 import {
   HEAVY_SLOT_COLUMNS,
   ownerRows,
@@ -30,13 +30,13 @@ const t = terminalWords(en, ar);
 
 interface SlotsOptions extends ViewCommandOptions {
   readonly key?: string;
-  readonly by?: SlotWeight;
+  readonly by?: SlotWeightMetric;
 }
 
 /** This share of the keys is scanned where no server counts the memory of a slot. */
 const SAMPLE = 0.1;
 
-async function readWeights(session: AppSession, by: SlotWeight): Promise<SlotWeights> {
+async function readWeights(session: AppSession, by: SlotWeightMetric): Promise<SlotWeights> {
   const { app, signal } = session;
   const { profile } = await connectProfile(session);
   const read = () => app.call('redis.slotWeights', { profileId: profile.id, by }, { signal });
@@ -104,10 +104,10 @@ export function registerSlots(program: Command): void {
     },
   })
     .option('--key <name>', t('help.slots.key'))
-    .addOption(new Option('--by <weight>', t('help.slots.by')).choices([...SLOT_WEIGHTS]));
+    .addOption(new Option('--by <weight>', t('help.slots.by')).choices([...SLOT_WEIGHT_METRICS]));
 }
 
-type Weights = SlotWeights & { readonly by: SlotWeight };
+type Weights = SlotWeights & { readonly by: SlotWeightMetric };
 
 function weightLines(
   { by, heaviest, slots, scan }: Weights,

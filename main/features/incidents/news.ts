@@ -7,7 +7,7 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Health } from '../../../shared/model/health.ts';
 import { LOOK_BACK_MS, type TimelineEntry } from '../../../shared/model/alerting/incident.ts';
 import { RUN_HEALTH, type RunStatus, type RunSummary } from '../../../shared/model/run.ts';
-import { wordsText } from '../../../shared/text.ts';
+import { wordingToText } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import type { ObservedIncidentEvent, IncidentSubject } from './incident-journal.ts';
 import type { IncidentRecord } from './incident-record.ts';
@@ -103,7 +103,7 @@ function runNews(record: IncidentRecord, run: RunSummary, seen: IncidentObservat
       title: sharedText(`incident.run.${key}`, { runbook: run.runbookId }),
       ...(key === 'started'
         ? { detail: run.reason || null }
-        : { detailText: run.error && wordsText(errorWording(run.error)) }),
+        : { detailText: run.error && wordingToText(errorWording(run.error)) }),
       by: key === 'started' ? (run.startedBy ?? run.operator) : run.operator,
       runId: run.id,
     });

@@ -4,7 +4,7 @@ import { Option, type Command } from 'commander';
 import type { RequestOf } from '../../../shared/contract/index.ts';
 import type { DocumentPage, SavedQuery } from '../../../shared/contract/mongo/data.ts';
 import { AppError } from '../../../shared/errors.ts';
-import { isolate } from '../../../shared/text.ts';
+import { bidiIsolate } from '../../../shared/text.ts';
 import { pageSummary, queryText } from '../../../shared/views/mongo/data.ts';
 import { tokensOf, type TokenKind } from '../../../shared/views/mongo/notation.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -202,7 +202,8 @@ export function registerSavedQueries(program: Command): void {
   }).option('--remove <name>', t('help.savedQueries.remove'));
 }
 
-const codeLines = (text: string): string[] => text.split('\n').map((line) => isolate(coloured(line), spokenLanguage()));
+const codeLines = (text: string): string[] =>
+  text.split('\n').map((line) => bidiIsolate(coloured(line), spokenLanguage()));
 
 const STYLES: Readonly<Record<TokenKind, TerminalStyle>> = {
   string: 'green',

@@ -4,7 +4,7 @@
 import { formatAddress } from '../../../shared/address.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
-import { literally } from '../../../shared/name-patterns.ts';
+import { escapeRegExp } from '../../../shared/name-patterns.ts';
 import type { Session } from '../../fleet/session.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
 import {
@@ -104,7 +104,7 @@ export function createPrometheusHistory(url: string, now: () => number): Prometh
       const subjects = await placesOf(session);
       const area = figure.startsWith('redis.') ? subjects.redis : subjects.mongo;
       if (area.size === 0) return new Map();
-      const places = [...area.keys()].map(literally);
+      const places = [...area.keys()].map(escapeRegExp);
       const of = `instance=~${JSON.stringify(places.join('|'))}`;
       const windowS = Math.max(SHORTEST_WINDOW_S, Math.ceil(frame.stepMs / 1000));
       const found = await queryPrometheusRange(url, expression(of, `${windowS}s`), frame);

@@ -11,7 +11,7 @@ import {
   type KitPreview,
   type TypedAnswers,
 } from '../../../shared/model/ready/provisioning.ts';
-import { inBoth, isolate, joinedWords, type Wording } from '../../../shared/text.ts';
+import { inBothLanguages, bidiIsolate, joinWordings, type Wording } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { provisioningWording } from './words.ts';
 import { parseIn, parseNumber, parseWhole } from '../../../shared/input/numbers.ts';
@@ -171,9 +171,9 @@ export function requireProvisioningAnswers(given: Readonly<Record<string, string
   const read = parseProvisioningAnswers(given);
   if (!('problems' in read)) return read;
   const lines = Object.entries(read.problems).map(([name, words]) =>
-    inBoth((language) => `${isolate(name, language)}: ${words[language].replace(/\.$/, '')}`),
+    inBothLanguages((language) => `${bidiIsolate(name, language)}: ${words[language].replace(/\.$/, '')}`),
   );
-  throw appError('bad_request', 'provision.wrong-answers', { problems: joinedWords(lines) });
+  throw appError('bad_request', 'provision.wrong-answers', { problems: joinWordings(lines) });
 }
 
 function completed(given: z.output<typeof Typed>): Omit<ProvisioningAnswers, 'typed'> {

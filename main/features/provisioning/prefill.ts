@@ -8,7 +8,7 @@ import { mongoFigure } from '../../../shared/model/mongo.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { USUAL_ANSWERS, type KitAnswers, type TypedAnswers } from '../../../shared/model/ready/provisioning.ts';
 import { machineOf, redisFigure, type RedisNode } from '../../../shared/model/redis.ts';
-import { membersOf } from '../../../shared/sentinel.ts';
+import { distinctSentinels } from '../../../shared/sentinel.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import { SYSTEM_DATABASES } from '../../mongo/mongo-access.ts';
@@ -96,7 +96,7 @@ async function ofRedis(context: RunbookContext): Promise<Found> {
     redisServers: joinServerAddresses(ordered.map(announcedAddressOf), ', '),
     ...(summary.sentinel && {
       master: summary.sentinel.master,
-      sentinels: joinServerAddresses(membersOf(summary.sentinel), ', '),
+      sentinels: joinServerAddresses(distinctSentinels(summary.sentinel), ', '),
     }),
     redisMemoryMb: String(Math.max(Number(USUAL_ANSWERS.redisMemoryMb), 2 * needed)),
     ...(maxMemoryMb > 0 && { maxMemoryMb: String(maxMemoryMb) }),

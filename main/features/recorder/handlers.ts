@@ -1,6 +1,6 @@
 // The calls of the recorder.
 
-import { isRested } from '../../../shared/clock.ts';
+import { isCooldownOver } from '../../../shared/clock.ts';
 import type { RecordedLines, recorderContract } from '../../../shared/contract/recorder.ts';
 import { isAsked } from '../../../shared/readings/recorded-figures.ts';
 import type { Handlers } from '../../kit/handlers.ts';
@@ -35,7 +35,7 @@ export function recorderHandlers(engine: Engine): Handlers<typeof recorderContra
       const there = prometheus();
       if (session === undefined || there === null) return readHistorySeries(recorder.file(), asked);
       const silent = (): RecordedLines => ({ ...readHistorySeries(recorder.file(), asked), prometheus: 'silent' });
-      if (!isRested(failedMs + REST_MS, REST_MS, engine.clock.now())) return silent();
+      if (!isCooldownOver(failedMs + REST_MS, REST_MS, engine.clock.now())) return silent();
       const all = readHistorySeries(recorder.file(), { ...asked, most: ALL_CHART_SERIES_LIMIT });
       return fillGapsFromPrometheus(all, asked, session, there).catch((error: unknown) => {
         engine.log.warn('prometheus.unread', { error });

@@ -1,7 +1,7 @@
 // Keeps the history of all connections while a console is open. Of several consoles one has the pen: it watches and writes, the others read.
 
 import { join } from 'node:path';
-import { isRested } from '../../../shared/clock.ts';
+import { isCooldownOver } from '../../../shared/clock.ts';
 import type { RecorderState } from '../../../shared/contract/recorder.ts';
 import { appError } from '../../kit/app-error.ts';
 import { tryAcquireWriterLock } from '../../kit/files/file-lock.ts';
@@ -92,7 +92,10 @@ export function createRecorder(engine: Engine): Recorder {
     const nowMs = clock.now();
     for (const [profileId, session] of watching.sessions()) {
       const reading = session.fleet.get().state;
-      if (reading.clock.tick === 0 || !isRested((aheadMs.get(profileId) ?? 0) + AHEAD_EVERY_MS, AHEAD_EVERY_MS, nowMs))
+      if (
+        reading.clock.tick === 0 ||
+        !isCooldownOver((aheadMs.get(profileId) ?? 0) + AHEAD_EVERY_MS, AHEAD_EVERY_MS, nowMs)
+      )
         continue;
       aheadMs.set(profileId, nowMs);
       engine.setOutlook(profileId, forecastCapacity(file, profileId, reading, nowMs));

@@ -2,11 +2,11 @@
 // the lab, and the lab's plan back into the target's names.
 
 import { formatAddress } from '../../../shared/address.ts';
-import { literally } from '../../../shared/name-patterns.ts';
+import { escapeRegExp } from '../../../shared/name-patterns.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { holdsKeys, shardsOf, type RedisNode } from '../../../shared/model/redis.ts';
 import type { ParameterField } from '../../../shared/model/run.ts';
-import { successorsIn } from '../../../shared/sentinel.ts';
+import { sentinelPreferredReplicas } from '../../../shared/sentinel.ts';
 import { membersPrimaryFirst } from './shape.ts';
 
 /** What is called `target` there is called `lab` here. */
@@ -48,7 +48,7 @@ function redisPairs(target: FleetState, lab: FleetState): (readonly [RedisNode, 
 
 /** Where Sentinels choose, whom they would take is the counterpart of whom they would take. */
 function nextFirst({ redis }: FleetState, replicas: readonly RedisNode[]): readonly RedisNode[] {
-  const next = redis?.sentinel && successorsIn(redis.sentinel)[0]?.address;
+  const next = redis?.sentinel && sentinelPreferredReplicas(redis.sentinel)[0]?.address;
   return replicas.toSorted((a, b) => Number(b.id === next) - Number(a.id === next));
 }
 
@@ -122,7 +122,7 @@ export function labToTargetNameTranslator(pairs: readonly LabCounterpart[]): (te
   const names = new Map<string, string>();
   for (const { lab, target } of pairs) if (lab !== '' && !names.has(lab)) names.set(lab, target);
   if (names.size === 0) return (text) => text;
-  const longestFirst = [...names.keys()].sort((a, b) => b.length - a.length).map(literally);
+  const longestFirst = [...names.keys()].sort((a, b) => b.length - a.length).map(escapeRegExp);
   const pattern = new RegExp(`(?<![\\w-])(?:${longestFirst.join('|')})(?![\\w-])`, 'g');
   return (text) => text.replace(pattern, (name) => names.get(name) ?? name);
 }

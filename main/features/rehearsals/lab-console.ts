@@ -6,7 +6,7 @@ import { parseAddress } from '../../../shared/address.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Plan, RunState } from '../../../shared/model/run.ts';
-import { shippedIdOfRun } from '../../../shared/runbook-id.ts';
+import { shippedRunbookIdOfRun } from '../../../shared/runbook-id.ts';
 import type { HostPaths } from '../../kit/host.ts';
 import { memberCount, redisNodeCount, type LabTopology } from '../../lab/lab-shape.ts';
 import type { DisposableRpcClient } from '../feature.ts';
@@ -165,14 +165,14 @@ async function answer(
   const step = plan.steps.find(({ id }) => id === waitingFor);
   const answers = step?.answers ?? [];
   const chosen =
-    answers.find(({ outcome }) => outcome === 'done' && !SKIPPED.includes(shippedIdOfRun(run))) ??
+    answers.find(({ outcome }) => outcome === 'done' && !SKIPPED.includes(shippedRunbookIdOfRun(run))) ??
     answers.find(({ outcome }) => outcome === 'skip') ??
     answers[0];
   if (chosen === undefined) return;
   const { id: runId, profileId } = run;
   const server = step?.title.values?.['node'];
   try {
-    if (RESTARTING.includes(shippedIdOfRun(run)) && typeof server === 'string')
+    if (RESTARTING.includes(shippedRunbookIdOfRun(run)) && typeof server === 'string')
       await restart(parseAddress(server).port);
   } catch {
     // It did not come back: the step that waits for it says so.

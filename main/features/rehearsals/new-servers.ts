@@ -4,7 +4,7 @@ import { parseAddress } from '../../../shared/address.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { Plan } from '../../../shared/model/run.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
-import { plainId } from '../../../shared/runbook-id.ts';
+import { unqualifiedRunbookId } from '../../../shared/runbook-id.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 import type { LabTopology } from '../../lab/lab-shape.ts';
 import type { Runbook } from '../../runbook/runbook.ts';
@@ -51,8 +51,8 @@ export interface BootstrapRehearsal {
 
 /** Null for a runbook that needs a lab like the target. Throws `limited` for too many servers, unless it `mayShrink`. */
 export function planBootstrapRehearsal({ runbookId, changes }: Plan, mayShrink: boolean): BootstrapRehearsal | null {
-  if (!Object.hasOwn(FOUNDING, plainId(runbookId))) return null;
-  const shape = FOUNDING[plainId(runbookId)]!;
+  if (!Object.hasOwn(FOUNDING, unqualifiedRunbookId(runbookId))) return null;
+  const shape = FOUNDING[unqualifiedRunbookId(runbookId)]!;
   const most = shape.redis === null ? MAX_REHEARSAL_MONGO_MEMBERS : MAX_REHEARSAL_REDIS_NODES;
   if (changes.length > most && !mayShrink) {
     const words = `${most} ${shape.redis === null ? 'MongoDB members' : 'Redis nodes'}`;
@@ -102,7 +102,8 @@ interface Joining extends EmptyServerFactory {
 /** For the one server that joins a set, or that Sentinels are to watch. */
 export async function startSubstituteServer(joining: Joining): Promise<LabSubstitutes> {
   const { runbook, parameters, lab } = joining;
-  if (!JOINING.includes(plainId(runbook.id)) || runbook.origin === 'own') return { parameters: {}, pairs: [] };
+  if (!JOINING.includes(unqualifiedRunbookId(runbook.id)) || runbook.origin === 'own')
+    return { parameters: {}, pairs: [] };
   const address = await (runbook.area === 'mongo'
     ? joining.newMember(lab.mongo?.replicaSet ?? 'rs')
     : joining.newPrimary());

@@ -9,7 +9,7 @@ import { startSubstituteServer } from './new-servers.ts';
 import type { RehearsalPreparation } from './preparation.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
-import { exactId, shippedId } from '../../../shared/runbook-id.ts';
+import { qualifiedRunbookId, shippedRunbookId } from '../../../shared/runbook-id.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 
 const DOCUMENTS = 100;
@@ -21,7 +21,8 @@ export interface PreparedRehearsal {
 
 export async function prepareRehearsal(preparation: RehearsalPreparation): Promise<PreparedRehearsal> {
   const pairs = [...preparation.pairs, ...(await addSlotlessPrimariesToLab(preparation))];
-  if (exactId(preparation.runbook) === shippedId('redis.repair-slots')) await reproduceOpenSlotInLab(preparation);
+  if (qualifiedRunbookId(preparation.runbook) === shippedRunbookId('redis.repair-slots'))
+    await reproduceOpenSlotInLab(preparation);
   const parameters: Record<string, string> = {};
   for (const [name, value] of Object.entries(preparation.parameters)) {
     const field = preparation.runbook.fields.find((one) => one.name === name);

@@ -14,7 +14,7 @@ import {
   type LabMemberConfig,
   type LabRedisTopology,
 } from '../../lab/lab-shape.ts';
-import { countOf } from '../../../shared/text.ts';
+import { formatCountWithNoun } from '../../../shared/text.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { appError } from '../../kit/app-error.ts';
 
@@ -105,7 +105,7 @@ function describe({ redis, mongo }: LabTopology): string {
     ...(redis === null
       ? []
       : [
-          `${countOf(redis.mode === 'cluster' ? redis.replicas.length : 1, 'shards')} on ${redisNodeCount(redis)} Redis nodes`,
+          `${formatCountWithNoun(redis.mode === 'cluster' ? redis.replicas.length : 1, 'shards')} on ${redisNodeCount(redis)} Redis nodes`,
         ]),
     ...(mongo === null ? [] : [`${memberCount(mongo)} MongoDB members`]),
   ].join(' and ');

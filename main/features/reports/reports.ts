@@ -7,7 +7,7 @@ import type { ReportRequest } from '../../../shared/contract/recorder.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { ExportedDocument } from '../../../shared/model/run.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { say, type Language, inBoth } from '../../../shared/text.ts';
+import { say, type Language, inBothLanguages } from '../../../shared/text.ts';
 import { pdfOfMarkdown } from '../../evidence/pdf-of-markdown.ts';
 import type { Engine } from '../feature.ts';
 import type { EmailAttachment } from '../../alerting/notifications/email.ts';
@@ -144,7 +144,7 @@ async function sendOne(
   await writeFile(path, markdown, { mode: 0o600 });
   if (data.watchedShare === 0) return; // nobody watched it then
   for (const { fileName, content } of attachments) await writeFile(join(folder, fileName), content, { mode: 0o600 });
-  const title = inBoth((language) => reportTitle(data, language));
+  const title = inBothLanguages((language) => reportTitle(data, language));
   const kept = { key: 'kept', values: { file: path } };
   engine.notifier.alert(
     {

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import type { Road } from '../../../shared/model/ready/road.ts';
-import { wordsText } from '../../../shared/text.ts';
+import { wordingToText } from '../../../shared/text.ts';
 import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import type { TerminalRenderer } from '../../terminal/draw.ts';
@@ -47,8 +47,8 @@ export function registerRoad(program: Command): void {
 function lines({ stations, next, command, unfinishedRunId }: Shown, draw: TerminalRenderer): string[] {
   const coming = stations.find(({ id }) => id === next);
   const rows = stations.flatMap(({ id, state, title, seen }) => [
-    `${id === next ? '→' : SIGNS[state]} ${draw.say(wordsText(title))} (${t(`state.${state}`)})`,
-    `    ${draw.say(wordsText(seen))}`,
+    `${id === next ? '→' : SIGNS[state]} ${draw.say(wordingToText(title))} (${t(`state.${state}`)})`,
+    `    ${draw.say(wordingToText(seen))}`,
   ]);
   if (unfinishedRunId !== null) return [...rows, '', t('unfinished', { runId: unfinishedRunId })];
   if (coming === undefined) return [...rows, '', t('arrived')];
@@ -56,7 +56,7 @@ function lines({ stations, next, command, unfinishedRunId }: Shown, draw: Termin
     ...rows,
     '',
     t('next', { title: coming.title[draw.language] }),
-    draw.say(wordsText(coming.felt)),
+    draw.say(wordingToText(coming.felt)),
     ...(command === null ? [] : [`    ${escapeMessageForTerminal(command)}`]),
   ];
 }

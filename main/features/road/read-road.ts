@@ -4,7 +4,7 @@ import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { Road } from '../../../shared/model/ready/road.ts';
 import { isGoingOn } from '../../../shared/model/run.ts';
-import { shippedIdOfRun } from '../../../shared/runbook-id.ts';
+import { shippedRunbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import { appsReading, mongoReading, redisReading } from '../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
@@ -26,11 +26,14 @@ export async function readScaleOutProgress(engine: Engine, profileId: string, si
   const { apps: tier, localCommands } = context.profile;
   const sinceMs = engine.labBuiltMs(profileId) ?? 0;
   const runs = Object.values(engine.runbooks.runs.get().state.runs).filter(
-    (run) => run.profileId === profileId && shippedIdOfRun(run).startsWith('road.') && !run.dryRun,
+    (run) => run.profileId === profileId && shippedRunbookIdOfRun(run).startsWith('road.') && !run.dryRun,
   );
   const starts = runs.map(({ startedMs }) => startedMs).filter((startedMs) => startedMs >= sinceMs);
   const lastDoneMs = (...ids: string[]): number =>
-    Math.max(0, ...runs.map((run) => (run.status === 'done' && ids.includes(shippedIdOfRun(run)) ? run.startedMs : 0)));
+    Math.max(
+      0,
+      ...runs.map((run) => (run.status === 'done' && ids.includes(shippedRunbookIdOfRun(run)) ? run.startedMs : 0)),
+    );
   const [mongo, redis, backup, apps, spares] = await Promise.all([
     context.mongo && attempt(mongoFacts(context)),
     context.redis && attempt(redisFacts(context)),

@@ -3,7 +3,7 @@
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { Roadmap, RoadmapTask } from '../../../shared/model/ready/roadmap.ts';
 import type { ExportedDocument } from '../../../shared/model/run.ts';
-import { inBoth, type Language, type Wording } from '../../../shared/text.ts';
+import { inBothLanguages, type Language, type Wording } from '../../../shared/text.ts';
 import { csvFile } from '../../../shared/writers/csv.ts';
 import * as md from '../../../shared/writers/markdown.ts';
 import {
@@ -36,7 +36,7 @@ export function renderRoadmapExport(
 /** Its reasons are whole sentences, or readings. */
 function inOneLine(task: RoadmapTask): Wording {
   const reasons = roadmapTaskStateReasons(task);
-  return inBoth((language) => reasons.map((reason) => reason[language]).join(' · '));
+  return inBothLanguages((language) => reasons.map((reason) => reason[language]).join(' · '));
 }
 
 /** The names of the columns and of the states are for formulas: they are the same in every language. */

@@ -5,7 +5,7 @@ import { AppError } from '../../../shared/errors.ts';
 import type { Evidence } from '../../../shared/model/ready/roadmap.ts';
 import type { JudgedPoint } from '../../../shared/model/ready/scorecard.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
-import { inBoth, say, type Wording } from '../../../shared/text.ts';
+import { inBothLanguages, say, type Wording } from '../../../shared/text.ts';
 import { isUrlOnSite } from '../../fleet/profiles/site-of.ts';
 import { errorWordingWithHint } from '../../kit/app-error.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
@@ -29,7 +29,12 @@ import { readWebVitalsHistory } from '../vitals/kept-measurements.ts';
 import type { EvidenceRequirement, RoadmapPlanTask } from './plan-file.ts';
 import { cdnAuditEvidence, DAY_MS, securityProbeEvidence, vitalsEvidence, type ExpiringEvidence } from './reports.ts';
 import { roadmapWording } from './words.ts';
-import { exactId, plainId, runbookIdOfRun, shippedId } from '../../../shared/runbook-id.ts';
+import {
+  qualifiedRunbookId,
+  unqualifiedRunbookId,
+  runbookIdOfRun,
+  shippedRunbookId,
+} from '../../../shared/runbook-id.ts';
 
 const PATIENCE_MS = 30_000;
 const AT_ONCE = 4;
@@ -73,7 +78,7 @@ export async function readRoadmapEvidence(
       return pointEvidence(point, await judged);
     }
     if (reading !== undefined) return readingEvidence({ ...asked, reading }, context);
-    if (run !== undefined) return runEvidence(engine, context, isShippedPlan ? shippedId(run) : run, asked, age);
+    if (run !== undefined) return runEvidence(engine, context, isShippedPlan ? shippedRunbookId(run) : run, asked, age);
     if (kit !== undefined) return kitEvidence(engine, context, kit);
     if (security !== undefined) {
       const { report, loginPaths, origins } = await engine.self().call('security.last', { profileId }, { signal });
@@ -189,7 +194,7 @@ async function readingEvidence(condition: ReadingCondition, context: RunbookCont
   const lines = { en: said.en.split('\n'), ar: said.ar.split('\n') };
   return {
     state: holds ? 'holds' : found.value === null ? 'unknown' : 'missing',
-    says: lines.en.map((_, index) => inBoth((language) => lines[language][index]?.trim() ?? '')),
+    says: lines.en.map((_, index) => inBothLanguages((language) => lines[language][index]?.trim() ?? '')),
     place: null,
   };
 }
@@ -206,9 +211,9 @@ async function runEvidence(
   { nowMs, days }: { readonly nowMs: number; readonly days: number },
 ): Promise<ExpiringEvidence> {
   const found = findRunbookInfo(engine.library, named);
-  const { id: runbookId = plainId(named), texts } = found ?? {};
+  const { id: runbookId = unqualifiedRunbookId(named), texts } = found ?? {};
   const isOfIt = (run: RunSummary): boolean =>
-    found ? runbookIdOfRun(run) === exactId(found) : run.runbookId === runbookId;
+    found ? runbookIdOfRun(run) === qualifiedRunbookId(found) : run.runbookId === runbookId;
   const { parameter } = asked;
   const comparison = conditionComparison(asked);
   const ends = parameter === undefined ? ['done', 'failed', 'incomplete'] : ['done'];
@@ -230,7 +235,7 @@ async function runEvidence(
     );
   }
 
-  const title = inBoth((language) =>
+  const title = inBothLanguages((language) =>
     texts ? say(texts[language] ?? texts.en, { key: 'title' }, language) : runbookId,
   );
   const runbook =

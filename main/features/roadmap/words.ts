@@ -1,7 +1,7 @@
 // The words that evidence, documents and the command line have in common.
 
 import type { Obstacle, RoadmapStage, RoadmapTask, Signed, Tally } from '../../../shared/model/ready/roadmap.ts';
-import { joinedWords, wordingsOf, type Wording } from '../../../shared/text.ts';
+import { joinWordings, wordingsOf, type Wording } from '../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -10,7 +10,7 @@ export const roadmapWording = wordingsOf(en, ar);
 export function describeRoadmapTally({ total, proven, ticked, ...others }: Tally): Wording {
   const done = roadmapWording('tally', { done: proven + ticked, total, proven, ticked });
   const rest = (['late', 'lost', 'unknown', 'aside'] as const).filter((name) => others[name] > 0);
-  return joinedWords([done, ...rest.map((name) => roadmapWording(`tally.${name}`, { tasks: others[name] }))]);
+  return joinWordings([done, ...rest.map((name) => roadmapWording(`tally.${name}`, { tasks: others[name] }))]);
 }
 
 export function describeRoadmapStage({ title, firstDay, lastDay, due }: RoadmapStage): Wording {

@@ -4,7 +4,11 @@ import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Option, type Command } from 'commander';
 import type { RunbookFileProblem } from '../../../shared/model/runbook-file.ts';
-import { runbookTemplate, TEMPLATE_NAMES, type TemplateName } from '../../../shared/runbook-templates.ts';
+import {
+  runbookTemplate,
+  RUNBOOK_TEMPLATE_NAMES,
+  type RunbookTemplateName,
+} from '../../../shared/runbook-templates.ts';
 import { userRunbooksFolder } from '../../runbook-files/lazy-library.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { escapeForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
@@ -21,7 +25,7 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 interface NewOptions {
-  readonly template: TemplateName;
+  readonly template: RunbookTemplateName;
   readonly out?: string;
 }
 
@@ -43,8 +47,8 @@ export function registerRunbook(program: Command): void {
     .description(t('help.runbook.new'))
     .addOption(
       new Option('--template <name>', t('help.runbook.new.template'))
-        .choices(TEMPLATE_NAMES)
-        .default(TEMPLATE_NAMES[0]),
+        .choices(RUNBOOK_TEMPLATE_NAMES)
+        .default(RUNBOOK_TEMPLATE_NAMES[0]),
     )
     .option('--out <file>', t('help.runbook.new.out'))
     .action((id: string, options: NewOptions) => begin(id, options));

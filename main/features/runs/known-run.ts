@@ -5,7 +5,7 @@ import { missingRunbookError } from '../../runbook/runbook.ts';
 import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
 import { withRunTexts } from '../../../shared/texts/say-server.ts';
 import { textsOfRun } from '../../../shared/texts/texts.ts';
-import { displacedBy, findRunbook, runbookIdOfRun, shippedId } from '../../../shared/runbook-id.ts';
+import { findShadowedRunbook, findRunbook, runbookIdOfRun, shippedRunbookId } from '../../../shared/runbook-id.ts';
 import { appError } from '../../kit/app-error.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -18,8 +18,8 @@ export async function requireRunbookById(session: AppSession, id: string): Promi
   const runbooks = await session.app.call('runbooks.list', {}, { signal: session.signal });
   const found = findRunbook(runbooks, id);
   // A command that the board or the manual suggests means the shipped runbook.
-  if (found?.id === id && displacedBy(runbooks, found))
-    session.printer.note(t('ownRunbook', { id, shipped: shippedId(id) }));
+  if (found?.id === id && findShadowedRunbook(runbooks, found))
+    session.printer.note(t('ownRunbook', { id, shipped: shippedRunbookId(id) }));
   if (found) return found;
   throw missingRunbookError(
     id,

@@ -1,7 +1,7 @@
 // A run in words: as JSON with stable keys, and as lines for people.
 
 import { nextOf, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
-import { unmetSteps } from '../../../shared/unmet.ts';
+import { stepsWithFailedChecks } from '../../../shared/unmet.ts';
 import { formatCliBytes, formatCliCount, formatCliDuration } from '../../terminal/figures.ts';
 import { formatRunbookOffer, runbookOfferViews } from '../../terminal/parameters.ts';
 import { escapeForTerminal, escapeLinesForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
@@ -72,7 +72,7 @@ export function runView(
       unit,
     })),
     missing: Object.values(missing).map((what) => say(what)),
-    findings: unmetSteps({ plan, steps }).map(({ title, said }) => `${say(title)}: ${say(said)}`),
+    findings: stepsWithFailedChecks({ plan, steps }).map(({ title, said }) => `${say(title)}: ${say(said)}`),
     byOthers: (aftermath?.byOthers ?? []).map((what) => say(what)),
     aftermath:
       aftermath === undefined || run.status === 'done'

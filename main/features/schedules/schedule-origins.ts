@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import type { Schedule } from '../../../shared/model/schedule.ts';
-import { exactId, plainId, shippedId } from '../../../shared/runbook-id.ts';
+import { qualifiedRunbookId, unqualifiedRunbookId, shippedRunbookId } from '../../../shared/runbook-id.ts';
 import { appError } from '../../kit/app-error.ts';
 import { legacyRunbookOrigin, isReservedRunbookId } from '../../runbook/records/earlier-releases.ts';
 import { findRunbookInfo, type RunbookSource } from '../../runbook/runbook.ts';
@@ -33,18 +33,18 @@ export function createScheduleOrigins(
   lifetime.add(file.idle);
 
   const remember: ScheduleOrigins['remember'] = async (schedule, runbook) => {
-    if (isReservedRunbookId(plainId(runbook.id))) return; // no own runbook can take its id
-    const madeFor = exactId(runbook);
+    if (isReservedRunbookId(unqualifiedRunbookId(runbook.id))) return; // no own runbook can take its id
+    const madeFor = qualifiedRunbookId(runbook);
     await file.change((stored) => ({ ...stored, runbooks: { ...stored.runbooks, [schedule.id]: madeFor } }));
   };
 
   /** For a schedule that an earlier release or a person wrote. */
   function infer({ id, name, runbookId, sinceMs }: Schedule): RunbookInfo {
-    const isContested = findRunbookInfo(library, shippedId(runbookId))?.id === `${runbookId}@shipped`;
+    const isContested = findRunbookInfo(library, shippedRunbookId(runbookId))?.id === `${runbookId}@shipped`;
     if (!isContested) return library.info(runbookId);
     const owner = legacyRunbookOrigin(runbookId, sinceMs);
     // A guided runbook cannot have been scheduled.
-    if (owner === 'own' || library.info(shippedId(runbookId)).guided) return library.info(runbookId);
+    if (owner === 'own' || library.info(shippedRunbookId(runbookId)).guided) return library.info(runbookId);
     throw appError('blocked', 'schedules.runbook-ambiguous', { id, name, runbookId });
   }
 
@@ -52,22 +52,22 @@ export function createScheduleOrigins(
     remember,
     async listedIdOf({ id, runbookId }) {
       const { runbooks } = await file.read();
-      const isShipped = Object.hasOwn(runbooks, id) && runbooks[id] === shippedId(runbookId);
-      return (isShipped ? findRunbookInfo(library, shippedId(runbookId))?.id : undefined) ?? runbookId;
+      const isShipped = Object.hasOwn(runbooks, id) && runbooks[id] === shippedRunbookId(runbookId);
+      return (isShipped ? findRunbookInfo(library, shippedRunbookId(runbookId))?.id : undefined) ?? runbookId;
     },
     async runbookOf(schedule) {
       const { id, name, runbookId } = schedule;
       const { runbooks } = await file.read();
       const madeFor = Object.hasOwn(runbooks, id) ? runbooks[id] : undefined;
       // An earlier release or an editor may have given the schedule another runbook since.
-      if (madeFor === undefined || ![plainId(madeFor), madeFor].includes(runbookId)) {
+      if (madeFor === undefined || ![unqualifiedRunbookId(madeFor), madeFor].includes(runbookId)) {
         const runbook = infer(schedule);
         await remember(schedule, runbook);
         return runbook;
       }
       const runbook = findRunbookInfo(library, madeFor);
       if (runbook !== undefined) return runbook;
-      library.info(plainId(madeFor)); // throws the fault of the file, or that there is no such runbook
+      library.info(unqualifiedRunbookId(madeFor)); // throws the fault of the file, or that there is no such runbook
       throw appError('blocked', 'schedules.runbook-replaced', { name, runbookId });
     },
     async forget(scheduleId) {

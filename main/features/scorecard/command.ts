@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import type { JudgedPoint, ScorecardReading, PastLook, Remedy } from '../../../shared/model/ready/scorecard.ts';
-import { wordsText, type Wording } from '../../../shared/text.ts';
+import { wordingToText, type Wording } from '../../../shared/text.ts';
 import {
   answerWords,
   baselineOf,
@@ -164,9 +164,9 @@ function wayOf(remedy: Remedy): Pick<ShownPoint, 'command' | 'advice'> {
 
 function lines(card: Card, draw: TerminalRenderer): readonly string[] {
   const { areas, points, next, before, changes, history, file, min, score, asked } = card;
-  const say = (words: Wording): string => draw.say(wordsText(words));
+  const say = (words: Wording): string => draw.say(wordingToText(words));
   const stateOf = ({ state }: JudgedPoint): string =>
-    draw.cell({ value: wordsText(cardWords(`state.${state}`)), tone: TONES[state] });
+    draw.cell({ value: wordingToText(cardWords(`state.${state}`)), tone: TONES[state] });
   const wayLine = ({ remedy }: JudgedPoint): string => {
     const { command, advice } = wayOf(remedy);
     return `  ${advice ? `  → ${say(advice)}` : draw.command(command!.slice('marsad '.length))}`;

@@ -3,7 +3,7 @@
 import { extname } from 'node:path';
 import { Option, type Command } from 'commander';
 import type { Finding, SecurityReport, Severity } from '../../../shared/model/ready/security.ts';
-import { isolate } from '../../../shared/text.ts';
+import { bidiIsolate } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
 import type { TerminalRenderer } from '../../terminal/draw.ts';
@@ -133,7 +133,7 @@ function linesOf(group: readonly Finding[], { language }: TerminalRenderer): rea
         : severity === 'low' || severity === 'medium'
           ? 'yellow'
           : 'red';
-  const code = (line: string): string => isolate(escapeForTerminal(line), language);
+  const code = (line: string): string => bidiIsolate(escapeForTerminal(line), language);
   return [
     `${styleTerminalText(colour, word)} · ${t(`kind.${kind}`)}: ${title[language]}`,
     `  ${code(group.map(({ target }) => target).join(', '))}`,

@@ -2,7 +2,7 @@
 
 import { Option, type Command } from 'commander';
 import type { Device, Measurement } from '../../../shared/model/ready/vitals.ts';
-import { wordsText } from '../../../shared/text.ts';
+import { wordingToText } from '../../../shared/text.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
@@ -57,7 +57,7 @@ export function registerVitals(program: Command): void {
         return `  ${draw.cell({ value })}${draw.health(RATING_HEALTH[spread.rating], t(`rating.${spread.rating}`))}`;
       }),
       '',
-      ...advice.map(({ vital, says }) => `${draw.cell({ value: vital })}: ${draw.say(wordsText(says))}`),
+      ...advice.map(({ vital, says }) => `${draw.cell({ value: vital })}: ${draw.say(wordingToText(says))}`),
       t('laboratory'),
     ],
   })

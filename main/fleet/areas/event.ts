@@ -2,7 +2,7 @@
 
 import { formatAddress, type Address } from '../../../shared/address.ts';
 import type { Area, FleetEvent, Health } from '../../../shared/model/health.ts';
-import { text, type TextValue } from '../../../shared/text.ts';
+import { text, type TextPlaceholderValue } from '../../../shared/text.ts';
 import type { EventKind } from '../../../shared/texts/texts.ts';
 import { byId, copyOf, putRow, renewedIn, type Rows } from '../../../shared/wire/table.ts';
 import type { ObservedServer } from './rows.ts';
@@ -17,7 +17,7 @@ export function createFleetEvent(
   health: Health,
   kind: AreaEventKind,
   subject: string,
-  values: Readonly<Record<string, TextValue>> = {},
+  values: Readonly<Record<string, TextPlaceholderValue>> = {},
 ): FleetEvent {
   const area = kind.split('.', 1)[0] as Area;
   return { id: `${atMs}-${kind}-${subject}`, atMs, area, health, title: text(`event.${kind}`, values) };

@@ -1,7 +1,7 @@
 // Problems that follow from the catalogue of readings: a figure is past the limit that its row names.
 
 import { isPast, lineFor, type Line, type Reading } from '../../../shared/readings/reading.ts';
-import type { TextValue } from '../../../shared/text.ts';
+import type { TextPlaceholderValue } from '../../../shared/text.ts';
 import {
   problemFinding,
   floorToWholePercent,
@@ -18,7 +18,7 @@ export interface FigureSubject<Server, Figures> {
   /** Tells problems of one kind apart. */
   readonly subject?: string;
   /** What the texts know beside {value}, {limit} and {goal}. */
-  readonly values?: Readonly<Record<string, TextValue>>;
+  readonly values?: Readonly<Record<string, TextPlaceholderValue>>;
   readonly runbook?: ProblemFinding['runbook'];
 }
 

@@ -9,7 +9,7 @@ import type { RunSlotMigration } from '../run-work.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Problem } from '../../../shared/model/health.ts';
 import type { ScheduleTrouble } from '../../../shared/model/schedule.ts';
-import { text, type TextValue } from '../../../shared/text.ts';
+import { text, type TextPlaceholderValue } from '../../../shared/text.ts';
 import type { ProblemKind } from '../../../shared/texts/texts.ts';
 import { REMEDY_RUNBOOKS } from './remedies.ts';
 
@@ -53,7 +53,7 @@ export interface ProblemFindingDetails {
   readonly subject?: string;
   /** Where one kind has several causes: the part of the key after `.cause.`. */
   readonly cause?: string;
-  readonly values?: Readonly<Record<string, TextValue>>;
+  readonly values?: Readonly<Record<string, TextPlaceholderValue>>;
   readonly runbook?: Problem['runbook'] | undefined;
   readonly runId?: string;
   readonly grave?: boolean | undefined;

@@ -2,7 +2,7 @@
 
 import type { Profile } from '../../../shared/model/profile.ts';
 import { isSame } from '../../../shared/wire/same.ts';
-import { isRested, type AbortSignalLike, type Clock } from '../../../shared/clock.ts';
+import { isCooldownOver, type AbortSignalLike, type Clock } from '../../../shared/clock.ts';
 import { isGoingOn, type RunSummary } from '../../../shared/model/run.ts';
 import { appError } from '../../kit/app-error.ts';
 
@@ -78,7 +78,7 @@ export async function untilConnectionIdle(
   for (;;) {
     const { isRunning, lastEndedMs } = use();
     const atMs = Math.max(openedMs, lastEndedMs) + afterMs;
-    if (!isRunning && isRested(atMs, afterMs, clock.now())) return;
+    if (!isRunning && isCooldownOver(atMs, afterMs, clock.now())) return;
     tell(isRunning ? null : atMs);
     await clock.sleep(isRunning ? LOOK_MS : Math.min(LOOK_MS, atMs - clock.now()), signal);
   }

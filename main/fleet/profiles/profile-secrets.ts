@@ -7,7 +7,7 @@ import { isSame } from '../../../shared/wire/same.ts';
 import type { Host } from '../../kit/host.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { keystoreWording } from '../../../shared/texts/say-server.ts';
-import { joinedWords } from '../../../shared/text.ts';
+import { joinWordings } from '../../../shared/text.ts';
 import { memoryKeystore } from '../../settings/secret-scopes.ts';
 import type { MemberAddresses } from './profile-scopes.ts';
 import { scopedSecrets } from './scoped-secrets.ts';
@@ -152,7 +152,7 @@ export function withoutEmptySecrets(secrets: Secrets): Secrets {
 }
 
 export function missingSecretsError(profile: Profile, missing: readonly PasswordName[]): AppError {
-  const names = joinedWords(missing.map((name) => errorPart(`secret.${name}`)));
+  const names = joinWordings(missing.map((name) => errorPart(`secret.${name}`)));
   return appError(
     'denied',
     'fleet.not-known-here',

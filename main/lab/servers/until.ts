@@ -3,7 +3,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { AppError } from '../../../shared/errors.ts';
-import { inBoth, isolate, type Wording } from '../../../shared/text.ts';
+import { inBothLanguages, bidiIsolate, type Wording } from '../../../shared/text.ts';
 import { appError, localiseError } from '../../kit/app-error.ts';
 
 /** For servers that have to agree with each other. A machine that is busy with something else takes a minute for seconds of work. */
@@ -40,8 +40,8 @@ export async function pollUntil<T>(
     }
     if (performance.now() >= deadline) {
       const error = lastError instanceof Error ? lastError : undefined;
-      const reason = inBoth((language) =>
-        error === undefined ? '' : ` (${isolate(localiseError(error, language).message, language)})`,
+      const reason = inBothLanguages((language) =>
+        error === undefined ? '' : ` (${bidiIsolate(localiseError(error, language).message, language)})`,
       );
       throw appError(
         'timeout',

@@ -1,7 +1,7 @@
 // What the readers of JSON and CSV have in common.
 
 import type { AppError } from '../../../shared/errors.ts';
-import type { TextValue } from '../../../shared/text.ts';
+import type { TextPlaceholderValue } from '../../../shared/text.ts';
 import { appError, type ErrorKey } from '../../kit/app-error.ts';
 import type { BsonWriter } from './bson-writer.ts';
 
@@ -26,5 +26,7 @@ export function checkImportRowLength(length: number, line: number): void {
   if (length > MAX_ROW_LENGTH) throw appError('limited', 'import.endless-row', { line: String(line) });
 }
 
-export const rejectedRowError = (key: ErrorKey, values: Readonly<Record<string, TextValue>> = {}): AppError =>
-  appError('bad_request', key, values);
+export const rejectedRowError = (
+  key: ErrorKey,
+  values: Readonly<Record<string, TextPlaceholderValue>> = {},
+): AppError => appError('bad_request', key, values);

@@ -2,7 +2,7 @@
 // watching asks for. An answer costs the server a little more than 1 ms, so it is asked every ten seconds. Where it does not tell, nothing is known.
 
 import type { Document } from 'mongodb';
-import { isRested, type Clock } from '../../../shared/clock.ts';
+import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
 import { shareOf } from '../../../shared/readings/reading.ts';
 import { toMongoError } from '../errors.ts';
 import { bsonToNumber, subdocumentOf } from './set-status.ts';
@@ -58,7 +58,7 @@ export class HostMetricsPoller {
   /** Servers count each refusal as an error, so a user who may not ask does not ask each time. */
   async #tell(command: Document): Promise<Document> {
     const name = Object.keys(command)[0]!;
-    if (!isRested((this.#refusedMs.get(name) ?? 0) + REFUSED_MS, REFUSED_MS, this.#clock.now())) return {};
+    if (!isCooldownOver((this.#refusedMs.get(name) ?? 0) + REFUSED_MS, REFUSED_MS, this.#clock.now())) return {};
     return this.#run(command).catch((error: unknown): Document => {
       if (toMongoError(error, '').code === 'denied') this.#refusedMs.set(name, this.#clock.now());
       return {};

@@ -1,7 +1,7 @@
 // One member of a replica set, asked once a tick: its own figures, and where it is the one to ask, what it says of the set.
 
 import type { Document, MongoClient, MongoClientOptions } from 'mongodb';
-import { isRested, type Clock } from '../../../shared/clock.ts';
+import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { MongoRefusal } from '../../../shared/model/mongo.ts';
 import { readOnlySessionError } from '../../connect/server-error.ts';
@@ -167,7 +167,7 @@ export class MongoMemberWatch extends ServerPoller<MemberPollResult, { readonly 
   #certificateMs(atMs: number): number | null {
     const leftMs = certificateRemainingMs(this.#certificate, atMs);
     if (leftMs === null) return null;
-    if (isRested(this.#certificateSeenMs + CERT_RECHECK_INTERVAL_MS, CERT_RECHECK_INTERVAL_MS, atMs)) {
+    if (isCooldownOver(this.#certificateSeenMs + CERT_RECHECK_INTERVAL_MS, CERT_RECHECK_INTERVAL_MS, atMs)) {
       this.#certificateSeenMs = atMs;
       this.#isLookingAnew = true;
       const another = this.#open();
@@ -190,7 +190,7 @@ export class MongoMemberWatch extends ServerPoller<MemberPollResult, { readonly 
       const takesWrites = !['SECONDARY', 'ARBITER'].includes(this.answer?.hello.state ?? '');
       const command = { ...SERVER_STATUS_COMMAND, metrics: takesWrites ? 1 : 0 };
       const engine = this.answer?.serverStatus?.['wiredTiger'] as Document | undefined;
-      if (engine !== undefined && !isRested(this.#engineReadMs + ENGINE_EVERY_MS, ENGINE_EVERY_MS, nowMs))
+      if (engine !== undefined && !isCooldownOver(this.#engineReadMs + ENGINE_EVERY_MS, ENGINE_EVERY_MS, nowMs))
         return { ...(await this.#run({ ...command, wiredTiger: 0 })), wiredTiger: engine };
       const status = await this.#run(command);
       this.#engineReadMs = nowMs;

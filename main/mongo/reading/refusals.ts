@@ -1,7 +1,7 @@
 // What a member refuses its clients. Its counters say that something was refused, and its log says why. Nothing is written to find out.
 
 import type { Document } from 'mongodb';
-import { isRested } from '../../../shared/clock.ts';
+import { isCooldownOver } from '../../../shared/clock.ts';
 import type { MongoRefusal } from '../../../shared/model/mongo.ts';
 import { RateMeter } from '../../connect/rate-meter.ts';
 import { MARSAD_DATABASE } from '../mongo-access.ts';
@@ -51,7 +51,7 @@ export class ClientRefusalWatch {
     const { tried, done } = authenticationCounters(status);
     const failures = (tried ?? 0) - (done ?? 0) + (counts.writes ?? 0) + (counts.connections ?? 0);
     this.#explained = Math.min(this.#explained, failures); // a restart, or a sign-in that was still under way
-    if (failures > this.#explained && isRested(this.#logReadMs + LOG_EVERY_MS, LOG_EVERY_MS, atMs)) {
+    if (failures > this.#explained && isCooldownOver(this.#logReadMs + LOG_EVERY_MS, LOG_EVERY_MS, atMs)) {
       [this.#explained, this.#logReadMs] = [failures, atMs];
       // Without the right to read the log, the counters still speak.
       const reply = await this.#run({ getLog: 'global' }).catch((): Document => ({}));

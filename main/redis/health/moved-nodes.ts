@@ -2,7 +2,7 @@
 // the seeds of the connection are asked for their node ids. It never changes a server.
 
 import { formatAddress, parseAddress } from '../../../shared/address.ts';
-import { isRested, type Clock } from '../../../shared/clock.ts';
+import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { isBeingMet } from '../../../shared/model/redis.ts';
 import { withTimeout } from '../../kit/within-time.ts';
@@ -118,7 +118,7 @@ export class NodeAddressChangeFinder {
   async #search(watches: ClusterPollSnapshot['watches'], patienceMs: number): Promise<void> {
     const { target, clock } = this.#options;
     const lastMs = this.#searchedMs;
-    if (lastMs !== null && !isRested(lastMs + SEARCH_EVERY_MS, SEARCH_EVERY_MS, clock.now())) return;
+    if (lastMs !== null && !isCooldownOver(lastMs + SEARCH_EVERY_MS, SEARCH_EVERY_MS, clock.now())) return;
     this.#searchedMs = clock.now();
     const watched = [...watches]
       .filter(([id, watch]) => !isOtherNode(id, watch))

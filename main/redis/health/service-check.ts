@@ -1,7 +1,7 @@
 // Finds out whether one node serves its clients. It starts from the INFO of each tick, and asks further questions only where that gives a reason.
 // It never sends a write, so it works on a read-only connection.
 
-import { isRested, type Clock } from '../../../shared/clock.ts';
+import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { Refusal } from '../../../shared/model/redis.ts';
 import { SERVER_DOWN_AFTER_MS } from '../../connect/server-watch.ts';
@@ -175,7 +175,7 @@ export class NodeServingCheck {
   }
 
   #isOver(sinceMs: number, restMs: number): boolean {
-    return isRested(sinceMs + restMs, restMs, this.#clock.now());
+    return isCooldownOver(sinceMs + restMs, restMs, this.#clock.now());
   }
 }
 

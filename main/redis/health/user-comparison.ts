@@ -1,7 +1,7 @@
 // Compares the ACL users of the nodes that serve clients or could take over. Redis does not replicate users, so a difference refuses
 // clients now or after the next failover. Only lists of one tick are compared: a change between two ticks would look like a difference.
 
-import { isRested } from '../../../shared/clock.ts';
+import { isCooldownOver } from '../../../shared/clock.ts';
 import { holdsKeys, standbyOf, type RedisNode, type UnevenUser } from '../../../shared/model/redis.ts';
 import { inconsistentAclUsers, type AclUsers } from '../acl/user-differences.ts';
 
@@ -18,7 +18,7 @@ export class AclUserComparison {
   /** A difference is checked often, so that it clears as soon as it is repaired. So is a reading by which a run decides. */
   isDue(nowMs: number, { isExact, isLargeFleet }: { isExact: boolean; isLargeFleet: boolean }): boolean {
     const everyMs = EVERY_MS[isLargeFleet ? 'largeFleet' : isExact || this.#found.length > 0 ? 'urgent' : 'usual'];
-    return isRested(this.#comparedMs + everyMs, everyMs, nowMs);
+    return isCooldownOver(this.#comparedMs + everyMs, everyMs, nowMs);
   }
 
   compare(nowMs: number, nodes: readonly RedisNode[], usersOf: (id: string) => AclUsers | null | undefined): void {

@@ -1,6 +1,6 @@
 // How much memory the keys of each slot take, as far as a scan has seen them: no server counts it.
 
-import { SLOT_COUNT, slotOfBytes, slotsIn, type SlotRange } from '../../../shared/slots.ts';
+import { SLOT_COUNT, slotOfBytes, slotsInRanges, type SlotRange } from '../../../shared/slots.ts';
 import type { PackedKeyNames } from './key-names.ts';
 
 export class SlotSizes {
@@ -31,6 +31,6 @@ export class SlotSizes {
 
   /** They are looked at anew. */
   forget(slots: readonly SlotRange[]): void {
-    for (const slot of slotsIn(slots)) this.#bytes[slot] = this.#keys[slot] = 0;
+    for (const slot of slotsInRanges(slots)) this.#bytes[slot] = this.#keys[slot] = 0;
   }
 }

@@ -2,7 +2,7 @@
 // the others (one round trip per node). Holds the sockets and what must be remembered between ticks. It never changes anything on a server.
 
 import { formatAddress, parseAddress } from '../../../shared/address.ts';
-import { isRested } from '../../../shared/clock.ts';
+import { isCooldownOver } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { isBeingMet, STANDALONE_ID, type PeerReport, type RedisMode } from '../../../shared/model/redis.ts';
 import { isSame } from '../../../shared/wire/same.ts';
@@ -160,7 +160,7 @@ export class NodePoller {
   async #discover(timeoutMs: number): Promise<RedisEndpoint> {
     if (this.sentinels !== null) return this.#followSentinels(this.sentinels);
     const { target, known, settings, lifetime, clock } = this.#options;
-    if (this.#denied !== null && !isRested(this.#denied.untilMs, REST_AFTER_DENIED_MS, clock.now()))
+    if (this.#denied !== null && !isCooldownOver(this.#denied.untilMs, REST_AFTER_DENIED_MS, clock.now()))
       throw this.#denied.error;
     const seeds = target.seeds.map((seed) => parseAddress(seed));
     try {

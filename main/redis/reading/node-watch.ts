@@ -2,7 +2,7 @@
 
 import { errorPart } from '../../kit/app-error.ts';
 import { formatAddress } from '../../../shared/address.ts';
-import { isRested, type Clock } from '../../../shared/clock.ts';
+import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { SERVER_DOWN_AFTER_MS, AUTH_FAILURE_BACKOFF_MS, ServerPoller } from '../../connect/server-watch.ts';
 import { CERT_RECHECK_INTERVAL_MS, certificateRemainingMs } from '../../connect/tls-files.ts';
@@ -136,7 +136,7 @@ export class RedisNodeWatch extends ServerPoller<NodePollResult, NodePollRequest
 
   #seeNewCertificate(nowMs: number): void {
     if (certificateRemainingMs(this.connection.certificate(), nowMs) === null) return;
-    if (!isRested(this.#certificateSeenMs + CERT_RECHECK_INTERVAL_MS, CERT_RECHECK_INTERVAL_MS, nowMs)) return;
+    if (!isCooldownOver(this.#certificateSeenMs + CERT_RECHECK_INTERVAL_MS, CERT_RECHECK_INTERVAL_MS, nowMs)) return;
     this.#certificateSeenMs = nowMs;
     this.connection.drop(); // nobody else sends on it, and the next command opens it again
   }

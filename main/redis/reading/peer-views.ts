@@ -2,7 +2,7 @@
 // itself which of its slots are open: taken from a single map, warnings would come and go with whoever is asked.
 
 import type { PeerReport } from '../../../shared/model/redis.ts';
-import { oncePer } from '../../../shared/once-per.ts';
+import { memoiseByObject } from '../../../shared/once-per.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import { numericInfoField, type RedisInfo } from './parse-info.ts';
 
@@ -41,7 +41,7 @@ export function withSelfReportedRole(line: ClusterNodeLine, maps: ClusterMaps): 
 }
 
 /** Finds the nodes of which some map says more than that they are there. */
-const doubtedIn = oncePer((maps: ClusterMaps): ReadonlySet<string> => {
+const doubtedIn = memoiseByObject((maps: ClusterMaps): ReadonlySet<string> => {
   const doubted = new Set<string>();
   for (const map of maps.values()) for (const line of map.values()) if (!isPlain(line)) doubted.add(line.id);
   return doubted;

@@ -2,7 +2,7 @@
 // would not. Pure.
 
 import { formatAddress } from '../../../shared/address.ts';
-import type { CandidateObstacle, SentinelCandidate } from '../../../shared/sentinel.ts';
+import type { SentinelPromotionBlocker, SentinelFailoverCandidate } from '../../../shared/sentinel.ts';
 
 /** Fields of one server in a reply of SENTINEL. */
 export type SentinelFields = ReadonlyMap<string, string>;
@@ -14,7 +14,7 @@ const INFO_PERIOD_MS = 10_000;
 export function rankFailoverCandidates(
   primary: SentinelFields,
   replicas: readonly SentinelFields[],
-): SentinelCandidate[] {
+): SentinelFailoverCandidate[] {
   // A program that takes a copy, such as `redis-cli --rdb`, has no port. Sentinel lists it as a replica until it is reset.
   return replicas
     .filter((replica) => replica.get('port') !== '0')
@@ -34,7 +34,7 @@ export function rankFailoverCandidates(
     );
 }
 
-function obstacleOf(primary: SentinelFields, replica: SentinelFields): CandidateObstacle | null {
+function obstacleOf(primary: SentinelFields, replica: SentinelFields): SentinelPromotionBlocker | null {
   const flags = sentinelReplyFlags(replica);
   const isPrimaryDown = sentinelReplyFlags(primary).includes('s_down');
   if (flags.includes('s_down') || flags.includes('o_down')) return 'down';

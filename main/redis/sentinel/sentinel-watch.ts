@@ -3,7 +3,7 @@
 import { formatAddress } from '../../../shared/address.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
-import type { SentinelOpinion } from '../../../shared/sentinel.ts';
+import type { SentinelMasterReport } from '../../../shared/sentinel.ts';
 import { SERVER_DOWN_AFTER_MS, AUTH_FAILURE_BACKOFF_MS, ServerPoller } from '../../connect/server-watch.ts';
 import { appError } from '../../kit/app-error.ts';
 import { isSentinel, parseInfo } from '../reading/parse-info.ts';
@@ -22,7 +22,7 @@ export interface SentinelPollResult {
   readonly version: string;
   readonly isTilted: boolean;
   /** Null: it does not watch this primary. */
-  readonly opinion: SentinelOpinion | null;
+  readonly opinion: SentinelMasterReport | null;
   /** Why it does not tell what it thinks. */
   readonly trouble: AppError | null;
 }

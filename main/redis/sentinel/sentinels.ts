@@ -7,7 +7,12 @@ import type { AppError } from '../../../shared/errors.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { RedisTarget } from '../../../shared/model/profile.ts';
 import type { PeerReport } from '../../../shared/model/redis.ts';
-import { agreedPrimary, opinionsIn, type SentinelGroup, type SentinelView } from '../../../shared/sentinel.ts';
+import {
+  sentinelAgreedPrimary,
+  sentinelMasterReports,
+  type SentinelGroup,
+  type SentinelView,
+} from '../../../shared/sentinel.ts';
 import { mostSpecificError } from '../../connect/most-specific-error.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 import { NO_NODE_REACHABLE_ERROR } from '../reading/discover.ts';
@@ -70,9 +75,9 @@ export class SentinelPoller {
     await this.#askAll([...this.#known.values()], timeoutMs);
     // The profile may name one only, and that one may be dead.
     const before = this.#known.size;
-    if (opinionsIn(this.#look()).length === 0)
+    if (sentinelMasterReports(this.#look()).length === 0)
       for (const [runId, address] of Object.entries(known)) this.#meet(address, runId);
-    for (const { runId, address } of opinionsIn(this.#look()).flatMap(({ peers }) => peers))
+    for (const { runId, address } of sentinelMasterReports(this.#look()).flatMap(({ peers }) => peers))
       if (!this.#runIds().has(runId)) this.#meet(target.addressMap?.[address] ?? address, runId);
     if (this.#known.size > before)
       await this.#askAll([...this.#known.values()].slice(before), Math.min(timeoutMs, MEETING_MS));
@@ -92,9 +97,9 @@ export class SentinelPoller {
   /** Null while none of them says. */
   reported(): SentinelReportedTopology | null {
     const group = this.group();
-    const primary = agreedPrimary(group);
+    const primary = sentinelAgreedPrimary(group);
     if (primary === null) return null;
-    const opinions = opinionsIn(group);
+    const opinions = sentinelMasterReports(group);
     const replicas = new Set(opinions.flatMap(({ candidates }) => candidates.map(({ address }) => address)));
     // In the middle of a failover nobody lists the former primary among the replicas yet. A Sentinel that leads elsewhere may watch a stranger.
     for (const opinion of opinions) if (opinion.primary === primary) replicas.add(opinion.watched);
@@ -104,7 +109,7 @@ export class SentinelPoller {
 
   /** How many of them hear a server; null where none tells of it. */
   wordOn(address: string): PeerReport | null {
-    const heard = opinionsIn(this.group()).flatMap((opinion) => {
+    const heard = sentinelMasterReports(this.group()).flatMap((opinion) => {
       const replica = opinion.candidates.find((candidate) => candidate.address === address);
       if (replica !== undefined) return [replica.obstacle !== 'down' && replica.obstacle !== 'disconnected'];
       return opinion.watched === address ? [!opinion.flags.some((flag) => /_down$|^disconnected$/.test(flag))] : [];
@@ -144,7 +149,7 @@ export class SentinelPoller {
 
   /** One process under two addresses counts once; and whoever is silent and named by nobody any more is no Sentinel of this primary. */
   #forget(): void {
-    const listed = new Set(opinionsIn(this.#look()).flatMap(({ peers }) => peers.map(({ runId }) => runId)));
+    const listed = new Set(sentinelMasterReports(this.#look()).flatMap(({ peers }) => peers.map(({ runId }) => runId)));
     const seen = new Set<string>();
     for (const [address, known] of this.#known) {
       const runId = runIdOf(known);

@@ -2,7 +2,7 @@
 // queues. Whoever holds the client decides what is sent; only this folder holds clients.
 
 import { Redis } from 'ioredis';
-import { connectOptions } from '../../../shared/address.ts';
+import { socketConnectOptions } from '../../../shared/address.ts';
 import { tlsOptionsFor, type TlsMaterial } from '../../connect/tls-files.ts';
 import { resolveCurrentLogin, type LoginSource } from '../../connect/sign-in/credentials.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -36,7 +36,7 @@ const CONNECT_TIMEOUT_MS = 5000;
 export function openRedisClient(endpoint: RedisEndpoint, settings: RedisClientSettings): ConnectingRedisClient {
   const tls = settings.tls && tlsOptionsFor(endpoint.host, settings.tls);
   const redis = new Redis({
-    ...connectOptions(endpoint),
+    ...socketConnectOptions(endpoint),
     ...(tls === null ? {} : { tls }),
     ...redisTunnelOptions({ ...endpoint, tls, tunnel: settings.tunnel }),
     protocol: 2,

@@ -6,7 +6,7 @@ import { connect as connectTcp, createServer, type AddressInfo, type OnReadOpts,
 import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { AbstractConnector, type RedisOptions } from 'ioredis';
-import { connectOptions } from '../../../shared/address.ts';
+import { socketConnectOptions } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { pipeBothWays } from '../../connect/tunnel.ts';
 import { timeoutError } from '../errors.ts';
@@ -30,9 +30,10 @@ export async function openSocket(place: Place, { signal, onread }: OpenSocketOpt
   if (signal?.aborted) throw cancelledError();
   const receive = onread === undefined || tls !== null ? {} : { onread };
   const far = tunnel && (await socketOn(await tunnel.reach(host, port), receive));
-  const plain = far ?? (tls === null ? connectTcp({ ...connectOptions(place), noDelay: true, ...receive }) : undefined);
+  const plain =
+    far ?? (tls === null ? connectTcp({ ...socketConnectOptions(place), noDelay: true, ...receive }) : undefined);
   const socket =
-    tls === null ? plain! : connectTls({ ...tls, ...connectOptions(place), ...(plain && { socket: plain }) });
+    tls === null ? plain! : connectTls({ ...tls, ...socketConnectOptions(place), ...(plain && { socket: plain }) });
   if (socket === far) return socket;
   const abort = (): void => void socket.destroy(cancelledError());
   signal?.addEventListener('abort', abort, { once: true });

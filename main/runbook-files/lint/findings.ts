@@ -2,7 +2,7 @@
 // Faults of the shape are translated here from what zod reports; the others are found in lint.ts.
 
 import { z } from 'zod';
-import type { Text, TextValue, Wording } from '../../../shared/text.ts';
+import type { Text, TextPlaceholderValue, Wording } from '../../../shared/text.ts';
 import { appError, errorPart, localiseError, type ErrorKey } from '../../kit/app-error.ts';
 import type { YamlPath } from '../placed-steps.ts';
 
@@ -149,7 +149,7 @@ function explain(issue: Issue, before: YamlPath): readonly LintFinding[] {
 }
 
 /** The schema names its own rules by their keys. */
-function formOf(message: string): TextValue {
+function formOf(message: string): TextPlaceholderValue {
   return message.startsWith('file.') ? errorPart(message as ErrorKey) : message;
 }
 
@@ -205,7 +205,7 @@ const KINDS: Readonly<Record<string, FileKey>> = {
   boolean: 'kind.boolean',
 };
 
-function expected(type: string): TextValue {
+function expected(type: string): TextPlaceholderValue {
   const key = KINDS[type];
   return key === undefined ? type : lintMessagePart(key);
 }

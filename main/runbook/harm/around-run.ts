@@ -1,7 +1,7 @@
 // Starts the harm check of a run, and tells what a run that failed or did harm has left behind.
 
 import type { Aftermath } from '../../../shared/model/run.ts';
-import { wordsText, type Wording } from '../../../shared/text.ts';
+import { wordingToText, type Wording } from '../../../shared/text.ts';
 import type { RunExecutionContext } from '../step-context.ts';
 import { runbookTargetAreas } from '../target-locks.ts';
 import { startHarmCheck, type HarmCheck } from './harm-check.ts';
@@ -41,7 +41,7 @@ export async function describeRunAftermath(
       return [];
     },
   );
-  return { harm: harm.map(wordsText), rollback, now: now.map(wordsText) };
+  return { harm: harm.map(wordingToText), rollback, now: now.map(wordingToText) };
 }
 
 /** A command of a runbook file can reach any server of the connection, whatever area the file names. */

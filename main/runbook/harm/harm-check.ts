@@ -1,7 +1,7 @@
 // The harm check around every run that changes a server. It samples the deployment before, during and after the run, and holds everything that is
 // worse than before, and that the runbook has not declared, against the run. What the run cannot have caused is only noted.
 
-import { joinedWords, type Wording } from '../../../shared/text.ts';
+import { joinWordings, type Wording } from '../../../shared/text.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
 import type { RunbookContext, Step } from '../runbook.ts';
@@ -140,7 +140,7 @@ export function startHarmCheck({ context, areas, intents, report, ...reach }: Ha
 
   function assertNoHarm(): void {
     if (harm.size > 0)
-      throw appError('conflict', 'harm.stopped', { harm: joinedWords([...harm.values()]) }, { retryable: false });
+      throw appError('conflict', 'harm.stopped', { harm: joinWordings([...harm.values()]) }, { retryable: false });
   }
 
   return {

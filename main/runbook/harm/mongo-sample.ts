@@ -4,7 +4,7 @@ import { MongoServerError, type Document, type MongoClient } from 'mongodb';
 import { formatAddress } from '../../../shared/address.ts';
 import type { MongoMember } from '../../../shared/model/mongo.ts';
 import type { Clock } from '../../../shared/clock.ts';
-import { inBoth, type Wording } from '../../../shared/text.ts';
+import { inBothLanguages, type Wording } from '../../../shared/text.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import { isUnauthorized } from '../../mongo/errors.ts';
@@ -116,5 +116,5 @@ async function tryWrite(client: MongoClient, clock: Clock): Promise<Wording | nu
 }
 
 function reasonOf({ codeName, errmsg }: Document): Wording {
-  return inBoth(() => [codeName, errmsg].filter(Boolean).join(': '));
+  return inBothLanguages(() => [codeName, errmsg].filter(Boolean).join(': '));
 }

@@ -3,7 +3,7 @@
 // each runbook.
 
 import type { AppError } from '../../../shared/errors.ts';
-import { plainId } from '../../../shared/runbook-id.ts';
+import { unqualifiedRunbookId } from '../../../shared/runbook-id.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
 import type { Runbook, RunbookContext } from '../runbook.ts';
@@ -92,7 +92,7 @@ type Servers = Pick<RunbookContext, 'profile' | 'redis' | 'podOperatorOf'>;
 /** Before a runbook is planned, called by another, or resumed. */
 export async function requireRunbookAvailable(servers: Servers, runbook: Runbook): Promise<void> {
   if (runbook.origin === 'own') return; // it may have the id of a shipped one
-  const id = plainId(runbook.id);
+  const id = unqualifiedRunbookId(runbook.id);
   const refusal = (await unavailableRunbooks(servers, id)).get(id);
   if (refusal !== undefined) throw refusal;
 }

@@ -12,10 +12,10 @@ import type {
 import {
   formatBytes,
   formatDuration,
-  isolate,
+  bidiIsolate,
   say,
-  templateOf,
-  type KeyOf,
+  findTextTemplate,
+  type TranslationKeyOf,
   type Language,
   type Text,
 } from '../../../shared/text.ts';
@@ -26,7 +26,7 @@ import type { RunbookEngineOptions } from '../engine-options.ts';
 import type { OperatorDecision, RunRecord } from './run-record.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { differencesIn } from '../../../shared/plan-differences.ts';
+import { planDifferencesInError } from '../../../shared/plan-differences.ts';
 import { runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import * as md from '../../../shared/writers/markdown.ts';
 
@@ -56,9 +56,9 @@ interface Speaker {
   /** Texts of the runbook. One that has no Arabic speaks English. */
   words(text: Text): string;
   /** Words of the report itself. */
-  t(key: KeyOf<typeof en>, values?: Text['values']): string;
+  t(key: TranslationKeyOf<typeof en>, values?: Text['values']): string;
   /** The same with places for markup. */
-  phrase(key: KeyOf<typeof en>, values: Readonly<Record<string, md.Inline>>): md.Inline;
+  phrase(key: TranslationKeyOf<typeof en>, values: Readonly<Record<string, md.Inline>>): md.Inline;
   /** A name, a number or a command as it was written. */
   as(value: md.Inline): md.Inline;
 }
@@ -69,9 +69,9 @@ function speakerOf(texts: ReturnType<typeof textsOfRun>, language: Language): Sp
     language,
     words(text) {
       const own = texts[language];
-      const isKnown = own !== undefined && templateOf(own, text.key, text.values ?? {}, language) !== undefined;
+      const isKnown = own !== undefined && findTextTemplate(own, text.key, text.values ?? {}, language) !== undefined;
       if (isKnown || !Object.hasOwn(texts.en, text.key)) return say(own ?? texts.en, text, language);
-      return isolate(say(texts.en, text), language);
+      return bidiIsolate(say(texts.en, text), language);
     },
     t: (key, values = {}) => say(OWN[language], { key, values }, language),
     phrase: (key, values) =>
@@ -86,7 +86,7 @@ function reportOf(record: RunRecord, speaker: Speaker): string {
   const { run, plan, steps, outputs, missing, aftermath } = record.state;
   const { words, t, as } = speaker;
   const named = ([name, value]: [string, string]): md.Inline => [as(name), ': ', as(md.code(value))];
-  const listed = (key: KeyOf<typeof en>, items: readonly md.Inline[] = []): md.Block =>
+  const listed = (key: TranslationKeyOf<typeof en>, items: readonly md.Inline[] = []): md.Block =>
     md.section(2, t(key), md.list(items));
   const unread = plan.steps.filter(({ id }) => steps[id]?.status === 'unknown');
   return md.markdownOf([
@@ -103,7 +103,7 @@ function reportOf(record: RunRecord, speaker: Speaker): string {
     listed('parameters', Object.entries(plan.parameters).map(named)),
     listed('warnings', plan.warnings.map(words)),
     listed('missing', Object.values(missing).map(words)),
-    listed('different', differencesIn(run.error?.details, speaker.language)),
+    listed('different', planDifferencesInError(run.error?.details, speaker.language)),
     md.section(2, t('changes'), ...changesTable(plan, speaker)),
     md.section(2, t('decided'), decisionsTable(record, speaker)),
     md.section(2, t('steps'), ...stepBlocks(record, speaker)),
@@ -123,8 +123,8 @@ function summaryLines({ state, leases, remarks, auditHead, decisions }: RunRecor
   const { code } = md;
   const error = run.error && localiseError(run.error, language);
   const result = md.strong(t(`status.${run.status}`));
-  const line = (key: KeyOf<typeof en>, value: md.Inline): md.Inline => [t(key), ': ', value];
-  const lineIf = (key: KeyOf<typeof en>, value: md.Inline | null | undefined): md.Inline[] =>
+  const line = (key: TranslationKeyOf<typeof en>, value: md.Inline): md.Inline => [t(key), ': ', value];
+  const lineIf = (key: TranslationKeyOf<typeof en>, value: md.Inline | null | undefined): md.Inline[] =>
     value ? [line(key, value)] : [];
   const ended =
     run.endedMs === null ? null : { at: moment(run.endedMs), took: span(run.startedMs, run.endedMs, speaker) };

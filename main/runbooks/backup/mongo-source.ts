@@ -10,7 +10,7 @@ import { readWithRetry } from '../../backup/read-with-retry.ts';
 import type { MongoAccess, MongoReading } from '../../mongo/mongo-access.ts';
 import { withMongoErrors } from '../mongo/primary.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
-import { joinedWords, type Wording } from '../../../shared/text.ts';
+import { joinWordings, type Wording } from '../../../shared/text.ts';
 
 export interface MongoBackupSource {
   readonly reading: MongoReading;
@@ -119,7 +119,7 @@ async function secondaryOf(
     return member;
   }
   throw appError('blocked', 'backup.no-secondary-mongodb-can-read', {
-    reasons: refused.length === 0 ? '' : errorPart('backup.reasons', { reasons: joinedWords(refused) }),
+    reasons: refused.length === 0 ? '' : errorPart('backup.reasons', { reasons: joinWordings(refused) }),
   });
 }
 

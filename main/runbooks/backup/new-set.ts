@@ -6,7 +6,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AppError } from '../../../shared/errors.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { wordsOf } from '../../../shared/name-patterns.ts';
+import { splitCommaList } from '../../../shared/name-patterns.ts';
 import { text, type Wording } from '../../../shared/text.ts';
 import type { BackupSetCatalogue } from '../../backup/catalogue.ts';
 import type { WrappedKey } from '../../backup/keys/wrapped-key.ts';
@@ -40,7 +40,7 @@ export const ALL_BACKUP_STORES = 'all';
 /** `wanted`: ids with commas between them, or `all`. Each once; empty where nothing is wanted. */
 export function parseBackupStoreIds({ stores }: Profile, wanted = ''): readonly string[] {
   if (wanted.trim() === ALL_BACKUP_STORES) return stores.map(({ id }) => id);
-  return [...new Set(wordsOf(wanted))];
+  return [...new Set(splitCommaList(wanted))];
 }
 
 /** As `parseBackupStoreIds`; nothing means the first store. Throws `not_found`. */

@@ -2,7 +2,7 @@
 // of it, and copying it into a store.
 
 import type { AppError } from '../../../shared/errors.ts';
-import { isolate, joinedWords, text, type Text } from '../../../shared/text.ts';
+import { bidiIsolate, joinWordings, text, type Text } from '../../../shared/text.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { sumFileSizes } from '../../backup/set/files.ts';
 import { backupSizeBytes } from '../../backup/set/manifest-figures.ts';
@@ -149,14 +149,14 @@ const FAULTS_IN_WORDS = 3;
 export function damagedBackupError(set: string, faults: readonly FileFault[]): AppError {
   const first = faults.slice(0, FAULTS_IN_WORDS).map(({ file, reason, said = { en: reason, ar: reason } }) => ({
     en: `${file}: ${said.en}`,
-    ar: `${isolate(file, 'ar')}: ${said.ar}`,
+    ar: `${bidiIsolate(file, 'ar')}: ${said.ar}`,
   }));
   const others = faults.length - first.length;
   const rest = others > 0 ? errorPart('damage.more-files', { others }) : '';
   return appError(
     'damaged',
     'backup.set-damaged',
-    { set, first: joinedWords(first), rest },
+    { set, first: joinWordings(first), rest },
     { details: { faults: faults.length, file: faults[0]?.file ?? '' } },
   );
 }

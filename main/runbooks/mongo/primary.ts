@@ -3,7 +3,7 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import { isCancelled } from '../../../shared/errors.ts';
-import { joinedWords, text, type Wording } from '../../../shared/text.ts';
+import { joinWordings, text, type Wording } from '../../../shared/text.ts';
 import { hasMajority } from '../../backup/mongo/copy/moment.ts';
 import { toMongoError } from '../../mongo/errors.ts';
 import type { MemberName } from '../../mongo/member-name.ts';
@@ -127,7 +127,7 @@ export const mongoPrivilegesCheck = (needs: readonly Need[]): CheckStep =>
     if (missing === null) return { ok: true, text: text('rights.open') };
     return missing.length === 0
       ? { ok: true, text: text('rights.ok') }
-      : { ok: false, text: text('rights.not', { missing: joinedWords(missing) }) };
+      : { ok: false, text: text('rights.not', { missing: joinWordings(missing) }) };
   });
 
 /** The member with the least free space, of those that tell. */

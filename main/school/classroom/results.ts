@@ -3,7 +3,7 @@
 import type { ExportedDocument } from '../../../shared/model/run.ts';
 import { candidateId, type ClassResults } from '../../../shared/model/school/classroom.ts';
 import { WEIGHTS, type ExamMarks } from '../../../shared/model/school/exam.ts';
-import { wordingsOf, type KeyOf, type Language, type Text } from '../../../shared/text.ts';
+import { wordingsOf, type TranslationKeyOf, type Language, type Text } from '../../../shared/text.ts';
 import { csvFile } from '../../../shared/writers/csv.ts';
 import * as md from '../../../shared/writers/markdown.ts';
 import { pdfOfMarkdown } from '../../evidence/pdf-of-markdown.ts';
@@ -92,8 +92,11 @@ function markdownOf(
   { trainees, questions }: ClassResults,
   { className, language, nowMs }: ClassResultsExportOptions,
 ): string {
-  const say = (key: KeyOf<typeof en>, values?: Text['values']): string => words(key, values)[language];
-  const table = (head: readonly KeyOf<typeof en>[], rows: readonly (readonly (string | number | null)[])[]): md.Block =>
+  const say = (key: TranslationKeyOf<typeof en>, values?: Text['values']): string => words(key, values)[language];
+  const table = (
+    head: readonly TranslationKeyOf<typeof en>[],
+    rows: readonly (readonly (string | number | null)[])[],
+  ): md.Block =>
     md.table(
       head.map((key) => say(key)),
       rows.map((row) => row.map((value) => String(value ?? '–'))),

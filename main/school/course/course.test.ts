@@ -11,7 +11,7 @@ import {
 import { ADDRESS_PLACE, withAddresses } from '../../../shared/model/school/lesson.ts';
 import { layOut, PICTURE_FONT_SIZE, PICTURE_WIDTH } from '../../../shared/model/school/picture-layout.ts';
 import type { Question } from '../../../shared/model/school/questions.ts';
-import { inBoth } from '../../../shared/text.ts';
+import { inBothLanguages } from '../../../shared/text.ts';
 import { loadFontFaces } from '../../evidence/fonts.ts';
 import { unwrappedTextWidth } from '../../evidence/lines.ts';
 import { readExamQuestions } from '../exam/questions.ts';
@@ -179,7 +179,7 @@ test('every question of the exam names a section of its session, and every secti
   );
 });
 
-const said = (words: string) => inBoth(() => words);
+const said = (words: string) => inBothLanguages(() => words);
 const bank = sessions.flatMap(({ session }) =>
   [1, 2, 3, 4, 5, 6, 7, 8].map((number): Question => ({
     id: `redis-${session}0${number}`,

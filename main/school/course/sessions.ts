@@ -14,7 +14,7 @@ import {
   type StudySection,
 } from '../../../shared/model/school/course.ts';
 import type { LessonPart } from '../../../shared/model/school/lesson.ts';
-import { inBoth } from '../../../shared/text.ts';
+import { inBothLanguages } from '../../../shared/text.ts';
 import { labServerNames, CLASS_LAB_TOPOLOGIES, type ClassLabTopology } from '../class-lab/shapes.ts';
 import { parseInput } from '../../kit/issue-wording.ts';
 import { buildLessonExample, type LoadedLessonExample } from './examples/example.ts';
@@ -52,7 +52,7 @@ async function read<Value>(schema: z.ZodType<Value>, ...path: readonly string[])
   return parseInput(
     schema,
     written,
-    inBoth(() => name),
+    inBothLanguages(() => name),
   );
 }
 
@@ -73,7 +73,7 @@ export async function readLesson(number: number): Promise<Lesson> {
       return [{ example: examples.at(-1)!.shown }];
     });
     const section = { id, title, lights, parts, mistake: mistake ?? null };
-    return { ...section, text: inBoth((language) => lessonSectionMarkdown(section, language)) };
+    return { ...section, text: inBothLanguages((language) => lessonSectionMarkdown(section, language)) };
   }
 
   const main = await Promise.all(file.sections.map((id) => read(LessonSectionFile, folder, id)));

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { TOPICS, type Question, type QuestionOption } from '../../../shared/model/school/questions.ts';
-import { inBoth } from '../../../shared/text.ts';
+import { inBothLanguages } from '../../../shared/text.ts';
 import { parseInput } from '../../kit/issue-wording.ts';
 import { toBilingualWording } from '../../runbook-files/wording.ts';
 import { withShuffledOptions } from './shuffle.ts';
@@ -32,7 +32,7 @@ const questionFile = z.array(
 
 /** Throws `bad_request`, with the name of the file and of each field that does not fit. */
 export function parseExamQuestions(yaml: string, fileName: string): readonly Question[] {
-  const name = inBoth(() => fileName);
+  const name = inBothLanguages(() => fileName);
   return parseInput(questionFile, parse(yaml), name).map(({ stem, right, wrong, source, version, checked, ...rest }) =>
     withShuffledOptions(
       {

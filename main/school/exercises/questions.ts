@@ -9,7 +9,7 @@ import {
   type ExerciseQuestion,
   type StepAnswer,
 } from '../../../shared/model/school/exercise.ts';
-import { inBoth, type Wording } from '../../../shared/text.ts';
+import { inBothLanguages, type Wording } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { BilingualMarkdown } from '../../runbook-files/format.ts';
 import { runCodingTest, codingTestStarterCode } from '../coding/run-code.ts';
@@ -104,7 +104,7 @@ async function judgeCode(
   const { passed, cases, printed } = await runCodingTest({ test, code, seed: randomInt(2 ** 31) });
   const findings = cases.map(({ title, outcome, words: why }) => ({
     holds: outcome === 'pass',
-    words: why === null ? title : inBoth((language) => `${title[language]}: ${why[language]}`),
+    words: why === null ? title : inBothLanguages((language) => `${title[language]}: ${why[language]}`),
   }));
   const first = cases.find(({ outcome }) => outcome !== 'pass');
   // The file's sentences explain wrong answers, not code that gave none.

@@ -1,13 +1,13 @@
 // The trainees of every class of this console, for the exam's marks and certificates.
 
 import { candidateId } from '../../../shared/model/school/classroom.ts';
-import { oncePer } from '../../../shared/once-per.ts';
+import { memoiseByObject } from '../../../shared/once-per.ts';
 import { createClassStore } from '../classroom/class-store.ts';
 import type { ExamCandidateResults } from '../exam/candidate.ts';
 import type { SchoolEngine } from './school-engine.ts';
 import { schoolFoldersOf } from './folders.ts';
 
-export const classStoreOf = oncePer((engine: SchoolEngine) =>
+export const classStoreOf = memoiseByObject((engine: SchoolEngine) =>
   createClassStore(schoolFoldersOf(engine).classes, engine.reportFile),
 );
 

@@ -2,7 +2,7 @@
 
 import DataLoader from 'dataloader';
 import { Decimal128, type Document } from 'mongodb';
-import { NO_COUNTS } from '../../../shared/shop-figures.ts';
+import { ZERO_SHOP_COUNTERS } from '../../../shared/shop-figures.ts';
 import { SAMPLE_PRODUCT_CATEGORIES } from '../../lab/sample/sample-shape.ts';
 import type { ShopCache, CachedShopPage, ShopCacheLookup } from './cache.ts';
 import type { ShopContext } from './context.ts';
@@ -153,7 +153,7 @@ export function openShopCatalogue({ database, isOn }: ShopContext, cache: ShopCa
     const best = await orders.aggregate([...SALES, { $limit: 100 }]).toArray();
     const lists = SAMPLE_PRODUCT_CATEGORIES.map((category) => list(category, 1));
     for (const question of [bestsellers, ...lists, ...best.map(({ _id }) => product(_id))])
-      await cache.get(question, { ...NO_COUNTS });
+      await cache.get(question, { ...ZERO_SHOP_COUNTERS });
   }
 
   return { product, list, bestsellers, ordersOf, summaryOf, search, setPrice, warm };

@@ -3,7 +3,7 @@
 import { Cluster, Redis, type RedisOptions } from 'ioredis';
 import { MongoClient } from 'mongodb';
 import type { ShopSettings, ShopSwitch, ShopVersion } from '../../../shared/model/school/shop.ts';
-import { NO_COUNTS } from '../../../shared/shop-figures.ts';
+import { ZERO_SHOP_COUNTERS } from '../../../shared/shop-figures.ts';
 import { SAMPLE_DATABASE } from '../../lab/sample/sample-shape.ts';
 
 /** The file that the process is given. Whoever changes it decides what the next start brings. */
@@ -34,7 +34,7 @@ export const FAIL_FAST_REDIS_OPTIONS: Manner = {
 export const RETRY_FOREVER_REDIS_OPTIONS: Manner = { enableOfflineQueue: true, maxRetriesPerRequest: null };
 
 export function openShopContext(config: ShopConfig) {
-  const counters = { ...NO_COUNTS };
+  const counters = { ...ZERO_SHOP_COUNTERS };
   // The driver finds a new primary and repeats a command once. A write that is repeated is applied once.
   const mongo = new MongoClient(config.mongoUrl, {
     appName: config.name,

@@ -3,7 +3,7 @@
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { WorkerLocation } from '../../../shared/model/places/worker.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
-import { plainId } from '../../../shared/runbook-id.ts';
+import { unqualifiedRunbookId } from '../../../shared/runbook-id.ts';
 import type { RpcClient } from '../../../shared/wire/rpc-client.ts';
 import { appError } from '../../kit/app-error.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
@@ -41,7 +41,7 @@ function withOwnList(worker: RpcClient, own: RpcClient): RpcClient['call'] {
   const shipped = async (): Promise<readonly RunbookInfo[]> =>
     (await own.call('runbooks.list', {}))
       .filter(({ origin }) => origin !== 'own')
-      .map((runbook) => ({ ...runbook, id: plainId(runbook.id) }));
+      .map((runbook) => ({ ...runbook, id: unqualifiedRunbookId(runbook.id) }));
   return (name, input, options) =>
     name === 'runbooks.list' ? (shipped() as never) : worker.call(name, input, options);
 }

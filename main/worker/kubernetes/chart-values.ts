@@ -3,7 +3,7 @@
 import { runsOnWorker } from '../../../shared/model/places/worker.ts';
 import { freeId, type Profile } from '../../../shared/model/profile.ts';
 import type { Schedule } from '../../../shared/model/schedule.ts';
-import { plainId } from '../../../shared/runbook-id.ts';
+import { unqualifiedRunbookId } from '../../../shared/runbook-id.ts';
 import { appError } from '../../kit/app-error.ts';
 import { formatYaml } from '../../kit/writers/yaml-text.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
@@ -47,7 +47,7 @@ export async function printValues(session: AppSession): Promise<void> {
 
 function cronJobOf({ name, runbookId, parameters, cron, timeZone, enabled, confirmed }: Schedule, of: Profile): object {
   const run = [
-    plainId(runbookId),
+    unqualifiedRunbookId(runbookId),
     ...Object.entries(parameters).map(([parameter, value]) => `${parameter}=${value}`),
     `--reason=${name}`,
     confirmed ? `--confirm=${of.name}` : '--yes',

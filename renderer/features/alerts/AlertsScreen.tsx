@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { OpenAlert } from '../../../shared/model/alerting/alert.ts';
-import { countOf, isNoun } from '../../../shared/text.ts';
+import { formatCountWithNoun, isCountableNoun } from '../../../shared/text.ts';
 import { NOTIFIED_KINDS } from '../../../shared/texts/alert-level.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
@@ -131,6 +131,6 @@ const AREAS = {
 /** The title of a problem without its server and figures: "Replica … is … behind", "… slots without an owner". */
 function patternOf(kind: string): string {
   return sayText({ key: `problem.${kind}.title` }).replaceAll(/\{\w+(?::(\w+))?\}/g, (_, format?: string) =>
-    isNoun(format) ? countOf(100, format, uiStore.getState().language).replace('100', '…') : '…',
+    isCountableNoun(format) ? formatCountWithNoun(100, format, uiStore.getState().language).replace('100', '…') : '…',
   );
 }

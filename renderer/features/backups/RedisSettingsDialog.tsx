@@ -4,7 +4,7 @@ import { useEffect, useState } from 'react';
 import type { AppError } from '../../../shared/errors.ts';
 import type { RedisSettingsInSet } from '../../../shared/model/backup.ts';
 import { aclFileText, configurationText } from '../../../shared/backups/redis-files.ts';
-import { formatRanges } from '../../../shared/slots.ts';
+import { formatSlotRanges } from '../../../shared/slots.ts';
 import { Dialog } from '../../components/Dialog.tsx';
 import { Disclosure } from '../../components/Screen.tsx';
 import { ErrorNote, Skeleton } from '../../components/States.tsx';
@@ -49,7 +49,7 @@ export function RedisSettingsDialog({ setId, onClose }: RedisSettingsDialogProps
             isOpen={index === 0}
             summary={
               <>
-                <Code>{each.node}</Code> <Code className={styles.quiet!}>{formatRanges(each.ranges)}</Code>
+                <Code>{each.node}</Code> <Code className={styles.quiet!}>{formatSlotRanges(each.ranges)}</Code>
               </>
             }
           >

@@ -5,7 +5,7 @@ import { useState } from 'react';
 import { FilePlus2, Trash2 } from 'lucide-react';
 import type { AppError } from '../../../shared/errors.ts';
 import type { OwnFileRow } from '../../../shared/model/runbook-file.ts';
-import { TEMPLATE_NAMES } from '../../../shared/runbook-templates.ts';
+import { RUNBOOK_TEMPLATE_NAMES } from '../../../shared/runbook-templates.ts';
 import { Button } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { EmptyState, ErrorNote, Notice, StreamLoader } from '../../components/States.tsx';
@@ -136,7 +136,7 @@ function Beginnings() {
       />
       <MenuButton
         label={t('begin')}
-        actions={TEMPLATE_NAMES.map((name) => ({
+        actions={RUNBOOK_TEMPLATE_NAMES.map((name) => ({
           id: name,
           label: t(`template.${name}`),
           onAction: () => goTo('editor', 'new', { template: name }),

@@ -3,7 +3,7 @@
 import { useEffect, useState } from 'react';
 import type { AppError } from '../../../shared/errors.ts';
 import type { CheckedRunbookFile } from '../../../shared/model/runbook-file.ts';
-import { runbookTemplate, TEMPLATE_NAMES } from '../../../shared/runbook-templates.ts';
+import { runbookTemplate, RUNBOOK_TEMPLATE_NAMES } from '../../../shared/runbook-templates.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { discardRunbookDraft, storeRunbookDraft, useRunbookDrafts, type RunbookFileDraft } from './drafts.ts';
 
@@ -85,7 +85,7 @@ async function load({ fileName, template, copy }: RunbookFileOrigin): Promise<Ru
     const renamed = source.replace(/^runbook:.*$/m, `runbook: own.${copy.split('.').at(-1)}`);
     return { source: renamed, base: '', hash: null };
   }
-  const name = TEMPLATE_NAMES.find((each) => each === template) ?? TEMPLATE_NAMES[0];
+  const name = RUNBOOK_TEMPLATE_NAMES.find((each) => each === template) ?? RUNBOOK_TEMPLATE_NAMES[0];
   const source = runbookTemplate(name, 'own.first');
   return { source, base: source, hash: null };
 }

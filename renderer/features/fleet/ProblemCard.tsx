@@ -2,7 +2,7 @@
 
 import { memo } from 'react';
 import type { Problem } from '../../../shared/model/health.ts';
-import { shippedId } from '../../../shared/runbook-id.ts';
+import { shippedRunbookId } from '../../../shared/runbook-id.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { HealthIcon } from '../../components/Health.tsx';
@@ -67,7 +67,7 @@ function RunbookLink({
   readonly isFirst: boolean;
 }) {
   const t = useWords(en);
-  const info = useRunbook(shippedId(runbook.id));
+  const info = useRunbook(shippedRunbookId(runbook.id));
   return (
     <ButtonLink
       kind={isFirst ? 'primary' : 'plain'}

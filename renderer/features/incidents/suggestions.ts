@@ -2,7 +2,7 @@
 
 import type { Problem } from '../../../shared/model/health.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
-import { findRunbook, shippedId } from '../../../shared/runbook-id.ts';
+import { findRunbook, shippedRunbookId } from '../../../shared/runbook-id.ts';
 
 export interface RunbookSuggestion {
   readonly runbook: RunbookInfo;
@@ -20,7 +20,7 @@ export function runbooksForProblems(
 ): RunbookSuggestion[] {
   const found = new Map<string, RunbookSuggestion>();
   for (const problem of [...problems].sort((a, b) => RANK[a.health] - RANK[b.health])) {
-    const runbook = problem.runbook && findRunbook(runbooks, shippedId(problem.runbook.id));
+    const runbook = problem.runbook && findRunbook(runbooks, shippedRunbookId(problem.runbook.id));
     if (runbook === undefined || problem.runbook === undefined) continue;
     const { parameters } = problem.runbook;
     const key = JSON.stringify([runbook.id, parameters]);

@@ -2,7 +2,7 @@
 // password, so it is read by the engine, goes where passwords go, and is shown nowhere.
 
 import { useState, type ClipboardEvent } from 'react';
-import { addressForm, cleanAddress } from '../../../shared/address.ts';
+import { detectAddressFormat, cleanPastedAddress } from '../../../shared/address.ts';
 import type { ReadAddress } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { Button } from '../../components/Button.tsx';
@@ -39,7 +39,7 @@ export function useConnectionUriParser(onRead: (found: ReadAddress) => void): Co
     onPaste(event) {
       const pasted = event.clipboardData.getData('text');
       // A host or a path alone is meant for the field into which it is pasted.
-      if ((addressForm(cleanAddress(pasted)) ?? 'servers') === 'servers') return;
+      if ((detectAddressFormat(cleanPastedAddress(pasted)) ?? 'servers') === 'servers') return;
       event.preventDefault();
       read(pasted);
     },

@@ -6,7 +6,7 @@ import { Send } from 'lucide-react';
 import type { LooseningConsent } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { loosenedBy, needsSecondPerson } from '../../../shared/weakened-rules.ts';
+import { findLoosenedProfileRules, looseningNeedsApproval } from '../../../shared/weakened-rules.ts';
 import { Button } from '../../components/Button.tsx';
 import { ErrorNote } from '../../components/States.tsx';
 import { FormSection, TextField } from '../../components/Field.tsx';
@@ -35,7 +35,7 @@ export function LoosenRulesConsent({ before, after, consent, onChange }: LoosenR
   const stored = useStream('profiles.watch', {}, ({ data }) => data?.profiles);
   if (after === undefined) return null;
   const all = Object.values(stored ?? {}).map((row) => row.profile);
-  const loosened = loosenedBy({ before, after }, all);
+  const loosened = findLoosenedProfileRules({ before, after }, all);
   if (loosened === null) return null;
   const { of, rules } = loosened;
   const { confirmation, reason } = consent;
@@ -59,7 +59,7 @@ export function LoosenRulesConsent({ before, after, consent, onChange }: LoosenR
         value={reason}
         onChange={(typed) => onChange({ ...consent, reason: typed })}
       />
-      {needsSecondPerson(of) && (
+      {looseningNeedsApproval(of) && (
         <>
           <p className="small">{t(consent.approval === null ? 'loosening.second' : 'loosening.loaded')}</p>
           <div>

@@ -1,6 +1,6 @@
 // A profile as a form holds it (texts) and back, with what is wrong said per field. Pure; the contract's schema has the last word.
 
-import { cleanAddress, isSocketPath } from '../../../shared/address.ts';
+import { cleanPastedAddress, isSocketPath } from '../../../shared/address.ts';
 import {
   type AppServersDraft,
   appServersToDraft,
@@ -328,7 +328,7 @@ export function takenStoreIds({ folderId, otherStores, s3 }: ProfileDraft, excep
 
 /** `a:1, b:2 c:3` → three seeds; undefined where one is no host:port, or there is none. */
 export function parseSeedAddresses(typed: string): string[] | undefined {
-  const seeds = (cleanAddress(typed).match(/\/[^,]*|[^\s,]+/g) ?? []).map((seed) => seed.trim());
+  const seeds = (cleanPastedAddress(typed).match(/\/[^,]*|[^\s,]+/g) ?? []).map((seed) => seed.trim());
   return seeds.length > 0 && seeds.every((seed) => Seed.safeParse(seed).success) ? seeds : undefined;
 }
 

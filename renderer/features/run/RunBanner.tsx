@@ -2,7 +2,7 @@
 
 import type { ReactNode } from 'react';
 import { isOver, nextOf, RUN_HEALTH, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
-import { unmetSteps } from '../../../shared/unmet.ts';
+import { stepsWithFailedChecks } from '../../../shared/unmet.ts';
 import { HealthIcon } from '../../components/Health.tsx';
 import { StepStatusIcon } from '../../components/StepLine.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
@@ -32,7 +32,7 @@ export function RunBanner({ state, rows, texts, nowMs }: RunBannerProps) {
   const t = useWords(en);
   // Nobody may take it for a run that goes on by itself.
   const isStuck = run.status === 'waiting' || run.status === 'interrupted';
-  const hasDoubt = run.status === 'done' && unmetSteps(state).length > 0;
+  const hasDoubt = run.status === 'done' && stepsWithFailedChecks(state).length > 0;
   const mayPlanAgain = isOver(run.status) && (run.status !== 'done' || run.dryRun);
   return (
     <div
@@ -96,7 +96,7 @@ function useSentence(
       return { title: t(runningIndex >= 0 ? 'banner.pausedIn' : 'banner.paused', where), text: t('banner.pausedText') };
     }
     case 'done': {
-      const unmet = unmetSteps(state);
+      const unmet = stepsWithFailedChecks(state);
       if (unmet.length === 0) return { title: t('banner.done', { took }), text: t(doneText(state)) };
       const said = unmet.map((step) => `${sayText(step.title, texts)}: ${sayText(step.said, texts)}`);
       return { title: t('banner.doneUnmet', { took, unmet: unmet.length }), text: said.join(' · ') };

@@ -1,7 +1,7 @@
 // One row per planned step, with what is known of it now. Pure; the order is the plan's, never the table's.
 
 import type { PlannedStep, Progress, RunState, RunStatus, RunStep } from '../../../shared/model/run.ts';
-import { tellsUnmet } from '../../../shared/unmet.ts';
+import { reportsFailedCheck } from '../../../shared/unmet.ts';
 import type { Text } from '../../../shared/text.ts';
 
 export interface StepRow {
@@ -61,7 +61,7 @@ export function stepDisplayStatus({
   status,
   reading,
 }: Pick<StepRow, 'status' | 'reading'>): StepRow['status'] | 'unmet' {
-  return status === 'done' && tellsUnmet(reading) ? 'unmet' : status;
+  return status === 'done' && reportsFailedCheck(reading) ? 'unmet' : status;
 }
 
 /** Where the run is: what it waits for or does, else what comes next, what failed, or its last step that was reached. */

@@ -1,8 +1,8 @@
 // What blocks a plan, and what to know before it starts. Neither is ever behind a click.
 
 import type { Plan, RunbookInfo } from '../../../shared/model/run.ts';
-import type { TextValue } from '../../../shared/text.ts';
-import { differenceSentence, planDifferences } from '../../../shared/plan-differences.ts';
+import type { TextPlaceholderValue } from '../../../shared/text.ts';
+import { describePlanDifference, planDifferences } from '../../../shared/plan-differences.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { HealthIcon } from '../../components/Health.tsx';
 import { Panel } from '../../components/Screen.tsx';
@@ -70,7 +70,7 @@ export function PlanBlockingChecks({ plan, fields, texts }: RunbookFormInfo & { 
 }
 
 /** To the run a warning is about. */
-function RunLink({ runId }: { readonly runId: TextValue | undefined }) {
+function RunLink({ runId }: { readonly runId: TextPlaceholderValue | undefined }) {
   const t = useWords(en);
   if (typeof runId !== 'string') return null;
   return (
@@ -147,7 +147,7 @@ export function PlanChangedNotice({ before, now, texts, onTake }: PlanChangedNot
         <ul className="mt-6 ps-16 list-disc">
           {differences.length === 0 && <li>{t('changed.other')}</li>}
           {differences.map((difference, index) => (
-            <li key={index}>{differenceSentence(difference, (text) => sayText(text, texts), sayText)}</li>
+            <li key={index}>{describePlanDifference(difference, (text) => sayText(text, texts), sayText)}</li>
           ))}
         </ul>
       </div>

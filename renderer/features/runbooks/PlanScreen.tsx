@@ -4,7 +4,7 @@ import { useMemo, useState, type ReactNode } from 'react';
 import { ClipboardList, Printer, SlidersHorizontal } from 'lucide-react';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import type { Plan, RunbookInfo } from '../../../shared/model/run.ts';
-import { displacedBy, findRunbook } from '../../../shared/runbook-id.ts';
+import { findShadowedRunbook, findRunbook } from '../../../shared/runbook-id.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { EmptyState, ErrorState, Notice, Skeleton } from '../../components/States.tsx';
 import { LayoutColumn, Panel, LayoutRows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
@@ -76,7 +76,7 @@ export interface PlanWorkspaceProps {
 function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
   const t = useWords(en);
   const { texts } = runbook;
-  const displaced = displacedBy(useRunbooks().runbooks, runbook);
+  const displaced = findShadowedRunbook(useRunbooks().runbooks, runbook);
   const desk = usePlanScreenState(runbook, profile, asked);
   const { live, plan } = desk;
   const running = useRunningRun(profile.profile.id);

@@ -14,7 +14,7 @@ import { href } from '../../route.ts';
 import { useRunbook } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useUi } from '../../stores/ui-store.ts';
-import { differencesIn } from '../../../shared/plan-differences.ts';
+import { planDifferencesInError } from '../../../shared/plan-differences.ts';
 import { type LeaseConflict, leaseConflictOf } from './start-conditions.ts';
 import en from './en.json';
 
@@ -27,7 +27,7 @@ export interface RunRefusedNoticeProps {
 export function RunRefusedNotice({ error, onRetry, onTakeOver }: RunRefusedNoticeProps) {
   const conflict = leaseConflictOf(error);
   const language = useUi((state) => state.language);
-  const differences = differencesIn(error.details, language);
+  const differences = planDifferencesInError(error.details, language);
   if (conflict !== null) return <Held error={error} conflict={conflict} onRetry={onRetry} onTakeOver={onTakeOver} />;
   return (
     <div>

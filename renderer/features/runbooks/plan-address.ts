@@ -5,7 +5,7 @@ import { href } from '../../route.ts';
 import type { RunbookFormValues } from './form/form.ts';
 import { WORKER_LOCATIONS, type WorkerLocation } from '../../../shared/model/places/worker.ts';
 import type { RunState } from '../../../shared/model/run.ts';
-import { ownId } from '../../../shared/runbook-id.ts';
+import { customRunbookId } from '../../../shared/runbook-id.ts';
 
 export interface PlanRouteParams {
   readonly parameters: RunbookFormValues;
@@ -53,7 +53,7 @@ export function rerunFromStepHref({ run, plan }: Pick<RunState, 'run' | 'plan'>,
 
 function hrefFrom({ run, plan }: Pick<RunState, 'run' | 'plan'>, from: string | null): string {
   const { parentRunId, incidentId, on = null } = run;
-  return planHref(run.ownRunbook ? ownId(run.runbookId) : run.runbookId, {
+  return planHref(run.ownRunbook ? customRunbookId(run.runbookId) : run.runbookId, {
     parameters: plan.parameters,
     from,
     parentRunId,

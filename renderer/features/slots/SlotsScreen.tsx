@@ -6,7 +6,13 @@ import { HelpLink } from '../../components/HelpLink.tsx';
 import { DeferOffscreen, Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { EmptyState, ErrorNote, Notice, StreamLoader } from '../../components/States.tsx';
 import { shardsOf, type Shard } from '../../../shared/model/redis.ts';
-import { SLOT_COUNT, SLOT_WEIGHTS, slotOfKey, type SlotRange, type SlotWeight } from '../../../shared/slots.ts';
+import {
+  SLOT_COUNT,
+  SLOT_WEIGHT_METRICS,
+  slotOfKey,
+  type SlotRange,
+  type SlotWeightMetric,
+} from '../../../shared/slots.ts';
 import type { Problem } from '../../../shared/model/health.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { RANGE_COLUMNS, rangesInOrder, slotsSummary, slotsView } from '../../../shared/views/slots.ts';
@@ -75,7 +81,7 @@ function askedSlot({ slot, key }: Readonly<Record<string, string>>): number | nu
   return slot !== undefined && /^\d{1,5}$/.test(slot) && Number(slot) < SLOT_COUNT ? Number(slot) : null;
 }
 
-const COLOURS = ['owner', ...SLOT_WEIGHTS] as const;
+const COLOURS = ['owner', ...SLOT_WEIGHT_METRICS] as const;
 
 interface ClusterSlotsProps {
   readonly shards: readonly Shard[];
@@ -206,7 +212,7 @@ function useSelection(asked: number | null) {
 }
 
 interface HeaviestProps {
-  readonly by: SlotWeight;
+  readonly by: SlotWeightMetric;
   readonly weighing: SlotWeightsState;
   readonly onChoose: (slot: number) => void;
 }

@@ -2,7 +2,7 @@
 
 import { useEffect, useMemo, useState } from 'react';
 import type { HeavySlot, SlotWeights } from '../../../shared/contract/fleet.ts';
-import type { SlotWeight } from '../../../shared/slots.ts';
+import type { SlotWeightMetric } from '../../../shared/slots.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { slotColourIntensities, type SlotColourIntensities } from '../../charts/slot-raster.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
@@ -37,7 +37,7 @@ const NOTHING: SlotWeightsState = {
 };
 
 /** Null: by owner alone. `givesUp`: servers that refuse are not asked again, since each refusal is counted in their error statistics. */
-export function useSlotWeights(by: SlotWeight | null, { givesUp = false } = {}): SlotWeightsState {
+export function useSlotWeights(by: SlotWeightMetric | null, { givesUp = false } = {}): SlotWeightsState {
   const profileId = useShownProfileId();
   const [answer, setAnswer] = useState<Answer>();
   const wanted = `${profileId} ${by}`;

@@ -3,8 +3,8 @@
 import { memo, useEffect, useState } from 'react';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { serviceOf, type RedisNode, type Shard } from '../../../shared/model/redis.ts';
-import { oncePer } from '../../../shared/once-per.ts';
-import { countSlots, formatRanges } from '../../../shared/slots.ts';
+import { memoiseByObject } from '../../../shared/once-per.ts';
+import { countSlots, formatSlotRanges } from '../../../shared/slots.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
 import { Code } from '../../components/Code.tsx';
 import { useWords } from '../../words/words.ts';
@@ -67,7 +67,7 @@ export function ShardColumn({ fleet, shard, shards, selected, isPortEnough, comp
   );
 }
 
-const mostSlotsOf = oncePer((shards: readonly Shard[]) =>
+const mostSlotsOf = memoiseByObject((shards: readonly Shard[]) =>
   shards.reduce((most, { primary }) => Math.max(most, countSlots(primary.ranges)), 1),
 );
 
@@ -98,7 +98,7 @@ const ShardSlots = memo(function ShardSlots({ index, primary, mostSlots, movesTo
       return <span className="text-attention">{`${t('migrating', { count: migrating })} ${to}`}</span>;
     }
     if (count === 0) return t('noSlots');
-    return ranges.length > LISTED_RANGES ? t('slotCount', { slots: count }) : <Code>{formatRanges(ranges)}</Code>;
+    return ranges.length > LISTED_RANGES ? t('slotCount', { slots: count }) : <Code>{formatSlotRanges(ranges)}</Code>;
   };
   return (
     <>

@@ -9,7 +9,7 @@ import {
   type ScorecardReading,
   type PastLook,
 } from '../../model/ready/scorecard.ts';
-import { joinedWords, wordingsOf, type Wording } from '../../text.ts';
+import { joinWordings, wordingsOf, type Wording } from '../../text.ts';
 import ar from './scorecard.ar.json' with { type: 'json' };
 import en from './scorecard.en.json' with { type: 'json' };
 
@@ -136,7 +136,7 @@ export function needsWords({ areas }: Score): Wording {
   const needs = cardWords('needs');
   const poor = areas.filter((each) => each.isCounted && levelOf(each) === 'poor');
   if (poor.length === 0 || poor.length > 3) return needs;
-  return cardWords('needs.areas', { needs, areas: joinedWords(poor.map(({ area }) => cardWords(`area.${area}`))) });
+  return cardWords('needs.areas', { needs, areas: joinWordings(poor.map(({ area }) => cardWords(`area.${area}`))) });
 }
 
 /** The sum, to be checked by hand. */
@@ -152,7 +152,7 @@ export function caveatsOf({ unknown, atMost, areas }: Score): readonly Wording[]
   const leftOut = areas.filter(({ isCounted }) => !isCounted).map(({ area }) => cardWords(`area.${area}`));
   return [
     ...(unknown > 0 ? [cardWords('unknown', { unknown, atMost })] : []),
-    ...(leftOut.length > 0 ? [cardWords('leftOut', { areas: joinedWords(leftOut) })] : []),
+    ...(leftOut.length > 0 ? [cardWords('leftOut', { areas: joinWordings(leftOut) })] : []),
   ];
 }
 

@@ -3,7 +3,7 @@
 import { formatAddress } from '../../address.ts';
 import type { FleetState } from '../../model/fleet.ts';
 import { redisFigure, redisFiguresOf, shardsOf, straysOf, type FiguresRow, type RedisNode } from '../../model/redis.ts';
-import { oncePer } from '../../once-per.ts';
+import { memoiseByObject } from '../../once-per.ts';
 import { isBehind } from '../../readings/reading.ts';
 import { REDIS_READINGS, REDIS_SHARES } from '../../readings/redis.ts';
 import { countSlots } from '../../slots.ts';
@@ -14,7 +14,7 @@ type View = Pick<FleetState, 'redisNodes' | 'redisFigures' | 'clock'>;
 export type RedisRow = ReturnType<typeof rowOf>;
 export type RedisLagRow = ReturnType<typeof lagRowOf>;
 
-export const redisRows = oncePer((fleet: View): readonly RedisRow[] =>
+export const redisRows = memoiseByObject((fleet: View): readonly RedisRow[] =>
   inOrder(fleet.redisNodes).map(({ node, shard }) => rowOf(fleet, node, shard)),
 );
 

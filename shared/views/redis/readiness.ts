@@ -19,9 +19,9 @@ import {
   type StandbyBlock,
 } from '../../model/redis.ts';
 import { REDIS_READINGS } from '../../readings/redis.ts';
-import { opinionsIn, successorsIn } from '../../sentinel.ts';
+import { sentinelMasterReports, sentinelPreferredReplicas } from '../../sentinel.ts';
 import { viewText, type NamedColumn, type Shown } from '../view.ts';
-import { shippedIdOfRun } from '../../runbook-id.ts';
+import { shippedRunbookIdOfRun } from '../../runbook-id.ts';
 
 /** A restart of a server with its data takes about that long. */
 const RESTART_MS = 30_000;
@@ -36,7 +36,7 @@ export type ReadinessRow = ReturnType<typeof rowOf>;
 /** `runs` holds those of all profiles. */
 export function readinessRows(fleet: Fleet, runs: readonly Run[] = []): readonly ReadinessRow[] {
   const failovers = runs
-    .filter((run) => FAILOVERS.includes(shippedIdOfRun(run)) && run.profileId === fleet.profile.id)
+    .filter((run) => FAILOVERS.includes(shippedRunbookIdOfRun(run)) && run.profileId === fleet.profile.id)
     .filter(({ status, dryRun }) => status === 'done' && !dryRun);
   const owners = presentIn(fleet.redisNodes).filter(holdsKeys);
   const voters = { all: owners.length, up: owners.filter(({ presence }) => presence !== 'down').length };
@@ -52,7 +52,7 @@ export function needsStandby({ primary, replicas }: Shard): boolean {
 
 /** Where Sentinels choose, it is whom they would choose. */
 function chosenOf({ redis, redisFigures }: Fleet, replicas: readonly RedisNode[]): RedisNode | undefined {
-  const chosen = redis?.sentinel && successorsIn(redis.sentinel)[0]?.address;
+  const chosen = redis?.sentinel && sentinelPreferredReplicas(redis.sentinel)[0]?.address;
   return replicas.find(({ id }) => id === chosen) ?? successorOf(replicas, redisFigures);
 }
 
@@ -73,9 +73,10 @@ interface Voters {
 function blocksOf({ redis, redisFigures }: Fleet, { primary, replicas }: Shard, voters: Voters): readonly Block[] {
   if (replicas.length === 0) return [{ cause: 'none', server: null }];
   const group = redis?.sentinel;
-  if (group !== undefined && !opinionsIn(group).some(({ hasQuorum }) => hasQuorum !== false))
+  if (group !== undefined && !sentinelMasterReports(group).some(({ hasQuorum }) => hasQuorum !== false))
     return [{ cause: 'quorum', server: null }];
-  if (group !== undefined && successorsIn(group).length === 0) return [{ cause: 'passed-over', server: null }];
+  if (group !== undefined && sentinelPreferredReplicas(group).length === 0)
+    return [{ cause: 'passed-over', server: null }];
   const own = replicas.flatMap((replica): readonly Block[] => {
     const cause = standbyBlock(replica) ?? (isFarBehind(redisFigures[replica.id]) ? 'lag' : null);
     return cause === null ? [] : [{ cause, server: formatAddress(replica) }];

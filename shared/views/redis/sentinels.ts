@@ -3,11 +3,11 @@
 import { formatAddress } from '../../address.ts';
 import type { Health } from '../../model/health.ts';
 import {
-  agreedPrimary,
-  knownSentinels,
-  opinionsIn,
-  successorsIn,
-  type CandidateObstacle,
+  sentinelAgreedPrimary,
+  countKnownSentinels,
+  sentinelMasterReports,
+  sentinelPreferredReplicas,
+  type SentinelPromotionBlocker,
   type SentinelGroup,
   type SentinelView,
 } from '../../sentinel.ts';
@@ -18,18 +18,18 @@ export type SentinelRow = ReturnType<typeof sentinelRow>;
 export type CandidateRow = ReturnType<typeof candidateRows>[number];
 
 export function sentinelsView(group: SentinelGroup) {
-  const known = knownSentinels(group);
-  const answering = opinionsIn(group).length;
+  const known = countKnownSentinels(group);
+  const answering = sentinelMasterReports(group).length;
   return {
     master: group.master,
-    primary: agreedPrimary(group),
+    primary: sentinelAgreedPrimary(group),
     /** Who would take over; several where the Sentinels see it differently. */
-    successors: successorsIn(group).map(({ address }) => address),
+    successors: sentinelPreferredReplicas(group).map(({ address }) => address),
     answering,
     known,
     /** Votes that a failover takes. */
     needed: Math.floor(known / 2) + 1,
-    sentinels: group.sentinels.map((view) => sentinelRow(view, agreedPrimary(group))),
+    sentinels: group.sentinels.map((view) => sentinelRow(view, sentinelAgreedPrimary(group))),
     replicas: candidateRows(group),
   };
 }
@@ -73,7 +73,7 @@ function sentinelRow(view: SentinelView, agreed: string | null) {
 
 /** By the Sentinel that knows the newest, with how many others would choose the same one. */
 function candidateRows(group: SentinelGroup) {
-  const opinions = opinionsIn(group);
+  const opinions = sentinelMasterReports(group);
   const [newest] = [...opinions].sort((a, b) => b.epoch - a.epoch);
   const chosen = opinions.map(({ candidates }) => candidates.find(({ obstacle }) => obstacle === null)?.address);
   return (newest?.candidates ?? []).map(({ address, ...candidate }, index) => ({
@@ -144,7 +144,7 @@ export const SENTINEL_COLUMNS: readonly NamedColumn<SentinelRow>[] = [
   { id: 'failoverTimeoutMs', title: 'sentinel.failoverTimeout', as: 'ms' },
 ];
 
-const OBSTACLES: Readonly<Record<CandidateObstacle, Text>> = {
+const OBSTACLES: Readonly<Record<SentinelPromotionBlocker, Text>> = {
   down: viewText('sentinel.obstacle.down'),
   disconnected: viewText('sentinel.obstacle.disconnected'),
   silent: viewText('sentinel.obstacle.silent'),

@@ -7,7 +7,7 @@ import type { RedisReading } from '../../../main/redis/redis-access.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import type { RedisTarget } from '../../../shared/model/profile.ts';
 import { redisFiguresOf, type RedisNode } from '../../../shared/model/redis.ts';
-import { oncePer } from '../../../shared/once-per.ts';
+import { memoiseByObject } from '../../../shared/once-per.ts';
 import { generateCluster } from '../../fixtures/generated-cluster.ts';
 
 /** A real server has about so many more lines in its INFO, which no figure comes from. */
@@ -15,7 +15,7 @@ const OTHER_FIELDS = Array.from({ length: 135 }, (_, index) => `another_field_${
 
 const BACKLOG_BYTES = 64_000_000;
 
-const mapOf = oncePer(({ nodes }: RedisReading): string[] => Object.values(nodes).map((node) => lineOf(node)));
+const mapOf = memoiseByObject(({ nodes }: RedisReading): string[] => Object.values(nodes).map((node) => lineOf(node)));
 /** By node id: its counters, and when they were last told. */
 const counted = new Map<string, { readonly atMs: number; readonly counts: readonly number[] }>();
 /** By replication id: where its primary last said that it stood. */

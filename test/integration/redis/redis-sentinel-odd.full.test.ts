@@ -8,7 +8,7 @@ import { SlotOwners } from '../../../main/backup/redis/restore/slot-owners.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { sendSentinelMonitor } from '../../../main/runbooks/redis/sentinel-monitor/watched.ts';
-import { knownSentinels, opinionsIn } from '../../../shared/sentinel.ts';
+import { countKnownSentinels, sentinelMasterReports } from '../../../shared/sentinel.ts';
 import { lossOf, namesOf, open, refusal, twoConsoles } from '../../fixtures/processes/lease-consoles.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -29,7 +29,7 @@ test('whoever asks while another one asks is answered, too', async () => {
   const groups = await Promise.all([redis.sentinels(), redis.read(), redis.sentinels(), redis.sentinels()]);
   for (const each of groups) {
     const group = 'summary' in each ? each.summary.sentinel! : each;
-    assert.equal(opinionsIn(group).length, 3);
+    assert.equal(sentinelMasterReports(group).length, 3);
   }
 });
 
@@ -137,7 +137,7 @@ test('a dead Sentinel that has a name and an address counts once', async () => {
   await setup.sentinels[2]!.kill();
   const named = accessTo(setup.seeds.map((seed) => seed.replace('127.0.0.1', 'localhost')));
   const { summary } = await named.read();
-  assert.equal(knownSentinels(summary.sentinel!), 3);
+  assert.equal(countKnownSentinels(summary.sentinel!), 3);
   assert.equal((await named.leases.voterIds()).length, 3);
   await setup.sentinels[2]!.restart();
 });
@@ -170,7 +170,7 @@ test('the dead primary stays in the reading while a Sentinel still turns the rep
     const reading = await access.read();
     const { askedNode } = reading.summary;
     const isTurned = Object.values(reading.nodes).some(({ id, primary }) => id !== before && primary === askedNode);
-    const isUnderWay = opinionsIn(reading.summary.sentinel!)[0]?.failoverState === 'reconf_slaves';
+    const isUnderWay = sentinelMasterReports(reading.summary.sentinel!)[0]?.failoverState === 'reconf_slaves';
     return askedNode !== before && isTurned && isUnderWay && reading;
   });
   assert.deepEqual([nodes[before]?.presence, nodes[before]?.primary], ['down', summary.askedNode]);

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import { agreedPrimary, opinionsIn, successorsIn } from '../../../shared/sentinel.ts';
+import { sentinelAgreedPrimary, sentinelMasterReports, sentinelPreferredReplicas } from '../../../shared/sentinel.ts';
 import type { SentinelSetupHandle } from '../../../main/lab/servers/redis-sentinel.ts';
 import type { RedisReading } from '../../../main/redis/redis-access.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -87,9 +87,11 @@ test('one Sentinel leads to the others, to the primary and to its replicas', asy
     setup.sentinels.map(({ port }) => port).toSorted(),
   );
   assert.ok(
-    opinionsIn(sentinel!).every(({ hasQuorum, quorum, peers }) => hasQuorum && quorum === 2 && peers.length === 2),
+    sentinelMasterReports(sentinel!).every(
+      ({ hasQuorum, quorum, peers }) => hasQuorum && quorum === 2 && peers.length === 2,
+    ),
   );
-  assert.equal(successorsIn(sentinel!).length, 1);
+  assert.equal(sentinelPreferredReplicas(sentinel!).length, 1);
 });
 
 test('the runbook fails over under writes, and none that was acknowledged is lost', async () => {
@@ -132,7 +134,7 @@ test('a Sentinel that is killed is named, and the others still lead to the prima
   assert.equal(view.opinion, null, 'what it once thought says nothing of now');
   assert.equal((await redis.read()).summary.state, 'ok');
   await gone!.restart();
-  await waitFor(async () => opinionsIn((await redis.read()).summary.sentinel!).length === 3);
+  await waitFor(async () => sentinelMasterReports((await redis.read()).summary.sentinel!).length === 3);
 });
 
 test('when the primary is killed the connection follows the Sentinels to the next one', async () => {
@@ -142,7 +144,7 @@ test('when the primary is killed the connection follows the Sentinels to the nex
     const reading = await redis.read();
     return reading.summary.state === 'ok' && primaryOf(reading).id !== before.id && reading;
   });
-  assert.equal(agreedPrimary(after.summary.sentinel!), primaryOf(after).id);
+  assert.equal(sentinelAgreedPrimary(after.summary.sentinel!), primaryOf(after).id);
   assert.equal(after.nodes[before.id]!.presence, 'down');
   await nodeAt(before.port).restart();
   await waitFor(async () => {
@@ -152,7 +154,7 @@ test('when the primary is killed the connection follows the Sentinels to the nex
 });
 
 test('an option is set on all Sentinels, and on none where one is down', async () => {
-  const values = async () => opinionsIn(await redis.sentinels()).map(({ downAfterMs }) => downAfterMs);
+  const values = async () => sentinelMasterReports(await redis.sentinels()).map(({ downAfterMs }) => downAfterMs);
   assertDone(await bench.run('redis.sentinel-set', { option: 'down-after-milliseconds', value: '4000' }));
   assert.deepEqual(await values(), [4000, 4000, 4000]);
   await setup.sentinels[2]!.kill();
@@ -177,7 +179,7 @@ test('killed in the middle, each run is brought to its end by the next console, 
     await takeWay(next.engine, runId, 'resume');
     assertDone(await next.engine.settled(runId));
   }
-  const opinions = opinionsIn(await redis.sentinels());
+  const opinions = sentinelMasterReports(await redis.sentinels());
   assert.deepEqual(
     opinions.map(({ downAfterMs }) => downAfterMs),
     [4500, 4500, 4500],
@@ -213,14 +215,14 @@ test('Sentinels forget a replica that is gone for good, although the console is 
   const gone = Object.values(reading.nodes).find(({ role }) => role === 'replica')!;
   await nodeAt(gone.port).kill();
   await waitFor(async () =>
-    opinionsIn(await redis.sentinels()).every(({ candidates }) =>
+    sentinelMasterReports(await redis.sentinels()).every(({ candidates }) =>
       candidates.some(({ obstacle }) => obstacle === 'down'),
     ),
   );
   const { next, runId } = await killAfterIntent(servers, { target, runbookId: 'redis.sentinel-reset', parameters: {} });
   await takeWay(next.engine, runId, 'resume');
   assertDone(await next.engine.settled(runId));
-  const known = opinionsIn(await redis.sentinels()).map(({ candidates }) => candidates.length);
+  const known = sentinelMasterReports(await redis.sentinels()).map(({ candidates }) => candidates.length);
   assert.deepEqual(known, [1, 1, 1]);
   await waitFor(async () => Object.keys((await redis.read()).nodes).length === 2, {
     what: 'the board forgets it, too',

@@ -8,7 +8,7 @@ import { MongoClient } from 'mongodb';
 import { httpClient, type LoadHttpResponse, type HttpRequest } from '../../../main/load/http-client.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { FIRST_SHOP_SETTINGS, type ShopChange, type ShopCounters } from '../../../shared/model/school/shop.ts';
-import { countersSince } from '../../../shared/shop-figures.ts';
+import { shopCountersDelta } from '../../../shared/shop-figures.ts';
 import { faultBench, inRedis, TRIALS, tryFault } from '../../fixtures/fault-trials.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
@@ -43,7 +43,7 @@ async function given(switches: ShopChange['switches'] = {}): Promise<void> {
 async function counted(work: () => Promise<unknown>): Promise<ShopCounters> {
   const earlier = await lab.call('tier', 'counters');
   await work();
-  return countersSince(earlier, await lab.call('tier', 'counters'));
+  return shopCountersDelta(earlier, await lab.call('tier', 'counters'));
 }
 
 const levelOf = async (server: string, path = PRODUCT) => (await ask(server, path)).headers['x-cache-level'];

@@ -6,7 +6,7 @@ import { pollUntil } from '../../../main/lab/servers/until.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { SHOP_SWITCHES, type ShopComparison, type ShopSwitch } from '../../../shared/model/school/shop.ts';
 import { comparedRows } from '../../../shared/shop/shop-words.ts';
-import { countersSince } from '../../../shared/shop-figures.ts';
+import { shopCountersDelta } from '../../../shared/shop-figures.ts';
 import { testClassLab, type TestClassLab } from '../../fixtures/class-lab.ts';
 import type { Prove } from '../proof.ts';
 
@@ -113,7 +113,7 @@ async function tryRecovery(lab: TestClassLab): Promise<(readonly [lost: string, 
     await first!.send({ method: 'PUT', path: `${path}/price`, body: { price: (price += 1) } });
     const isSettled = async (): Promise<boolean> => {
       const pages = await Promise.all(clients.map((client) => client.send({ path })));
-      const { urgentJobs, otherJobs, redisErrors } = countersSince(before, await lab.call('tier', 'counters'));
+      const { urgentJobs, otherJobs, redisErrors } = shopCountersDelta(before, await lab.call('tier', 'counters'));
       const isFresh = pages.every((page) => page.body.includes(`"${price}.00"`));
       return isFresh && urgentJobs + otherJobs >= clients.length && redisErrors === 0;
     };

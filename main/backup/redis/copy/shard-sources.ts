@@ -4,7 +4,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { type RedisNode, type Shard, shardsInUse } from '../../../../shared/model/redis.ts';
-import { countSlots, formatRanges, SLOT_COUNT } from '../../../../shared/slots.ts';
+import { countSlots, formatSlotRanges, SLOT_COUNT } from '../../../../shared/slots.ts';
 import type { RedisAccess, RedisReading } from '../../../redis/redis-access.ts';
 import { appError } from '../../../kit/app-error.ts';
 
@@ -78,7 +78,7 @@ export async function readSlotLayout(redis: RedisAccess, { summary, nodes }: Red
         owner.presence === 'live' ? (await redis.viewOf(owner.id)).find(({ isMyself }) => isMyself) : undefined;
       const [moving] = own?.open ?? [];
       if (moving) throw slotOnItsWay(moving.slot);
-      return formatRanges(own?.ranges ?? owner.ranges);
+      return formatSlotRanges(own?.ranges ?? owner.ranges);
     }),
   );
   return shards.sort().join(' | ');

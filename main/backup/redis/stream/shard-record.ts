@@ -4,7 +4,7 @@
 // that offset, every write before the question is here; and a write up to that offset is never noted later than the answer.
 
 import type { Period, StreamBreak, StreamPiece, StreamPosition } from '../../../../shared/model/redis-coverage.ts';
-import { formatRanges, type SlotRange } from '../../../../shared/slots.ts';
+import { formatSlotRanges, type SlotRange } from '../../../../shared/slots.ts';
 import type { RedisWriteActivityRecorder } from '../../activity/redis-activity.ts';
 import { ReplicationCommandScanner } from './command-scanner.ts';
 import { ReplicationFrameBuffer } from './frames.ts';
@@ -199,7 +199,7 @@ export class ShardReplicationBuffer {
   }
 
   setRanges(ranges: readonly SlotRange[], fromMs: number): void {
-    if (formatRanges(ranges) !== formatRanges(this.ranges)) this.#slots.push({ fromMs, ranges });
+    if (formatSlotRanges(ranges) !== formatSlotRanges(this.ranges)) this.#slots.push({ fromMs, ranges });
   }
 
   /** The shard has left, and others own its slots. Its last writes went there with the keys, if they did not arrive here. */

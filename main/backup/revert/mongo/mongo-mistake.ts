@@ -4,7 +4,7 @@
 import type { Document } from 'mongodb';
 import { compareMoments, later, type Moment } from '../../../../shared/backups/moment.ts';
 import type { SkippedDefinition, WriteKind } from '../../../../shared/model/revert.ts';
-import { matches } from '../../../../shared/name-patterns.ts';
+import { matchesWildcard } from '../../../../shared/name-patterns.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { isUserNamespace } from '../../activity/mongo-activity.ts';
 import { updatedFieldPaths } from '../../activity/write-shapes.ts';
@@ -113,7 +113,7 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer> {
   /** True if a collection of the backup or the oplog had such a name at any time. */
   knows(pattern: string): boolean {
     return this.#collections.all.some((each) =>
-      [each, ...each.definitions].some(({ namespace }) => matches(pattern, namespace)),
+      [each, ...each.definitions].some(({ namespace }) => matchesWildcard(pattern, namespace)),
     );
   }
 

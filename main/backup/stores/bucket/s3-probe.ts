@@ -12,7 +12,7 @@ import { randomUUID, createHash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { AppError } from '../../../../shared/errors.ts';
 import { isArchiveClass } from '../../../../shared/model/profile.ts';
-import { joinedWords, type Text } from '../../../../shared/text.ts';
+import { joinWordings, type Text } from '../../../../shared/text.ts';
 import { sharedText } from '../../../../shared/texts/texts.ts';
 import { errorPart } from '../../../kit/app-error.ts';
 import { damaged } from '../../set/errors.ts';
@@ -94,7 +94,7 @@ export async function probeBucket(bucket: S3Bucket, signal = new AbortController
     ...(isLeft ? [errorPart('s3.warning.left', { path })] : []),
   ];
   if (warnings.length === 0) return sharedText('tested.store', { place, backups });
-  return sharedText('tested.store.warned', { place, backups, warnings: joinedWords(warnings) });
+  return sharedText('tested.store.warned', { place, backups, warnings: joinWordings(warnings) });
 }
 
 /** Writes, reads a range, and deletes. If the bucket encrypts with KMS, this needs the rights to its key as well. */

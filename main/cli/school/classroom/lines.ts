@@ -1,7 +1,13 @@
 // A board, results and a seat as lines of a terminal. Whatever another console wrote is made printable first.
 
 import type { ClassBoard, ClassResults, SeatState, TraineeRow } from '../../../../shared/model/school/classroom.ts';
-import { formatDuration, isolate, roundedAge, type KeyOf, type Wording } from '../../../../shared/text.ts';
+import {
+  formatDuration,
+  bidiIsolate,
+  roundedAge,
+  type TranslationKeyOf,
+  type Wording,
+} from '../../../../shared/text.ts';
 import { escapeMessageForTerminal } from '../../../terminal/printable.ts';
 import { formatSection, formatTable } from '../../../terminal/table.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
@@ -15,8 +21,11 @@ const HARDEST = 10;
 const said = (words: Wording | null | undefined): string => escapeMessageForTerminal(words?.[spokenLanguage()] ?? '');
 const ageOf = (sinceMs: number): number => roundedAge(Date.now() - sinceMs);
 
-function tableOf(head: readonly KeyOf<typeof en>[], rows: readonly (readonly (string | number | null)[])[]): string[] {
-  const apart = (value: string | number | null): string => isolate(String(value ?? '–'), spokenLanguage());
+function tableOf(
+  head: readonly TranslationKeyOf<typeof en>[],
+  rows: readonly (readonly (string | number | null)[])[],
+): string[] {
+  const apart = (value: string | number | null): string => bidiIsolate(String(value ?? '–'), spokenLanguage());
   return formatTable(
     head.map((key) => ({ title: apart(t(key).toUpperCase()) })),
     rows.map((row) => row.map(apart)),

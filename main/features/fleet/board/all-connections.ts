@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ProfileRow } from '../../../../shared/contract/fleet.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import { wordsText } from '../../../../shared/text.ts';
+import { wordingToText } from '../../../../shared/text.ts';
 import { sayServer } from '../../../../shared/texts/say-server.ts';
 import { CONNECTION_COLUMNS, connectionRow, type ConnectionRow } from '../../../../shared/views/connections.ts';
 import { viewText, type NamedColumn } from '../../../../shared/views/view.ts';
@@ -42,7 +42,7 @@ const COLUMNS: readonly NamedColumn<Row>[] = [
     id: 'worst',
     title: 'connections.worst',
     value({ worst, problems, error }) {
-      if (error !== null) return wordsText(errorWording(error));
+      if (error !== null) return wordingToText(errorWording(error));
       return worst && [worst.title, ...(problems > 1 ? [viewText('connections.more', { more: problems - 1 })] : [])];
     },
   },

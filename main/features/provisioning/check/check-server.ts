@@ -4,7 +4,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { ComparedLine, KitCheck } from '../../../../shared/model/ready/provisioning.ts';
-import { inBoth } from '../../../../shared/text.ts';
+import { inBothLanguages } from '../../../../shared/text.ts';
 import { findProgram } from '../../../lab/programs/programs.ts';
 import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
@@ -61,7 +61,7 @@ export async function checkServerConfig(
       : { program, state: 'refused', said: provisioningWording('check.otherwise', { settings: other.join(', ') }) };
   } catch (error) {
     signal.throwIfAborted();
-    return { program, state: 'refused', said: inBoth(() => (error as Error).message) };
+    return { program, state: 'refused', said: inBothLanguages(() => (error as Error).message) };
   } finally {
     await running.stop();
     await rm(provisionedServerFolders(layout, server).data, { recursive: true, force: true }); // a mongod leaves many megabytes

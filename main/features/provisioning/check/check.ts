@@ -6,7 +6,7 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { Script } from 'node:vm';
 import type { KitCheck, KitFile } from '../../../../shared/model/ready/provisioning.ts';
-import { inBoth } from '../../../../shared/text.ts';
+import { inBothLanguages } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { currentOs } from '../../../kit/platform/system.ts';
@@ -145,6 +145,6 @@ function checkScript(content: string): ConfigCheckOutcome {
     void new Script(content);
     return { program: 'mongosh', state: 'unchecked', said: provisioningWording('check.script') };
   } catch (error) {
-    return { program: 'mongosh', state: 'refused', said: inBoth(() => String(error)) };
+    return { program: 'mongosh', state: 'refused', said: inBothLanguages(() => String(error)) };
   }
 }

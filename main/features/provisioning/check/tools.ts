@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { basename, delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { Cron } from 'croner';
-import { inBoth } from '../../../../shared/text.ts';
+import { inBothLanguages } from '../../../../shared/text.ts';
 import { quoteShellCommand } from '../../../kit/process/shell-words.ts';
 import type { CondaPackage } from '../../../lab/programs/conda-forge.ts';
 import { programsFolder } from '../../../lab/programs/programs.ts';
@@ -60,7 +60,7 @@ export async function runConfigCheckTool(
   const refused = (lines: readonly string[]): ConfigCheckOutcome => ({
     program,
     state: 'refused',
-    said: inBoth(() => lines.slice(-5).join('\n')),
+    said: inBothLanguages(() => lines.slice(-5).join('\n')),
   });
   try {
     const { stdout, stderr } = await run(path, rest, {
@@ -108,6 +108,6 @@ export function checkCronFile(content: string): ConfigCheckOutcome {
     }
   });
   return wrong.length > 0
-    ? { program: 'croner', state: 'refused', said: inBoth(() => wrong.join('\n')) }
+    ? { program: 'croner', state: 'refused', said: inBothLanguages(() => wrong.join('\n')) }
     : { program: 'croner', state: 'accepted', said: provisioningWording('check.cron', { lines: lines.length }) };
 }

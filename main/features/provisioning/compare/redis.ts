@@ -4,7 +4,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { ComparedLine, ComparedServer, GapRemedy } from '../../../../shared/model/ready/provisioning.ts';
 import { isInTouch, type RedisNode } from '../../../../shared/model/redis.ts';
-import { membersOf, SENTINEL_OPTIONS, type SentinelSetting } from '../../../../shared/sentinel.ts';
+import { distinctSentinels, SENTINEL_OPTIONS, type SentinelSetting } from '../../../../shared/sentinel.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
@@ -81,9 +81,12 @@ function shapeLines(
     }),
     ...(redis === 'sentinel' && summary.sentinel
       ? [
-          compareConfigSetting('sentinels', String(sentinels.length), String(membersOf(summary.sentinel).length), {
-            remedy: counted,
-          }),
+          compareConfigSetting(
+            'sentinels',
+            String(sentinels.length),
+            String(distinctSentinels(summary.sentinel).length),
+            { remedy: counted },
+          ),
         ]
       : []),
   ];
@@ -163,7 +166,7 @@ function compareSentinels(
 ): readonly ComparedServer[] {
   if (sentinel === undefined || provisionedServersOfKind(layout, 'sentinel').length === 0) return [];
   const fields = Object.keys(SENTINEL_OPTIONS) as SentinelSetting[];
-  const all = membersOf(sentinel);
+  const all = distinctSentinels(sentinel);
   return all.map(({ host, port, opinion, presence, trouble }) => {
     const lines = sentinelOptions(layout).map(({ name, value }) => {
       const field = fields.find((each) => SENTINEL_OPTIONS[each] === name)!;

@@ -1,6 +1,6 @@
 // Reads the server logs of all open connections, each as often as its reader asks for.
 
-import { isRested } from '../../../../shared/clock.ts';
+import { isCooldownOver } from '../../../../shared/clock.ts';
 import type { FleetEvent } from '../../../../shared/model/health.ts';
 import type { ConnectionsWatcher } from '../watch-all.ts';
 import { createServerLogEventReader } from './log-events.ts';
@@ -19,7 +19,7 @@ export function createServerLogCollector(
   return async (sessions, nowMs) => {
     const due = sessions.filter(([profileId]) => {
       const { atMs, restMs } = cursors.get(profileId) ?? { atMs: 0, restMs: 0 };
-      return isRested(atMs + restMs, restMs, nowMs);
+      return isCooldownOver(atMs + restMs, restMs, nowMs);
     });
     await Promise.all(
       due.map(async ([profileId, session]) => {

@@ -4,7 +4,7 @@
 import type { AuditEntry } from '../../../../shared/model/audit.ts';
 import type { AlertsState } from '../../../../shared/model/alerting/alert.ts';
 import type { FleetEvent, Health } from '../../../../shared/model/health.ts';
-import type { TextValue } from '../../../../shared/text.ts';
+import type { TextPlaceholderValue } from '../../../../shared/text.ts';
 import { serverWording } from '../../../../shared/texts/say-server.ts';
 import { ENGLISH, sharedText, type TextKey } from '../../../../shared/texts/texts.ts';
 import type { Engine } from '../../feature.ts';
@@ -68,7 +68,7 @@ function healthOf({ action, subject }: AuditEntry): Health {
 
 /** What changed between two looks at what people were told of and is not over. */
 export function historyEventsFromAlerts(before: AlertsState['open'], now: AlertsState['open'], nowMs: number): News {
-  const event = (atMs: number, health: Health, key: TextKey, values: Readonly<Record<string, TextValue>>) =>
+  const event = (atMs: number, health: Health, key: TextKey, values: Readonly<Record<string, TextPlaceholderValue>>) =>
     ({ id: `${key} ${atMs}`, atMs, area: 'operations', health, title: sharedText(key, values) }) as const;
   const reported = Object.values(now).flatMap(({ profileId, cause, toldMs, answeredBy }): News => {
     const was = before[profileId];

@@ -5,7 +5,7 @@ import type { Clock } from '../../../../shared/clock.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { RunState } from '../../../../shared/model/run.ts';
 import type { Schedule } from '../../../../shared/model/schedule.ts';
-import { exactId } from '../../../../shared/runbook-id.ts';
+import { qualifiedRunbookId } from '../../../../shared/runbook-id.ts';
 import type { Session } from '../../../fleet/session.ts';
 import type { Fleet } from '../../../fleet/fleet.ts';
 import type { RunbookEngine } from '../../../runbook/runbook-engine.ts';
@@ -48,7 +48,7 @@ export async function runClaimedSchedule(
     const begun = await whilePatient(clock, signal, async () => {
       // Each time: somebody may have allowed changes before, and that ends by itself.
       if (runbook.effect !== 'read') lockAgain = (await allowChanges(schedule, session, setReadOnly)) ?? lockAgain;
-      return begin({ ...schedule, runbookId: exactId(runbook) }, session, runbooks);
+      return begin({ ...schedule, runbookId: qualifiedRunbookId(runbook) }, session, runbooks);
     });
     now = { ...now, runId: begun, result: 'running' };
     await tell(now);

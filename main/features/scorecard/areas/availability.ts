@@ -6,9 +6,9 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { machineOf, shardsInUse, standbyOf, successorOf, type Shard } from '../../../../shared/model/redis.ts';
-import { opinionsIn, type SentinelGroup } from '../../../../shared/sentinel.ts';
+import { sentinelMasterReports, type SentinelGroup } from '../../../../shared/sentinel.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
-import { shippedIdOfRun } from '../../../../shared/runbook-id.ts';
+import { shippedRunbookIdOfRun } from '../../../../shared/runbook-id.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
 import { MONGO_INSPECT_READ_OPTIONS } from '../../ask-members.ts';
 import {
@@ -96,7 +96,7 @@ function electors(voters: number, shards: number): Verdict {
 
 function sentinels(group: SentinelGroup | undefined): Verdict {
   if (group === undefined) return { ...pointMissing(w('redis-copies.nobody')), remedy: TO_CLUSTER };
-  const opinions = opinionsIn(group);
+  const opinions = sentinelMasterReports(group);
   const counted = w('redis-copies.sentinels', { sentinels: opinions.length });
   if (opinions.length < VOTERS) return { ...pointMissing(counted), remedy: { runbookId: 'redis.sentinel-monitor' } };
   if (opinions.every(({ hasQuorum }) => hasQuorum !== false))
@@ -235,7 +235,7 @@ async function readFailovers({ state, profileId, fleet }: ScorecardContext): Pro
     .toSorted((a, b) => b.startedMs - a.startedMs);
   return combineVerdicts(
     SCORECARD_DATABASE_KINDS.filter(({ id }) => fleet[id] !== null).map(({ id, name: kind }) => {
-      const run = done.find((each) => FAILOVERS[id].includes(shippedIdOfRun(each)));
+      const run = done.find((each) => FAILOVERS[id].includes(shippedRunbookIdOfRun(each)));
       const way = wayToFailOver(id, fleet);
       if (run === undefined) return { ...pointMissing(w('drill.never', { kind })), ...way };
       const atMs = run.endedMs ?? run.startedMs;

@@ -6,7 +6,7 @@ import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import type { RunSummary } from '../../../../shared/model/run.ts';
 import type { RecordedFigure } from '../../../../shared/readings/recorded.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
-import { shippedIdOfRun } from '../../../../shared/runbook-id.ts';
+import { shippedRunbookIdOfRun } from '../../../../shared/runbook-id.ts';
 import { toTrendPoints, type TrendPoint as Sample } from '../../recorder/outlook.ts';
 import { DAY_MS, HOUR_MS, pointUnknown, type ScorecardContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -62,7 +62,7 @@ export async function readRunsOfRunbooks(
 ): Promise<RunSummary[]> {
   const { runs } = await state('runs.watch', {});
   return Object.values(runs)
-    .filter((run) => run.profileId === profileId && ids.includes(shippedIdOfRun(run)) && !run.dryRun)
+    .filter((run) => run.profileId === profileId && ids.includes(shippedRunbookIdOfRun(run)) && !run.dryRun)
     .sort((a, b) => b.startedMs - a.startedMs);
 }
 

@@ -4,7 +4,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { troubleError, type FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { Finding, ProbeId } from '../../../../shared/model/ready/security.ts';
-import { membersOf } from '../../../../shared/sentinel.ts';
+import { distinctSentinels } from '../../../../shared/sentinel.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import type { Session } from '../../../fleet/session.ts';
 import { errorWordingWithHint } from '../../../kit/app-error.ts';
@@ -59,7 +59,7 @@ function redisJobs({ redis, profile }: Session, fleet: FleetState, probing: Prob
   const canRoll = mode === 'cluster' || sentinel !== undefined;
   const servers = [
     ...presentIn(fleet.redisNodes).map((node) => ({ ...node, ids: OF_NODES })),
-    ...(sentinel ? membersOf(sentinel) : []).map((each) => ({ ...each, ids: OF_SENTINELS })),
+    ...(sentinel ? distinctSentinels(sentinel) : []).map((each) => ({ ...each, ids: OF_SENTINELS })),
   ];
   return servers.map(({ id, ids, presence, trouble, troubleCode, host, port }) => {
     // One that refuses Marsad's login may well let a stranger in.

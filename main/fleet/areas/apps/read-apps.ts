@@ -3,7 +3,7 @@
 
 import type { AppError } from '../../../../shared/errors.ts';
 import type { AppHealth, AppInstance, AppServer, AppsTarget } from '../../../../shared/model/app-tier.ts';
-import { inBoth, type Wording } from '../../../../shared/text.ts';
+import { inBothLanguages, type Wording } from '../../../../shared/text.ts';
 import { httpFailureReason, sendHttp } from '../../../connect/http.ts';
 import { errorPart, errorWording } from '../../../kit/app-error.ts';
 import { isDrainedInUpstreamFile, readNginxUpstreamFile } from './upstream-file.ts';
@@ -38,7 +38,7 @@ export async function readAppServerHealth(
   try {
     const { status, body, tookMs } = await sendHttp({ url, timeoutMs: TIMEOUT_MS, signal, direct: true });
     const state = stateOf(status);
-    const why = state === 'healthy' ? null : inBoth(() => `HTTP ${status}`);
+    const why = state === 'healthy' ? null : inBothLanguages(() => `HTTP ${status}`);
     return { state, why, latencyMs: Math.round(tookMs * 10) / 10, ...toldIn(body) };
   } catch (error) {
     const isRefused = (error as NodeJS.ErrnoException).code === 'ECONNREFUSED';
@@ -53,7 +53,8 @@ function stateOf(status: number): AppHealth['state'] {
   return status >= 500 ? 'failing' : 'unknown';
 }
 
-const wordingOf = (reason: string | Wording): Wording => (typeof reason === 'string' ? inBoth(() => reason) : reason);
+const wordingOf = (reason: string | Wording): Wording =>
+  typeof reason === 'string' ? inBothLanguages(() => reason) : reason;
 
 function toldIn(body: string): Pick<AppHealth, 'version' | 'open' | 'served'> {
   let reported: Readonly<Record<string, unknown>>;

@@ -13,7 +13,7 @@ import {
   type MongoSummary,
 } from '../../../../shared/model/mongo.ts';
 import { shortfallOf, writeConcernText } from '../../../../shared/readings/write-concern.ts';
-import { joinedWords } from '../../../../shared/text.ts';
+import { joinWordings } from '../../../../shared/text.ts';
 import { serverWording, shortfallWording } from '../../../../shared/texts/say-server.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
 import { problemFinding, type ProblemFinding, type ProblemRule } from '../finding.ts';
@@ -59,7 +59,7 @@ function standbyProblem(
       values: { server: formatAddress(member), state: member.state },
     }),
   );
-  return [problemFinding('attention', 'mongo.no-standby', { values: { set, reasons: joinedWords(reasons) } })];
+  return [problemFinding('attention', 'mongo.no-standby', { values: { set, reasons: joinWordings(reasons) } })];
 }
 
 /** Failed logins may be those of a stranger, so they are never critical. */

@@ -14,7 +14,7 @@ import {
 } from '../../../../shared/model/redis.ts';
 import { isSame } from '../../../../shared/wire/same.ts';
 import { byId, renewedIn, rowsIn } from '../../../../shared/wire/table.ts';
-import { countSlots, slotsIn } from '../../../../shared/slots.ts';
+import { countSlots, slotsInRanges } from '../../../../shared/slots.ts';
 import { createFleetEvent, serverLabelById, serverPresenceEvents } from '../event.ts';
 
 type Nodes = FleetState['redisNodes'];
@@ -162,7 +162,7 @@ function withOtherSlots(nodes: Nodes, others: Nodes): RedisNode[] {
 }
 
 function ownersOf(nodes: readonly RedisNode[]): ReadonlyMap<number, string> {
-  return new Map(nodes.flatMap(({ id, ranges }) => slotsIn(ranges).map((slot) => [slot, id] as const)));
+  return new Map(nodes.flatMap(({ id, ranges }) => slotsInRanges(ranges).map((slot) => [slot, id] as const)));
 }
 
 function stateEvents(before: FleetState, after: FleetState, atMs: number): FleetEvent[] {

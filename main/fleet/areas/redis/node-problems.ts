@@ -19,7 +19,7 @@ import {
 } from '../../../../shared/model/redis.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
 import { problemFinding, versionMismatchProblem, type ProblemFinding, type ProblemRule } from '../finding.ts';
-import { someOf, type TextValue } from '../../../../shared/text.ts';
+import { someOf, type TextPlaceholderValue } from '../../../../shared/text.ts';
 import type { Reading } from '../../../../shared/readings/reading.ts';
 import {
   REDIS_READINGS,
@@ -59,7 +59,7 @@ function nodeProblem(node: RedisNode, state: FleetState): ProblemFinding | null 
   const found = (
     health: ProblemFinding['health'],
     kind: ProblemKind,
-    values: Record<string, TextValue> = {},
+    values: Record<string, TextPlaceholderValue> = {},
     cause?: string,
     grave = false,
   ): ProblemFinding =>

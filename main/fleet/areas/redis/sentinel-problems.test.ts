@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { SentinelOpinion, SentinelView } from '../../../../shared/sentinel.ts';
+import type { SentinelMasterReport, SentinelView } from '../../../../shared/sentinel.ts';
 import { say } from '../../../../shared/text.ts';
 import { ENGLISH } from '../../../../shared/texts/texts.ts';
 import { allRead, backupsView, redisReading, redisSummary, stateAfter } from '../../../../test/fixtures/fleet-rows.ts';
@@ -10,7 +10,7 @@ import { redisSentinelProblems } from './sentinel-problems.ts';
 const [first, second] = ['10.0.0.1:6379', '10.0.0.2:6379'];
 const replica = { address: second, priority: 100, offset: 1, runId: 'b', obstacle: null };
 
-function opinion(changes: Partial<SentinelOpinion> = {}): SentinelOpinion {
+function opinion(changes: Partial<SentinelMasterReport> = {}): SentinelMasterReport {
   return {
     primary: first,
     watched: first,

@@ -3,12 +3,12 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import {
-  agreedPrimary,
-  knownSentinels,
-  opinionsIn,
+  sentinelAgreedPrimary,
+  countKnownSentinels,
+  sentinelMasterReports,
   SENTINEL_OPTIONS,
-  settingsThatDiffer,
-  successorsIn,
+  mismatchedSentinelSettings,
+  sentinelPreferredReplicas,
   type SentinelGroup,
   type SentinelView,
 } from '../../../../shared/sentinel.ts';
@@ -17,8 +17,8 @@ import { problemFinding, type ProblemFinding, type ProblemRule } from '../findin
 export const redisSentinelProblems: ProblemRule = ({ state }) => {
   const group = state.redis?.sentinel;
   if (group === undefined) return [];
-  const opinions = opinionsIn(group);
-  const agreed = agreedPrimary(group);
+  const opinions = sentinelMasterReports(group);
+  const agreed = sentinelAgreedPrimary(group);
   const primaries = [...new Set(opinions.map(({ primary }) => primary))];
   const isFailingOver = opinions.some(({ flags }) => flags.includes('failover_in_progress'));
   const strays = presentIn(state.redisNodes).filter(
@@ -36,7 +36,7 @@ export const redisSentinelProblems: ProblemRule = ({ state }) => {
       ? [problemFinding('attention', 'redis.sentinels-disagree', { values: { primaries: primaries.join(', ') } })]
       : []),
     ...(opinions.length === 0 ? [] : failoverProblems(group)),
-    ...settingsThatDiffer(group).map((setting) =>
+    ...mismatchedSentinelSettings(group).map((setting) =>
       problemFinding('attention', 'redis.sentinel-settings', {
         subject: setting,
         values: {
@@ -53,7 +53,9 @@ function sentinelProblem(view: SentinelView, group: SentinelGroup): ProblemFindi
   const { id: subject, presence, trouble, troubleCode } = view;
   const values = { server: formatAddress(view), trouble: trouble ?? '' };
   if (troubleCode === 'denied') return [problemFinding('unknown', 'redis.sentinel-refuses', { subject, values })];
-  const peers = opinionsIn(group).flatMap((opinion) => opinion.peers.filter(({ runId }) => runId === view.runId));
+  const peers = sentinelMasterReports(group).flatMap((opinion) =>
+    opinion.peers.filter(({ runId }) => runId === view.runId),
+  );
   const isHeard = view.runId !== '' && peers.some(({ isDown }) => !isDown);
   if (presence === 'down' && isHeard)
     return [problemFinding('unknown', 'redis.sentinel-unreached', { subject, values })];
@@ -68,12 +70,14 @@ function sentinelProblem(view: SentinelView, group: SentinelGroup): ProblemFindi
 
 /** What would keep them from replacing a primary that fails now. */
 function failoverProblems(group: SentinelGroup): ProblemFinding[] {
-  const opinions = opinionsIn(group);
-  const known = knownSentinels(group);
+  const opinions = sentinelMasterReports(group);
+  const known = countKnownSentinels(group);
   const values = { answering: opinions.length, known, needed: Math.floor(known / 2) + 1 };
   const hasQuorum = opinions.some((opinion) => opinion.hasQuorum !== false);
   return [
     ...(hasQuorum ? [] : [problemFinding('critical', 'redis.sentinel-quorum', { values })]),
-    ...(successorsIn(group).length > 0 ? [] : [problemFinding('attention', 'redis.sentinel-no-successor')]),
+    ...(sentinelPreferredReplicas(group).length > 0
+      ? []
+      : [problemFinding('attention', 'redis.sentinel-no-successor')]),
   ];
 }

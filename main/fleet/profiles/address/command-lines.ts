@@ -1,6 +1,6 @@
 // Translates a command line of redis-cli, valkey-cli, mongosh or MongoDB's tools into a URL and options. Nothing of it is run or expanded.
 
-import { addressForm } from '../../../../shared/address.ts';
+import { detectAddressFormat } from '../../../../shared/address.ts';
 import {
   conflictingUrlOptionError,
   PASSWORD_PLACEHOLDER,
@@ -89,11 +89,12 @@ function pull(options: ConnectionStringOption[], wanted: string): string | undef
 function redisLine(options: ConnectionStringOption[], others: readonly string[]): CommandLine {
   // The cluster manager takes its servers as words of its own.
   if (options.some(({ name }) => name === 'cluster')) throw unsupportedUrlOptionError('servers', '--cluster');
-  if (others.some((word) => addressForm(word) === 'redis-url')) throw unsupportedUrlOptionError('servers', '…://');
+  if (others.some((word) => detectAddressFormat(word) === 'redis-url'))
+    throw unsupportedUrlOptionError('servers', '…://');
   if (options.some(({ name, value }) => /^(host|port|path|db|user)$/.test(name) && value === ''))
     throw invalidAddressError();
   const uri = pull(options, 'uri');
-  if (uri !== undefined && addressForm(uri) !== 'redis-url') throw invalidAddressError();
+  if (uri !== undefined && detectAddressFormat(uri) !== 'redis-url') throw invalidAddressError();
   const hasServer = options.some(({ name }) => name === 'host' || name === 'path');
   // For redis-cli, a login without a colon is the password.
   const url = uri?.replace(/(?<=:\/\/)(?=[^:/@]+@)/, ':') ?? (hasServer ? 'redis://' : 'redis://127.0.0.1');
@@ -104,7 +105,7 @@ function mongoLine(options: ConnectionStringOption[], others: string[]): Command
   const given = pull(options, 'uri') ?? (/\.(mongodb|js)$/.test(others[0] ?? '') ? undefined : others.shift()) ?? '';
   const [hosts, port, db] = ['host', 'port', 'db'].map((name) => pull(options, name));
   const unused = others.length > 0 ? ['…'] : [];
-  const isUrl = addressForm(given) === 'mongo-url';
+  const isUrl = detectAddressFormat(given) === 'mongo-url';
   if (isUrl && (hosts ?? port) !== undefined)
     throw conflictingUrlOptionError(hosts === undefined ? '--port' : '--host');
   if (isUrl) return { kind: 'mongo', url: given, options, unused: [...(db === undefined ? [] : ['--db']), ...unused] };

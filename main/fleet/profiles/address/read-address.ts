@@ -2,7 +2,7 @@
 // or the path of a socket. Each part is used, refused by name, or listed as unused. An address holds a password, so no error quotes a value.
 
 import { resolveSrv, resolveTxt } from 'node:dns/promises';
-import { addressForm, cleanAddress, parseAddress } from '../../../../shared/address.ts';
+import { detectAddressFormat, cleanPastedAddress, parseAddress } from '../../../../shared/address.ts';
 import type { ReadAddress } from '../../../../shared/contract/fleet.ts';
 import { isSame } from '../../../../shared/wire/same.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -17,8 +17,8 @@ export async function parseConnectionString(
   typed: string,
   names: DnsResolver = { resolveSrv, resolveTxt },
 ): Promise<ReadAddress> {
-  const address = cleanAddress(typed);
-  switch (addressForm(address)) {
+  const address = cleanPastedAddress(typed);
+  switch (detectAddressFormat(address)) {
     case 'mongo-url':
       return parseMongoUrl(address, [], names);
     case 'redis-url':

@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import { stageOfUsers, type GuardRails } from '../../../../shared/model/school/load.ts';
-import { someOf, text, wordsText } from '../../../../shared/text.ts';
+import { someOf, text, wordingToText } from '../../../../shared/text.ts';
 import { readAppServerHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { loadFiguresWording, guardRailWording } from '../../../load/figures-wording.ts';
@@ -114,7 +114,7 @@ function stageAct({ origin, paths, seconds, guardRails }: LoadData, users: numbe
         guardRails,
         mostInFlight: MAX_IN_FLIGHT,
         send: () => client.send({ path: paths[draw()]! }),
-        onChange: () => context.note(wordsText(loadFiguresWording(run.state().total))),
+        onChange: () => context.note(wordingToText(loadFiguresWording(run.state().total))),
       });
       const stop = (): void => void run.stop();
       context.signal.addEventListener('abort', stop);
@@ -124,7 +124,7 @@ function stageAct({ origin, paths, seconds, guardRails }: LoadData, users: numbe
       context.signal.throwIfAborted();
       const figures = loadFiguresWording(total);
       if (passed !== null) throw appError('limited', 'apps.guard-rail', { rail: guardRailWording(passed), figures });
-      return wordsText(figures);
+      return wordingToText(figures);
     },
   });
 }

@@ -8,7 +8,7 @@ import { isExpired, retentionOf } from '../../../../shared/backups/retention.ts'
 import { holdsOn, isAcceptedFor, openShrinks, withShrinks } from '../../../../shared/backups/shrink.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
-import { text, wordsText, type Text } from '../../../../shared/text.ts';
+import { text, wordingToText, type Text } from '../../../../shared/text.ts';
 import { readOplogSlices } from '../../../backup/read-coverage.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type VerifyStep } from '../../../runbook/runbook.ts';
@@ -54,7 +54,7 @@ export const acceptBackupSizeRunbook = defineRunbook({
           after: text('change.after'),
         })),
       ),
-      warnings: [...findings.map(wordsText), ...(await consequences(context, sets, set, sides))],
+      warnings: [...findings.map(wordingToText), ...(await consequences(context, sets, set, sides))],
       wayBack: text('wayBack'),
       data: { set: id, sides, stores, findings: findings.map(({ en }) => en) },
     };

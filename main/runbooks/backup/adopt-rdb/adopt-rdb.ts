@@ -2,8 +2,8 @@
 // It changes none of the files, and touches no server of the profile.
 
 import { resolve } from 'node:path';
-import { formatRanges } from '../../../../shared/slots.ts';
-import { joinedWords, someOf, text, type Text } from '../../../../shared/text.ts';
+import { formatSlotRanges } from '../../../../shared/slots.ts';
+import { joinWordings, someOf, text, type Text } from '../../../../shared/text.ts';
 import { COMPRESSED_SUFFIX_PATTERN } from '../../../backup/dumps/decompress.ts';
 import { detectTarArchive } from '../../../backup/dumps/tar.ts';
 import { importRedisShards, type ShardToImport } from '../../../backup/redis/adopt/adopt-shards.ts';
@@ -153,12 +153,12 @@ async function write(context: StepContext, data: AdoptRdbData, unused: readonly 
     const remarks = [
       ...(unused.length > 0 ? [errorPart('backup.adopted-unused', { names: someOf(unused, NAMES_SHOWN) })] : []),
       ...(survey.expired > 0 ? [errorPart('backup.adopted-expired', { expired: survey.expired })] : []),
-      ...(survey.gap ? [errorPart('backup.adopted-gap', { slots: formatRanges([survey.gap]) })] : []),
+      ...(survey.gap ? [errorPart('backup.adopted-gap', { slots: formatSlotRanges([survey.gap]) })] : []),
       ...(unsealed.length > 0 ? [errorPart('backup.adopted-unsealed', { names: someOf(unsealed, NAMES_SHOWN) })] : []),
     ];
     const figures = { keys, shards: redis.shards.length, bytes: sumFileSizes(files) };
     if (remarks.length === 0) return text('adopt.done', figures);
-    return text('adopt.done.remarks', { ...figures, remarks: joinedWords(remarks) });
+    return text('adopt.done.remarks', { ...figures, remarks: joinWordings(remarks) });
   } finally {
     await pool.close();
   }

@@ -3,7 +3,7 @@
 import type { MongoClient } from 'mongodb';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
-import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
+import { matchesWildcard, splitCommaList } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import type { CollectionExpiry } from '../../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, type Namespace } from '../../../backup/mongo/collections/names.ts';
@@ -66,8 +66,10 @@ interface Waiting {
 export function chooseCutOverCollections(found: RestoreOnServer, patterns: string | undefined): Waiting {
   if (found.record === null) throw appError('conflict', 'backup.restore-did-not-come-end', { id: found.id });
   const waiting = found.collections.filter(({ state }) => state === 'beside' || state === 'waiting');
-  const words = patterns === undefined ? null : wordsOf(patterns);
-  const chosen = waiting.filter((each) => words === null || words.some((word) => matches(word, namespaceOf(each))));
+  const words = patterns === undefined ? null : splitCommaList(patterns);
+  const chosen = waiting.filter(
+    (each) => words === null || words.some((word) => matchesWildcard(word, namespaceOf(each))),
+  );
   const wayOf = (each: RestoredCollectionLocation): keyof Waiting => {
     if (!canRenameCollection(each)) return each.live === null && each.state === 'beside' ? 'copied' : 'left';
     return each.live?.type !== 'timeseries' ? 'placed' : 'left';
@@ -90,7 +92,8 @@ export function incompleteCutOverNamespaces(
   { record }: RestoreOnServer,
   patterns: string | undefined,
 ): readonly string[] {
-  const isAsked = (namespace: string): boolean => wordsOf(patterns ?? '*').some((word) => matches(word, namespace));
+  const isAsked = (namespace: string): boolean =>
+    splitCommaList(patterns ?? '*').some((word) => matchesWildcard(word, namespace));
   return (record?.incomplete ?? []).filter(isAsked);
 }
 

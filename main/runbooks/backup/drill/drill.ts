@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import type { DrillVerdict } from '../../../../shared/model/backup.ts';
 import { restorableFacts } from '../../../../shared/backups/restorable.ts';
-import { joinedWords, text, type Wording } from '../../../../shared/text.ts';
+import { joinWordings, text, type Wording } from '../../../../shared/text.ts';
 import { canReadBackupVersion } from '../../../backup/mongo/collections/needed-version.ts';
 import { programEnvVariable } from '../../../lab/programs/programs.ts';
 import {
@@ -287,7 +287,7 @@ async function forget({ backups }: StepContext, { set, fetchFrom }: RestoreDrill
 const NOTHING_COMPARED = { collections: 0, documents: 0, indexes: 0, accounts: 0, families: 0, keys: 0 } as const;
 
 function notRestorable(set: string, differences: readonly Wording[]): AppError {
-  const first = joinedWords(differences.slice(0, DIFFERENCES_IN_WORDS));
+  const first = joinWordings(differences.slice(0, DIFFERENCES_IN_WORDS));
   const others = differences.length - DIFFERENCES_IN_WORDS;
   const rest = others > 0 ? errorPart('damage.more-files', { others }) : '';
   return appError(

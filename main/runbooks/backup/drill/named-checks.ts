@@ -2,7 +2,7 @@
 
 import type { MongoClient } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
-import { needsSecondPerson } from '../../../../shared/weakened-rules.ts';
+import { looseningNeedsApproval } from '../../../../shared/weakened-rules.ts';
 import { canReadBackupVersion, readCompatibilityVersion } from '../../../backup/mongo/collections/needed-version.ts';
 import { primariesOf } from '../../../backup/redis/restore/target.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
@@ -32,7 +32,7 @@ export async function readDrillTarget(
   const named = await otherConnections.read(data.into.id, signal);
   const { name, environment } = named.profile;
   if (environment === 'production') throw appError('denied', 'drill.into-production', { name });
-  if (needsSecondPerson(named.profile)) throw appError('denied', 'drill.into-needs-approval', { name });
+  if (looseningNeedsApproval(named.profile)) throw appError('denied', 'drill.into-needs-approval', { name });
   if (named.isReadOnly) throw appError('denied', 'drill.into-read-only', { name });
   if (data.mongo && !named.mongo) throw appError('blocked', 'drill.into-lacks-servers', { name, kind: 'MongoDB' });
   if (data.redis && !named.redis) throw appError('blocked', 'drill.into-lacks-servers', { name, kind: 'Redis' });

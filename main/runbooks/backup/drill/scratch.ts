@@ -2,7 +2,7 @@
 // set. What the steps record stays in memory, because an interrupted drill begins again.
 
 import type { DrillVerdict } from '../../../../shared/model/backup.ts';
-import { inBoth, say, text, type Wording } from '../../../../shared/text.ts';
+import { inBothLanguages, say, text, type Wording } from '../../../../shared/text.ts';
 import { accountCollections, isInAdminDatabase } from '../../../backup/mongo/collections/names.ts';
 import { shortRestoreId, sideBySideNamespace } from '../../../backup/mongo/in-place/restore-names.ts';
 import { compareUsersAndRoles, compareDatabases } from '../../../backup/mongo/restore/compare-databases.ts';
@@ -101,7 +101,7 @@ export async function requireRestorable(context: RunbookContext, { set, store }:
     const reading = await step.read(context);
     if (reading.ok) continue;
     const { texts } = context.runbook('backup.restore');
-    const reason = inBoth((language) => say(texts[language] ?? texts.en, reading.text, language));
+    const reason = inBothLanguages((language) => say(texts[language] ?? texts.en, reading.text, language));
     throw appError('blocked', 'drill.into-refuses', { name: context.profile.name, reason });
   }
 }

@@ -2,7 +2,7 @@
 
 import type { RestorePoint } from '../../../../shared/model/coverage.ts';
 import type { ShardReplay } from '../../../../shared/model/redis-coverage.ts';
-import { inBoth, isolate, type Wording } from '../../../../shared/text.ts';
+import { inBothLanguages, bidiIsolate, type Wording } from '../../../../shared/text.ts';
 import { isInAdminDatabase, namespaceOf } from '../../../backup/mongo/collections/names.ts';
 import { canReadBackupVersion } from '../../../backup/mongo/collections/needed-version.ts';
 import { sideBySideNamespace, shortRestoreId } from '../../../backup/mongo/in-place/restore-names.ts';
@@ -48,7 +48,10 @@ export async function compareRedisReplay(
       timedUpToMs: set.manifest.startedMs,
     });
     const { keys, different } = await compareRdbs(set, replayed, signal);
-    return { count: keys, differences: different.map((name) => inBoth((language) => isolate(name, language))) };
+    return {
+      count: keys,
+      differences: different.map((name) => inBothLanguages((language) => bidiIsolate(name, language))),
+    };
   } finally {
     await removeReplayedBackup(context, runId);
   }

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { DATABASE_NAMES, DATABASE_KINDS, type DatabaseKind } from '../../../../shared/backups/marks.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { ReplayVerdict } from '../../../../shared/model/backup.ts';
-import { joinedWords, text, type Wording } from '../../../../shared/text.ts';
+import { joinWordings, text, type Wording } from '../../../../shared/text.ts';
 import {
   planMongoReplayCheck,
   planRedisReplayCheck,
@@ -136,7 +136,7 @@ const prove = ({ set, isGentle, replayOn }: ProofData, side: DatabaseKind): ActS
         return text(`proof.done.${side}`, { from, count: found.count });
       }
       await note({ outcome: 'failed' }).catch(() => undefined); // a store that cannot be written must not hide what was found
-      const first = joinedWords(found.differences.slice(0, DIFFERENCES_IN_WORDS));
+      const first = joinWordings(found.differences.slice(0, DIFFERENCES_IN_WORDS));
       throw appError('damaged', 'backup.replay-differs', { database, from, set, first }, { retryable: false });
     },
   });

@@ -4,7 +4,7 @@
 import { AppError } from '../../../../shared/errors.ts';
 import type { PlannedOplogSlice } from '../../../backup/mongo/oplog/open-slice.ts';
 import type { Moment } from '../../../../shared/backups/moment.ts';
-import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
+import { matchesWildcard, splitCommaList } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import type { CollectionMetadata } from '../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf, parseNamespace } from '../../../backup/mongo/collections/names.ts';
@@ -156,8 +156,8 @@ interface Wanted {
 export function mayMatchNewerCollections({ mongo }: Manifest, { databases = '', collections = '' }: Wanted): boolean {
   const inSet = new Set(mongo?.collections.map(namespaceOf));
   return (
-    wordsOf(databases).some((name) => !mongo?.databases.includes(name)) ||
-    wordsOf(collections).some((name) => !inSet.has(name))
+    splitCommaList(databases).some((name) => !mongo?.databases.includes(name)) ||
+    splitCommaList(collections).some((name) => !inSet.has(name))
   );
 }
 
@@ -172,11 +172,11 @@ export function chooseRestoreCollections(
   const databases = chooseDatabases(manifest, wanted.databases, created);
   const inDatabases = known.filter(({ database }) => databases.includes(database));
   if (wanted.collections === undefined) return withNames({ databases }, inDatabases, wanted.rename);
-  const patterns = wordsOf(wanted.collections);
+  const patterns = splitCommaList(wanted.collections);
   const all = inDatabases.map(namespaceOf);
-  const unknown = patterns.find((pattern) => !all.some((namespace) => matches(pattern, namespace)));
+  const unknown = patterns.find((pattern) => !all.some((namespace) => matchesWildcard(pattern, namespace)));
   if (unknown !== undefined) throw noSuch('collections', `no collection “${unknown}”`, manifest.id, all);
-  const isAsked = (namespace: string): boolean => patterns.some((pattern) => matches(pattern, namespace));
+  const isAsked = (namespace: string): boolean => patterns.some((pattern) => matchesWildcard(pattern, namespace));
   const chosen = all.filter(isAsked);
   const collections = chosen.map(parseNamespace);
   const younger = chosen.filter((namespace) => !inSet.has(namespace));
@@ -213,7 +213,7 @@ function chooseDatabases(
 ): readonly string[] {
   const inSet = [...new Set([...(mongo?.databases ?? []), ...created.map((each) => parseNamespace(each).database)])];
   if (wanted === undefined) return inSet;
-  const names = wordsOf(wanted);
+  const names = splitCommaList(wanted);
   const stranger = names.find((name) => !inSet.includes(name));
   if (stranger !== undefined) throw noSuch('databases', `no database “${stranger}”`, id, inSet);
   return [...new Set(names)];
@@ -226,7 +226,7 @@ function withNames(
 ): MongoRestoreSelection {
   if (rename === undefined) return choice;
   const names: Record<string, string> = {};
-  for (const rule of wordsOf(rename)) {
+  for (const rule of splitCommaList(rename)) {
     const [from, to, ...rest] = rule.split('=').map((word) => word.trim());
     if (!from || !to || rest.length > 0) throw badName('backup.rename-says-nothing', { rule });
     const isDatabase = choice.databases.includes(from);

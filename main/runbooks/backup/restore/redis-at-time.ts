@@ -1,7 +1,7 @@
 // The steps that restore Redis to a point in time. The stream is replayed into a temporary backup, and the steps of an ordinary restore
 // then read that backup. A console that resumes the run and does not find it replays again.
 
-import { inBoth, say, text } from '../../../../shared/text.ts';
+import { inBothLanguages, say, text } from '../../../../shared/text.ts';
 import type { RedisPitrTarget } from '../../../backup/redis/replay/history.ts';
 import { eachKeyToRestore } from '../../../backup/redis/restore/each-key.ts';
 import { hasExpired } from '../../../backup/redis/restore/keys.ts';
@@ -152,7 +152,7 @@ async function requireFitting(context: StepContext, data: RestorePlanData): Prom
   for (const step of keyRestoreChecks(data)) {
     const found = await step.read(context);
     if (found.ok) continue;
-    const reason = inBoth((language) => say(texts[language] ?? texts.en, found.text, language));
+    const reason = inBothLanguages((language) => say(texts[language] ?? texts.en, found.text, language));
     throw appError('blocked', 'backup.replay-does-not-fit', { reason }, { retryable: false });
   }
 }

@@ -3,7 +3,7 @@
 import type { RevertPreview, SkippedDefinition } from '../../../../shared/model/revert.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { wordsOf } from '../../../../shared/name-patterns.ts';
+import { splitCommaList } from '../../../../shared/name-patterns.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
 import { planCollectionRecreate, type CollectionRecreatePlan } from '../../../backup/revert/mongo/definitions.ts';
 import { createLiveDocumentAccess } from '../../../backup/revert/mongo/live-documents.ts';
@@ -76,7 +76,7 @@ export async function withRevertSession<Result>(
     const history = await planMongoRevertHistory(context, ...mongoRevertWindow(selection, asked));
     const mistake = new MongoRevertChangeSet(await history.open(), selection, index, server);
     await mistake.load();
-    const unknown = wordsOf(asked.collections ?? '').find((pattern) => !mistake.knows(pattern));
+    const unknown = splitCommaList(asked.collections ?? '').find((pattern) => !mistake.knows(pattern));
     if (unknown)
       throw appError(
         'bad_request',

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { choiceField, field, formSection } from '../../parts.ts';
 import { WRITE_KINDS } from '../../../../shared/model/revert.ts';
 import type { ParameterField } from '../../../../shared/model/run.ts';
-import { wordsOf } from '../../../../shared/name-patterns.ts';
+import { splitCommaList } from '../../../../shared/name-patterns.ts';
 import { numberParameterSchema } from '../../typed-number.ts';
 
 const typed = (most: number) => z.string().min(1).max(most).optional();
@@ -26,7 +26,7 @@ export const RevertParameters = z.strictObject({
   redisDatabase: numberParameterSchema(z.number().int().min(0).max(1_000_000)).optional(),
   kinds: z
     .string()
-    .transform((list) => [...wordsOf(list)])
+    .transform((list) => [...splitCommaList(list)])
     .pipe(z.array(z.enum(WRITE_KINDS)).min(1))
     .optional(),
   fields: typed(10_000),

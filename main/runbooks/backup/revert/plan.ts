@@ -4,7 +4,7 @@
 import { DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
 import { exactTimeText, momentOfMs, momentText } from '../../../../shared/backups/moment.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
-import { wordsOf } from '../../../../shared/name-patterns.ts';
+import { splitCommaList } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { isBurst, type MarkName } from '../../../../shared/timeline/marks.ts';
 import { isUserNamespace } from '../../../backup/activity/mongo-activity.ts';
@@ -116,7 +116,7 @@ async function planDocuments(context: RunbookContext, asked: RevertRequest): Pro
   const { selection, names } = await mongoWritesToRevert(context, asked);
   const { isComplete } = await planMongoRevertHistory(context, ...mongoRevertWindow(selection, asked));
   const ofMarks = names.every(({ collections }) => collections) ? names.flatMap(({ collections }) => collections!) : [];
-  const targets = asked.collections === undefined ? [...new Set(ofMarks)] : wordsOf(asked.collections);
+  const targets = asked.collections === undefined ? [...new Set(ofMarks)] : splitCommaList(asked.collections);
   for (const name of targets.filter((each) => !each.includes('*'))) {
     if (!/^[^./\\ "$]+\../.test(name) || !isUserNamespace(name))
       throw appError('bad_request', 'revert.no-such-collection', { name }, { details: { field: 'collections' } });

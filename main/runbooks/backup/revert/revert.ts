@@ -3,7 +3,7 @@
 
 import ar from '../../../../shared/views/ar.json' with { type: 'json' };
 import en from '../../../../shared/views/en.json' with { type: 'json' };
-import { inBoth, say, text, wordsText, type Text } from '../../../../shared/text.ts';
+import { inBothLanguages, say, text, wordingToText, type Text } from '../../../../shared/text.ts';
 import { check, journalledAct, wordsIn } from '../../parts.ts';
 import { writablePrimaryCheck, mongoPrivilegesCheck } from '../../mongo/primary.ts';
 import { DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
@@ -120,7 +120,7 @@ async function apply<Value>(
     for (const each of skipped)
       await context.missing(
         `${each.namespace} ${each.name}`,
-        wordsText(inBoth((language) => say(VIEW_WORDS[language], skippedText(each), language))),
+        wordingToText(inBothLanguages((language) => say(VIEW_WORDS[language], skippedText(each), language))),
       );
   };
   await skip(open.skipped);

@@ -6,8 +6,8 @@ import { compareMoments, momentOfMs, msOfMoment, parseMoment, type Moment } from
 import { parseDateTime } from '../../../../shared/input/date-time.ts';
 import { WRITE_KINDS } from '../../../../shared/model/revert.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
-import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
-import type { TextValue } from '../../../../shared/text.ts';
+import { matchesWildcard, splitCommaList } from '../../../../shared/name-patterns.ts';
+import type { TextPlaceholderValue } from '../../../../shared/text.ts';
 import { parseMarkId, type MarkName } from '../../../../shared/timeline/marks.ts';
 import { isUserNamespace } from '../../../backup/activity/mongo-activity.ts';
 import { readRestorableTimeRanges } from '../../../backup/recovery/planner.ts';
@@ -33,12 +33,12 @@ export interface WritesToRevert<Selection> {
   readonly names: readonly TimelineMarkRevertRule<unknown>['names'][];
 }
 
-function refuse(key: ErrorKey, field: string, values: Readonly<Record<string, TextValue>> = {}): never {
+function refuse(key: ErrorKey, field: string, values: Readonly<Record<string, TextPlaceholderValue>> = {}): never {
   throw appError('bad_request', key, { field, ...values }, { details: { field } });
 }
 
 export function parseRevertTimelineMarks({ mark = '' }: RevertRequest): readonly MarkName[] {
-  return wordsOf(mark).map((id) => parseMarkId(id) ?? refuse('revert.no-such-mark', 'mark', { mark: id }));
+  return splitCommaList(mark).map((id) => parseMarkId(id) ?? refuse('revert.no-such-mark', 'mark', { mark: id }));
 }
 
 interface TypedTime {
@@ -66,7 +66,9 @@ export async function databasesToRevert(context: RunbookContext, asked: RevertRe
     ? given(['from', 'to', 'mark', 'kinds', 'fields', ...OF_DATABASE.mongo, ...OF_DATABASE.redis])
     : mark && given(['from', 'to', 'kinds']);
   if (clash) refuse('revert.not-together', clash, { other: undo ? 'undo' : 'mark' });
-  const empty = (['mark', 'collections', 'fields'] as const).find((name) => wordsOf(asked[name] ?? '*').length === 0);
+  const empty = (['mark', 'collections', 'fields'] as const).find(
+    (name) => splitCommaList(asked[name] ?? '*').length === 0,
+  );
   if (empty) refuse('revert.empty-list', empty);
   if (!undo && !mark) {
     const [from, to] = [parseRevertTime(asked, 'from'), parseRevertTime(asked, 'to')];
@@ -122,12 +124,12 @@ export async function mongoWritesToRevert(
   };
   const known = new Map<string, boolean>();
   const isAsked = (namespace: string): boolean =>
-    isUserNamespace(namespace) && wordsOf(collections).some((pattern) => matches(pattern, namespace));
+    isUserNamespace(namespace) && splitCommaList(collections).some((pattern) => matchesWildcard(pattern, namespace));
   const selection: MongoRevertSelection = {
     rules: asked.mark ? marks.map(({ rule }) => rule) : [windowRule()],
     hasCollection: (namespace) => known.get(namespace) ?? known.set(namespace, isAsked(namespace)).get(namespace)!,
     id: id === undefined ? undefined : toBsonElement(parseMongoshValue(id, 'id')),
-    fields: fields === undefined ? undefined : wordsOf(fields).map((name) => toFieldPath(...name.split('.'))),
+    fields: fields === undefined ? undefined : splitCommaList(fields).map((name) => toFieldPath(...name.split('.'))),
     filter: filter === undefined ? undefined : parseDocument(filter, 'filter'),
   };
   if (!isReadOnlyCommand({ find: '', filter: selection.filter })) refuse('revert.no-javascript', 'filter');
@@ -159,7 +161,8 @@ export async function redisWritesToRevert(
       ? marks.map(({ rule }) => rule)
       : [{ fromMs: parseRevertTime(asked, 'from').atMs, toMs: parseRevertTime(asked, 'to').atMs, kinds }],
     hasKey: (key, database = only) => (only ?? database) === database && fits(key),
-    fields: fields === undefined ? undefined : wordsOf(fields).map((name) => keyMemberFieldPath(Buffer.from(name))),
+    fields:
+      fields === undefined ? undefined : splitCommaList(fields).map((name) => keyMemberFieldPath(Buffer.from(name))),
   };
   if (selection.rules.some(({ fromMs, toMs }) => fromMs >= toMs)) refuse('revert.empty-window', 'to');
   return { selection, names: marks.map(({ names }) => names) };

@@ -2,7 +2,7 @@
 
 import { shrinksWords } from '../../../../shared/backups/mark-words.ts';
 import { holdsOn, openShrinks } from '../../../../shared/backups/shrink.ts';
-import { inBoth, text } from '../../../../shared/text.ts';
+import { inBothLanguages, text } from '../../../../shared/text.ts';
 import type { VerifyStep } from '../../../runbook/runbook.ts';
 import { backupInProgress } from '../new-set.ts';
 
@@ -18,7 +18,7 @@ export const compareBackupSizeStep: VerifyStep = {
     const lines = shrinksWords(taken ? openShrinks(taken) : []);
     if (taken && lines.length > 0) {
       await context.output('shrunk', taken.id);
-      const what = inBoth((language) => lines.map((line) => line[language]).join(' '));
+      const what = inBothLanguages((language) => lines.map((line) => line[language]).join(' '));
       return { ok: true, text: text('size.shrunk', { set: taken.id, what }) };
     }
     const [hold] = holdsOn(sets, context.profile.id);

@@ -5,7 +5,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { encryptsSets } from '../../../../shared/model/profile.ts';
 import type { ParameterField, PlannedCommand } from '../../../../shared/model/run.ts';
-import { wordsOf } from '../../../../shared/name-patterns.ts';
+import { splitCommaList } from '../../../../shared/name-patterns.ts';
 import type { UsersAndRolesScope } from '../../../backup/mongo/collections/accounts.ts';
 import { REDIS_BACKUP_METHODS, type RedisBackupMethod } from '../../../backup/redis/copy/dump-redis.ts';
 import {
@@ -66,7 +66,7 @@ export const TakeBackupParameters = z.strictObject({
   mongoLag: numberParameterSchema(z.number().min(0).max(86_400), 's').optional(),
   mongoTags: z
     .string()
-    .refine((words) => wordsOf(words).every((word) => TAG.test(word)), 'schema.tags')
+    .refine((words) => splitCommaList(words).every((word) => TAG.test(word)), 'schema.tags')
     .optional(),
   mongoAccounts: z.enum(['databases', 'all', 'none']).default('databases'),
   /** Databases that the user may not read. */
@@ -84,7 +84,7 @@ function sourceChoice({ mongoFrom, mongoLag, mongoTags = '' }: TakeBackupParamet
   return {
     from: mongoFrom,
     mostLagSeconds: mongoLag ?? null,
-    tags: Object.fromEntries(wordsOf(mongoTags).map((word) => word.split(':') as [string, string])),
+    tags: Object.fromEntries(splitCommaList(mongoTags).map((word) => word.split(':') as [string, string])),
   };
 }
 

@@ -7,7 +7,7 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
-import { someOf, inBoth, say, text, type Text } from '../../../../shared/text.ts';
+import { someOf, inBothLanguages, say, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
@@ -147,7 +147,7 @@ export function securityChangeInstructions(change: MemberSecurityChange, key: st
   const lines = mongodSecurityConfigLines(change);
   const host = bindHostnameToVerify(change);
   const advice = text('guide.address', { command: `\`getent ahosts ${host}\`` });
-  const address = host === null ? '' : inBoth((language) => say(WORDS[language], advice, language));
+  const address = host === null ? '' : inBothLanguages((language) => say(WORDS[language], advice, language));
   if (!change.login) return text('guide.change', { lines, address });
   if (change.step === 'prepare') return text('guide.prepare', { lines, address, key });
   return text(lines === '' ? 'guide.enforceOnly' : 'guide.enforce', { lines, address });

@@ -1,7 +1,7 @@
 // Makes a cluster of empty servers. Each step asks the servers what is there already, so a run that was cut goes on where they stand.
 
 import { parseAddress } from '../../../../shared/address.ts';
-import { hasSlot, SLOT_COUNT, type SlotRange, slotsIn } from '../../../../shared/slots.ts';
+import { hasSlot, SLOT_COUNT, type SlotRange, slotsInRanges } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
@@ -146,7 +146,7 @@ async function setEpoch(context: StepContext, { id }: ServerName, epoch: number)
 
 async function missingSlots(context: RunbookContext, server: ServerName, slots: SlotRange): Promise<readonly string[]> {
   const owned = (await readClusterNodesFrom(context, server)).find(({ isMyself }) => isMyself)?.ranges ?? [];
-  return slotsIn([slots])
+  return slotsInRanges([slots])
     .filter((slot) => !hasSlot(owned, slot))
     .map(String);
 }

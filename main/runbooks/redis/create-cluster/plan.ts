@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { isIPv4 } from 'node:net';
 import { parseAddress } from '../../../../shared/address.ts';
-import { formatRanges } from '../../../../shared/slots.ts';
+import { formatSlotRanges } from '../../../../shared/slots.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisReading } from '../../../readings/shared-reading.ts';
@@ -55,7 +55,7 @@ export async function planCreateCluster(
       after:
         slots === null
           ? text('after.replica', { primary: follows! })
-          : text('after.primary', { slots: formatRanges([slots]) }),
+          : text('after.primary', { slots: formatSlotRanges([slots]) }),
     })),
     warnings: [...warningsOf(places), ...(await differencesAmong(context, servers))],
     wayBack: text('wayBack'),

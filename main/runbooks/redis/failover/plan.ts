@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
-import { countSlots, formatRanges, type SlotRange } from '../../../../shared/slots.ts';
+import { countSlots, formatSlotRanges, type SlotRange } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import type { RedisNodeView, RedisReading } from '../../../redis/redis-access.ts';
@@ -97,7 +97,7 @@ export async function planRedisFailover(
   }
   const replica = findNode(reading, parameters.replica);
   const primary = primaryOf(reading, replica);
-  const slots = formatRanges(primary.ranges);
+  const slots = formatSlotRanges(primary.ranges);
   const names = { replica: formatAddress(replica), primary: formatAddress(primary), slots };
   const isPrimaryLost = isNodeConfirmedDown(primary);
   const { lacksBytes } = replica;

@@ -3,7 +3,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { refusesEverybody } from '../../../../shared/model/redis.ts';
-import { slotsIn, SLOT_COUNT } from '../../../../shared/slots.ts';
+import { slotsInRanges, SLOT_COUNT } from '../../../../shared/slots.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
@@ -97,7 +97,7 @@ async function isGone(context: RunbookContext, { primary, lost }: GiveUpShardPla
 /** An owner that is only silent now keeps its slots: the others still name it. */
 function unownedOf(words: ClusterSlotViews, { ranges, lost }: GiveUpShardPlanData): readonly number[] {
   const isNobody = (owner: string | undefined): boolean => owner === undefined || lost.some(({ id }) => id === owner);
-  return slotsIn(ranges).filter(
+  return slotsInRanges(ranges).filter(
     (slot) =>
       findSlotOwner(words, slot) === undefined &&
       words.primaries.every((node) => isNobody(slotOwnerSeenBy(node, slot))),
@@ -166,7 +166,7 @@ const servedVerify = (data: GiveUpShardPlanData): VerifyStep => ({
   pollMs: 200,
   async read(context) {
     const words = await readClusterSlotViews(redisOf(context), context.signal);
-    const left = slotsIn(data.ranges).filter((slot) => {
+    const left = slotsInRanges(data.ranges).filter((slot) => {
       const owner = findSlotOwner(words, slot)?.id;
       return owner === undefined || words.primaries.some((node) => slotOwnerSeenBy(node, slot) !== owner);
     }).length;

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
-import { countSlots, formatRanges, type SlotRange } from '../../../../shared/slots.ts';
+import { countSlots, formatSlotRanges, type SlotRange } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
@@ -46,7 +46,7 @@ export async function planGiveUpShard(
     changes: [
       {
         where: label,
-        now: text('now.primary', { slots, ranges: formatRanges(primary.ranges) }),
+        now: text('now.primary', { slots, ranges: formatSlotRanges(primary.ranges) }),
         after: text('after.given'),
         seen: keys === undefined ? text('seen.unknown') : text('seen.keys', { keys }),
         removes: primary.id,

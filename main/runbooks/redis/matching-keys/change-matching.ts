@@ -4,7 +4,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { isInTouch, type RedisNode } from '../../../../shared/model/redis.ts';
-import { formatRanges, toRanges } from '../../../../shared/slots.ts';
+import { formatSlotRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
@@ -132,7 +132,8 @@ function withoutFormer(owners: readonly RedisNode[]): readonly RedisNode[] {
 }
 
 async function tellLeft(context: StepContext, left: readonly Buffer[], open: readonly number[]): Promise<void> {
-  if (open.length > 0) await context.missing('slots', text('missing.slots', { slots: formatRanges(toRanges(open)) }));
+  if (open.length > 0)
+    await context.missing('slots', text('missing.slots', { slots: formatSlotRanges(toSlotRanges(open)) }));
   if (left.length === 0) return;
   const keys = someOf(left.map((key) => keyName(key).text));
   await context.missing('keys', text('missing.keys', { keys }));
@@ -217,7 +218,8 @@ async function* matchingKeys(
 function placesOf(nodes: readonly RedisNode[], only: Buffer | null): string {
   if (only !== null) return nodes.map(({ id }) => id).join('; ');
   const words = nodes.map(
-    ({ id, ranges, open }) => `${id} ${formatRanges(ranges)} ${open.map(({ slot, kind }) => `${slot} ${kind}`).join()}`,
+    ({ id, ranges, open }) =>
+      `${id} ${formatSlotRanges(ranges)} ${open.map(({ slot, kind }) => `${slot} ${kind}`).join()}`,
   );
   return words.join('; ');
 }

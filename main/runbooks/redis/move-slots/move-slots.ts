@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
-import { SLOT_COUNT, type SlotRange, slotsIn, toRanges } from '../../../../shared/slots.ts';
+import { SLOT_COUNT, type SlotRange, slotsInRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
@@ -68,7 +68,7 @@ export function parseSlots(written: string): readonly SlotRange[] {
   const isWrong = ({ from, to }: SlotRange): boolean => !(from <= to && to < SLOT_COUNT);
   if (ranges.length === 0 || ranges.some(isWrong))
     throw appError('bad_request', 'redis.no-such-slots', { ranges: written });
-  return toRanges(slotsIn(ranges));
+  return toSlotRanges(slotsInRanges(ranges));
 }
 
 async function movesTo(
@@ -77,14 +77,14 @@ async function movesTo(
   receiver: RedisNode,
   chosen: readonly SlotRange[],
 ): Promise<readonly PlannedSlotMove[]> {
-  const wanted = new Set(slotsIn(chosen));
+  const wanted = new Set(slotsInRanges(chosen));
   const moves = await Promise.all(
     sortedClusterPrimaries(reading)
       .filter(({ id }) => id !== receiver.id)
       .map(async (owner): Promise<PlannedSlotMove | null> => {
-        const ranges = toRanges(slotsIn(owner.ranges).filter((slot) => wanted.has(slot)));
+        const ranges = toSlotRanges(slotsInRanges(owner.ranges).filter((slot) => wanted.has(slot)));
         if (ranges.length === 0) return null;
-        const counts = await countKeysInSlots(redisOf(context), owner.id, slotsIn(ranges));
+        const counts = await countKeysInSlots(redisOf(context), owner.id, slotsInRanges(ranges));
         const keys = [...counts.values()].reduce((sum, count) => sum + count, 0);
         return { from: toSlotMoveNode(reading, owner), to: toSlotMoveNode(reading, receiver), ranges, keys };
       }),

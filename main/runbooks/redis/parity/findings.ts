@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import type { ParameterField, RunbookOffer } from '../../../../shared/model/run.ts';
-import { inBoth, say, text, type Text } from '../../../../shared/text.ts';
+import { inBothLanguages, say, text, type Text } from '../../../../shared/text.ts';
 import type { Reading } from '../../../runbook/runbook.ts';
 import { choiceField, wordsIn } from '../../parts.ts';
 import type { DeclaredSideEffect } from '../../../runbook/harm/intents.ts';
@@ -66,7 +66,7 @@ export function clientImpactCheckResult(
 
 function listed(findings: readonly ClientImpactFinding[]) {
   const sentences = distinct(findings.map((each) => each.text)).slice(0, MAX_LISTED);
-  return inBoth((language) => sentences.map((each) => say(WORDS[language], each, language)).join(' '));
+  return inBothLanguages((language) => sentences.map((each) => say(WORDS[language], each, language)).join(' '));
 }
 
 function distinct<Item>(items: readonly Item[]): readonly Item[] {

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import { redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
-import { SLOT_COUNT, slotsIn, toRanges } from '../../../../shared/slots.ts';
+import { SLOT_COUNT, slotsInRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
@@ -55,7 +55,7 @@ export const redisRebalanceRunbook = defineRunbook({
     const keys = new Map(
       await Promise.all(
         owners.map(
-          async ({ id, ranges }) => [id, await countKeysInSlots(redisOf(context), id, slotsIn(ranges))] as const,
+          async ({ id, ranges }) => [id, await countKeysInSlots(redisOf(context), id, slotsInRanges(ranges))] as const,
         ),
       ),
     );
@@ -76,7 +76,7 @@ export const redisRebalanceRunbook = defineRunbook({
     const moves = transfers.map(({ from, to, slots }) => ({
       from: toSlotMoveNode(reading, reading.nodes[from]!),
       to: toSlotMoveNode(reading, reading.nodes[to]!),
-      ranges: toRanges(slots),
+      ranges: toSlotRanges(slots),
       keys: slots.reduce((sum, slot) => sum + (keys.get(from)!.get(slot) ?? 0), 0),
     }));
     return planSlotMoves(context, { moves, movesLarge: large === 'move', impact });
@@ -150,7 +150,7 @@ function holderOf(
   return {
     id,
     weight: weights.get(id) ?? 1,
-    slots: slotsIn(ranges).map((slot) => [slot, loadOf(slot)] as const),
+    slots: slotsInRanges(ranges).map((slot) => [slot, loadOf(slot)] as const),
   };
 }
 

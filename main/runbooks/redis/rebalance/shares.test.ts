@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatRanges, toRanges } from '../../../../shared/slots.ts';
+import { formatSlotRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { balanceSlots, isRebalancePlanStillGood, slotRebalanceWeight, type WeightedSlotOwner } from './shares.ts';
 
 const holder = (id: string, from: number, count: number, load = 1, weight = 1): WeightedSlotOwner => ({
@@ -48,7 +48,9 @@ function balanced(holders: readonly WeightedSlotOwner[]): WeightedSlotOwner[] {
 }
 
 const rangesOf = (holders: readonly WeightedSlotOwner[]): string[] =>
-  holders.filter(({ weight }) => weight > 0).map(({ slots }) => formatRanges(toRanges(slots.map(([slot]) => slot))));
+  holders
+    .filter(({ weight }) => weight > 0)
+    .map(({ slots }) => formatSlotRanges(toSlotRanges(slots.map(([slot]) => slot))));
 
 for (const newcomers of [['new'], ['new', 'newer']])
   test(`a cluster that grew by ${newcomers.length} and shrinks again has its ranges back, though clients wrote`, () => {

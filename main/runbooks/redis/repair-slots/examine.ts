@@ -1,7 +1,7 @@
 // Asks all primaries for whatever is not as it should be: open slots, slots without an owner, keys where nobody looks for them.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { SLOT_COUNT, slotsIn } from '../../../../shared/slots.ts';
+import { SLOT_COUNT, slotsInRanges } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { databasesInUse } from '../../../redis/keys/databases.ts';
 import { unjoinedNodeId, type RedisAccess, type RedisNodeView } from '../../../redis/redis-access.ts';
@@ -28,7 +28,7 @@ export async function findInconsistentSlots(
   { clock, signal, profile }: Pick<RunbookContext, 'clock' | 'signal' | 'profile'>,
   asked?: readonly number[],
 ): Promise<readonly SlotOwnershipState[]> {
-  const all = asked ?? slotsIn(ALL);
+  const all = asked ?? slotsInRanges(ALL);
   let words = await readClusterSlotViews(redis, signal);
   let misled = misledIn(words);
   if (all.some((slot) => misled.has(slot) || nodesClaimingSlot(words, slot).length > 1)) {
@@ -93,12 +93,14 @@ function silentPrimaries({ silent, primaries }: ClusterSlotViews): readonly stri
 
 /** By slot, the primaries that send its clients to somebody else than its owner, though they know that one. */
 function misledIn({ primaries }: ClusterSlotViews): ReadonlyMap<number, readonly string[]> {
-  const owners = new Map(primaries.flatMap(({ id, self }) => slotsIn(self.ranges).map((slot) => [slot, id] as const)));
+  const owners = new Map(
+    primaries.flatMap(({ id, self }) => slotsInRanges(self.ranges).map((slot) => [slot, id] as const)),
+  );
   const misled = new Map<number, string[]>();
   for (const { id: node, sees } of primaries) {
     const known = new Set(sees.map(({ id }) => id));
     for (const { id, ranges } of sees)
-      for (const slot of slotsIn(ranges)) {
+      for (const slot of slotsInRanges(ranges)) {
         const owner = owners.get(slot);
         if (owner === undefined || owner === id || !known.has(owner)) continue;
         misled.set(slot, [...(misled.get(slot) ?? []), node]);
@@ -128,9 +130,9 @@ function successorsOf({ followed }: ClusterSlotViews, former: string): readonly 
 
 /** Most nodes hold no key beside those of their own slots, and their number of keys tells so. */
 async function countAll(redis: RedisAccess, { id, self }: NodeSlotView): Promise<ReadonlyMap<number, number>> {
-  const own = await countKeysInSlots(redis, id, slotsIn(self.ranges));
+  const own = await countKeysInSlots(redis, id, slotsInRanges(self.ranges));
   const size = sumOf((await databasesInUse(redis, [{ id }])).map(({ keys }) => keys));
-  return size === sumOf(own.values()) ? own : countKeysInSlots(redis, id, slotsIn(ALL));
+  return size === sumOf(own.values()) ? own : countKeysInSlots(redis, id, slotsInRanges(ALL));
 }
 
 // Finds primaries that have slots while most of the cluster has forgotten them. To the others it looks as if nobody had these slots. Given away,

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import type { PlannedCommand } from '../../../../shared/model/run.ts';
-import { countSlots, formatRanges, toRanges } from '../../../../shared/slots.ts';
+import { countSlots, formatSlotRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
@@ -150,7 +150,7 @@ function alikeIn(cases: readonly Case[]): readonly (readonly Case[])[] {
 function changeOf(alike: readonly Case[], { nodes, adopts }: RepairData) {
   const [{ repair, situation }] = alike as readonly [Case, ...Case[]];
   const name = (id: string): string => nodes[id]?.label ?? id;
-  const slots = formatRanges(toRanges(alike.map((each) => each.repair.slot)));
+  const slots = formatSlotRanges(toSlotRanges(alike.map((each) => each.repair.slot)));
   const values = valuesOf(repair, name);
   const kind = repair.kind === 'close' && repair.isOld && adopts ? 'adopted' : repair.kind;
   const after: Text = kind === 'strays' && !adopts ? text('after.left') : text(`after.${kind}`, values);
@@ -218,7 +218,7 @@ function valuesOf(repair: SlotRepair, name: (id: string) => string): Readonly<Re
 function commandsOf({ repairs, nodes, adopts }: RepairData): readonly PlannedCommand[] {
   return kindsOf(repairs).flatMap((alike) => {
     const [repair] = alike as readonly [SlotRepair, ...SlotRepair[]];
-    const slots = formatRanges(toRanges(alike.map(({ slot }) => slot))).slice(0, 200);
+    const slots = formatSlotRanges(toSlotRanges(alike.map(({ slot }) => slot))).slice(0, 200);
     const at = (ids: readonly string[], command: string): PlannedCommand[] => [
       { where: ids.map((id) => nodes[id]?.label ?? id).join(', '), command: `${command}   (${slots})` },
     ];

@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { isFarBehind, redisFigure } from '../../../../shared/model/redis.ts';
-import { opinionsIn, successorsIn } from '../../../../shared/sentinel.ts';
+import { sentinelMasterReports, sentinelPreferredReplicas } from '../../../../shared/sentinel.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { redisReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
@@ -39,10 +39,10 @@ async function primary(context: RunbookContext, data: SentinelFailoverPlanData):
 /** By the rules of Sentinel itself. */
 async function successor(context: RunbookContext): Promise<Reading> {
   const group = await sentinelGroup(context);
-  const chosen = successorsIn(group);
+  const chosen = sentinelPreferredReplicas(group);
   if (chosen.length > 0)
     return { ok: true, text: text('successor.ok', { nodes: someOf(chosen.map(({ address }) => address)) }) };
-  const [opinion] = opinionsIn(group);
+  const [opinion] = sentinelMasterReports(group);
   const why = opinion?.candidates.map(({ address, obstacle }) => `${address} (${obstacle})`) ?? [];
   return { ok: false, text: text(why.length === 0 ? 'successor.none' : 'successor.unfit', { nodes: someOf(why) }) };
 }

@@ -2,7 +2,12 @@
 
 import { z } from 'zod';
 import { formatAddress, parseAddress } from '../../../../shared/address.ts';
-import { opinionsIn, successorsIn, type SentinelGroup, type SentinelView } from '../../../../shared/sentinel.ts';
+import {
+  sentinelMasterReports,
+  sentinelPreferredReplicas,
+  type SentinelGroup,
+  type SentinelView,
+} from '../../../../shared/sentinel.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
@@ -64,7 +69,7 @@ export async function planSentinelFailover(
   const replicas = Object.values(nodes).filter(({ id, presence }) => id !== primary.id && presence === 'live');
   const keeping =
     mode === 'force' ? 'bare' : await keepingOf(context, leader, { id: primary.id, version: primary.version });
-  const successors = successorsIn(group).map(({ address }) => address);
+  const successors = sentinelPreferredReplicas(group).map(({ address }) => address);
   const names = { primary: formatAddress(primary), successor: someOf(successors) || '?', master: group.master };
   const isLost = primary.presence === 'down';
   const servers = {
@@ -145,5 +150,5 @@ export function serverByAnnouncedAddress(
 }
 
 export function sentinelReportedPrimaries(group: SentinelGroup): readonly string[] {
-  return opinionsIn(group).map(({ primary }) => primary);
+  return sentinelMasterReports(group).map(({ primary }) => primary);
 }

@@ -3,7 +3,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { knownSentinels, type SentinelGroup } from '../../../../shared/sentinel.ts';
+import { countKnownSentinels, type SentinelGroup } from '../../../../shared/sentinel.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
@@ -157,7 +157,7 @@ function agreement(group: SentinelGroup, { primaryAddress }: SentinelFailoverPla
   const agreed = sentinelReportedPrimaries(group).filter(
     (primary) => primary === now && primary !== primaryAddress,
   ).length;
-  const known = knownSentinels(group);
+  const known = countKnownSentinels(group);
   const values = { agreed, known, needed: majorityOf(known), primary: now };
   return {
     ok: agreed >= values.needed && sentinelReportedPrimaries(group).every((primary) => primary === now),

@@ -4,10 +4,10 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import {
-  knownSentinels,
-  opinionsIn,
+  countKnownSentinels,
+  sentinelMasterReports,
   type SentinelGroup,
-  type SentinelOpinion,
+  type SentinelMasterReport,
   type SentinelView,
 } from '../../../../shared/sentinel.ts';
 import { someOf, text } from '../../../../shared/text.ts';
@@ -90,7 +90,7 @@ async function plan(context: RunbookContext): Promise<PlanDraft<ResetData>> {
   const gone = [...new Set(live.flatMap(forgottenBy))];
   if (gone.length === 0) throw appError('bad_request', 'redis.sentinels-nothing-to-forget');
   const replicas = Math.max(...live.map(({ opinion }) => heardReplicas(opinion!)));
-  const known = knownSentinels(group);
+  const known = countKnownSentinels(group);
   return {
     title: text('plan.title', { gone: someOf(gone) }),
     changes: live.map((view) => ({
@@ -116,20 +116,21 @@ function forgottenBy({ opinion }: SentinelView): readonly string[] {
 
 /** A Sentinel that forgets the replicas of a primary that is down could not replace it. */
 async function isPrimaryUp(context: RunbookContext): Promise<Reading> {
-  const missing = opinionsIn(await sentinelGroup(context)).filter(({ flags }) =>
+  const missing = sentinelMasterReports(await sentinelGroup(context)).filter(({ flags }) =>
     flags.some((flag) => flag.endsWith('_down')),
   );
   return { ok: missing.length === 0, text: text(missing.length === 0 ? 'primary.up' : 'primary.down') };
 }
 
 /** Not those behind another replica: Sentinels never hear of them. */
-function heardReplicas({ candidates }: SentinelOpinion): number {
+function heardReplicas({ candidates }: SentinelMasterReport): number {
   return candidates.filter(({ obstacle }) => obstacle === null || obstacle === 'priority').length;
 }
 
 function foundAgain(group: SentinelGroup, { id }: ServerName, { sentinels, replicas }: ResetData): Reading {
   // Whoever forgot its replicas now could not replace the primary, or would give up a failover half-way.
-  if (opinionsIn(group).some(({ flags }) => flags.length > 0)) return { ok: false, text: text('found.restless') };
+  if (sentinelMasterReports(group).some(({ flags }) => flags.length > 0))
+    return { ok: false, text: text('found.restless') };
   const view = group.sentinels.find((each) => each.id === id);
   const opinion = view?.presence === 'live' ? view.opinion : null;
   const peers = opinion?.peers.filter(({ isDown }) => !isDown).length ?? 0;

@@ -2,7 +2,12 @@
 // failover uses its own.
 
 import { z } from 'zod';
-import { opinionsIn, SENTINEL_OPTIONS, type SentinelSetting, type SentinelView } from '../../../../shared/sentinel.ts';
+import {
+  sentinelMasterReports,
+  SENTINEL_OPTIONS,
+  type SentinelSetting,
+  type SentinelView,
+} from '../../../../shared/sentinel.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
@@ -103,7 +108,7 @@ async function plan(
   const old = [...new Set(sentinels.map(({ before }) => before))];
   if (old.length === 1 && old[0] === value)
     throw appError('bad_request', 'redis.sentinel-option-is-so', { option, value });
-  const most = Math.max(...opinionsIn(group).map(({ peers }) => peers.length + 1));
+  const most = Math.max(...sentinelMasterReports(group).map(({ peers }) => peers.length + 1));
   if (option === 'quorum' && value > most) throw appError('bad_request', 'redis.quorum-too-high', { value, most });
   return {
     title: text('plan.title', { option, value, master: group.master }),

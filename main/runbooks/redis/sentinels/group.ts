@@ -2,13 +2,13 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import {
-  agreedPrimary,
-  knownSentinels,
-  opinionsIn,
+  sentinelAgreedPrimary,
+  countKnownSentinels,
+  sentinelMasterReports,
   type SentinelGroup,
   type SentinelView,
 } from '../../../../shared/sentinel.ts';
-import { someOf, joinedWords, text } from '../../../../shared/text.ts';
+import { someOf, joinWordings, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
@@ -36,9 +36,9 @@ export function reachableSentinels({ sentinels }: SentinelGroup): readonly Senti
 
 /** Throws `unreachable` where none of them leads anywhere. */
 export function requireAgreedPrimary(group: SentinelGroup): string {
-  const primary = agreedPrimary(group);
+  const primary = sentinelAgreedPrimary(group);
   if (primary !== null) return primary;
-  const why = joinedWords(group.sentinels.flatMap(({ trouble }) => trouble ?? []).slice(0, 20));
+  const why = joinWordings(group.sentinels.flatMap(({ trouble }) => trouble ?? []).slice(0, 20));
   throw appError('unreachable', 'redis.sentinels-name-no-primary', { master: group.master, why });
 }
 
@@ -46,7 +46,7 @@ export function requireAgreedPrimary(group: SentinelGroup): string {
 export async function checkAllSentinelsUp(context: RunbookContext): Promise<Reading> {
   const group = await sentinelGroup(context);
   const silent = group.sentinels.filter((view) => !reachableSentinels(group).includes(view)).map(formatAddress);
-  const known = knownSentinels(group);
+  const known = countKnownSentinels(group);
   const values = { answering: reachableSentinels(group).length, known, silent: someOf(silent) };
   if (silent.length > 0) return { ok: false, text: text('all.silent', values) };
   return { ok: values.answering >= known, text: text(values.answering >= known ? 'all.ok' : 'all.unmet', values) };
@@ -60,10 +60,10 @@ export const checkSentinelsUnanimous = (context: RunbookContext): Promise<Readin
 
 async function agreement(context: RunbookContext, needsMajority: boolean): Promise<Reading> {
   const group = await sentinelGroup(context);
-  const opinions = opinionsIn(group);
-  const primary = agreedPrimary(group);
+  const opinions = sentinelMasterReports(group);
+  const primary = sentinelAgreedPrimary(group);
   const agreeing = opinions.filter((opinion) => opinion.primary === primary).length;
-  const known = knownSentinels(group);
+  const known = countKnownSentinels(group);
   const values = { agreeing, known, needed: majorityOf(known), primary: primary ?? '' };
   if (agreeing < opinions.length) return { ok: false, text: text('agree.differ', values) };
   const isEnough = agreeing >= values.needed || !needsMajority;

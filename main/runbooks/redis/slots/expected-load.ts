@@ -1,6 +1,6 @@
 // What a move has before it. Keys are counted; what they take is an estimate from some of them.
 
-import { slotsIn, toRanges } from '../../../../shared/slots.ts';
+import { slotsInRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
 import { readClusterSlotViews, findSlotOwner, currentShardPrimary } from './cluster-views.ts';
 import type { SlotMoveRequest } from './pairs.ts';
@@ -33,7 +33,7 @@ export async function estimateMigrationSize(
   const loads = await Promise.all(
     [...left].map(async ([owner, moves]) => {
       if (owner === undefined) return { keys: 0, bytes: 0 };
-      const counts = await countKeysInSlots(redis, owner, slotsIn(toRanges(moves.map(({ slot }) => slot))));
+      const counts = await countKeysInSlots(redis, owner, slotsInRanges(toSlotRanges(moves.map(({ slot }) => slot))));
       const keys = [...counts.values()].reduce((sum, count) => sum + count, 0);
       return { keys, bytes: keys * (await meanBytes(redis, owner, evenly(counts, keys))) };
     }),

@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { FEWEST_VOTERS, redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
-import { countSlots, formatRanges, type SlotRange, slotsIn, toRanges } from '../../../../shared/slots.ts';
+import { countSlots, formatSlotRanges, type SlotRange, slotsInRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
@@ -46,7 +46,7 @@ export function toSlotMoveNode(reading: RedisReading, node: RedisNode): SlotMove
 }
 
 export function toSlotMoveRequests({ moves }: SlotMovePlanData): readonly SlotMoveRequest[] {
-  return moves.flatMap(({ to, ranges }) => slotsIn(ranges).map((slot) => ({ slot, to })));
+  return moves.flatMap(({ to, ranges }) => slotsInRanges(ranges).map((slot) => ({ slot, to })));
 }
 
 /** Every node that gives or takes, with its slots before and after. */
@@ -55,13 +55,15 @@ export function slotMovePlanDraft(reading: RedisReading, data: SlotMovePlanData)
   const total = data.moves.reduce((sum, { ranges }) => sum + countSlots(ranges), 0);
   const changes = [...ids].map((id) => {
     const node = reading.nodes[id]!;
-    const given = new Set(data.moves.filter(({ from }) => from.id === id).flatMap(({ ranges }) => slotsIn(ranges)));
-    const taken = data.moves.filter(({ to }) => to.id === id).flatMap(({ ranges }) => slotsIn(ranges));
-    const after = toRanges([...slotsIn(node.ranges).filter((slot) => !given.has(slot)), ...taken]);
+    const given = new Set(
+      data.moves.filter(({ from }) => from.id === id).flatMap(({ ranges }) => slotsInRanges(ranges)),
+    );
+    const taken = data.moves.filter(({ to }) => to.id === id).flatMap(({ ranges }) => slotsInRanges(ranges));
+    const after = toSlotRanges([...slotsInRanges(node.ranges).filter((slot) => !given.has(slot)), ...taken]);
     const row = (ranges: readonly SlotRange[]) =>
       ranges.length === 0
         ? text('slots.none')
-        : text('slots.are', { slots: countSlots(ranges), ranges: formatRanges(ranges) });
+        : text('slots.are', { slots: countSlots(ranges), ranges: formatSlotRanges(ranges) });
     return {
       where: formatAddress(node),
       now: row(node.ranges),

@@ -3,7 +3,7 @@
 // return. The old primary has dropped what it had before, but may have it in its AOF still.
 
 import type { Clock } from '../../../../shared/clock.ts';
-import { slotsIn } from '../../../../shared/slots.ts';
+import { slotsInRanges } from '../../../../shared/slots.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { isOlderRedisVersion } from '../nodes/outsider.ts';
@@ -85,7 +85,7 @@ async function tryAWhile({ clock, signal }: Reach, isOver: () => Promise<boolean
 /** A node deletes the keys when it hears that their slots are another node's. */
 async function hasDropped({ redis, signal }: Reach, id: string): Promise<boolean> {
   const words = await readClusterSlotViews(redis, signal);
-  const claimed = slotsIn(words.primaries.find((node) => node.id === id)?.self.ranges ?? []);
+  const claimed = slotsInRanges(words.primaries.find((node) => node.id === id)?.self.ranges ?? []);
   return claimed.every((slot) => findSlotOwner(words, slot)?.id === id);
 }
 

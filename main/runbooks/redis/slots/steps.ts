@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { countSlots, formatRanges, hasSlot, slotsIn, toRanges } from '../../../../shared/slots.ts';
+import { countSlots, formatSlotRanges, hasSlot, slotsInRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
@@ -111,7 +111,7 @@ function endsOf({ moves }: SlotMovePlanData): ReadonlyMap<number, ReadonlySet<st
   return new Map(
     moves.flatMap(({ from, to, ranges }) => {
       const ends = new Set([from, to].flatMap(({ id, replicas }) => [id, ...replicas]));
-      return slotsIn(ranges).map((slot) => [slot, ends] as const);
+      return slotsInRanges(ranges).map((slot) => [slot, ends] as const);
     }),
   );
 }
@@ -126,13 +126,13 @@ function cleanCheck({ moves }: SlotMovePlanData): CheckStep {
       const counts = await countKeysInSlots(
         redisOf(context),
         to.id,
-        slotsIn(ranges).filter((slot) => !open.has(slot)),
+        slotsInRanges(ranges).filter((slot) => !open.has(slot)),
       );
       const old = [...counts].filter(([, keys]) => keys > 0).map(([slot]) => slot);
       if (old.length > 0 && !hasSlot(nodes[to.id]!.ranges, old[0]!))
         return {
           ok: false,
-          text: text('clean.not', { node: to.label, slots: formatRanges(toRanges(old)).slice(0, 100) }),
+          text: text('clean.not', { node: to.label, slots: formatSlotRanges(toSlotRanges(old)).slice(0, 100) }),
         };
     }
     return { ok: true, text: text('clean.ok') };
@@ -162,7 +162,7 @@ const moveAct = (data: SlotMovePlanData): ActStep =>
     title: text('act.move'),
     commands: data.moves.map(({ from, to, ranges }) => ({
       where: from.label,
-      command: `CLUSTER SETSLOT … MIGRATING, MIGRATE ${to.label}, CLUSTER SETSLOT … NODE   (${countSlots(ranges)}: ${formatRanges(ranges).slice(0, 200)})`,
+      command: `CLUSTER SETSLOT … MIGRATING, MIGRATE ${to.label}, CLUSTER SETSLOT … NODE   (${countSlots(ranges)}: ${formatSlotRanges(ranges).slice(0, 200)})`,
     })),
     // Between two groups of slots none is open.
     cancellable: true,
@@ -208,8 +208,8 @@ async function move(context: StepContext, data: SlotMovePlanData) {
 async function nameStopped(context: StepContext, wanted: readonly SlotMoveRequest[]): Promise<void> {
   const words = await readClusterSlotViews(redisOf(context), context.signal);
   const moved = wanted.filter((each) => isSlotMoved(words, each)).length;
-  const open = toRanges([...new Set(words.primaries.flatMap(({ self }) => self.open.map(({ slot }) => slot)))]);
-  const values = { moved, all: wanted.length, open: formatRanges(open) };
+  const open = toSlotRanges([...new Set(words.primaries.flatMap(({ self }) => self.open.map(({ slot }) => slot)))]);
+  const values = { moved, all: wanted.length, open: formatSlotRanges(open) };
   await context.missing('stopped', text(open.length === 0 ? 'missing.stopped' : 'missing.stoppedOpen', values));
 }
 
@@ -265,7 +265,7 @@ const countedVerify = (data: SlotMovePlanData): VerifyStep => ({
     const moved = new Set(leftOf(context, data).map(({ slot }) => slot));
     const counts = await Promise.all(
       data.moves.map(({ from, to, ranges }) => {
-        const slots = slotsIn(ranges).filter((slot) => moved.has(slot));
+        const slots = slotsInRanges(ranges).filter((slot) => moved.has(slot));
         const receiver = currentShardPrimary(words, to.id, to.replicas)?.id ?? to.id;
         const former = currentShardPrimary(words, from.id, from.replicas)?.id;
         const keysAt = async (node: string) => sumOf((await countKeysInSlots(redis, node, slots)).values());

@@ -3,7 +3,7 @@
 
 import { isIP } from 'node:net';
 import { parseAddress } from '../../../../shared/address.ts';
-import { hasSlot, SLOT_COUNT, slotOfKey, slotsIn } from '../../../../shared/slots.ts';
+import { hasSlot, SLOT_COUNT, slotOfKey, slotsInRanges } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
@@ -90,7 +90,7 @@ export function redisModeChangeRestart(
         const owned = parseClusterNodes(String(await sendRedisCommandTo(context, server, 'CLUSTER', 'NODES'))).flatMap(
           ({ ranges }) => ranges,
         );
-        const missing = slotsIn([{ from: 0, to: SLOT_COUNT - 1 }]).filter((slot) => !hasSlot(owned, slot));
+        const missing = slotsInRanges([{ from: 0, to: SLOT_COUNT - 1 }]).filter((slot) => !hasSlot(owned, slot));
         if (missing.length > 0)
           await sendRedisCommandTo(context, server, 'CLUSTER', 'ADDSLOTS', ...missing.map(String));
       }

@@ -9,7 +9,12 @@ import type {
   ShopCounters,
   ShopSettings,
 } from '../../../../shared/model/school/shop.ts';
-import { countersSince, NO_COUNTS, shopFigures, sumOfCounters } from '../../../../shared/shop-figures.ts';
+import {
+  shopCountersDelta,
+  ZERO_SHOP_COUNTERS,
+  shopFigures,
+  sumShopCounters,
+} from '../../../../shared/shop-figures.ts';
 import { appError, errorWordingWithHint } from '../../../kit/app-error.ts';
 import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.ts';
 import { createSimulatedBrowser, type SimulatedBrowser } from '../../../load/browser.ts';
@@ -60,7 +65,7 @@ export function startShopComparison(
   const stopping = new AbortController();
   const { signal } = stopping;
   let client: SimulatedBrowser | undefined;
-  const newSide = () => ({ counters: NO_COUNTS as ShopCounters, latencies: new LoadRequestStats(0) });
+  const newSide = () => ({ counters: ZERO_SHOP_COUNTERS as ShopCounters, latencies: new LoadRequestStats(0) });
   const sides = { off: newSide(), on: newSide() };
   let state: ShopComparison = {
     name,
@@ -110,7 +115,7 @@ export function startShopComparison(
   /** Those that still wait are the ones that wait longest: without them, priorities would seem to help everybody. */
   async function receiptsSent(before: ShopCounters, count: number): Promise<void> {
     const areSent = async (): Promise<boolean> => {
-      const { urgentJobs, otherJobs } = countersSince(before, await instances.counters());
+      const { urgentJobs, otherJobs } = shopCountersDelta(before, await instances.counters());
       return urgentJobs + otherJobs >= count;
     };
     await pollUntil(areSent, {
@@ -146,9 +151,9 @@ export function startShopComparison(
     signal.removeEventListener('abort', stop);
     signal.throwIfAborted();
     if (mix === 'checkout') await receiptsSent(before, total.answered);
-    const counted = countersSince(before, await instances.counters());
+    const counted = shopCountersDelta(before, await instances.counters());
     if (counted.requests > 1.05 * perSecond * seconds) throw appError('conflict', 'shop.other-load');
-    side.counters = sumOfCounters([side.counters, counted]);
+    side.counters = sumShopCounters([side.counters, counted]);
     const { p50Ms, p95Ms } = side.latencies.figures(0);
     const result: ComparedFigures = { ...shopFigures(side.counters), p50Ms, p95Ms };
     const failed = state.failed + total.failed + total.unsent;

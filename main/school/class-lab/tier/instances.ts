@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { FIRST_SHOP_SETTINGS, SHOP_VERSIONS } from '../../../../shared/model/school/shop.ts';
 import type { ShopCounters, ShopHealth, ShopInstance } from '../../../../shared/model/school/shop.ts';
 import type { ShopSettings, ShopVersion } from '../../../../shared/model/school/shop.ts';
-import { countersSince, NO_COUNTS, sumOfCounters } from '../../../../shared/shop-figures.ts';
+import { shopCountersDelta, ZERO_SHOP_COUNTERS, sumShopCounters } from '../../../../shared/shop-figures.ts';
 import { sendHttp } from '../../../connect/http.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { writeAtomically } from '../../../kit/platform/files.ts';
@@ -42,7 +42,7 @@ export async function startShopInstances(platform: LabPlatform) {
     version: restored[index]?.version ?? SHOP_VERSIONS[0],
     health: 'silent',
     told: null,
-    last: { pid: 0, counters: NO_COUNTS },
+    last: { pid: 0, counters: ZERO_SHOP_COUNTERS },
     looking: null,
     isDeploying: false,
     uses: shopDriverModes(platform, restored[index] ?? null),
@@ -52,7 +52,7 @@ export async function startShopInstances(platform: LabPlatform) {
     (_, index) => !isSingleMachineLab(platform.shape) || index === 0 || restored[index] !== null,
   );
   let settings = restored[0]?.settings ?? FIRST_SHOP_SETTINGS;
-  let total = NO_COUNTS;
+  let total = ZERO_SHOP_COUNTERS;
 
   async function writeConfig({ place, version, uses }: Instance): Promise<void> {
     const config: ShopConfig = {
@@ -77,7 +77,10 @@ export async function startShopInstances(platform: LabPlatform) {
       const { status, pid } = await healthOf(one.place);
       const answer = await sendHttp({ url: urlOf(one.place, '/admin/counters'), timeoutMs: LOOK_MS });
       const counters = JSON.parse(answer.body) as ShopCounters;
-      total = sumOfCounters([total, countersSince(pid === one.last.pid ? one.last.counters : NO_COUNTS, counters)]);
+      total = sumShopCounters([
+        total,
+        shopCountersDelta(pid === one.last.pid ? one.last.counters : ZERO_SHOP_COUNTERS, counters),
+      ]);
       Object.assign(one, { health: status, last: { pid, counters } });
       if (one.told !== settings) await tell(one);
     } catch {

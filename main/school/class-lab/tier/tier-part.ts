@@ -11,7 +11,7 @@ import type {
   ShopHealth,
   ShopState,
 } from '../../../../shared/model/school/shop.ts';
-import { countersSince, shopFigures } from '../../../../shared/shop-figures.ts';
+import { shopCountersDelta, shopFigures } from '../../../../shared/shop-figures.ts';
 import { appError, errorWordingWithHint } from '../../../kit/app-error.ts';
 import { findProgram } from '../../../lab/programs/programs.ts';
 import type { ClassLabModule, LabPlatform } from '../platform.ts';
@@ -154,7 +154,7 @@ export function labAppTierModule(platform: LabPlatform) {
       instances: instances.state(),
       counters,
       marks,
-      recent: shopFigures(countersSince(seconds[0]!, counters)),
+      recent: shopFigures(shopCountersDelta(seconds[0]!, counters)),
       comparison: comparison?.state() ?? null,
       cacheRulesFile: balancer instanceof AppError ? null : balancer.rulesFile,
       withoutNginx: balancer instanceof AppError ? errorWordingWithHint(balancer) : null,

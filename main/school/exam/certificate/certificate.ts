@@ -3,7 +3,7 @@
 import { randomInt } from 'node:crypto';
 import type { Certificate, CertificateCheck } from '../../../../shared/model/school/certificate.ts';
 import type { ExamCandidate } from '../../../../shared/model/school/exam.ts';
-import { inBoth, say, type Wording } from '../../../../shared/text.ts';
+import { inBothLanguages, say, type Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { verifyPdfSignature } from './seal.ts';
 import { courseCertificateWords, namesOnCourseCertificate, certificateScoreWording } from './words.ts';
@@ -68,7 +68,7 @@ function factsOf(certificate: Certificate): CertificateCheck['facts'] {
   const values = { ...certificate, name: both(name), trainer: both(trainer) };
   const plain = (key: 'name' | 'trainer' | 'day' | 'code' | 'fingerprint') => ({
     label: courseCertificateWords(`label.${key}`),
-    value: inBoth(() => values[key]),
+    value: inBothLanguages(() => values[key]),
   });
   const { exam, practical } = certificateScoreWording(certificate);
   return [

@@ -1,8 +1,8 @@
 // The trainer and the trainee's client of an engine, and the beat that keeps both going.
 
 import type { Lifetime } from '../../../../shared/lifetime.ts';
-import { oncePer } from '../../../../shared/once-per.ts';
-import { inBoth, type Wording } from '../../../../shared/text.ts';
+import { memoiseByObject } from '../../../../shared/once-per.ts';
+import { inBothLanguages, type Wording } from '../../../../shared/text.ts';
 import type { OpenedRpcStream } from '../../../kit/handlers.ts';
 import { createLiveState } from '../../../kit/live.ts';
 import {
@@ -21,7 +21,7 @@ const LOOK_EVERY_MS = 1_000;
 
 export type Classroom = ReturnType<typeof classroomOf>;
 
-export const classroomOf = oncePer((engine: SchoolEngine) => {
+export const classroomOf = memoiseByObject((engine: SchoolEngine) => {
   const { clock, report, reportFile } = engine;
   const lifetime = engine.lifetime.child('classroom');
   const ending = new AbortController();
@@ -94,7 +94,7 @@ function workOf(engine: SchoolEngine): TraineeConsoleControls {
     if (ids.every((id) => titles.has(id))) return;
     const { listExercises } = await import('../../exercises/library.ts');
     const { exercises: known } = await listExercises(engine.host.paths.settings);
-    for (const id of ids) titles.set(id, known.find((each) => each.id === id)?.title ?? inBoth(() => id));
+    for (const id of ids) titles.set(id, known.find((each) => each.id === id)?.title ?? inBothLanguages(() => id));
   }
 
   return {

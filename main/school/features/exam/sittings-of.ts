@@ -1,10 +1,10 @@
 // The sittings of an engine, for this feature and for the one that reports them to a trainer.
 
 import { join } from 'node:path';
-import { oncePer } from '../../../../shared/once-per.ts';
+import { memoiseByObject } from '../../../../shared/once-per.ts';
 import { createExamSittings } from '../../exam/sittings.ts';
 import type { SchoolEngine } from '../school-engine.ts';
 
-export const examSittingsOf = oncePer(({ host, clock, reportFile }: SchoolEngine) =>
+export const examSittingsOf = memoiseByObject(({ host, clock, reportFile }: SchoolEngine) =>
   createExamSittings({ path: join(host.paths.data, 'school', 'exam.json'), clock, report: reportFile }),
 );

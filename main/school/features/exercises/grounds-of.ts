@@ -3,7 +3,7 @@
 import { AppError, type ErrorCode } from '../../../../shared/errors.ts';
 import { CLASS_LAB_PROFILE as profileId } from '../../../../shared/model/school/class-lab.ts';
 import { isSame } from '../../../../shared/wire/same.ts';
-import { shippedId } from '../../../../shared/runbook-id.ts';
+import { shippedRunbookId } from '../../../../shared/runbook-id.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import type { ExerciseEnvironment } from '../../exercises/grounds.ts';
 import type { SchoolEngine } from '../school-engine.ts';
@@ -30,7 +30,7 @@ export function createExerciseEnvironment(engine: SchoolEngine, signal: AbortSig
 
   /** A server that has just come back may not pass a check yet. Then the plan is read again, as a person would. */
   async function startRun(id: string, parameters: Readonly<Record<string, string>>): Promise<string> {
-    const runbookId = shippedId(id); // exercises may run only certain shipped runbooks
+    const runbookId = shippedRunbookId(id); // exercises may run only certain shipped runbooks
     for (let plans = 1; ; plans += 1) {
       try {
         await connect();

@@ -2,7 +2,7 @@
 
 import { worse, type Health } from '../../../../shared/model/health.ts';
 import type { Shard } from '../../../../shared/model/redis.ts';
-import { slotsIn } from '../../../../shared/slots.ts';
+import { slotsInRanges } from '../../../../shared/slots.ts';
 
 /** A shard's slots are shaded in so many parts. */
 const PARTS = 48;
@@ -25,7 +25,7 @@ export function slotTrafficByShard(
   weights: readonly (number | null)[],
 ): ReadonlyMap<number, readonly number[]> | null {
   const means = shards.map(({ index, primary }) => {
-    const slots = [...slotsIn(primary.ranges)];
+    const slots = [...slotsInRanges(primary.ranges)];
     const count = Math.min(PARTS, slots.length);
     const parts = Array.from({ length: count }, (_, part) =>
       slots.slice(Math.floor((part * slots.length) / count), Math.floor(((part + 1) * slots.length) / count)),

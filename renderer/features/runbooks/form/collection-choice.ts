@@ -1,6 +1,6 @@
 // Ticks in a list of collections, as the words the engine takes: `shop.orders`, and `shop.*` for a whole database.
 
-import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
+import { matchesWildcard, splitCommaList } from '../../../../shared/name-patterns.ts';
 
 export interface CollectionChoice {
   readonly namespace: string;
@@ -11,19 +11,19 @@ export interface CollectionChoice {
 
 /** The namespaces that the words name. */
 export function selectedNamespaces(value: string, all: readonly CollectionChoice[]): ReadonlySet<string> {
-  const patterns = wordsOf(value);
+  const patterns = splitCommaList(value);
   return new Set(
-    all.flatMap(({ namespace }) => (patterns.some((pattern) => matches(pattern, namespace)) ? namespace : [])),
+    all.flatMap(({ namespace }) => (patterns.some((pattern) => matchesWildcard(pattern, namespace)) ? namespace : [])),
   );
 }
 
 /** Words that no collection fits. */
 export function unmatchedNamespacePatterns(value: string, all: readonly CollectionChoice[]): readonly string[] {
-  return wordsOf(value).filter((pattern) => !all.some(({ namespace }) => matches(pattern, namespace)));
+  return splitCommaList(value).filter((pattern) => !all.some(({ namespace }) => matchesWildcard(pattern, namespace)));
 }
 
 export function removeNamespacePattern(value: string, word: string): string {
-  return wordsOf(value)
+  return splitCommaList(value)
     .filter((each) => each !== word)
     .join(', ');
 }

@@ -1,7 +1,7 @@
 // What a plan comes to, before all detail: one sentence, a few figures, and the way back.
 
 import type { Measure, Plan, RunbookInfo } from '../../../../shared/model/run.ts';
-import { tellsUnmet } from '../../../../shared/unmet.ts';
+import { reportsFailedCheck } from '../../../../shared/unmet.ts';
 import { MetricTile } from '../../../components/Figure.tsx';
 import { RunbookEffectLabel } from '../../../components/Health.tsx';
 import { useStream } from '../../../stores/use-stream.ts';
@@ -77,7 +77,7 @@ function Sentence({
 /** Of those that were read while planning. */
 export function countPlanChecks({ steps }: Plan): { readonly passed: number; readonly all: number } {
   const readings = steps.flatMap(({ reading }) => reading ?? []);
-  return { passed: readings.filter(({ ok, text }) => ok && !tellsUnmet(text)).length, all: readings.length };
+  return { passed: readings.filter(({ ok, text }) => ok && !reportsFailedCheck(text)).length, all: readings.length };
 }
 
 const count = (value: number): ValueAndUnit => ({ value: formatNumber(value), unit: '' });

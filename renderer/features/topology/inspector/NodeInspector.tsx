@@ -5,7 +5,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { redisFigure, successorOf, type RedisNode } from '../../../../shared/model/redis.ts';
 import { REDIS_READINGS, type RedisFigure } from '../../../../shared/readings/redis.ts';
-import { countSlots, formatRanges } from '../../../../shared/slots.ts';
+import { countSlots, formatSlotRanges } from '../../../../shared/slots.ts';
 import { lagOf } from '../../../../shared/views/redis/nodes.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
@@ -98,7 +98,7 @@ function useStateFacts(node: RedisNode, fleet: FleetState): InspectorProperty[] 
     [
       t('inspector.field.slots'),
       node.role === 'primary' && fleet.redis?.mode === 'cluster'
-        ? `${formatNumber(countSlots(node.ranges))} · ${formatRanges(node.ranges)}`
+        ? `${formatNumber(countSlots(node.ranges))} · ${formatSlotRanges(node.ranges)}`
         : null,
     ],
     [t('inspector.field.openSlots'), open === '' ? null : open],

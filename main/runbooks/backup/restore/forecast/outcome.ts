@@ -3,7 +3,7 @@
 import { roundedEstimate } from '../../../../../shared/backups/rto/restore-time.ts';
 import { AppError } from '../../../../../shared/errors.ts';
 import type { PlanOutcome } from '../../../../../shared/model/run.ts';
-import { inBoth, say, someOf, text, type Text } from '../../../../../shared/text.ts';
+import { inBothLanguages, say, someOf, text, type Text } from '../../../../../shared/text.ts';
 import { planRedisPitr } from '../../../../backup/recovery/planner.ts';
 import type { PlanDraft, RunbookContext } from '../../../../runbook/runbook.ts';
 import { openPlannedBackup } from '../../stored-set.ts';
@@ -57,7 +57,7 @@ function sentenceOf({ runbook }: RunbookContext, { mongo, redis }: RestorePlanDa
   const keys = (redis?.conflict === 'replace' ? 'replace' : 'missing') + (redis?.removesNewer ? '.removes' : '');
   const [ofMongo, ofRedis] = [mongo && text(`outcome.mongo.${collections}`), redis && text(`outcome.redis.${keys}`)];
   const { texts } = runbook('backup.restore');
-  const inWords = (part: Text) => inBoth((language) => say(texts[language] ?? texts.en, part, language));
+  const inWords = (part: Text) => inBothLanguages((language) => say(texts[language] ?? texts.en, part, language));
   const outcome =
     ofMongo && ofRedis
       ? text('outcome.both', { mongo: inWords(ofMongo), redis: inWords(ofRedis) })

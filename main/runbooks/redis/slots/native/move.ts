@@ -1,7 +1,7 @@
 // Lets the servers move whole slots where they can: a snapshot, then the writes since, then one short pause. Nothing is open meanwhile, and no key
 // is too large.
 
-import { hasSlot, toRanges } from '../../../../../shared/slots.ts';
+import { hasSlot, toSlotRanges } from '../../../../../shared/slots.ts';
 import { AppError } from '../../../../../shared/errors.ts';
 import { readBackupHeartbeat } from '../../../../backup/continuous/heartbeat.ts';
 import { appError } from '../../../../kit/app-error.ts';
@@ -56,7 +56,7 @@ export async function migrateSlotsAtomically(
     await route.room.require(
       await measureSlotMemory(redis, from, new Map(group.map((slot) => [slot, counts.get(slot)!]))),
     );
-  const ranges = toRanges(group).flatMap((range) => [String(range.from), String(range.to)]);
+  const ranges = toSlotRanges(group).flatMap((range) => [String(range.from), String(range.to)]);
   const known = new Set(before.map(({ id }) => id));
   const arrivals = await watchArrivals(route, group, keys);
   const isTaken = await redis.command(route[dialect.at], dialect.start(ranges, route)).then(

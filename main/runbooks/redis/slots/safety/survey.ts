@@ -1,7 +1,7 @@
 // Sizes the keys that a plan would move. It takes a few seconds at most: slots that it has not reached are estimated from the others, and
 // the move sizes every key again before it sends it. If only large keys matter, it ends once the owner has too little other data to hold one.
 
-import { slotsIn } from '../../../../../shared/slots.ts';
+import { slotsInRanges } from '../../../../../shared/slots.ts';
 import { redisOf } from '../../../../readings/shared-reading.ts';
 import { numericInfoField, parseInfo } from '../../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../../redis/redis-access.ts';
@@ -87,7 +87,7 @@ async function surveyMove(
   isExact: boolean,
   limitMs: number,
 ): Promise<SlotSizeSurvey> {
-  const counts = await countKeysInSlots(redis, from.id, slotsIn(ranges));
+  const counts = await countKeysInSlots(redis, from.id, slotsInRanges(ranges));
   const filled = [...counts.keys()].filter((slot) => counts.get(slot) !== 0);
   const groups = [...batchSlotsByKeyCount(filled, counts).entries()].toSorted(
     ([a], [b]) => (a % PASSES) - (b % PASSES),
