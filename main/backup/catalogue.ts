@@ -2,7 +2,7 @@
 // with copies.
 
 import { isAbsolute, join } from 'node:path';
-import { withShrinks } from '../../shared/backups/shrink.ts';
+import { flagShrunkenBackups } from '../../shared/backups/shrink.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { AppError } from '../../shared/errors.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
@@ -144,7 +144,7 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): BackupSetCatalog
         };
       }
     }
-    for (const set of withShrinks(Object.values(sets))) sets[set.id] = set;
+    for (const set of flagShrunkenBackups(Object.values(sets))) sets[set.id] = set;
     const states = await Promise.all(readings.map(withWayOn));
     const inOrder = profile.stores.flatMap(({ id }) => states.filter((state) => state.id === id));
     return { stores: Object.fromEntries(inOrder.map((state) => [state.id, state])), sets };

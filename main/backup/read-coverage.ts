@@ -2,8 +2,8 @@
 
 import type { MongoClient } from 'mongodb';
 import type { Clock } from '../../shared/clock.ts';
-import { baseOf, coverageOf } from '../../shared/backups/coverage.ts';
-import { compareMoments, later } from '../../shared/backups/moment.ts';
+import { toMongoBaseBackup, computeOplogCoverage } from '../../shared/backups/coverage.ts';
+import { compareClusterTimes, maxClusterTime } from '../../shared/backups/moment.ts';
 import type { BackupSet, BackupStoreState } from '../../shared/model/backup.ts';
 import type { BaseSet, Coverage, Slice } from '../../shared/model/coverage.ts';
 import { withTimeout } from '../kit/within-time.ts';
@@ -31,8 +31,8 @@ export async function withOplogRolloverCheck(
   const saved = { sets: spans.flatMap(({ sets }) => sets), slices: spans.flatMap(({ slices }) => slices) };
   const ask = async (): Promise<Coverage> => {
     if ((await locateOplogBranch(mongo.client(), saved)).fork) return { ...coverage, outrun: true, diverged: true };
-    const end = spans.map(({ to }) => to).reduce(later);
-    return compareMoments((await oldestOplogEntry(mongo.client())).at, end) > 0
+    const end = spans.map(({ to }) => to).reduce(maxClusterTime);
+    return compareClusterTimes((await oldestOplogEntry(mongo.client())).at, end) > 0
       ? { ...coverage, outrun: true }
       : coverage;
   };
@@ -56,7 +56,7 @@ export async function readOplogBackupStatus(backups: BackupCatalogue, profileId:
   const [sets, { sets: all, stores }] = await Promise.all([backups.list(), backups.oplog.read()]);
   const saved = oplogSlicesOf(Object.values(all), profileId).toSorted((a, b) => a.finishedMs - b.finishedMs);
   return {
-    coverage: coverageOf(pitrBaseBackups(sets, profileId), saved),
+    coverage: computeOplogCoverage(pitrBaseBackups(sets, profileId), saved),
     saved,
     troubled: Object.values(stores).filter(({ trouble }) => trouble !== null),
   };
@@ -81,5 +81,7 @@ export function oplogSlicesOf(sets: readonly BackupSet[], profileId: string): re
 
 /** Sets that the oplog can be replayed on, and that are not known to be damaged. */
 export function pitrBaseBackups(sets: readonly BackupSet[], profileId: string): readonly BaseSet[] {
-  return sets.flatMap((set) => (set.profileId === profileId && set.verified?.ok !== false && baseOf(set)) || []);
+  return sets.flatMap(
+    (set) => (set.profileId === profileId && set.verified?.ok !== false && toMongoBaseBackup(set)) || [],
+  );
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { baseOf } from '../../shared/backups/coverage.ts';
+import { toMongoBaseBackup } from '../../shared/backups/coverage.ts';
 import { backupSet } from '../../test/fixtures/fleet-rows.ts';
 import { backupAnnotationsOf, redactBackupAnnotations } from './set-marks.ts';
 import type { Manifest } from './set/manifest.ts';
@@ -27,7 +27,7 @@ test('a set of any format is marked with the reason why it is not consistent, an
     const marks = backupAnnotationsOf(manifestOf(mongo));
     assert.deepEqual(marks.inconsistent, reason && [reason]);
     const set = backupSet({ ...marks, mongo: { ...backupSet().mongo!, moment: '1.1' } });
-    assert.equal(baseOf(set) !== null, isBase, reason);
+    assert.equal(toMongoBaseBackup(set) !== null, isBase, reason);
   }
 });
 

@@ -1,7 +1,7 @@
 // Derives from a manifest what a list of sets must say about it: whether it is consistent, what it leaves out, and the figures that
 // the next set is compared with. Sets of every format get their marks here, whatever their writer knew of them.
 
-import type { Inconsistency, Omission, SetSizes } from '../../shared/backups/marks.ts';
+import type { BackupInconsistency, BackupOmission, BackupSizeStats } from '../../shared/backups/marks.ts';
 import type { BackupSet } from '../../shared/model/backup.ts';
 import { parseNamespace } from './mongo/collections/names.ts';
 import type { Manifest, MongoManifest } from './set/manifest.ts';
@@ -25,12 +25,15 @@ function isAdopted({ mongo, redis }: Manifest): boolean {
 }
 
 /** At most one reason for each side. Empty if the set is consistent. */
-export function backupInconsistencies({ mongo, redis }: Pick<Manifest, 'mongo' | 'redis'>): readonly Inconsistency[] {
+export function backupInconsistencies({
+  mongo,
+  redis,
+}: Pick<Manifest, 'mongo' | 'redis'>): readonly BackupInconsistency[] {
   const ofMongo = mongo && mongoInconsistency(mongo);
   return [...(ofMongo ? [ofMongo] : []), ...(redis?.consistency === 'each-key' ? (['scan'] as const) : [])];
 }
 
-function mongoInconsistency(mongo: MongoManifest): Inconsistency | null {
+function mongoInconsistency(mongo: MongoManifest): BackupInconsistency | null {
   if (mongo.inconsistency !== undefined) return mongo.inconsistency;
   if (mongo.shard !== undefined) return 'shard';
   if (mongo.consistency === 'point-in-time') {
@@ -42,11 +45,11 @@ function mongoInconsistency(mongo: MongoManifest): Inconsistency | null {
   return mongo.replicaSet === '' ? 'standalone' : 'several-times';
 }
 
-export function backupOmissions(manifest: Manifest): readonly Omission[] {
+export function backupOmissions(manifest: Manifest): readonly BackupOmission[] {
   const { mongo, redis, parameters } = manifest;
   const modules = (redis?.shards ?? []).flatMap((shard) => Object.entries(shard.modules ?? {}));
   const withMoreData = [...new Set(modules.filter(([, { hasMore }]) => hasMore).map(([name]) => name))];
-  const when = (isLeftOut: unknown, kind: Omission['kind'], names: readonly string[] = []): Omission[] =>
+  const when = (isLeftOut: unknown, kind: BackupOmission['kind'], names: readonly string[] = []): BackupOmission[] =>
     isLeftOut ? [{ kind, names }] : [];
   const accounts = mongo && (mongo.accountsDenied ? 'denied' : parameters['mongoAccounts']);
   return [
@@ -66,7 +69,7 @@ export function backupOmissions(manifest: Manifest): readonly Omission[] {
   ];
 }
 
-function sizesOf({ mongo, redis, files }: Manifest): SetSizes {
+function sizesOf({ mongo, redis, files }: Manifest): BackupSizeStats {
   const byDatabase = Map.groupBy(mongo?.collections ?? [], ({ database }) => database);
   const partial = new Set(
     mongo?.missing?.map(({ namespace }) => (namespace.includes('.') ? parseNamespace(namespace).database : namespace)),

@@ -3,7 +3,7 @@
 
 import { mkdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { aclFileText, configurationText } from '../../shared/backups/redis-files.ts';
+import { aclFileText, redisConfFileText } from '../../shared/backups/redis-files.ts';
 import { caseSafeFilePath } from './set/case-twins.ts';
 import { damaged, toBackupStoreError } from './set/errors.ts';
 import type { OpenedBackup } from './set/open-set.ts';
@@ -81,7 +81,7 @@ export async function unpackBackupSet(
     const stem = inside(stemOf(shard));
     if (users !== null) await writeTo(`${stem}.users.acl`, (append) => append(Buffer.from(aclFileText(users))));
     if (configuration !== null)
-      await writeTo(`${stem}.redis.conf`, (append) => append(Buffer.from(configurationText(configuration))));
+      await writeTo(`${stem}.redis.conf`, (append) => append(Buffer.from(redisConfFileText(configuration))));
   }
 }
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError } from '../../shared/errors.ts';
 import type { ParameterField, RunbookOffer } from '../../shared/model/run.ts';
-import { momentOfMs, momentText } from '../../shared/backups/moment.ts';
+import { msToClusterTime, formatClusterTimeUtc } from '../../shared/backups/moment.ts';
 import { text, type Catalogue, type Language, type Text, type Wording } from '../../shared/text.ts';
 import type { ActStep, CheckStep, Reading, RunbookContext } from '../runbook/runbook.ts';
 import { appError, errorWording } from '../kit/app-error.ts';
@@ -124,7 +124,7 @@ export function majorityOf(count: number): number {
 
 /** In UTC, to the second. */
 export function formatUtcTime(atMs: number): string {
-  return momentText(momentOfMs(atMs));
+  return formatClusterTimeUtc(msToClusterTime(atMs));
 }
 
 /** Answers `observe`. A server that is silent now does not prove that nothing happened. */

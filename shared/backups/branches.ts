@@ -2,18 +2,22 @@
 // the last saved write begins a new branch. Times alone never tell that two slices or backups belong together. Pure.
 
 import type { BaseSet, Slice } from '../model/coverage.ts';
-import { compareMoments, type Moment } from './moment.ts';
+import { compareClusterTimes, type ClusterTime } from './moment.ts';
 
-export const FIRST_BRANCH = 'main';
+export const INITIAL_HISTORY_BRANCH = 'main';
 
 /** Slices that follow one another without a gap, oldest first. */
-export interface SliceChain {
+export interface OplogSliceChain {
   readonly branch: string;
   readonly slices: readonly Slice[];
 }
 
 /** What the next slice names this one by. */
-export function endOf({ id, link, endsAs }: Pick<Slice, 'id' | 'link' | 'endsAs'>): NonNullable<Slice['previous']> {
+export function oplogSliceEndLink({
+  id,
+  link,
+  endsAs,
+}: Pick<Slice, 'id' | 'link' | 'endsAs'>): NonNullable<Slice['previous']> {
   return endsAs ?? { id, link };
 }
 
@@ -21,20 +25,20 @@ export function endOf({ id, link, endsAs }: Pick<Slice, 'id' | 'link' | 'endsAs'
  * Those that lead furthest come first. Where two slices go on from the same, the one that leads further is taken. A merged slice is
  * taken in place of its parts, and every console chooses the same.
  */
-export function chainsOf(slices: readonly Slice[]): readonly SliceChain[] {
+export function buildOplogSliceChains(slices: readonly Slice[]): readonly OplogSliceChain[] {
   const inOrder = [...slices].sort(
-    (a, b) => compareMoments(a.upTo, b.upTo) || compareMoments(b.after, a.after) || (a.id < b.id ? -1 : 1),
+    (a, b) => compareClusterTimes(a.upTo, b.upTo) || compareClusterTimes(b.after, a.after) || (a.id < b.id ? -1 : 1),
   );
-  const byEnd = new Map(inOrder.map((slice) => [endOf(slice).id, slice]));
+  const byEnd = new Map(inOrder.map((slice) => [oplogSliceEndLink(slice).id, slice]));
   const previousOf = ({ previous, after }: Slice): Slice | undefined => {
     const before = previous === null ? undefined : byEnd.get(previous.id);
-    const fits = before && endOf(before).link === previous?.link && before.upTo === after;
-    return fits && compareMoments(before.after, after) < 0 ? before : undefined;
+    const fits = before && oplogSliceEndLink(before).link === previous?.link && before.upTo === after;
+    return fits && compareClusterTimes(before.after, after) < 0 ? before : undefined;
   };
   const taken = new Set<Slice>();
-  const chains: SliceChain[] = [];
+  const chains: OplogSliceChain[] = [];
   /** How far back the last chain of each branch reaches. What lies within it adds nothing. */
-  const reached = new Map<string, Moment>();
+  const reached = new Map<string, ClusterTime>();
   for (const last of [...inOrder].reverse()) {
     if (taken.has(last)) continue;
     const chain: Slice[] = [];
@@ -43,7 +47,7 @@ export function chainsOf(slices: readonly Slice[]): readonly SliceChain[] {
     for (const slice of chain) taken.add(slice);
     const first = chain.at(-1)!;
     const branch = last.lineage?.branch ?? unnamedBranchOf(first);
-    if (reached.has(branch) && compareMoments(reached.get(branch)!, first.after) <= 0) continue;
+    if (reached.has(branch) && compareClusterTimes(reached.get(branch)!, first.after) <= 0) continue;
     reached.set(branch, first.after);
     chains.push({ branch, slices: chain.reverse() });
   }
@@ -52,29 +56,38 @@ export function chainsOf(slices: readonly Slice[]): readonly SliceChain[] {
 
 /** Before format 5 a fork shows only in the slice that began anew, at a backup from before it. */
 function unnamedBranchOf({ gap, after, term }: Slice): string {
-  return gap === 'rollback' ? `${after}-${term}` : FIRST_BRANCH;
+  return gap === 'rollback' ? `${after}-${term}` : INITIAL_HISTORY_BRANCH;
 }
 
 /** A backup that names no branch is of the last one that was known to have begun. */
-export function branchOfSet({ lineage, moment }: BaseSet, chains: readonly SliceChain[]): string {
-  const hasBegun = ({ slices: [first] }: SliceChain) =>
-    first!.gap === 'rollback' && compareMoments(first!.upTo, moment) < 0;
-  return lineage?.branch ?? chains.find(hasBegun)?.branch ?? FIRST_BRANCH;
+export function historyBranchOfBackup({ lineage, moment }: BaseSet, chains: readonly OplogSliceChain[]): string {
+  const hasBegun = ({ slices: [first] }: OplogSliceChain) =>
+    first!.gap === 'rollback' && compareClusterTimes(first!.upTo, moment) < 0;
+  return lineage?.branch ?? chains.find(hasBegun)?.branch ?? INITIAL_HISTORY_BRANCH;
 }
 
 /** The last saved write of a branch, with all that is known to tell it from another at the same time. */
-export interface BranchTip {
+export interface OplogBranchTip {
   readonly branch: string;
-  readonly at: Moment;
+  readonly at: ClusterTime;
   readonly deployment: string | null;
   readonly term: number | undefined;
   readonly hash: string | undefined;
 }
 
 /** Newest first. `upTo`: as if nothing later were saved. */
-export function tipsOf(sets: readonly BaseSet[], slices: readonly Slice[], upTo?: Moment): readonly BranchTip[] {
-  const chains = chainsOf(slices);
-  const tipAt = (branch: string, at: Moment, lineage: Slice['lineage'], term = lineage?.entry?.term): BranchTip => ({
+export function oplogBranchTips(
+  sets: readonly BaseSet[],
+  slices: readonly Slice[],
+  upTo?: ClusterTime,
+): readonly OplogBranchTip[] {
+  const chains = buildOplogSliceChains(slices);
+  const tipAt = (
+    branch: string,
+    at: ClusterTime,
+    lineage: Slice['lineage'],
+    term = lineage?.entry?.term,
+  ): OplogBranchTip => ({
     branch,
     at,
     deployment: lineage?.deployment ?? null,
@@ -85,18 +98,18 @@ export function tipsOf(sets: readonly BaseSet[], slices: readonly Slice[], upTo?
     ...chains.flatMap(({ branch, slices: own }) =>
       own.map((each) => tipAt(branch, each.upTo, each.lineage, each.term)),
     ),
-    ...sets.map((set) => tipAt(branchOfSet(set, chains), set.moment, set.lineage)),
+    ...sets.map((set) => tipAt(historyBranchOfBackup(set, chains), set.moment, set.lineage)),
   ]
-    .filter(({ at }) => upTo === undefined || compareMoments(at, upTo) <= 0)
-    .sort((a, b) => compareMoments(b.at, a.at));
+    .filter(({ at }) => upTo === undefined || compareClusterTimes(at, upTo) <= 0)
+    .sort((a, b) => compareClusterTimes(b.at, a.at));
   const seen = new Set<string>();
   return points.filter(({ branch }) => seen.size < seen.add(branch).size);
 }
 
 /** The merged slices that span the times of `part`. Only their bytes prove that they hold its writes. */
-export function mergedOver(slices: readonly Slice[], part: Pick<Slice, 'after' | 'upTo'>): readonly Slice[] {
+export function mergedSlicesCovering(slices: readonly Slice[], part: Pick<Slice, 'after' | 'upTo'>): readonly Slice[] {
   return slices.filter(
     ({ endsAs, after, upTo }) =>
-      endsAs && compareMoments(after, part.after) <= 0 && compareMoments(part.upTo, upTo) <= 0,
+      endsAs && compareClusterTimes(after, part.after) <= 0 && compareClusterTimes(part.upTo, upTo) <= 0,
   );
 }

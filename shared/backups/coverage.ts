@@ -2,18 +2,18 @@
 // line, the plan of a restore, and whoever wants to know which slice needs which.
 
 import { holdsAll, type BackupSet } from '../model/backup.ts';
-import { inconsistencyOf } from './marks.ts';
-import { compareMoments, later } from './moment.ts';
-import type { Moment } from './moment.ts';
+import { findBackupInconsistency } from './marks.ts';
+import { compareClusterTimes, maxClusterTime } from './moment.ts';
+import type { ClusterTime } from './moment.ts';
 import type { BaseSet, Coverage, Gap, RestoreAnswer, RestorePoint, Slice, CoveredSpan } from '../model/coverage.ts';
-import { branchOfSet, chainsOf, type SliceChain } from './branches.ts';
+import { historyBranchOfBackup, buildOplogSliceChains, type OplogSliceChain } from './branches.ts';
 
 /**
  * Null unless the set is of one point in time. The exception is an older set in which only capped collections were read later: the
  * replay allows for those, and the slices that were saved after such a set must stay usable.
  */
-export function baseOf(set: BackupSet): BaseSet | null {
-  const reason = inconsistencyOf(set, 'mongo');
+export function toMongoBaseBackup(set: BackupSet): BaseSet | null {
+  const reason = findBackupInconsistency(set, 'mongo');
   if (!set.mongo?.moment || (reason !== undefined && reason !== 'capped')) return null;
   return {
     id: set.id,
@@ -24,18 +24,18 @@ export function baseOf(set: BackupSet): BaseSet | null {
 }
 
 /** `slices` in any order, each once. A slice whose chain does not reach back to a set helps nobody. */
-export function coverageOf(sets: readonly BaseSet[], slices: readonly Slice[]): Coverage {
-  const bases = [...sets].sort((a, b) => compareMoments(a.moment, b.moment));
-  const chains = chainsOf(slices);
+export function computeOplogCoverage(sets: readonly BaseSet[], slices: readonly Slice[]): Coverage {
+  const bases = [...sets].sort((a, b) => compareClusterTimes(a.moment, b.moment));
+  const chains = buildOplogSliceChains(slices);
   const ofChains = chains.flatMap((chain) => spansOf(chain, bases, chains));
   const alone = bases.map((set): CoveredSpan => ({
-    branch: branchOfSet(set, chains),
+    branch: historyBranchOfBackup(set, chains),
     from: set.moment,
     to: set.moment,
     sets: [set],
     slices: [],
   }));
-  const spans = withoutCovered([...ofChains, ...alone]).sort((a, b) => compareMoments(a.from, b.from));
+  const spans = withoutCovered([...ofChains, ...alone]).sort((a, b) => compareClusterTimes(a.from, b.from));
   const forks = bases.flatMap(({ lineage, moment }) =>
     lineage?.fork ? [{ ...lineage.fork, branch: lineage.branch, at: moment }] : [],
   );
@@ -43,13 +43,17 @@ export function coverageOf(sets: readonly BaseSet[], slices: readonly Slice[]): 
 }
 
 /** What a restore may name beside the time. */
-export interface CoverageNarrowing {
+export interface RestorePointFilter {
   readonly set?: string | undefined;
   readonly branch?: string | undefined;
 }
 
 /** One for each branch that was live at `moment`: from its last set before that which lacks nothing, so that least is replayed. */
-export function pointsFor({ spans }: Coverage, moment: Moment, only: CoverageNarrowing = {}): readonly RestorePoint[] {
+export function mongoRestorePointsAt(
+  { spans }: Coverage,
+  moment: ClusterTime,
+  only: RestorePointFilter = {},
+): readonly RestorePoint[] {
   const points = new Map<string, RestorePoint>();
   for (const { branch, sets, slices } of spans.filter((span) => isWithin(moment, span))) {
     const before = sets.filter(
@@ -63,31 +67,35 @@ export function pointsFor({ spans }: Coverage, moment: Moment, only: CoverageNar
 }
 
 /** Says whether and how `moment` can be restored. */
-export function answerFor(coverage: Coverage, moment: Moment, only: CoverageNarrowing = {}): RestoreAnswer {
-  const points = pointsFor(coverage, moment, only);
+export function findMongoRestorePoint(
+  coverage: Coverage,
+  moment: ClusterTime,
+  only: RestorePointFilter = {},
+): RestoreAnswer {
+  const points = mongoRestorePointsAt(coverage, moment, only);
   if (points.length === 1) return { possible: true, point: points[0]! };
   if (points.length > 1)
     return { possible: false, before: null, after: null, branches: points.map(({ branch }) => branch) };
   const spans = coverage.spans.filter(({ branch }) => (only.branch ?? branch) === branch);
-  const ends = spans.filter(({ to }) => compareMoments(to, moment) < 0).map(({ to }) => to);
-  const after = spans.find(({ from }) => compareMoments(from, moment) > 0)?.from ?? null;
-  return { possible: false, before: ends.length === 0 ? null : ends.reduce(later), after };
+  const ends = spans.filter(({ to }) => compareClusterTimes(to, moment) < 0).map(({ to }) => to);
+  const after = spans.find(({ from }) => compareClusterTimes(from, moment) > 0)?.from ?? null;
+  return { possible: false, before: ends.length === 0 ? null : ends.reduce(maxClusterTime), after };
 }
 
 /**
  * Those that hold a write after `from` and up to `to`; also the one that ends exactly at `from`, since a transaction that is
  * committed after it may have begun in it.
  */
-function slicesBetween(slices: readonly Slice[], from: Moment, to: Moment): readonly Slice[] {
-  if (compareMoments(from, to) >= 0) return [];
-  return slices.filter(({ after, upTo }) => compareMoments(upTo, from) >= 0 && compareMoments(after, to) < 0);
+function slicesBetween(slices: readonly Slice[], from: ClusterTime, to: ClusterTime): readonly Slice[] {
+  if (compareClusterTimes(from, to) >= 0) return [];
+  return slices.filter(({ after, upTo }) => compareClusterTimes(upTo, from) >= 0 && compareClusterTimes(after, to) < 0);
 }
 
 /** Empty where no set lies within the chain. There are several where no set leads across a swap. */
 function spansOf(
-  { branch, slices }: SliceChain,
+  { branch, slices }: OplogSliceChain,
   bases: readonly BaseSet[],
-  chains: readonly SliceChain[],
+  chains: readonly OplogSliceChain[],
 ): readonly CoveredSpan[] {
   const [first, end] = [slices[0]!, slices[slices.length - 1]!.upTo];
   const swaps = slices.flatMap((slice) => slice.swaps ?? []);
@@ -95,25 +103,26 @@ function spansOf(
   for (const base of bases.filter(({ moment }) => isWithin(moment, { from: first.after, to: end }))) {
     // Before format 5 a fork began at a backup of its parent. It was not live before the parent had ended.
     const isOfParent = first.gap === 'rollback' && base.moment === first.after && base.lineage === undefined;
-    if (!isOfParent && branchOfSet(base, chains) !== branch) continue;
+    if (!isOfParent && historyBranchOfBackup(base, chains) !== branch) continue;
     const parentEnds = chains
       .map((other) => other.slices.at(-1)!.upTo)
-      .filter((upTo) => isOfParent && compareMoments(upTo, first.upTo) < 0);
-    const from = parentEnds.reduce(later, base.moment);
+      .filter((upTo) => isOfParent && compareClusterTimes(upTo, first.upTo) < 0);
+    const from = parentEnds.reduce(maxClusterTime, base.moment);
     const swap = swaps.find(
-      ({ restore, last }) => base.lineage?.omits?.includes(restore) && compareMoments(base.moment, last) < 0,
+      ({ restore, last }) => base.lineage?.omits?.includes(restore) && compareClusterTimes(base.moment, last) < 0,
     );
-    const to = swap ? later(from, swap.before) : end;
+    const to = swap ? maxClusterTime(from, swap.before) : end;
     const set = swap ? { ...base, upTo: to } : base;
     const last = spans.at(-1);
-    if (last === undefined || compareMoments(last.to, from) < 0) spans.push({ branch, from, to, sets: [set], slices });
-    else spans[spans.length - 1] = { ...last, to: later(last.to, to), sets: [...last.sets, set] };
+    if (last === undefined || compareClusterTimes(last.to, from) < 0)
+      spans.push({ branch, from, to, sets: [set], slices });
+    else spans[spans.length - 1] = { ...last, to: maxClusterTime(last.to, to), sets: [...last.sets, set] };
   }
   return spans;
 }
 
-function isWithin(moment: Moment, { from, to }: Pick<CoveredSpan, 'from' | 'to'>): boolean {
-  return compareMoments(from, moment) <= 0 && compareMoments(moment, to) <= 0;
+function isWithin(moment: ClusterTime, { from, to }: Pick<CoveredSpan, 'from' | 'to'>): boolean {
+  return compareClusterTimes(from, moment) <= 0 && compareClusterTimes(moment, to) <= 0;
 }
 
 /** A span that lies within a longer one of its branch (two consoles, each with its own) adds nothing. */
@@ -131,8 +140,8 @@ function withoutCovered(spans: readonly CoveredSpan[]): CoveredSpan[] {
 function gapsBetween(spans: readonly CoveredSpan[], slices: readonly Slice[]): readonly Gap[] {
   return spans.slice(1).flatMap((span, index): Gap[] => {
     const before = spans.slice(0, index + 1).map(({ to }) => to);
-    const from = before.reduce(later);
-    if (compareMoments(from, span.from) >= 0) return [];
+    const from = before.reduce(maxClusterTime);
+    if (compareClusterTimes(from, span.from) >= 0) return [];
     return [{ from, to: span.from, reason: reasonOf(span, spans[index]!, from, slices) }];
   });
 }
@@ -140,12 +149,14 @@ function gapsBetween(spans: readonly CoveredSpan[], slices: readonly Slice[]): r
 function reasonOf(
   { from: to, slices: [first], branch }: CoveredSpan,
   before: CoveredSpan,
-  from: Moment,
+  from: ClusterTime,
   all: readonly Slice[],
 ): Gap['reason'] {
   if (branch !== before.branch) return 'rollback';
-  if (compareMoments(before.to, before.slices.at(-1)?.upTo ?? before.to) < 0) return 'swap';
+  if (compareClusterTimes(before.to, before.slices.at(-1)?.upTo ?? before.to) < 0) return 'swap';
   if (first?.gap) return first.gap;
-  const inGap = all.some((slice) => compareMoments(slice.upTo, from) > 0 && compareMoments(slice.upTo, to) <= 0);
+  const inGap = all.some(
+    (slice) => compareClusterTimes(slice.upTo, from) > 0 && compareClusterTimes(slice.upTo, to) <= 0,
+  );
   return inGap || (first !== undefined && first.previous !== null) ? 'missing' : 'not-saved';
 }

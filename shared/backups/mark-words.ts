@@ -2,7 +2,7 @@
 
 import type { BackupSet } from '../model/backup.ts';
 import { wordingsOf, type Wording } from '../text.ts';
-import type { Inconsistency, Omission, Shrink } from './marks.ts';
+import type { BackupInconsistency, BackupOmission, BackupShrink } from './marks.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -10,11 +10,11 @@ const w = wordingsOf(en, ar);
 
 const MAX_NAMES = 20;
 
-export function inconsistencyWords(reason: Inconsistency): Wording {
+export function describeBackupInconsistency(reason: BackupInconsistency): Wording {
   return w(`inconsistent.${reason}`);
 }
 
-export function omissionWords({ kind, names }: Omission): Wording {
+export function describeBackupOmission({ kind, names }: BackupOmission): Wording {
   const what = w(`leftOut.${kind}`);
   if (names.length === 0) return what;
   const listed = names.slice(0, MAX_NAMES).join(', ') + (names.length > MAX_NAMES ? ', …' : '');
@@ -22,11 +22,11 @@ export function omissionWords({ kind, names }: Omission): Wording {
 }
 
 /** One line for each thing that the set leaves out. */
-export function leftOutWords({ leftOut }: Pick<BackupSet, 'leftOut'>): readonly Wording[] {
-  return leftOut === undefined ? [w('leftOut.unknown')] : leftOut.map(omissionWords);
+export function describeBackupOmissions({ leftOut }: Pick<BackupSet, 'leftOut'>): readonly Wording[] {
+  return leftOut === undefined ? [w('leftOut.unknown')] : leftOut.map(describeBackupOmission);
 }
 
-export function shrinkWords({ side: database, of, name, before, now, comparedWith }: Shrink): Wording {
+export function describeBackupShrink({ side: database, of, name, before, now, comparedWith }: BackupShrink): Wording {
   const figures = { name, before, now, set: comparedWith };
   return of === 'total' || of === 'database' || of === 'bytes'
     ? w(`shrink.${of}.${database}`, figures)
@@ -34,6 +34,6 @@ export function shrinkWords({ side: database, of, name, before, now, comparedWit
 }
 
 /** One line for each figure that fell. An empty set is empty on both sides, which is said once. */
-export function shrinksWords(shrinks: readonly Shrink[]): readonly Wording[] {
-  return [...new Map(shrinks.map(shrinkWords).map((line) => [line.en, line])).values()];
+export function describeBackupShrinks(shrinks: readonly BackupShrink[]): readonly Wording[] {
+  return [...new Map(shrinks.map(describeBackupShrink).map((line) => [line.en, line])).values()];
 }

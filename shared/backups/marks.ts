@@ -6,13 +6,13 @@ export const DATABASE_KINDS = ['mongo', 'redis'] as const;
 /** A set holds MongoDB, Redis or both, and each is judged by itself. */
 export type DatabaseKind = (typeof DATABASE_KINDS)[number];
 
-export const DATABASE_NAMES = { mongo: 'MongoDB', redis: 'Redis' } as const;
+export const DATABASE_KIND_LABELS = { mongo: 'MongoDB', redis: 'Redis' } as const;
 
 /**
  * Why a set is not of one point in time. `several-times` is an older set that does not say why, and `capped` an older one in which only
  * the capped collections are of another time. `dump-oplog` is a mongodump that becomes consistent when its own oplog is replayed.
  */
-export const INCONSISTENCIES = [
+export const BACKUP_INCONSISTENCIES = [
   'standalone',
   'no-oplog-access',
   'oplog-outrun',
@@ -24,26 +24,26 @@ export const INCONSISTENCIES = [
   'dump-oplog',
   'scan',
 ] as const;
-export type Inconsistency = (typeof INCONSISTENCIES)[number];
+export type BackupInconsistency = (typeof BACKUP_INCONSISTENCIES)[number];
 
-export function databaseKindOf(reason: Inconsistency): DatabaseKind {
+export function inconsistencyDatabaseKind(reason: BackupInconsistency): DatabaseKind {
   return reason === 'scan' ? 'redis' : 'mongo';
 }
 
 /** Undefined if that side of the set is consistent, or is not in it. */
-export function inconsistencyOf(
-  set: { readonly inconsistent?: readonly Inconsistency[] | undefined },
+export function findBackupInconsistency(
+  set: { readonly inconsistent?: readonly BackupInconsistency[] | undefined },
   database: DatabaseKind,
-): Inconsistency | undefined {
-  return set.inconsistent?.find((reason) => databaseKindOf(reason) === database);
+): BackupInconsistency | undefined {
+  return set.inconsistent?.find((reason) => inconsistencyDatabaseKind(reason) === database);
 }
 
 /** True if another backup of the same servers would be no better, so that an alarm could never be ended. */
-export function isInherent(reason: Inconsistency): boolean {
+export function isUnavoidableInconsistency(reason: BackupInconsistency): boolean {
   return reason === 'standalone' || reason === 'shard' || reason === 'scan';
 }
 
-export const OMISSIONS = [
+export const BACKUP_OMISSION_KINDS = [
   'mongo',
   'redis',
   'unreadable',
@@ -56,14 +56,14 @@ export const OMISSIONS = [
 ] as const;
 
 /** Something that a restore of the set does not bring back. */
-export interface Omission {
-  readonly kind: (typeof OMISSIONS)[number];
+export interface BackupOmission {
+  readonly kind: (typeof BACKUP_OMISSION_KINDS)[number];
   /** The namespaces or modules concerned. An encrypted set tells none without its key. */
   readonly names: readonly string[];
 }
 
 /** The figures that sets are compared by. An encrypted set has them in its clear header, without names. */
-export interface SetSizes {
+export interface BackupSizeStats {
   /** Uncompressed bytes of each side. */
   readonly bytes: Readonly<Record<DatabaseKind, number>>;
   /** `isPartial`: some of the database could not be read. */
@@ -84,7 +84,7 @@ export interface ShardSize {
 }
 
 /** One figure of a set that fell too far. */
-export interface Shrink {
+export interface BackupShrink {
   readonly side: DatabaseKind;
   /**
    * `empty`: the set holds nothing, and no earlier one is known to have held more. `total`: all documents or keys. `persistent`: keys without a TTL.

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MOST_MERGED_BYTES, runsToMerge, type MergeableSlice } from './merging.ts';
+import { MAX_MERGED_SLICE_BYTES, sliceGroupsToMerge, type MergeableSlice } from './merging.ts';
 
 /** Thirty days of a slice a minute, tidied every twenty. */
 function afterAMonth(sizeBytes: number) {
@@ -11,9 +11,9 @@ function afterAMonth(sizeBytes: number) {
     chain.push({ id: `${minute}`, toMs, sizeBytes });
     saved += sizeBytes;
     if (minute % 20 !== 0) continue;
-    for (const run of runsToMerge(chain, toMs)) {
+    for (const run of sliceGroupsToMerge(chain, toMs)) {
       const merged = { ...run.at(-1)!, sizeBytes: run.reduce((sum, piece) => sum + piece.sizeBytes, 0) };
-      assert.ok(merged.sizeBytes <= MOST_MERGED_BYTES);
+      assert.ok(merged.sizeBytes <= MAX_MERGED_SLICE_BYTES);
       chain.splice(chain.indexOf(run[0]!), run.length, merged);
       written += merged.sizeBytes;
     }

@@ -12,18 +12,21 @@ const MINUTE_MS = 60_000;
 /** Longest first. */
 const PERIODS_MS = [24 * 60 * MINUTE_MS, 60 * MINUTE_MS, 5 * MINUTE_MS] as const;
 /** A period is merged this long after its end. */
-export const SETTLED_MS = 30_000;
+export const SLICE_MERGE_DELAY_MS = 30_000;
 /** Larger slices would save few requests, and cost much rewriting. */
-export const MOST_MERGED_BYTES = 256 * 1024 * 1024;
+export const MAX_MERGED_SLICE_BYTES = 256 * 1024 * 1024;
 
 /** Runs of two or more slices that end in the same period, once that is over. `chain`: oldest first. */
-export function runsToMerge(chain: readonly MergeableSlice[], nowMs: number): readonly (readonly MergeableSlice[])[] {
+export function sliceGroupsToMerge(
+  chain: readonly MergeableSlice[],
+  nowMs: number,
+): readonly (readonly MergeableSlice[])[] {
   const runs: { readonly period: string; readonly pieces: MergeableSlice[]; bytes: number }[] = [];
   for (const piece of chain) {
     const period = periodOf(piece, nowMs);
     if (period === null) break;
     const run = runs.at(-1);
-    if (run?.period === period && run.bytes + piece.sizeBytes <= MOST_MERGED_BYTES) {
+    if (run?.period === period && run.bytes + piece.sizeBytes <= MAX_MERGED_SLICE_BYTES) {
       run.pieces.push(piece);
       run.bytes += piece.sizeBytes;
     } else runs.push({ period, pieces: [piece], bytes: piece.sizeBytes });
@@ -32,12 +35,12 @@ export function runsToMerge(chain: readonly MergeableSlice[], nowMs: number): re
 }
 
 /** Those whose shortest period is over. */
-export function settled(chain: readonly MergeableSlice[], nowMs: number): readonly MergeableSlice[] {
+export function slicesPastMergeDelay(chain: readonly MergeableSlice[], nowMs: number): readonly MergeableSlice[] {
   return chain.filter((piece) => periodOf(piece, nowMs) !== null);
 }
 
 /** The longest period that is over and holds the end of the slice. */
 function periodOf({ toMs }: MergeableSlice, nowMs: number): string | null {
-  const lengthMs = PERIODS_MS.find((each) => toMs - (toMs % each) + each + SETTLED_MS <= nowMs);
+  const lengthMs = PERIODS_MS.find((each) => toMs - (toMs % each) + each + SLICE_MERGE_DELAY_MS <= nowMs);
   return lengthMs === undefined ? null : `${lengthMs} ${Math.floor(toMs / lengthMs)}`;
 }

@@ -5,46 +5,46 @@ import type { Parsed } from '../input/fault.ts';
 import { plainTyped } from '../input/typed-text.ts';
 
 /** `1795178572.8`. Increments begin at 1: `<seconds>.0` is the moment before the first write of that second. */
-export type Moment = string;
+export type ClusterTime = string;
 
 const MOMENT = /^(\d{1,10})\.(\d{1,10})$/;
 
-export function isMoment(text: string): boolean {
+export function isClusterTime(text: string): boolean {
   return MOMENT.test(text);
 }
 
 /** Below 0: `a` is earlier. */
-export function compareMoments(a: Moment, b: Moment): number {
+export function compareClusterTimes(a: ClusterTime, b: ClusterTime): number {
   const first = partsOf(a);
   const second = partsOf(b);
   return first[0] - second[0] || first[1] - second[1];
 }
 
-export function earlier(a: Moment, b: Moment): Moment {
-  return compareMoments(a, b) <= 0 ? a : b;
+export function minClusterTime(a: ClusterTime, b: ClusterTime): ClusterTime {
+  return compareClusterTimes(a, b) <= 0 ? a : b;
 }
 
-export function later(a: Moment, b: Moment): Moment {
-  return compareMoments(a, b) >= 0 ? a : b;
+export function maxClusterTime(a: ClusterTime, b: ClusterTime): ClusterTime {
+  return compareClusterTimes(a, b) >= 0 ? a : b;
 }
 
-export function nextMoment(moment: Moment): Moment {
+export function nextClusterTime(moment: ClusterTime): ClusterTime {
   const [seconds, increment] = partsOf(moment);
   return `${seconds}.${increment + 1}`;
 }
 
 /** To the second: that is what a cluster time knows of the clock. */
-export function msOfMoment(moment: Moment): number {
+export function clusterTimeToMs(moment: ClusterTime): number {
   return partsOf(moment)[0] * 1000;
 }
 
 /** As engine and command line say it, to the second: `2026-11-20 14:32:00 UTC`. */
-export function momentText(moment: Moment): string {
-  return `${new Date(msOfMoment(moment)).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
+export function formatClusterTimeUtc(moment: ClusterTime): string {
+  return `${new Date(clusterTimeToMs(moment)).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 }
 
 /** In a form that `until` takes: `2026-11-20 14:32:00.250 UTC`. */
-export function exactTimeText(atMs: number): string {
+export function formatExactUtcTime(atMs: number): string {
   return new Date(atMs)
     .toISOString()
     .replace('T', ' ')
@@ -52,20 +52,20 @@ export function exactTimeText(atMs: number): string {
 }
 
 /** Everything written before that second, and nothing of it. */
-export function momentOfMs(atMs: number): Moment {
+export function msToClusterTime(atMs: number): ClusterTime {
   return `${Math.floor(atMs / 1000)}.0`;
 }
 
 /** A moment as somebody types it: a cluster time, whose seconds have ten digits, or a date and time. */
-export function parseMoment(typed: string): Parsed<Moment> {
+export function parseClusterTime(typed: string): Parsed<ClusterTime> {
   const text = plainTyped(typed);
-  if (/^\d{10}\./.test(text) && isMoment(text)) return { value: text };
+  if (/^\d{10}\./.test(text) && isClusterTime(text)) return { value: text };
   const { value, fault } = parseDateTime(text);
-  return fault ? { fault } : { value: momentOfMs(value) };
+  return fault ? { fault } : { value: msToClusterTime(value) };
 }
 
 /** A replay compares each entry several times, and `split` would take a fifth of its time. */
-function partsOf(moment: Moment): readonly [number, number] {
+function partsOf(moment: ClusterTime): readonly [number, number] {
   const point = moment.indexOf('.');
   return [Number(moment.slice(0, point)), Number(moment.slice(point + 1))];
 }

@@ -5,17 +5,17 @@ import type { BackupSet, BackupsState } from '../model/backup.ts';
 import type { FleetState } from '../model/fleet.ts';
 import type { Profile } from '../model/profile.ts';
 
-export type Deployment = Pick<FleetState, 'profile' | 'mongoMembers' | 'redisNodes'>;
+export type DeploymentServers = Pick<FleetState, 'profile' | 'mongoMembers' | 'redisNodes'>;
 
 /** The sets of this connection, and those that another connection or console took of the same servers, as far as a set names them. */
-export function setsOfDeployment({ sets }: BackupsState, state: Deployment): readonly BackupSet[] {
+export function backupsOfDeployment({ sets }: BackupsState, state: DeploymentServers): readonly BackupSet[] {
   return ownSets(Object.values(sets), state.profile.id, () =>
     [...Object.values(state.mongoMembers), ...Object.values(state.redisNodes)].map(formatAddress),
   );
 }
 
 /** The same without a reading of the servers: they are known from the seeds, and from this connection's own sets. */
-export function setsOfConnection(
+export function backupsOfConnection(
   { sets }: BackupsState,
   { id, redis, mongo }: Pick<Profile, 'id' | 'redis' | 'mongo'>,
 ): readonly BackupSet[] {

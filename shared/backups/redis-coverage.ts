@@ -13,21 +13,26 @@ import type {
   SavedPiece,
   ShardReplay,
 } from '../model/redis-coverage.ts';
-import { holdsPosition, isSameShard, runsOf, type StreamRun } from './stream-runs.ts';
+import {
+  containsReplicationOffset,
+  isSameShard,
+  contiguousReplStreams,
+  type ContiguousReplStream,
+} from './stream-runs.ts';
 
 /** A blind period up to this length makes a restore less exact. A longer one is a gap. */
-export const LONGEST_BLIND_MS = 10_000;
+export const MAX_UNTIMED_STREAM_MS = 10_000;
 
 /** The sets of a profile that a stream can be replayed on, and that are not known to be damaged. */
-export function redisBasesOf(sets: readonly BackupSet[], profileId: string): readonly RedisBase[] {
+export function redisBaseBackups(sets: readonly BackupSet[], profileId: string): readonly RedisBase[] {
   return sets.flatMap(({ id, positions, verified, profileId: of }) =>
     positions && of === profileId && verified?.ok !== false ? [{ id, ...positions }] : [],
   );
 }
 
 /** Both in any order. */
-export function redisCoverageOf(bases: readonly RedisBase[], slices: readonly RedisSlice[]): RedisCoverage {
-  const runs = [...runsOf(slices)].sort((a, b) => b.toMs - a.toMs);
+export function computeRedisPitrCoverage(bases: readonly RedisBase[], slices: readonly RedisSlice[]): RedisCoverage {
+  const runs = [...contiguousReplStreams(slices)].sort((a, b) => b.toMs - a.toMs);
   const savedMs = slices.reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0);
   const branches = new Map(runs.map(({ branch, pieces }) => [branch, pieces[0]!.branch]));
   const reaches = [...branches]
@@ -58,7 +63,7 @@ export function redisCoverageOf(bases: readonly RedisBase[], slices: readonly Re
  * Says whether and how `atMs` can be restored: from the last full backup before it. `isBeforeFlush`: the replay ends at a saved flush, which
  * is a place in the stream. That is exact even where times are not, as while a large flush blocks the server.
  */
-export function redisAnswerFor(
+export function findRedisRestorePoint(
   coverage: RedisCoverage,
   atMs: number,
   { isBeforeFlush, branch }: { readonly isBeforeFlush?: boolean; readonly branch?: string | undefined } = {},
@@ -86,8 +91,8 @@ export function redisAnswerFor(
 }
 
 /** The slices that none of the full backups needs. Those after the newest one stay: the next full backup may join them. */
-export function unneededSlices(bases: readonly RedisBase[], slices: readonly RedisSlice[]): readonly string[] {
-  const { reaches } = redisCoverageOf(bases, slices);
+export function unneededRedisSliceIds(bases: readonly RedisBase[], slices: readonly RedisSlice[]): readonly string[] {
+  const { reaches } = computeRedisPitrCoverage(bases, slices);
   const needed = new Set(reaches.flatMap(piecesOf).map(({ sliceId }) => sliceId));
   const newestMs = reaches.at(-1)?.base.atMs ?? 0;
   const endMs = ({ pieces }: RedisSlice): number => Math.max(...pieces.map(({ toMs }) => toMs));
@@ -95,11 +100,11 @@ export function unneededSlices(bases: readonly RedisBase[], slices: readonly Red
 }
 
 /** Empty unless every shard of the base joins a stream. `runs`: of one branch; those that lead furthest come first. */
-function reachOf(base: RedisBase, runs: readonly StreamRun[], savedMs: number): readonly RedisReach[] {
-  const members: StreamRun[] = [];
+function reachOf(base: RedisBase, runs: readonly ContiguousReplStream[], savedMs: number): readonly RedisReach[] {
+  const members: ContiguousReplStream[] = [];
   const shards: ShardReplay[] = [];
   let toMs = savedMs;
-  const join = (run: StreamRun, baseShard: number | null, offset: number): void => {
+  const join = (run: ContiguousReplStream, baseShard: number | null, offset: number): void => {
     members.push(run);
     const pieces = piecesAfter(run, offset, base.atMs);
     shards.push({ baseShard, offset, pieces });
@@ -108,7 +113,7 @@ function reachOf(base: RedisBase, runs: readonly StreamRun[], savedMs: number): 
     if (!hasLeft(run)) toMs = Math.min(toMs, run.toMs);
   };
   for (const [index, position] of base.shards.entries()) {
-    const run = runs.find((each) => holdsPosition(each, position));
+    const run = runs.find((each) => containsReplicationOffset(each, position));
     if (run === undefined) return [];
     join(run, index, position.offset);
   }
@@ -127,18 +132,18 @@ function reachOf(base: RedisBase, runs: readonly StreamRun[], savedMs: number): 
 }
 
 /** The last offset before `atMs` at which the shard was empty, or else the one that its stream begins with. */
-function emptyOffsetOf({ pieces }: StreamRun, atMs: number): number | null {
+function emptyOffsetOf({ pieces }: ContiguousReplStream, atMs: number): number | null {
   const before = pieces.filter(({ emptyAt, toMs }) => emptyAt !== null && toMs <= atMs);
   return (before.at(-1) ?? pieces[0]!).emptyAt;
 }
 
 /** Pieces without bytes count, too: they say that nothing was written. */
-function piecesAfter({ pieces }: StreamRun, offset: number, atMs: number): readonly SavedPiece[] {
+function piecesAfter({ pieces }: ContiguousReplStream, offset: number, atMs: number): readonly SavedPiece[] {
   const first = pieces.findIndex(({ to, toMs }) => to > offset || (to === offset && toMs >= atMs));
   return pieces.slice(first);
 }
 
-function hasLeft({ pieces }: StreamRun): boolean {
+function hasLeft({ pieces }: ContiguousReplStream): boolean {
   return pieces.at(-1)!.isLast;
 }
 
@@ -159,7 +164,7 @@ function spansOf(reach: RedisReach): readonly Period[] {
   const blind = piecesOf(reach).flatMap((piece) => piece.blind);
   const spans: Period[] = [];
   let fromMs = reach.base.atMs;
-  for (const gap of united(blind.filter((period) => period.toMs - period.fromMs > LONGEST_BLIND_MS))) {
+  for (const gap of united(blind.filter((period) => period.toMs - period.fromMs > MAX_UNTIMED_STREAM_MS))) {
     spans.push({ fromMs, toMs: Math.min(gap.fromMs, reach.toMs) });
     fromMs = Math.max(fromMs, gap.toMs);
   }
@@ -176,7 +181,11 @@ function united(periods: readonly Period[]): readonly Period[] {
   return all;
 }
 
-function reasonOf(gap: Period, reaches: readonly RedisReach[], runs: readonly StreamRun[]): RedisGap['reason'] {
+function reasonOf(
+  gap: Period,
+  reaches: readonly RedisReach[],
+  runs: readonly ContiguousReplStream[],
+): RedisGap['reason'] {
   if (reaches.some(({ base, toMs }) => base.atMs <= gap.fromMs && gap.toMs <= toMs)) return 'late';
   if (runs.some(({ pieces }) => migrationsIn(pieces).some(({ atMs }) => isWithin(atMs, gap)))) return 'migration';
   const begun = runs.filter((run) => isWithin(run.fromMs, gap));

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { aclFileText, configurationText } from './redis-files.ts';
+import { aclFileText, redisConfFileText } from './redis-files.ts';
 
 test('settings of one word, of several, empty, and with what must be quoted', () => {
-  const text = configurationText({
+  const text = redisConfFileText({
     save: '3600 1 300 100',
     port: '6379',
     'proc-title-template': '{title} {listen-addr}',
@@ -25,7 +25,7 @@ test('settings of one word, of several, empty, and with what must be quoted', ()
 });
 
 test('an empty list of moments to save is an empty string', () => {
-  assert.equal(configurationText({ save: '' }), 'save ""\n');
+  assert.equal(redisConfFileText({ save: '' }), 'save ""\n');
 });
 
 test('one user a line', () => {

@@ -20,7 +20,7 @@ export function aclFileText(users: readonly string[]): string {
   return users.map((rule) => `${rule}\n`).join('');
 }
 
-export function configurationText(configuration: Readonly<Record<string, string>>): string {
+export function redisConfFileText(configuration: Readonly<Record<string, string>>): string {
   return Object.entries(configuration)
     .filter(([name, value]) => value !== '' || !NEVER_EMPTY.has(name))
     .sort(([a], [b]) => (a < b ? -1 : 1))

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BackupSet } from '../model/backup.ts';
-import { heldElsewhere, restorability, restorableFacts } from './restorable.ts';
+import { databaseOnlyInOlderBackup, restorability, restorableFacts } from './restorable.ts';
 
 const DAY_MS = 24 * 3_600_000;
 const mongo = { momentMs: 7_000 } as never;
@@ -46,10 +46,10 @@ test('what the newest set lacks and an older one holds is no part of the promise
   const of = (id: string, finishedMs: number, holds: object): BackupSet =>
     ({ ...set, mongo: null, id, finishedMs, ...holds }) as never;
   const both = of('both', 1, { mongo, redis });
-  assert.equal(heldElsewhere([]), null);
-  assert.equal(heldElsewhere([both, of('again', 2, { mongo, redis })]), null);
-  assert.equal(heldElsewhere([of('only', 1, { mongo })]), null, 'nobody ever saved Redis here');
-  const found = heldElsewhere([both, of('new', 3, { mongo }), of('middle', 2, { redis })]);
+  assert.equal(databaseOnlyInOlderBackup([]), null);
+  assert.equal(databaseOnlyInOlderBackup([both, of('again', 2, { mongo, redis })]), null);
+  assert.equal(databaseOnlyInOlderBackup([of('only', 1, { mongo })]), null, 'nobody ever saved Redis here');
+  const found = databaseOnlyInOlderBackup([both, of('new', 3, { mongo }), of('middle', 2, { redis })]);
   assert.deepEqual([found?.part, found?.last.id], ['redis', 'middle']);
-  assert.equal(heldElsewhere([both, of('new', 3, { redis })])?.part, 'mongo');
+  assert.equal(databaseOnlyInOlderBackup([both, of('new', 3, { redis })])?.part, 'mongo');
 });

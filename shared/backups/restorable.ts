@@ -46,7 +46,7 @@ export function restorability(
 }
 
 /** What the newest set does not hold although others do, with the newest that does: no promise of the newest is about that. */
-export function heldElsewhere(
+export function databaseOnlyInOlderBackup(
   sets: readonly BackupSet[],
 ): { readonly part: 'mongo' | 'redis'; readonly last: BackupSet } | null {
   const sorted = newestFirst(sets);

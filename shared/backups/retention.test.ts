@@ -8,11 +8,11 @@ import type { Retention, StoreTarget } from '../model/profile.ts';
 import type { Slice } from '../model/coverage.ts';
 import type { RedisSlice } from '../model/redis-coverage.ts';
 import {
-  isExpired,
-  isGuarded,
+  isBackupExpired,
+  isKeptPastRetention,
   expiredRedisSlices,
-  retentionOf,
-  expiredSlices,
+  evaluateRetention,
+  expiredOplogSlices,
   type RetentionReason,
   type StoreRetention,
 } from './retention.ts';
@@ -77,12 +77,12 @@ const local = (id: string, keep?: Retention): StoreTarget => ({
 
 /** Id of each set of the store `here` → what keeps it. */
 function fatesOf(keep: Retention, sets: readonly Made[]): Readonly<Record<string, readonly RetentionReason[]>> {
-  const [fates] = retentionOf({ id: 'orders', stores: [local('here', keep)] }, sets.map(setOf), [], NOW_MS);
+  const [fates] = evaluateRetention({ id: 'orders', stores: [local('here', keep)] }, sets.map(setOf), [], NOW_MS);
   return Object.fromEntries(fates!.fates.map(({ set, keptBy }) => [set.id, keptBy]));
 }
 
 const gone = (keep: Retention, sets: readonly Made[]): string[] =>
-  Object.entries(fatesOf(keep, sets)).flatMap(([id, keptBy]) => (isExpired({ keptBy }) ? [id] : []));
+  Object.entries(fatesOf(keep, sets)).flatMap(([id, keptBy]) => (isBackupExpired({ keptBy }) ? [id] : []));
 
 test('days and count: a set stays when either says so', () => {
   const sets = [0, 1, 5, 7, 8, 30].map((daysAgo) => ({ daysAgo }));
@@ -112,8 +112,8 @@ test('grandfather, father, son: the newest of each of the last days, weeks, mont
 test('when backups stopped coming, the newest set stays, and so do the last verified and the last proven one', () => {
   const sets = [{ daysAgo: 50 }, { daysAgo: 60, verified: true }, { daysAgo: 70, proven: true }, { daysAgo: 80 }];
   const kept = fatesOf({ days: 7 }, sets);
-  assert.ok(isGuarded({ keptBy: kept['70 days']! }));
-  assert.ok(!isGuarded({ keptBy: kept['80 days']! }));
+  assert.ok(isKeptPastRetention({ keptBy: kept['70 days']! }));
+  assert.ok(!isKeptPastRetention({ keptBy: kept['80 days']! }));
   assert.deepEqual(kept, { '50 days': ['newest'], '60 days': ['verified'], '70 days': ['proven'], '80 days': [] });
 });
 
@@ -138,11 +138,11 @@ test('each store has its own rule, one without keeps everything, and it is said 
     { daysAgo: 40, stores: ['here', 'second', 'archive'] },
     { daysAgo: 50, stores: ['here'] },
   ];
-  const found = retentionOf({ id: 'orders', stores }, sets.map(setOf), [], NOW_MS);
+  const found = evaluateRetention({ id: 'orders', stores }, sets.map(setOf), [], NOW_MS);
   assert.deepEqual(
     found.map(({ store, fates }) => [
       store,
-      fates.filter(isExpired).map(({ set, elsewhere }) => `${set.id}: ${elsewhere.join(' ')}`),
+      fates.filter(isBackupExpired).map(({ set, elsewhere }) => `${set.id}: ${elsewhere.join(' ')}`),
     ]),
     [
       ['here', ['10 days: second', '40 days: archive', '50 days: ']],
@@ -203,14 +203,14 @@ test('the set before the first of its days stays while slices lead on from it: a
   });
   const chain = Array.from({ length: 12 }, (_, index) => slice(12 - index, 11 - index));
   const goneWith = (slices: readonly Slice[]): string[] =>
-    retentionOf({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, slices, NOW_MS)[0]!
-      .fates.filter(isExpired)
+    evaluateRetention({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, slices, NOW_MS)[0]!
+      .fates.filter(isBackupExpired)
       .map(({ set }) => set.id);
   assert.deepEqual(goneWith([]), ['8 days', '12 days']);
   assert.deepEqual(goneWith(chain), ['12 days']);
-  const [fates] = retentionOf({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, chain, NOW_MS);
+  const [fates] = evaluateRetention({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, chain, NOW_MS);
   const over = (kept: Partial<StoreRetention>): string[] =>
-    expiredSlices({ ...fates!, ...kept }, chain, NOW_MS).map(({ id }) => id);
+    expiredOplogSlices({ ...fates!, ...kept }, chain, NOW_MS).map(({ id }) => id);
   assert.deepEqual(
     over({}),
     ['12 to 11', '11 to 10', '10 to 9'],
@@ -218,7 +218,7 @@ test('the set before the first of its days stays while slices lead on from it: a
   );
   assert.deepEqual(over({ fates: [] }), ['12 to 11', '11 to 10', '10 to 9', '9 to 8']);
   assert.deepEqual(over({ rule: { count: 9 }, fates: fates!.fates.slice(0, 2) }).at(-1), '5 to 4');
-  assert.deepEqual(expiredSlices(fates!, chain.slice(0, 2), NOW_MS).length, 1, 'the last one stays');
+  assert.deepEqual(expiredOplogSlices(fates!, chain.slice(0, 2), NOW_MS).length, 1, 'the last one stays');
   const broken = chain.filter(({ id }) => id !== '8 to 7');
   assert.deepEqual(goneWith(broken), ['8 days', '12 days'], 'they lead nowhere');
 });
@@ -230,7 +230,7 @@ test('a proven import, or a proven backup of the other side, does not displace t
   const profile = { id: 'orders', redis: {}, mongo: {}, stores: [{ id: 'here', kind: 'local', keep: { count: 1 } }] };
   for (const other of [{ redis, isAdopted: true }, { mongo: MONGO }]) {
     const sets = [taken, { ...setOf({ daysAgo: 5, proven: true }), ...other }, newest];
-    const [{ fates }] = retentionOf(profile, sets, [], NOW_MS);
+    const [{ fates }] = evaluateRetention(profile, sets, [], NOW_MS);
     assert.deepEqual(fates.find(({ set }) => set.id === taken.id).keptBy, ['proven']);
   }
 });
@@ -246,10 +246,10 @@ test('the same holds for Redis: its days keep the backup before them, and the sl
     const plain = { fork: null, blind: [], slots: [], emptyAt: null, gap: null, isLast: false };
     return { id: `${12 - from} to ${11 - from}`, upToMs: piece.toMs, pieces: [{ ...piece, ...plain }] };
   }) as unknown as RedisSlice[];
-  const [fates] = retentionOf({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, [], NOW_MS, stream);
+  const [fates] = evaluateRetention({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, [], NOW_MS, stream);
   assert.deepEqual(
     [
-      ...fates!.fates.filter(isExpired).map(({ set }) => set.id),
+      ...fates!.fates.filter(isBackupExpired).map(({ set }) => set.id),
       ...expiredRedisSlices(fates!, stream, NOW_MS).map(({ id }) => id),
     ],
     ['12 days', '12 to 11', '11 to 10', '10 to 9'],
@@ -265,9 +265,9 @@ test('the days of a store keep the set that leads beyond a cut-back, too', () =>
   }));
   const swaps = [{ restore: 'k3f9', before: at(5), last: at(4.99) }];
   const slices = sliceChain('s', at(10), at(0)).map((slice) => ({ ...slice, swaps }));
-  const [store] = retentionOf({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, slices, NOW_MS);
+  const [store] = evaluateRetention({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, slices, NOW_MS);
   assert.deepEqual(
-    store!.fates.filter(isExpired).map(({ set }) => set.id),
+    store!.fates.filter(isBackupExpired).map(({ set }) => set.id),
     ['10 days'],
   );
 });

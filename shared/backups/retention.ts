@@ -1,15 +1,15 @@
 // Which sets of a store stay and which go, by the store's rule and by what must never be lost: one decision, for the plan, the
 // removal itself and the screen. Pure; it knows neither folders nor buckets.
 
-import { baseOf, coverageOf, pointsFor } from './coverage.ts';
+import { toMongoBaseBackup, computeOplogCoverage, mongoRestorePointsAt } from './coverage.ts';
 import { holdsAll, newestFirst, type BackupSet, type SetCopy } from '../model/backup.ts';
 import type { Slice } from '../model/coverage.ts';
 import type { Profile, Retention } from '../model/profile.ts';
-import { inconsistencyOf, DATABASE_KINDS, type DatabaseKind } from './marks.ts';
-import { compareMoments, earlier, momentOfMs, nextMoment } from './moment.ts';
+import { findBackupInconsistency, DATABASE_KINDS, type DatabaseKind } from './marks.ts';
+import { compareClusterTimes, minClusterTime, msToClusterTime, nextClusterTime } from './moment.ts';
 import type { RedisSlice } from '../model/redis-coverage.ts';
-import { redisBasesOf, redisCoverageOf, unneededSlices } from './redis-coverage.ts';
-import { holdsOn, isAcceptedFor, withShrinks, type RetentionHold } from './shrink.ts';
+import { redisBaseBackups, computeRedisPitrCoverage, unneededRedisSliceIds } from './redis-coverage.ts';
+import { findRetentionHolds, isBackupSizeAccepted, flagShrunkenBackups, type RetentionHold } from './shrink.ts';
 
 /** What a set stays for: a part of the store's rule, or because it must not be lost. */
 export type RetentionReason = 'days' | 'count' | 'daily' | 'weekly' | 'monthly' | 'yearly' | RetentionGuard;
@@ -24,7 +24,7 @@ export type RetentionGuard = (typeof GUARDS)[number];
 
 const GUARDS = ['newest', 'verified', 'proven', 'needed', 'consistent', 'held', 'accepted'] as const;
 
-export interface SetRetention {
+export interface BackupRetentionDecision {
   readonly set: BackupSet;
   /** Empty: it goes. */
   readonly keptBy: readonly RetentionReason[];
@@ -36,14 +36,14 @@ export interface StoreRetention {
   readonly store: string;
   readonly rule: Retention;
   /** Newest first; only sets of this profile. */
-  readonly fates: readonly SetRetention[];
+  readonly fates: readonly BackupRetentionDecision[];
   readonly holds: readonly RetentionHold[];
 }
 
 const DAY_MS = 86_400_000;
 
 /** Of every store that has a rule; the others keep everything. `sets`, `slices`, and Redis' slices in `stream`: of all stores. */
-export function retentionOf(
+export function evaluateRetention(
   profile: Pick<Profile, 'id' | 'stores' | DatabaseKind>,
   sets: readonly BackupSet[],
   slices: readonly Slice[],
@@ -60,7 +60,7 @@ export function retentionOf(
     proofs[0],
     ...databases.map((database) => proofs.find((set) => set[database] !== null && !set.isAdopted)),
   ];
-  const holds = holdsOn(own, profileId);
+  const holds = findRetentionHolds(own, profileId);
   const known = { own, proven, holds, slices, stream, nowMs, sides: databases };
   const keepers = new Map(stores.map(({ id, keep }) => [id, keep ? keepersOf(heldIn(id, own), keep, known) : null]));
   const stays = (storeId: string, setId: string): boolean => keepers.get(storeId)?.get(setId)?.length !== 0;
@@ -82,24 +82,24 @@ export function retentionOf(
  * the days themselves where no set does. A rule without days keeps them from the oldest set that stays. The last slice always
  * stays: the next one goes on from it. None goes while a set of MongoDB is held. Oldest first.
  */
-export function expiredSlices(
+export function expiredOplogSlices(
   { rule, fates }: StoreRetention,
   slices: readonly Slice[],
   nowMs: number,
 ): readonly Slice[] {
   if (fates.some(({ set, keptBy }) => set.mongo !== null && keptBy.includes('held'))) return [];
-  const inOrder = [...slices].sort((a, b) => compareMoments(a.upTo, b.upTo));
+  const inOrder = [...slices].sort((a, b) => compareClusterTimes(a.upTo, b.upTo));
   const bases = fates.flatMap(({ set, keptBy }) => {
-    const base = baseOf(set);
+    const base = toMongoBaseBackup(set);
     return base === null ? [] : [{ moment: base.moment, keptBy }];
   });
-  const ofDays = rule.days === undefined ? undefined : momentOfMs(nowMs - rule.days * DAY_MS);
-  const staying = bases.filter((base) => !isExpired(base)).map(({ moment }) => moment);
+  const ofDays = rule.days === undefined ? undefined : msToClusterTime(nowMs - rule.days * DAY_MS);
+  const staying = bases.filter((base) => !isBackupExpired(base)).map(({ moment }) => moment);
   const first =
     bases.filter(({ keptBy }) => keptBy.includes('needed')).at(-1)?.moment ??
     ofDays ??
-    (staying.length === 0 ? undefined : staying.reduce(earlier));
-  return first === undefined ? [] : inOrder.slice(0, -1).filter(({ upTo }) => compareMoments(upTo, first) < 0);
+    (staying.length === 0 ? undefined : staying.reduce(minClusterTime));
+  return first === undefined ? [] : inOrder.slice(0, -1).filter(({ upTo }) => compareClusterTimes(upTo, first) < 0);
 }
 
 /** The same of Redis' replication stream. `slices`: oldest first. */
@@ -111,21 +111,22 @@ export function expiredRedisSlices(
   if (fates.some(({ set, keptBy }) => set.redis !== null && keptBy.includes('held'))) return [];
   const fromMs = rule.days === undefined ? -Infinity : nowMs - rule.days * DAY_MS;
   const staying = fates.filter(
-    (fate) => !isExpired(fate) && fate.set.positions && (fate.set.startedMs > fromMs || fate.keptBy.includes('needed')),
+    (fate) =>
+      !isBackupExpired(fate) && fate.set.positions && (fate.set.startedMs > fromMs || fate.keptBy.includes('needed')),
   );
   const sets = staying.map(({ set }) => set);
   const firstMs = sets.at(-1)?.startedMs ?? -Infinity;
-  const unneeded = new Set(unneededSlices(redisBasesOf(sets, sets[0]?.profileId ?? ''), slices));
+  const unneeded = new Set(unneededRedisSliceIds(redisBaseBackups(sets, sets[0]?.profileId ?? ''), slices));
   return slices.filter(({ id, upToMs }) => unneeded.has(id) && upToMs < firstMs);
 }
 
-export function isExpired({ keptBy }: Pick<SetRetention, 'keptBy'>): boolean {
+export function isBackupExpired({ keptBy }: Pick<BackupRetentionDecision, 'keptBy'>): boolean {
   return keptBy.length === 0;
 }
 
 /** Its time is over by the rule, and still it stays. */
-export function isGuarded({ keptBy }: Pick<SetRetention, 'keptBy'>): boolean {
-  return !isExpired({ keptBy }) && keptBy.every((keeper) => GUARDS.some((guard) => guard === keeper));
+export function isKeptPastRetention({ keptBy }: Pick<BackupRetentionDecision, 'keptBy'>): boolean {
+  return !isBackupExpired({ keptBy }) && keptBy.every((keeper) => GUARDS.some((guard) => guard === keeper));
 }
 
 /** The moment a set brings back: of MongoDB where it has one, else when it was begun. */
@@ -138,12 +139,12 @@ export function restorePointMs({ mongo, startedMs }: BackupSet): number {
  * slices of the oplog in between. One for each branch whose slices lead from a set to where those days begin.
  */
 function setsNeededFor(sets: readonly BackupSet[], slices: readonly Slice[], fromMs: number): readonly string[] {
-  const bases = sets.flatMap((set) => baseOf(set) ?? []);
-  const coverage = coverageOf(bases, slices);
-  const first = pointsFor(coverage, momentOfMs(fromMs));
+  const bases = sets.flatMap((set) => toMongoBaseBackup(set) ?? []);
+  const coverage = computeOplogCoverage(bases, slices);
+  const first = mongoRestorePointsAt(coverage, msToClusterTime(fromMs));
   // Beyond a cut-back, only a set from before the restore leads on.
   const beyond = first.flatMap(({ set: { upTo }, branch }) =>
-    upTo ? pointsFor(coverage, nextMoment(upTo), { branch }) : [],
+    upTo ? mongoRestorePointsAt(coverage, nextClusterTime(upTo), { branch }) : [],
   );
   return [...first, ...beyond].map(({ set }) => set.id);
 }
@@ -153,7 +154,7 @@ function redisSetsNeededFor(
   stream: readonly RedisSlice[],
   fromMs: number,
 ): readonly string[] {
-  const { reaches } = redisCoverageOf(redisBasesOf(sets, sets[0]?.profileId ?? ''), stream);
+  const { reaches } = computeRedisPitrCoverage(redisBaseBackups(sets, sets[0]?.profileId ?? ''), stream);
   const live = reaches.filter(({ base, toMs }) => base.atMs <= fromMs && fromMs <= toMs);
   return [...new Map(live.map(({ branch, base }) => [branch, base.id])).values()];
 }
@@ -263,20 +264,20 @@ function isWhole({ set }: Held): boolean {
 
 /** The last consistent set of a side, unless it stays as the newest anyway. One that lacks nothing comes first. */
 function displacedConsistent(series: readonly Held[], database: DatabaseKind): Held | undefined {
-  const consistent = series.filter(({ set }) => inconsistencyOf(set, database) === undefined);
+  const consistent = series.filter(({ set }) => findBackupInconsistency(set, database) === undefined);
   const last = consistent.find(isWhole) ?? consistent[0];
   return last === series[0] || last === series.find(isWhole) ? undefined : last;
 }
 
 /** Those of `going` that carry the last acceptance of a side, if the sets that remain would start a hold without them. */
 function neededAcceptances(going: readonly Held[], { own, holds }: Known): readonly Held[] {
-  const last = DATABASE_KINDS.map((database) => newestFirst(own).find((set) => isAcceptedFor(set, database)));
+  const last = DATABASE_KINDS.map((database) => newestFirst(own).find((set) => isBackupSizeAccepted(set, database)));
   const carriers = going.filter(({ set }) => last.includes(set));
   if (carriers.length === 0) return [];
   // A copy in another store remains, but the acceptance must not depend on it: that store may be cleaned up next.
   const gone = new Set(going.filter(({ set }) => set.copies.length === 1 || set.accepted).map(({ set }) => set));
-  const remaining = withShrinks(own.filter((set) => !gone.has(set)));
-  return holdsOn(remaining, own[0]!.profileId).length > holds.length ? carriers : [];
+  const remaining = flagShrunkenBackups(own.filter((set) => !gone.has(set)));
+  return findRetentionHolds(remaining, own[0]!.profileId).length > holds.length ? carriers : [];
 }
 
 /** In UTC: the same wherever the console runs. A week is named by its Monday. */

@@ -4,14 +4,14 @@ import type { ContinuousDatabase } from '../model/continuous.ts';
 import type { Profile } from '../model/profile.ts';
 
 /** Three times what is promised: an election or a takeover is no reason to warn. */
-export const RPO_LATE_MS = 30_000;
+export const RPO_WARNING_MS = 30_000;
 export const RPO_CRITICAL_MS = 5 * 60_000;
 
-export function databaseKindsOf(profile: Pick<Profile, ContinuousDatabase>): readonly ContinuousDatabase[] {
+export function profileDatabaseKinds(profile: Pick<Profile, ContinuousDatabase>): readonly ContinuousDatabase[] {
   return (['mongo', 'redis'] as const).filter((database) => profile[database] !== undefined);
 }
 
-export function databaseName(database: ContinuousDatabase): string {
+export function databaseKindLabel(database: ContinuousDatabase): string {
   return database === 'mongo' ? 'MongoDB' : 'Redis';
 }
 
@@ -20,5 +20,5 @@ export function rpoOf(savedUpToMs: number | null, nowMs: number): number | null 
 }
 
 export function isRpoLate(rpoMs: number): boolean {
-  return rpoMs > RPO_LATE_MS;
+  return rpoMs > RPO_WARNING_MS;
 }

@@ -7,8 +7,8 @@ import { backupSet } from '../../test/fixtures/fleet-rows.ts';
 import type { BackupSet } from '../model/backup.ts';
 import type { Profile, Retention } from '../model/profile.ts';
 import { DATABASE_KINDS, type DatabaseKind } from './marks.ts';
-import { isExpired, retentionOf, expiredSlices } from './retention.ts';
-import { holdsOn, openShrinks, withShrinks } from './shrink.ts';
+import { isBackupExpired, evaluateRetention, expiredOplogSlices } from './retention.ts';
+import { findRetentionHolds, unacceptedBackupShrinks, flagShrunkenBackups } from './shrink.ts';
 
 const DAY_MS = 86_400_000;
 const PROFILE_ID = backupSet().profileId;
@@ -64,13 +64,13 @@ function setOf(night: Night, day: number): BackupSet {
   });
 }
 
-const historyOf = (nights: readonly Night[]): BackupSet[] => withShrinks(nights.map(setOf));
+const historyOf = (nights: readonly Night[]): BackupSet[] => flagShrunkenBackups(nights.map(setOf));
 
 function retain(sets: readonly BackupSet[], keep: Retention, nowMs: number) {
   const stores = [{ kind: 'local', id: 'disk', folder: '/backups', keep }] as const;
   const profile = { id: PROFILE_ID, stores, mongo: { seeds: [] }, redis: { seeds: [] } } as unknown as Profile;
-  const [fates] = retentionOf(profile, sets, [], nowMs);
-  const left = withShrinks(fates!.fates.filter((fate) => !isExpired(fate)).map(({ set }) => set));
+  const [fates] = evaluateRetention(profile, sets, [], nowMs);
+  const left = flagShrunkenBackups(fates!.fates.filter((fate) => !isBackupExpired(fate)).map(({ set }) => set));
   return { fates: fates!, left, ids: left.map(({ id }) => id).sort() };
 }
 
@@ -151,7 +151,9 @@ const CASES: Readonly<Record<string, readonly [readonly Night[], ...string[]]>> 
 
 test('what counts as shrunk, and what does not', () => {
   for (const [name, [nights, ...expected]] of Object.entries(CASES)) {
-    const found = openShrinks(historyOf(nights).at(-1)!).map((each) => `${each.side} ${each.of} ${each.name}`.trim());
+    const found = unacceptedBackupShrinks(historyOf(nights).at(-1)!).map((each) =>
+      `${each.side} ${each.of} ${each.name}`.trim(),
+    );
     assert.deepEqual(found, expected, name);
   }
 });
@@ -177,7 +179,7 @@ test('data that never loses half of anything starts no hold, in whatever order t
         const [a, b, ...redis] = full.map((size, index) => Math.ceil(size * shares[index]!));
         return setOf({ mongo: { a: a!, b: b! }, redis, encrypted }, day);
       });
-      assert.deepEqual(holdsOn(withShrinks(sets.reverse()), PROFILE_ID), []);
+      assert.deepEqual(findRetentionHolds(flagShrunkenBackups(sets.reverse()), PROFILE_ID), []);
     }),
   );
 });
@@ -194,7 +196,7 @@ test('after a loss, nightly retention keeps the last good set, whatever the rule
       (rule, loss, encrypted, later) => {
         let sets: readonly BackupSet[] = [];
         for (const [day, night] of [good, good, { ...good, ...loss, encrypted }, ...later].entries())
-          sets = retain(withShrinks([...sets, setOf(night, day)]), rule, day * DAY_MS + 2).left;
+          sets = retain(flagShrunkenBackups([...sets, setOf(night, day)]), rule, day * DAY_MS + 2).left;
         assert.ok(sets.some(({ id }) => id === 'day-1'));
       },
     ),
@@ -205,14 +207,14 @@ test('an acceptance ends the hold, and retention never starts one by what it del
   const nights = fc.array(fc.tuple(anyNight, fc.boolean()), { maxLength: 16 });
   const check = fc.property(anyRule, nights, (rule, history) => {
     let sets: readonly BackupSet[] = [];
-    const heldSides = (of: readonly BackupSet[]) => holdsOn(of, PROFILE_ID).map(({ side }) => side);
+    const heldSides = (of: readonly BackupSet[]) => findRetentionHolds(of, PROFILE_ID).map(({ side }) => side);
     for (const [day, [night, accepts]] of history.entries()) {
-      sets = withShrinks([...sets, setOf(night, day)]);
+      sets = flagShrunkenBackups([...sets, setOf(night, day)]);
       if (accepts) {
-        const holds = holdsOn(sets, PROFILE_ID);
+        const holds = findRetentionHolds(sets, PROFILE_ID);
         const sidesOf = ({ id }: BackupSet) => holds.filter(({ set }) => set.id === id).map(({ side }) => side);
         const accept = (set: BackupSet) => accepted([...sidesOf(set), ...(set.accepted?.sides ?? [])]);
-        sets = withShrinks(sets.map((set) => (sidesOf(set).length > 0 ? { ...set, ...accept(set) } : set)));
+        sets = flagShrunkenBackups(sets.map((set) => (sidesOf(set).length > 0 ? { ...set, ...accept(set) } : set)));
         assert.deepEqual(heldSides(sets), []);
       }
       const { left } = retain(sets, rule, day * DAY_MS + 2);
@@ -227,7 +229,7 @@ test('a hold is on one side, and keeps the slices of the oplog with the sets of 
   const slices = ['1.1', '2.1'].map((upTo) => ({ id: upTo, upTo }) as never);
   const left = (nights: readonly Night[]) => {
     const { fates, ids } = retain(historyOf(nights), { days: 1 }, 9 * DAY_MS);
-    return [...ids, `slices ${expiredSlices(fates, slices, 9 * DAY_MS).length}`];
+    return [...ids, `slices ${expiredOplogSlices(fates, slices, 9 * DAY_MS).length}`];
   };
   const [mongo, redis] = [{ mongo: { a: 900 } }, { redis: [900] }];
   assert.deepEqual(left([mongo, redis, mongo, { redis: [0] }]), ['day-1', 'day-2', 'day-3', 'slices 1']);

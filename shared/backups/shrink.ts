@@ -5,7 +5,7 @@
 
 import { newestFirst, type BackupSet } from '../model/backup.ts';
 import { countSlots, formatSlotRanges, SLOT_COUNT } from '../slots.ts';
-import { DATABASE_KINDS, type SetSizes, type ShardSize, type Shrink, type DatabaseKind } from './marks.ts';
+import { DATABASE_KINDS, type BackupSizeStats, type ShardSize, type BackupShrink, type DatabaseKind } from './marks.ts';
 
 /** A figure may fall to this share of what it was. Keys with a TTL come and go by themselves, so they may fall further. */
 const MIN_SHARE = 0.5;
@@ -18,8 +18,8 @@ const MIN_LOSS_BYTES = 1024 * 1024;
 const MAX_SHRINKS = 5;
 
 /** The same sets in the same order. Those that shrank carry `shrinks`, the most telling first. */
-export function withShrinks(sets: readonly BackupSet[]): BackupSet[] {
-  const found = new Map<string, Shrink[]>();
+export function flagShrunkenBackups(sets: readonly BackupSet[]): BackupSet[] {
+  const found = new Map<string, BackupShrink[]>();
   // An adopted dump may be of any server and of any part of it, so it says nothing about the size of this one.
   const taken = newestFirst(sets.filter(({ isAdopted }) => !isAdopted)).reverse();
   for (const profileId of new Set(taken.map((set) => set.profileId))) {
@@ -42,7 +42,10 @@ export function withShrinks(sets: readonly BackupSet[]): BackupSet[] {
 }
 
 /** What shrank in the set and waits to be accepted. */
-export function openShrinks({ shrinks = [] }: Pick<BackupSet, 'shrinks'>, database?: DatabaseKind): readonly Shrink[] {
+export function unacceptedBackupShrinks(
+  { shrinks = [] }: Pick<BackupSet, 'shrinks'>,
+  database?: DatabaseKind,
+): readonly BackupShrink[] {
   return shrinks.filter((shrink) => !shrink.isAccepted && (database === undefined || shrink.side === database));
 }
 
@@ -51,31 +54,31 @@ export interface RetentionHold {
   readonly side: DatabaseKind;
   /** The newest set that shrank, with its most telling figure. Accepting it ends the hold. */
   readonly set: BackupSet;
-  readonly shrink: Shrink;
+  readonly shrink: BackupShrink;
   /** False if a later set is of the usual size again. What was lost in between may still be missing in it. */
   readonly isNewest: boolean;
 }
 
-/** `sets` have been through `withShrinks`. */
-export function holdsOn(sets: readonly BackupSet[], profileId: string): readonly RetentionHold[] {
+/** `sets` have been through `flagShrunkenBackups`. */
+export function findRetentionHolds(sets: readonly BackupSet[], profileId: string): readonly RetentionHold[] {
   const own = newestFirst(sets.filter((set) => set.profileId === profileId && !set.isAdopted));
   return DATABASE_KINDS.flatMap((database) => {
     const history = own.filter((set) => set[database] !== null);
-    const set = history.find((each) => openShrinks(each, database).length > 0);
+    const set = history.find((each) => unacceptedBackupShrinks(each, database).length > 0);
     return set === undefined
       ? []
-      : [{ side: database, set, shrink: openShrinks(set, database)[0]!, isNewest: set === history[0] }];
+      : [{ side: database, set, shrink: unacceptedBackupShrinks(set, database)[0]!, isNewest: set === history[0] }];
   });
 }
 
-export function isAcceptedFor({ accepted }: Pick<BackupSet, 'accepted'>, database: DatabaseKind): boolean {
+export function isBackupSizeAccepted({ accepted }: Pick<BackupSet, 'accepted'>, database: DatabaseKind): boolean {
   return accepted?.sides.includes(database) ?? false;
 }
 
 interface Figure {
   /** Figures with the same key are compared. */
   readonly key: string;
-  readonly of: Shrink['of'];
+  readonly of: BackupShrink['of'];
   readonly name: string;
   readonly value: number;
   /** The share of it that expires by itself. */
@@ -87,9 +90,12 @@ interface Peak extends Figure {
 }
 
 /** `history` is oldest first. */
-function shrinksIn(history: readonly BackupSet[], database: DatabaseKind): ReadonlyMap<string, readonly Shrink[]> {
-  const found = new Map<string, readonly Shrink[]>();
-  const lastAccepted = history.map((set) => isAcceptedFor(set, database)).lastIndexOf(true);
+function shrinksIn(
+  history: readonly BackupSet[],
+  database: DatabaseKind,
+): ReadonlyMap<string, readonly BackupShrink[]> {
+  const found = new Map<string, readonly BackupShrink[]>();
+  const lastAccepted = history.map((set) => isBackupSizeAccepted(set, database)).lastIndexOf(true);
   const peaks = new Map<string, Peak>();
   for (const [index, set] of history.entries()) {
     const figures = figuresOf(set, database);
@@ -100,7 +106,7 @@ function shrinksIn(history: readonly BackupSet[], database: DatabaseKind): Reado
         set.id,
         fallen.slice(0, MAX_SHRINKS).map((each) => ({ side: database, ...each, isAccepted })),
       );
-    if (isAcceptedFor(set, database)) peaks.clear();
+    if (isBackupSizeAccepted(set, database)) peaks.clear();
     for (const figure of figures) {
       const peak = peaks.get(figure.key);
       if (peak === undefined || floorOf(figure) >= floorOf(peak)) peaks.set(figure.key, { ...figure, setId: set.id });
@@ -113,12 +119,12 @@ function holdsNothing({ mongo, redis }: BackupSet): boolean {
   return (mongo?.documents ?? 0) + (redis?.keys ?? 0) === 0 && mongo?.missing === undefined;
 }
 
-function emptinessOf(set: BackupSet): Shrink[] {
+function emptinessOf(set: BackupSet): BackupShrink[] {
   const empty = { of: 'empty', name: '', before: 0, now: 0, comparedWith: set.id, isAccepted: false } as const;
   return DATABASE_KINDS.filter((database) => set[database] !== null).map((database) => ({ side: database, ...empty }));
 }
 
-type Fallen = Omit<Shrink, 'side' | 'isAccepted'>;
+type Fallen = Omit<BackupShrink, 'side' | 'isAccepted'>;
 
 function compare(
   set: BackupSet,
@@ -162,7 +168,7 @@ function isGone({ key, of, name }: Peak, { sizes, mongo }: BackupSet): boolean {
   return of === 'database' && hasNames(sizes, mongo) && !sizes.databases.some((each) => each.name === name);
 }
 
-function hasNames({ databases }: SetSizes, mongo: BackupSet['mongo']): boolean {
+function hasNames({ databases }: BackupSizeStats, mongo: BackupSet['mongo']): boolean {
   return databases.every(({ name }) => name !== null) && (databases.length > 0 || mongo?.missing === undefined);
 }
 

@@ -2,10 +2,10 @@
 // save the same bytes, and a merged slice may stand beside its parts.
 
 import type { RedisSlice, SavedPiece, StreamPosition, StreamPiece } from '../model/redis-coverage.ts';
-import { FIRST_BRANCH } from './branches.ts';
+import { INITIAL_HISTORY_BRANCH } from './branches.ts';
 
 /** One shard's stream without a gap, through its failovers. */
-export interface StreamRun {
+export interface ContiguousReplStream {
   readonly branch: string;
   /** The replication ids it descends from, each with the last offset that was not rolled back. */
   readonly history: ReadonlyMap<string, number>;
@@ -17,18 +17,18 @@ export interface StreamRun {
   readonly toMs: number;
 }
 
-export function branchOfPiece({ branch }: Pick<StreamPiece, 'branch'>): string {
-  return branch?.name ?? FIRST_BRANCH;
+export function branchOfStreamSegment({ branch }: Pick<StreamPiece, 'branch'>): string {
+  return branch?.name ?? INITIAL_HISTORY_BRANCH;
 }
 
 /** Servers that were cloned with their memory write different bytes under one replication id. */
-export function isSameStream(a: StreamPiece, b: StreamPiece): boolean {
-  return a.replicationId === b.replicationId && branchOfPiece(a) === branchOfPiece(b);
+export function isSameReplicationStream(a: StreamPiece, b: StreamPiece): boolean {
+  return a.replicationId === b.replicationId && branchOfStreamSegment(a) === branchOfStreamSegment(b);
 }
 
-export function runsOf(slices: readonly RedisSlice[]): readonly StreamRun[] {
+export function contiguousReplStreams(slices: readonly RedisSlice[]): readonly ContiguousReplStream[] {
   const all = slices.flatMap(({ id, pieces }) => pieces.map((piece) => ({ ...piece, sliceId: id })));
-  return [...groupedBy(all, branchOfPiece).values()].flatMap(runsOfBranch);
+  return [...groupedBy(all, branchOfStreamSegment).values()].flatMap(runsOfBranch);
 }
 
 function groupedBy(pieces: readonly SavedPiece[], nameOf: (piece: SavedPiece) => string): Map<string, SavedPiece[]> {
@@ -40,7 +40,7 @@ function groupedBy(pieces: readonly SavedPiece[], nameOf: (piece: SavedPiece) =>
   return groups;
 }
 
-function runsOfBranch(all: readonly SavedPiece[]): readonly StreamRun[] {
+function runsOfBranch(all: readonly SavedPiece[]): readonly ContiguousReplStream[] {
   const byId = groupedBy(all, ({ replicationId }) => replicationId);
   const forks = new Map<string, StreamPosition>();
   for (const { replicationId, fork } of all) if (fork) forks.set(replicationId, fork);
@@ -54,11 +54,14 @@ function runsOfBranch(all: readonly SavedPiece[]): readonly StreamRun[] {
     });
 }
 
-export function holdsPosition({ history, from, to }: StreamRun, { replicationId, offset }: StreamPosition): boolean {
+export function containsReplicationOffset(
+  { history, from, to }: ContiguousReplStream,
+  { replicationId, offset }: StreamPosition,
+): boolean {
   return offset <= (history.get(replicationId) ?? -1) && from <= offset && offset <= to;
 }
 
-export function isSameShard(a: StreamRun, b: StreamRun): boolean {
+export function isSameShard(a: ContiguousReplStream, b: ContiguousReplStream): boolean {
   return [...a.history.keys()].some((id) => b.history.has(id));
 }
 
@@ -76,7 +79,7 @@ function upTo(piece: SavedPiece, last: number): SavedPiece {
   return { ...piece, from: Math.min(piece.from, last), to: last, emptyAt, isLast: false };
 }
 
-function joined(pieces: SavedPiece[], history: StreamRun['history']): readonly StreamRun[] {
+function joined(pieces: SavedPiece[], history: ContiguousReplStream['history']): readonly ContiguousReplStream[] {
   const runs: { pieces: SavedPiece[]; from: number; to: number; fromMs: number; toMs: number }[] = [];
   for (const piece of pieces.sort((a, b) => a.from - b.from || a.fromMs - b.fromMs || b.toMs - a.toMs || b.to - a.to)) {
     const { from, to, fromMs, toMs } = piece;
@@ -88,5 +91,5 @@ function joined(pieces: SavedPiece[], history: StreamRun['history']): readonly S
       run.toMs = Math.max(run.toMs, toMs);
     }
   }
-  return runs.map((run) => ({ ...run, history, branch: branchOfPiece(run.pieces[0]!) }));
+  return runs.map((run) => ({ ...run, history, branch: branchOfStreamSegment(run.pieces[0]!) }));
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import fc from 'fast-check';
-import { parseMoment } from '../backups/moment.ts';
+import { parseClusterTime } from '../backups/moment.ts';
 import { dateTimeText, parseDateTime, parseDay, parseTimeOfDay, withLocalZone } from './date-time.ts';
 import { allZones, canonicalZone, parseTimeZone } from './time-zone.ts';
 
@@ -102,9 +102,9 @@ test('what names no moment is refused with its cause', () => {
     ['date.hijri', '١٤٤٨/٠٦/١٠ ١٤:٣٢'],
     ['date.zone', '2026-11-20 14:32 AST', '2026-11-20 14:32 +25:00', '2026-11-20 14:32 or so'],
   ]) {
-    for (const typed of all) assert.equal(parseMoment(typed).fault?.kind, kind, typed);
+    for (const typed of all) assert.equal(parseClusterTime(typed).fault?.kind, kind, typed);
   }
-  assert.equal(parseMoment('١٧٩٥١٧٨٥٧٢.٨').value, '1795178572.8');
+  assert.equal(parseClusterTime('١٧٩٥١٧٨٥٧٢.٨').value, '1795178572.8');
   assert.deepEqual(['٩:٣٠ م', '12:05 am', '7:00', '7'].map(parseTimeOfDay), ['21:30', '00:05', '07:00', undefined]);
 });
 

@@ -1,8 +1,14 @@
 // A backup set as the console lists it. The manifest (the truth on disk) is in main/backup; this is what screens need of it.
 
 import type { ErrorCode } from '../errors.ts';
-import type { Inconsistency, Omission, SetSizes, Shrink, DatabaseKind } from '../backups/marks.ts';
-import type { Moment } from '../backups/moment.ts';
+import type {
+  BackupInconsistency,
+  BackupOmission,
+  BackupSizeStats,
+  BackupShrink,
+  DatabaseKind,
+} from '../backups/marks.ts';
+import type { ClusterTime } from '../backups/moment.ts';
 import type { Wording } from '../text.ts';
 import type { SlotRange } from '../slots.ts';
 import type { SetLineage, SliceHeader } from './coverage.ts';
@@ -55,7 +61,7 @@ export interface BackupSet {
     /** All of it is as it was then, capped collections aside. Null: each collection by itself. */
     readonly momentMs: number | null;
     /** The same as the server's cluster time. Not told by encrypted sets of older versions. */
-    readonly moment?: Moment | null;
+    readonly moment?: ClusterTime | null;
     /** No majority of the replica set could confirm it: when the set elects anew, it may take back some of what is in here. */
     readonly unconfirmed?: true | undefined;
     /** Collections and databases that could not be read: so many are not in here. Absent: none. */
@@ -78,14 +84,14 @@ export interface BackupSet {
   /** Absent unless every shard of Redis was copied as a replica gets it, and in encrypted sets of older versions. */
   readonly positions?: RedisPositions;
   /** Why it is not of one point in time: at most one reason for each side. Absent: it is consistent. */
-  readonly inconsistent?: readonly Inconsistency[] | undefined;
+  readonly inconsistent?: readonly BackupInconsistency[] | undefined;
   /** Absent in encrypted sets of older versions, as is `sizes`. */
-  readonly leftOut?: readonly Omission[] | undefined;
-  readonly sizes?: SetSizes | undefined;
+  readonly leftOut?: readonly BackupOmission[] | undefined;
+  readonly sizes?: BackupSizeStats | undefined;
   /** It was made of files that somebody brought, not read from the servers of its profile. */
   readonly isAdopted?: true | undefined;
   /** Where it is empty or much smaller than earlier sets. The catalogue works this out from all sets; it is not stored. */
-  readonly shrinks?: readonly Shrink[];
+  readonly shrinks?: readonly BackupShrink[];
   /** From whichever copy has one. */
   readonly accepted?: SizeAcceptance | undefined;
   /** Last verification of this very content. Null: never verified. */

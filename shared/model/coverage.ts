@@ -1,6 +1,6 @@
 // Which moments of MongoDB can be restored: what sets and slices of the oplog make possible together.
 
-import type { Moment } from '../backups/moment.ts';
+import type { ClusterTime } from '../backups/moment.ts';
 import type { Activity } from '../timeline/activity.ts';
 
 /** Where a backup, or the end of a slice, lies in the tree of a connection's history. */
@@ -23,24 +23,24 @@ export interface SetLineage extends Lineage {
 export interface Fork {
   readonly parent: string;
   /** The last write that both branches have. Null for another deployment, or if the oplog does not tell. */
-  readonly shared: Moment | null;
+  readonly shared: ClusterTime | null;
   /** The last saved write of `parent`. */
-  readonly lost: Moment;
+  readonly lost: ClusterTime;
 }
 
 /** Leftover collections of a restore were given live names after `before` and up to `last`: a cut-over or a cut-back. */
 export interface CollectionSwap {
   readonly restore: string;
-  readonly before: Moment;
-  readonly last: Moment;
+  readonly before: ClusterTime;
+  readonly last: ClusterTime;
 }
 
 /** What a slice of the oplog says of itself to anybody, without any key. */
 export interface SliceHeader {
   /** The last write before the slice; it holds what came after it. */
-  readonly after: Moment;
+  readonly after: ClusterTime;
   /** The last write in it, and the term of the primary that took it. */
-  readonly upTo: Moment;
+  readonly upTo: ClusterTime;
   readonly term: number;
   readonly entries: number;
   /** The slice it goes on from. Null: the first of its chain, which begins at a set. */
@@ -69,19 +69,19 @@ export interface Slice extends SliceHeader {
 /** A set that is of one moment of MongoDB. */
 export interface BaseSet {
   readonly id: string;
-  readonly moment: Moment;
+  readonly moment: ClusterTime;
   /** Some of it could not be read when it was taken. */
   readonly lacks?: true;
   readonly lineage?: SetLineage | undefined;
   /** In a span: no replay on it goes further, because it lacks the collections that were swapped in next. */
-  readonly upTo?: Moment;
+  readonly upTo?: ClusterTime;
 }
 
 /** Every moment from one to the other can be restored. Without slices it is the moment of one set. Spans of two branches may overlap. */
 export interface CoveredSpan {
   readonly branch: string;
-  readonly from: Moment;
-  readonly to: Moment;
+  readonly from: ClusterTime;
+  readonly to: ClusterTime;
   /** Oldest first; at least one. */
   readonly sets: readonly BaseSet[];
   /** Without a gap, oldest first. */
@@ -91,8 +91,8 @@ export interface CoveredSpan {
 /** `not-saved`: there is no slice at all in between. `missing`: a slice that was there once is not found, or is not the one it was.
  * `swap`: see `BaseSet.upTo`. */
 export interface Gap {
-  readonly from: Moment;
-  readonly to: Moment;
+  readonly from: ClusterTime;
+  readonly to: ClusterTime;
   readonly reason: GapReason | 'not-saved' | 'missing' | 'swap';
 }
 
@@ -102,7 +102,7 @@ export interface Coverage {
   /** Between the spans. */
   readonly gaps: readonly Gap[];
   /** Oldest first, each with the moment of its branch's first backup. Absent while history has one branch. */
-  readonly forks?: readonly (Fork & { readonly branch: string; readonly at: Moment })[];
+  readonly forks?: readonly (Fork & { readonly branch: string; readonly at: ClusterTime })[];
   /** The server's oplog no longer reaches back to the last span, so no slice can extend it. Absent: it does, or that is not known. */
   readonly outrun?: true;
   /** With `outrun`: the servers went back or are others, so the store has writes that they lack. */
@@ -111,7 +111,7 @@ export interface Coverage {
 
 /** How one moment would be restored. */
 export interface RestorePoint {
-  readonly moment: Moment;
+  readonly moment: ClusterTime;
   readonly set: BaseSet;
   readonly branch: string;
   /** Those to be replayed, oldest first; none where the set is of that very moment. */
@@ -123,7 +123,7 @@ export type RestoreAnswer =
   /** The nearest moments that can be restored. `branches`: several were live then, and one has to be chosen. */
   | {
       readonly possible: false;
-      readonly before: Moment | null;
-      readonly after: Moment | null;
+      readonly before: ClusterTime | null;
+      readonly after: ClusterTime | null;
       readonly branches?: readonly string[];
     };

@@ -1,6 +1,6 @@
 // The one snapshot everything is joined into, and its tables. It travels as `fleet.watch`.
 
-import type { Inconsistency, DatabaseKind } from '../backups/marks.ts';
+import type { BackupInconsistency, DatabaseKind } from '../backups/marks.ts';
 import { AppError, type ErrorCode } from '../errors.ts';
 import type { Text } from '../text.ts';
 import type { AppServer } from './app-tier.ts';
@@ -27,7 +27,7 @@ export interface BackupSummary {
   /** The sides of which a set is empty or much smaller, and not accepted. */
   readonly shrunk: readonly DatabaseKind[];
   /** Why the newest set of a side is not consistent. */
-  readonly inconsistent: readonly Inconsistency[];
+  readonly inconsistent: readonly BackupInconsistency[];
   /** A set being written now. */
   readonly running: boolean;
   /** The databases that have continuous backup on, as the store says. `rpoMs` is null until something is saved. */

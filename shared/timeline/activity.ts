@@ -1,7 +1,7 @@
 // What a slice says of the writes in it: how many over time, and which of them destroyed data. It stands in the clear header, so it names
 // no key and no collection. Its size is bounded however many slices are merged.
 
-import { compareMoments, type Moment } from '../backups/moment.ts';
+import { compareClusterTimes, type ClusterTime } from '../backups/moment.ts';
 
 /** `slot-move` is never shown: it explains the deletes on the shard that the keys came from. */
 export const MARK_KINDS = [
@@ -24,7 +24,7 @@ export interface ActivityMark {
   /** Commands; for `deletes` and `updates` keys or documents. */
   readonly count: number;
   /** MongoDB only: the last point in time that has none of it. */
-  readonly before?: Moment | undefined;
+  readonly before?: ClusterTime | undefined;
 }
 
 export type Counts = readonly [fromMs: number, writes: number, deletes: number];
@@ -94,5 +94,5 @@ export function joinMarks<Each extends ActivityMark>(marks: readonly Each[], wit
 }
 
 function inOrder(a: ActivityMark, b: ActivityMark): number {
-  return a.before && b.before ? compareMoments(a.before, b.before) : a.atMs - b.atMs;
+  return a.before && b.before ? compareClusterTimes(a.before, b.before) : a.atMs - b.atMs;
 }

@@ -1,13 +1,13 @@
 // The coverage of each database on one axis of milliseconds.
 
-import { msOfMoment, type Moment } from '../backups/moment.ts';
+import { clusterTimeToMs, type ClusterTime } from '../backups/moment.ts';
 import type { Coverage } from '../model/coverage.ts';
 import type { RedisCoverage } from '../model/redis-coverage.ts';
 import type { LaneCoverage, Period, Database, LaneProof } from '../model/timeline.ts';
 import type { BackupSet } from '../model/backup.ts';
 
-function inMs(from: Moment, to: Moment): Period {
-  return { fromMs: msOfMoment(from), toMs: msOfMoment(to) };
+function inMs(from: ClusterTime, to: ClusterTime): Period {
+  return { fromMs: clusterTimeToMs(from), toMs: clusterTimeToMs(to) };
 }
 
 export function mongoLane({ spans, gaps, forks = [] }: Coverage): LaneCoverage {

@@ -1,11 +1,11 @@
 // From the marks of slices to the events that an operator sees, and from an event to the restore that undoes it.
 
-import { msOfMoment } from '../backups/moment.ts';
+import { clusterTimeToMs } from '../backups/moment.ts';
 import type { TimelineLane, TimelineMark, Period } from '../model/timeline.ts';
 import { someOf, type Text } from '../text.ts';
 import { viewText } from '../views/view.ts';
 import { joinMarks, SAME_EVENT_MS, type ActivityMark } from './activity.ts';
-import { DATABASE_NAMES } from '../backups/marks.ts';
+import { DATABASE_KIND_LABELS } from '../backups/marks.ts';
 import { MARK_KINDS } from './activity.ts';
 
 /** Long enough to type FLUSHALL at one shard after the other. */
@@ -54,7 +54,7 @@ export function eventsOf(
         mark.kind === 'flushall' || mark.kind === 'flushdb'
           ? (lane.gaps ?? []).filter(({ reason }) => reason === 'late')
           : [];
-      const isRestorable = covers([...lane.spans, ...untimed], mark.before ? msOfMoment(mark.before) : mark.atMs);
+      const isRestorable = covers([...lane.spans, ...untimed], mark.before ? clusterTimeToMs(mark.before) : mark.atMs);
       return { ...mark, kind: mark.kind as TimelineMark['kind'], database: lane.database, isRestorable };
     })
     .sort((a, b) => a.atMs - b.atMs);
@@ -156,7 +156,7 @@ export function markWords(mark: TimelineMark): Text {
   if ((kind === 'flushall' || kind === 'flushdb') && isPartial(mark))
     return viewText('timeline.mark.partial', { command: kind.toUpperCase(), flushed: count, shards });
   if (kind === 'updates') {
-    const names = someOf(collections ?? mark.families ?? [DATABASE_NAMES[database]], MOST_NAMES);
+    const names = someOf(collections ?? mark.families ?? [DATABASE_KIND_LABELS[database]], MOST_NAMES);
     const fields = mark.fields?.length ? ` (${someOf(mark.fields, MOST_NAMES)})` : '';
     return viewText(`timeline.mark.updates.${database}`, { updated: count, names: names + fields });
   }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { backupSet, backupsWith } from '../../test/fixtures/fleet-rows.ts';
 import { cells, factWords, words } from '../../test/fixtures/view-words.ts';
-import { setsOfConnection } from '../backups/own-sets.ts';
+import { backupsOfConnection } from '../backups/own-sets.ts';
 import type { BackupSet } from '../model/backup.ts';
 import { backupFacts, backupsView, NAMED_SET_COLUMNS, promiseWords, setRows, trustOf } from './backups.ts';
 
@@ -35,7 +35,7 @@ test('a backup of other servers in the same store is listed, and not promised', 
     backupSet({ id, profileId, sources: [source], proven, finishedMs: FINISHED_MS + days * DAY_MS });
   const promised = (...sets: BackupSet[]) => {
     const state = backupsWith(sets);
-    const own = setsOfConnection(state, { id: 'shop', mongo: { seeds: ['db1:27017'] } });
+    const own = backupsOfConnection(state, { id: 'shop', mongo: { seeds: ['db1:27017'] } });
     const view = backupsView(state, FINISHED_MS, 7, own);
     assert.equal(view.sets.length, sets.length);
     return view.promise?.set;

@@ -1,9 +1,9 @@
 // Backups: what may be promised of the newest, which there are, how far each is trusted, and where they lie.
 // Also what restores have left on the servers.
 
-import { roundedEstimate } from '../backups/rto/restore-time.ts';
+import { roundUpEstimateMs } from '../backups/rto/restore-time.ts';
 import type { RtoStatus } from '../model/continuous.ts';
-import { databaseName, isRpoLate } from '../backups/rpo.ts';
+import { databaseKindLabel, isRpoLate } from '../backups/rpo.ts';
 import {
   newestFirst,
   type BackupSet,
@@ -15,11 +15,16 @@ import {
 } from '../model/backup.ts';
 import type { BackupSummary } from '../model/fleet.ts';
 import { worse, type Health } from '../model/health.ts';
-import { heldElsewhere, restorability, restorableFacts } from '../backups/restorable.ts';
-import { inconsistencyWords, leftOutWords, shrinksWords, shrinkWords } from '../backups/mark-words.ts';
-import { isInherent, DATABASE_NAMES, databaseKindOf } from '../backups/marks.ts';
-import { openShrinks } from '../backups/shrink.ts';
-import { isExpired, type StoreRetention } from '../backups/retention.ts';
+import { databaseOnlyInOlderBackup, restorability, restorableFacts } from '../backups/restorable.ts';
+import {
+  describeBackupInconsistency,
+  describeBackupOmissions,
+  describeBackupShrinks,
+  describeBackupShrink,
+} from '../backups/mark-words.ts';
+import { isUnavoidableInconsistency, DATABASE_KIND_LABELS, inconsistencyDatabaseKind } from '../backups/marks.ts';
+import { unacceptedBackupShrinks } from '../backups/shrink.ts';
+import { isBackupExpired, type StoreRetention } from '../backups/retention.ts';
 import { roundedAge, type Text, wordingToText } from '../text.ts';
 import { counted, pick, toneOf, viewText, type Columns, type Fact, type Shown, type ViewKey } from './view.ts';
 
@@ -29,7 +34,7 @@ export type BackupsView = ReturnType<typeof backupsView>;
 export function backupsView(state: BackupsState, nowMs: number, proofDays: number, own: readonly BackupSet[]) {
   const sets = newestFirst(own);
   const facts = sets[0] && restorableFacts(sets[0]);
-  const elsewhere = heldElsewhere(sets);
+  const elsewhere = databaseOnlyInOlderBackup(sets);
   return {
     stores: Object.values(state.stores),
     sets: newestFirst(Object.values(state.sets)),
@@ -67,10 +72,12 @@ export function promiseWords(
   ];
   const health = { proven: 'healthy', stale: 'attention', never: 'unknown', failed: 'critical' } as const;
   const marks = [
-    ...openShrinks(newest)
+    ...unacceptedBackupShrinks(newest)
       .slice(0, 1)
-      .map((shrink) => viewText('promise.shrunk', { what: shrinkWords(shrink) })),
-    ...promise.inconsistent.map((reason) => viewText('promise.inconsistent', { why: inconsistencyWords(reason) })),
+      .map((shrink) => viewText('promise.shrunk', { what: describeBackupShrink(shrink) })),
+    ...promise.inconsistent.map((reason) =>
+      viewText('promise.inconsistent', { why: describeBackupInconsistency(reason) }),
+    ),
   ];
   return {
     health: worse(state === 'proven' && remarks.length > 0 ? 'attention' : health[state], healthOfMarks(newest)),
@@ -79,13 +86,13 @@ export function promiseWords(
 }
 
 function healthOfMarks(set: BackupSet): Health {
-  return openShrinks(set).length > 0 ? 'attention' : healthOfConsistency(set);
+  return unacceptedBackupShrinks(set).length > 0 ? 'attention' : healthOfConsistency(set);
 }
 
 /** Where no backup of these servers could be better, the set is neither called healthy nor made an alarm. */
 function healthOfConsistency({ inconsistent = [] }: BackupSet): Health {
   if (inconsistent.length === 0) return 'healthy';
-  return inconsistent.every(isInherent) ? 'unknown' : 'attention';
+  return inconsistent.every(isUnavoidableInconsistency) ? 'unknown' : 'attention';
 }
 
 export interface MarkSection {
@@ -98,7 +105,7 @@ export interface MarkSection {
 /** What the details of a set say about its marks. Sections without a line are left out. */
 export function markSections(set: BackupSet): readonly MarkSection[] {
   const { shrinks = [], inconsistent = [], accepted } = set;
-  const isOpen = openShrinks(set).length > 0;
+  const isOpen = unacceptedBackupShrinks(set).length > 0;
   const acceptance = accepted
     ? [viewText('mark.accepted', { by: accepted.by, at: accepted.atMs })]
     : shrinks.slice(0, 1).map(() => viewText('mark.acceptedLater'));
@@ -106,14 +113,17 @@ export function markSections(set: BackupSet): readonly MarkSection[] {
     {
       title: 'mark.shrunk.title',
       health: isOpen ? 'attention' : 'unknown',
-      lines: [...shrinksWords(isOpen ? openShrinks(set) : shrinks).map(wordingToText), ...(isOpen ? [] : acceptance)],
+      lines: [
+        ...describeBackupShrinks(isOpen ? unacceptedBackupShrinks(set) : shrinks).map(wordingToText),
+        ...(isOpen ? [] : acceptance),
+      ],
     },
     {
       title: 'mark.inconsistent.title',
       health: healthOfConsistency(set),
-      lines: inconsistent.map(inconsistencyWords).map(wordingToText),
+      lines: inconsistent.map(describeBackupInconsistency).map(wordingToText),
     },
-    { title: 'mark.leftOut.title', health: 'unknown', lines: leftOutWords(set).map(wordingToText) },
+    { title: 'mark.leftOut.title', health: 'unknown', lines: describeBackupOmissions(set).map(wordingToText) },
   ];
   return sections.filter(({ lines }) => lines.length > 0);
 }
@@ -121,7 +131,10 @@ export function markSections(set: BackupSet): readonly MarkSection[] {
 /** For the board, which has a problem only where another backup could be better. */
 export function boardNotices(summary: BackupSummary | null): readonly Text[] {
   return (summary?.inconsistent ?? []).map((reason) =>
-    viewText('backup.inconsistent', { kind: DATABASE_NAMES[databaseKindOf(reason)], why: inconsistencyWords(reason) }),
+    viewText('backup.inconsistent', {
+      kind: DATABASE_KIND_LABELS[inconsistencyDatabaseKind(reason)],
+      why: describeBackupInconsistency(reason),
+    }),
   );
 }
 
@@ -150,7 +163,7 @@ export function standingOf(set: BackupSet): { readonly health: Health; readonly 
 
 /** The marks of a set in a word or two each, for lists. */
 export function markWords(set: BackupSet): readonly Text[] {
-  const [shrink] = openShrinks(set);
+  const [shrink] = unacceptedBackupShrinks(set);
   const isEmpty = (set.mongo?.documents ?? 0) + (set.redis?.keys ?? 0) === 0;
   return [
     ...(shrink ? [viewText(isEmpty ? 'mark.empty' : 'mark.shrunk')] : []),
@@ -168,7 +181,7 @@ export function countTrust(sets: readonly BackupSet[]) {
 /** The RPO of each database that has continuous backup on. */
 export function rpoFacts(summary: BackupSummary | null): readonly Fact[] {
   return (summary?.continuous ?? []).map(({ side, rpoMs, isUnrestorable }) => ({
-    title: viewText('backup.rpo', { database: databaseName(side) }),
+    title: viewText('backup.rpo', { database: databaseKindLabel(side) }),
     value: rpoMs === null ? null : Math.ceil(rpoMs / 1000) * 1000,
     as: 'ms',
     missing: viewText('backup.rpo.none'),
@@ -187,8 +200,8 @@ export function rtoView({ state, objectiveMs, estimateMs, leastMs }: RtoStatus) 
   } as const;
   const words = viewText(`backup.rto.${state === 'unknown' && objectiveMs !== null ? 'unchecked' : state}`, {
     objectiveMs: objectiveMs ?? 0,
-    estimateMs: roundedEstimate(estimateMs ?? 0),
-    leastMs: roundedEstimate(leastMs ?? 0),
+    estimateMs: roundUpEstimateMs(estimateMs ?? 0),
+    leastMs: roundUpEstimateMs(leastMs ?? 0),
   });
   return { health: health[state], words };
 }
@@ -232,7 +245,7 @@ export type SetRow = ReturnType<typeof setRows>[number];
 
 /** `retention`: of the stores that have a rule. */
 export function setRows(sets: readonly BackupSet[], retention: readonly StoreRetention[], nowMs: number) {
-  const leaving = new Set(retention.flatMap(({ fates }) => fates.filter(isExpired).map(({ set }) => set.id)));
+  const leaving = new Set(retention.flatMap(({ fates }) => fates.filter(isBackupExpired).map(({ set }) => set.id)));
   return sets.map((set) => ({
     ...set,
     trust: trustOf(set),

@@ -1,8 +1,8 @@
 // Which moments of MongoDB can be restored: spans and gaps along one line of time, and the answer for one moment.
 
-import { answerFor, pointsFor } from '../backups/coverage.ts';
+import { findMongoRestorePoint, mongoRestorePointsAt } from '../backups/coverage.ts';
 import type { Coverage, Gap, RestorePoint } from '../model/coverage.ts';
-import { msOfMoment, type Moment } from '../backups/moment.ts';
+import { clusterTimeToMs, type ClusterTime } from '../backups/moment.ts';
 import type { Text } from '../text.ts';
 import { viewText } from './view.ts';
 
@@ -21,7 +21,7 @@ const THINNEST = 0.004;
 
 /** From the first moment that can be restored until now. Empty where there is none. */
 export function barParts({ spans, gaps, outrun, diverged }: Coverage, nowMs: number): readonly BarPart[] {
-  const times = spans.flatMap(({ from, to }) => [msOfMoment(from), msOfMoment(to)]);
+  const times = spans.flatMap(({ from, to }) => [clusterTimeToMs(from), clusterTimeToMs(to)]);
   if (times.length === 0) return [];
   const [first, last] = [Math.min(...times), Math.max(...times)];
   const end = Math.max(last, nowMs);
@@ -31,8 +31,8 @@ export function barParts({ spans, gaps, outrun, diverged }: Coverage, nowMs: num
     return { kind, fromMs, toMs, start: Math.min((fromMs - first) / whole, 1 - length), length };
   };
   const parts = [
-    ...gaps.map(({ from, to, reason }) => place(reason, msOfMoment(from), msOfMoment(to))),
-    ...spans.map(({ from, to }) => place('span', msOfMoment(from), msOfMoment(to))),
+    ...gaps.map(({ from, to, reason }) => place(reason, clusterTimeToMs(from), clusterTimeToMs(to))),
+    ...spans.map(({ from, to }) => place('span', clusterTimeToMs(from), clusterTimeToMs(to))),
     ...(end > last ? [place(diverged ? 'diverged' : outrun ? 'outrun' : 'since', last, end)] : []),
   ];
   return parts.sort((a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs);
@@ -53,13 +53,18 @@ export interface Answer {
   readonly isLater: boolean;
 }
 
-export function answerWords(coverage: Coverage, moment: Moment): Answer {
-  const answer = answerFor(coverage, moment);
+export function answerWords(coverage: Coverage, moment: ClusterTime): Answer {
+  const answer = findMongoRestorePoint(coverage, moment);
   if (!answer.possible) {
     if (answer.branches)
-      return { words: viewText('coverage.branches'), point: null, near: pointsFor(coverage, moment), isLater: false };
+      return {
+        words: viewText('coverage.branches'),
+        point: null,
+        near: mongoRestorePointsAt(coverage, moment),
+        isLater: false,
+      };
     const near = [answer.before, answer.after].flatMap((each) => {
-      return each === null ? [] : pointsFor(coverage, each);
+      return each === null ? [] : mongoRestorePointsAt(coverage, each);
     });
     const isAfterAll = answer.before !== null && answer.after === null;
     if (isAfterAll && coverage.outrun)
@@ -73,8 +78,8 @@ export function answerWords(coverage: Coverage, moment: Moment): Answer {
   }
   const { set, slices } = answer.point;
   const sum = (figure: 'entries' | 'sizeBytes'): number => slices.reduce((total, slice) => total + slice[figure], 0);
-  const at = msOfMoment(set.moment);
-  const behind = Math.max(0, msOfMoment(moment) - at);
+  const at = clusterTimeToMs(set.moment);
+  const behind = Math.max(0, clusterTimeToMs(moment) - at);
   const values = { set: at, behind, entries: sum('entries'), size: sum('sizeBytes') };
   const words = viewText(slices.length === 0 ? 'coverage.yesSet' : 'coverage.yes', values);
   return { words, point: answer.point, near: [], isLater: false };

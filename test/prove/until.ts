@@ -8,7 +8,7 @@ import type { MongoClient } from 'mongodb';
 import { isBackupId } from '../../main/backup/set/set-folder.ts';
 import type { MongoSetHandle } from '../../main/lab/servers/mongo-set.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
-import { compareMoments, type Moment } from '../../shared/backups/moment.ts';
+import { compareClusterTimes, type ClusterTime } from '../../shared/backups/moment.ts';
 import { runRunbook, startConsole, type TestConsole } from '../fixtures/console.ts';
 import { serversIn } from '../fixtures/servers.ts';
 import { waitFor } from '../fixtures/wait-for.ts';
@@ -107,12 +107,17 @@ async function wroteMore(bank: Bank): Promise<void> {
 }
 
 /** That of a write, or of a second between two. */
-async function randomMoment(client: MongoClient, random: () => number, from: Moment, to: Moment): Promise<Moment> {
+async function randomMoment(
+  client: MongoClient,
+  random: () => number,
+  from: ClusterTime,
+  to: ClusterTime,
+): Promise<ClusterTime> {
   const oplog = client.db('local').collection('oplog.rs');
   const within = { ts: { $gte: toBsonTimestamp(from), $lte: toBsonTimestamp(to) } };
   const entries = await oplog.find(within).project({ ts: 1 }).toArray();
   const { ts } = entries[Math.floor(random() * entries.length)]!;
-  const second: Moment = `${ts.getHighBitsUnsigned()}.0`;
-  const isSecond = random() < 0.3 && compareMoments(second, from) >= 0;
+  const second: ClusterTime = `${ts.getHighBitsUnsigned()}.0`;
+  const isSecond = random() < 0.3 && compareClusterTimes(second, from) >= 0;
   return isSecond ? second : `${ts.getHighBitsUnsigned()}.${ts.getLowBitsUnsigned()}`;
 }

@@ -1,7 +1,7 @@
 // The activity of a slice as manifests and clear headers hold it. Parsing also puts the fields in the order that a seal covers.
 
 import { z } from 'zod';
-import { isMoment } from '../../../shared/backups/moment.ts';
+import { isClusterTime } from '../../../shared/backups/moment.ts';
 import { MARK_KINDS, MOST_COUNTS, MOST_MARKS, type Activity } from '../../../shared/timeline/activity.ts';
 
 const Count = z.number().int().nonnegative();
@@ -16,7 +16,7 @@ export const WriteActivitySchema: z.ZodType<Activity> = z.strictObject({
         atMs: Count,
         toMs: Count,
         count: Count,
-        before: z.string().refine(isMoment, 'seconds.increment').optional(),
+        before: z.string().refine(isClusterTime, 'seconds.increment').optional(),
       }),
     )
     .max(MOST_MARKS),

@@ -2,7 +2,7 @@
 // key about once, and end. It sees only hashes, and is called for every write.
 
 import { SAME_EVENT_MS, type ActivityMark } from '../../../shared/timeline/activity.ts';
-import type { Moment } from '../../../shared/backups/moment.ts';
+import type { ClusterTime } from '../../../shared/backups/moment.ts';
 
 /** The smallest bulk change. Single writes of MongoDB need more, because applications send many of those. */
 export const MIN_BULK_CHANGE_WRITES = 200;
@@ -26,7 +26,7 @@ interface Writes {
   atMs: number;
   toMs: number;
   count: number;
-  before: Moment | undefined;
+  before: ClusterTime | undefined;
 }
 
 interface Shape {
@@ -58,7 +58,7 @@ export class BulkChangeDetector {
     id: number,
     atMs: number,
     count: number,
-    before?: Moment,
+    before?: ClusterTime,
     value = id,
   ): void {
     const shape = this.#shapes.get(key) ?? this.#add(key, origin, atMs);

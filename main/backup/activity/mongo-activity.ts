@@ -1,6 +1,6 @@
 // Tells the recorder what an entry of the oplog is. What the server and Marsad do for themselves is left out.
 
-import type { Moment } from '../../../shared/backups/moment.ts';
+import type { ClusterTime } from '../../../shared/backups/moment.ts';
 import type { MarkKind } from '../../../shared/timeline/activity.ts';
 import { SYSTEM_DATABASES } from '../../mongo/mongo-access.ts';
 import { restoreIdOfDatabase, parseRestoreCollectionName } from '../../mongo/own-names.ts';
@@ -65,7 +65,7 @@ export class MongoWriteActivityRecorder extends WriteActivityRecorder {
     return swaps;
   }
 
-  #operation(fields: RawBsonFields, atMs: number, before: Moment): void {
+  #operation(fields: RawBsonFields, atMs: number, before: ClusterTime): void {
     const [op, namespace] = [bsonStringField(fields, 'op'), bsonStringField(fields, 'ns')];
     if (op === 'c') return this.#command(namespace, parseBsonFields(bsonDocumentField(fields, 'o')!), atMs, before);
     if (op === 'n' || !isUserNamespace(namespace)) return;
@@ -76,7 +76,7 @@ export class MongoWriteActivityRecorder extends WriteActivityRecorder {
     this.#onDestroyed?.('deletes', seriesName(namespace), atMs);
   }
 
-  #update(namespace: string, fields: RawBsonFields, atMs: number, before: Moment): void {
+  #update(namespace: string, fields: RawBsonFields, atMs: number, before: ClusterTime): void {
     const [o, id] = [bsonDocumentField(fields, 'o'), bsonDocumentField(fields, 'o2')];
     if (!o || !id) return;
     const shape = mongoWriteShape(namespace, this.#hasSession, updatedFieldPaths(o));
@@ -91,7 +91,7 @@ export class MongoWriteActivityRecorder extends WriteActivityRecorder {
     );
   }
 
-  #command(namespace: string, command: RawBsonFields, atMs: number, before: Moment): void {
+  #command(namespace: string, command: RawBsonFields, atMs: number, before: ClusterTime): void {
     for (const inner of bsonDocumentArrayField(command, 'applyOps'))
       this.#operation(parseBsonFields(inner), atMs, before);
     const prefix = namespace.slice(0, -'$cmd'.length);

@@ -1,6 +1,6 @@
 // Counts writes by the second and notes what destroys data. It is called for every write, so a write allocates nothing.
 
-import type { Moment } from '../../../shared/backups/moment.ts';
+import type { ClusterTime } from '../../../shared/backups/moment.ts';
 import {
   mergeActivity,
   SAME_EVENT_MS,
@@ -16,7 +16,7 @@ export const DELETE_BURST_THRESHOLD = 1000;
 const BURST_MS = 1000;
 const PAUSE_MS = 250;
 
-const NEVER: { readonly atMs: number; readonly before: Moment | undefined } = { atMs: 0, before: undefined };
+const NEVER: { readonly atMs: number; readonly before: ClusterTime | undefined } = { atMs: 0, before: undefined };
 
 /** Keep one for as long as a stream is read: a burst may begin in one slice and reach its size in the next. */
 export class WriteActivityRecorder {
@@ -39,7 +39,7 @@ export class WriteActivityRecorder {
   }
 
   /** Deletes that a client asked for. Count them, too. */
-  deleted(atMs: number, count: number, before?: Moment): void {
+  deleted(atMs: number, count: number, before?: ClusterTime): void {
     if (atMs - this.#burst.atMs >= BURST_MS) {
       this.#reportBurst();
       const last = this.#burst;
@@ -53,7 +53,7 @@ export class WriteActivityRecorder {
     this.#burst.toMs = atMs;
   }
 
-  mark(kind: MarkKind, exactMs: number, before?: Moment): void {
+  mark(kind: MarkKind, exactMs: number, before?: ClusterTime): void {
     const atMs = Math.floor(exactMs);
     const last = this.#marks.at(-1);
     if (last?.kind === kind && atMs - last.toMs <= SAME_EVENT_MS)

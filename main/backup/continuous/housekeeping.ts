@@ -2,7 +2,12 @@
 // Every step only adds a whole slice or removes a spare one, so it may be cut off anywhere. Headers only say which slices may be
 // spare: one is removed after the merged slice was read, and found to hold the same bytes.
 
-import { runsToMerge, settled, SETTLED_MS, type MergeableSlice } from '../../../shared/backups/merging.ts';
+import {
+  sliceGroupsToMerge,
+  slicesPastMergeDelay,
+  SLICE_MERGE_DELAY_MS,
+  type MergeableSlice,
+} from '../../../shared/backups/merging.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
@@ -36,7 +41,7 @@ export async function runSliceHousekeeping(work: SliceHousekeepingOptions): Prom
   };
   const target = { ...work, catalogue: kind.catalogueIn(backups) };
   const { sets, slices } = await readStore(work, storeId);
-  for (const run of kind.chainsOf(sets, slices).flatMap((chain) => runsToMerge(chain, clock.now()))) {
+  for (const run of kind.chainsOf(sets, slices).flatMap((chain) => sliceGroupsToMerge(chain, clock.now()))) {
     const ids = run.map(({ id }) => id);
     await attempt(() => unlessRemoved(work, ids, () => kind.merge(target, ids)));
   }
@@ -135,12 +140,12 @@ async function copyInto(work: SliceHousekeepingOptions, storeId: string): Promis
   }
   const held = new Set(to.slices.map(({ id }) => id));
   const starts = kind.chainsOf(to.sets, to.slices).map((chain) => chain[0]!.toMs);
-  const fromMs = Math.min(base.startedMs - SETTLED_MS, ...starts);
+  const fromMs = Math.min(base.startedMs - SLICE_MERGE_DELAY_MS, ...starts);
   const isDue = ({ id, toMs }: MergeableSlice): boolean => !held.has(id) && toMs >= fromMs;
   const catalogue = kind.catalogueIn(backups);
   const [source, target] = [await catalogue.find(work.storeId), await catalogue.find(storeId)];
   for (const chain of kind.chainsOf(from.sets, from.slices))
-    for (const { id } of settled(chain, clock.now()).filter(isDue))
+    for (const { id } of slicesPastMergeDelay(chain, clock.now()).filter(isDue))
       await unlessRemoved(work, [id], async () => target.put(id, await source.files(id, signal), { signal }, null));
 }
 

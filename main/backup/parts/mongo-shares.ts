@@ -2,7 +2,7 @@
 // run itself copies what they leave: small and capped collections, and ranges that were refused. It also saves the oplog meanwhile.
 
 import { z } from 'zod';
-import { compareMoments } from '../../../shared/backups/moment.ts';
+import { compareClusterTimes } from '../../../shared/backups/moment.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { isUnauthorized } from '../../mongo/errors.ts';
 import { batchSizeOf } from '../mongo/bson/raw-batches.ts';
@@ -86,7 +86,7 @@ export function distributeMongoDump(
         bounds,
         segments: (delivered.get(key) ?? []).map(({ key: _key, ...segment }) => segment),
       });
-    return { collections, upTo: [start, ...receipts.map(({ upTo }) => upTo)].sort(compareMoments).at(-1)! };
+    return { collections, upTo: [start, ...receipts.map(({ upTo }) => upTo)].sort(compareClusterTimes).at(-1)! };
   };
 }
 

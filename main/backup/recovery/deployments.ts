@@ -1,7 +1,7 @@
 // Lists what the stores hold of each connection, for whoever has the stores and nothing else.
 
 import { DATABASE_KINDS, type DatabaseKind } from '../../../shared/backups/marks.ts';
-import { later } from '../../../shared/backups/moment.ts';
+import { maxClusterTime } from '../../../shared/backups/moment.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { Coverage } from '../../../shared/model/coverage.ts';
 import type { RedisCoverage } from '../../../shared/model/redis-coverage.ts';
@@ -42,7 +42,7 @@ function lastState(
   const [lastMongo, lastRedis] = DATABASE_KINDS.map((side) =>
     sets.find((set) => set[side] !== null && target.includes(side)),
   );
-  const until = mongo.spans.length === 0 ? undefined : mongo.spans.map(({ to }) => to).reduce(later);
+  const until = mongo.spans.length === 0 ? undefined : mongo.spans.map(({ to }) => to).reduce(maxClusterTime);
   const savedMs = redis.spans.at(-1)?.toMs ?? 0;
   const redisUntil = lastRedis && savedMs >= lastRedis.startedMs ? new Date(savedMs).toISOString() : undefined;
   if (lastMongo === undefined)

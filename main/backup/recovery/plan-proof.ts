@@ -1,8 +1,8 @@
 // Two full backups and the slices between them check one another: a replay from the first to the exact position of the second must give
 // the second. This finds the first, and what leads from it.
 
-import { coverageOf, pointsFor } from '../../../shared/backups/coverage.ts';
-import { compareMoments, msOfMoment } from '../../../shared/backups/moment.ts';
+import { computeOplogCoverage, mongoRestorePointsAt } from '../../../shared/backups/coverage.ts';
+import { compareClusterTimes, clusterTimeToMs } from '../../../shared/backups/moment.ts';
 import type { ReplayVerdict } from '../../../shared/model/backup.ts';
 import type { RestorePoint } from '../../../shared/model/coverage.ts';
 import type { RedisReach, ShardReplay, StreamPosition } from '../../../shared/model/redis-coverage.ts';
@@ -21,11 +21,11 @@ export async function planMongoReplayCheck(
   const bases = pitrBaseBackups(await backups.list(), source);
   const set = bases.find(({ id }) => id === setId);
   if (set === undefined) return null;
-  const earlier = bases.filter(({ moment }) => compareMoments(moment, set.moment) < 0);
-  const coverage = coverageOf(earlier, await readOplogSlices(backups.oplog, source));
-  const [point] = pointsFor(coverage, set.moment, { branch: set.lineage?.branch });
+  const earlier = bases.filter(({ moment }) => compareClusterTimes(moment, set.moment) < 0);
+  const coverage = computeOplogCoverage(earlier, await readOplogSlices(backups.oplog, source));
+  const [point] = mongoRestorePointsAt(coverage, set.moment, { branch: set.lineage?.branch });
   return point
-    ? { from: point.set.id, fromMs: msOfMoment(point.set.moment), toMs: msOfMoment(set.moment), point }
+    ? { from: point.set.id, fromMs: clusterTimeToMs(point.set.moment), toMs: clusterTimeToMs(set.moment), point }
     : null;
 }
 

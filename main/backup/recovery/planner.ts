@@ -2,9 +2,18 @@
 // and `backups coverage` ask here. It reads only headers in the stores; the rules are the pure ones of shared/backups, which the
 // timeline, the RPO and retention apply to the same headers.
 
-import { answerFor, type CoverageNarrowing } from '../../../shared/backups/coverage.ts';
-import { exactTimeText, momentText, msOfMoment, type Moment } from '../../../shared/backups/moment.ts';
-import { redisAnswerFor, redisBasesOf, redisCoverageOf } from '../../../shared/backups/redis-coverage.ts';
+import { findMongoRestorePoint, type RestorePointFilter } from '../../../shared/backups/coverage.ts';
+import {
+  formatExactUtcTime,
+  formatClusterTimeUtc,
+  clusterTimeToMs,
+  type ClusterTime,
+} from '../../../shared/backups/moment.ts';
+import {
+  findRedisRestorePoint,
+  redisBaseBackups,
+  computeRedisPitrCoverage,
+} from '../../../shared/backups/redis-coverage.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Coverage, RestorePoint } from '../../../shared/model/coverage.ts';
 import type { RedisAnswer, RedisPoint } from '../../../shared/model/redis-coverage.ts';
@@ -19,14 +28,14 @@ import {
   readRedisSlices,
   readShardStream,
 } from '../redis/stream/read-stream.ts';
-import { DATABASE_NAMES, type DatabaseKind } from '../../../shared/backups/marks.ts';
+import { DATABASE_KIND_LABELS, type DatabaseKind } from '../../../shared/backups/marks.ts';
 
 /** The form shows the error where the time is typed. */
 const OF_TIME = { details: { field: 'until' } } as const;
 const OF_BRANCH = { details: { field: 'branch' } } as const;
 
-export interface MongoPitrTarget extends CoverageNarrowing {
-  readonly moment: Moment;
+export interface MongoPitrTarget extends RestorePointFilter {
+  readonly moment: ClusterTime;
   /** Adds what the servers know. It is asked only to explain a refusal. */
   readonly explain?: (coverage: Coverage) => Promise<Coverage>;
 }
@@ -40,14 +49,16 @@ export async function planMongoPitr(
   const { moment, set, branch, explain } = time;
   const coverage = await readMongoPitrCoverage(backups, source);
   requireBranch(branch, coverage.spans);
-  const answer = answerFor(coverage, moment, time);
+  const answer = findMongoRestorePoint(coverage, moment, time);
   if (answer.possible) return answer.point;
 
-  const about = { moment: momentText(moment), id: set };
+  const about = { moment: formatClusterTimeUtc(moment), id: set };
   if (answer.branches) throw twoBranches('mongo', about.moment, answer.branches);
-  const near = [answer.before, answer.after].flatMap((each) => (each ? [`${momentText(each)} (${each})`] : []));
+  const near = [answer.before, answer.after].flatMap((each) =>
+    each ? [`${formatClusterTimeUtc(each)} (${each})`] : [],
+  );
   if (set === undefined) throw await notCovered(backups, source, 'mongo', about.moment, near);
-  const other = answerFor(coverage, moment, { branch });
+  const other = findMongoRestorePoint(coverage, moment, { branch });
   if (other.possible)
     throw appError('bad_request', 'backup.moment-of-other-set', { ...about, other: other.point.set.id }, OF_TIME);
   if (near.length === 0) throw appError('bad_request', 'backup.moment-none-near', about, OF_TIME);
@@ -68,7 +79,7 @@ function requireBranch(branch: string | undefined, saved: readonly { readonly br
 }
 
 function twoBranches(side: DatabaseKind, moment: string, branches: readonly string[]): AppError {
-  const values = { database: DATABASE_NAMES[side], moment, branches: branches.join(', ') };
+  const values = { database: DATABASE_KIND_LABELS[side], moment, branches: branches.join(', ') };
   return appError('bad_request', 'backup.moment-of-two-branches', values, OF_BRANCH);
 }
 
@@ -89,9 +100,9 @@ export async function lookUpRedisRestorePoint(
   if (stop === 'flushdb' && !next.some(({ kind }) => kind === 'flushdb'))
     throw appError('bad_request', 'backup.no-flushdb-there', {}, OF_TIME);
   const isBeforeFlush = stop !== undefined && next.some((mark) => atMs <= mark.atMs);
-  const coverage = redisCoverageOf(redisBasesOf(sets, source), slices);
+  const coverage = computeRedisPitrCoverage(redisBaseBackups(sets, source), slices);
   requireBranch(branch, coverage.reaches);
-  return redisAnswerFor(coverage, atMs, { isBeforeFlush, branch });
+  return findRedisRestorePoint(coverage, atMs, { isBeforeFlush, branch });
 }
 
 export interface RedisPitrPlan {
@@ -110,9 +121,9 @@ export async function planRedisPitr(
   const { atMs, storeId, source = connection } = time;
   const answer = await lookUpRedisRestorePoint(backups, connection, time);
   if (!answer.possible) {
-    if (answer.branches) throw twoBranches('redis', exactTimeText(atMs), answer.branches);
+    if (answer.branches) throw twoBranches('redis', formatExactUtcTime(atMs), answer.branches);
     const near = [answer.beforeMs, answer.afterMs].filter((each) => each !== null);
-    throw await notCovered(backups, source, 'redis', exactTimeText(atMs), near.map(exactTimeText));
+    throw await notCovered(backups, source, 'redis', formatExactUtcTime(atMs), near.map(formatExactUtcTime));
   }
   const { setId, shards, exactMs } = answer.point;
   return { histories: await openShardHistories(backups, setId, shards, { storeId, signal }), exactMs };
@@ -146,7 +157,7 @@ async function notCovered(
   moment: string,
   near: readonly string[],
 ): Promise<AppError> {
-  const values = { database: DATABASE_NAMES[side], moment, near: near.join(', ') };
+  const values = { database: DATABASE_KIND_LABELS[side], moment, near: near.join(', ') };
   if (near.length > 0) return appError('bad_request', 'backup.time-not-covered', values, OF_TIME);
   const others = new Set((await backups.list()).flatMap((set) => (set[side] === null ? [] : [set.profileId])));
   others.delete(source);
@@ -172,7 +183,7 @@ export async function readRestorableTimeRanges(
 ): Promise<RestorableTimeRanges> {
   const ofMongo = (wanted.mongo ? (await readMongoPitrCoverage(backups, source)).spans : [])
     .filter(({ slices }) => slices.length > 0)
-    .map(({ from, to }) => [msOfMoment(from) / 1000 + 1, msOfMoment(to) / 1000] as const);
+    .map(({ from, to }) => [clusterTimeToMs(from) / 1000 + 1, clusterTimeToMs(to) / 1000] as const);
   const ofRedis = (wanted.redis ? (await readRedisPitrCoverage(backups, source)).spans : []).map(
     ({ fromMs, toMs }) => [Math.ceil(fromMs / 1000), Math.floor(toMs / 1000)] as const,
   );

@@ -2,7 +2,7 @@
 // They name no data, and no restore needs them.
 
 import { z } from 'zod';
-import { withTiming, type RestoreTiming } from '../../../shared/backups/rto/restore-time.ts';
+import { withRestoreTiming, type RestoreTiming } from '../../../shared/backups/rto/restore-time.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { appError } from '../../kit/app-error.ts';
 import { withTimeout } from '../../kit/within-time.ts';
@@ -72,7 +72,7 @@ export async function addRestoreTiming(
   profileId: string,
   timing: RestoreTiming,
 ): Promise<void> {
-  const timings = withTiming(await readRestoreTimings(backups, profileId), timing);
+  const timings = withRestoreTiming(await readRestoreTimings(backups, profileId), timing);
   // Writing would create the folder of a store whose disk is not mounted.
   if (timings.length === 1 && (await (await backups.find()).objects.folders()).length === 0) return;
   await write(backups, nameOf('timings', profileId), { timings });

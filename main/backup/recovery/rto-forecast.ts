@@ -1,20 +1,20 @@
 // Works out what a restore to the newest second would have to do, and how long that would take. It reads only headers, and needs no key.
 
-import { pointsFor } from '../../../shared/backups/coverage.ts';
+import { mongoRestorePointsAt } from '../../../shared/backups/coverage.ts';
 import type { DatabaseKind } from '../../../shared/backups/marks.ts';
-import { msOfMoment } from '../../../shared/backups/moment.ts';
+import { clusterTimeToMs } from '../../../shared/backups/moment.ts';
 import {
-  estimateMs,
-  mongoWork,
-  redisWork,
-  verifyWork,
+  estimateRestoreMs,
+  mongoRestoreWorkload,
+  redisRestoreWorkload,
+  backupVerifyWorkload,
   writesBetween,
   type ReplaySize,
   type RestoreTiming,
-  type RestoreWork,
+  type RestoreWorkload,
 } from '../../../shared/backups/rto/restore-time.ts';
-import { databaseKindsOf } from '../../../shared/backups/rpo.ts';
-import type { RtoForecast, SideForecast } from '../../../shared/backups/rto/rto.ts';
+import { profileDatabaseKinds } from '../../../shared/backups/rpo.ts';
+import type { RtoForecast, DatabaseRtoForecast } from '../../../shared/backups/rto/rto.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { Slice } from '../../../shared/model/coverage.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
@@ -42,10 +42,11 @@ export async function readPitrHistory(
   if (side === 'mongo') {
     const coverage = await readMongoPitrCoverage(backups, profileId);
     const span = coverage.spans.at(-1);
-    const [point] = span ? pointsFor(coverage, span.to, { branch: span.branch }) : [];
+    const [point] = span ? mongoRestorePointsAt(coverage, span.to, { branch: span.branch }) : [];
     return {
       activities: [...new Set(coverage.spans.flatMap(({ slices }) => slices))].map(activityOf),
-      newest: point && span!.slices.length > 0 ? { setId: point.set.id, toMs: msOfMoment(point.moment) } : undefined,
+      newest:
+        point && span!.slices.length > 0 ? { setId: point.set.id, toMs: clusterTimeToMs(point.moment) } : undefined,
     };
   }
   const { reaches } = await readRedisPitrCoverage(backups, profileId);
@@ -61,8 +62,8 @@ export async function readPitrHistory(
 
 /** Older slices tell only their number of entries. */
 function activityOf({ activity, after, upTo, entries }: Slice): Activity {
-  const fromMs = msOfMoment(after);
-  return activity ?? { stepMs: msOfMoment(upTo) + 1000 - fromMs, counts: [[fromMs, entries, 0]], marks: [] };
+  const fromMs = clusterTimeToMs(after);
+  return activity ?? { stepMs: clusterTimeToMs(upTo) + 1000 - fromMs, counts: [[fromMs, entries, 0]], marks: [] };
 }
 
 export function replaySizeBetween({ activities }: History, fromMs: number, toMs: number): ReplaySize {
@@ -77,7 +78,7 @@ export async function readRtoForecast(backups: BackupCatalogue, profile: Profile
   ]);
   if (timings.length === 0) return { objectiveMs, sides: null };
   const sets = (await backups.list()).filter((set) => set.profileId === profile.id && set.verified?.ok !== false);
-  const saved = databaseKindsOf(profile).filter((side) => sets.some((set) => set[side] !== null));
+  const saved = profileDatabaseKinds(profile).filter((side) => sets.some((set) => set[side] !== null));
   const sides = await Promise.all(
     saved.map(async (side) => forecastOf(side, sets, await readPitrHistory(backups, profile.id, side), timings)),
   );
@@ -89,14 +90,14 @@ function forecastOf(
   sets: readonly BackupSet[],
   history: History,
   timings: readonly RestoreTiming[],
-): SideForecast | null {
+): DatabaseRtoForecast | null {
   const last = sets.find((set) => set[side] !== null)!;
   // Where saving stopped long before the last backup, that backup is the newest second.
   const newest = history.newest && history.newest.toMs > last.startedMs - RECENT_MS ? history.newest : undefined;
   const set = sets.find(({ id }) => id === newest?.setId) ?? last;
   if (set.sizes === undefined) return null;
   const since = (fromMs: number): number | null =>
-    estimateMs(timings, workOf(set, side, newest ? replaySizeBetween(history, fromMs, Infinity) : null));
+    estimateRestoreMs(timings, workOf(set, side, newest ? replaySizeBetween(history, fromMs, Infinity) : null));
   const [baseMs, wholeMs] = [since(Infinity), since(set.startedMs)];
   if (baseMs === null || wholeMs === null) return null;
   const recentMs = since((newest?.toMs ?? 0) - RECENT_MS) ?? wholeMs;
@@ -111,8 +112,9 @@ function forecastOf(
   };
 }
 
-function workOf({ mongo, redis, sizes }: BackupSet, side: DatabaseKind, replay: ReplaySize | null): RestoreWork {
+function workOf({ mongo, redis, sizes }: BackupSet, side: DatabaseKind, replay: ReplaySize | null): RestoreWorkload {
   const bytes = sizes!.bytes[side];
-  if (side === 'mongo') return { ...verifyWork(bytes), ...mongoWork({ ...mongo!, bytes }, replay) };
-  return { ...(replay === null && verifyWork(bytes)), ...redisWork({ ...redis!, bytes }, replay) };
+  if (side === 'mongo')
+    return { ...backupVerifyWorkload(bytes), ...mongoRestoreWorkload({ ...mongo!, bytes }, replay) };
+  return { ...(replay === null && backupVerifyWorkload(bytes)), ...redisRestoreWorkload({ ...redis!, bytes }, replay) };
 }

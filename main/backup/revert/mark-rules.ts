@@ -3,7 +3,12 @@
 
 import { joinMarks, SAME_EVENT_MS, type Activity } from '../../../shared/timeline/activity.ts';
 import { readRedisSlices } from '../redis/stream/read-stream.ts';
-import { compareMoments, momentOfMs, msOfMoment, type Moment } from '../../../shared/backups/moment.ts';
+import {
+  compareClusterTimes,
+  msToClusterTime,
+  clusterTimeToMs,
+  type ClusterTime,
+} from '../../../shared/backups/moment.ts';
 import type { TimelineMark } from '../../../shared/model/timeline.ts';
 import { isBurst, markId, type MarkName } from '../../../shared/timeline/marks.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -110,12 +115,12 @@ export async function mongoRevertRuleForMark(
   const after = mark.before!;
   // A cluster time may be ahead of the clock, so both are counted from the mark's beginning.
   const [from, upTo] = [-USUAL_MS, mark.toMs - mark.atMs + TAIL_MS + 2000].map((ms) =>
-    momentOfMs(msOfMoment(after) + ms),
-  ) as [Moment, Moment];
+    msToClusterTime(clusterTimeToMs(after) + ms),
+  ) as [ClusterTime, ClusterTime];
   if (!isBurst(mark)) return { rule: { ...windowOf(mark), after, upTo }, names: {} };
   const near = saved
-    .filter((slice) => compareMoments(slice.upTo, from) >= 0 && compareMoments(slice.after, upTo) < 0)
-    .sort((a, b) => compareMoments(a.after, b.after));
+    .filter((slice) => compareClusterTimes(slice.upTo, from) >= 0 && compareClusterTimes(slice.after, upTo) < 0)
+    .sort((a, b) => compareClusterTimes(a.after, b.after));
   const slices = await Promise.all(near.map((slice) => openOplogSlice({ oplog, profileId, signal }, slice)));
   const [tally, op] = [new ShapeTally(mark), mark.kind === 'updates' ? 'u' : 'd'];
   await new OplogReader({ slices, client: null, signal }, from).read((operation) => {

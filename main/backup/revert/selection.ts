@@ -4,7 +4,7 @@ import type { Document } from 'mongodb';
 import type { WriteKind } from '../../../shared/model/revert.ts';
 import type { RawBsonField } from '../mongo/bson/bson.ts';
 import type { FieldPath } from './paths.ts';
-import type { Moment } from '../../../shared/backups/moment.ts';
+import type { ClusterTime } from '../../../shared/backups/moment.ts';
 
 export interface RevertRule {
   /** By the time of the write: `fromMs` is included, and `toMs` is not. */
@@ -16,8 +16,8 @@ export interface RevertRule {
 }
 
 export interface MongoRevertRule extends RevertRule {
-  readonly after: Moment;
-  readonly upTo: Moment;
+  readonly after: ClusterTime;
+  readonly upTo: ClusterTime;
 }
 
 export interface MongoRevertSelection {

@@ -3,7 +3,7 @@
 import type { BackupSet, TimeSpan } from '../../../shared/model/backup.ts';
 import type { SliceHeader } from '../../../shared/model/coverage.ts';
 import type { RedisPositions } from '../../../shared/model/redis-coverage.ts';
-import { msOfMoment } from '../../../shared/backups/moment.ts';
+import { clusterTimeToMs } from '../../../shared/backups/moment.ts';
 import { countSlots } from '../../../shared/slots.ts';
 import { accountCollections } from '../mongo/collections/names.ts';
 import { backupAnnotationsOf, type BackupAnnotations } from '../set-marks.ts';
@@ -65,7 +65,7 @@ export function backupContentsOf(manifest: Manifest): BackupContents {
       replicaSet: mongo.replicaSet,
       databases: mongo.databases,
       ...countsOf(mongo),
-      momentMs: moment === null ? null : msOfMoment(moment),
+      momentMs: moment === null ? null : clusterTimeToMs(moment),
       moment,
       ...(mongo.unconfirmed && { unconfirmed: true }),
       ...(mongo.missing && { missing: mongo.missing.length }),

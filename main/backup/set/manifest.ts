@@ -5,7 +5,7 @@ import { z } from 'zod';
 import packageInfo from '../../../package.json' with { type: 'json' };
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { isMoment } from '../../../shared/backups/moment.ts';
+import { isClusterTime } from '../../../shared/backups/moment.ts';
 import { readRegularFile } from '../../kit/files/plain-file.ts';
 import { WriteActivitySchema } from '../activity/activity-schema.ts';
 import { RedisSliceHeaderSchema } from '../redis/stream/slice-schema.ts';
@@ -26,7 +26,7 @@ export const NonNegativeIntSchema = z.number().int().nonnegative();
 
 const Sha256 = z.string().regex(/^[0-9a-f]{64}$/);
 
-const MomentText = z.string().refine(isMoment, 'seconds.increment');
+const MomentText = z.string().refine(isClusterTime, 'seconds.increment');
 
 export const MANIFEST_FILE = 'manifest.json';
 /** Enough for a set of 10 TB. */

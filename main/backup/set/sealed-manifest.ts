@@ -2,7 +2,7 @@
 // manifest itself is encrypted and authenticated together with the header. Names are only in the encrypted part.
 
 import { z } from 'zod';
-import { INCONSISTENCIES, OMISSIONS } from '../../../shared/backups/marks.ts';
+import { BACKUP_INCONSISTENCIES, BACKUP_OMISSION_KINDS } from '../../../shared/backups/marks.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import { WriteActivitySchema } from '../activity/activity-schema.ts';
 import { WrappedKey } from '../keys/wrapped-key.ts';
@@ -26,8 +26,8 @@ import { appError } from '../../kit/app-error.ts';
 import { BackupLineageSchema, OplogLineageSchema, CollectionSwapsSchema } from '../mongo/oplog/lineage-schema.ts';
 
 const Marks = z.strictObject({
-  inconsistent: z.array(z.enum(INCONSISTENCIES)).optional(),
-  leftOut: z.array(z.strictObject({ kind: z.enum(OMISSIONS), names: z.tuple([]) })),
+  inconsistent: z.array(z.enum(BACKUP_INCONSISTENCIES)).optional(),
+  leftOut: z.array(z.strictObject({ kind: z.enum(BACKUP_OMISSION_KINDS), names: z.tuple([]) })),
   sizes: z.strictObject({
     bytes: z.strictObject({ mongo: NonNegativeIntSchema, redis: NonNegativeIntSchema }),
     databases: z.array(z.strictObject({ name: z.null(), documents: NonNegativeIntSchema, isPartial: z.boolean() })),

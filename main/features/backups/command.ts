@@ -1,13 +1,13 @@
 // `marsad backups`: the sets of every store, newest first, and what an interrupted backup left behind.
 
 import type { Command } from 'commander';
-import { setsOfConnection } from '../../../shared/backups/own-sets.ts';
+import { backupsOfConnection } from '../../../shared/backups/own-sets.ts';
 import type { BackupSet, BackupsState, BackupStoreState } from '../../../shared/model/backup.ts';
 import { wordingToText } from '../../../shared/text.ts';
-import { leftOutWords } from '../../../shared/backups/mark-words.ts';
-import { INCONSISTENCIES, OMISSIONS } from '../../../shared/backups/marks.ts';
-import { holdsOn } from '../../../shared/backups/shrink.ts';
-import { isExpired, retentionOf, type StoreRetention } from '../../../shared/backups/retention.ts';
+import { describeBackupOmissions } from '../../../shared/backups/mark-words.ts';
+import { BACKUP_INCONSISTENCIES, BACKUP_OMISSION_KINDS } from '../../../shared/backups/marks.ts';
+import { findRetentionHolds } from '../../../shared/backups/shrink.ts';
+import { isBackupExpired, evaluateRetention, type StoreRetention } from '../../../shared/backups/retention.ts';
 import {
   backupsView,
   NAMED_SET_COLUMNS,
@@ -90,8 +90,8 @@ export function registerBackups(program: Command): void {
             accounts: '',
           },
           redis: jsonOutputFields('version', 'shards', 'keys', 'slotsCovered'),
-          inconsistent: t('json.inconsistent', { reasons: INCONSISTENCIES.join(', ') }),
-          leftOut: [{ kind: OMISSIONS.join(', '), names: '' }],
+          inconsistent: t('json.inconsistent', { reasons: BACKUP_INCONSISTENCIES.join(', ') }),
+          leftOut: [{ kind: BACKUP_OMISSION_KINDS.join(', '), names: '' }],
           sizes: {
             bytes: jsonOutputFields('mongo', 'redis'),
             databases: [jsonOutputFields('name', 'documents', 'isPartial')],
@@ -131,11 +131,14 @@ export function registerBackups(program: Command): void {
       const { spans } = await session.app.call('backups.coverage', { profileId: profile.id });
       const slices = spans.flatMap((span) => span.slices);
       const nowMs = Date.now();
-      const retention = retentionOf(profile, Object.values(state.sets), slices, nowMs);
+      const retention = evaluateRetention(profile, Object.values(state.sets), slices, nowMs);
       return {
-        ...backupsView(state, nowMs, settings.proofDays, setsOfConnection(state, profile)),
+        ...backupsView(state, nowMs, settings.proofDays, backupsOfConnection(state, profile)),
         pastTime: Object.fromEntries(retention.map((fates) => [fates.store, overIn(fates)])),
-        retentionHolds: holdsOn(Object.values(state.sets), profile.id).map(({ side, set }) => ({ side, set: set.id })),
+        retentionHolds: findRetentionHolds(Object.values(state.sets), profile.id).map(({ side, set }) => ({
+          side,
+          set: set.id,
+        })),
         retention,
         nowMs,
       };
@@ -177,11 +180,11 @@ export function registerBackups(program: Command): void {
 }
 
 function leftOutLines(newest: BackupSet, draw: TerminalRenderer): readonly string[] {
-  return draw.section('mark.leftOut.newest', leftOutWords(newest).map(wordingToText).map(draw.say));
+  return draw.section('mark.leftOut.newest', describeBackupOmissions(newest).map(wordingToText).map(draw.say));
 }
 
 function overIn({ fates }: StoreRetention): readonly string[] {
-  return fates.filter(isExpired).map(({ set }) => set.id);
+  return fates.filter(isBackupExpired).map(({ set }) => set.id);
 }
 
 function storeLines(store: BackupStoreState, over: readonly string[], draw: TerminalRenderer): readonly string[] {

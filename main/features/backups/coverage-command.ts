@@ -1,8 +1,8 @@
 // `marsad backups coverage`: which times of each database can be restored, and whether one of them can.
 
 import type { Command } from 'commander';
-import { answerFor } from '../../../shared/backups/coverage.ts';
-import { msOfMoment, parseMoment } from '../../../shared/backups/moment.ts';
+import { findMongoRestorePoint } from '../../../shared/backups/coverage.ts';
+import { clusterTimeToMs, parseClusterTime } from '../../../shared/backups/moment.ts';
 import { answerWords, barParts, partWords } from '../../../shared/views/coverage.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
@@ -55,11 +55,11 @@ export function registerCoverage(backups: Command): void {
       answer: '--at: {possible: true, point: {moment, set, slices[]}} | {possible: false, before, after}',
     },
     async read(session, { at }: CoverageOptions) {
-      const { value: moment = null, fault } = at === undefined ? {} : parseMoment(at);
+      const { value: moment = null, fault } = at === undefined ? {} : parseClusterTime(at);
       if (fault) throw appError('bad_request', 'backups.no-date-time-2', { at, cause: fault.cause });
       const { profile } = await connectProfile(session);
       const coverage = await session.app.call('backups.coverage', { profileId: profile.id });
-      const atMs = moment === null ? undefined : (parseDateTime(at!).value ?? msOfMoment(moment));
+      const atMs = moment === null ? undefined : (parseDateTime(at!).value ?? clusterTimeToMs(moment));
       const redis = profile.redis
         ? await session.app.call('backups.redisCoverage', { profileId: profile.id, atMs })
         : null;
@@ -67,7 +67,7 @@ export function registerCoverage(backups: Command): void {
       return {
         ...coverage,
         redis,
-        answer: moment === null ? null : answerFor(coverage, moment),
+        answer: moment === null ? null : findMongoRestorePoint(coverage, moment),
         moment: hasMongo ? moment : null,
       };
     },
@@ -91,7 +91,7 @@ export function registerCoverage(backups: Command): void {
               draw.health(asked.point === null ? 'attention' : 'healthy', asked.words),
               ...asked.near.map(
                 (near) =>
-                  `  ${draw.cell({ value: msOfMoment(near.moment), as: 'time' })}  (${near.moment})${coverage.forks ? `  branch=${near.branch}` : ''}`,
+                  `  ${draw.cell({ value: clusterTimeToMs(near.moment), as: 'time' })}  (${near.moment})${coverage.forks ? `  branch=${near.branch}` : ''}`,
               ),
               ...(asked.isLater ? [draw.command('run backup.oplog-slice')] : []),
             ]),

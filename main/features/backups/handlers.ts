@@ -12,7 +12,7 @@ import { redisLane } from '../../../shared/timeline/lanes.ts';
 import { readRedisPitrCoverage } from '../../backup/redis/stream/read-stream.ts';
 import { lookUpRedisRestorePoint } from '../../backup/recovery/planner.ts';
 import { listBackedUpDeployments } from '../../backup/recovery/deployments.ts';
-import { databaseKindsOf } from '../../../shared/backups/rpo.ts';
+import { profileDatabaseKinds } from '../../../shared/backups/rpo.ts';
 
 export function backupsHandlers(engine: Engine): Handlers<typeof backupsContract & typeof backupKeysContract> {
   const { fleet } = engine;
@@ -30,7 +30,10 @@ export function backupsHandlers(engine: Engine): Handlers<typeof backupsContract
       return { ...lane, set: answer.possible ? answer.point.setId : null };
     },
     'backups.deployments': async ({ profileId }) =>
-      listBackedUpDeployments((await fleet.storesOf(profileId)).backups, databaseKindsOf(fleet.profile(profileId))),
+      listBackedUpDeployments(
+        (await fleet.storesOf(profileId)).backups,
+        profileDatabaseKinds(fleet.profile(profileId)),
+      ),
     'backups.restoresLeft': async ({ profileId }) => {
       const { mongo } = fleet.session(profileId);
       if (mongo === null) return [];

@@ -7,7 +7,7 @@ import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { exactTimeText } from '../../../shared/backups/moment.ts';
+import { formatExactUtcTime } from '../../../shared/backups/moment.ts';
 import type { HistoryTarget, ValueHistoryRequest } from '../../../shared/contract/timeline.ts';
 import type { RevertPreview, RevertRow } from '../../../shared/model/revert.ts';
 import type { Plan } from '../../../shared/model/run.ts';
@@ -83,7 +83,7 @@ export function registerValueHistory(backups: Command): void {
       draw.say(viewText(changes.length === 0 ? 'revert.history.none' : 'revert.history.since', { fromMs })),
       ...changes.flatMap(({ atMs, operation, fields: changed, moreFields, revert }) => [
         '',
-        `${exactTimeText(atMs)}  ${styleTerminalText('bold', escapeForTerminal(operation))}`,
+        `${formatExactUtcTime(atMs)}  ${styleTerminalText('bold', escapeForTerminal(operation))}`,
         ...changed.map(
           ({ field, before, after }) =>
             `  ${field && `${escapeForTerminal(field)}: `}${[before, after].map((value) => draw.cell({ value: orAbsent(value) })).join(' → ')}`,

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import type { RedisSettingsInSet } from '../../../shared/model/backup.ts';
-import { aclFileText, configurationText } from '../../../shared/backups/redis-files.ts';
+import { aclFileText, redisConfFileText } from '../../../shared/backups/redis-files.ts';
 import { formatSlotRanges } from '../../../shared/slots.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
@@ -77,6 +77,6 @@ function linesOf(each: RedisSettingsInSet, file: File | null): string[] {
 function textOf({ settings }: RedisSettingsInSet, file: File): string[] {
   const part = file === 'acl' ? settings?.users : settings?.configuration;
   if (part === undefined || part === null) return [`# ${t('notRead')}`];
-  const text = file === 'acl' ? aclFileText(settings!.users!) : configurationText(settings!.configuration!);
+  const text = file === 'acl' ? aclFileText(settings!.users!) : redisConfFileText(settings!.configuration!);
   return text.trimEnd().split('\n').map(escapeForTerminal);
 }

@@ -1,7 +1,7 @@
 // `marsad backups show`: one set, with why it is not consistent, where it shrank and what it leaves out.
 
 import type { Command } from 'commander';
-import { openShrinks } from '../../../shared/backups/shrink.ts';
+import { unacceptedBackupShrinks } from '../../../shared/backups/shrink.ts';
 import { newestFirst, type BackupSet, type BackupsState } from '../../../shared/model/backup.ts';
 import type { Language } from '../../../shared/text.ts';
 import { markSections, NAMED_SET_COLUMNS, setRows } from '../../../shared/views/backups.ts';
@@ -41,7 +41,8 @@ export function registerShow(backups: Command): void {
 }
 
 function markLines(set: BackupSet, draw: TerminalRenderer): readonly string[] {
-  const way = openShrinks(set).length > 0 ? [draw.command(`plan backup.accept-size set=${set.id}`).trim(), ''] : [];
+  const way =
+    unacceptedBackupShrinks(set).length > 0 ? [draw.command(`plan backup.accept-size set=${set.id}`).trim(), ''] : [];
   return [
     ...markSections(set).flatMap(({ title, health, lines }) =>
       draw.section(

@@ -6,7 +6,7 @@ import type { Session } from '../../fleet/session.ts';
 import type { Engine } from '../feature.ts';
 import type { BaseBackups } from './bases.ts';
 import { runUnattended } from './run-unattended.ts';
-import { baseOf } from '../../../shared/backups/coverage.ts';
+import { toMongoBaseBackup } from '../../../shared/backups/coverage.ts';
 import { errorPart } from '../../kit/app-error.ts';
 
 /** By then the slices have passed the backup, and whatever made it necessary is over. */
@@ -29,7 +29,7 @@ export async function verifyReplayToNewestBackup(
   const nowMs = engine.clock.now();
   const own = (await backups.list()).filter((each) => each.profileId === profile.id && each[database] !== null);
   const settled = own.filter(({ finishedMs }) => nowMs - finishedMs > PROOF_AFTER_MS);
-  const [set, before] = settled.filter((each) => (database === 'mongo' ? baseOf(each) : each.positions));
+  const [set, before] = settled.filter((each) => (database === 'mongo' ? toMongoBaseBackup(each) : each.positions));
   const [newest] = settled;
   if (newest && set && newest !== set && newest.replayed?.[database] === undefined) {
     const reason = errorPart('backup.no-exact-position', { set: newest.id });

@@ -1,7 +1,7 @@
 // `marsad backups continuous`: the switch, the RPO, the RTO, and the work itself in the foreground.
 
 import type { Command } from 'commander';
-import { databaseName, isRpoLate } from '../../../shared/backups/rpo.ts';
+import { databaseKindLabel, isRpoLate } from '../../../shared/backups/rpo.ts';
 import { RTO_LIMITS } from '../../../shared/backups/rto/rto.ts';
 import { parseDuration } from '../../../shared/input/numbers.ts';
 import type { ContinuousStatus, RtoStatus, DatabaseStatus } from '../../../shared/model/continuous.ts';
@@ -143,7 +143,7 @@ function statusLines({ enabled, sides: databases, leftOut }: ContinuousStatus): 
 }
 
 function sideLine({ side, phase, rpoMs, error }: DatabaseStatus): string {
-  const database = databaseName(side);
+  const database = databaseKindLabel(side);
   const rpo =
     rpoMs === null
       ? t(error ? 'rpoUnknown' : 'nothingSaved', { database })

@@ -2,7 +2,7 @@
 // told to.
 
 import type { continuousContract } from '../../../shared/contract/backups.ts';
-import { rpoOf, databaseKindsOf } from '../../../shared/backups/rpo.ts';
+import { rpoOf, profileDatabaseKinds } from '../../../shared/backups/rpo.ts';
 import { rtoStatus } from '../../../shared/backups/rto/rto.ts';
 import type { ContinuousStatus, RtoStatus } from '../../../shared/model/continuous.ts';
 import { runAudited } from '../../audit/audited.ts';
@@ -30,7 +30,7 @@ export function continuousBackupHandlers(engine: Engine): Handlers<typeof contin
     const { backups } = await fleet.storesOf(profileId);
     const heartbeat = await readBackupHeartbeat(backups, profileId);
     if ((heartbeat?.on ?? false) === enabled) return;
-    const next = enabledBackupHeartbeat(heartbeat, databaseKindsOf(fleet.profile(profileId)), clock.now());
+    const next = enabledBackupHeartbeat(heartbeat, profileDatabaseKinds(fleet.profile(profileId)), clock.now());
     await writeBackupHeartbeat(backups, profileId, { ...next, on: enabled });
     fleet.sessionOf(profileId)?.backupsChanged();
   }
@@ -67,7 +67,7 @@ export function continuousBackupHandlers(engine: Engine): Handlers<typeof contin
     },
     async 'continuous.set'({ profileId, enabled }) {
       const profile = fleet.profile(profileId);
-      if (enabled && (profile.stores.length === 0 || databaseKindsOf(profile).length === 0))
+      if (enabled && (profile.stores.length === 0 || profileDatabaseKinds(profile).length === 0))
         throw appError('bad_request', 'continuous.needs-store', { name: profile.name });
       const action = enabled ? 'continuous.enable' : 'continuous.disable';
       await runAudited(engine, { action, profileId, subject: profile.name }, async () => {
@@ -94,10 +94,12 @@ async function statusOf(
   // While the store is away, the console that works knows why.
   const heartbeat = await (work === undefined ? read() : read().catch(() => null));
   const reported = heartbeat?.on ? heartbeat.sides : {};
-  const databases = databaseKindsOf(profile).filter((database) => !heartbeat?.on || reported[database] !== undefined);
+  const databases = profileDatabaseKinds(profile).filter(
+    (database) => !heartbeat?.on || reported[database] !== undefined,
+  );
   return {
     enabled,
-    leftOut: databaseKindsOf(profile).filter((database) => !databases.includes(database)),
+    leftOut: profileDatabaseKinds(profile).filter((database) => !databases.includes(database)),
     sides: databases.map((database) => {
       const own = work?.sides[database];
       const problem = reported[database]?.problem ?? reported[database]?.unrestorable ?? null;

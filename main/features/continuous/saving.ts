@@ -1,6 +1,6 @@
 // What the console whose turn it is does: it keeps a follower running for each database, and tidies the stores once a minute.
 
-import { isDueForRto, RTO_CHECK_MS, rtoStatus } from '../../../shared/backups/rto/rto.ts';
+import { isBackupDueForRto, RTO_CHECK_INTERVAL_MS, rtoStatus } from '../../../shared/backups/rto/rto.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import type { RedisGap, RedisFork } from '../../../shared/model/redis-coverage.ts';
@@ -137,14 +137,15 @@ async function keepTidy(
     const forecast = isSet ? await readRtoForecast(backups, profile) : { objectiveMs: null, sides: null };
     const { state: verdict, objectiveMs, leastMs } = rtoStatus(forecast);
     state.unreachableRto = verdict === 'unreachable' ? { objectiveMs: objectiveMs!, leastMs: leastMs! } : undefined;
-    if (state.phase === 'saving' && isDueForRto(forecast, database, clock.now())) await bases.take(database, 'low');
+    if (state.phase === 'saving' && isBackupDueForRto(forecast, database, clock.now()))
+      await bases.take(database, 'low');
   }
   const prove = (): Promise<void> => verifyReplayToNewestBackup(saving, database, bases);
   const errors: (AppError | null)[] = [];
   const periods = [
     [tidy, TIDY_EVERY_MS],
     [renewBase, TIDY_EVERY_MS],
-    [keepRto, RTO_CHECK_MS],
+    [keepRto, RTO_CHECK_INTERVAL_MS],
     [prove, PROVE_EVERY_MS],
   ] as const;
   const chores = periods.map(([chore, everyMs], index) =>

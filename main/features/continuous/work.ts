@@ -1,6 +1,6 @@
 // What a console does for one connection: it waits for its lease, saves while it has it, and waits again. No failure ends it.
 
-import { databaseKindsOf } from '../../../shared/backups/rpo.ts';
+import { profileDatabaseKinds } from '../../../shared/backups/rpo.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import { encryptsSets } from '../../../shared/model/profile.ts';
@@ -115,7 +115,7 @@ export function startBackupLoop(engine: Engine, profileId: string): BackupLoop {
 
 /** A database that can never be followed is left out if the other one can be. Alone, its follower says why. */
 async function followedSides({ profile, mongo, redis }: Session): Promise<readonly ContinuousDatabase[]> {
-  const databases = databaseKindsOf(profile);
+  const databases = profileDatabaseKinds(profile);
   if (databases.length < 2) return databases;
   const reading = await mongo?.read().catch(() => null); // its follower says why it does not answer
   if (reading?.summary.mode === 'standalone') return ['redis'];

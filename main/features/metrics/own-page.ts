@@ -1,6 +1,6 @@
 // What no exporter knows: what Marsad has found out about each connection it watches.
 
-import { databaseKindOf, DATABASE_KINDS } from '../../../shared/backups/marks.ts';
+import { inconsistencyDatabaseKind, DATABASE_KINDS } from '../../../shared/backups/marks.ts';
 import type { MetricsPage } from '../../../shared/contract/metrics.ts';
 import { isAnyServerRead, type FleetState } from '../../../shared/model/fleet.ts';
 import type { Problem } from '../../../shared/model/health.ts';
@@ -49,7 +49,8 @@ export function marsadMetricsPage(all: readonly ConnectionMetricsInput[], nowMs:
       put('backup_shrunk', 'Whether a backup is empty or much smaller than before, and not accepted.', isShrunk, {
         part,
       });
-      const isInconsistent = backups && Number(backups.inconsistent.some((reason) => databaseKindOf(reason) === part));
+      const isInconsistent =
+        backups && Number(backups.inconsistent.some((reason) => inconsistencyDatabaseKind(reason) === part));
       put('backup_inconsistent', 'Whether the newest backup is not of one point in time.', isInconsistent, { part });
     }
   }

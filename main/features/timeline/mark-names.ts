@@ -1,7 +1,7 @@
 // Finds the collections, fields and keys that marks are about. Headers name none, so each slice with a mark is read, once and in the
 // background: a slice may hold a whole day, and the timeline must not wait for it.
 
-import { compareMoments } from '../../../shared/backups/moment.ts';
+import { compareClusterTimes } from '../../../shared/backups/moment.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Slice } from '../../../shared/model/coverage.ts';
@@ -120,7 +120,7 @@ async function readNames({ backups: { oplog }, profileId }: Source, slice: Slice
     slice.upTo,
   )) {
     signal.throwIfAborted();
-    if (compareMoments(at, slice.after) > 0) activity.fields(fields);
+    if (compareClusterTimes(at, slice.after) > 0) activity.fields(fields);
   }
   return found;
 }

@@ -1,6 +1,6 @@
 // Redis at a point in time: a scratch server replays the stream. A key is read there as the key browser reads it, with the same limits.
 
-import { msOfMoment, parseMoment } from '../../../shared/backups/moment.ts';
+import { clusterTimeToMs, parseClusterTime } from '../../../shared/backups/moment.ts';
 import type { KeyDetails } from '../../../shared/contract/redis/insight.ts';
 import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
 import { parseDateTime } from '../../../shared/input/date-time.ts';
@@ -20,9 +20,9 @@ export async function previewRedisAtTime(
 ): Promise<PreviewResult> {
   const { redis, profile, signal } = context;
   if (redis === null) throw appError('not_found', 'readings.profile-no-redis', { name: profile.name });
-  const { value: moment, fault } = parseMoment(asked.at);
+  const { value: moment, fault } = parseClusterTime(asked.at);
   if (fault) throw appError('bad_request', 'backup.no-date-time', { until: asked.at, cause: fault.cause });
-  const time = { atMs: parseDateTime(asked.at).value ?? msOfMoment(moment) };
+  const time = { atMs: parseDateTime(asked.at).value ?? clusterTimeToMs(moment) };
   report('replaying');
   if (asked.key === undefined) {
     // As in a restore, a pattern means the connection's own database.

@@ -1,8 +1,8 @@
 // Joins sets and slices of all stores into the timeline. It asks no server, so it also works while they are down.
 
-import { compareMoments } from '../../../shared/backups/moment.ts';
-import { redisBasesOf, redisCoverageOf } from '../../../shared/backups/redis-coverage.ts';
-import { runsOf } from '../../../shared/backups/stream-runs.ts';
+import { compareClusterTimes } from '../../../shared/backups/moment.ts';
+import { redisBaseBackups, computeRedisPitrCoverage } from '../../../shared/backups/redis-coverage.ts';
+import { contiguousReplStreams } from '../../../shared/backups/stream-runs.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { Coverage, Slice } from '../../../shared/model/coverage.ts';
 import type { RedisBase, RedisSlice, StreamPiece } from '../../../shared/model/redis-coverage.ts';
@@ -22,7 +22,7 @@ import { readOplogBackupStatus, readOplogSlices } from '../../backup/read-covera
 import { readRedisSlices } from '../../backup/redis/stream/read-stream.ts';
 import type { Engine } from '../feature.ts';
 import { createTimelineMarkLabeller } from './mark-names.ts';
-import { chainsOf } from '../../../shared/backups/branches.ts';
+import { buildOplogSliceChains } from '../../../shared/backups/branches.ts';
 import { mongoLane, redisLane, proofsOf } from '../../../shared/timeline/lanes.ts';
 
 const MOST_LISTED = 100;
@@ -53,12 +53,12 @@ export function createBackupTimelineReader({ clock, lifetime }: Pick<Engine, 'cl
       readRedisSlices(backups.stream, profileId),
     ]);
     const sets = all.filter((set) => set.profileId === profileId);
-    const branches = Map.groupBy(chainsOf(oplog.saved), ({ branch }) => branch);
+    const branches = Map.groupBy(buildOplogSliceChains(oplog.saved), ({ branch }) => branch);
     const byBranch = new Map(
       [...branches].map(([branch, chains]) => [branch, distinctSlices(chains.flatMap((chain) => chain.slices))]),
     );
     const slices = [...byBranch.values()].flat();
-    const saved = [savedRedis(redisBasesOf(sets, profileId), stream), savedMongo(oplog.coverage, byBranch)].filter(
+    const saved = [savedRedis(redisBaseBackups(sets, profileId), stream), savedMongo(oplog.coverage, byBranch)].filter(
       ({ database, activity }) => activity.length > 0 || sets.some((set) => set[database]),
     );
     const period = { fromMs: toMs - lengthMs, toMs };
@@ -104,10 +104,11 @@ export async function recentDataLossEvents(
 }
 
 function savedRedis(bases: readonly RedisBase[], all: readonly RedisSlice[]): Saved {
-  const lane = redisLane(redisCoverageOf(bases, all));
+  const lane = redisLane(computeRedisPitrCoverage(bases, all));
   // For some minutes a merged slice stands beside its parts. A run has each byte once.
   const used = new Set<string>();
-  for (const { pieces } of runsOf(all)) for (const { sliceId, from, to } of pieces) if (to > from) used.add(sliceId);
+  for (const { pieces } of contiguousReplStreams(all))
+    for (const { sliceId, from, to } of pieces) if (to > from) used.add(sliceId);
   const slices = all.filter(({ id }) => used.has(id));
   // A bulk change is marked once it has ended, which may be in a slice without bytes.
   const isNew = ({ kind, atMs }: ActivityMark): boolean =>
@@ -134,8 +135,10 @@ function shardsAt(pieces: readonly StreamPiece[], atMs: number): number {
 /** Without those that a merged slice holds too. Those that no backup leads to stay, because their marks explain a loss. */
 function distinctSlices(slices: readonly Slice[]): readonly Slice[] {
   const distinct: Slice[] = [];
-  for (const slice of slices.toSorted((a, b) => compareMoments(a.after, b.after) || compareMoments(b.upTo, a.upTo)))
-    if (compareMoments(slice.upTo, distinct.at(-1)?.upTo ?? '0.0') > 0) distinct.push(slice);
+  for (const slice of slices.toSorted(
+    (a, b) => compareClusterTimes(a.after, b.after) || compareClusterTimes(b.upTo, a.upTo),
+  ))
+    if (compareClusterTimes(slice.upTo, distinct.at(-1)?.upTo ?? '0.0') > 0) distinct.push(slice);
   return distinct;
 }
 

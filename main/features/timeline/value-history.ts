@@ -3,8 +3,8 @@
 import { parseMongoshValue } from '../../mongo/values/parse.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
 import type { PreviewProgressCallback } from './preview.ts';
-import { DATABASE_NAMES } from '../../../shared/backups/marks.ts';
-import { earlier, later, momentOfMs, msOfMoment } from '../../../shared/backups/moment.ts';
+import { DATABASE_KIND_LABELS } from '../../../shared/backups/marks.ts';
+import { minClusterTime, maxClusterTime, msToClusterTime, clusterTimeToMs } from '../../../shared/backups/moment.ts';
 import type { HistoryTarget, ValueHistoryRequest } from '../../../shared/contract/timeline.ts';
 import { WRITE_KINDS, type ValueChange, type ValueHistory } from '../../../shared/model/revert.ts';
 import { readMongoPitrCoverage } from '../../backup/read-coverage.ts';
@@ -58,8 +58,8 @@ async function documentHistory(
   const { spans } = await readMongoPitrCoverage(backups, profile.id);
   const span =
     spans.findLast(({ slices, branch }) => slices.length > 0 && branch === spans.at(-1)!.branch) ?? spans.at(-1);
-  if (span === undefined) throw appError('not_found', 'revert.never-saved', { database: DATABASE_NAMES.mongo });
-  const after = earlier(span.to, later(span.from, momentOfMs(sinceMs)));
+  if (span === undefined) throw appError('not_found', 'revert.never-saved', { database: DATABASE_KIND_LABELS.mongo });
+  const after = minClusterTime(span.to, maxClusterTime(span.from, msToClusterTime(sinceMs)));
   const selection = {
     rules: [{ ...ANY_WRITE, after, upTo: END_OF_OPLOG }],
     hasCollection: (name: string) => name === collection,
@@ -85,7 +85,7 @@ async function documentHistory(
       revert: { from, to: moment, collections: collection.replaceAll(',', '*'), id },
     };
   });
-  return { fromMs: msOfMoment(after), changes: listed.reverse(), moreChanges: more };
+  return { fromMs: clusterTimeToMs(after), changes: listed.reverse(), moreChanges: more };
 }
 
 async function keyHistory(
@@ -101,7 +101,7 @@ async function keyHistory(
   const reach = reaches.find(({ toMs }) => toMs === reaches.at(-1)!.toMs);
   const wantedMs = reach ? Math.min(reach.toMs, Math.max(sinceMs, reach.base.atMs)) : Infinity;
   const span = spans.find(({ toMs }) => toMs >= wantedMs);
-  if (span === undefined) throw appError('not_found', 'revert.never-saved', { database: DATABASE_NAMES.redis });
+  if (span === undefined) throw appError('not_found', 'revert.never-saved', { database: DATABASE_KIND_LABELS.redis });
   const fromMs = Math.max(wantedMs, span.fromMs);
   const selection: RedisRevertSelection = {
     rules: [{ ...ANY_WRITE, fromMs }],

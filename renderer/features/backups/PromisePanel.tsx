@@ -1,6 +1,6 @@
 // Says whether one could rely on the newest set, on top of the Backups screen, with the way to prove it anew and how long a proof counts.
 
-import { setsOfConnection } from '../../../shared/backups/own-sets.ts';
+import { backupsOfConnection } from '../../../shared/backups/own-sets.ts';
 import { newestFirst, type BackupSet, type BackupsState } from '../../../shared/model/backup.ts';
 import { DEFAULT_SETTINGS } from '../../../shared/model/settings.ts';
 import { backupsView, promiseWords } from '../../../shared/views/backups.ts';
@@ -57,5 +57,5 @@ export function BackupReliabilityLine({ state }: { readonly state: BackupsState 
 
 export function useConnectionBackups(state: BackupsState): readonly BackupSet[] {
   const row = useSelectedProfileRow();
-  return row === undefined ? [] : setsOfConnection(state, row.profile);
+  return row === undefined ? [] : backupsOfConnection(state, row.profile);
 }

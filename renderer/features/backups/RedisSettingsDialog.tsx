@@ -3,7 +3,7 @@
 import { useEffect, useState } from 'react';
 import type { AppError } from '../../../shared/errors.ts';
 import type { RedisSettingsInSet } from '../../../shared/model/backup.ts';
-import { aclFileText, configurationText } from '../../../shared/backups/redis-files.ts';
+import { aclFileText, redisConfFileText } from '../../../shared/backups/redis-files.ts';
 import { formatSlotRanges } from '../../../shared/slots.ts';
 import { Dialog } from '../../components/Dialog.tsx';
 import { Disclosure } from '../../components/Screen.tsx';
@@ -80,7 +80,7 @@ function Settings({ of: { settings } }: { readonly of: RedisSettingsInSet }) {
       {configuration === null ? (
         <p className={styles.quiet}>{t('settings.noConfiguration')}</p>
       ) : (
-        <TextFileViewer name="redis.conf" content={configurationText(configuration)} />
+        <TextFileViewer name="redis.conf" content={redisConfFileText(configuration)} />
       )}
     </div>
   );

@@ -1,6 +1,6 @@
 // Which moments of MongoDB can be restored, and what retention makes of that.
 
-import { retentionOf, type StoreRetention } from '../../../shared/backups/retention.ts';
+import { evaluateRetention, type StoreRetention } from '../../../shared/backups/retention.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { Coverage } from '../../../shared/model/coverage.ts';
 import { call } from '../../rpc/connection.ts';
@@ -24,5 +24,5 @@ export function useBackupRetention(sets: readonly BackupSet[]): readonly StoreRe
   const nowMs = useNow();
   if (profile === undefined || coverage === undefined) return [];
   const slices = coverage.spans.flatMap((span) => span.slices);
-  return retentionOf(profile, sets, slices, nowMs);
+  return evaluateRetention(profile, sets, slices, nowMs);
 }

@@ -6,7 +6,7 @@
 import type { Activity } from '../../timeline/activity.ts';
 
 /** The steps of `backup.restore` that grow with the data. */
-export const TIMED_STEPS = [
+export const TIMED_RESTORE_STEPS = [
   'verify-set',
   'verify-oplog',
   'mongo-load',
@@ -17,9 +17,9 @@ export const TIMED_STEPS = [
   'redis-restore',
   'redis-compare',
 ] as const;
-export type TimedStep = (typeof TIMED_STEPS)[number];
+export type TimedRestoreStep = (typeof TIMED_RESTORE_STEPS)[number];
 
-export type RestoreWork = Readonly<Partial<Record<TimedStep, number>>>;
+export type RestoreWorkload = Readonly<Partial<Record<TimedRestoreStep, number>>>;
 
 export interface RestoreTiming {
   readonly step: string;
@@ -30,14 +30,14 @@ export interface RestoreTiming {
   readonly isStandalone?: boolean | undefined;
 }
 
-export interface MongoSize {
+export interface MongoRestoreSize {
   readonly bytes: number;
   readonly documents: number;
   readonly collections: number;
   readonly indexes: number;
 }
 
-export interface RedisSize {
+export interface RedisRestoreSize {
   readonly bytes: number;
   readonly keys: number;
 }
@@ -47,12 +47,12 @@ export interface ReplaySize {
   readonly slices: number;
 }
 
-export const verifyWork = (bytes: number): RestoreWork => ({ 'verify-set': 20e6 + bytes });
+export const backupVerifyWorkload = (bytes: number): RestoreWorkload => ({ 'verify-set': 20e6 + bytes });
 
-export function mongoWork(
-  { bytes, documents, collections, indexes }: MongoSize,
+export function mongoRestoreWorkload(
+  { bytes, documents, collections, indexes }: MongoRestoreSize,
   replay: ReplaySize | null,
-): RestoreWork {
+): RestoreWorkload {
   const loaded = 1e6 * (1 + collections) + 300 * documents + bytes;
   const replayed = replay && 500 + 20 * replay.slices + replay.writes;
   return {
@@ -63,7 +63,7 @@ export function mongoWork(
   };
 }
 
-export function redisWork({ bytes, keys }: RedisSize, replay: ReplaySize | null): RestoreWork {
+export function redisRestoreWorkload({ bytes, keys }: RedisRestoreSize, replay: ReplaySize | null): RestoreWorkload {
   const loaded = 5000 + keys + bytes / 1000;
   return {
     'redis-restore': loaded,
@@ -85,25 +85,27 @@ export function writesBetween(activities: readonly Activity[], fromMs: number, t
 const MOST_EXTRAPOLATION = 100;
 
 /** A drill compares in its own way. Until a restore has timed them, the comparisons count as this share of the loading. */
-const STAND_INS: Readonly<Partial<Record<TimedStep, readonly [TimedStep, number]>>> = {
+const STAND_INS: Readonly<Partial<Record<TimedRestoreStep, readonly [TimedRestoreStep, number]>>> = {
   'mongo-compare': ['mongo-load', 0.2],
   'redis-compare': ['redis-restore', 0.5],
 };
 
 /** A primary also writes its oplog. On MongoDB 8.0 an insert costs it 1.4 times what it costs a standalone server, and an update twice. */
-export const OPLOG_COSTS: RestoreWork = { 'mongo-load': 1.4, 'mongo-replay': 1.7 };
+export const OPLOG_OVERHEAD_FACTORS: RestoreWorkload = { 'mongo-load': 1.4, 'mongo-replay': 1.7 };
 
 /** Null if one of the steps was never timed at a comparable size. */
-export function estimateMs(timings: readonly RestoreTiming[], work: RestoreWork): number | null {
-  const steps = TIMED_STEPS.map((step) => (work[step] === undefined ? 0 : stepMs(timings, step, work[step])));
+export function estimateRestoreMs(timings: readonly RestoreTiming[], work: RestoreWorkload): number | null {
+  const steps = TIMED_RESTORE_STEPS.map((step) => (work[step] === undefined ? 0 : stepMs(timings, step, work[step])));
   return steps.every((ms) => ms !== null) ? sum(steps) : null;
 }
 
-function stepMs(timings: readonly RestoreTiming[], step: TimedStep, work: number): number | null {
+function stepMs(timings: readonly RestoreTiming[], step: TimedRestoreStep, work: number): number | null {
   const all = timings.filter((timing) => timing.step === step);
   const onReplicaSet = all.filter(({ isStandalone }) => !isStandalone);
   const own = onReplicaSet.some((timing) => 4 * timing.work >= work) ? onReplicaSet : all;
-  const times = own.map(({ tookMs, isStandalone }) => tookMs * (isStandalone ? (OPLOG_COSTS[step] ?? 1) : 1));
+  const times = own.map(
+    ({ tookMs, isStandalone }) => tookMs * (isStandalone ? (OPLOG_OVERHEAD_FACTORS[step] ?? 1) : 1),
+  );
   if (own.some((timing) => timing.work * MOST_EXTRAPOLATION >= work))
     return (work * sum(times)) / sum(own.map((timing) => timing.work));
   const [other, share = 0] = STAND_INS[step] ?? [];
@@ -115,7 +117,7 @@ const KEPT_TIMINGS = 5;
 const LARGEST_LASTS_MS = 90 * 24 * 3_600_000;
 
 /** Keeps the newest of each step, and the largest: a few restores of one small collection must not displace a whole drill. */
-export function withTiming(timings: readonly RestoreTiming[], added: RestoreTiming): readonly RestoreTiming[] {
+export function withRestoreTiming(timings: readonly RestoreTiming[], added: RestoreTiming): readonly RestoreTiming[] {
   const isAlike = ({ step, isStandalone }: RestoreTiming): boolean =>
     step === added.step && isStandalone === added.isStandalone;
   const own = [...timings.filter(isAlike), added];
@@ -129,7 +131,7 @@ export function withTiming(timings: readonly RestoreTiming[], added: RestoreTimi
 export const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
 
 /** Rounds up to the second, or from ten minutes on to the minute. */
-export function roundedEstimate(ms: number): number {
+export function roundUpEstimateMs(ms: number): number {
   const unitMs = ms < 600_000 ? 1000 : 60_000;
   return Math.max(1, Math.ceil(ms / unitMs)) * unitMs;
 }

@@ -1,30 +1,30 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { estimateMs, withTiming, writesBetween, type RestoreTiming } from './restore-time.ts';
-import { isDueForRto, rtoStatus, type SideForecast } from './rto.ts';
+import { estimateRestoreMs, withRestoreTiming, writesBetween, type RestoreTiming } from './restore-time.ts';
+import { isBackupDueForRto, rtoStatus, type DatabaseRtoForecast } from './rto.ts';
 
 const MINUTE_MS = 60_000;
 const loading = (work: number, tookMs: number, atMs = 0): RestoreTiming => ({ step: 'mongo-load', work, tookMs, atMs });
 
 test('the time is unknown unless every step was timed at a comparable size', () => {
   const timings = [loading(1000, 50)];
-  assert.equal(estimateMs(timings, { 'mongo-load': 4000 }), 200);
-  assert.equal(estimateMs(timings, { 'mongo-load': 4000, 'mongo-replay': 1 }), null);
-  assert.equal(estimateMs(timings, { 'mongo-load': 1e6 }), null);
+  assert.equal(estimateRestoreMs(timings, { 'mongo-load': 4000 }), 200);
+  assert.equal(estimateRestoreMs(timings, { 'mongo-load': 4000, 'mongo-replay': 1 }), null);
+  assert.equal(estimateRestoreMs(timings, { 'mongo-load': 1e6 }), null);
 });
 
 test('small restores do not displace a drill until it is old', () => {
   const small = Array.from({ length: 50 }, () => loading(10, 5));
-  const timings = small.reduce(withTiming, [loading(1e6, 10_000)]);
+  const timings = small.reduce(withRestoreTiming, [loading(1e6, 10_000)]);
   assert.ok(timings.length < 10);
-  assert.equal(Math.round(estimateMs(timings, { 'mongo-load': 1e6 })! / 1000), 10);
-  assert.equal(estimateMs(withTiming(timings, loading(10, 5, 1e10)), { 'mongo-load': 1e6 }), null);
+  assert.equal(Math.round(estimateRestoreMs(timings, { 'mongo-load': 1e6 })! / 1000), 10);
+  assert.equal(estimateRestoreMs(withRestoreTiming(timings, loading(10, 5, 1e10)), { 'mongo-load': 1e6 }), null);
 });
 
 test('a standalone server stands in only until a restore to a replica set was timed', () => {
   const drills = Array.from({ length: 9 }, () => ({ ...loading(1000, 100), isStandalone: true }));
-  assert.ok(estimateMs(drills, { 'mongo-load': 1000 })! > 100);
-  assert.equal(estimateMs(drills.reduce(withTiming, [loading(1000, 900)]), { 'mongo-load': 1000 }), 900);
+  assert.ok(estimateRestoreMs(drills, { 'mongo-load': 1000 })! > 100);
+  assert.equal(estimateRestoreMs(drills.reduce(withRestoreTiming, [loading(1000, 900)]), { 'mongo-load': 1000 }), 900);
 });
 
 test('of a merged slice only the writes in the period count', () => {
@@ -40,11 +40,11 @@ function liveThroughDay(objectiveMs: number, growth: number) {
   let [finishedMs, nextMs] = [0, 0];
   for (let nowMs = 0; nowMs < 1440 * MINUTE_MS; nowMs += MINUTE_MS) {
     const replayMs = growth * (nowMs - finishedMs + backupMs);
-    const sides: SideForecast[] = [{ side: 'mongo', baseMs, replayMs, growth, backupMs, finishedMs }];
+    const sides: DatabaseRtoForecast[] = [{ side: 'mongo', baseMs, replayMs, growth, backupMs, finishedMs }];
     seen.longestMs = Math.max(seen.longestMs, baseMs + replayMs);
     seen.states.add(rtoStatus({ objectiveMs, sides }).state);
     if (nowMs === nextMs) finishedMs = nowMs;
-    if (nowMs <= nextMs || !isDueForRto({ objectiveMs, sides }, 'mongo', nowMs)) continue;
+    if (nowMs <= nextMs || !isBackupDueForRto({ objectiveMs, sides }, 'mongo', nowMs)) continue;
     seen.backups += 1;
     nextMs = nowMs + backupMs;
   }
@@ -71,8 +71,15 @@ test('an RTO below the time to load a backup causes no backups', () => {
 });
 
 test('backups that no restore would use do not follow one another', () => {
-  const side: SideForecast = { side: 'mongo', baseMs: 1000, replayMs: 1e6, growth: 0, backupMs: 1000, finishedMs: 0 };
+  const side: DatabaseRtoForecast = {
+    side: 'mongo',
+    baseMs: 1000,
+    replayMs: 1e6,
+    growth: 0,
+    backupMs: 1000,
+    finishedMs: 0,
+  };
   const isDue = (isPassedOver: boolean) =>
-    isDueForRto({ objectiveMs: MINUTE_MS, sides: [{ ...side, isPassedOver }] }, 'mongo', MINUTE_MS);
+    isBackupDueForRto({ objectiveMs: MINUTE_MS, sides: [{ ...side, isPassedOver }] }, 'mongo', MINUTE_MS);
   assert.deepEqual([isDue(false), isDue(true)], [true, false]);
 });

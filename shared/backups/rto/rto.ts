@@ -5,12 +5,12 @@ import { sum } from './restore-time.ts';
 
 export const RTO_LIMITS = { leastMs: 1000, mostMs: 30 * 24 * 3_600_000 } as const;
 /** How often continuous backup asks whether a full backup is due. */
-export const RTO_CHECK_MS = 60_000;
+export const RTO_CHECK_INTERVAL_MS = 60_000;
 /** A replay may take this many times as long as estimated. */
 const MARGIN = 1.5;
 const USELESS_BACKUP_REST_MS = 30 * 60_000;
 
-export interface SideForecast {
+export interface DatabaseRtoForecast {
   readonly side: ContinuousDatabase;
   /** A restore right after a full backup. */
   readonly baseMs: number;
@@ -28,7 +28,7 @@ export interface SideForecast {
 export interface RtoForecast {
   readonly objectiveMs: number | null;
   /** A restore takes the databases one after the other. Null if the time of one of them is unknown. */
-  readonly sides: readonly SideForecast[] | null;
+  readonly sides: readonly DatabaseRtoForecast[] | null;
 }
 
 export function rtoStatus({ objectiveMs, sides: databases }: RtoForecast): RtoStatus {
@@ -36,7 +36,7 @@ export function rtoStatus({ objectiveMs, sides: databases }: RtoForecast): RtoSt
   const estimateMs = Math.round(sum(databases.map(({ baseMs, replayMs }) => baseMs + replayMs)));
   // Writes pile up during one backup, the rest after it, and the next backup.
   const leastMs = Math.round(
-    sum(databases.map((each) => each.baseMs + each.growth * (3 * each.backupMs + RTO_CHECK_MS))),
+    sum(databases.map((each) => each.baseMs + each.growth * (3 * each.backupMs + RTO_CHECK_INTERVAL_MS))),
   );
   const figures = { objectiveMs, estimateMs, leastMs };
   if (objectiveMs === null) return { ...figures, state: 'not-set' };
@@ -44,7 +44,7 @@ export function rtoStatus({ objectiveMs, sides: databases }: RtoForecast): RtoSt
 }
 
 /** Never where a backup cannot help. After each one the servers rest for as long as it took. */
-export function isDueForRto(
+export function isBackupDueForRto(
   { objectiveMs, sides: databases }: RtoForecast,
   database: ContinuousDatabase,
   nowMs: number,
@@ -55,8 +55,8 @@ export function isDueForRto(
   const restMs = Math.max(own.backupMs, own.isPassedOver ? USELESS_BACKUP_REST_MS : 0);
   if (roomMs <= 0 || nowMs - own.finishedMs < restMs) return false;
   // Until a backup has ended that begins at the next check and, at low priority, takes twice as long as the last.
-  const leadMs = RTO_CHECK_MS + 2 * own.backupMs;
-  const replayThen = ({ replayMs, growth }: SideForecast): number => replayMs + growth * leadMs;
+  const leadMs = RTO_CHECK_INTERVAL_MS + 2 * own.backupMs;
+  const replayThen = ({ replayMs, growth }: DatabaseRtoForecast): number => replayMs + growth * leadMs;
   const allMs = sum(databases.map(replayThen));
   return allMs * MARGIN >= roomMs && replayThen(own) >= allMs / 3;
 }

@@ -16,7 +16,7 @@ import { systemClock } from '../../../main/kit/system-clock.ts';
 import { initialFleetState } from '../../../main/fleet/state.ts';
 import { oplogBackupProblems } from '../../../main/fleet/areas/backups/oplog-problems.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
-import { compareMoments, msOfMoment } from '../../../shared/backups/moment.ts';
+import { compareClusterTimes, clusterTimeToMs } from '../../../shared/backups/moment.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -89,7 +89,7 @@ for (const [how, passphrase, rounds] of [
     }
     const [base] = await own.catalogue.list();
     const slices = (await readOplogSlices(own.catalogue.oplog, 'bench')).toSorted((a, b) =>
-      compareMoments(a.upTo, b.upTo),
+      compareClusterTimes(a.upTo, b.upTo),
     );
     assert.equal(slices.length, rounds);
     assert.equal((await own.catalogue.list()).length, 1, 'slices are not among the sets');
@@ -122,7 +122,7 @@ test('a slice that is gone leaves a gap; slices go on, and what comes after the 
     await slice(own);
   }
   const slices = (await readOplogSlices(own.catalogue.oplog, 'bench')).toSorted((a, b) =>
-    compareMoments(a.upTo, b.upTo),
+    compareClusterTimes(a.upTo, b.upTo),
   );
   assert.deepEqual(await problemsOf(own), []);
   await rm(join(own.storeFolder, 'oplog', slices[1]!.id), { recursive: true });
@@ -147,9 +147,9 @@ test('servers that were made anew are told from the saved ones; a new set is ask
   await slice(before);
   // Servers that were made anew: their oplog begins later. Oplogs count in seconds, so in a later one.
   const [last] = (await readOplogSlices(before.catalogue.oplog, 'bench')).toSorted((a, b) =>
-    compareMoments(b.upTo, a.upTo),
+    compareClusterTimes(b.upTo, a.upTo),
   );
-  await waitFor(async () => Date.now() >= msOfMoment(last!.upTo) + 1_000, { what: 'the next second' });
+  await waitFor(async () => Date.now() >= clusterTimeToMs(last!.upTo) + 1_000, { what: 'the next second' });
   const other = await servers.mongoSet({ members: [{}] });
   const own = await bench({ dataFolder, mongo: { seeds: other.seeds, replicaSet: other.name } });
   const plan = await own.engine.plan('bench', 'backup.oplog-slice', {});

@@ -13,7 +13,7 @@ import { readBackedUpRedisSettings } from '../../../main/backup/redis/copy/serve
 import { freePorts } from '../../../main/lab/servers/free-ports.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { startServerProcess } from '../../../main/lab/servers/server-process.ts';
-import { aclFileText, configurationText } from '../../../shared/backups/redis-files.ts';
+import { aclFileText, redisConfFileText } from '../../../shared/backups/redis-files.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, backupBench, type BackupBench } from '../backup-bench.ts';
 import { describeKeys, seedAllTypes } from '../backup-redis-data.ts';
@@ -90,7 +90,7 @@ test('what is exported of a node is what a server starts with', async () => {
   const aclfile = join(folder, 'users.acl');
   const own = { dir: folder, aclfile, port: String(port), 'cluster-port': '0', logfile: '', pidfile: '' };
   await writeFile(aclfile, aclFileText(users!));
-  await writeFile(join(folder, 'redis.conf'), configurationText({ ...configuration, ...own, 'cluster-enabled': 'no' }));
+  await writeFile(join(folder, 'redis.conf'), redisConfFileText({ ...configuration, ...own, 'cluster-enabled': 'no' }));
   const { path: program } = await findProgram('redis-server');
   const client = new Redis({ host: '127.0.0.1', port: port!, lazyConnect: true, retryStrategy: null });
   client.on('error', () => undefined);

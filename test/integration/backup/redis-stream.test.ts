@@ -7,7 +7,7 @@ import { Redis } from 'ioredis';
 import type { BackupCatalogue } from '../../../main/backup/catalogue.ts';
 import { readRedisSlices, readShardStream } from '../../../main/backup/redis/stream/read-stream.ts';
 import type { RedisProcess } from '../../../main/lab/servers/redis-process.ts';
-import { redisAnswerFor } from '../../../shared/backups/redis-coverage.ts';
+import { findRedisRestorePoint } from '../../../shared/backups/redis-coverage.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { redisFollowing, type RedisFollowing } from '../../fixtures/backup/redis-following.ts';
@@ -38,7 +38,7 @@ const isFollowed = async (client: Redis): Promise<boolean> => (await client.info
 
 /** The values `<word>` that a restore to that time would replay. */
 async function wordsAt(following: RedisFollowing, atMs: number): Promise<string[]> {
-  const answer = redisAnswerFor(await following.coverage(), atMs);
+  const answer = findRedisRestorePoint(await following.coverage(), atMs);
   assert.ok(answer.possible, 'the time can be restored');
   let text = '';
   for (const shard of answer.point.shards)
@@ -82,7 +82,7 @@ describe('the replication stream of Redis', { concurrency: 3 }, () => {
     await following.saved();
     const coverage = await following.coverage();
     assert.equal(coverage.gaps.at(-1)?.reason, 'outrun');
-    assert.equal(redisAnswerFor(coverage, lostMs).possible, false);
+    assert.equal(findRedisRestorePoint(coverage, lostMs).possible, false);
     assert.equal(Number(await field(client, 'sync_full')), Number(fullSyncs) + 1, 'only the new full backup');
   });
 
@@ -205,7 +205,7 @@ describe('the replication stream of Redis', { concurrency: 3 }, () => {
     await waitFor(async () => (await client.set('a', value)) && !(await isFollowed(client)), { intervalMs: 10 });
     hanging.resolve();
     assert.equal(((await ended) as AppError).code, 'limited');
-    assert.ok(redisAnswerFor(await following.coverage(), beforeMs).possible);
+    assert.ok(findRedisRestorePoint(await following.coverage(), beforeMs).possible);
   });
 
   it('follows a cluster through a failover and into a new shard without another full backup', async (t) => {
@@ -233,7 +233,7 @@ describe('the replication stream of Redis', { concurrency: 3 }, () => {
     await newcomer!.set('b', '<moved>');
     await waitFor(async () => {
       const atMs = await following.saved();
-      const answer = redisAnswerFor(await following.coverage(), atMs);
+      const answer = findRedisRestorePoint(await following.coverage(), atMs);
       return answer.possible && answer.point.shards.at(-1)?.ranges[0]?.from === 3300;
     });
     assert.deepEqual(await wordsAt(following, await following.saved()), ['before', 'promoted', 'moved']);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import type { RestoreTiming } from '../../../shared/backups/rto/restore-time.ts';
-import { RTO_CHECK_MS } from '../../../shared/backups/rto/rto.ts';
+import { RTO_CHECK_INTERVAL_MS } from '../../../shared/backups/rto/rto.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -24,7 +24,7 @@ test('a restore gives the estimate, and continuous backup keeps the RTO or says 
   await write(1);
   const clock: Clock = {
     ...systemClock,
-    sleep: (ms, signal) => systemClock.sleep(ms === RTO_CHECK_MS ? 300 : ms, signal),
+    sleep: (ms, signal) => systemClock.sleep(ms === RTO_CHECK_INTERVAL_MS ? 300 : ms, signal),
   };
   const mongo = { seeds: set.seeds, name: set.name };
   const console = await startConsole({ lifetime: servers.lifetime, folder: await servers.newFolder(), mongo, clock });

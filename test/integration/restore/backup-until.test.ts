@@ -9,7 +9,7 @@ import { BSON, type ClientSession, type Document, type MongoClient, type Timesta
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { rawDocumentSequence } from '../../../main/mongo/wire/bulk-connection.ts';
 import type { CollectionExpiry } from '../../../main/backup/mongo/collections/expiry.ts';
-import { momentText } from '../../../shared/backups/moment.ts';
+import { formatClusterTimeUtc } from '../../../shared/backups/moment.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, backupBench, type BackupBench } from '../backup-bench.ts';
 import { describeDatabase } from '../backup-mongo-data.ts';
@@ -261,7 +261,11 @@ test('one collection as it was at a moment, in place, in one run; what is beside
   const state = await bench.run('backup.restore', chosen);
   assertDone(state);
   const warned = state.plan.warnings.find(({ key }) => key === 'warning.inPlace.until');
-  assert.equal(warned?.values?.['moment'], momentText(at), 'what is not restored begins at the moment, not at the set');
+  assert.equal(
+    warned?.values?.['moment'],
+    formatClusterTimeUtc(at),
+    'what is not restored begins at the moment, not at the set',
+  );
   const then = await describeDatabase(client, 'shop');
   const kept = [...then.keys()].find((name) => name.startsWith('__before_'))!;
   then.delete(kept);

@@ -24,7 +24,7 @@ import {
   type BackupBenchOptions,
   type Parameters,
 } from '../backup-bench.ts';
-import { compareMoments } from '../../../shared/backups/moment.ts';
+import { compareClusterTimes } from '../../../shared/backups/moment.ts';
 import { tidy } from '../../prove/histories/drawn-events.ts';
 import { MAIN } from '../../fixtures/processes/engine-file.ts';
 
@@ -101,7 +101,7 @@ test('a server that comes back from a snapshot begins a branch, and the writes t
     spans.map(({ branch }) => branch),
     ['main', forks[0]?.branch],
   );
-  assert.ok(compareMoments(forks[0]!.shared!, lost) < 0 && compareMoments(lost, forks[0]!.lost) <= 0);
+  assert.ok(compareClusterTimes(forks[0]!.shared!, lost) < 0 && compareClusterTimes(lost, forks[0]!.lost) <= 0);
   assert.deepEqual(await restored(own, 'back', { until: lost }), [1, 2, 3]);
   assert.deepEqual(await restored(own, 'back', { until: later }), [1, 2, 4, 5]);
 });

@@ -1,6 +1,6 @@
 // Copies collections, a few at a time, and knows what became of each. One that is refused or gone never stops the others.
 
-import type { Moment } from '../../../../shared/backups/moment.ts';
+import type { ClusterTime } from '../../../../shared/backups/moment.ts';
 import { errorWording } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { isUnauthorized, toMongoError } from '../../../mongo/errors.ts';
@@ -89,7 +89,7 @@ export class CollectionCopier {
   }
 
   /** For a collection that did not exist yet at `clusterTime`. */
-  addEmpty(found: ListedCollection, clusterTime: Moment): void {
+  addEmpty(found: ListedCollection, clusterTime: ClusterTime): void {
     const segment = {
       ...FULL_ID_RANGE,
       readConcern: 'snapshot',

@@ -1,7 +1,7 @@
 // Has the server count a collection at a cluster time, in another way than the copy reads it. That shows what the copy missed.
 
 import type { Document, MongoClient } from 'mongodb';
-import type { Moment } from '../../../../shared/backups/moment.ts';
+import type { ClusterTime } from '../../../../shared/backups/moment.ts';
 import { withCollectionNameFallback } from '../bson/raw-batches.ts';
 import type { ListedCollection } from '../collections/list-collections.ts';
 import { namespaceToRead } from './read-segments.ts';
@@ -11,7 +11,7 @@ import { toBsonTimestamp } from '../oplog/find-entry.ts';
 export interface DocumentCountOptions {
   readonly client: MongoClient;
   readonly found: ListedCollection;
-  readonly at: Moment;
+  readonly at: ClusterTime;
   readonly signal: AbortSignal;
 }
 

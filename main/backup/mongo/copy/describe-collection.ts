@@ -1,6 +1,6 @@
 // Makes the entry of the manifest for a collection that was copied.
 
-import { earlier } from '../../../../shared/backups/moment.ts';
+import { minClusterTime } from '../../../../shared/backups/moment.ts';
 import type { CollectionReplay, BsonFileEntry, CollectionManifest, ManifestFileEntry } from '../../set/manifest.ts';
 import { combineContentHashes } from '../bson/content-hash.ts';
 import { dependsOnCollation, rangeBoundToId } from '../bson/id-order.ts';
@@ -57,7 +57,7 @@ function replayOf(
   // Only the server knows the order of a collation.
   const isOrderKnown =
     options['collation'] === undefined || !ranges.some(({ from }) => from && dependsOnCollation(rangeBoundToId(from)));
-  const first = { from: null, clusterTime: ranges.map(({ clusterTime }) => clusterTime).reduce(earlier) };
+  const first = { from: null, clusterTime: ranges.map(({ clusterTime }) => clusterTime).reduce(minClusterTime) };
   const isExact = isOrderKnown && segments.every(({ readConcern }) => readConcern === 'snapshot');
   return { uuid: storedUuid!, ranges: isOrderKnown ? ranges : [first], isExact, counted };
 }

@@ -2,7 +2,7 @@
 // definitions changed while they were listed. Only those are listed again, until none has changed.
 
 import type { Document } from 'mongodb';
-import { compareMoments } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { readInternalNamespaces } from '../../../mongo/own-names.ts';
 import {
@@ -38,7 +38,7 @@ export async function chooseDumpEndTime(
   let listed = await listCollectionsToDump(options);
   for (let round = 1; ; round += 1) {
     const { clusterTime, asOf } = await readSnapshotTime(options);
-    const isUsable = clusterTime !== null && compareMoments(formatClusterTime(clusterTime), oplog.position) >= 0;
+    const isUsable = clusterTime !== null && compareClusterTimes(formatClusterTime(clusterTime), oplog.position) >= 0;
     if (!isUsable) {
       if (round === MAX_ROUNDS) throw appError('blocked', 'backup.majority-set-does-not-confirm');
       await snapshots.advance(signal, oplog.position);

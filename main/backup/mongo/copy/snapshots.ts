@@ -2,7 +2,7 @@
 // When the server has dropped that history, the copy goes on at a newer time, and the saved oplog bridges the difference.
 
 import { type MongoClient, MongoServerError } from 'mongodb';
-import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { DumpReadConcern } from '../bson/raw-batches.ts';
 import {
@@ -25,13 +25,13 @@ export interface DumpSource {
 /** `snapshot` shows exactly `clusterTime`. `majority` shows all writes up to it, and perhaps later ones. `local` promises no time. */
 export interface SnapshotReadConcern {
   readonly readConcern: DumpReadConcern;
-  readonly clusterTime: Moment | null;
+  readonly clusterTime: ClusterTime | null;
 }
 
 export interface MongoSnapshotReaderOptions {
   readonly source: DumpSource;
   /** Null for a standalone server, and for a replica set without a majority. */
-  readonly start: Moment | null;
+  readonly start: ClusterTime | null;
   /** Called before the start is given up because a collection was changed. It may throw to begin the copy again. */
   readonly onChanged: (namespace: string) => void;
 }
@@ -66,7 +66,7 @@ export function isCollectionDropped(error: unknown): boolean {
 
 export class MongoSnapshotReader {
   readonly #options: MongoSnapshotReaderOptions;
-  #time: Moment | null;
+  #time: ClusterTime | null;
 
   constructor(options: MongoSnapshotReaderOptions) {
     this.#options = options;
@@ -74,12 +74,12 @@ export class MongoSnapshotReader {
   }
 
   /** `time` is one that a majority has confirmed. */
-  moveTo(time: Moment): void {
+  moveTo(time: ClusterTime): void {
     this.#time = time;
   }
 
   /** Goes on to the member's last write, once a majority has it and it is not before `earliest`. Throws `blocked` if that takes too long. */
-  async advance(signal: AbortSignal, earliest: Moment = '0.0'): Promise<Moment> {
+  async advance(signal: AbortSignal, earliest: ClusterTime = '0.0'): Promise<ClusterTime> {
     const { source } = this.#options;
     const deadlineMs = performance.now() + MEMBER_RECONNECT_TIMEOUT_MS;
     do {
@@ -89,7 +89,7 @@ export class MongoSnapshotReader {
         signal,
       );
       const time = found && formatClusterTime(found);
-      if (time !== null && [earliest, this.#time!].every((each) => compareMoments(time, each) >= 0))
+      if (time !== null && [earliest, this.#time!].every((each) => compareClusterTimes(time, each) >= 0))
         return (this.#time = time);
       await pauseBeforeNextTry(signal);
       await source.renew();

@@ -1,6 +1,6 @@
 // Writes documents of a dump into files of a set. Counts, checks and hashes them on the way.
 
-import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
 import { damaged } from '../../set/errors.ts';
 import type { BackupWriteContext } from '../../set/file-writer.ts';
 import type { MongodumpManifest, CollectionManifest, ManifestFileEntry } from '../../set/manifest.ts';
@@ -57,11 +57,11 @@ export async function createCollectionImportWriter(
 /** The writes that the server got while the dump went on. They must be in order. */
 export async function createOplogImportWriter(format: BackupWriteContext): Promise<DumpImportWriter> {
   const file = await BsonFileWriter.create(format, `${MONGO_BACKUP_FOLDER}/oplog.bson`);
-  let [from, upTo] = [null, null] as [Moment | null, Moment | null];
+  let [from, upTo] = [null, null] as [ClusterTime | null, ClusterTime | null];
   const onEntry = (entry: Buffer): void => {
     const at = bsonTimestampField(parseBsonFields(entry), 'ts');
     if (at === null) throw damaged('damage.entry-oplog-has-no-time');
-    if (upTo !== null && compareMoments(at, upTo) < 0) throw damaged('damage.entries-oplog-not-in-order');
+    if (upTo !== null && compareClusterTimes(at, upTo) < 0) throw damaged('damage.entries-oplog-not-in-order');
     from ??= at;
     upTo = at;
   };

@@ -2,7 +2,7 @@
 // they stand, and fetched again when its commit comes. So a transaction is whole even if it began before the backup, and none is held in memory.
 
 import { BSON, type MongoClient } from 'mongodb';
-import type { Moment } from '../../../../shared/backups/moment.ts';
+import type { ClusterTime } from '../../../../shared/backups/moment.ts';
 import {
   bsonDocumentField,
   bsonDocumentArrayField,
@@ -59,8 +59,8 @@ function* operationsIn(operation: RawBsonFields): Generator<RawBsonFields> {
 }
 
 /** Their times, the first one first. */
-async function earlierParts(last: RawBsonFields, oplog: Oplog): Promise<readonly Moment[]> {
-  const times: Moment[] = [];
+async function earlierParts(last: RawBsonFields, oplog: Oplog): Promise<readonly ClusterTime[]> {
+  const times: ClusterTime[] = [];
   for (let entry = last; ;) {
     const previous = bsonDocumentField(entry, 'prevOpTime');
     const at = previous && bsonTimestampField(parseBsonFields(previous), 'ts');
@@ -72,7 +72,7 @@ async function earlierParts(last: RawBsonFields, oplog: Oplog): Promise<readonly
   }
 }
 
-async function entryAt(at: Moment, { client, signal }: Oplog): Promise<RawBsonFields> {
+async function entryAt(at: ClusterTime, { client, signal }: Oplog): Promise<RawBsonFields> {
   const filter = { ts: toBsonTimestamp(at) };
   for await (const { array } of readRawBatches({
     client,

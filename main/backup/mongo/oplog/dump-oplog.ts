@@ -2,7 +2,7 @@
 
 import { MongoServerError } from 'mongodb';
 import type { GapReason } from '../../../../shared/model/coverage.ts';
-import { compareMoments } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes } from '../../../../shared/backups/moment.ts';
 import { MongoWriteActivityRecorder } from '../../activity/mongo-activity.ts';
 import { damaged } from '../../set/errors.ts';
 import type { BackupWriteContext } from '../../set/file-writer.ts';
@@ -93,7 +93,7 @@ async function dumpOnce(options: DumpOplogOptions): Promise<DumpedOplog> {
 
 function requireSame(found: OpTime, wanted: OpTime): void {
   if (found.at === wanted.at && found.term === wanted.term) return;
-  throw new OplogGap(compareMoments(found.at, wanted.at) > 0 ? 'outrun' : 'rollback');
+  throw new OplogGap(compareClusterTimes(found.at, wanted.at) > 0 ? 'outrun' : 'rollback');
 }
 
 /** First and last entry of a BSON array; nothing if it is empty. */

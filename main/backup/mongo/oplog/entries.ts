@@ -1,6 +1,6 @@
 // Reads several slices as one oplog: in order, each entry once, up to a moment.
 
-import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
 import { freeChunk } from '../../set/compression.ts';
 import { damaged } from '../../set/errors.ts';
 import { readBackupFile } from '../../set/read-file.ts';
@@ -26,7 +26,7 @@ export interface OplogOperation {
 }
 
 export interface OplogEntry extends OplogOperation {
-  readonly at: Moment;
+  readonly at: ClusterTime;
   readonly fields: RawBsonFields;
   readonly bytes: Buffer;
 }
@@ -37,15 +37,15 @@ export interface OplogEntry extends OplogOperation {
  */
 export async function* readOplogEntries(
   slices: readonly OpenOplogSlice[],
-  upTo: Moment,
+  upTo: ClusterTime,
   { isLent = false } = {},
 ): AsyncGenerator<OplogEntry> {
-  let last: Moment = '0.0';
+  let last: ClusterTime = '0.0';
   const toRead = slices.toReversed();
   for (let slice = toRead.pop(); slice; slice = toRead.pop()) {
     const splitter = new DocumentSplitter();
     const { oplog, mongo } = slice.manifest;
-    if (oplog && compareMoments(oplog.upTo, last) <= 0) continue; // it was in a merged one
+    if (oplog && compareClusterTimes(oplog.upTo, last) <= 0) continue; // it was in a merged one
     try {
       for await (const chunk of readBackupFile(slice, (oplog ?? mongo!.dump!.oplog!).file)) {
         const documents: Buffer[] = [];
@@ -53,8 +53,8 @@ export async function* readOplogEntries(
         for (const document of documents) {
           // One at a time: the parsed entries of a chunk take many times its size.
           const entry = parseOplogEntry(document);
-          if (compareMoments(entry.at, upTo) > 0) return;
-          if (compareMoments(entry.at, last) <= 0) continue;
+          if (compareClusterTimes(entry.at, upTo) > 0) return;
+          if (compareClusterTimes(entry.at, last) <= 0) continue;
           last = entry.at;
           yield entry;
         }
@@ -78,7 +78,7 @@ const EMPTY_DOCUMENT: Buffer = Buffer.from([5, 0, 0, 0, 0]);
 /** A map of all fields takes longer than the server needs for an insert, so it is made only for whoever asks. */
 class ReadEntry implements OplogEntry {
   readonly bytes: Buffer;
-  readonly at: Moment = '0.0';
+  readonly at: ClusterTime = '0.0';
   readonly op: string = '';
   readonly namespace: string = '';
   readonly o = EMPTY_DOCUMENT;

@@ -1,7 +1,7 @@
 // Looks single entries up in a member's oplog.
 
 import { type Document, type MongoClient, MongoServerError, Timestamp } from 'mongodb';
-import type { Moment } from '../../../../shared/backups/moment.ts';
+import type { ClusterTime } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { formatClusterTime } from '../copy/moment.ts';
 import { isTransientMongoError } from '../server-errors.ts';
@@ -10,7 +10,7 @@ export const OPLOG_NAMESPACE = { database: 'local', collection: 'oplog.rs' } as 
 
 /** An entry of the oplog: its time, and the term of the primary that wrote it. */
 export interface OpTime {
-  readonly at: Moment;
+  readonly at: ClusterTime;
   readonly term: number;
 }
 
@@ -22,13 +22,13 @@ interface Entry {
   readonly prevOpTime?: { readonly ts: Timestamp };
 }
 
-export function toBsonTimestamp(moment: Moment): Timestamp {
+export function toBsonTimestamp(moment: ClusterTime): Timestamp {
   const [seconds, increment] = moment.split('.').map(Number);
   return new Timestamp({ t: seconds!, i: increment! });
 }
 
 /** Null if the oplog does not have it. */
-export async function findOplogEntry(client: MongoClient, at: Moment): Promise<OpTime | null> {
+export async function findOplogEntry(client: MongoClient, at: ClusterTime): Promise<OpTime | null> {
   const entry = await find(client, { ts: toBsonTimestamp(at) });
   return entry && opTimeOf(entry);
 }
@@ -36,7 +36,7 @@ export async function findOplogEntry(client: MongoClient, at: Moment): Promise<O
 /** The newest entry up to `at` that was written in `term` or before it. */
 export async function lastOplogEntryUpTo(
   client: MongoClient,
-  at: Moment,
+  at: ClusterTime,
   term: number | undefined,
 ): Promise<OpTime | null> {
   const entry = await find(
@@ -68,7 +68,7 @@ export async function oldestOplogEntry(client: MongoClient): Promise<OpTime> {
  * The last entry up to `at` with no open transaction behind it. The entries of a large transaction follow one another, and a secondary may
  * have only the first of them. Null if the oplog does not reach back that far.
  */
-export async function findTransactionBoundary(client: MongoClient, at: Moment): Promise<OpTime | null> {
+export async function findTransactionBoundary(client: MongoClient, at: ClusterTime): Promise<OpTime | null> {
   let entry = await find(client, { ts: toBsonTimestamp(at) });
   while (entry?.op === 'c' && entry.o?.['partialTxn'] === true) {
     const before: Timestamp | undefined = entry.prevOpTime?.ts;

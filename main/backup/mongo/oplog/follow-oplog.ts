@@ -1,7 +1,7 @@
 // Saves the oplog as it is written: every few seconds one slice, of the kind that `backup.oplog-slice` writes. It saves only what a majority
 // has confirmed, so an election takes nothing back from it.
 
-import { compareMoments, later } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes, maxClusterTime } from '../../../../shared/backups/moment.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { Slice } from '../../../../shared/model/coverage.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
@@ -15,9 +15,9 @@ import { backupSizeBytes, buildOplogSliceHeader } from '../../set/manifest-figur
 import { withWorkerPool, type WorkerPool } from '../../workers/worker-pool.ts';
 import { dumpOplog, OplogGap } from './dump-oplog.ts';
 import { findNextOplogSliceRange, type OplogSliceRange } from './slice-range.ts';
-import { endOf } from '../../../../shared/backups/branches.ts';
+import { oplogSliceEndLink } from '../../../../shared/backups/branches.ts';
 import type { SavedOplogHistory } from './lineage.ts';
-import { coverageOf } from '../../../../shared/backups/coverage.ts';
+import { computeOplogCoverage } from '../../../../shared/backups/coverage.ts';
 
 /** The store is listed this often, to notice a backup or slice that has gone from it. */
 const LISTING_LASTS_MS = 5 * 60_000;
@@ -94,12 +94,12 @@ async function readSaved({ backups, profile, storeId }: BackupFollowerContext<Mo
     await store.read();
   }
   const sets = pitrBaseBackups(await backups.list(), profile.id);
-  const { spans } = coverageOf(sets, await readOplogSlices(backups.oplog, profile.id, storeId));
+  const { spans } = computeOplogCoverage(sets, await readOplogSlices(backups.oplog, profile.id, storeId));
   const slices = [...new Set(spans.flatMap((span) => span.slices))];
-  const end = slices.map(({ upTo }) => upTo).reduce(later, '0.0');
-  const isCutOff = slices.length > 0 && spans.every(({ to }) => compareMoments(to, end) < 0);
+  const end = slices.map(({ upTo }) => upTo).reduce(maxClusterTime, '0.0');
+  const isCutOff = slices.length > 0 && spans.every(({ to }) => compareClusterTimes(to, end) < 0);
   // A new chain begins at the newest backup: nobody asked for the days since an older one.
-  const newest = sets.toSorted((a, b) => compareMoments(a.moment, b.moment)).slice(-1);
+  const newest = sets.toSorted((a, b) => compareClusterTimes(a.moment, b.moment)).slice(-1);
   return { sets: slices.length === 0 ? newest : sets, slices, isCutOff };
 }
 
@@ -127,7 +127,7 @@ async function save(
       after: from.at,
       upTo: upTo.at,
       term: upTo.term,
-      previous: previous && endOf(previous),
+      previous: previous && oplogSliceEndLink(previous),
       gap,
       lineage,
     };

@@ -1,10 +1,10 @@
 // A place in history as manifests and clear headers hold it. Parsing also puts the fields in the order that a seal covers.
 
 import { z } from 'zod';
-import { isMoment } from '../../../../shared/backups/moment.ts';
+import { isClusterTime } from '../../../../shared/backups/moment.ts';
 import type { Lineage, SetLineage, CollectionSwap } from '../../../../shared/model/coverage.ts';
 
-const Moment = z.string().refine(isMoment, 'seconds.increment');
+const Moment = z.string().refine(isClusterTime, 'seconds.increment');
 
 const Place = z.strictObject({
   deployment: z.string().nullable(),

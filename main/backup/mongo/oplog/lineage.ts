@@ -3,8 +3,8 @@
 
 import { createHash } from 'node:crypto';
 import { type MongoClient, MongoServerError } from 'mongodb';
-import { FIRST_BRANCH, tipsOf, type BranchTip } from '../../../../shared/backups/branches.ts';
-import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
+import { INITIAL_HISTORY_BRANCH, oplogBranchTips, type OplogBranchTip } from '../../../../shared/backups/branches.ts';
+import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
 import type { BaseSet, Fork, Lineage, SetLineage, Slice } from '../../../../shared/model/coverage.ts';
 import { parseRestoreCollectionName } from '../../../mongo/own-names.ts';
 import { parseBsonFields, bsonNumberField, type RawBsonFields } from '../bson/bson.ts';
@@ -27,16 +27,16 @@ export interface OplogBranchPosition extends Pick<Lineage, 'deployment' | 'branc
 export async function locateOplogBranch(
   client: MongoClient,
   { sets, slices }: SavedOplogHistory,
-  upTo?: Moment,
+  upTo?: ClusterTime,
 ): Promise<OplogBranchPosition> {
   const deployment = await deploymentOf(client);
-  const tips = tipsOf(sets, slices, upTo);
+  const tips = oplogBranchTips(sets, slices, upTo);
   for (const tip of tips) if (await hasEntry(client, tip)) return { deployment, branch: tip.branch };
   const [tip] = tips;
-  if (tip === undefined) return { deployment, branch: FIRST_BRANCH };
+  if (tip === undefined) return { deployment, branch: INITIAL_HISTORY_BRANCH };
   const isOther = deployment !== null && tip.deployment !== null && deployment !== tip.deployment;
   // Nothing is left to compare. All that follows is later than the tip, and begins at a backup of its own.
-  if (!isOther && compareMoments((await oldestOplogEntry(client)).at, tip.at) > 0)
+  if (!isOther && compareClusterTimes((await oldestOplogEntry(client)).at, tip.at) > 0)
     return { deployment, branch: tip.branch };
   const shared = isOther ? null : await lastOplogEntryUpTo(client, tip.at, tip.term);
   // Every console that notices this fork gives it the same name.
@@ -45,13 +45,13 @@ export async function locateOplogBranch(
   return { deployment, branch, fork };
 }
 
-async function hasEntry(client: MongoClient, { at, term, hash }: BranchTip): Promise<boolean> {
+async function hasEntry(client: MongoClient, { at, term, hash }: OplogBranchTip): Promise<boolean> {
   const entry = await readOplogFingerprintAt(client, at);
   return entry !== null && (term ?? entry.term) === entry.term && (hash ?? entry.hash) === entry.hash;
 }
 
 /** Null if the oplog does not have it. */
-export async function readOplogFingerprintAt(client: MongoClient, at: Moment): Promise<Lineage['entry']> {
+export async function readOplogFingerprintAt(client: MongoClient, at: ClusterTime): Promise<Lineage['entry']> {
   const command = {
     find: OPLOG_NAMESPACE.collection,
     filter: { ts: toBsonTimestamp(at) },
@@ -84,7 +84,7 @@ async function deploymentOf(client: MongoClient): Promise<string | null> {
 export async function readBackupLineage(
   client: MongoClient,
   saved: SavedOplogHistory,
-  { moment, databases }: { readonly moment: Moment; readonly databases: readonly string[] },
+  { moment, databases }: { readonly moment: ClusterTime; readonly databases: readonly string[] },
 ): Promise<SetLineage | undefined> {
   if (!(await canReadOplog(client))) return undefined;
   const hello = await client.db('admin').command({ hello: 1 });

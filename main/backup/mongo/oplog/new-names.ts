@@ -1,6 +1,6 @@
 // Finds the collections and views that were created after a backup, so that a restore to a point in time can be asked for them by name.
 
-import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
 import { parseBsonFields, bsonStringField } from '../bson/bson.ts';
 import { parseUserNamespace, namespaceOf, parseNamespace } from '../collections/names.ts';
 import { oplogCommandName, operationsInApplyOps, type OplogEntry, type OplogOperation } from './entries.ts';
@@ -8,10 +8,10 @@ import { oplogCommandName, operationsInApplyOps, type OplogEntry, type OplogOper
 /** Namespaces that were given after `after` and are still in use at the last entry. */
 export async function namespacesCreatedAfter(
   entries: AsyncIterable<OplogEntry>,
-  after: Moment,
+  after: ClusterTime,
 ): Promise<ReadonlySet<string>> {
   const names = new Set<string>();
-  for await (const entry of entries) if (compareMoments(entry.at, after) > 0) follow(names, entry);
+  for await (const entry of entries) if (compareClusterTimes(entry.at, after) > 0) follow(names, entry);
   return names;
 }
 

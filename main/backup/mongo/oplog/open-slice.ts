@@ -4,7 +4,7 @@ import type { Slice } from '../../../../shared/model/coverage.ts';
 import type { BackupSetCatalogue } from '../../catalogue.ts';
 import { readOplogSlices } from '../../read-coverage.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
-import { chainsOf, mergedOver } from '../../../../shared/backups/branches.ts';
+import { buildOplogSliceChains, mergedSlicesCovering } from '../../../../shared/backups/branches.ts';
 
 /** Runs of earlier versions did not note what a slice holds. */
 export type PlannedOplogSlice = Pick<Slice, 'id' | 'link'> &
@@ -30,8 +30,8 @@ export async function openOplogSlice(source: OplogSliceSource, planned: PlannedO
     oplog.expire();
     const slices = await readOplogSlices(oplog, profileId);
     if (slices.some((slice) => slice.id === id)) return null;
-    const chains = chainsOf(slices).filter((chain) => (branch ?? chain.branch) === chain.branch);
-    const [merged] = mergedOver(
+    const chains = buildOplogSliceChains(slices).filter((chain) => (branch ?? chain.branch) === chain.branch);
+    const [merged] = mergedSlicesCovering(
       chains.flatMap((chain) => chain.slices),
       { after, upTo },
     );

@@ -1,8 +1,8 @@
 // The oplog's slices as housekeeping sees them. A merged slice has the entries of its parts, begins where the first began, and is referred
 // to as the last was (`endsAs`), so no other slice is ever rewritten.
 
-import { coverageOf } from '../../../../shared/backups/coverage.ts';
-import { compareMoments, msOfMoment } from '../../../../shared/backups/moment.ts';
+import { computeOplogCoverage } from '../../../../shared/backups/coverage.ts';
+import { compareClusterTimes, clusterTimeToMs } from '../../../../shared/backups/moment.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { Slice } from '../../../../shared/model/coverage.ts';
 import { mergeActivity } from '../../../../shared/timeline/activity.ts';
@@ -19,19 +19,19 @@ import { OPLOG_FOLDER } from './dump-oplog.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { ContentHash, hashKindOf } from '../bson/content-hash.ts';
 import { readOplogEntries } from './entries.ts';
-import { endOf, mergedOver } from '../../../../shared/backups/branches.ts';
+import { oplogSliceEndLink, mergedSlicesCovering } from '../../../../shared/backups/branches.ts';
 
 export const OPLOG_SLICE_ADAPTER: BackupSliceAdapter = {
   catalogueIn: ({ oplog }) => oplog,
   chainsOf: (sets, slices) =>
     chainsIn(sets, slices).map((chain) =>
-      chain.map(({ id, upTo, sizeBytes }) => ({ id, sizeBytes, toMs: msOfMoment(upTo) })),
+      chain.map(({ id, upTo, sizeBytes }) => ({ id, sizeBytes, toMs: clusterTimeToMs(upTo) })),
     ),
   replacedIn(sets, slices) {
     const used = new Map(chainsIn(sets, slices).flatMap((chain) => chain.map((slice) => [slice.id, slice] as const)));
     const merged = [...used.values()].filter(({ endsAs }) => endsAs !== undefined);
     return slices.flatMap(({ id, oplog }) => {
-      return oplog && !used.has(id) ? mergedOver(merged, oplog).map((by) => ({ id, by: by.id })) : [];
+      return oplog && !used.has(id) ? mergedSlicesCovering(merged, oplog).map((by) => ({ id, by: by.id })) : [];
     });
   },
   provenIn,
@@ -40,7 +40,7 @@ export const OPLOG_SLICE_ADAPTER: BackupSliceAdapter = {
 
 function chainsIn(sets: readonly BackupSet[], slices: readonly BackupSet[]): readonly (readonly Slice[])[] {
   const profileId = slices[0]?.profileId ?? '';
-  const { spans } = coverageOf(pitrBaseBackups(sets, profileId), oplogSlicesOf(slices, profileId));
+  const { spans } = computeOplogCoverage(pitrBaseBackups(sets, profileId), oplogSlicesOf(slices, profileId));
   return [...new Set(spans.map((span) => span.slices))].filter((chain) => chain.length > 0);
 }
 
@@ -55,12 +55,12 @@ async function provenIn(
     manifest: { id, oplog },
   } of parts)
     all.push({ ...oplog!, id, found: new ContentHash(hashKindOf(oplog!.contentHash)) });
-  const waiting = all.toSorted((a, b) => compareMoments(b.after, a.after));
+  const waiting = all.toSorted((a, b) => compareClusterTimes(b.after, a.after));
   let open: typeof all = [];
   for await (const { at, bytes } of readOplogEntries([merged], merged.manifest.oplog!.upTo)) {
     signal.throwIfAborted();
-    while (waiting.length > 0 && compareMoments(waiting.at(-1)!.after, at) <= 0) open.push(waiting.pop()!);
-    open = open.filter(({ upTo }) => compareMoments(at, upTo) <= 0);
+    while (waiting.length > 0 && compareClusterTimes(waiting.at(-1)!.after, at) <= 0) open.push(waiting.pop()!);
+    open = open.filter(({ upTo }) => compareClusterTimes(at, upTo) <= 0);
     for (const { found } of open) found.add(bytes);
   }
   return all.filter(({ found, contentHash }) => found.toString() === contentHash).map(({ id }) => id);
@@ -76,7 +76,7 @@ async function merge(target: BackupSliceTarget, ids: readonly string[]): Promise
         const slice = await catalogue.open(id, { storeId, signal });
         const part = slice.manifest.oplog!;
         await append(out, readBackupFile(slice, part.file), all !== undefined, signal);
-        const endsAs = endOf({ id, ...buildOplogSliceHeader(id, part, slice.manifest.files) });
+        const endsAs = oplogSliceEndLink({ id, ...buildOplogSliceHeader(id, part, slice.manifest.files) });
         const { after, previous, gap } = all ?? part;
         const activity = mergeActivity([all?.activity, part.activity]);
         const swaps = [...(all?.swaps ?? []), ...(part.swaps ?? [])];

@@ -4,12 +4,12 @@
 // where the number of inserts decides which documents are left, and uncertain for time series, whose buckets are changed by bytes. While
 // those are written there is no point, and an interrupted replay begins anew.
 
-import type { Moment } from '../../../../shared/backups/moment.ts';
+import type { ClusterTime } from '../../../../shared/backups/moment.ts';
 import type { ReplayCollectionState } from './catalogue-model.ts';
 
 export interface ReplayCheckpoint {
   /** All entries up to this one are applied. */
-  readonly at: Moment;
+  readonly at: ClusterTime;
   readonly operations: number;
   readonly collections: readonly ReplayCollectionState[];
 }
@@ -48,9 +48,9 @@ export interface ReplayCheckpointerOptions {
 
 export class ReplayCheckpointer {
   readonly #options: ReplayCheckpointerOptions;
-  #point: Moment | null;
+  #point: ClusterTime | null;
   /** The last entry that was taken. */
-  #at: Moment;
+  #at: ClusterTime;
   #operations: number;
   #sincePoint = 0;
   #toNote = COLLECTIONS_TO_NOTE;
@@ -84,7 +84,7 @@ export class ReplayCheckpointer {
   }
 
   /** The whole entry was taken. */
-  async taken(at: Moment): Promise<void> {
+  async taken(at: ClusterTime): Promise<void> {
     this.#at = at;
     const { least, most } = OPERATIONS_BETWEEN_POINTS;
     const due = Math.min(most, Math.max(least, 4 * (this.#operations - this.#sincePoint)));

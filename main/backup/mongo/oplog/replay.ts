@@ -4,7 +4,7 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
-import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
 import type { InternalNamespaces } from '../../../mongo/own-names.ts';
 import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../bson/insert-raw.ts';
@@ -51,7 +51,7 @@ export interface OplogReplayOptions {
   readonly entries: AsyncIterable<OplogEntry>;
   readonly survey: OplogSurvey;
   /** The set holds everything up to this moment. */
-  readonly after: Moment;
+  readonly after: ClusterTime;
   /** As the set has them. */
   readonly collections: readonly ReplayCollectionState[];
   /** Collections that were read at another moment. What an entry changes may already be gone from them. */
@@ -128,11 +128,11 @@ class Replaying {
 
   async take(entry: OplogEntry): Promise<void> {
     const { after, survey, from } = this.#options;
-    if (from && compareMoments(entry.at, from.at) <= 0) return;
+    if (from && compareClusterTimes(entry.at, from.at) <= 0) return;
     const part = partOfTransaction(entry);
     const isOfSeveral = part !== null && (part.isOpen || part.count > 0);
     // The parts of a transaction count when it ends. Nobody else changes its documents in between.
-    if (isOfSeveral ? !survey.committed.has(part.id) : compareMoments(entry.at, after) <= 0) return;
+    if (isOfSeveral ? !survey.committed.has(part.id) : compareClusterTimes(entry.at, after) <= 0) return;
     try {
       await this.#apply(entry);
       await this.#points.taken(entry.at);

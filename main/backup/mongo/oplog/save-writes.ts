@@ -3,7 +3,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MongoServerError } from 'mongodb';
-import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { BackupWriteContext } from '../../set/file-writer.ts';
 import type { ManifestFileEntry } from '../../set/manifest.ts';
@@ -31,8 +31,8 @@ import { OPLOG_NAMESPACE, toBsonTimestamp } from './find-entry.ts';
 
 /** The writes between two entries of the oplog. */
 export interface OplogPart {
-  readonly after: Moment;
-  readonly upTo: Moment;
+  readonly after: ClusterTime;
+  readonly upTo: ClusterTime;
   /** Null if there were none. */
   readonly file: ManifestFileEntry | null;
   readonly documents: number;
@@ -47,7 +47,7 @@ export interface OplogCaptureOptions {
   readonly source: DumpSource;
   readonly format: BackupWriteContext;
   /** The time of the entry at which the copy began. */
-  readonly start: Moment;
+  readonly start: ClusterTime;
   /** What an earlier run saved, without a gap from `start` on. */
   readonly kept: readonly OplogPart[];
   readonly isWanted: (database: string) => boolean;
@@ -69,7 +69,7 @@ export class OplogCapture {
   /** UUIDs of the collections to which it holds a write. */
   readonly written: Set<string>;
   readonly #options: OplogCaptureOptions;
-  #position: Moment;
+  #position: ClusterTime;
   #isOutrun = false;
   #part = newPart();
   #changed = new Set<string>();
@@ -86,7 +86,7 @@ export class OplogCapture {
   }
 
   /** The time of the last entry that was read. */
-  get position(): Moment {
+  get position(): ClusterTime {
     return this.#position;
   }
 
@@ -118,9 +118,9 @@ export class OplogCapture {
   }
 
   /** `time` is that of an entry which a majority has. Returns the namespaces whose definitions changed since the last call. */
-  async saveUpTo(time: Moment, signal: AbortSignal): Promise<ReadonlySet<string>> {
+  async saveUpTo(time: ClusterTime, signal: AbortSignal): Promise<ReadonlySet<string>> {
     let [reached, deadlineMs] = [this.#position, performance.now() + MEMBER_RECONNECT_TIMEOUT_MS];
-    for (let tries = 0; !this.#isOutrun && compareMoments(this.#position, time) < 0; tries += 1) {
+    for (let tries = 0; !this.#isOutrun && compareClusterTimes(this.#position, time) < 0; tries += 1) {
       if (reached !== this.#position)
         [reached, deadlineMs] = [this.#position, performance.now() + MEMBER_RECONNECT_TIMEOUT_MS];
       if (performance.now() > deadlineMs) throw appError('blocked', 'backup.majority-set-does-not-confirm');
@@ -151,7 +151,7 @@ export class OplogCapture {
   }
 
   /** Reads what the member has, through elections. */
-  async #read(upTo: Moment | null, signal: AbortSignal): Promise<void> {
+  async #read(upTo: ClusterTime | null, signal: AbortSignal): Promise<void> {
     for (let lostAtMs: number | undefined; ;) {
       const before = this.#position;
       try {
@@ -168,7 +168,7 @@ export class OplogCapture {
     }
   }
 
-  async #readOnce(upTo: Moment | null, signal: AbortSignal): Promise<void> {
+  async #readOnce(upTo: ClusterTime | null, signal: AbortSignal): Promise<void> {
     const client = this.#options.source.client();
     const filter = {
       ts: { $gte: toBsonTimestamp(this.#position), ...(upTo !== null && { $lte: toBsonTimestamp(upTo) }) },

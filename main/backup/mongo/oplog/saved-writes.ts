@@ -1,6 +1,6 @@
 // Reads the writes that a set saved during its copy, and tells for each whether the files of its collection hold it already.
 
-import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
 import type { CollectionReplay, CollectionManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { readBackupFile } from '../../set/read-file.ts';
@@ -25,7 +25,7 @@ export interface CapturedOplogWrite {
   readonly collection: ReplayedCollection;
   /** Its place among all writes of the set, from 1. */
   readonly number: number;
-  readonly at: Moment;
+  readonly at: ClusterTime;
   /** `i`, `u` or `d`. */
   readonly op: string;
   readonly id: RawBsonField;
@@ -61,7 +61,7 @@ export async function* readCapturedOplogWrites(
         ];
         if (at === null || o === undefined) throw damaged('damage.other-entries');
         const id = requireDocumentId(op === 'u' ? (bsonDocumentField(fields, 'o2') ?? o) : o);
-        const isInFiles = compareMoments(at, known.readAt(id)) <= 0;
+        const isInFiles = compareClusterTimes(at, known.readAt(id)) <= 0;
         yield { collection: known.collection, number, at, op, id, o, isInFiles };
       }
     }
@@ -70,7 +70,7 @@ export async function* readCapturedOplogWrites(
 }
 
 /** Finds the time at which an _id was read. */
-function timesOf({ ranges }: CollectionReplay): (id: RawBsonField) => Moment {
+function timesOf({ ranges }: CollectionReplay): (id: RawBsonField) => ClusterTime {
   const starts = ranges.map(({ from }) => (from === null ? null : rangeBoundToId(from)));
   return (id) => {
     let [low, high] = [0, ranges.length - 1];

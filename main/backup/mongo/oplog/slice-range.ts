@@ -2,8 +2,8 @@
 // is none or the oplog no longer reaches back to it. A chain that began anywhere else could restore nothing.
 
 import type { MongoClient } from 'mongodb';
-import { branchOfSet, chainsOf } from '../../../../shared/backups/branches.ts';
-import { compareMoments } from '../../../../shared/backups/moment.ts';
+import { historyBranchOfBackup, buildOplogSliceChains } from '../../../../shared/backups/branches.ts';
+import { compareClusterTimes } from '../../../../shared/backups/moment.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import type { BaseSet, GapReason, Lineage, Slice } from '../../../../shared/model/coverage.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -34,23 +34,27 @@ export async function findNextOplogSliceRange(
   );
   if (upTo === null) throw behind('backup.oplog-too-fast');
   const { fork, ...located } = await locateOplogBranch(client, saved);
-  if (fork && compareMoments(upTo.at, fork.lost) < 0) throw behind('backup.member-behind-slices');
+  if (fork && compareClusterTimes(upTo.at, fork.lost) < 0) throw behind('backup.member-behind-slices');
   if (fork) throw appError('blocked', 'backup.oplog-rolled-back');
 
-  const chains = chainsOf(saved.slices);
+  const chains = buildOplogSliceChains(saved.slices);
   const tail = chains.find(({ branch }) => branch === located.branch)?.slices.at(-1);
-  if (tail && compareMoments(upTo.at, tail.upTo) < 0) throw behind('backup.member-behind-slices');
+  if (tail && compareClusterTimes(upTo.at, tail.upTo) < 0) throw behind('backup.member-behind-slices');
   const end = { upTo, lineage: { ...located, entry: await readOplogFingerprintAt(client, upTo.at) } };
   if (tail && (await findOplogEntry(client, tail.upTo))?.term === tail.term)
     return { from: { at: tail.upTo, term: tail.term }, ...end, previous: tail, set: null, gap: null };
 
   const gap = tail ? 'outrun' : chains.length > 0 ? 'rollback' : null;
   const sets = saved.sets
-    .filter((set) => branchOfSet(set, chains) === located.branch && compareMoments(set.moment, tail?.upTo ?? '0.0') > 0)
-    .sort((a, b) => compareMoments(a.moment, b.moment));
+    .filter(
+      (set) =>
+        historyBranchOfBackup(set, chains) === located.branch &&
+        compareClusterTimes(set.moment, tail?.upTo ?? '0.0') > 0,
+    )
+    .sort((a, b) => compareClusterTimes(a.moment, b.moment));
   for (const set of sets) {
     const from = await findTransactionBoundary(client, set.moment);
-    if (from && compareMoments(from.at, upTo.at) <= 0) return { from, ...end, previous: null, set, gap };
+    if (from && compareClusterTimes(from.at, upTo.at) <= 0) return { from, ...end, previous: null, set, gap };
   }
   throw appError('blocked', gap === null ? 'backup.no-slice-yet' : 'backup.oplog-outrun');
 }

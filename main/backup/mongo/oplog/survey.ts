@@ -2,7 +2,7 @@
 // change. With that, the second reading can apply each operation where it stands.
 
 import { AppError } from '../../../../shared/errors.ts';
-import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
 import { MARSAD_DATABASE } from '../../../mongo/mongo-access.ts';
 import { RESTORES_COLLECTION } from '../../../mongo/own-names.ts';
 import { isAccountNamespace, parseUserNamespace, namespaceOf, parseNamespace } from '../collections/names.ts';
@@ -35,7 +35,7 @@ export interface OplogSurvey {
 }
 
 /** `after`: the set holds everything up to this moment. Throws `unsupported` if the beginning of a transaction is missing. */
-export async function surveyOplog(entries: AsyncIterable<OplogEntry>, after: Moment): Promise<OplogSurvey> {
+export async function surveyOplog(entries: AsyncIterable<OplogEntry>, after: ClusterTime): Promise<OplogSurvey> {
   const committed = new Set<string>();
   /** Operations of transactions that have not ended yet. */
   const open = new Map<string, number>();
@@ -51,7 +51,7 @@ export async function surveyOplog(entries: AsyncIterable<OplogEntry>, after: Mom
       const { namespace } = operation;
       if (operation.op === 'c' && oplogCommandName(operation) === 'renameCollection') renames.push(renameOf(operation));
       databases.add(databaseOfNamespace(namespace));
-      if (isAccountNamespace(namespace) && compareMoments(entry.at, after) > 0) accountChanges += 1;
+      if (isAccountNamespace(namespace) && compareClusterTimes(entry.at, after) > 0) accountChanges += 1;
     }
     if (entry.namespace === `${MARSAD_DATABASE}.${RESTORES_COLLECTION}`)
       restores.add(bsonStringField(parseBsonFields(entry.o2 ?? entry.o), '_id'));
@@ -64,7 +64,7 @@ export async function surveyOplog(entries: AsyncIterable<OplogEntry>, after: Mom
       continue;
     }
     const isCommit = command === 'commitTransaction' || part.count > 0;
-    if (isCommit && compareMoments(entry.at, after) > 0) {
+    if (isCommit && compareClusterTimes(entry.at, after) > 0) {
       const isWhole = command === 'commitTransaction' ? open.has(part.id) : seen === part.count;
       if (!isWhole) throw beginsEarlier();
       committed.add(part.id);

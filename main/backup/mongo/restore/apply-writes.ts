@@ -2,7 +2,7 @@
 // have its effect, and the server must count as many documents in the end as the source had.
 
 import type { MongoClient } from 'mongodb';
-import { compareMoments } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes } from '../../../../shared/backups/moment.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { changeCollectionLimits, exceededCappedLimits, type CollectionLimit } from '../collections/limits.ts';
@@ -101,6 +101,6 @@ export async function applyCapturedOplog(options: ApplyCapturedOplogOptions): Pr
 
 /** Since the source counted the collection, or else since the document was read. */
 function changeOfCount({ collection: { replay }, op, at, isInFiles }: CapturedOplogWrite): number {
-  const isCounted = replay.counted ? compareMoments(at, replay.counted.clusterTime) <= 0 : isInFiles;
+  const isCounted = replay.counted ? compareClusterTimes(at, replay.counted.clusterTime) <= 0 : isInFiles;
   return isCounted ? 0 : Number(op === 'i') - Number(op === 'd');
 }

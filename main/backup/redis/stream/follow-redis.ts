@@ -3,7 +3,7 @@
 
 import { hash } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
-import { redisBasesOf, redisCoverageOf } from '../../../../shared/backups/redis-coverage.ts';
+import { redisBaseBackups, computeRedisPitrCoverage } from '../../../../shared/backups/redis-coverage.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import type { StreamPiece } from '../../../../shared/model/redis-coverage.ts';
 import { readOnlySessionError } from '../../../connect/server-error.ts';
@@ -226,9 +226,9 @@ class Capture {
       backups.stream.expire();
       const [sets, slices] = await Promise.all([backups.list(), readRedisSlices(backups.stream, profile.id)]);
       if (!slices.some(({ upToMs }) => upToMs >= savedMs)) continue; // the store cannot be read just now
-      const bases = redisBasesOf(sets, profile.id);
+      const bases = redisBaseBackups(sets, profile.id);
       checkedMs = clock.now();
-      const { reaches, gaps, forks } = redisCoverageOf(bases, slices);
+      const { reaches, gaps, forks } = computeRedisPitrCoverage(bases, slices);
       onGap?.(
         gaps.findLast(({ reason }) => reason !== 'not-saved'),
         forks.slice(-REPORTED_FORKS),

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../../../shared/clock.ts';
 import { formatAddress } from '../../../../shared/address.ts';
-import { branchOfPiece } from '../../../../shared/backups/stream-runs.ts';
+import { branchOfStreamSegment } from '../../../../shared/backups/stream-runs.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { holdsKeys, type Shard } from '../../../../shared/model/redis.ts';
 import type { StreamBreak } from '../../../../shared/model/redis-coverage.ts';
@@ -159,7 +159,7 @@ export class ShardFollowerPool {
   /** All shards go on in the new branch. Those that went back together begin only one. */
   #fork(cause: ShardReplicationBuffer, sharedMs: number | null): void {
     for (const { record } of [...this.#ended, ...this.#streams]) record.closePiece();
-    const parent = branchOfPiece(this.#lineage);
+    const parent = branchOfStreamSegment(this.#lineage);
     if (cause.savedBranch !== parent) return;
     this.#lineage.branch = {
       name: randomBytes(3).toString('hex'),

@@ -1,6 +1,6 @@
 // Reads what is saved of Redis' replication streams: which times can be restored, and the bytes of one shard.
 
-import { redisBasesOf, redisCoverageOf } from '../../../../shared/backups/redis-coverage.ts';
+import { redisBaseBackups, computeRedisPitrCoverage } from '../../../../shared/backups/redis-coverage.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type {
   RedisCoverage,
@@ -13,7 +13,7 @@ import type { BackupCatalogue, BackupSetCatalogue, BackupReadOptions } from '../
 import { damaged } from '../../set/errors.ts';
 import { readBackupFile } from '../../set/read-file.ts';
 import { ReplicationFrameReader, type ReplicationFrame } from './frames.ts';
-import { isSameStream } from '../../../../shared/backups/stream-runs.ts';
+import { isSameReplicationStream } from '../../../../shared/backups/stream-runs.ts';
 
 /** Only of this profile, because others may use the same store. Oldest first. `storeId`: only slices in that store. */
 export async function readRedisSlices(
@@ -46,7 +46,7 @@ export async function readRedisPitrCoverage(
     listBackupsInStore(backups, storeId),
     readRedisSlices(backups.stream, profileId, storeId),
   ]);
-  return redisCoverageOf(redisBasesOf(sets, profileId), slices);
+  return computeRedisPitrCoverage(redisBaseBackups(sets, profileId), slices);
 }
 
 /**
@@ -122,7 +122,7 @@ async function replacementOf(
   stream.expire();
   const slices = await listBackupsInStore(stream, storeId);
   if (slices.some(({ id }) => id === gone.sliceId)) return undefined;
-  const isOwn = (piece: StreamPiece): boolean => isSameStream(piece, gone);
+  const isOwn = (piece: StreamPiece): boolean => isSameReplicationStream(piece, gone);
   const end = rest.filter(isOwn).reduce((last, { to }) => Math.max(last, to), gone.to);
   return slices
     .flatMap(({ id, stream: header }) => header?.pieces.map((piece) => ({ ...piece, sliceId: id })) ?? [])

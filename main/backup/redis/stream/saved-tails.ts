@@ -1,7 +1,7 @@
 // Where an earlier follower left each shard's stream. A replication id and an offset do not prove that a server continues it: one that was
 // cloned or put back with its memory has both. So the last saved bytes are asked for again, and compared.
 
-import { runsOf, type StreamRun } from '../../../../shared/backups/stream-runs.ts';
+import { contiguousReplStreams, type ContiguousReplStream } from '../../../../shared/backups/stream-runs.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { RedisSlice, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
@@ -34,7 +34,7 @@ export class StreamTailBuffer {
 }
 
 export interface ReplicationTail {
-  readonly run: StreamRun;
+  readonly run: ContiguousReplStream;
   /** The piece that leads furthest. */
   readonly last: StreamPiece;
   /** They end at its `resumeAt`. */
@@ -55,7 +55,7 @@ export async function readReplicationTails(
   reading: BackupReadOptions,
 ): Promise<SavedReplicationTails> {
   const savedMs = slices.reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0);
-  const runs = runsOf(slices).toSorted((a, b) => b.toMs - a.toMs);
+  const runs = contiguousReplStreams(slices).toSorted((a, b) => b.toMs - a.toMs);
   const parents = new Set(runs.map(({ pieces }) => pieces[0]!.branch?.parent));
   const newest = runs.find(({ branch }) => !parents.has(branch));
   const open = runs.filter(
@@ -70,7 +70,7 @@ export async function readReplicationTails(
 
 async function readLastBytes(
   stream: BackupSetCatalogue,
-  run: StreamRun,
+  run: ContiguousReplStream,
   end: number,
   reading: BackupReadOptions,
 ): Promise<StreamTailBuffer> {

@@ -9,7 +9,7 @@ import type { RedisWriteActivityRecorder } from '../../activity/redis-activity.t
 import { ReplicationCommandScanner } from './command-scanner.ts';
 import { ReplicationFrameBuffer } from './frames.ts';
 import { StreamTailBuffer, type ReplicationTail } from './saved-tails.ts';
-import { branchOfPiece } from '../../../../shared/backups/stream-runs.ts';
+import { branchOfStreamSegment } from '../../../../shared/backups/stream-runs.ts';
 
 /** An answer of the primary. */
 export interface ReplicationOffsetProbe extends StreamPosition {
@@ -280,7 +280,7 @@ export class ShardReplicationBuffer {
     const ends = { to, resumeAt, toMs: this.confirmedMs, isLast, ...(migrations.length > 0 && { migrations }) };
     const [{ branch }, source] = [this.#lineage, this.#source];
     const names = { ...this.#history, ...(branch && { branch }), ...(source && { source }) };
-    this.#savedBranch = branchOfPiece(names);
+    this.#savedBranch = branchOfStreamSegment(names);
     this.#closed.push({ piece: { ...names, ...open, ...ends, slots: this.#slots, emptyAt }, frames });
     this.#slots = this.#slots.slice(-1);
     this.#ends.push({ offset: to, atMs: this.confirmedMs });

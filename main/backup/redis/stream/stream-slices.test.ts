@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { redisCoverageOf } from '../../../../shared/backups/redis-coverage.ts';
+import { computeRedisPitrCoverage } from '../../../../shared/backups/redis-coverage.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import type { Profile } from '../../../../shared/model/profile.ts';
 import type { ShardReplay, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
@@ -57,7 +57,7 @@ test('merging keeps the bytes, their times and the coverage, also for a restore 
   await save(7, 40, 'after a gap', { replicationId: NEW, gap: 'outrun' });
 
   const base = { id: 'base', atMs: MIDNIGHT_MS, shards: [{ replicationId: OLD, offset: 0 }] };
-  const coverage = async () => redisCoverageOf([base], await readRedisSlices(backups.stream, 'shop'));
+  const coverage = async () => computeRedisPitrCoverage([base], await readRedisSlices(backups.stream, 'shop'));
   const read = (shard: ShardReplay) =>
     Array.fromAsync(
       readShardStream(backups.stream, shard),

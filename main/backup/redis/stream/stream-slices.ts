@@ -13,7 +13,7 @@ import type { OpenedBackup } from '../../set/open-set.ts';
 import { readBackupFile } from '../../set/read-file.ts';
 import { RedisSliceHeaderSchema } from './slice-schema.ts';
 import { ReplicationFrameReader } from './frames.ts';
-import { isSameStream } from '../../../../shared/backups/stream-runs.ts';
+import { isSameReplicationStream } from '../../../../shared/backups/stream-runs.ts';
 
 export const REDIS_SLICE_ADAPTER: BackupSliceAdapter = {
   catalogueIn: ({ stream }) => stream,
@@ -56,7 +56,7 @@ function sortOut(slices: readonly BackupSet[]): { used: readonly Listed[]; repla
 }
 
 function holds(long: StreamPiece, part: StreamPiece): boolean {
-  const hasBytes = isSameStream(long, part) && long.from <= part.from && part.to <= long.to;
+  const hasBytes = isSameReplicationStream(long, part) && long.from <= part.from && part.to <= long.to;
   const saysAsMuch =
     (part.fork === null || long.fork !== null) &&
     (part.emptyAt === null || long.emptyAt !== null) &&
@@ -152,7 +152,7 @@ function continues(before: StreamPiece, next: StreamPiece): boolean {
   const isPlain = next.gap === null && !before.isLast && (next.fork === null || isSame(next.fork, before.fork));
   return (
     isPlain &&
-    isSameStream(before, next) &&
+    isSameReplicationStream(before, next) &&
     next.from === before.to &&
     (next.emptyAt === null) === (before.emptyAt === null)
   );

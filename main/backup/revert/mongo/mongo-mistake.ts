@@ -2,7 +2,7 @@
 // them. Of the backup only those documents are kept, so the cost follows the size of the mistake and not that of the collection.
 
 import type { Document } from 'mongodb';
-import { compareMoments, later, type Moment } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes, maxClusterTime, type ClusterTime } from '../../../../shared/backups/moment.ts';
 import type { SkippedDefinition, WriteKind } from '../../../../shared/model/revert.ts';
 import { matchesWildcard } from '../../../../shared/name-patterns.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -36,7 +36,7 @@ import { matchingDocuments, replayDocuments, type TemporaryMongo } from './repla
 export interface MongoRevertSource extends OplogSource {
   readonly set: OpenedBackup;
   /** The point in time of the backup. */
-  readonly after: Moment;
+  readonly after: ClusterTime;
 }
 
 export interface DocumentChange extends ChangeToRevert<Buffer> {
@@ -165,8 +165,8 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer> {
     const { rules, fields, hasCollection } = this.#selection;
     const { at, atMs } = operation;
     const meets = (rule: MongoRevertRule): boolean =>
-      compareMoments(at, rule.upTo) <= 0 &&
-      compareMoments(at, rule.after) > 0 &&
+      compareClusterTimes(at, rule.upTo) <= 0 &&
+      compareClusterTimes(at, rule.after) > 0 &&
       matchesRevertRule(rule, { atMs, kind, shape: () => oplogWriteShape(operation), value: () => operation.o });
     if (!hasCollection(namespace) || !rules.some(meets)) return false;
     return (
@@ -204,7 +204,7 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer> {
     };
     await new OplogReader(this.#history, after).read(
       onOperation,
-      this.#selection.rules.map(({ upTo }) => upTo).reduce(later),
+      this.#selection.rules.map(({ upTo }) => upTo).reduce(maxClusterTime),
     );
 
     for (const collection of collections.all) {

@@ -1,7 +1,12 @@
 // Reads the committed operations after a backup, first from the saved slices and then from the server's own oplog.
 
 import type { MongoClient } from 'mongodb';
-import { compareMoments, later, msOfMoment, type Moment } from '../../../../shared/backups/moment.ts';
+import {
+  compareClusterTimes,
+  maxClusterTime,
+  clusterTimeToMs,
+  type ClusterTime,
+} from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { trackBufferBytesForGc } from '../../../kit/garbage.ts';
 import { mongoWriteShape, updatedFieldPaths } from '../../activity/write-shapes.ts';
@@ -25,7 +30,7 @@ export interface CommittedOperation extends OplogOperation {
   /** Counts the operations since the reader began. */
   readonly position: number;
   /** Of its commit. */
-  readonly at: Moment;
+  readonly at: ClusterTime;
   readonly atMs: number;
   readonly hasSession: boolean;
 }
@@ -37,19 +42,19 @@ export interface OplogSource {
   readonly signal: AbortSignal;
 }
 
-export const END_OF_OPLOG: Moment = '4294967295.0';
+export const END_OF_OPLOG: ClusterTime = '4294967295.0';
 const BATCH_ENTRIES = 2000;
 
 export class OplogReader {
   position = 0;
   readonly #source: OplogSource;
-  readonly #after: Moment;
-  #last: Moment = '0.0';
+  readonly #after: ClusterTime;
+  #last: ClusterTime = '0.0';
   #hasReadSlices = false;
   /** The parts of transactions that have not ended yet. */
   readonly #open = new Map<string, OplogOperation[]>();
 
-  constructor(source: OplogSource, after: Moment) {
+  constructor(source: OplogSource, after: ClusterTime) {
     this.#source = source;
     this.#after = after;
   }
@@ -59,9 +64,9 @@ export class OplogReader {
     const { slices, client, signal } = this.#source;
     for await (const entry of this.#hasReadSlices ? [] : readOplogEntries(slices, upTo)) this.#take(entry, onOperation);
     this.#hasReadSlices = true;
-    if (client === null || compareMoments(upTo, slices.at(-1)?.manifest.oplog?.upTo ?? this.#after) <= 0) return;
+    if (client === null || compareClusterTimes(upTo, slices.at(-1)?.manifest.oplog?.upTo ?? this.#after) <= 0) return;
     const readLive = async (): Promise<void> => {
-      const from = later(this.#last, this.#after);
+      const from = maxClusterTime(this.#last, this.#after);
       const filter = { ts: { $gt: toBsonTimestamp(from), $lte: toBsonTimestamp(upTo) } };
       for await (const { array } of readRawBatches({
         client,
@@ -72,7 +77,7 @@ export class OplogReader {
         signal,
       }))
         eachBsonDocument(array, (start, end) => this.#take(parseOplogEntry(array.subarray(start, end)), onOperation));
-      if (compareMoments((await oldestOplogEntry(client)).at, from) > 0)
+      if (compareClusterTimes((await oldestOplogEntry(client)).at, from) > 0)
         throw appError('conflict', 'revert.oplog-outrun');
     };
     await retryReadAfterElection(readLive, signal);
@@ -88,13 +93,13 @@ export class OplogReader {
     if (part) this.#open.delete(part.id);
     if (
       entry.op === 'n' ||
-      compareMoments(at, this.#after) <= 0 ||
+      compareClusterTimes(at, this.#after) <= 0 ||
       (part && oplogCommandName(entry) === 'abortTransaction')
     )
       return;
     if (part && part.count > 0 && parts.length === 1 && operationsInApplyOps(entry).length < part.count)
       throw appError('unsupported', 'backup.transaction-committed-after-set-began');
-    let [atMs, hasSession] = [msOfMoment(at), false];
+    let [atMs, hasSession] = [clusterTimeToMs(at), false];
     for (const field = new BsonFieldCursor(entry.bytes); field.next();) {
       if (field.isNamed('wall')) atMs = Number(field.value.readBigInt64LE(0));
       else hasSession ||= field.isNamed('lsid');

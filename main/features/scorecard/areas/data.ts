@@ -1,10 +1,14 @@
 // Data management: whether the data can be brought back. Redis and MongoDB are judged apart, because a backup may hold only one of them.
 
 import { stat } from 'node:fs/promises';
-import { inconsistencyWords, shrinkWords } from '../../../../shared/backups/mark-words.ts';
-import { inconsistencyOf, isInherent, type DatabaseKind } from '../../../../shared/backups/marks.ts';
+import { describeBackupInconsistency, describeBackupShrink } from '../../../../shared/backups/mark-words.ts';
+import {
+  findBackupInconsistency,
+  isUnavoidableInconsistency,
+  type DatabaseKind,
+} from '../../../../shared/backups/marks.ts';
 import { isRpoLate } from '../../../../shared/backups/rpo.ts';
-import { openShrinks } from '../../../../shared/backups/shrink.ts';
+import { unacceptedBackupShrinks } from '../../../../shared/backups/shrink.ts';
 import { holdsAll, newestFirst, type BackupSet, type BackupStoreState } from '../../../../shared/model/backup.ts';
 import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { restorability, restorableFacts } from '../../../../shared/backups/restorable.ts';
@@ -74,16 +78,16 @@ const ofBackups =
 
 /** Empty if that side of the set is consistent. */
 function inconsistencyEvidence(set: BackupSet, { side, kind }: Kept): readonly Wording[] {
-  const reason = inconsistencyOf(set, side);
+  const reason = findBackupInconsistency(set, side);
   if (reason === undefined) return [];
-  return [w('inconsistent', { kind, atMs: restorableFacts(set).momentMs, why: inconsistencyWords(reason) })];
+  return [w('inconsistent', { kind, atMs: restorableFacts(set).momentMs, why: describeBackupInconsistency(reason) })];
 }
 
 /** A set that is not consistent earns a point only where these servers can give no better one. */
 function isBestPossible(set: BackupSet, { side }: Kept, { fleet }: ScorecardContext): boolean {
-  const reason = inconsistencyOf(set, side);
+  const reason = findBackupInconsistency(set, side);
   if (reason === undefined || (side === 'mongo' && fleet.mongo?.mode === 'standalone')) return true;
-  return isInherent(reason) && (reason !== 'standalone' || fleet.mongo === null);
+  return isUnavoidableInconsistency(reason) && (reason !== 'standalone' || fleet.mongo === null);
 }
 
 /** Null unless continuous backup is on and has saved something. */
@@ -108,13 +112,13 @@ const recentBackup: ScorecardPoint = {
   holdsMs: DAILY_MS,
   read: ofBackups((kept, context) => {
     const { side, kind, sets, newest } = kept;
-    const [shrink] = openShrinks(newest, side);
+    const [shrink] = unacceptedBackupShrinks(newest, side);
     // A backup of servers that never held anything lacks nothing.
     if (shrink !== undefined && shrink.of !== 'empty') {
       const shrunk = w('recent-backup.shrunk', {
         kind,
         atMs: restorableFacts(newest).momentMs,
-        what: shrinkWords(shrink),
+        what: describeBackupShrink(shrink),
       });
       return { ...pointMissing(shrunk), remedy: { runbookId: 'backup.accept-size', parameters: { set: newest.id } } };
     }

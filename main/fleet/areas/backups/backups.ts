@@ -1,7 +1,7 @@
 // The backups of a profile in the fleet: one row, as screens look at the sets themselves.
 
-import { inconsistencyOf, DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
-import { holdsOn } from '../../../../shared/backups/shrink.ts';
+import { findBackupInconsistency, DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
+import { findRetentionHolds } from '../../../../shared/backups/shrink.ts';
 import { holdsAll, newestFirst, type BackupsState } from '../../../../shared/model/backup.ts';
 import type { BackupSummary, FleetState } from '../../../../shared/model/fleet.ts';
 import type { FleetEvent } from '../../../../shared/model/health.ts';
@@ -9,7 +9,7 @@ import type { FleetArea } from '../area.ts';
 import { createFleetEvent } from '../event.ts';
 import { backupContentProblems } from './mark-problems.ts';
 import { oplogBackupProblems } from './oplog-problems.ts';
-import { type Deployment, setsOfDeployment } from '../../../../shared/backups/own-sets.ts';
+import { type DeploymentServers, backupsOfDeployment } from '../../../../shared/backups/own-sets.ts';
 import { rpoOf } from '../../../../shared/backups/rpo.ts';
 import type { BackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 import { replayCheckProblems, rpoProblems, rtoProblems, redisPitrGapProblems } from './rpo-problems.ts';
@@ -42,9 +42,9 @@ export const BACKUPS_FLEET_AREA: FleetArea = {
 };
 
 /** Health comes later, with the problems. */
-function summaryOf(backups: BackupsState, state: Deployment): BackupSummary {
+function summaryOf(backups: BackupsState, state: DeploymentServers): BackupSummary {
   const profileId = state.profile.id;
-  const all = setsOfDeployment(backups, state);
+  const all = backupsOfDeployment(backups, state);
   const verified = all.filter((set) => set.verified?.ok === true);
   const own = newestFirst(all.filter((set) => set.profileId === profileId));
   return {
@@ -54,9 +54,9 @@ function summaryOf(backups: BackupsState, state: Deployment): BackupSummary {
     lastSetMs: latest(all.filter(holdsAll).map((set) => set.finishedMs)),
     lastVerifiedMs: latest(verified.map((set) => set.verified?.atMs ?? 0)),
     totalBytes: all.reduce((sum, set) => sum + set.sizeBytes, 0),
-    shrunk: holdsOn(own, profileId).map(({ side: database }) => database),
+    shrunk: findRetentionHolds(own, profileId).map(({ side: database }) => database),
     inconsistent: DATABASE_KINDS.flatMap(
-      (database) => inconsistencyOf(own.find((set) => set[database] !== null) ?? {}, database) ?? [],
+      (database) => findBackupInconsistency(own.find((set) => set[database] !== null) ?? {}, database) ?? [],
     ),
     running: false,
   };

@@ -1,8 +1,12 @@
 // Says when backups come on time and are sound, yet would not bring the data back: they shrank, or are not of one point in time.
 
-import { inconsistencyWords, shrinkWords } from '../../../../shared/backups/mark-words.ts';
-import { inconsistencyOf, isInherent, DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
-import { holdsOn } from '../../../../shared/backups/shrink.ts';
+import { describeBackupInconsistency, describeBackupShrink } from '../../../../shared/backups/mark-words.ts';
+import {
+  findBackupInconsistency,
+  isUnavoidableInconsistency,
+  DATABASE_KIND_LABELS,
+} from '../../../../shared/backups/marks.ts';
+import { findRetentionHolds } from '../../../../shared/backups/shrink.ts';
 import { newestFirst, type BackupSet } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { problemFinding, type ProblemFinding, type ProblemRule } from '../finding.ts';
@@ -15,10 +19,10 @@ export const backupContentProblems: ProblemRule = ({ state, backups }) => {
 
 /** The subject is the side, so that one more empty night is the same problem and no new alert. */
 function shrinkProblems(sets: readonly BackupSet[], profileId: string): ProblemFinding[] {
-  const holds = holdsOn(sets, profileId);
+  const holds = findRetentionHolds(sets, profileId);
   return holds.flatMap(({ side: database, set, shrink, isNewest }, index) => {
     const runbook = { id: 'backup.accept-size', parameters: { set: set.id } };
-    const values = { kind: DATABASE_NAMES[database], set: set.id, what: shrinkWords(shrink) };
+    const values = { kind: DATABASE_KIND_LABELS[database], set: set.id, what: describeBackupShrink(shrink) };
     if (shrink.of === 'empty')
       return holds[index - 1]?.shrink.of === 'empty'
         ? []
@@ -31,11 +35,11 @@ function shrinkProblems(sets: readonly BackupSet[], profileId: string): ProblemF
 /** Where no backup could be better, the mark stays on the backups' card and raises no alarm. Redis has no other kind of mark. */
 function consistencyProblems(sets: readonly BackupSet[], { mongo }: FleetState): ProblemFinding[] {
   const newest = newestFirst(sets).find((set) => set.mongo !== null);
-  const reason = newest && inconsistencyOf(newest, 'mongo');
+  const reason = newest && findBackupInconsistency(newest, 'mongo');
   if (newest === undefined || reason === undefined || mongo === null) return [];
   // The servers decide: a standalone server may have become a replica set since, and an older set may not say what it was taken from.
-  if (mongo.mode === 'standalone' || (isInherent(reason) && reason !== 'standalone')) return [];
-  const values = { set: newest.id, why: inconsistencyWords(reason) };
+  if (mongo.mode === 'standalone' || (isUnavoidableInconsistency(reason) && reason !== 'standalone')) return [];
+  const values = { set: newest.id, why: describeBackupInconsistency(reason) };
   const runbook = { id: 'backup.take', parameters: {} };
   return [problemFinding('attention', 'backup.not-consistent', { values, runbook })];
 }

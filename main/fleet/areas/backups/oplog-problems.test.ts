@@ -2,7 +2,7 @@
 
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import { coverageOf } from '../../../../shared/backups/coverage.ts';
+import { computeOplogCoverage } from '../../../../shared/backups/coverage.ts';
 import type { BaseSet, Slice } from '../../../../shared/model/coverage.ts';
 import type { Problem } from '../../../../shared/model/health.ts';
 import { sayServer } from '../../../../shared/texts/say-server.ts';
@@ -28,7 +28,7 @@ const ago = (minutes: number): string => `${Math.floor((START_MS - minutes * MIN
 /** Every slice is finished right after its last write. */
 function readingOf(sets: readonly BaseSet[], slices: readonly Slice[]): OplogBackupStatus {
   const saved = slices.map((slice) => ({ ...slice, finishedMs: Number.parseInt(slice.upTo) * 1000 }));
-  return { coverage: coverageOf(sets, slices), saved, troubled: [] };
+  return { coverage: computeOplogCoverage(sets, slices), saved, troubled: [] };
 }
 
 function find(

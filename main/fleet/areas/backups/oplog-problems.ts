@@ -1,7 +1,12 @@
 // Says whether any moment of MongoDB could be brought back where slices of the oplog are saved for that: do they still come, do they
 // lead back to a set, did they leave a gap. A profile whose oplog was never saved has promised nothing.
 
-import { compareMoments, later, momentText, msOfMoment } from '../../../../shared/backups/moment.ts';
+import {
+  compareClusterTimes,
+  maxClusterTime,
+  formatClusterTimeUtc,
+  clusterTimeToMs,
+} from '../../../../shared/backups/moment.ts';
 import { BACKUP_READINGS } from '../../../../shared/readings/totals.ts';
 import type { OplogBackupStatus, SavedOplogSlice } from '../../../backup/read-coverage.ts';
 import {
@@ -51,10 +56,10 @@ function savingProblems(view: ProblemRuleContext, { saved, coverage }: OplogBack
   // Continuous backup has its own problem while it is on, and promises nothing once it is turned off.
   if (heartbeat && (heartbeat.on || saved.at(-1)!.finishedMs <= heartbeat.atMs + CLOCK_TOLERANCE_MS)) return [];
   const end = lastMoment(saved);
-  const at = momentText(end);
+  const at = formatClusterTimeUtc(end);
   const windowMs = mongo?.primary ? mongo.oplogWindowMs : null;
-  if (windowMs !== null && nowMs - msOfMoment(end) > windowMs + CLOCK_TOLERANCE_MS) {
-    const hasNewerSet = coverage.spans.some(({ to }) => compareMoments(to, end) > 0);
+  if (windowMs !== null && nowMs - clusterTimeToMs(end) > windowMs + CLOCK_TOLERANCE_MS) {
+    const hasNewerSet = coverage.spans.some(({ to }) => compareClusterTimes(to, end) > 0);
     const [cause, runbook] = hasNewerSet ? (['save', SAVE] as const) : (['take', TAKE] as const);
     return [problemFinding('critical', 'backup.oplog-outrun', { cause, values: { at }, runbook })];
   }
@@ -80,10 +85,13 @@ function usualTimeBetween(saved: readonly SavedOplogSlice[]): number {
 /** Slices come, and no set is there they could be replayed on. */
 function adriftProblems({ saved, coverage: { spans } }: OplogBackupStatus): ProblemFinding[] {
   const end = lastMoment(saved);
-  if (spans.some(({ to }) => compareMoments(to, end) >= 0)) return [];
+  if (spans.some(({ to }) => compareClusterTimes(to, end) >= 0)) return [];
   const reached = spans.map(({ to }) => to);
   const cause = reached.length === 0 ? 'nothing' : 'reached';
-  const values = { at: momentText(end), ...(reached.length > 0 && { reached: momentText(reached.reduce(later)) }) };
+  const values = {
+    at: formatClusterTimeUtc(end),
+    ...(reached.length > 0 && { reached: formatClusterTimeUtc(reached.reduce(maxClusterTime)) }),
+  };
   return [problemFinding('critical', 'backup.oplog-adrift', { cause, values, runbook: TAKE })];
 }
 
@@ -94,10 +102,10 @@ function gapProblems({ coverage: { gaps, forks = [] } }: OplogBackupStatus, nowM
       ({ to, reason }) =>
         reason !== 'not-saved' &&
         !forks.some(({ at }) => at === to) &&
-        nowMs - msOfMoment(to) < PITR_GAP_REPORT_WINDOW_MS,
+        nowMs - clusterTimeToMs(to) < PITR_GAP_REPORT_WINDOW_MS,
     )
     .map(({ from, to, reason }) => {
-      const values = { from: momentText(from), to: momentText(to) };
+      const values = { from: formatClusterTimeUtc(from), to: formatClusterTimeUtc(to) };
       return problemFinding('attention', 'backup.oplog-gap', { subject: from, cause: reason, values });
     });
 }
@@ -105,9 +113,13 @@ function gapProblems({ coverage: { gaps, forks = [] } }: OplogBackupStatus, nowM
 /** The branch that was left stays restorable. Somebody has to decide whether its writes are brought back. */
 function forkProblems({ coverage: { forks = [] } }: OplogBackupStatus, nowMs: number): ProblemFinding[] {
   return forks
-    .filter(({ at }) => nowMs - msOfMoment(at) < PITR_GAP_REPORT_WINDOW_MS)
+    .filter(({ at }) => nowMs - clusterTimeToMs(at) < PITR_GAP_REPORT_WINDOW_MS)
     .map(({ branch, parent, shared, lost }) => {
-      const values = { parent, to: momentText(lost), ...(shared !== null && { from: momentText(shared) }) };
+      const values = {
+        parent,
+        to: formatClusterTimeUtc(lost),
+        ...(shared !== null && { from: formatClusterTimeUtc(shared) }),
+      };
       const runbook = { id: 'backup.restore', parameters: { what: 'mongo', until: lost, branch: parent } };
       return problemFinding('attention', 'backup.fork', {
         subject: branch,
@@ -119,5 +131,5 @@ function forkProblems({ coverage: { forks = [] } }: OplogBackupStatus, nowMs: nu
 }
 
 function lastMoment(saved: readonly SavedOplogSlice[]): string {
-  return saved.map(({ upTo }) => upTo).reduce(later);
+  return saved.map(({ upTo }) => upTo).reduce(maxClusterTime);
 }

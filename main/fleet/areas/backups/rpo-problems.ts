@@ -1,7 +1,7 @@
 // Says when continuous backup is on and falls behind or has left a gap, whichever console is to do it.
 
-import { databaseName, isRpoLate, RPO_CRITICAL_MS, RPO_LATE_MS } from '../../../../shared/backups/rpo.ts';
-import { roundedEstimate } from '../../../../shared/backups/rto/restore-time.ts';
+import { databaseKindLabel, isRpoLate, RPO_CRITICAL_MS, RPO_WARNING_MS } from '../../../../shared/backups/rpo.ts';
+import { roundUpEstimateMs } from '../../../../shared/backups/rto/restore-time.ts';
 import { DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
 import { problemFinding, floorToStepMs, type ProblemFinding, type ProblemRule } from '../finding.ts';
 import { PITR_GAP_REPORT_WINDOW_MS } from './oplog-problems.ts';
@@ -15,7 +15,7 @@ export const rpoProblems: ProblemRule = ({ heartbeat, nowMs }) => {
     const side = heartbeat.sides[subject];
     if (side === undefined) return [];
     const { phase, savedUpToMs, problem, unrestorable } = side;
-    const database = databaseName(subject);
+    const database = databaseKindLabel(subject);
     const behindMs = nowMs - (savedUpToMs ?? heartbeat.sinceMs);
     if (!isRpoLate(behindMs)) {
       if (unrestorable)
@@ -27,7 +27,7 @@ export const rpoProblems: ProblemRule = ({ heartbeat, nowMs }) => {
     }
     if (isAttended && phase === 'base' && savedUpToMs === null) return []; // the first full backup takes its time
     const cause = !isAttended ? 'nobody' : problem ? 'error' : phase === 'base' ? 'base' : 'slow';
-    const rpoMs = floorToStepMs(behindMs, behindMs > RPO_CRITICAL_MS ? 60_000 : RPO_LATE_MS);
+    const rpoMs = floorToStepMs(behindMs, behindMs > RPO_CRITICAL_MS ? 60_000 : RPO_WARNING_MS);
     const values = { database, rpoMs, ...(cause === 'error' && { problem: problem! }) };
     return [
       problemFinding(behindMs > RPO_CRITICAL_MS ? 'critical' : 'attention', 'backup.rpo', { subject, cause, values }),
@@ -40,7 +40,7 @@ export const rtoProblems: ProblemRule = ({ heartbeat }) => {
   return reported
     ? [
         problemFinding('attention', 'backup.rto', {
-          values: { ...reported, leastMs: roundedEstimate(reported.leastMs) },
+          values: { ...reported, leastMs: roundUpEstimateMs(reported.leastMs) },
         }),
       ]
     : [];
@@ -80,7 +80,7 @@ export const replayCheckProblems: ProblemRule = ({ backups, state, nowMs }) => {
       verdicts[0];
     if (verdict === undefined || verdict.outcome === 'proven') return [];
     const { outcome, fromMs, toMs, set, runId, reason = '?' } = verdict;
-    const values = { database: databaseName(subject), fromMs, toMs };
+    const values = { database: databaseKindLabel(subject), fromMs, toMs };
     // Without a run, the backup is one that no replay can be compared with.
     const runbook =
       runId === ''

@@ -1,6 +1,6 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import { withShrinks } from '../../../../shared/backups/shrink.ts';
+import { flagShrunkenBackups } from '../../../../shared/backups/shrink.ts';
 import type { BackupSet, BackupsState } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { say } from '../../../../shared/text.ts';
@@ -111,7 +111,7 @@ test('a lab that may lack backups is not warned of having none', () => {
 
 test('a set that shrank is a problem, and one that is not consistent wherever the servers could give a better one', () => {
   const find = (sets: readonly BackupSet[], mode: 'replica-set' | 'standalone' = 'replica-set'): string[] => {
-    const backups = backupsWith(withShrinks(sets));
+    const backups = backupsWith(flagShrunkenBackups(sets));
     const state = stateAfter(allRead(redisReading(), mongoReading(), backups));
     return problemsOf({ ...state, mongo: { ...state.mongo!, mode } }, backups).filter((id) => id.startsWith('backup.'));
   };

@@ -13,7 +13,7 @@ import {
   type ProblemRule,
   type ProblemRuleContext,
 } from '../finding.ts';
-import { setsOfDeployment } from '../../../../shared/backups/own-sets.ts';
+import { backupsOfDeployment } from '../../../../shared/backups/own-sets.ts';
 
 const DAY_MS = 24 * 3_600_000;
 const TAKE = { id: 'backup.take', parameters: {} };
@@ -24,7 +24,7 @@ export const backupSetProblems: ProblemRule = (view) => {
     return state.profile.environment === 'production' ? [problemFinding('attention', 'backup.no-store')] : [];
   if (backups === null || state.backups === null) return [];
   const { running } = state.backups;
-  const sets = setsOfDeployment(backups, state);
+  const sets = backupsOfDeployment(backups, state);
   const stores = Object.values(backups.stores);
   const [newest] = newestFirst(sets);
   const problems = storeProblems(stores, running);

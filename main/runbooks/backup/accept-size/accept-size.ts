@@ -2,10 +2,15 @@
 // the set, so that any machine that reads one of its stores sees it. Nothing is deleted here.
 
 import { z } from 'zod';
-import { shrinksWords, shrinkWords } from '../../../../shared/backups/mark-words.ts';
+import { describeBackupShrinks, describeBackupShrink } from '../../../../shared/backups/mark-words.ts';
 import { DATABASE_KINDS, type DatabaseKind } from '../../../../shared/backups/marks.ts';
-import { isExpired, retentionOf } from '../../../../shared/backups/retention.ts';
-import { holdsOn, isAcceptedFor, openShrinks, withShrinks } from '../../../../shared/backups/shrink.ts';
+import { isBackupExpired, evaluateRetention } from '../../../../shared/backups/retention.ts';
+import {
+  findRetentionHolds,
+  isBackupSizeAccepted,
+  unacceptedBackupShrinks,
+  flagShrunkenBackups,
+} from '../../../../shared/backups/shrink.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import { text, wordingToText, type Text } from '../../../../shared/text.ts';
@@ -39,11 +44,13 @@ export const acceptBackupSizeRunbook = defineRunbook({
     const set = sets.find((each) => each.id === id);
     if (set === undefined) throw appError('not_found', 'backup.no-backup-set', { setId: id });
     // The list is newest first. The acceptance covers this set and those before it.
-    const covered = set.isAdopted ? [] : holdsOn(sets.slice(sets.indexOf(set)), profile.id);
+    const covered = set.isAdopted ? [] : findRetentionHolds(sets.slice(sets.indexOf(set)), profile.id);
     const holds = covered.filter(({ side }) => set[side] !== null);
     if (holds.length === 0) throw nothingToAccept(set, sets);
     const sides = holds.map(({ side }) => side);
-    const findings = shrinksWords(holds.flatMap(({ set: shrunk, side }) => openShrinks(shrunk, side)));
+    const findings = describeBackupShrinks(
+      holds.flatMap(({ set: shrunk, side }) => unacceptedBackupShrinks(shrunk, side)),
+    );
     const stores = set.copies.map(({ store }) => store);
     return {
       title: text('plan.title', { set: id }),
@@ -65,7 +72,7 @@ export const acceptBackupSizeRunbook = defineRunbook({
 });
 
 function nothingToAccept(set: BackupSet, sets: readonly BackupSet[]): AppError {
-  const [hold] = holdsOn(sets, set.profileId);
+  const [hold] = findRetentionHolds(sets, set.profileId);
   const options = { details: { field: 'set' } };
   return hold === undefined
     ? appError('bad_request', 'backup.no-size-to-accept', {}, options)
@@ -80,15 +87,17 @@ async function consequences(
   sides: readonly DatabaseKind[],
 ): Promise<readonly Text[]> {
   const accepted = { atMs: 0, by: '', runId: '', sides: [...sides, ...(set.accepted?.sides ?? [])] };
-  const after = withShrinks(sets.map((each) => (each === set ? { ...set, accepted } : each)));
-  const stores = retentionOf(profile, after, await readOplogSlices(backups.oplog, profile.id), clock.now());
-  const expired = new Set(stores.flatMap(({ fates }) => fates.filter(isExpired).map((fate) => fate.set.id)));
-  const lastLarge = new Set(sets.flatMap((each) => openShrinks(each)).map(({ comparedWith }) => comparedWith));
+  const after = flagShrunkenBackups(sets.map((each) => (each === set ? { ...set, accepted } : each)));
+  const stores = evaluateRetention(profile, after, await readOplogSlices(backups.oplog, profile.id), clock.now());
+  const expired = new Set(stores.flatMap(({ fates }) => fates.filter(isBackupExpired).map((fate) => fate.set.id)));
+  const lastLarge = new Set(
+    sets.flatMap((each) => unacceptedBackupShrinks(each)).map(({ comparedWith }) => comparedWith),
+  );
   return [
     ...(expired.size > 0 ? [text('warning.expires', { expired: expired.size })] : []),
     ...[...lastLarge].filter((id) => expired.has(id)).map((id) => text('warning.lastLarge', { set: id })),
-    ...holdsOn(after, profile.id).map((hold) =>
-      text('warning.stillHeld', { set: hold.set.id, what: shrinkWords(hold.shrink) }),
+    ...findRetentionHolds(after, profile.id).map((hold) =>
+      text('warning.stillHeld', { set: hold.set.id, what: describeBackupShrink(hold.shrink) }),
     ),
   ];
 }
@@ -106,7 +115,9 @@ const writeInto = (storeId: string, { set, sides, stores }: AcceptData): ActStep
   async act(context) {
     const { backups, clock, operator, runId } = context;
     const earlier = (await backups.list()).find(({ id }) => id === set);
-    const all = DATABASE_KINDS.filter((side) => sides.includes(side) || (earlier && isAcceptedFor(earlier, side)));
+    const all = DATABASE_KINDS.filter(
+      (side) => sides.includes(side) || (earlier && isBackupSizeAccepted(earlier, side)),
+    );
     try {
       const store = await backups.find(storeId);
       await store.recordVerification(set, { accepted: { atMs: clock.now(), by: operator, runId, sides: all } });
@@ -127,7 +138,7 @@ const isAccepted = ({ set, sides }: AcceptData): VerifyStep => ({
   async read({ backups }) {
     backups.expire();
     const listed = (await backups.list()).find(({ id }) => id === set);
-    const ok = listed !== undefined && sides.every((side) => isAcceptedFor(listed, side));
+    const ok = listed !== undefined && sides.every((side) => isBackupSizeAccepted(listed, side));
     return { ok, text: text(ok ? 'accepted.yes' : 'accepted.no', { set }) };
   },
 });

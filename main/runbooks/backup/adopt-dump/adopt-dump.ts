@@ -3,7 +3,7 @@
 
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
-import { momentText } from '../../../../shared/backups/moment.ts';
+import { formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { detectTarArchive } from '../../../backup/dumps/tar.ts';
 import { isInAdminDatabase, MONGO_BACKUP_FOLDER } from '../../../backup/mongo/collections/names.ts';
@@ -173,7 +173,7 @@ async function write(context: StepContext, data: AdoptData | TarImportPlanData, 
     if ('tar' in data && dump.leftOut.length > 0)
       return text('adopt.done.leftOut', { ...figures, names: someOf(dump.leftOut, 5), count: dump.leftOut.length });
     if (oplog === null) return text('adopt.done', figures);
-    return text('adopt.done.oplog', { ...figures, entries: oplog.entries, moment: momentText(oplog.upTo) });
+    return text('adopt.done.oplog', { ...figures, entries: oplog.entries, moment: formatClusterTimeUtc(oplog.upTo) });
   } finally {
     await pool.close();
   }

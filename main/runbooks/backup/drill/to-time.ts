@@ -2,7 +2,7 @@
 // it checks each link: the bases and slices by their hashes, that the servers take every replayed write, and every key against the replay.
 
 import { randomInt } from 'node:crypto';
-import { msOfMoment, parseMoment, momentOfMs } from '../../../../shared/backups/moment.ts';
+import { clusterTimeToMs, parseClusterTime, msToClusterTime } from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
 import { readBackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -19,7 +19,7 @@ import {
   type RestorableTimeRanges,
   type SecondRanges,
 } from '../../../backup/recovery/planner.ts';
-import { pointsFor } from '../../../../shared/backups/coverage.ts';
+import { mongoRestorePointsAt } from '../../../../shared/backups/coverage.ts';
 import { readMongoPitrCoverage } from '../../../backup/read-coverage.ts';
 
 /** The random second is drawn in the run, because a plan must be the same when it is confirmed. */
@@ -31,7 +31,7 @@ export async function planPointInTimeDrill(
   if (until === 'off') return {};
   const details = { details: { field: 'until' } };
   if (into !== undefined) throw appError('bad_request', 'drill.time-not-into', {}, details);
-  const { fault } = parseMoment(until);
+  const { fault } = parseClusterTime(until);
   if (fault && until !== 'random')
     throw appError('bad_request', 'backup.no-date-time', { until, cause: fault.cause }, details);
   if ((await covered(context)).seconds.length === 0)
@@ -67,8 +67,8 @@ export const pointInTimeDrillStep = (until: string): ActStep =>
     async act(context) {
       const startedMs = context.clock.now();
       const { kinds, seconds } = await covered(context);
-      const { value: typed } = parseMoment(until);
-      const atMs = typed === undefined ? randomMs(seconds) : msOfMoment(typed);
+      const { value: typed } = parseClusterTime(until);
+      const atMs = typed === undefined ? randomMs(seconds) : clusterTimeToMs(typed);
       if (atMs === undefined && until === 'if-covered') return text('drill.time.none');
       if (atMs === undefined) throw appError('bad_request', 'drill.no-covered-second');
       await context.output('until', new Date(atMs).toISOString());
@@ -96,7 +96,10 @@ async function restoreTo(context: StepContext, atMs: number, kinds: ScratchServe
     const inside = scratchStepContext(context, servers, AbortSignal.any([context.signal, stop.signal]));
 
     // Where two branches were live, either will do.
-    const [, second] = pointsFor(await readMongoPitrCoverage(context.backups, context.profile.id), momentOfMs(atMs));
+    const [, second] = mongoRestorePointsAt(
+      await readMongoPitrCoverage(context.backups, context.profile.id),
+      msToClusterTime(atMs),
+    );
     const branch = kinds.mongo ? second?.branch : undefined;
     const asked = { until: new Date(atMs).toISOString(), what: 'all', redisConflict: 'replace', branch };
     await restoreWithoutComparison(inside, asked);

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import { encryptsSets } from '../../../../shared/model/profile.ts';
-import { compareMoments, momentText } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes, formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
 import { dumpOplog, OPLOG_FOLDER, OplogGap } from '../../../backup/mongo/oplog/dump-oplog.ts';
 import { findNextOplogSliceRange, type OplogSliceRange } from '../../../backup/mongo/oplog/slice-range.ts';
@@ -41,7 +41,7 @@ import {
 } from '../new-set.ts';
 import { copyTargetStoreCheck, createByteProgress } from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { endOf } from '../../../../shared/backups/branches.ts';
+import { oplogSliceEndLink } from '../../../../shared/backups/branches.ts';
 import type { SavedOplogHistory } from '../../../backup/mongo/oplog/lineage.ts';
 
 /** `store`: where it is made. */
@@ -125,7 +125,7 @@ async function rangeNow(context: RunbookContext, { client, member }: MongoBackup
 const rangeCheck = (data: SliceData): CheckStep =>
   check('range', async (context) => {
     const { from, set, gap } = await rangeNow(context, await sliceSource(context, data));
-    const moment = momentText(from.at);
+    const moment = formatClusterTimeUtc(from.at);
     if (set === null) return { ok: true, text: text('range.goesOn', { moment }) };
     return { ok: true, text: text(gap === null ? 'range.first' : `range.${gap}`, { moment, set: set.id }) };
   });
@@ -142,9 +142,13 @@ const verifyCovered = (): VerifyStep => ({
     // Continuous backup may have saved the same writes meanwhile: then its slices are the ones that count.
     const own = pieceOf(context)?.oplog;
     const span =
-      own && spans.find(({ from, to }) => compareMoments(from, own.upTo) <= 0 && compareMoments(own.upTo, to) <= 0);
+      own &&
+      spans.find(({ from, to }) => compareClusterTimes(from, own.upTo) <= 0 && compareClusterTimes(own.upTo, to) <= 0);
     if (!span) return { ok: false, text: text('covered.not', { id }) };
-    return { ok: true, text: text('covered.ok', { from: momentText(span.from), to: momentText(span.to) }) };
+    return {
+      ok: true,
+      text: text('covered.ok', { from: formatClusterTimeUtc(span.from), to: formatClusterTimeUtc(span.to) }),
+    };
   },
 });
 
@@ -177,7 +181,7 @@ const readSlice = (data: SliceData): ActStep => ({
     const { from, upTo, lineage, previous, gap } = await rangeNow(context, source);
     if (from.at === upTo.at) {
       await context.record('nothing-new', true);
-      return text('read.nothing', { moment: momentText(upTo.at) });
+      return text('read.nothing', { moment: formatClusterTimeUtc(upTo.at) });
     }
     const { member, reading } = source;
     const pool = new WorkerPool();
@@ -203,12 +207,12 @@ const readSlice = (data: SliceData): ActStep => ({
         term: upTo.term,
         ...content,
         file: file.path,
-        previous: previous && endOf(previous),
+        previous: previous && oplogSliceEndLink(previous),
         gap,
         lineage,
       };
       await context.record('oplog', { oplog, files: [file] } satisfies SlicePiece);
-      const figures = { entries: content.entries, bytes: file.sizeBytes, moment: momentText(upTo.at) };
+      const figures = { entries: content.entries, bytes: file.sizeBytes, moment: formatClusterTimeUtc(upTo.at) };
       return text(gap === null ? 'read.done' : 'read.gap', figures);
     } finally {
       await pool.close();
@@ -260,7 +264,7 @@ const copySlices = (data: SliceData, storeId: string): ActStep => ({
     const target = await oplog.find(storeId);
     const others = (await oplog.list())
       .filter(({ profileId, copies, id }) => profileId === context.profile.id && id !== own && !isIn(copies, storeId))
-      .toSorted((a, b) => compareMoments(a.oplog?.upTo ?? '0.0', b.oplog?.upTo ?? '0.0'));
+      .toSorted((a, b) => compareClusterTimes(a.oplog?.upTo ?? '0.0', b.oplog?.upTo ?? '0.0'));
     let copied = 0;
     for (const id of [...others.map((set) => set.id), own]) {
       const source = await (id === own ? oplog.find(data.store) : oplog.holderOf(id));

@@ -2,7 +2,7 @@
 // the stores, and notes the verdict beside the backup.
 
 import { z } from 'zod';
-import { DATABASE_NAMES, DATABASE_KINDS, type DatabaseKind } from '../../../../shared/backups/marks.ts';
+import { DATABASE_KIND_LABELS, DATABASE_KINDS, type DatabaseKind } from '../../../../shared/backups/marks.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { ReplayVerdict } from '../../../../shared/model/backup.ts';
 import { joinWordings, text, type Wording } from '../../../../shared/text.ts';
@@ -64,7 +64,7 @@ export const backupProveReplayRunbook = defineRunbook({
     return {
       title: text('proof.plan', { set }),
       changes: proofs.map(({ side, period: { from } }) => ({
-        where: DATABASE_NAMES[side],
+        where: DATABASE_KIND_LABELS[side],
         now: text('proof.now', { from }),
         after: text('proof.after'),
       })),
@@ -106,7 +106,7 @@ async function proofOf(
 const prove = ({ set, isGentle, replayOn }: ProofData, side: DatabaseKind): ActStep =>
   journalledAct(`proven-${side}`, {
     id: `prove-${side}`,
-    title: text('proof.act', { database: DATABASE_NAMES[side] }),
+    title: text('proof.act', { database: DATABASE_KIND_LABELS[side] }),
     cancellable: true,
     cleanUp: (context) => removeReplayedBackup(context, context.runId),
     async act(context) {
@@ -120,7 +120,7 @@ const prove = ({ set, isGentle, replayOn }: ProofData, side: DatabaseKind): ActS
           replayed: { ...(await backups.verificationOf(set)).replayed, [side]: own },
         });
       };
-      const database = DATABASE_NAMES[side];
+      const database = DATABASE_KIND_LABELS[side];
       const compare = async (own: StepContext): Promise<ReplayComparison> =>
         proof.compare(own, await backups.open(set, { signal }));
       const found = await (isGentle ? withPreemptibleScratch(context, compare) : compare(context)).catch(asFinding);

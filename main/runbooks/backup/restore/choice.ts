@@ -3,7 +3,7 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import type { PlannedOplogSlice } from '../../../backup/mongo/oplog/open-slice.ts';
-import type { Moment } from '../../../../shared/backups/moment.ts';
+import type { ClusterTime } from '../../../../shared/backups/moment.ts';
 import { matchesWildcard, splitCommaList } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import type { CollectionMetadata } from '../../../backup/mongo/collections/metadata.ts';
@@ -72,8 +72,8 @@ export interface RestorePlanData {
     readonly hasOplog?: true;
     /** What was written after the set, up to a moment; absent: the set as it is. */
     readonly replay?: {
-      readonly upTo: Moment;
-      readonly after: Moment;
+      readonly upTo: ClusterTime;
+      readonly after: ClusterTime;
       readonly slices: readonly PlannedOplogSlice[];
       /** The connection that saved them. Absent: the one that is restored. */
       readonly source?: string;

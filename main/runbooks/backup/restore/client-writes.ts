@@ -1,6 +1,6 @@
 // Clients go on writing during a restore. The saved replication stream shows which of the keys that differ afterwards they have changed.
 
-import { runsOf, type StreamRun } from '../../../../shared/backups/stream-runs.ts';
+import { contiguousReplStreams, type ContiguousReplStream } from '../../../../shared/backups/stream-runs.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { ReplicationCommandCursor } from '../../../backup/redis/replay/command-cursor.ts';
 import type { RestoredKeysComparison, KeyDifference } from '../../../backup/redis/restore/compare-keys.ts';
@@ -57,7 +57,7 @@ async function readWritten(
   });
   const byName = Map.groupBy(differences, ({ key }) => key.toString('latin1'));
   const written = new Set<KeyDifference>();
-  for (const run of runsOf(await slices()).filter(({ toMs }) => toMs >= sinceMs)) {
+  for (const run of contiguousReplStreams(await slices()).filter(({ toMs }) => toMs >= sinceMs)) {
     const offset = commandEndBefore(run, sinceMs - MARGIN_MS);
     const cursor = new ReplicationCommandCursor();
     /** Unknown until the stream selects one. */
@@ -86,7 +86,7 @@ async function readWritten(
   return written;
 }
 
-function commandEndBefore({ pieces, from }: StreamRun, atMs: number): number {
+function commandEndBefore({ pieces, from }: ContiguousReplStream, atMs: number): number {
   const last = pieces.findLast(({ toMs }) => toMs < atMs);
   return last ? Math.max(from, Math.min(last.resumeAt, last.to)) : from;
 }

@@ -1,7 +1,7 @@
 // What later steps of a restore know from its journal: what of MongoDB is left out while the rest goes on, what a replay has made, and
 // the point where an interrupted replay goes on. What is left out is named in the run, and the set is not proven by it.
 
-import { compareMoments } from '../../../../shared/backups/moment.ts';
+import { compareClusterTimes } from '../../../../shared/backups/moment.ts';
 import { text, type Text, type Wording } from '../../../../shared/text.ts';
 import { parseMetadataEjson } from '../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
@@ -175,7 +175,7 @@ export function lastReplayCheckpoint(context: StepContext): ReplayCheckpoint | n
   const point = context.recorded(POINT) as (Reached & { readonly collections: Recorded }) | null | undefined;
   if (!point) return null;
   const further = context.recorded(FURTHER) as Reached | null | undefined;
-  const isFurther = further && compareMoments(further.at, point.at) > 0;
+  const isFurther = further && compareClusterTimes(further.at, point.at) > 0;
   return { ...(isFurther ? further : point), collections: collectionsOf(point.collections) };
 }
 

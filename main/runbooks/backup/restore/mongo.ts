@@ -2,7 +2,7 @@
 // collections stay as they are; a failure or a cancel removes what was made.
 
 import type { MongoClient } from 'mongodb';
-import { msOfMoment } from '../../../../shared/backups/moment.ts';
+import { clusterTimeToMs } from '../../../../shared/backups/moment.ts';
 import { sum } from '../../../../shared/backups/rto/restore-time.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { collectionExpiryOf, enableCollectionTtl, withoutExpiry } from '../../../backup/mongo/collections/expiry.ts';
@@ -381,7 +381,7 @@ async function recordOf(
   return {
     id,
     set,
-    momentMs: upTo === null ? work.set.manifest.startedMs : msOfMoment(upTo),
+    momentMs: upTo === null ? work.set.manifest.startedMs : clusterTimeToMs(upTo),
     restoredMs: context.clock.now(),
     by: context.operator,
     collections,

@@ -2,12 +2,12 @@
 // stays the same while continuous backup saves and merges them.
 
 import {
-  compareMoments,
-  momentText,
-  msOfMoment,
-  parseMoment,
-  type Moment,
-  exactTimeText,
+  compareClusterTimes,
+  formatClusterTimeUtc,
+  clusterTimeToMs,
+  parseClusterTime,
+  type ClusterTime,
+  formatExactUtcTime,
 } from '../../../../shared/backups/moment.ts';
 import { parseDateTime } from '../../../../shared/input/date-time.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
@@ -22,7 +22,7 @@ import { resolveBackupCopy, resolveBackupId } from '../stored-set.ts';
 import type { RedisRestoreOptions, RestorePlanData } from './choice.ts';
 import { restoresAllKeysImplicitly, planRestoreFromBackup, toRedisRestoreOptions } from './plan.ts';
 import { planRedisPitr, planMongoPitr } from '../../../backup/recovery/planner.ts';
-import { DATABASE_KINDS, DATABASE_NAMES, type DatabaseKind } from '../../../../shared/backups/marks.ts';
+import { DATABASE_KINDS, DATABASE_KIND_LABELS, type DatabaseKind } from '../../../../shared/backups/marks.ts';
 import type { RestoreRequest } from './parameters.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { proofsOf } from '../../../../shared/timeline/lanes.ts';
@@ -50,13 +50,13 @@ async function failedProofs(
   { from = profile.id }: RestoreRequest,
   { mongo, redis }: RestorePlanData,
 ): Promise<readonly Text[]> {
-  const times = { mongo: mongo?.replay && msOfMoment(mongo.replay.upTo), redis: redis?.time?.atMs };
+  const times = { mongo: mongo?.replay && clusterTimeToMs(mongo.replay.upTo), redis: redis?.time?.atMs };
   if ((times.mongo ?? times.redis) === undefined) return [];
   const sets = (await backups.list()).filter(({ profileId }) => profileId === from);
   const hasFailed = (side: DatabaseKind, atMs = -1): boolean =>
     proofsOf(sets, side).some(({ outcome, fromMs, toMs }) => outcome === 'failed' && fromMs <= atMs && atMs <= toMs);
   return DATABASE_KINDS.filter((side) => hasFailed(side, times[side])).map((side) =>
-    text('warning.proofFailed', { database: DATABASE_NAMES[side] }),
+    text('warning.proofFailed', { database: DATABASE_KIND_LABELS[side] }),
   );
 }
 
@@ -138,7 +138,7 @@ async function redisTime(context: RunbookContext, asked: RestoreRequest): Promis
   const savedUpTo = async () =>
     (await readRedisPitrCoverage(backups, asked.from ?? profile.id, storeId)).spans.at(-1)?.toMs;
   if (asked.set !== undefined && field === 'until' && (await savedUpTo()) === undefined) return null;
-  const atMs = parseDateTime(typed).value ?? msOfMoment(momentOf(typed, field));
+  const atMs = parseDateTime(typed).value ?? clusterTimeToMs(momentOf(typed, field));
   await waitForContinuousBackup(context, atMs, CONTINUOUS_BACKUP_WAIT_MS, savedUpTo);
   return {
     atMs,
@@ -150,21 +150,26 @@ async function redisTime(context: RunbookContext, asked: RestoreRequest): Promis
   };
 }
 
-function momentOf(until: string, field: string): Moment {
-  const { value, fault } = parseMoment(until);
+function momentOf(until: string, field: string): ClusterTime {
+  const { value, fault } = parseClusterTime(until);
   if (fault)
     throw appError('bad_request', 'backup.no-date-time', { until, cause: fault.cause }, { details: { field } });
   return value;
 }
 
-async function untilOplogSaved(context: RunbookContext, source: string, moment: Moment): Promise<void> {
+async function untilOplogSaved(context: RunbookContext, source: string, moment: ClusterTime): Promise<void> {
   const { backups } = context;
   const heartbeat = await readBackupHeartbeat(backups, source).catch(() => null); // the plan says it if the store cannot be read
   if (!heartbeat?.on) return;
-  await waitForContinuousBackup(context, msOfMoment(moment), IDLE_OPLOG_MS + CONTINUOUS_BACKUP_WAIT_MS, async () => {
-    const last = (await readMongoPitrCoverage(backups, source)).spans.at(-1);
-    return last && compareMoments(last.to, moment) < 0 ? msOfMoment(last.to) - 1 : undefined;
-  });
+  await waitForContinuousBackup(
+    context,
+    clusterTimeToMs(moment),
+    IDLE_OPLOG_MS + CONTINUOUS_BACKUP_WAIT_MS,
+    async () => {
+      const last = (await readMongoPitrCoverage(backups, source)).spans.at(-1);
+      return last && compareClusterTimes(last.to, moment) < 0 ? clusterTimeToMs(last.to) - 1 : undefined;
+    },
+  );
 }
 
 /** Where no backup is named, it is the one from which MongoDB reaches the time with the shortest replay. */
@@ -203,7 +208,7 @@ async function withRedis(
   const bytesPerSecond = asked.rate === undefined ? null : asked.rate * 1e6;
   const alone = { set: histories[0]!.set.manifest.id, mongo: null, bytesPerSecond };
   const data: RestorePlanData = { ...(mongo?.data ?? alone), redis, isWhole: false };
-  const moment = exactTimeText(time.atMs);
+  const moment = formatExactUtcTime(time.atMs);
   const sum = (figure: 'keys' | 'keysWithTtl'): number =>
     histories.reduce((all, { base }) => all + (base?.[figure] ?? 0), 0);
   const nodes = await readPersistenceModes(context.redis!).catch(() => []); // the checks say why it cannot be read
@@ -219,7 +224,9 @@ async function withRedis(
     text(time.stop ? 'warning.time.flush' : 'warning.time.exact', { moment, exactMs }),
     time.stop === 'flushdb' && text('warning.time.flushdb'),
     histories.length > 1 && !time.stop && text('warning.time.shards'),
-    upTo !== undefined && asked.redisUntil === undefined && text('warning.time.clocks', { moment: momentText(upTo) }),
+    upTo !== undefined &&
+      asked.redisUntil === undefined &&
+      text('warning.time.clocks', { moment: formatClusterTimeUtc(upTo) }),
     sum('keysWithTtl') > 0 &&
       text(redis.shiftsTimes ? 'warning.time.shifted' : 'warning.time.expired', {
         withTtl: sum('keysWithTtl'),
@@ -235,8 +242,8 @@ async function withRedis(
   ];
   return {
     title:
-      upTo !== undefined && Math.abs(msOfMoment(upTo) - time.atMs) > SAME_TIME_MS
-        ? text(`plan.times.${mode}`, { moment, mongoMoment: momentText(upTo) })
+      upTo !== undefined && Math.abs(clusterTimeToMs(upTo) - time.atMs) > SAME_TIME_MS
+        ? text(`plan.times.${mode}`, { moment, mongoMoment: formatClusterTimeUtc(upTo) })
         : text(mongo === null && redis.keys ? 'plan.time.keys' : `plan.time.${mode}`, chosen),
     changes: [
       ...(mongo?.changes ?? []),

@@ -2,7 +2,7 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import type { Plan } from '../../../../shared/model/run.ts';
-import { momentText } from '../../../../shared/backups/moment.ts';
+import { formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { accountCollections, parseNamespace } from '../../../backup/mongo/collections/names.ts';
 import { readCollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
@@ -106,7 +106,7 @@ export async function planRestoreFromBackup(
   return {
     title:
       replay && !redis
-        ? text(`plan.mongo.${mode}`, { set, moment: momentText(replay.upTo) })
+        ? text(`plan.mongo.${mode}`, { set, moment: formatClusterTimeUtc(replay.upTo) })
         : text(titleKey(mongo ? mode : null, data.redis), { set }),
     changes: [
       ...(mongo ? await mongoChanges(context, collections, placed, mode, replay) : []),
@@ -220,7 +220,7 @@ async function mongoChanges(
           }),
           // How many documents a replay leaves is known only afterwards.
           after: text(`change.${mode === 'in-place' ? 'inPlace' : 'beside'}${replay ? '.until' : ''}`, {
-            ...(replay && { moment: momentText(replay.upTo), names: someOf(mine.map(({ name }) => name)) }),
+            ...(replay && { moment: formatClusterTimeUtc(replay.upTo), names: someOf(mine.map(({ name }) => name)) }),
             collections: mine.length,
             documents: mine.reduce((sum, { documents }) => sum + documents, 0),
             replaced: replaced.length,
@@ -340,5 +340,5 @@ async function warnings(context: RunbookContext, manifest: Manifest, data: Resto
 
 function inPlaceWarning({ replay, keepOld }: NonNullable<RestorePlanData['mongo']>): Text {
   const key = `warning.inPlace${replay ? '.until' : ''}${keepOld ? '' : '.dropped'}`;
-  return replay ? text(key, { moment: momentText(replay.upTo) }) : text(key);
+  return replay ? text(key, { moment: formatClusterTimeUtc(replay.upTo) }) : text(key);
 }

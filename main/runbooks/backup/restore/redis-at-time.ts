@@ -29,7 +29,7 @@ import {
   restoreRedisFunctionsStep,
   restoreRedisKeysStep,
 } from './redis.ts';
-import { exactTimeText } from '../../../../shared/backups/moment.ts';
+import { formatExactUtcTime } from '../../../../shared/backups/moment.ts';
 import { planRedisPitr } from '../../../backup/recovery/planner.ts';
 import { estimateRestoreMemory } from '../../../backup/redis/restore/room-for-keys.ts';
 import { checkByTrialRestore } from './forecast/trial.ts';
@@ -111,7 +111,7 @@ const roomAtTimeCheck = (data: RestorePlanData, time: RedisPitrTarget): CheckSte
 const replayRedis = (data: RestorePlanData, time: RedisPitrTarget): ActStep =>
   journalledAct('redis-replayed', {
     id: 'redis-replay',
-    title: text('act.redisReplay', { moment: exactTimeText(time.atMs) }),
+    title: text('act.redisReplay', { moment: formatExactUtcTime(time.atMs) }),
     cancellable: true,
     cleanUpTitle: text('act.redisForget'),
     cleanUp: (context) => removeReplayedBackup(context, context.runId),

@@ -1,7 +1,12 @@
 // The part of a restore that goes on from the set to a moment after it: slices are read whole before anything is written, then
 // replayed on what was loaded beside.
 
-import { momentText, msOfMoment, parseMoment, type Moment } from '../../../../shared/backups/moment.ts';
+import {
+  formatClusterTimeUtc,
+  clusterTimeToMs,
+  parseClusterTime,
+  type ClusterTime,
+} from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
 import { parseUserNamespace, namespaceOf, parseNamespace } from '../../../backup/mongo/collections/names.ts';
 import { scratchCollectionName } from '../../../backup/mongo/in-place/restore-names.ts';
@@ -46,7 +51,7 @@ import { hashOplogEntry } from '../../../backup/mongo/oplog/lineage.ts';
 const OF_MOMENT = { field: 'until' } as const;
 
 /** Every entry of a dump counts: which of them its collections held already nobody knows. */
-const BEFORE_ALL: Moment = '0.0';
+const BEFORE_ALL: ClusterTime = '0.0';
 
 type Replay = NonNullable<NonNullable<RestorePlanData['mongo']>['replay']>;
 
@@ -56,7 +61,7 @@ export async function planOplogReplay(
   { id, profileId, mongo }: Manifest,
   { until, databases, collections, branch, from }: WantedReplay,
 ): Promise<Replay> {
-  const { value: upTo, fault } = parseMoment(until);
+  const { value: upTo, fault } = parseClusterTime(until);
   if (fault) {
     throw appError('bad_request', 'backup.no-date-time', { until, cause: fault.cause }, { details: OF_MOMENT });
   }
@@ -106,14 +111,14 @@ interface WantedReplay {
  */
 function replayOfDump(
   { upTo }: NonNullable<MongodumpManifest['oplog']>,
-  typed: Moment,
+  typed: ClusterTime,
   everyDatabase: boolean,
 ): Replay {
-  if (msOfMoment(typed) !== msOfMoment(upTo)) {
+  if (clusterTimeToMs(typed) !== clusterTimeToMs(upTo)) {
     throw appError(
       'bad_request',
       'backup.dump-set-made-whole-at',
-      { momentText: momentText(upTo), upTo },
+      { momentText: formatClusterTimeUtc(upTo), upTo },
       { details: OF_MOMENT },
     );
   }
@@ -213,7 +218,7 @@ export function openPlannedOplogSlice(
 export const replayOplogStep = (data: RestorePlanData, replayOf: Replay): ActStep => ({
   kind: 'act',
   id: 'mongo-replay',
-  title: text('act.replay', { moment: momentText(replayOf.upTo) }),
+  title: text('act.replay', { moment: formatClusterTimeUtc(replayOf.upTo) }),
   commands: data.mongo!.databases.map((where) => ({
     where,
     command: `db.adminCommand({applyOps: [<entries of the oplog, on ${where}${data.mongo!.mode === 'in-place' ? '.' : ''}__restore_<run>>]})`,
@@ -231,7 +236,7 @@ export const replayOplogStep = (data: RestorePlanData, replayOf: Replay): ActSte
       if (each.leftOut !== undefined) await reportSkippedCollection(context, each, each.leftOut);
     const collections = all.collections.filter(({ leftOut }) => leftOut === undefined);
     await recordReplayedCollections(context, collections);
-    const moment = momentText(replayOf.upTo);
+    const moment = formatClusterTimeUtc(replayOf.upTo);
     const figures = { operations, collections: collections.length, moment, accountChanges };
     return text(accountChanges === 0 ? 'replay.done' : 'replay.done.accounts', figures);
   }),

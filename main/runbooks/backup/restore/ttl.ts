@@ -2,7 +2,7 @@
 // have gone anyway. Those that were long overdue even then were being deleted by a new TTL, and are what the restore is to bring back.
 
 import type { MongoClient, Document } from 'mongodb';
-import { msOfMoment } from '../../../../shared/backups/moment.ts';
+import { clusterTimeToMs } from '../../../../shared/backups/moment.ts';
 import { someOf } from '../../../../shared/text.ts';
 import { DELETE_BURST_THRESHOLD } from '../../../backup/activity/recorder.ts';
 import { countExpiredDocuments } from '../../../backup/mongo/collections/expiry.ts';
@@ -37,7 +37,7 @@ export async function applyRestoreTtlPolicy(
     const now = await countExpiredDocuments(client, at, metadata, context.clock.now()).catch(unlessUnauthorized);
     const isJudged = now > 0 && replay !== undefined && ttl !== 'go-on';
     const then = isJudged
-      ? await countExpiredDocuments(client, at, metadata, msOfMoment(replay.upTo) - TTL_MONITOR_GRACE_MS)
+      ? await countExpiredDocuments(client, at, metadata, clusterTimeToMs(replay.upTo) - TTL_MONITOR_GRACE_MS)
       : 0;
     const all = then === 0 ? 0 : await client.db(at.database).collection(at.name).countDocuments();
     if (then >= DELETE_BURST_THRESHOLD || then > all / 2) {

@@ -4,12 +4,12 @@
 import type { Slice } from '../../../../shared/model/coverage.ts';
 import type { Retention } from '../../../../shared/model/profile.ts';
 import {
-  isExpired,
-  isGuarded,
+  isBackupExpired,
+  isKeptPastRetention,
   expiredRedisSlices,
-  retentionOf,
-  expiredSlices,
-  type SetRetention,
+  evaluateRetention,
+  expiredOplogSlices,
+  type BackupRetentionDecision,
 } from '../../../../shared/backups/retention.ts';
 import type { RetentionHold } from '../../../../shared/backups/shrink.ts';
 import type { RedisSlice } from '../../../../shared/model/redis-coverage.ts';
@@ -27,11 +27,11 @@ export interface StoreRetentionDecision {
   /** Sets of this profile in the store. */
   readonly held: number;
   /** Oldest first. */
-  readonly goes: readonly SetRetention[];
+  readonly goes: readonly BackupRetentionDecision[];
   /** Their time is over by the rule, and they stay all the same. Those that a hold keeps are not listed one by one. */
-  readonly guarded: readonly SetRetention[];
+  readonly guarded: readonly BackupRetentionDecision[];
   readonly holds: readonly RetentionHold[];
-  readonly locked: readonly { readonly set: SetRetention['set']; readonly untilMs: number }[];
+  readonly locked: readonly { readonly set: BackupRetentionDecision['set']; readonly untilMs: number }[];
   /** Slices of the oplog that no kept moment needs, oldest first. */
   readonly slices: readonly Slice[];
   /** The same of Redis' replication stream. */
@@ -52,7 +52,7 @@ export async function readRetentionDecisions(
   const readings = await Promise.all(stores.map((store) => store.read()));
   const nowMs = clock.now();
   const slices = await readOplogSlices(backups.oplog, profile.id);
-  const all = retentionOf(
+  const all = evaluateRetention(
     profile,
     await backups.list(),
     slices,
@@ -62,7 +62,7 @@ export async function readRetentionDecisions(
   const decisions = stores.map(async (store, index): Promise<StoreRetentionDecision[]> => {
     const own = all.find((each) => each.store === store.id);
     if (own === undefined) return []; // its rule was taken away since the plan was made
-    const over = own.fates.filter(isExpired).reverse();
+    const over = own.fates.filter(isBackupExpired).reverse();
     const until = await Promise.all(over.map(({ set }) => store.lockedUntilMs(set.id)));
     const isLocked = (at: number): boolean => (until[at] ?? 0) > nowMs;
     return [
@@ -71,13 +71,13 @@ export async function readRetentionDecisions(
         rule: own.rule,
         held: own.fates.length,
         goes: over.filter((_, at) => !isLocked(at)),
-        guarded: own.fates.filter((fate) => isGuarded(fate) && !fate.keptBy.includes('held')),
+        guarded: own.fates.filter((fate) => isKeptPastRetention(fate) && !fate.keptBy.includes('held')),
         holds: own.holds,
         locked: over.flatMap(({ set }, at) => (isLocked(at) ? [{ set, untilMs: until[at]! }] : [])),
         slices: await free(
           backups.oplog,
           store.id,
-          expiredSlices(own, await readOplogSlices(backups.oplog, profile.id, store.id), nowMs),
+          expiredOplogSlices(own, await readOplogSlices(backups.oplog, profile.id, store.id), nowMs),
           nowMs,
         ),
         redisSlices: await free(

@@ -4,11 +4,11 @@
 import { z } from 'zod';
 import type { Retention } from '../../../../shared/model/profile.ts';
 import type { Plan } from '../../../../shared/model/run.ts';
-import { shrinkWords } from '../../../../shared/backups/mark-words.ts';
-import { DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
-import { momentText } from '../../../../shared/backups/moment.ts';
-import { restorePointMs, type SetRetention } from '../../../../shared/backups/retention.ts';
-import { holdsOn } from '../../../../shared/backups/shrink.ts';
+import { describeBackupShrink } from '../../../../shared/backups/mark-words.ts';
+import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
+import { formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
+import { restorePointMs, type BackupRetentionDecision } from '../../../../shared/backups/retention.ts';
+import { findRetentionHolds } from '../../../../shared/backups/shrink.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import {
   OPLOG_STORE_FOLDER,
@@ -125,7 +125,7 @@ function changesOf({ store, rule, goes, unfinished, slices, redisSlices }: Store
     })),
     ...slices.slice(-1).map(({ upTo }) => ({
       where: `${store.place}/${OPLOG_STORE_FOLDER}`,
-      now: text('slices.now', { slices: slices.length, upTo: momentText(upTo) }),
+      now: text('slices.now', { slices: slices.length, upTo: formatClusterTimeUtc(upTo) }),
       after: text('slices.after'),
     })),
     ...redisSlices.slice(-1).map(({ upToMs }) => ({
@@ -136,7 +136,7 @@ function changesOf({ store, rule, goes, unfinished, slices, redisSlices }: Store
   ];
 }
 
-function nowText({ set, elsewhere }: SetRetention): Text {
+function nowText({ set, elsewhere }: BackupRetentionDecision): Text {
   const about = { point: formatUtcTime(restorePointMs(set)), bytes: set.sizeBytes };
   return elsewhere.length === 0
     ? text('now.last', about)
@@ -167,7 +167,7 @@ async function warningsOf(
   const lost = own.filter(isLost).length;
   return [
     ...(decisions[0]?.holds ?? []).map(({ side, set, shrink }) =>
-      text('warning.hold', { kind: DATABASE_NAMES[side], set: set.id, what: shrinkWords(shrink) }),
+      text('warning.hold', { kind: DATABASE_KIND_LABELS[side], set: set.id, what: describeBackupShrink(shrink) }),
     ),
     ...(lost > 0 ? [text('warning.points', { lost, oldest: formatUtcTime(Math.min(...oldest)) })] : []),
     ...decisions.flatMap(({ store, guarded, locked }) => [
@@ -211,7 +211,7 @@ const readableCheck = ({ id, sets }: PlannedStore): CheckStep =>
     const { sets: held } = await (await backups.find(id)).read();
     const figures = { held: held.length, goes: sets.length };
     // A scheduled run shows its steps and not its plan, so the hold is said here too.
-    const [hold] = holdsOn(await backups.list(), profile.id);
+    const [hold] = findRetentionHolds(await backups.list(), profile.id);
     return { ok: true, text: hold ? text('store.held', { ...figures, set: hold.set.id }) : text('store.ok', figures) };
   });
 

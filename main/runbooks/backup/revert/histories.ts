@@ -1,15 +1,15 @@
 // Asks the planner for the backup and the saved writes that lead through the window of a revert, and on to the present.
 
 import { randomUUID } from 'node:crypto';
-import { DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
+import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import {
-  compareMoments,
-  earlier,
-  exactTimeText,
-  later,
-  momentText,
-  msOfMoment,
-  type Moment,
+  compareClusterTimes,
+  minClusterTime,
+  formatExactUtcTime,
+  maxClusterTime,
+  formatClusterTimeUtc,
+  clusterTimeToMs,
+  type ClusterTime,
 } from '../../../../shared/backups/moment.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { Period, RedisCoverage, RedisReach } from '../../../../shared/model/redis-coverage.ts';
@@ -39,7 +39,7 @@ const SAVED_WITHIN_MS = 12_000;
 
 function notCovered(database: Database, field: 'from' | 'to', spans: readonly (readonly string[])[]): AppError {
   const values = {
-    database: DATABASE_NAMES[database],
+    database: DATABASE_KIND_LABELS[database],
     covered: spans
       .slice(-3)
       .map((ends) => ends.join(' – '))
@@ -59,8 +59,8 @@ export interface PlannedRevertHistory {
 /** `upTo` must be covered, too. */
 export async function planMongoRevertHistory(
   context: RunbookContext,
-  after: Moment,
-  upTo: Moment,
+  after: ClusterTime,
+  upTo: ClusterTime,
 ): Promise<PlannedRevertHistory> {
   const { backups, profile, clock, mongo, signal } = context;
   const client = mongo!.client();
@@ -73,29 +73,29 @@ export async function planMongoRevertHistory(
     notCovered(
       'mongo',
       field,
-      spans.map(({ from, to }) => [from, to].map(momentText)),
+      spans.map(({ from, to }) => [from, to].map(formatClusterTimeUtc)),
     );
-  const span = spans.findLast(({ from }) => compareMoments(from, after) <= 0);
+  const span = spans.findLast(({ from }) => compareClusterTimes(from, after) <= 0);
   if (span === undefined) throw refusal('from');
   const end = span.slices.at(-1)?.upTo ?? span.to;
   const isComplete = await retryReadAfterElection(
-    async () => (await canReadOplog(client)) && compareMoments((await oldestOplogEntry(client)).at, end) <= 0,
+    async () => (await canReadOplog(client)) && compareClusterTimes((await oldestOplogEntry(client)).at, end) <= 0,
     signal,
   );
-  if (compareMoments(upTo, span.to) > 0) {
+  if (compareClusterTimes(upTo, span.to) > 0) {
     // What continuous backup is about to save is read from the server, so that nobody has to wait for it.
     const isBeingSaved =
       isComplete &&
       span === spans.at(-1) &&
-      msOfMoment(upTo) <= clock.now() &&
+      clusterTimeToMs(upTo) <= clock.now() &&
       (await readBackupHeartbeat(backups, profile.id))?.on;
     if (!isBeingSaved) throw refusal('to');
   }
-  const { set } = await planMongoPitr(backups, profile.id, { moment: earlier(after, span.to), branch });
+  const { set } = await planMongoPitr(backups, profile.id, { moment: minClusterTime(after, span.to), branch });
   const needed = spans
     .slice(spans.indexOf(span), isComplete ? spans.indexOf(span) + 1 : undefined)
     .flatMap(({ slices }) => slices)
-    .filter((slice) => compareMoments(slice.upTo, set.moment) >= 0);
+    .filter((slice) => compareClusterTimes(slice.upTo, set.moment) >= 0);
   const source = { oplog: backups.oplog, profileId: profile.id, signal };
   return {
     isComplete,
@@ -119,9 +119,12 @@ export async function planMongoRevertHistory(
 export function mongoRevertWindow(
   { rules }: MongoRevertSelection,
   asked: RevertRequest,
-): readonly [after: Moment, upTo: Moment] {
+): readonly [after: ClusterTime, upTo: ClusterTime] {
   const starts = rules.map(({ after }) => after);
-  return [starts.reduce(earlier), asked.mark ? starts.reduce(later) : parseRevertTime(asked, 'to').moment];
+  return [
+    starts.reduce(minClusterTime),
+    asked.mark ? starts.reduce(maxClusterTime) : parseRevertTime(asked, 'to').moment,
+  ];
 }
 
 export function redisRevertWindow({ rules }: RedisRevertSelection): Period & { readonly isFlush: boolean } {
@@ -156,7 +159,7 @@ export async function planRedisRevertHistory(
     notCovered(
       'redis',
       field,
-      spans.map((span) => [span.fromMs, span.toMs].map(exactTimeText)),
+      spans.map((span) => [span.fromMs, span.toMs].map(formatExactUtcTime)),
     );
   if (!answer.possible) throw refusal('from');
   const { point } = answer;

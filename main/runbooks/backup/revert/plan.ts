@@ -1,8 +1,8 @@
 // The plan of a revert: what is selected, and whether the saved writes cover it. Counts and values need a replay, and must reach no
 // journal, so they come from the preview (features/timeline/revert.ts).
 
-import { DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
-import { exactTimeText, momentOfMs, momentText } from '../../../../shared/backups/moment.ts';
+import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
+import { formatExactUtcTime, msToClusterTime, formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
 import { splitCommaList } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
@@ -50,7 +50,7 @@ export async function planRevert(context: RunbookContext, asked: RevertRequest):
         : withMongoErrors(errorPart('server.primary'), () => planDocuments(context, asked));
     }),
   );
-  const where = ({ database, targets }: PlannedPart): string => someOf(targets, 5) || DATABASE_NAMES[database];
+  const where = ({ database, targets }: PlannedPart): string => someOf(targets, 5) || DATABASE_KIND_LABELS[database];
   const fields =
     asked.fields ??
     someOf(
@@ -83,7 +83,7 @@ export async function planRevert(context: RunbookContext, asked: RevertRequest):
       ...(isEverything ? [text('warning.everything')] : []),
       ...parts
         .filter(({ isComplete }) => !isComplete)
-        .map(({ database }) => text('warning.unseen', { database: DATABASE_NAMES[database] })),
+        .map(({ database }) => text('warning.unseen', { database: DATABASE_KIND_LABELS[database] })),
       text(asked.undo ? 'warning.undo' : 'warning.limits'),
     ],
     wayBack: text('wayBack'),
@@ -103,12 +103,12 @@ function titleOf(asked: RevertRequest, marks: readonly MarkName[], where: string
   if (mark)
     return text(`plan.${isBurst(mark) ? mark.kind : mark.database === 'redis' ? 'flush' : 'drop'}`, {
       where,
-      at: momentText(momentOfMs(mark.atMs)),
+      at: formatClusterTimeUtc(msToClusterTime(mark.atMs)),
     });
   return text('plan.window', {
     where,
-    from: exactTimeText(parseRevertTime(asked, 'from').atMs),
-    to: exactTimeText(parseRevertTime(asked, 'to').atMs),
+    from: formatExactUtcTime(parseRevertTime(asked, 'from').atMs),
+    to: formatExactUtcTime(parseRevertTime(asked, 'to').atMs),
   });
 }
 

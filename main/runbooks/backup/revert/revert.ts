@@ -6,7 +6,7 @@ import en from '../../../../shared/views/en.json' with { type: 'json' };
 import { inBothLanguages, say, text, wordingToText, type Text } from '../../../../shared/text.ts';
 import { check, journalledAct, wordsIn } from '../../parts.ts';
 import { writablePrimaryCheck, mongoPrivilegesCheck } from '../../mongo/primary.ts';
-import { DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
+import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import type { SkippedDefinition } from '../../../../shared/model/revert.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
 import { skippedText } from '../../../../shared/timeline/revert-view.ts';
@@ -73,7 +73,7 @@ function checksOf({ asked, databases, mongoDatabases }: RevertPlanData): readonl
     return {
       ok: true,
       text: text('programs.ok', {
-        programs: databases.map((each) => `${DATABASE_NAMES[each]} ${versions[each]}`).join(', '),
+        programs: databases.map((each) => `${DATABASE_KIND_LABELS[each]} ${versions[each]}`).join(', '),
       }),
     };
   });
@@ -90,7 +90,7 @@ function revertIn(database: Database, asked: RevertRequest): ActStep {
   return journalledAct(`${database}-reverted`, {
     id: `revert-${database}`,
     title: text(`act.${database}`),
-    commands: COMMANDS[database].map((command) => ({ where: DATABASE_NAMES[database], command })),
+    commands: COMMANDS[database].map((command) => ({ where: DATABASE_KIND_LABELS[database], command })),
     cancellable: true,
     goesOn: true,
     async estimate(context) {
@@ -147,6 +147,9 @@ async function apply<Value>(
     await skip(await retryReadAfterElection(() => finishCollectionRecreate(context.mongo!.client(), each), signal));
   context.measure(database, { label: text(`measure.${database}`), value: counts.reverted, unit: 'count' });
   if (counts.conflict + counts.deleted + counts.refused > 0)
-    await context.missing(database, text('missing', { ...counts, database: DATABASE_NAMES[database], run: runId }));
+    await context.missing(
+      database,
+      text('missing', { ...counts, database: DATABASE_KIND_LABELS[database], run: runId }),
+    );
   return mistake.size + definitions.length === 0 ? text('nothing') : text('done', counts);
 }

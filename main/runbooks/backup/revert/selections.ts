@@ -1,8 +1,14 @@
 // Turns the parameters of a revert into the selection of each database. Throws `bad_request` for any that could have no effect.
 
 import { parseDocument, parseMongoshValue } from '../../../mongo/values/parse.ts';
-import { DATABASE_KINDS, DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
-import { compareMoments, momentOfMs, msOfMoment, parseMoment, type Moment } from '../../../../shared/backups/moment.ts';
+import { DATABASE_KINDS, DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
+import {
+  compareClusterTimes,
+  msToClusterTime,
+  clusterTimeToMs,
+  parseClusterTime,
+  type ClusterTime,
+} from '../../../../shared/backups/moment.ts';
 import { parseDateTime } from '../../../../shared/input/date-time.ts';
 import { WRITE_KINDS } from '../../../../shared/model/revert.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
@@ -42,7 +48,7 @@ export function parseRevertTimelineMarks({ mark = '' }: RevertRequest): readonly
 }
 
 interface TypedTime {
-  readonly moment: Moment;
+  readonly moment: ClusterTime;
   readonly atMs: number;
 }
 
@@ -50,9 +56,9 @@ export function parseRevertTime(asked: RevertRequest, field: 'from' | 'to'): Typ
   const until = asked[field];
   if (until === undefined)
     throw appError('bad_request', 'revert.needs-window', {}, { details: { field, isUnanswered: true } });
-  const { value: moment, fault } = parseMoment(until);
+  const { value: moment, fault } = parseClusterTime(until);
   if (fault) refuse('backup.no-date-time', field, { until, cause: fault.cause });
-  return { moment, atMs: parseDateTime(until).value ?? msOfMoment(moment) };
+  return { moment, atMs: parseDateTime(until).value ?? clusterTimeToMs(moment) };
 }
 
 const OF_DATABASE = { mongo: ['collections', 'filter', 'id'], redis: ['redisKeys', 'redisDatabase'] } as const;
@@ -72,7 +78,7 @@ export async function databasesToRevert(context: RunbookContext, asked: RevertRe
   if (empty) refuse('revert.empty-list', empty);
   if (!undo && !mark) {
     const [from, to] = [parseRevertTime(asked, 'from'), parseRevertTime(asked, 'to')];
-    if ((compareMoments(from.moment, to.moment) || from.atMs - to.atMs) >= 0) refuse('revert.empty-window', 'to');
+    if ((compareClusterTimes(from.moment, to.moment) || from.atMs - to.atMs) >= 0) refuse('revert.empty-window', 'to');
   }
 
   let databases: readonly Database[] = DATABASE_KINDS.filter(
@@ -94,7 +100,7 @@ export async function databasesToRevert(context: RunbookContext, asked: RevertRe
   if (databases.length === 0) refuse('backup.no-such-database-here', 'what');
   for (const side of DATABASE_KINDS.filter((each) => !databases.includes(each))) {
     const unused = given(OF_DATABASE[side]);
-    if (unused) refuse('revert.other-database', unused, { database: DATABASE_NAMES[side] });
+    if (unused) refuse('revert.other-database', unused, { database: DATABASE_KIND_LABELS[side] });
   }
   return databases;
 }
@@ -119,7 +125,9 @@ export async function mongoWritesToRevert(
     const [from, to] = [parseRevertTime(asked, 'from'), parseRevertTime(asked, 'to')];
     // A cluster time knows whole seconds. Within one, the primary's clock decides.
     const end =
-      to.atMs % 1000 === 0 ? { upTo: to.moment, toMs: Infinity } : { upTo: momentOfMs(to.atMs + 1000), toMs: to.atMs };
+      to.atMs % 1000 === 0
+        ? { upTo: to.moment, toMs: Infinity }
+        : { upTo: msToClusterTime(to.atMs + 1000), toMs: to.atMs };
     return { after: from.moment, fromMs: from.atMs % 1000 === 0 ? 0 : from.atMs, ...end, kinds };
   };
   const known = new Map<string, boolean>();

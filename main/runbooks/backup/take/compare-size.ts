@@ -1,7 +1,7 @@
 // Tells whoever took a set that it is empty or much smaller than earlier ones. The set itself is sound, so the run still ends as done.
 
-import { shrinksWords } from '../../../../shared/backups/mark-words.ts';
-import { holdsOn, openShrinks } from '../../../../shared/backups/shrink.ts';
+import { describeBackupShrinks } from '../../../../shared/backups/mark-words.ts';
+import { findRetentionHolds, unacceptedBackupShrinks } from '../../../../shared/backups/shrink.ts';
 import { inBothLanguages, text } from '../../../../shared/text.ts';
 import type { VerifyStep } from '../../../runbook/runbook.ts';
 import { backupInProgress } from '../new-set.ts';
@@ -15,13 +15,13 @@ export const compareBackupSizeStep: VerifyStep = {
   async read(context) {
     const sets = await context.backups.list();
     const taken = sets.find(({ id }) => id === backupInProgress(context)?.id);
-    const lines = shrinksWords(taken ? openShrinks(taken) : []);
+    const lines = describeBackupShrinks(taken ? unacceptedBackupShrinks(taken) : []);
     if (taken && lines.length > 0) {
       await context.output('shrunk', taken.id);
       const what = inBothLanguages((language) => lines.map((line) => line[language]).join(' '));
       return { ok: true, text: text('size.shrunk', { set: taken.id, what }) };
     }
-    const [hold] = holdsOn(sets, context.profile.id);
+    const [hold] = findRetentionHolds(sets, context.profile.id);
     return { ok: true, text: hold ? text('size.stillHeld', { set: hold.set.id }) : text('size.usual') };
   },
 };

@@ -1,7 +1,7 @@
 // What keeps a backup of MongoDB from being one point in time, as far as the plan can know it.
 
 import { MongoServerError, type MongoClient } from 'mongodb';
-import { msOfMoment } from '../../../../shared/backups/moment.ts';
+import { clusterTimeToMs } from '../../../../shared/backups/moment.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { storageStatsOf } from '../../../backup/mongo/collections/list-collections.ts';
@@ -46,7 +46,7 @@ export async function backupConsistencyWarnings(
 /** The window that the oplog has when it is full. One that is mostly empty says nothing. */
 async function isWindowShort(client: MongoClient): Promise<boolean> {
   const { lastWrite } = await client.db('admin').command({ hello: 1 });
-  const windowMs = lastWrite.lastWriteDate.getTime() - msOfMoment((await oldestOplogEntry(client)).at);
+  const windowMs = lastWrite.lastWriteDate.getTime() - clusterTimeToMs((await oldestOplogEntry(client)).at);
   if (windowMs >= SHORT_WINDOW_MS) return false;
   const stats = await storageStatsOf(client, {
     database: OPLOG_NAMESPACE.database,

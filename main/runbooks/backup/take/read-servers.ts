@@ -1,7 +1,7 @@
 // The acts that read Redis and MongoDB into a set. Each leaves its piece of the manifest in the journal; the last act joins the pieces.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { momentText } from '../../../../shared/backups/moment.ts';
+import { formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { groupDatabasesByAccess } from '../../../backup/mongo/collections/list-collections.ts';
 import { missingCollectionEntry } from '../../../backup/mongo/copy/copies.ts';
@@ -211,7 +211,7 @@ export const backUpMongoStep = (data: TakeBackupPlanData): ActStep => ({
       const documents = collections.reduce((sum, collection) => sum + collection.documents, 0);
       const figures = { documents, collections: collections.length, bytes: sumFileSizes(files) };
       if (clusterTime === null) return text(isUnconfirmed ? 'mongo.done.unconfirmed' : 'mongo.done', figures);
-      const of = { ...figures, moment: momentText(clusterTime), apart: apart.length };
+      const of = { ...figures, moment: formatClusterTimeUtc(clusterTime), apart: apart.length };
       return text(apart.length === 0 ? 'mongo.done.moment' : 'mongo.done.apart', of);
     }),
 });

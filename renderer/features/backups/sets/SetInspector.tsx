@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
-import { isExpired, type StoreRetention } from '../../../../shared/backups/retention.ts';
+import { isBackupExpired, type StoreRetention } from '../../../../shared/backups/retention.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { Button, ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
@@ -156,7 +156,7 @@ function SetKeeping({ setId, retention }: SetKeepingProps) {
       title={t('keep.title')}
       facts={own.map(({ store, fate }) => [
         store,
-        isExpired(fate)
+        isBackupExpired(fate)
           ? t('keep.goes')
           : t('keep.stays', { why: fate.keptBy.map((keeper) => t(`keep.by.${keeper}`)).join(', ') }),
       ])}

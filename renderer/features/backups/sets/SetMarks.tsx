@@ -1,6 +1,6 @@
 // What to know before relying on a set: that it shrank, why it is not consistent, and what it leaves out.
 
-import { openShrinks } from '../../../../shared/backups/shrink.ts';
+import { unacceptedBackupShrinks } from '../../../../shared/backups/shrink.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import { markSections } from '../../../../shared/views/backups.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
@@ -23,7 +23,7 @@ export function BackupWarnings({ set }: { readonly set: BackupSet }) {
             <span>{line}</span>
           </li>
         ))}
-        {title === 'mark.shrunk.title' && openShrinks(set).length > 0 && (
+        {title === 'mark.shrunk.title' && unacceptedBackupShrinks(set).length > 0 && (
           <li>
             <AcceptBackupSizeLink setId={set.id} />
           </li>

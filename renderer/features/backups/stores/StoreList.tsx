@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { Panel } from '../../../components/Screen.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import type { BackupStoreState } from '../../../../shared/model/backup.ts';
-import { isExpired, type StoreRetention } from '../../../../shared/backups/retention.ts';
+import { isBackupExpired, type StoreRetention } from '../../../../shared/backups/retention.ts';
 import { storeWords } from '../../../../shared/views/backups.ts';
 import { viewText, wordsOf } from '../../../../shared/views/view.ts';
 import { Code } from '../../../components/Code.tsx';
@@ -76,7 +76,7 @@ function StoreRule({ fates: { store, rule, fates, holds } }: { readonly fates: S
   const t = useWords(en);
   const say = useViewWords();
   const parts = PARTS.flatMap((part) => (rule[part] === undefined ? [] : [t(`keep.${part}`, { number: rule[part] })]));
-  const count = fates.filter(isExpired).length;
+  const count = fates.filter(isBackupExpired).length;
   return (
     <>
       <p className={styles.muted}>{t('keep.rule', { parts: parts.join(' · ') })}</p>

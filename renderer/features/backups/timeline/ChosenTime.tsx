@@ -1,7 +1,12 @@
 // One point in time: whether each database can be restored to it, the plan that does it, and a look at the data before that.
 
 import { useState } from 'react';
-import { momentOfMs, msOfMoment, parseMoment, type Moment } from '../../../../shared/backups/moment.ts';
+import {
+  msToClusterTime,
+  clusterTimeToMs,
+  parseClusterTime,
+  type ClusterTime,
+} from '../../../../shared/backups/moment.ts';
 import { parseDateTime } from '../../../../shared/input/date-time.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { Coverage, RestorePoint } from '../../../../shared/model/coverage.ts';
@@ -76,7 +81,7 @@ function Answers({
   const coverage = useOplogCoverage(sets, String(Math.min(mongo?.spans.at(-1)?.toMs ?? 0, chosen.atMs + 1000)));
   const time = new Date(chosen.atMs).toISOString();
   const until = { mongo: chosen.until ?? time, redis: time };
-  const moment = parseMoment(until.mongo).value ?? momentOfMs(chosen.atMs);
+  const moment = parseClusterTime(until.mongo).value ?? msToClusterTime(chosen.atMs);
   const isCovered = {
     mongo: coverage !== undefined && answerWords(coverage, moment).point !== null,
     redis: redis !== undefined && covers(redis.spans, chosen.atMs),
@@ -119,7 +124,7 @@ function Answers({
   );
 }
 
-function MongoAnswer({ coverage, moment }: { readonly coverage: Coverage; readonly moment: Moment }) {
+function MongoAnswer({ coverage, moment }: { readonly coverage: Coverage; readonly moment: ClusterTime }) {
   const t = useWords(en);
   const say = useViewWords();
   const { words, point, near, isLater } = answerWords(coverage, moment);
@@ -132,7 +137,7 @@ function MongoAnswer({ coverage, moment }: { readonly coverage: Coverage; readon
         <PlanLink key={`${other.branch} ${other.moment}`} point={other}>
           {other.moment === moment
             ? t('planBranch', { branch: other.branch })
-            : t('near', { at: formatExactTime(msOfMoment(other.moment)) })}
+            : t('near', { at: formatExactTime(clusterTimeToMs(other.moment)) })}
         </PlanLink>
       ))}
     </>
@@ -141,8 +146,8 @@ function MongoAnswer({ coverage, moment }: { readonly coverage: Coverage; readon
 
 function PlanLink({ point, children }: { readonly point: RestorePoint; readonly children: string }) {
   const { moment, set } = point;
-  const isSecond = moment === momentOfMs(msOfMoment(moment));
-  const until = isSecond ? new Date(msOfMoment(moment)).toISOString() : moment;
+  const isSecond = moment === msToClusterTime(clusterTimeToMs(moment));
+  const until = isSecond ? new Date(clusterTimeToMs(moment)).toISOString() : moment;
   return (
     <ButtonLink href={href('runbooks', 'backup.restore', { set: set.id, what: 'mongo', until })}>{children}</ButtonLink>
   );

@@ -1,7 +1,7 @@
 // The control of one field: what is really there for replicas, members, collections and sets; a plain control for the rest.
 
 import type { ComponentProps } from 'react';
-import { momentText, parseMoment } from '../../../../shared/backups/moment.ts';
+import { formatClusterTimeUtc, parseClusterTime } from '../../../../shared/backups/moment.ts';
 import { useFleet } from '../../../stores/profile-store.ts';
 import type { ParameterField, RunbookInfo } from '../../../../shared/model/run.ts';
 import { CheckboxField, SelectField, TextField } from '../../../components/Field.tsx';
@@ -160,8 +160,8 @@ export function RunbookFieldControl({ field, value, onChange, offers, values, te
 /** The timeline names the last write before a loss by its oplog timestamp, which nobody can read as a time. */
 function MomentField({ help, ...field }: Omit<TargetFieldProps<never>, 'offered'>) {
   const t = useWords(en);
-  const isTimestamp = parseMoment(field.value).value === field.value;
-  const said = isTimestamp ? t('form.oplogTimestamp', { time: momentText(field.value) }) : help;
+  const isTimestamp = parseClusterTime(field.value).value === field.value;
+  const said = isTimestamp ? t('form.oplogTimestamp', { time: formatClusterTimeUtc(field.value) }) : help;
   return <TextField {...field} {...(said !== undefined && { help: said })} />;
 }
 

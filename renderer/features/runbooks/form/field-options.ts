@@ -1,7 +1,7 @@
 // What a form field can really be set to, read from the fleet and the backup stores as they are now.
 // Pure data with raw figures; the control puts them into words.
 
-import { msOfMoment, parseMoment } from '../../../../shared/backups/moment.ts';
+import { clusterTimeToMs, parseClusterTime } from '../../../../shared/backups/moment.ts';
 import type { Text } from '../../../../shared/text.ts';
 import { markWords } from '../../../../shared/views/backups.ts';
 import { formatAddress } from '../../../../shared/address.ts';
@@ -183,9 +183,9 @@ export function backupSelectOptions(sets: Readonly<Record<string, BackupSet>>): 
 
 /** The backup whose collections are listed while none is chosen: the newest of MongoDB, before the point in time if there is one. */
 export function defaultMongoBackupId(sets: readonly BackupSelectOption[], until = ''): string | undefined {
-  const { value: moment } = parseMoment(until);
+  const { value: moment } = parseClusterTime(until);
   const ofMongo = sets.filter(({ holdsMongo }) => holdsMongo);
-  return (ofMongo.find(({ finishedMs }) => !moment || finishedMs <= msOfMoment(moment)) ?? ofMongo.at(-1))?.value;
+  return (ofMongo.find(({ finishedMs }) => !moment || finishedMs <= clusterTimeToMs(moment)) ?? ofMongo.at(-1))?.value;
 }
 
 export interface ResumableBackupOption {

@@ -1,18 +1,18 @@
 // Times the steps of restores, and so of drills and proofs, and tells a plan from those timings how long it would take.
 
-import { msOfMoment } from '../../../../../shared/backups/moment.ts';
+import { clusterTimeToMs } from '../../../../../shared/backups/moment.ts';
 import {
-  estimateMs,
-  mongoWork,
-  OPLOG_COSTS,
-  redisWork,
+  estimateRestoreMs,
+  mongoRestoreWorkload,
+  OPLOG_OVERHEAD_FACTORS,
+  redisRestoreWorkload,
   sum,
-  TIMED_STEPS,
-  verifyWork,
-  type RedisSize,
-  type TimedStep,
+  TIMED_RESTORE_STEPS,
+  backupVerifyWorkload,
+  type RedisRestoreSize,
+  type TimedRestoreStep,
   type RestoreTiming,
-  type RestoreWork,
+  type RestoreWorkload,
 } from '../../../../../shared/backups/rto/restore-time.ts';
 import { isInAdminDatabase } from '../../../../backup/mongo/collections/names.ts';
 import { planRedisPitr } from '../../../../backup/recovery/planner.ts';
@@ -42,7 +42,7 @@ export function estimateRestoreDuration(context: RunbookContext, data: RestorePl
     const timings = await readRestoreTimings(context.backups, manifest.profileId);
     if (timings.length === 0) return null;
     const { work, bytes } = await workOf(context, data, manifest, () => undefined);
-    const ms = estimateMs(timings, work);
+    const ms = estimateRestoreMs(timings, work);
     // The limit holds for the loading, and again for the comparison.
     return ms && Math.max(ms, (2 * bytes * 1000) / (data.bytesPerSecond ?? Infinity));
   };
@@ -50,7 +50,7 @@ export function estimateRestoreDuration(context: RunbookContext, data: RestorePl
 }
 
 export function withRestoreStepTiming(step: Step, data: RestorePlanData): Step {
-  const id = TIMED_STEPS.find((each) => each === step.id);
+  const id = TIMED_RESTORE_STEPS.find((each) => each === step.id);
   // Drills and proofs replay Redis outside that step, so the replay times itself.
   if (step.kind !== 'act' || id === undefined || id === 'redis-replay' || data.bytesPerSecond) return step;
   return {
@@ -72,17 +72,22 @@ export function withRestoreStepTiming(step: Step, data: RestorePlanData): Step {
   };
 }
 
-async function noteStep(context: StepContext, data: RestorePlanData, step: TimedStep, tookMs: number): Promise<void> {
+async function noteStep(
+  context: StepContext,
+  data: RestorePlanData,
+  step: TimedRestoreStep,
+  tookMs: number,
+): Promise<void> {
   const manifest = await manifestOf(context, data);
   if (passesOverSome(data, manifest, step)) return;
   const { work } = await workOf(context, data, manifest, context.recorded);
-  const hello = step in OPLOG_COSTS && (await context.mongo!.client().db('admin').command({ hello: 1 }));
+  const hello = step in OPLOG_OVERHEAD_FACTORS && (await context.mongo!.client().db('admin').command({ hello: 1 }));
   const isStandalone = hello && hello['setName'] === undefined && manifest.mongo!.clusterTime !== null;
   await note(context, manifest, { step, work: work[step]!, tookMs, ...(isStandalone && { isStandalone }) });
 }
 
 /** How much of its work such a step did is not known. */
-function passesOverSome({ mongo, redis }: RestorePlanData, manifest: Manifest, step: TimedStep): boolean {
+function passesOverSome({ mongo, redis }: RestorePlanData, manifest: Manifest, step: TimedRestoreStep): boolean {
   if (step.startsWith('redis-')) return (redis!.keys ?? redis!.database) !== undefined;
   if (step === 'mongo-compare') return mongo!.hasOplog === true;
   if (step !== 'mongo-replay') return false;
@@ -118,7 +123,7 @@ async function workOf(
   recorded: Recorded,
 ) {
   const { backups, profile, signal } = context;
-  const work: RestoreWork = {};
+  const work: RestoreWorkload = {};
   let bytes = 0;
   if (mongo) {
     const chosen = collectionsToRestore(manifest, mongo);
@@ -128,29 +133,32 @@ async function workOf(
     const replay = history ? replaySizeBetween(history, manifest.startedMs, endOf(mongo.replay!.upTo)) : null;
     bytes = all('sizeBytes');
     const size = { bytes, documents, collections: chosen.length, indexes: all('indexes') };
-    Object.assign(work, verifyWork(bytes), mongoWork(size, replay));
+    Object.assign(work, backupVerifyWorkload(bytes), mongoRestoreWorkload(size, replay));
   }
   if (redis?.time) {
     const base = (await planRedisPitr(backups, profile.id, redis.time, signal)).histories[0]!.set.manifest;
-    const replayed = recorded(REPLAYED_KEYS_JOURNAL_KEY) as RedisSize | undefined;
+    const replayed = recorded(REPLAYED_KEYS_JOURNAL_KEY) as RedisRestoreSize | undefined;
     bytes += redisBackupSize(base).bytes;
-    Object.assign(work, replayed ? redisWork(replayed, null) : await redisWorkAt(context, base, redis.time.atMs));
+    Object.assign(
+      work,
+      replayed ? redisRestoreWorkload(replayed, null) : await redisWorkAt(context, base, redis.time.atMs),
+    );
   } else if (redis) {
     bytes += redisBackupSize(manifest).bytes;
-    Object.assign(work, verifyWork(bytes), redisWork(redisBackupSize(manifest), null));
+    Object.assign(work, backupVerifyWorkload(bytes), redisRestoreWorkload(redisBackupSize(manifest), null));
   }
   return { work, bytes };
 }
 
 /** Writes are counted by the second, so a moment within one counts all of it. */
-const endOf = (moment: string): number => msOfMoment(moment) + (moment.endsWith('.0') ? 0 : 1000);
+const endOf = (moment: string): number => clusterTimeToMs(moment) + (moment.endsWith('.0') ? 0 : 1000);
 
-async function redisWorkAt({ backups }: Stores, base: Manifest, toMs: number): Promise<RestoreWork> {
+async function redisWorkAt({ backups }: Stores, base: Manifest, toMs: number): Promise<RestoreWorkload> {
   const history = await readPitrHistory(backups, base.profileId, 'redis');
-  return redisWork(redisBackupSize(base), replaySizeBetween(history, base.startedMs, toMs));
+  return redisRestoreWorkload(redisBackupSize(base), replaySizeBetween(history, base.startedMs, toMs));
 }
 
-export function redisBackupSize(manifest: Manifest): RedisSize {
+export function redisBackupSize(manifest: Manifest): RedisRestoreSize {
   const { redis, sizes } = backupContentsOf(manifest);
   return { keys: redis!.keys, bytes: sizes!.bytes.redis };
 }

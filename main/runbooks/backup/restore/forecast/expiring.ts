@@ -1,7 +1,7 @@
 // Counts for a plan what has expired by now, from the full backup. For a later point in time it assumes that the data then was as far from
 // its expiry as the backup's was. A plan must come quickly, so it reads only so much.
 
-import { msOfMoment } from '../../../../../shared/backups/moment.ts';
+import { clusterTimeToMs } from '../../../../../shared/backups/moment.ts';
 import { eachBsonField, parseBsonFields, type RawBsonField } from '../../../../backup/mongo/bson/bson.ts';
 import { DocumentSplitter } from '../../../../backup/mongo/bson/split-documents.ts';
 import { collectionDataFiles } from '../../../../backup/mongo/collections/data-files.ts';
@@ -86,7 +86,8 @@ export async function forecastTtlExpiry(context: RunbookContext, data: RestorePl
     ttlRulesOf(await readCollectionMetadata(set, collection)),
   );
   const limitMs =
-    context.clock.now() - (replay && !replay.isOfDump ? msOfMoment(replay.upTo) - msOfMoment(replay.after) : 0);
+    context.clock.now() -
+    (replay && !replay.isOfDump ? clusterTimeToMs(replay.upTo) - clusterTimeToMs(replay.after) : 0);
   let [bytes, expired, overdue] = [0, 0, 0];
   for (const [index, collection] of stored.entries()) {
     const plain = rules[index]!.filter(({ only }) => collection.type === 'collection' && fieldsIn(only).length === 0);
@@ -122,7 +123,7 @@ async function hasNewTtl(context: RunbookContext, { mongo }: RestorePlanData): P
   if (replay === undefined) return false;
   let bytes = 0;
   for (const slice of replay.slices
-    .filter(({ upTo = replay.upTo }) => msOfMoment(upTo) > msOfMoment(replay.upTo) - NEW_TTL_MS)
+    .filter(({ upTo = replay.upTo }) => clusterTimeToMs(upTo) > clusterTimeToMs(replay.upTo) - NEW_TTL_MS)
     .reverse()) {
     for await (const entry of readOplogEntries([await openPlannedOplogSlice(context, replay, slice)], replay.upTo)) {
       if (

@@ -1,10 +1,14 @@
 // What the plan of a restore says about the set itself, as far as it concerns what is restored: that it is not consistent, that it
 // shrank, and what it leaves out.
 
-import { inconsistencyWords, omissionWords, shrinksWords } from '../../../../../shared/backups/mark-words.ts';
-import { databaseKindOf, type Omission } from '../../../../../shared/backups/marks.ts';
-import { momentText } from '../../../../../shared/backups/moment.ts';
-import { openShrinks } from '../../../../../shared/backups/shrink.ts';
+import {
+  describeBackupInconsistency,
+  describeBackupOmission,
+  describeBackupShrinks,
+} from '../../../../../shared/backups/mark-words.ts';
+import { inconsistencyDatabaseKind, type BackupOmission } from '../../../../../shared/backups/marks.ts';
+import { formatClusterTimeUtc } from '../../../../../shared/backups/moment.ts';
+import { unacceptedBackupShrinks } from '../../../../../shared/backups/shrink.ts';
 import { text, type Text } from '../../../../../shared/text.ts';
 import { backupInconsistencies, backupOmissions } from '../../../../backup/set-marks.ts';
 import type { Manifest } from '../../../../backup/set/manifest.ts';
@@ -26,10 +30,10 @@ export async function backupQualityWarnings(
   wanted: Wanted,
 ): Promise<readonly Text[]> {
   const listed = (await context.backups.list()).find(({ id }) => id === manifest.id);
-  const shrinks = openShrinks(listed ?? {}).filter(({ side }) => data[side] !== null);
+  const shrinks = unacceptedBackupShrinks(listed ?? {}).filter(({ side }) => data[side] !== null);
   return [
     ...consistencyWarnings(manifest, data),
-    ...shrinksWords(shrinks).map((what) => text('warning.shrunk', { what })),
+    ...describeBackupShrinks(shrinks).map((what) => text('warning.shrunk', { what })),
     ...backupOmissions(manifest)
       .filter((omission) => isMissed(omission, data, wanted))
       .flatMap((omission) => omissionWarnings(omission, context, manifest, data)),
@@ -39,17 +43,17 @@ export async function backupQualityWarnings(
 function consistencyWarnings(manifest: Manifest, data: RestorePlanData): readonly Text[] {
   return backupInconsistencies(manifest).flatMap((reason) => {
     // The replay of its own oplog is what makes a dump consistent.
-    if (data[databaseKindOf(reason)] === null || (reason === 'dump-oplog' && data.mongo?.replay)) return [];
+    if (data[inconsistencyDatabaseKind(reason)] === null || (reason === 'dump-oplog' && data.mongo?.replay)) return [];
     const upTo = reason === 'dump-oplog' ? manifest.mongo?.dump?.oplog?.upTo : undefined;
     return [
-      text('warning.inconsistent', { why: inconsistencyWords(reason) }),
-      ...(upTo === undefined ? [] : [text('warning.dumpOplog', { moment: momentText(upTo), until: upTo })]),
+      text('warning.inconsistent', { why: describeBackupInconsistency(reason) }),
+      ...(upTo === undefined ? [] : [text('warning.dumpOplog', { moment: formatClusterTimeUtc(upTo), until: upTo })]),
     ];
   });
 }
 
 /** True if this restore would have brought back what the backup leaves out. Users count in a full in-place restore too. */
-function isMissed({ kind }: Omission, { mongo }: RestorePlanData, wanted: Wanted): boolean {
+function isMissed({ kind }: BackupOmission, { mongo }: RestorePlanData, wanted: Wanted): boolean {
   switch (kind) {
     case 'mongo':
     case 'redis':
@@ -68,12 +72,12 @@ function isMissed({ kind }: Omission, { mongo }: RestorePlanData, wanted: Wanted
 }
 
 function omissionWarnings(
-  omission: Omission,
+  omission: BackupOmission,
   context: RunbookContext,
   manifest: Manifest,
   { mongo, redis }: RestorePlanData,
 ): readonly Text[] {
-  const said = [text('warning.leftOut', { what: omissionWords(omission) })];
+  const said = [text('warning.leftOut', { what: describeBackupOmission(omission) })];
   if (omission.kind === 'mongo' || omission.kind === 'redis') return context[omission.kind] === null ? [] : said;
   if (omission.kind === 'module-data') return redis === null ? [] : said;
   if (mongo === null) return [];

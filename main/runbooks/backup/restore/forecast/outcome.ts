@@ -1,6 +1,6 @@
 // What a restore comes to, in one sentence and a few figures, and what TTLs will make of it.
 
-import { roundedEstimate } from '../../../../../shared/backups/rto/restore-time.ts';
+import { roundUpEstimateMs } from '../../../../../shared/backups/rto/restore-time.ts';
 import { AppError } from '../../../../../shared/errors.ts';
 import type { PlanOutcome } from '../../../../../shared/model/run.ts';
 import { inBothLanguages, say, someOf, text, type Text } from '../../../../../shared/text.ts';
@@ -29,7 +29,7 @@ export async function withRestoreOutcomeSummary(
     ...((redis && (await redisFigures(context, data).catch(unlessUnreadable))) ?? []),
     ...(durationMs === null
       ? []
-      : [{ label: text('outcome.duration'), value: roundedEstimate(durationMs), unit: 'ms' as const }]),
+      : [{ label: text('outcome.duration'), value: roundUpEstimateMs(durationMs), unit: 'ms' as const }]),
   ];
   return {
     ...draft,
