@@ -7,13 +7,13 @@ import { mkdir, open, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Log } from '../main/kit/log.ts';
 import { renamePath } from '../main/kit/platform/files.ts';
-import type { KeystoreGap } from '../shared/contract/app.ts';
+import type { KeystoreUnavailableReason } from '../shared/contract/app.ts';
 
 export interface Keystore {
   /** New secrets can be stored. */
   readonly available: boolean;
   readonly backend: string;
-  readonly reason: KeystoreGap | null;
+  readonly reason: KeystoreUnavailableReason | null;
   /** Secrets found under Chromium's public key: how many were encrypted again with the keyring's, and how many are left. */
   readonly publicKey: { readonly repaired: number; readonly left: number };
   /** Null also for a secret that today's key does not open, so that it is asked for again. */

@@ -2,7 +2,7 @@
 // uses it once. Anyone who can write this machine's profiles.json can name approvers; the audit log shows such a change.
 
 import { randomUUID } from 'node:crypto';
-import type { ApprovalKey, ApprovalVerdict, InspectedRequest } from '../../shared/contract/approvals.ts';
+import type { ApprovalKey, ApprovalVerdict, ApprovalRequestDetails } from '../../shared/contract/approvals.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { AppError } from '../../shared/errors.ts';
 import type { Profile } from '../../shared/model/profile.ts';
@@ -42,7 +42,7 @@ export interface Approvals {
   key(): Promise<ApprovalKey>;
   createKey(options: { readonly passphrase: string | null; readonly replace: boolean }): Promise<ApprovalKey>;
   request(what: PlanToApprove, reason: string): Promise<ExportedDocument>;
-  inspect(requestText: string): Promise<InspectedRequest>;
+  inspect(requestText: string): Promise<ApprovalRequestDetails>;
   sign(options: {
     readonly request: string;
     readonly hours: number;
@@ -58,7 +58,7 @@ export interface Approvals {
   approve(what: PlanToApprove, approvalText: string): Promise<{ readonly approvedBy: string; use(): Promise<void> }>;
 }
 
-type Problem = InspectedRequest['problems'][number];
+type Problem = ApprovalRequestDetails['problems'][number];
 
 export function createApprovals({ settingsFolder, dataFolder, secrets, clock, login }: ApprovalsOptions): Approvals {
   const ownKey = createOperatorSigningKey({ settingsFolder, secrets, now: clock.now });
@@ -81,7 +81,7 @@ export function createApprovals({ settingsFolder, dataFolder, secrets, clock, lo
     return good;
   }
 
-  async function problemsOf(request: ApprovalRequest): Promise<InspectedRequest['problems']> {
+  async function problemsOf(request: ApprovalRequest): Promise<ApprovalRequestDetails['problems']> {
     const { publicKey } = await ownKey.info();
     const isOwn = (publicKey !== null && request.requesterKey === publicKey) || request.requester === login;
     const problem = (kind: Problem['kind']): Problem => ({

@@ -2,8 +2,8 @@
 
 import { terminalWords } from '../terminal/words.ts';
 import { formatAddress, type Address } from '../../shared/address.ts';
-import type { CallName, OutputOf, RequestOf } from '../../shared/contract/index.ts';
-import type { ListOf, UnreadNode } from '../../shared/contract/redis/insight.ts';
+import type { RpcCallName, RpcOutputOf, RpcRequestOf } from '../../shared/contract/index.ts';
+import type { MultiServerList, NodeReadFailure } from '../../shared/contract/redis/insight.ts';
 import { AppError } from '../../shared/errors.ts';
 import { missingIn, UNREAD_COLUMNS } from '../../shared/views/redis/load.ts';
 import type { NamedColumn, ViewKey } from '../../shared/views/view.ts';
@@ -22,7 +22,7 @@ const t = terminalWords(en, ar);
 
 export interface ServerFanOutResult<Server, Answer> {
   readonly answered: readonly { readonly of: Server; readonly server: string; readonly answer: Answer }[];
-  readonly unread: readonly UnreadNode[];
+  readonly unread: readonly NodeReadFailure[];
   readonly nodes: number;
 }
 
@@ -36,7 +36,7 @@ export async function queryEachServer<Server extends Address, Answer>(
   { signal, timeoutMs = ANSWER_MS }: { readonly signal: AbortSignal; readonly timeoutMs?: number },
 ): Promise<ServerFanOutResult<Server, Answer>> {
   const answered: ServerFanOutResult<Server, Answer>['answered'][number][] = [];
-  const unread: UnreadNode[] = [];
+  const unread: NodeReadFailure[] = [];
   await Promise.all(
     await sendStaggeredRequests(servers, async (of) => {
       const server = formatAddress(of);
@@ -54,29 +54,34 @@ export async function queryEachServer<Server extends Address, Answer>(
 
 /** `most`: no more rows than a screen can use. */
 export function buildRankedList<Row>(
-  { nodes, unread }: Pick<ListOf<Row>, 'nodes' | 'unread'>,
+  { nodes, unread }: Pick<MultiServerList<Row>, 'nodes' | 'unread'>,
   rows: readonly Row[],
   hurts: (row: Row) => number,
   { atMs, most }: { readonly atMs: number; readonly most: number },
-): ListOf<Row> {
+): MultiServerList<Row> {
   const sorted = rows.toSorted((a, b) => hurts(b) - hurts(a));
   return { atMs, rows: sorted.slice(0, most), more: Math.max(0, rows.length - most), nodes, unread };
 }
 
 /** What `--json` writes beside the rows. */
-export const rankedListJsonShape = (): Omit<JsonOutputShape<ListOf<never>>, 'rows'> => ({
+export const rankedListJsonShape = (): Omit<JsonOutputShape<MultiServerList<never>>, 'rows'> => ({
   atMs: '',
   more: t('json.more'),
   nodes: t('json.nodes'),
   unread: [{ server: '', error: jsonOutputFields('code', 'message', 'hint') }],
 });
 
-type ListCall = { [Name in CallName]: OutputOf<Name> extends ListOf<unknown> ? Name : never }[CallName];
+type ListCall = {
+  [Name in RpcCallName]: RpcOutputOf<Name> extends MultiServerList<unknown> ? Name : never;
+}[RpcCallName];
 
 /** How a command reads such a list. */
-export async function fetchRankedList<Name extends ListCall>(session: AppSession, name: Name): Promise<OutputOf<Name>> {
+export async function fetchRankedList<Name extends ListCall>(
+  session: AppSession,
+  name: Name,
+): Promise<RpcOutputOf<Name>> {
   const { profile } = await connectProfile(session);
-  return session.app.call(name, { profileId: profile.id } as RequestOf<Name>, { signal: session.signal });
+  return session.app.call(name, { profileId: profile.id } as RpcRequestOf<Name>, { signal: session.signal });
 }
 
 /** `--json` prints the others, too. */
@@ -90,7 +95,7 @@ export interface RankedListLayout<Row> {
 }
 
 export function formatRankedList<Row>(
-  list: ListOf<Row>,
+  list: MultiServerList<Row>,
   { title, columns, none }: RankedListLayout<Row>,
   draw: TerminalRenderer,
 ): readonly string[] {

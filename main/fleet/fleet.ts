@@ -1,7 +1,7 @@
 // The profiles and the sessions of those that are connected. Everybody who reads or acts gets the session here, so that a
 // profile has one set of connections and one poll however many look at it.
 
-import type { ProfileRow, ProfilesState, ProfileTest } from '../../shared/contract/fleet.ts';
+import type { ProfileRow, ProfilesState, ProfileTestResult } from '../../shared/contract/fleet.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { FleetState } from '../../shared/model/fleet.ts';
 import type { Profile, Secrets } from '../../shared/model/profile.ts';
@@ -66,7 +66,7 @@ export interface Fleet {
   /** `before`: as in {@link ProfileStore.save}. */
   removeProfile(profileId: string, before?: Profile): Promise<void>;
   /** Passwords that are not given come from the keystore, if the servers are the stored profile's. */
-  testProfile(profile: Profile, secrets: Secrets): Promise<ProfileTest>;
+  testProfile(profile: Profile, secrets: Secrets): Promise<ProfileTestResult>;
 }
 
 interface Connection {

@@ -1,6 +1,6 @@
 // What the newest scan of a connection's keys tells about its slots. The slot map asks for it.
 
-import type { InDatabases } from '../../shared/contract/redis/insight.ts';
+import type { RedisDatabaseScope } from '../../shared/contract/redis/insight.ts';
 import type { Session } from './session.ts';
 import { SlotSizes } from '../redis/keys/slot-sizes.ts';
 
@@ -16,7 +16,11 @@ export const scannedSlots = new WeakMap<Session, ScannedSlots>();
 const byDatabase = new WeakMap<Session, Map<number, ScannedSlots>>();
 
 /** In a Valkey 9 cluster a slot holds the keys of several databases, so its size is known only once each of them was scanned. */
-export function cacheScannedSlots(session: Session, { database, databases }: InDatabases, scanned: ScannedSlots): void {
+export function cacheScannedSlots(
+  session: Session,
+  { database, databases }: RedisDatabaseScope,
+  scanned: ScannedSlots,
+): void {
   const known = byDatabase.get(session) ?? new Map<number, ScannedSlots>();
   byDatabase.set(session, known.set(database, scanned));
   const scans = databases.length === 0 ? [scanned] : databases.map((each) => known.get(each.database));

@@ -3,14 +3,14 @@
 
 import { randomBytes } from 'node:crypto';
 import type { z } from 'zod';
-import type { Call, Stream } from '../../shared/contract/define.ts';
+import type { RpcCallDefinition, RpcStreamDefinition } from '../../shared/contract/define.ts';
 import { AppError, isCancelled } from '../../shared/errors.ts';
 import type { Live } from './live.ts';
 import type { Log } from './log.ts';
 import { wasCancelled } from '../../shared/wire/wire.ts';
 import { appError } from './app-error.ts';
 
-export type AnyContract = Readonly<Record<string, Call | Stream>>;
+export type AnyContract = Readonly<Record<string, RpcCallDefinition | RpcStreamDefinition>>;
 
 export interface RpcCallContext {
   /** Aborted when the caller cancels or its wire closes. */
@@ -26,9 +26,9 @@ export interface OpenedRpcStream<State extends object> {
 }
 
 type Handler<Entry> =
-  Entry extends Call<infer Input, infer Output>
+  Entry extends RpcCallDefinition<infer Input, infer Output>
     ? (input: z.output<Input>, context: RpcCallContext) => Promise<Output> | Output
-    : Entry extends Stream<infer Input, infer State>
+    : Entry extends RpcStreamDefinition<infer Input, infer State>
       ? (input: z.output<Input>, context: RpcCallContext) => Promise<OpenedRpcStream<State>> | OpenedRpcStream<State>
       : never;
 

@@ -1,4 +1,4 @@
-import type { KeystoreGap } from '../../shared/contract/app.ts';
+import type { KeystoreUnavailableReason } from '../../shared/contract/app.ts';
 // What a platform must offer the engine. Electron and plain Node each have one; the engine never asks which it is on.
 
 export interface SecretStore {
@@ -7,7 +7,7 @@ export interface SecretStore {
   /** `gnome_libsecret`, `keychain`, `dpapi`, … or `none`. */
   readonly backend: string;
   /** Why it is not available. */
-  readonly reason: KeystoreGap | null;
+  readonly reason: KeystoreUnavailableReason | null;
   get(name: string): Promise<string | undefined>;
   set(name: string, value: string): Promise<void>;
   remove(name: string): Promise<void>;

@@ -2,7 +2,7 @@
 
 import type { AbortSignalLike, Clock } from '../../shared/clock.ts';
 import { appError, type ErrorKey } from './app-error.ts';
-import type { RequestOf, StateOf, StreamName } from '../../shared/contract/index.ts';
+import type { RpcRequestOf, StreamStateOf, StreamName } from '../../shared/contract/index.ts';
 import type { RpcClient } from '../../shared/wire/rpc-client.ts';
 
 export interface TimeLimit {
@@ -73,17 +73,17 @@ export async function unlessAborted<Result>(signal: AbortSignal, work: Promise<R
 export async function waitForStreamState<K extends StreamName>(
   client: RpcClient,
   name: K,
-  input: RequestOf<K>,
+  input: RpcRequestOf<K>,
   options: {
-    readonly holds: (state: StateOf<K>) => boolean;
+    readonly holds: (state: StreamStateOf<K>) => boolean;
     /** What to say when it comes too late. */
     readonly late: ErrorKey;
     readonly timeoutMs: number;
     readonly signal: AbortSignal;
   },
-): Promise<StateOf<K>> {
+): Promise<StreamStateOf<K>> {
   const { holds, late, timeoutMs, signal } = options;
-  const { promise, resolve, reject } = Promise.withResolvers<StateOf<K>>();
+  const { promise, resolve, reject } = Promise.withResolvers<StreamStateOf<K>>();
   const timer = setTimeout(() => reject(appError('timeout', late, { timeoutMs })), timeoutMs);
   const onAbort = (): void => reject(signal.reason);
   signal.addEventListener('abort', onAbort, { once: true });

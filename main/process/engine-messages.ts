@@ -1,4 +1,4 @@
-import type { KeystoreGap } from '../../shared/contract/app.ts';
+import type { KeystoreUnavailableReason } from '../../shared/contract/app.ts';
 // The messages between the desktop shell and the engine's process. Frames of pages pass through unread. The others are about what only the
 // shell can reach (keystore, tray, notifications), and about the end. They are plain data, so any message channel can carry them.
 
@@ -9,7 +9,7 @@ export type ShellToEngineMessage =
       readonly secretStorage: {
         readonly available: boolean;
         readonly backend: string;
-        readonly reason: KeystoreGap | null;
+        readonly reason: KeystoreUnavailableReason | null;
       };
     }
   /** A page was opened, spoke, went away. Numbers are never used twice. */

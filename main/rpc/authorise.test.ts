@@ -1,7 +1,7 @@
 import { describe, it } from 'node:test';
 import assert from 'node:assert/strict';
 import { contract } from '../../shared/contract/index.ts';
-import type { Call } from '../../shared/contract/define.ts';
+import type { RpcCallDefinition } from '../../shared/contract/define.ts';
 import { createAuthorise } from './authorise.ts';
 
 const EFFECTS: Readonly<Record<string, 'read' | 'write' | 'destroy'>> = {
@@ -20,7 +20,8 @@ const authorise = createAuthorise({
   runOf: (id) => RUNS[id],
 });
 
-const ask = (name: keyof typeof contract, input: object): void => authorise(name, contract[name] as Call, input);
+const ask = (name: keyof typeof contract, input: object): void =>
+  authorise(name, contract[name] as RpcCallDefinition, input);
 
 describe('while a profile is read-only', () => {
   for (const [name, entry] of Object.entries(contract)) {

@@ -1,7 +1,7 @@
 // Refuses calls that write or destroy while their profile is read-only, whichever face they come from. Each call of the contract says which
 // of the three it does.
 
-import type { Call } from '../../shared/contract/define.ts';
+import type { RpcCallDefinition } from '../../shared/contract/define.ts';
 import type { RunbookInfo } from '../../shared/model/run.ts';
 import { appError } from '../kit/app-error.ts';
 
@@ -13,7 +13,7 @@ export interface AuthorisationContext {
   runOf(runId: string): { readonly profileId: string; readonly runbookId: string } | undefined;
 }
 
-export type Authorise = (name: string, call: Call, input: unknown) => void;
+export type Authorise = (name: string, call: RpcCallDefinition, input: unknown) => void;
 
 /** The fields of inputs that decide. The input was parsed: where a field is there, it is of this type. */
 interface Target {
@@ -48,10 +48,10 @@ export function createAuthorise(permissions: AuthorisationContext): Authorise {
  */
 function effectOf(
   name: string,
-  { effect }: Call,
+  { effect }: RpcCallDefinition,
   { runbookId, runId, dryRun }: Target,
   permissions: AuthorisationContext,
-): Call['effect'] {
+): RpcCallDefinition['effect'] {
   if (!isRunExecutionCall(name)) return effect;
   if (name !== START) return permissions.runbookEffect(permissions.runOf(runId ?? '')?.runbookId ?? '') ?? effect;
   return dryRun === true ? 'read' : (permissions.runbookEffect(runbookId ?? '') ?? effect);

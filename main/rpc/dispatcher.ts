@@ -2,7 +2,7 @@
 // over a wire.
 
 import type { z } from 'zod';
-import type { Call, Stream } from '../../shared/contract/define.ts';
+import type { RpcCallDefinition, RpcStreamDefinition } from '../../shared/contract/define.ts';
 import { AppError } from '../../shared/errors.ts';
 import type { Log } from '../kit/log.ts';
 import { type AnyContract, toClientSafeError, type OpenedRpcStream } from '../kit/handlers.ts';
@@ -28,7 +28,7 @@ export interface RpcDispatcherOptions {
   /** The service that may have a call or stream of this name, which can be any text. */
   serviceOf(name: string): Promise<RpcService | undefined>;
   /** Throws `denied` where this call with this (parsed) input is not allowed now. */
-  readonly authorise: (name: string, call: Call, input: unknown) => void | Promise<void>;
+  readonly authorise: (name: string, call: RpcCallDefinition, input: unknown) => void | Promise<void>;
   readonly log: Log;
 }
 
@@ -41,7 +41,10 @@ export function createRpcDispatcher({ serviceOf, authorise, log }: RpcDispatcher
     if (service === undefined || entry?.type !== type) {
       throw appError('not_found', 'rpc.no-named', { type, name: JSON.stringify(name.slice(0, 80)) });
     }
-    return { entry: entry as Extract<Call | Stream, { type: Type }>, handler: service.handlers[name] as AnyHandler };
+    return {
+      entry: entry as Extract<RpcCallDefinition | RpcStreamDefinition, { type: Type }>,
+      handler: service.handlers[name] as AnyHandler,
+    };
   }
 
   return {

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { isCancelled } from '../../shared/errors.ts';
-import type { RequestOf, StateOf, StreamName } from '../../shared/contract/index.ts';
+import type { RpcRequestOf, StreamStateOf, StreamName } from '../../shared/contract/index.ts';
 import type { App, AppOptions } from '../app.ts';
 import { waitForStreamState } from '../kit/within-time.ts';
 import type { Host } from '../kit/host.ts';
@@ -136,10 +136,10 @@ export async function requireReadableSettings(session: AppSession, ...names: rea
 export function awaitStreamState<K extends StreamName>(
   { app, signal }: AppSession,
   name: K,
-  input: RequestOf<K>,
-  isReady: (state: StateOf<K>) => boolean = () => true,
+  input: RpcRequestOf<K>,
+  isReady: (state: StreamStateOf<K>) => boolean = () => true,
   timeoutMs = 15_000,
-): Promise<StateOf<K>> {
+): Promise<StreamStateOf<K>> {
   return waitForStreamState(app, name, input, { holds: isReady, late: 'late.servers', timeoutMs, signal });
 }
 

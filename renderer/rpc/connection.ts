@@ -2,7 +2,7 @@
 // and streams are told, so that screens say how old their figures are instead of going blank.
 
 import { createStore } from 'zustand/vanilla';
-import type { CallName, RequestOf, OutputOf, StateOf, StreamName } from '../../shared/contract/index.ts';
+import type { RpcCallName, RpcRequestOf, RpcOutputOf, StreamStateOf, StreamName } from '../../shared/contract/index.ts';
 import { AppError } from '../../shared/errors.ts';
 import { createRpcClient, type CallOptions, type RpcClient, type Watcher } from '../../shared/wire/rpc-client.ts';
 import { notConnected, type Wire } from '../../shared/wire/wire.ts';
@@ -81,7 +81,11 @@ function watchHeartbeat(wire: Wire, opened: RpcClient): () => void {
 }
 
 /** One call to the engine. Rejects with an {@link AppError}; `unreachable` while there is no connection. */
-export function call<K extends CallName>(name: K, input: RequestOf<K>, options?: CallOptions): Promise<OutputOf<K>> {
+export function call<K extends RpcCallName>(
+  name: K,
+  input: RpcRequestOf<K>,
+  options?: CallOptions,
+): Promise<RpcOutputOf<K>> {
   if (!client) return Promise.reject(notConnected('none'));
   return client.call(name, input, options);
 }
@@ -89,8 +93,8 @@ export function call<K extends CallName>(name: K, input: RequestOf<K>, options?:
 /** Watches a stream on the present connection; `onEnd` is called when it ends, also because the connection dropped. */
 export function watchEngineStream<K extends StreamName>(
   name: K,
-  input: RequestOf<K>,
-  watcher: Watcher<StateOf<K>>,
+  input: RpcRequestOf<K>,
+  watcher: Watcher<StreamStateOf<K>>,
 ): () => void {
   if (!client) return () => {};
   return client.watch(name, input, watcher);

@@ -2,7 +2,7 @@
 // connection dropped: old figures stay, marked stale, with the time since when.
 
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { RequestOf, StateOf, StreamName } from '../../shared/contract/index.ts';
+import type { RpcRequestOf, StreamStateOf, StreamName } from '../../shared/contract/index.ts';
 import type { AppError } from '../../shared/errors.ts';
 import { engineConnectionStore, watchEngineStream } from '../rpc/connection.ts';
 
@@ -35,8 +35,11 @@ const WATCHDOG_MS = 1_000;
 /** A stream that ended is opened again as long as somebody uses it: what was wrong may pass without a word. */
 const REOPEN_MS = { first: 250, longest: 2_000 } as const;
 
-export function createStreamStore<K extends StreamName>(name: K, input: RequestOf<K>): StreamStore<StateOf<K>> {
-  type State = StateOf<K>;
+export function createStreamStore<K extends StreamName>(
+  name: K,
+  input: RpcRequestOf<K>,
+): StreamStore<StreamStateOf<K>> {
+  type State = StreamStateOf<K>;
   const store = createStore<StreamState<State>>(() => ({
     status: 'connecting',
     data: undefined,

@@ -3,7 +3,7 @@
 import { useEffect } from 'react';
 import { shallow } from 'zustand/shallow';
 import { useStoreWithEqualityFn } from 'zustand/traditional';
-import type { RequestOf, StateOf, StreamName } from '../../shared/contract/index.ts';
+import type { RpcRequestOf, StreamStateOf, StreamName } from '../../shared/contract/index.ts';
 import { createStreamStore, type StreamState, type StreamStore } from './stream-store.ts';
 
 const stores = new Map<string, StreamStore<unknown>>();
@@ -12,7 +12,7 @@ const stores = new Map<string, StreamStore<unknown>>();
 const MAX_UNUSED = 30;
 
 /** The shared store of a stream; made on first use. */
-export function streamStore<K extends StreamName>(name: K, input: RequestOf<K>): StreamStore<StateOf<K>> {
+export function streamStore<K extends StreamName>(name: K, input: RpcRequestOf<K>): StreamStore<StreamStateOf<K>> {
   const key = `${name} ${JSON.stringify(input)}`;
   let store = stores.get(key);
   if (!store) {
@@ -21,20 +21,20 @@ export function streamStore<K extends StreamName>(name: K, input: RequestOf<K>):
     store = createStreamStore(name, input) as StreamStore<unknown>;
     stores.set(key, store);
   }
-  return store as StreamStore<StateOf<K>>;
+  return store as StreamStore<StreamStateOf<K>>;
 }
 
 /**
  * What `selector` takes from a stream; the component renders again when that changes (compared shallowly).
  * The stream is open as long as a component uses it.
  */
-export function useStream<K extends StreamName, Selected = StreamState<StateOf<K>>>(
+export function useStream<K extends StreamName, Selected = StreamState<StreamStateOf<K>>>(
   name: K,
-  input: RequestOf<K>,
-  selector?: (stream: StreamState<StateOf<K>>) => Selected,
+  input: RpcRequestOf<K>,
+  selector?: (stream: StreamState<StreamStateOf<K>>) => Selected,
 ): Selected {
   const stream = streamStore(name, input);
   useEffect(() => stream.acquire(), [stream]);
-  const select = selector ?? ((state: StreamState<StateOf<K>>) => state as Selected);
+  const select = selector ?? ((state: StreamState<StreamStateOf<K>>) => state as Selected);
   return useStoreWithEqualityFn(stream.store, select, shallow);
 }

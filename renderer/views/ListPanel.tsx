@@ -1,7 +1,7 @@
 // A list that all servers of a kind answered together: who did not, what is not shown, how old it is, and reading it again.
 
 import type { ReactNode } from 'react';
-import type { ListOf } from '../../shared/contract/redis/insight.ts';
+import type { MultiServerList } from '../../shared/contract/redis/insight.ts';
 import { missingIn, UNREAD_COLUMNS } from '../../shared/views/redis/load.ts';
 import type { NamedColumn, ViewKey } from '../../shared/views/view.ts';
 import { RelativeTime } from '../components/Age.tsx';
@@ -19,7 +19,7 @@ export interface MultiServerListPanelProps<Row> extends Pick<
   ViewTableProps<Row>,
   'rowKey' | 'actions' | 'around' | 'selectedKey'
 > {
-  readonly answer: Answer<ListOf<Row>>;
+  readonly answer: Answer<MultiServerList<Row>>;
   readonly title: ViewKey;
   readonly columns: readonly NamedColumn<Row>[];
   readonly none: ReactNode;

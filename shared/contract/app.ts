@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { call, Nothing, stream } from './define.ts';
+import { defineRpcCall, EmptyInput, defineRpcStream } from './define.ts';
 import { Settings } from '../model/settings.ts';
 import type { Task } from '../manual/tasks.ts';
 import type { Wording } from '../text.ts';
 
 /** Why the keystore of the system cannot be used: `keystore.<gap>` of shared/texts says it. */
-export type KeystoreGap = 'desktop-only' | 'old-runtime' | 'no-keyring' | 'locked';
+export type KeystoreUnavailableReason = 'desktop-only' | 'old-runtime' | 'no-keyring' | 'locked';
 
 export interface AppInfo {
   readonly version: string;
@@ -19,7 +19,7 @@ export interface AppInfo {
   readonly secretStorage: {
     readonly available: boolean;
     readonly backend: string;
-    readonly reason: KeystoreGap | null;
+    readonly reason: KeystoreUnavailableReason | null;
   };
   readonly paths: { readonly settings: string; readonly data: string; readonly cache: string };
 }
@@ -29,7 +29,7 @@ export interface SettingsState {
 }
 
 /** A file of the settings that could not be understood: it counts for nothing until it is corrected. */
-export interface DamagedFile {
+export interface DamagedSettingsFile {
   /** Its name, without the folder. */
   readonly file: string;
   /** What is wrong, with the path of the field; never a value of the file. */
@@ -39,7 +39,7 @@ export interface DamagedFile {
 }
 
 export interface DamagedFilesState {
-  readonly files: Readonly<Record<string, DamagedFile>>;
+  readonly files: Readonly<Record<string, DamagedSettingsFile>>;
 }
 export const DAMAGED_FILES_TABLES = ['files'] as const satisfies readonly (keyof DamagedFilesState)[];
 
@@ -68,17 +68,17 @@ export interface LabState {
 }
 
 export const appContract = {
-  'app.info': call<AppInfo>()('read', Nothing),
-  'settings.watch': stream<SettingsState>()(Nothing, []),
-  'settings.save': call<Settings>()('write', Settings.partial()),
-  'settings.damage': stream<DamagedFilesState>()(Nothing, DAMAGED_FILES_TABLES),
-  'lab.watch': stream<LabState>()(Nothing, []),
-  'lab.startSentinel': call<null>()('write', Nothing),
-  'lab.startSecure': call<null>()('write', Nothing),
-  'lab.setLoad': call<null>()('write', z.strictObject({ load: z.enum(['on', 'off']) })),
+  'app.info': defineRpcCall<AppInfo>()('read', EmptyInput),
+  'settings.watch': defineRpcStream<SettingsState>()(EmptyInput, []),
+  'settings.save': defineRpcCall<Settings>()('write', Settings.partial()),
+  'settings.damage': defineRpcStream<DamagedFilesState>()(EmptyInput, DAMAGED_FILES_TABLES),
+  'lab.watch': defineRpcStream<LabState>()(EmptyInput, []),
+  'lab.startSentinel': defineRpcCall<null>()('write', EmptyInput),
+  'lab.startSecure': defineRpcCall<null>()('write', EmptyInput),
+  'lab.setLoad': defineRpcCall<null>()('write', z.strictObject({ load: z.enum(['on', 'off']) })),
 };
 
 /** Asked for when somebody opens the help, so that none of it weighs on the first load of the page. */
 export const manualContract = {
-  'manual.tasks': call<readonly Task[]>()('read', Nothing),
+  'manual.tasks': defineRpcCall<readonly Task[]>()('read', EmptyInput),
 };

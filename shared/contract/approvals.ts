@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { call, Nothing } from './define.ts';
+import { defineRpcCall, EmptyInput } from './define.ts';
 import type { ExportedDocument, Plan, RunbookInfo } from '../model/run.ts';
 import type { Wording } from '../text.ts';
-import type { KeystoreGap } from './app.ts';
-import { OnWorker } from './runs.ts';
+import type { KeystoreUnavailableReason } from './app.ts';
+import { WorkerLocationInput } from './runs.ts';
 
 /** The operator's own key pair. The private part is shown to nobody. */
 export interface ApprovalKey {
@@ -16,11 +16,11 @@ export interface ApprovalKey {
   /** The file's path where it is one. */
   readonly file: string | null;
   /** True if this face reaches a keystore. Otherwise a new key needs a passphrase. */
-  readonly keystore: { readonly available: boolean; readonly reason: KeystoreGap | null };
+  readonly keystore: { readonly available: boolean; readonly reason: KeystoreUnavailableReason | null };
 }
 
 /** What a request asks for, as the one who approves sees it. */
-export interface InspectedRequest {
+export interface ApprovalRequestDetails {
   readonly requestId: string;
   readonly plan: Plan;
   /** The words of the runbook, as they came with the request; the run is refused where the engine has others. */
@@ -49,21 +49,21 @@ const PlanChoice = z.strictObject({
   parameters: z.record(z.string(), z.string()),
   from: z.string().max(200).nullable().default(null),
   planHash: z.string().max(100),
-  on: OnWorker,
+  on: WorkerLocationInput,
 });
 const FileText = z.string().max(1_000_000);
 const Passphrase = z.string().max(500).nullable().default(null);
 
 export const approvalsContract = {
-  'approvals.key': call<ApprovalKey>()('read', Nothing),
-  'approvals.createKey': call<ApprovalKey>()(
+  'approvals.key': defineRpcCall<ApprovalKey>()('read', EmptyInput),
+  'approvals.createKey': defineRpcCall<ApprovalKey>()(
     'write',
     z.strictObject({ passphrase: Passphrase, replace: z.boolean().default(false) }),
   ),
   /** A file for the one who approves. Refused with `conflict` when planning again gives another hash. */
-  'approvals.request': call<ExportedDocument>()('read', PlanChoice.extend({ reason: z.string().max(2000) })),
-  'approvals.inspect': call<InspectedRequest>()('read', z.strictObject({ request: FileText })),
-  'approvals.sign': call<ExportedDocument>()(
+  'approvals.request': defineRpcCall<ExportedDocument>()('read', PlanChoice.extend({ reason: z.string().max(2000) })),
+  'approvals.inspect': defineRpcCall<ApprovalRequestDetails>()('read', z.strictObject({ request: FileText })),
+  'approvals.sign': defineRpcCall<ExportedDocument>()(
     'write',
     z.strictObject({
       request: FileText,
@@ -74,5 +74,5 @@ export const approvalsContract = {
     }),
   ),
   /** Checks that the approval would let the plan run, and uses nothing up. Throws what speaks against it. */
-  'approvals.check': call<ApprovalVerdict>()('read', PlanChoice.extend({ approval: z.string().max(100_000) })),
+  'approvals.check': defineRpcCall<ApprovalVerdict>()('read', PlanChoice.extend({ approval: z.string().max(100_000) })),
 };

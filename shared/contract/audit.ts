@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { AUDIT_TABLES, type AuditPage, type AuditState, type AuditVerdict } from '../model/audit.ts';
 import type { ExportedDocument } from '../model/run.ts';
-import { call, Nothing, stream } from './define.ts';
+import { defineRpcCall, EmptyInput, defineRpcStream } from './define.ts';
 
 const Words = z.string().max(500).default('');
 const Moment = z.number().int().min(0).nullable().default(null);
@@ -17,9 +17,9 @@ const Filter = z.strictObject({
 
 export const auditContract = {
   /** Says whether the log is whole, and gives its newest entries. */
-  'audit.watch': stream<AuditState>()(Nothing, AUDIT_TABLES),
+  'audit.watch': defineRpcStream<AuditState>()(EmptyInput, AUDIT_TABLES),
   /** Newest first, page by page. */
-  'audit.search': call<AuditPage>()(
+  'audit.search': defineRpcCall<AuditPage>()(
     'read',
     Filter.extend({
       limit: z.number().int().min(1).max(500).default(100),
@@ -27,12 +27,12 @@ export const auditContract = {
     }),
   ),
   /** Reads the whole log again. */
-  'audit.verify': call<AuditVerdict>()('read', Nothing),
+  'audit.verify': defineRpcCall<AuditVerdict>()('read', EmptyInput),
   /** The newest entries that match, with what the check of the log said. Says so where there are more than fit. */
-  'audit.export': call<ExportedDocument>()(
+  'audit.export': defineRpcCall<ExportedDocument>()(
     'read',
     Filter.extend({ format: z.enum(['json', 'csv', 'pdf']), language: z.enum(['en', 'ar']).default('en') }),
   ),
   /** Sets a damaged log aside and begins a new one, whose first entry tells so. Refused with `conflict` where it is whole. */
-  'audit.accept': call<AuditVerdict>()('write', z.strictObject({ reason: z.string().min(1).max(2000) })),
+  'audit.accept': defineRpcCall<AuditVerdict>()('write', z.strictObject({ reason: z.string().min(1).max(2000) })),
 };

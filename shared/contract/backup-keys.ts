@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { call, Nothing } from './define.ts';
-import type { KeystoreGap } from './app.ts';
+import { defineRpcCall, EmptyInput } from './define.ts';
+import type { KeystoreUnavailableReason } from './app.ts';
 
 /** A key that sets are encrypted by. It is never shown but as the recovery text its owner asks for. */
 export interface BackupKeyInfo {
@@ -12,9 +12,9 @@ export interface BackupKeyInfo {
   readonly isHere: boolean;
 }
 
-export interface BackupKeysHere {
+export interface LocalBackupKeys {
   readonly keys: readonly BackupKeyInfo[];
-  readonly keystore: { readonly available: boolean; readonly reason: KeystoreGap | null };
+  readonly keystore: { readonly available: boolean; readonly reason: KeystoreUnavailableReason | null };
 }
 
 export interface CreatedBackupKey extends BackupKeyInfo {
@@ -32,12 +32,18 @@ const Name = z
 const RecoveryText = z.string().max(200);
 
 export const backupKeysContract = {
-  'backupKeys.list': call<BackupKeysHere>()('read', Nothing),
-  'backupKeys.create': call<CreatedBackupKey>()('write', z.strictObject({ name: Name })),
+  'backupKeys.list': defineRpcCall<LocalBackupKeys>()('read', EmptyInput),
+  'backupKeys.create': defineRpcCall<CreatedBackupKey>()('write', z.strictObject({ name: Name })),
   /** The recovery text. Its asking is in the audit log. */
-  'backupKeys.export': call<string>()('write', z.strictObject({ keyId: KeyId })),
-  'backupKeys.import': call<BackupKeyInfo>()('write', z.strictObject({ name: Name, recoveryText: RecoveryText })),
+  'backupKeys.export': defineRpcCall<string>()('write', z.strictObject({ keyId: KeyId })),
+  'backupKeys.import': defineRpcCall<BackupKeyInfo>()(
+    'write',
+    z.strictObject({ name: Name, recoveryText: RecoveryText }),
+  ),
   /** Checks that what was written down is that key. Throws `bad_request` if it is not. */
-  'backupKeys.check': call<BackupKeyInfo>()('read', z.strictObject({ keyId: KeyId, recoveryText: RecoveryText })),
-  'backupKeys.remove': call<BackupKeysHere>()('destroy', z.strictObject({ keyId: KeyId })),
+  'backupKeys.check': defineRpcCall<BackupKeyInfo>()(
+    'read',
+    z.strictObject({ keyId: KeyId, recoveryText: RecoveryText }),
+  ),
+  'backupKeys.remove': defineRpcCall<LocalBackupKeys>()('destroy', z.strictObject({ keyId: KeyId })),
 };

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { call, Nothing, OnProfile, stream } from './define.ts';
+import { defineRpcCall, EmptyInput, ProfileIdInput, defineRpcStream } from './define.ts';
 import type { CollectionInSet, RedisSettingsInSet, RestoreLeft } from '../model/backup.ts';
 import { RTO_LIMITS } from '../backups/rto/rto.ts';
 import type { ContinuousStatus, RtoStatus } from '../model/continuous.ts';
@@ -8,39 +8,42 @@ import type { LaneCoverage, SavedDeployment } from '../model/timeline.ts';
 
 export const backupsContract = {
   /** Which moments of MongoDB can be restored, from all stores. Reads headers of sets and slices: asked when it is looked at. */
-  'backups.coverage': call<Coverage>()('read', OnProfile),
+  'backups.coverage': defineRpcCall<Coverage>()('read', ProfileIdInput),
   /** The same of Redis. With `atMs`, also the full backup that a restore to that time would begin at, or null if there is none. */
-  'backups.redisCoverage': call<LaneCoverage & { readonly set?: string | null }>()(
+  'backups.redisCoverage': defineRpcCall<LaneCoverage & { readonly set?: string | null }>()(
     'read',
-    OnProfile.extend({ atMs: z.number().int().optional() }),
+    ProfileIdInput.extend({ atMs: z.number().int().optional() }),
   ),
   /** Every connection that has backups in this one's stores, the one with the newest first. Asks no server. */
-  'backups.deployments': call<readonly SavedDeployment[]>()('read', OnProfile),
+  'backups.deployments': defineRpcCall<readonly SavedDeployment[]>()('read', ProfileIdInput),
   /** What restores have left on the servers of MongoDB, newest first. Reads all their names: asked when it is looked at. */
-  'backups.restoresLeft': call<readonly RestoreLeft[]>()('read', OnProfile),
+  'backups.restoresLeft': defineRpcCall<readonly RestoreLeft[]>()('read', ProfileIdInput),
   /** The collections of a set. Reads its manifest. */
-  'backups.collections': call<readonly CollectionInSet[]>()('read', OnProfile.extend({ setId: z.string().max(100) })),
-  /** What the Redis nodes of a set were set to, shard by shard. Reads the set. */
-  'backups.redisSettings': call<readonly RedisSettingsInSet[]>()(
+  'backups.collections': defineRpcCall<readonly CollectionInSet[]>()(
     'read',
-    OnProfile.extend({ setId: z.string().max(100) }),
+    ProfileIdInput.extend({ setId: z.string().max(100) }),
+  ),
+  /** What the Redis nodes of a set were set to, shard by shard. Reads the set. */
+  'backups.redisSettings': defineRpcCall<readonly RedisSettingsInSet[]>()(
+    'read',
+    ProfileIdInput.extend({ setId: z.string().max(100) }),
   ),
 };
 
 export const continuousContract = {
   /** The switch and the RPO of each database. Cheap enough to ask every few seconds. */
-  'continuous.status': call<ContinuousStatus>()('read', OnProfile),
+  'continuous.status': defineRpcCall<ContinuousStatus>()('read', ProfileIdInput),
   /** Turns continuous backup on or off. What was saved stays. */
-  'continuous.set': call<ContinuousStatus>()('write', OnProfile.extend({ enabled: z.boolean() })),
+  'continuous.set': defineRpcCall<ContinuousStatus>()('write', ProfileIdInput.extend({ enabled: z.boolean() })),
   /** How long a restore to the newest second would take, beside the RTO. */
-  'continuous.rto': call<RtoStatus>()('read', OnProfile),
+  'continuous.rto': defineRpcCall<RtoStatus>()('read', ProfileIdInput),
   /** Sets the RTO for every console that uses the connection's first store. Null removes it. */
-  'continuous.setRto': call<RtoStatus>()(
+  'continuous.setRto': defineRpcCall<RtoStatus>()(
     'write',
-    OnProfile.extend({ objectiveMs: z.int().min(RTO_LIMITS.leastMs).max(RTO_LIMITS.mostMs).nullable() }),
+    ProfileIdInput.extend({ objectiveMs: z.int().min(RTO_LIMITS.leastMs).max(RTO_LIMITS.mostMs).nullable() }),
   ),
   /** The connections that have it on. */
-  'continuous.watch': stream<{ readonly profileIds: readonly string[] }>()(Nothing, []),
+  'continuous.watch': defineRpcStream<{ readonly profileIds: readonly string[] }>()(EmptyInput, []),
   /** Makes this console save for the connections that have it on, until it ends. Only the command line needs to be told. */
-  'continuous.start': call<null>()('read', z.strictObject({ onProfile: z.string().nullable() })),
+  'continuous.start': defineRpcCall<null>()('read', z.strictObject({ onProfile: z.string().nullable() })),
 };

@@ -3,17 +3,17 @@
 
 import { z } from 'zod';
 
-export type Effect = 'read' | 'write' | 'destroy';
+export type RpcCallEffect = 'read' | 'write' | 'destroy';
 
-export interface Call<Input extends z.ZodType = z.ZodType, Output = unknown> {
+export interface RpcCallDefinition<Input extends z.ZodType = z.ZodType, Output = unknown> {
   readonly type: 'call';
-  readonly effect: Effect;
+  readonly effect: RpcCallEffect;
   readonly input: Input;
   /** Never set; carries the output type. */
   readonly output?: Output;
 }
 
-export interface Stream<Input extends z.ZodType = z.ZodType, State extends object = object> {
+export interface RpcStreamDefinition<Input extends z.ZodType = z.ZodType, State extends object = object> {
   readonly type: 'stream';
   readonly input: Input;
   readonly tables: readonly string[];
@@ -22,8 +22,8 @@ export interface Stream<Input extends z.ZodType = z.ZodType, State extends objec
 }
 
 /** `call<Output>()('read', z.strictObject({…}))` */
-export function call<Output>() {
-  return <Input extends z.ZodType>(effect: Effect, input: Input): Call<Input, Output> => ({
+export function defineRpcCall<Output>() {
+  return <Input extends z.ZodType>(effect: RpcCallEffect, input: Input): RpcCallDefinition<Input, Output> => ({
     type: 'call',
     effect,
     input,
@@ -31,18 +31,21 @@ export function call<Output>() {
 }
 
 /** `stream<State>()(z.strictObject({…}), STATE_TABLES)` */
-export function stream<State extends object>() {
-  return <Input extends z.ZodType>(input: Input, tables: readonly (keyof State & string)[]): Stream<Input, State> => ({
+export function defineRpcStream<State extends object>() {
+  return <Input extends z.ZodType>(
+    input: Input,
+    tables: readonly (keyof State & string)[],
+  ): RpcStreamDefinition<Input, State> => ({
     type: 'stream',
     input,
     tables,
   });
 }
 
-export const Nothing = z.strictObject({});
+export const EmptyInput = z.strictObject({});
 /** Calls and streams about one connected profile carry its id; effects are authorised against its mode. */
-export const OnProfile = z.strictObject({ profileId: z.string() });
+export const ProfileIdInput = z.strictObject({ profileId: z.string() });
 
 /** `replica`: a replica or secondary if one can be read, and the primary otherwise. */
-export const ReadFrom = z.enum(['primary', 'replica']);
-export type ReadFrom = z.infer<typeof ReadFrom>;
+export const ReadPreferenceRole = z.enum(['primary', 'replica']);
+export type ReadPreferenceRole = z.infer<typeof ReadPreferenceRole>;

@@ -1,6 +1,6 @@
 // Passwords of databases that others on this machine can read. What is found is never sent: only where it lies.
 
-import { call, Nothing } from './define.ts';
+import { defineRpcCall, EmptyInput } from './define.ts';
 
 export interface ExposedSecret {
   readonly id: string;
@@ -18,4 +18,4 @@ export interface ExposedSecrets {
   readonly looked: { readonly processes: number; readonly containers: number | null; readonly files: number };
 }
 
-export const exposedSecretsContract = { 'secrets.exposed': call<ExposedSecrets>()('read', Nothing) };
+export const exposedSecretsContract = { 'secrets.exposed': defineRpcCall<ExposedSecrets>()('read', EmptyInput) };

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { call, Nothing, OnProfile, stream } from './define.ts';
+import { defineRpcCall, EmptyInput, ProfileIdInput, defineRpcStream } from './define.ts';
 import { FLEET_TABLES, HISTORY_TABLES, type FleetState, type HistoryState } from '../model/fleet.ts';
 import { Profile, Secrets, type MongoTarget, type PasswordName, type RedisTarget } from '../model/profile.ts';
 import type { FoundServers, KubernetesContext } from '../model/places/found-servers.ts';
@@ -32,19 +32,19 @@ export interface ProfilesState {
   readonly profiles: Readonly<Record<string, ProfileRow>>;
 }
 
-export interface ProfileTest {
+export interface ProfileTestResult {
   /** `hostKey`: what the SSH host shows, where nobody confirmed it yet. Where this fails, Redis and MongoDB are not tried. */
-  readonly ssh: (ServerTest & { readonly hostKey: string | null }) | null;
+  readonly ssh: (ServerTestResult & { readonly hostKey: string | null }) | null;
   /** Only for a connection to pods. Where this fails, Redis and MongoDB are not tried either. */
-  readonly kubernetes?: ServerTest;
-  readonly redis: ServerTest | null;
-  readonly mongo: ServerTest | null;
+  readonly kubernetes?: ServerTestResult;
+  readonly redis: ServerTestResult | null;
+  readonly mongo: ServerTestResult | null;
   /** Application servers, by name. */
-  readonly apps: Readonly<Record<string, ServerTest>>;
+  readonly apps: Readonly<Record<string, ServerTestResult>>;
   /** Backup stores, by id. */
-  readonly stores: Readonly<Record<string, ServerTest>>;
+  readonly stores: Readonly<Record<string, ServerTestResult>>;
 }
-export interface ServerTest {
+export interface ServerTestResult {
   readonly ok: boolean;
   /** What answered: `6 nodes, cluster, Redis 7.0.15`. */
   readonly found: Text | null;
@@ -54,7 +54,7 @@ export interface ServerTest {
 }
 
 /** A connection address as parts of a profile. */
-export interface ReadAddress {
+export interface ParsedConnectionUri {
   readonly redis?: RedisTarget;
   readonly mongo?: MongoTarget;
   readonly password: string | null;
@@ -97,20 +97,20 @@ export interface SlotKeys {
 }
 
 /** What loosening a rule of a connection asks for; see shared/weakened-rules.ts. */
-const LooseningConsent = z.strictObject({
+const RuleLooseningConsent = z.strictObject({
   /** The name the connection had until now. */
   confirmation: z.string().max(200),
   reason: z.string().max(2000),
   /** Of a second person, where the connection asks for one. */
   approval: z.string().max(100_000).nullable(),
 });
-export type LooseningConsent = z.infer<typeof LooseningConsent>;
-const Consent = LooseningConsent.default({ confirmation: '', reason: '', approval: null });
+export type RuleLooseningConsent = z.infer<typeof RuleLooseningConsent>;
+const Consent = RuleLooseningConsent.default({ confirmation: '', reason: '', approval: null });
 
 export const fleetContract = {
-  'profiles.watch': stream<ProfilesState>()(Nothing, ['profiles']),
-  'profiles.signInPrompts': stream<SignInPrompts>()(Nothing, ['prompts']),
-  'profiles.save': call<Profile>()(
+  'profiles.watch': defineRpcStream<ProfilesState>()(EmptyInput, ['profiles']),
+  'profiles.signInPrompts': defineRpcStream<SignInPrompts>()(EmptyInput, ['prompts']),
+  'profiles.save': defineRpcCall<Profile>()(
     'write',
     z.strictObject({
       profile: Profile,
@@ -121,30 +121,33 @@ export const fleetContract = {
       madeFrom: Profile.nullable().optional(),
     }),
   ),
-  'profiles.remove': call<null>()('write', z.strictObject({ id: z.string().max(100), consent: Consent })),
+  'profiles.remove': defineRpcCall<null>()('write', z.strictObject({ id: z.string().max(100), consent: Consent })),
   /** A file for the one who approves that a connection's rules are loosened; `profile` null: that it is removed. */
-  'profiles.requestApproval': call<ExportedDocument>()(
+  'profiles.requestApproval': defineRpcCall<ExportedDocument>()(
     'read',
     z.strictObject({ id: z.string().max(100), profile: Profile.nullable(), reason: z.string().max(2000) }),
   ),
-  'profiles.test': call<ProfileTest>()('read', z.strictObject({ profile: Profile, secrets: Secrets })),
+  'profiles.test': defineRpcCall<ProfileTestResult>()('read', z.strictObject({ profile: Profile, secrets: Secrets })),
   /** `mongodb://…`, `mongodb+srv://…`, `redis://…`, `rediss://…`, `redis-sentinel://…`; it may hold a password, which is kept nowhere. */
-  'profiles.readAddress': call<ReadAddress>()('read', z.strictObject({ address: z.string().max(10_000) })),
+  'profiles.readAddress': defineRpcCall<ParsedConnectionUri>()(
+    'read',
+    z.strictObject({ address: z.string().max(10_000) }),
+  ),
   /** Runs no credential plugin, and asks no server. */
-  'profiles.kubernetesContexts': call<readonly KubernetesContext[]>()(
+  'profiles.kubernetesContexts': defineRpcCall<readonly KubernetesContext[]>()(
     'read',
     KubernetesTarget.pick({ kubeconfig: true }),
   ),
   /** `readsSecrets`: the user allows it, for user names that only a Secret holds. No password is read. */
-  'profiles.findInKubernetes': call<readonly FoundServers[]>()(
+  'profiles.findInKubernetes': defineRpcCall<readonly FoundServers[]>()(
     'read',
     z.strictObject({ place: KubernetesTarget, readsSecrets: z.boolean() }),
   ),
   /** Opens the connections (or joins open ones). Secrets given here live for the session. */
-  'profiles.connect': call<null>()('read', z.strictObject({ profileId: z.string(), secrets: Secrets })),
-  'profiles.disconnect': call<null>()('read', OnProfile),
+  'profiles.connect': defineRpcCall<null>()('read', z.strictObject({ profileId: z.string(), secrets: Secrets })),
+  'profiles.disconnect': defineRpcCall<null>()('read', ProfileIdInput),
   /** Leaving read-only asks for the profile's name. Deliberately an effect `read`: it changes no server, and must work while read-only. */
-  'profiles.setReadOnly': call<null>()(
+  'profiles.setReadOnly': defineRpcCall<null>()(
     'read',
     z.strictObject({
       profileId: z.string(),
@@ -155,8 +158,11 @@ export const fleetContract = {
     }),
   ),
   /** `quickStart`: the second reading of a new session follows the first at once, so that there are rates soon. */
-  'fleet.watch': stream<FleetState>()(OnProfile.extend({ quickStart: z.boolean().optional() }), FLEET_TABLES),
-  'history.watch': stream<HistoryState>()(
+  'fleet.watch': defineRpcStream<FleetState>()(
+    ProfileIdInput.extend({ quickStart: z.boolean().optional() }),
+    FLEET_TABLES,
+  ),
+  'history.watch': defineRpcStream<HistoryState>()(
     z.strictObject({
       profileId: z.string(),
       chart: z.enum(CHARTS),
@@ -164,11 +170,11 @@ export const fleetContract = {
     }),
     HISTORY_TABLES,
   ),
-  'redis.slotWeights': call<SlotWeights>()(
+  'redis.slotWeights': defineRpcCall<SlotWeights>()(
     'read',
     z.strictObject({ profileId: z.string(), by: z.enum(SLOT_WEIGHT_METRICS) }),
   ),
-  'redis.slotKeys': call<SlotKeys>()(
+  'redis.slotKeys': defineRpcCall<SlotKeys>()(
     'read',
     z.strictObject({
       profileId: z.string(),

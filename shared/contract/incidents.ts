@@ -1,7 +1,7 @@
 // Incidents change no server: every call here is `read`, so that an incident can be led on a read-only profile too.
 
 import { z } from 'zod';
-import { call, Nothing, stream } from './define.ts';
+import { defineRpcCall, EmptyInput, defineRpcStream } from './define.ts';
 import {
   INCIDENT_PHASES,
   INCIDENT_TABLES,
@@ -31,9 +31,9 @@ const PostMortem = z.strictObject({
 const OnIncident = z.strictObject({ incidentId });
 
 export const incidentsContract = {
-  'incidents.watch': stream<IncidentsState>()(Nothing, INCIDENTS_TABLES),
-  'incident.watch': stream<IncidentState>()(OnIncident, INCIDENT_TABLES),
-  'incidents.open': call<{ readonly incidentId: string }>()(
+  'incidents.watch': defineRpcStream<IncidentsState>()(EmptyInput, INCIDENTS_TABLES),
+  'incident.watch': defineRpcStream<IncidentState>()(OnIncident, INCIDENT_TABLES),
+  'incidents.open': defineRpcCall<{ readonly incidentId: string }>()(
     'read',
     z.strictObject({
       profileId: z.string().min(1).max(100),
@@ -46,7 +46,7 @@ export const incidentsContract = {
     }),
   ),
   /** Only the fields that are given change. */
-  'incidents.update': call<null>()(
+  'incidents.update': defineRpcCall<null>()(
     'read',
     z.strictObject({
       incidentId,
@@ -59,13 +59,22 @@ export const incidentsContract = {
     }),
   ),
   /** To any phase, also an earlier one. */
-  'incidents.advance': call<null>()('read', z.strictObject({ incidentId, to: Phase })),
-  'incidents.tick': call<null>()('read', z.strictObject({ incidentId, task: z.string().max(100), done: z.boolean() })),
-  'incidents.note': call<null>()('read', z.strictObject({ incidentId, text: z.string().trim().min(1).max(10_000) })),
-  'incidents.close': call<null>()('read', OnIncident),
-  'incidents.reopen': call<null>()('read', z.strictObject({ incidentId, reason: z.string().trim().min(1).max(2000) })),
+  'incidents.advance': defineRpcCall<null>()('read', z.strictObject({ incidentId, to: Phase })),
+  'incidents.tick': defineRpcCall<null>()(
+    'read',
+    z.strictObject({ incidentId, task: z.string().max(100), done: z.boolean() }),
+  ),
+  'incidents.note': defineRpcCall<null>()(
+    'read',
+    z.strictObject({ incidentId, text: z.string().trim().min(1).max(10_000) }),
+  ),
+  'incidents.close': defineRpcCall<null>()('read', OnIncident),
+  'incidents.reopen': defineRpcCall<null>()(
+    'read',
+    z.strictObject({ incidentId, reason: z.string().trim().min(1).max(2000) }),
+  ),
   /** The post-mortem document. */
-  'incidents.report': call<ExportedDocument>()(
+  'incidents.report': defineRpcCall<ExportedDocument>()(
     'read',
     z.strictObject({ incidentId, format: z.enum(['markdown', 'pdf']), language: z.enum(['en', 'ar']).default('en') }),
   ),

@@ -87,14 +87,14 @@ export const contract = {
 };
 
 export type Contract = typeof contract;
-export type CallName = { [K in keyof Contract]: Contract[K]['type'] extends 'call' ? K : never }[keyof Contract];
+export type RpcCallName = { [K in keyof Contract]: Contract[K]['type'] extends 'call' ? K : never }[keyof Contract];
 export type StreamName = { [K in keyof Contract]: Contract[K]['type'] extends 'stream' ? K : never }[keyof Contract];
 
 /** What a client may send: fields with a default may be left out. */
-export type RequestOf<K extends keyof Contract> = z.input<Contract[K]['input']>;
-export type OutputOf<K extends CallName> = Contract[K] extends { readonly output?: infer Output }
+export type RpcRequestOf<K extends keyof Contract> = z.input<Contract[K]['input']>;
+export type RpcOutputOf<K extends RpcCallName> = Contract[K] extends { readonly output?: infer Output }
   ? Exclude<Output, undefined>
   : never;
-export type StateOf<K extends StreamName> = Contract[K] extends { readonly state?: infer State }
+export type StreamStateOf<K extends StreamName> = Contract[K] extends { readonly state?: infer State }
   ? Exclude<State, undefined>
   : never;

@@ -1,9 +1,9 @@
 // Figures for Prometheus, and for whatever speaks its format.
 
 import { z } from 'zod';
-import { call, Nothing } from './define.ts';
+import { defineRpcCall, EmptyInput } from './define.ts';
 
-export interface MetricsPage {
+export interface PrometheusScrapeResponse {
   readonly contentType: string;
   readonly text: string;
 }
@@ -16,8 +16,8 @@ export interface MetricsTarget {
 
 export const metricsContract = {
   /** What no exporter knows: what Marsad itself has found out about every connection. */
-  'metrics.own': call<MetricsPage>()('read', Nothing),
+  'metrics.own': defineRpcCall<PrometheusScrapeResponse>()('read', EmptyInput),
   /** One server of an open connection, by the names that its usual exporter gives. */
-  'metrics.server': call<MetricsPage>()('read', z.strictObject({ target: z.string().max(300) })),
-  'metrics.targets': call<readonly MetricsTarget[]>()('read', Nothing),
+  'metrics.server': defineRpcCall<PrometheusScrapeResponse>()('read', z.strictObject({ target: z.string().max(300) })),
+  'metrics.targets': defineRpcCall<readonly MetricsTarget[]>()('read', EmptyInput),
 };

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { call, Nothing, stream } from './define.ts';
+import { defineRpcCall, EmptyInput, defineRpcStream } from './define.ts';
 import { AlertRule, ALERTS_TABLES, type AlertsState } from '../model/alerting/alert.ts';
 import { CHANNELS } from '../model/schedule.ts';
 import {
@@ -10,21 +10,21 @@ import {
 } from '../model/alerting/notification.ts';
 
 export const notificationsContract = {
-  'notifications.watch': stream<NotificationsState>()(Nothing, NOTIFICATIONS_TABLES),
+  'notifications.watch': defineRpcStream<NotificationsState>()(EmptyInput, NOTIFICATIONS_TABLES),
   /** An empty secret takes the known one away, a missing one keeps it. */
-  'notifications.save': call<null>()(
+  'notifications.save': defineRpcCall<null>()(
     'write',
     z.strictObject({ settings: NotificationSettings, secrets: NotificationSecrets }),
   ),
   /** Sends a made-up result. Rejects with what is wrong. */
-  'notifications.test': call<null>()('write', z.strictObject({ channel: z.enum(CHANNELS) })),
+  'notifications.test': defineRpcCall<null>()('write', z.strictObject({ channel: z.enum(CHANNELS) })),
 };
 
 /** What people are told of the servers: what is open, who sees to it, and their own rules. */
 export const alertsContract = {
-  'alerts.watch': stream<AlertsState>()(Nothing, ALERTS_TABLES),
+  'alerts.watch': defineRpcStream<AlertsState>()(EmptyInput, ALERTS_TABLES),
   /** Whoever calls it sees to the trouble of that connection: nobody else is called. Throws `not_found` when it is over. */
-  'alerts.answer': call<null>()('read', z.strictObject({ profileId: z.string().max(100) })),
-  'alerts.saveRule': call<null>()('write', z.strictObject({ rule: AlertRule })),
-  'alerts.removeRule': call<null>()('write', z.strictObject({ id: AlertRule.shape.id })),
+  'alerts.answer': defineRpcCall<null>()('read', z.strictObject({ profileId: z.string().max(100) })),
+  'alerts.saveRule': defineRpcCall<null>()('write', z.strictObject({ rule: AlertRule })),
+  'alerts.removeRule': defineRpcCall<null>()('write', z.strictObject({ id: AlertRule.shape.id })),
 };

@@ -8,8 +8,8 @@ import type { FleetEvent, Health } from '../model/health.ts';
 import type { ExportedDocument } from '../model/run.ts';
 import { RECORDED_FIGURES, type RecordedFigure } from '../readings/recorded.ts';
 import type { Text } from '../text.ts';
-import { call, Nothing, stream } from './define.ts';
-import type { UnreadNode } from './redis/insight.ts';
+import { defineRpcCall, EmptyInput, defineRpcStream } from './define.ts';
+import type { NodeReadFailure } from './redis/insight.ts';
 
 export interface RecorderState {
   /** `another`: a second console of this user does. `none`: only a console that stays open records. */
@@ -22,17 +22,17 @@ export interface RecorderState {
 }
 
 /** `mean[n]` belongs to `fromMs + n × stepMs`; null: nobody watched, or the server told nothing. */
-export interface RecordedLines {
+export interface RecordedSeriesSet {
   readonly fromMs: number;
   readonly stepMs: number;
-  readonly lines: readonly RecordedLine[];
+  readonly lines: readonly RecordedTimeSeries[];
   /** Servers with lower figures, which are left out. */
   readonly left: number;
   /** `filled`: a Prometheus told what nobody recorded here. `silent`: it did not answer. */
   readonly prometheus: 'filled' | 'silent' | null;
 }
 
-export interface RecordedLine {
+export interface RecordedTimeSeries {
   /** Node id, member key or namespace. */
   readonly subject: string;
   /** Its address when it was last read. */
@@ -54,7 +54,7 @@ export interface RecordedEvents {
 }
 
 /** Slow queries of one shape, or slow commands of one name. */
-export interface SlowKind {
+export interface SlowOperationGroup {
   readonly worst: FleetEvent;
   /** Of the worst. */
   readonly why: readonly Text[];
@@ -63,15 +63,15 @@ export interface SlowKind {
   readonly totalMs: number;
 }
 
-export interface RecordedSlow {
+export interface RecordedSlowOperations {
   /** The few that took most time, the most costly first. */
-  readonly kinds: readonly SlowKind[];
+  readonly kinds: readonly SlowOperationGroup[];
   /** So much happened that nothing older was looked at; null: all was. */
   readonly sinceMs: number | null;
 }
 
 /** How often a rule would have told somebody, as far back as anything is recorded. */
-export interface LookBack {
+export interface AlertRuleBacktest {
   readonly times: number;
   readonly lastMs: number | null;
   readonly longestMs: number;
@@ -79,7 +79,7 @@ export interface LookBack {
 }
 
 /** What a server wrote down. */
-export interface LogLine {
+export interface ServerLogLine {
   readonly id: string;
   readonly atMs: number;
   readonly server: string;
@@ -95,69 +95,72 @@ export interface LogLine {
   readonly tookMs: number | null;
 }
 
-export interface LogsRead {
+export interface ServerLogsResult {
   /** Oldest first. */
-  readonly lines: readonly LogLine[];
+  readonly lines: readonly ServerLogLine[];
   /** Older ones were found, too, and are left out. */
   readonly isCut: boolean;
   /** Some server does not have its older lines any more; null: all have whatever was asked for. */
   readonly heldSinceMs: number | null;
   /** For the next look: how far each server was read, and what had begun there and not ended. */
   readonly seen: Readonly<Record<string, number>>;
-  readonly unread: readonly UnreadNode[];
+  readonly unread: readonly NodeReadFailure[];
 }
 
 /** Any chart has fewer points than this. */
 const MAX_POINTS = 2000;
 const LONGEST_MS = 2 * 366 * 86_400_000;
 
-export const FigureName = z.enum(RECORDED_FIGURES as [RecordedFigure, ...RecordedFigure[]]);
+export const RecordedFigureName = z.enum(RECORDED_FIGURES as [RecordedFigure, ...RecordedFigure[]]);
 const Time = z.number().int().min(0).max(8_640_000_000_000_000);
 const span = { profileId: z.string().max(100), fromMs: Time, toMs: Time };
 const isSpan = ({ fromMs, toMs }: { readonly fromMs: number; readonly toMs: number }): boolean =>
   toMs > fromMs && toMs - fromMs <= LONGEST_MS;
 
 export const recorderContract = {
-  'recorder.watch': stream<RecorderState>()(Nothing, []),
-  'recorder.lines': call<RecordedLines>()(
+  'recorder.watch': defineRpcStream<RecorderState>()(EmptyInput, []),
+  'recorder.lines': defineRpcCall<RecordedSeriesSet>()(
     'read',
     z
       .strictObject({
         ...span,
-        figure: FigureName,
+        figure: RecordedFigureName,
         points: z.number().int().min(1).max(MAX_POINTS),
         /** Of many servers, those that reached highest. */
         most: z.number().int().min(1).max(1000).default(1000),
       })
       .refine(isSpan),
   ),
-  'recorder.slow': call<RecordedSlow>()('read', z.strictObject(span).refine(isSpan)),
-  'recorder.lookBack': call<LookBack>()(
+  'recorder.slow': defineRpcCall<RecordedSlowOperations>()('read', z.strictObject(span).refine(isSpan)),
+  'recorder.lookBack': defineRpcCall<AlertRuleBacktest>()(
     'read',
     AlertRule.pick({ figure: true, side: true, limit: true, minutes: true }).extend({ profileId: span.profileId }),
   ),
   /** `search`: words in their titles, in either language. */
-  'recorder.events': call<RecordedEvents>()(
+  'recorder.events': defineRpcCall<RecordedEvents>()(
     'read',
     z.strictObject({ ...span, search: z.string().max(200).default('') }).refine(isSpan),
   ),
   /** The figures of the connection's dashboard, in their order. */
-  'recorder.dashboard': call<readonly RecordedFigure[]>()('read', z.strictObject({ profileId: span.profileId })),
+  'recorder.dashboard': defineRpcCall<readonly RecordedFigure[]>()(
+    'read',
+    z.strictObject({ profileId: span.profileId }),
+  ),
   /**
    * Adds or moves a chart of the dashboard, so that `place` others stand before it; null takes it off. The connection stands inside `chart`:
    * no server changes, so it may be read-only.
    */
-  'recorder.placeChart': call<null>()(
+  'recorder.placeChart': defineRpcCall<null>()(
     'write',
     z.strictObject({
-      chart: z.strictObject({ profileId: span.profileId, figure: FigureName }),
+      chart: z.strictObject({ profileId: span.profileId, figure: RecordedFigureName }),
       place: z.number().int().min(0).nullable(),
     }),
   ),
 };
 
 export const serverLogsContract = {
-  'logs.read': call<LogsRead>()(
+  'logs.read': defineRpcCall<ServerLogsResult>()(
     'read',
     z.strictObject({
       profileId: span.profileId,
@@ -172,27 +175,27 @@ export const serverLogsContract = {
     }),
   ),
 };
-export type LogsRequest = Omit<z.output<(typeof serverLogsContract)['logs.read']['input']>, 'profileId'>;
+export type ServerLogsRequest = Omit<z.output<(typeof serverLogsContract)['logs.read']['input']>, 'profileId'>;
 
 /** What a Prometheus has, beside what Marsad would write for it. */
-export interface MonitoringCompared {
+export interface PrometheusConfigDiff {
   readonly rules: readonly { readonly alert: string; readonly state: 'same' | 'differs' | 'missing' }[];
   readonly servers: readonly { readonly server: string; readonly isScraped: boolean }[];
 }
 
 export const monitoringContract = {
-  'monitoring.compare': call<MonitoringCompared>()(
+  'monitoring.compare': defineRpcCall<PrometheusConfigDiff>()(
     'read',
     z.strictObject({ profileId: span.profileId, prometheus: WebhookSettings.shape.url }),
   ),
 };
 
 export const reportsContract = {
-  'reports.make': call<ExportedDocument>()(
+  'reports.make': defineRpcCall<ExportedDocument>()(
     'read',
     z.strictObject({ ...span, format: z.enum(['markdown', 'pdf']), language: z.enum(['en', 'ar']) }).refine(isSpan),
   ),
 };
 export type ReportRequest = z.output<(typeof reportsContract)['reports.make']['input']>;
 
-export type LinesRequest = z.output<(typeof recorderContract)['recorder.lines']['input']>;
+export type RecordedSeriesRequest = z.output<(typeof recorderContract)['recorder.lines']['input']>;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { call, Nothing, OnProfile, stream } from './define.ts';
+import { defineRpcCall, EmptyInput, ProfileIdInput, defineRpcStream } from './define.ts';
 import type { ErrorData } from '../errors.ts';
 import { BACKUPS_TABLES, type BackupsState } from '../model/backup.ts';
 import { WORKERS_TABLES, type WorkersState } from '../model/places/worker-runs.ts';
@@ -29,41 +29,41 @@ const TakeOver = z
   .nullable()
   .default(null);
 /** Absent: in this console. Later calls about the run find its worker by themselves. */
-export const OnWorker = z.enum(WORKER_LOCATIONS).nullish();
+export const WorkerLocationInput = z.enum(WORKER_LOCATIONS).nullish();
 const Parameters = z.record(z.string(), z.string());
 
 export const runsContract = {
-  'backups.watch': stream<BackupsState>()(OnProfile, BACKUPS_TABLES),
-  'backups.removeUnfinished': call<null>()(
+  'backups.watch': defineRpcStream<BackupsState>()(ProfileIdInput, BACKUPS_TABLES),
+  'backups.removeUnfinished': defineRpcCall<null>()(
     'destroy',
     z.strictObject({ profileId: z.string().max(100), store: z.string().max(100), folder: z.string().max(255) }),
   ),
-  'runbooks.list': call<readonly RunbookInfo[]>()('read', Nothing),
+  'runbooks.list': defineRpcCall<readonly RunbookInfo[]>()('read', EmptyInput),
   /** By runbook id: why these servers can never run it. */
-  'runbooks.unavailable': call<Readonly<Record<string, ErrorData>>>()('read', OnProfile),
+  'runbooks.unavailable': defineRpcCall<Readonly<Record<string, ErrorData>>>()('read', ProfileIdInput),
   /** Reads the servers and changes nothing. `from`: run again from that step. */
-  'runbooks.plan': call<Plan>()(
+  'runbooks.plan': defineRpcCall<Plan>()(
     'read',
     z.strictObject({
       profileId: z.string(),
       runbookId: z.string(),
       parameters: Parameters,
       from: z.string().max(200).nullable().default(null),
-      on: OnWorker,
+      on: WorkerLocationInput,
     }),
   ),
   /**
    * Runs what was planned: refused with `conflict` when planning again gives another hash (`details.differences` tells what
    * is different), or when another console holds the target (`details.lease`); then `takeOver` with a reason may help.
    */
-  'runbooks.start': call<{ readonly runId: string }>()(
+  'runbooks.start': defineRpcCall<{ readonly runId: string }>()(
     'destroy',
     z.strictObject({
       profileId: z.string(),
       runbookId: z.string(),
       parameters: Parameters,
       from: z.string().max(200).nullable().default(null),
-      on: OnWorker,
+      on: WorkerLocationInput,
       planHash: z.string(),
       /** The profile's name, typed: asked on production profiles. */
       confirmation: z.string(),
@@ -76,24 +76,24 @@ export const runsContract = {
       incidentId: z.string().max(100).nullable().default(null),
     }),
   ),
-  'runs.watch': stream<RunsState>()(Nothing, RUNS_TABLES),
-  'run.watch': stream<RunState>()(OnRun, RUN_TABLES),
+  'runs.watch': defineRpcStream<RunsState>()(EmptyInput, RUNS_TABLES),
+  'run.watch': defineRpcStream<RunState>()(OnRun, RUN_TABLES),
   /** Stops after what is safe to stop after; never refused while read-only. */
-  'runs.cancel': call<null>()('read', OnRun),
+  'runs.cancel': defineRpcCall<null>()('read', OnRun),
   /** Asks the servers what an interrupted run has done, and says how each way from there would go. */
-  'runs.ways': call<RecoveryOptions>()('read', OnRun),
-  'runs.resume': call<null>()('destroy', OnWay.extend({ takeOver: TakeOver })),
-  'runs.undo': call<null>()('destroy', OnWay.extend({ takeOver: TakeOver })),
+  'runs.ways': defineRpcCall<RecoveryOptions>()('read', OnRun),
+  'runs.resume': defineRpcCall<null>()('destroy', OnWay.extend({ takeOver: TakeOver })),
+  'runs.undo': defineRpcCall<null>()('destroy', OnWay.extend({ takeOver: TakeOver })),
   /** Leaves everything as it is and ends the run: changes no server. */
-  'runs.stop': call<null>()('read', OnWay),
+  'runs.stop': defineRpcCall<null>()('read', OnWay),
   /** Waits after the step that is running now. */
-  'runs.pause': call<null>()('read', OnRun),
-  'runs.continue': call<null>()(
+  'runs.pause': defineRpcCall<null>()('read', OnRun),
+  'runs.continue': defineRpcCall<null>()(
     'destroy',
     z.strictObject({ profileId: z.string().max(100), runId: z.string().max(100) }),
   ),
   /** Answers the manual step the run waits at. */
-  'runs.answer': call<null>()(
+  'runs.answer': defineRpcCall<null>()(
     'destroy',
     z.strictObject({
       profileId: z.string().max(100),
@@ -103,7 +103,7 @@ export const runsContract = {
       note: z.string().max(10_000),
     }),
   ),
-  'runs.note': call<null>()(
+  'runs.note': defineRpcCall<null>()(
     'read',
     z.strictObject({
       runId: z.string().max(100),
@@ -112,12 +112,12 @@ export const runsContract = {
     }),
   ),
   /** From now on another operator acts: their name stands in the journal and the audit log. */
-  'runs.handOver': call<null>()(
+  'runs.handOver': defineRpcCall<null>()(
     'read',
     z.strictObject({ runId: z.string().max(100), to: z.string().min(1).max(80), note: z.string().max(10_000) }),
   ),
   /** Evidence for a change ticket: plan, confirmations, readings, timings, notes, result. */
-  'runs.report': call<ExportedDocument>()(
+  'runs.report': defineRpcCall<ExportedDocument>()(
     'read',
     z.strictObject({
       runId: z.string().max(100),
@@ -129,14 +129,14 @@ export const runsContract = {
 
 export const workersContract = {
   /** The runs on workers, as last heard of. While it is watched, the workers of runs that were going on are reached. */
-  'workers.watch': stream<WorkersState>()(Nothing, WORKERS_TABLES),
+  'workers.watch': defineRpcStream<WorkersState>()(EmptyInput, WORKERS_TABLES),
   /** Asks a connection's worker for its runs, also for those of other people. Starts the worker where none runs. */
-  'workers.ask': call<null>()('read', OnProfile.extend({ on: z.enum(WORKER_LOCATIONS) })),
+  'workers.ask': defineRpcCall<null>()('read', ProfileIdInput.extend({ on: z.enum(WORKER_LOCATIONS) })),
 };
 
 export const leasesContract = {
   /** Who holds the profile's targets now, from whatever console. */
-  'leases.list': call<LeaseHolders>()('read', OnProfile),
+  'leases.list': defineRpcCall<LeaseHolders>()('read', ProfileIdInput),
 };
 
 // Who holds a target, as shown to whoever meets the holder there.

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { call, Nothing, stream } from './define.ts';
+import { defineRpcCall, EmptyInput, defineRpcStream } from './define.ts';
 import {
   ScheduleDraft,
   SCHEDULES_TABLES,
@@ -41,26 +41,26 @@ export interface ScheduleChoices {
 }
 
 /** The system's own schedulers; `tasks` is that of Windows. */
-export const UNIT_KINDS = ['systemd', 'cron', 'tasks'] as const;
-export type UnitKind = (typeof UNIT_KINDS)[number];
+export const SYSTEM_SCHEDULER_KINDS = ['systemd', 'cron', 'tasks'] as const;
+export type SystemSchedulerKind = (typeof SYSTEM_SCHEDULER_KINDS)[number];
 
 /** Files for the system's own scheduler, as text: nothing is installed. */
-export interface ScheduleUnits {
+export interface SystemSchedulerFiles {
   readonly files: readonly { readonly name: string; readonly content: string }[];
   /** Commands to type, in order. */
   readonly install: readonly string[];
   readonly notes: readonly ('regenerate' | 'linger' | 'logged-in' | 'secrets' | 'time-zones' | 'none')[];
 }
 
-export interface SystemUnits extends ScheduleUnits {
-  readonly kind: UnitKind;
+export interface SystemSchedulerExport extends SystemSchedulerFiles {
+  readonly kind: SystemSchedulerKind;
   /** What this system has, the one it uses first. */
-  readonly kinds: readonly UnitKind[];
+  readonly kinds: readonly SystemSchedulerKind[];
 }
 
 export const schedulesContract = {
-  'schedules.watch': stream<SchedulesState>()(Nothing, SCHEDULES_TABLES),
-  'schedules.preview': call<CronPreview>()(
+  'schedules.watch': defineRpcStream<SchedulesState>()(EmptyInput, SCHEDULES_TABLES),
+  'schedules.preview': defineRpcCall<CronPreview>()(
     'read',
     z.strictObject({
       cron: z.string().max(200),
@@ -68,9 +68,9 @@ export const schedulesContract = {
       count: z.number().int().min(1).max(50).default(5),
     }),
   ),
-  'schedules.choices': call<ScheduleChoices>()('read', z.strictObject({ profileId: z.string().max(100) })),
+  'schedules.choices': defineRpcCall<ScheduleChoices>()('read', z.strictObject({ profileId: z.string().max(100) })),
   /** `id` null: a new one. `confirmation`: the profile's name, where the runbook changes a production profile. */
-  'schedules.save': call<Schedule>()(
+  'schedules.save': defineRpcCall<Schedule>()(
     'write',
     z.strictObject({
       id: z.string().max(100).nullable(),
@@ -78,19 +78,22 @@ export const schedulesContract = {
       confirmation: z.string().max(200).default(''),
     }),
   ),
-  'schedules.remove': call<null>()('write', OnSchedule),
-  'schedules.setEnabled': call<null>()('write', OnSchedule.extend({ enabled: z.boolean() })),
+  'schedules.remove': defineRpcCall<null>()('write', OnSchedule),
+  'schedules.setEnabled': defineRpcCall<null>()('write', OnSchedule.extend({ enabled: z.boolean() })),
   /** Begins it now. Only runbooks that change no server: others show their plan first. Resolves when it has begun. */
-  'schedules.runNow': call<ScheduleOutcome>()('write', OnSchedule),
+  'schedules.runNow': defineRpcCall<ScheduleOutcome>()('write', OnSchedule),
   /** What `runDue` would run now, by profile: whoever runs it connects these first. */
-  'schedules.due': call<
+  'schedules.due': defineRpcCall<
     readonly { readonly id: string; readonly profileId: string; readonly otherProfileIds: readonly string[] }[]
   >()('read', z.strictObject({ profileId: z.string().max(100).nullable() })),
   /** Runs what is due now, and resolves when all of it has ended. */
-  'schedules.runDue': call<readonly ScheduleOutcome[]>()(
+  'schedules.runDue': defineRpcCall<readonly ScheduleOutcome[]>()(
     'write',
     z.strictObject({ onProfile: z.string().max(100).nullable() }),
   ),
   /** `kind` null: the one this system uses. */
-  'schedules.units': call<SystemUnits>()('read', z.strictObject({ kind: z.enum(UNIT_KINDS).nullable() })),
+  'schedules.units': defineRpcCall<SystemSchedulerExport>()(
+    'read',
+    z.strictObject({ kind: z.enum(SYSTEM_SCHEDULER_KINDS).nullable() }),
+  ),
 };

@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { call, OnProfile, stream } from './define.ts';
+import { defineRpcCall, ProfileIdInput, defineRpcStream } from './define.ts';
 import type { TimelineMark, PreviewState, Timeline } from '../model/timeline.ts';
 import type { RevertPreview, RevertRow, ValueHistory } from '../model/revert.ts';
 
-export const PreviewRequest = OnProfile.extend({
+export const PointInTimePreviewRequest = ProfileIdInput.extend({
   database: z.enum(['mongo', 'redis']),
   /** As `until` of a restore. */
   at: z.string().min(1).max(100),
@@ -17,18 +17,18 @@ export const PreviewRequest = OnProfile.extend({
   /** The `_id` of one document, as mongosh takes it. */
   id: z.string().min(1).max(4000).optional(),
 });
-export type PreviewRequest = z.infer<typeof PreviewRequest>;
+export type PointInTimePreviewRequest = z.infer<typeof PointInTimePreviewRequest>;
 
-const HistoryTarget = z.union([
+const ValueHistoryTarget = z.union([
   /** The bytes of the key's name, in base64. */
   z.strictObject({ key: z.base64().max(6000), redisDatabase: z.number().int().min(0).optional() }),
   /** The `_id` as mongosh takes it. */
   z.strictObject({ collection: z.string().min(1).max(300), id: z.string().min(1).max(4000) }),
 ]);
-export type HistoryTarget = z.infer<typeof HistoryTarget>;
+export type ValueHistoryTarget = z.infer<typeof ValueHistoryTarget>;
 
-const ValueHistoryRequest = OnProfile.extend({
-  of: HistoryTarget,
+const ValueHistoryRequest = ProfileIdInput.extend({
+  of: ValueHistoryTarget,
   /** How far it looks back. Default: 7. */
   days: z.number().int().min(1).max(99_999).optional(),
   /** How many of the newest changes it lists. Default: 100. */
@@ -38,9 +38,9 @@ export type ValueHistoryRequest = z.infer<typeof ValueHistoryRequest>;
 
 export const timelineContract = {
   /** From the headers of sets and slices in all stores. It ends now, unless `toMs` says otherwise. */
-  'timeline.read': call<Timeline>()(
+  'timeline.read': defineRpcCall<Timeline>()(
     'read',
-    OnProfile.extend({
+    ProfileIdInput.extend({
       lengthMs: z.number().int().min(1000),
       toMs: z.number().int().positive().optional(),
       /** How long it waits for the names of collections. Those that come later are in a later reading. */
@@ -48,19 +48,19 @@ export const timelineContract = {
     }),
   ),
   /** The flushes, drops and bulk changes of the last half hour that can be undone, newest first. Cheap while there are none, so a board may ask. */
-  'timeline.losses': call<readonly TimelineMark[]>()('read', OnProfile),
+  'timeline.losses': defineRpcCall<readonly TimelineMark[]>()('read', ProfileIdInput),
   /** Restores into scratch servers and compares with the connection's, which are only read. Closing the stream cancels it. */
-  'timeline.preview': stream<PreviewState>()(PreviewRequest, []),
+  'timeline.preview': defineRpcStream<PreviewState>()(PointInTimePreviewRequest, []),
   /** The saved changes of one document or key. */
-  'timeline.history': stream<PreviewState<ValueHistory>>()(ValueHistoryRequest, []),
+  'timeline.history': defineRpcStream<PreviewState<ValueHistory>>()(ValueHistoryRequest, []),
   /** What `backup.revert` would do with these parameters, for each database. It only reads. */
-  'timeline.revert': stream<PreviewState<readonly RevertPreview[]>>()(
-    OnProfile.extend({ parameters: z.record(z.string().max(100), z.string().max(20_000)) }),
+  'timeline.revert': defineRpcStream<PreviewState<readonly RevertPreview[]>>()(
+    ProfileIdInput.extend({ parameters: z.record(z.string().max(100), z.string().max(20_000)) }),
     [],
   ),
   /** What a run of `backup.revert` did not revert. Pages count from 1, and the first empty one is the end. */
-  'timeline.conflicts': call<readonly RevertRow[]>()(
+  'timeline.conflicts': defineRpcCall<readonly RevertRow[]>()(
     'read',
-    OnProfile.extend({ runId: z.string().regex(/^[\w-]{1,100}$/), page: z.number().int().min(1) }),
+    ProfileIdInput.extend({ runId: z.string().regex(/^[\w-]{1,100}$/), page: z.number().int().min(1) }),
   ),
 };

@@ -4,7 +4,7 @@ import { say, type Catalogue, type Language, type TextFormatOptions, type Text, 
 import arabic from './ar.json' with { type: 'json' };
 import { ENGLISH, withSpokenValues } from './texts.ts';
 import { writeConcernText, type Shortfall, type W } from '../readings/write-concern.ts';
-import type { KeystoreGap } from '../contract/app.ts';
+import type { KeystoreUnavailableReason } from '../contract/app.ts';
 
 export const SERVER_TEXTS: Readonly<Record<Language, Catalogue>> = { en: ENGLISH, ar: arabic };
 
@@ -31,7 +31,7 @@ export function shortfallWording(w: W, shortfall: Shortfall): Wording {
 }
 
 /** Why secrets are not kept here. */
-export function keystoreWording(gap: KeystoreGap | null): Wording {
+export function keystoreWording(gap: KeystoreUnavailableReason | null): Wording {
   return serverWording({ key: `keystore.${gap ?? 'locked'}` });
 }
 

@@ -1,9 +1,12 @@
 // From a preview to the parameters of `backup.restore` for exactly what it showed.
 
-import type { PreviewRequest } from '../contract/timeline.ts';
+import type { PointInTimePreviewRequest } from '../contract/timeline.ts';
 import type { PreviewResult } from '../model/timeline.ts';
 
-export function restorePreviewed(asked: PreviewRequest, { value }: PreviewResult): Readonly<Record<string, string>> {
+export function restorePreviewed(
+  asked: PointInTimePreviewRequest,
+  { value }: PreviewResult,
+): Readonly<Record<string, string>> {
   const { database, at: until, collections, redisDatabase } = asked;
   // It goes to a new database: one document is no reason to replace its collection.
   if (database === 'mongo') return { what: 'mongo', until, ...(collections && { collections }) };

@@ -1,6 +1,6 @@
 // What happened to the servers over a time, and how one figure moved in it.
 
-import type { RecordedEvents, RecordedLines } from '../contract/recorder.ts';
+import type { RecordedEvents, RecordedSeriesSet } from '../contract/recorder.ts';
 import type { Health } from '../model/health.ts';
 import { RECORDED, type RecordedFigure } from '../readings/recorded.ts';
 import { text, wordingToText, type Text, type Wording } from '../text.ts';
@@ -40,7 +40,7 @@ export function historyView(
   { fromMs, toMs }: Pick<HistoryView, 'fromMs' | 'toMs'>,
   { events, gaps }: RecordedEvents,
   figure: RecordedFigure | null = null,
-  lines: RecordedLines | null = null,
+  lines: RecordedSeriesSet | null = null,
 ): HistoryView {
   const reported = events.map(({ atMs, health, title }): EventRow => ({
     atMs,

@@ -2,7 +2,7 @@
 // Pure: no Node, no DOM. It trusts the engine's frames but never shows a state built on a gap: a gap reopens the stream.
 
 import type { AbortSignalLike } from '../clock.ts';
-import type { CallName, RequestOf, OutputOf, StateOf, StreamName } from '../contract/index.ts';
+import type { RpcCallName, RpcRequestOf, RpcOutputOf, StreamStateOf, StreamName } from '../contract/index.ts';
 import { AppError } from '../errors.ts';
 import { notConnected, wasCancelled, type ClientFrame, type ServerFrame, type Wire } from './wire.ts';
 import { apply } from './patch.ts';
@@ -20,9 +20,9 @@ export interface Watcher<State> {
 }
 
 export interface RpcClient {
-  call<K extends CallName>(name: K, input: RequestOf<K>, options?: CallOptions): Promise<OutputOf<K>>;
+  call<K extends RpcCallName>(name: K, input: RpcRequestOf<K>, options?: CallOptions): Promise<RpcOutputOf<K>>;
   /** Returns the function that stops watching; calling it twice is harmless. */
-  watch<K extends StreamName>(name: K, input: RequestOf<K>, watcher: Watcher<StateOf<K>>): () => void;
+  watch<K extends StreamName>(name: K, input: RpcRequestOf<K>, watcher: Watcher<StreamStateOf<K>>): () => void;
   /** True once the wire is gone: every call and stream has ended with `unreachable`. */
   readonly closed: boolean;
 }
@@ -123,8 +123,8 @@ export function createRpcClient(wire: Wire): RpcClient {
       return closed;
     },
 
-    call<K extends CallName>(name: K, input: RequestOf<K>, options: CallOptions = {}) {
-      return new Promise<OutputOf<K>>((resolve, reject) => {
+    call<K extends RpcCallName>(name: K, input: RpcRequestOf<K>, options: CallOptions = {}) {
+      return new Promise<RpcOutputOf<K>>((resolve, reject) => {
         const { signal } = options;
         if (closed) return reject(notConnected('closed'));
         if (signal?.aborted) return reject(wasCancelled(name));
@@ -138,7 +138,7 @@ export function createRpcClient(wire: Wire): RpcClient {
             calls.delete(id);
             signal?.removeEventListener('abort', onAbort);
             if ('error' in outcome) reject(outcome.error);
-            else resolve(outcome.output as OutputOf<K>);
+            else resolve(outcome.output as RpcOutputOf<K>);
           },
         });
         signal?.addEventListener('abort', onAbort, { once: true });

@@ -2,16 +2,16 @@
 // later version has to give the same answers about the same files.
 
 import type { App } from '../../main/app.ts';
-import type { RequestOf, StateOf, StreamName } from '../../shared/contract/index.ts';
+import type { RpcRequestOf, StreamStateOf, StreamName } from '../../shared/contract/index.ts';
 
 export const PROFILE_ID = 'shop';
 
 export function stateOf<Name extends StreamName>(
   app: Pick<App, 'watch'>,
   name: Name,
-  input: RequestOf<Name>,
-  holds: (state: StateOf<Name>) => boolean = () => true,
-): Promise<StateOf<Name>> {
+  input: RpcRequestOf<Name>,
+  holds: (state: StreamStateOf<Name>) => boolean = () => true,
+): Promise<StreamStateOf<Name>> {
   return new Promise((resolve, reject) => {
     const stop = app.watch(name, input, {
       onState(state) {

@@ -14,7 +14,7 @@ import { parseArgs, promisify } from 'node:util';
 import { BSON, MongoClient } from 'mongodb';
 import { freePorts } from '../../main/lab/servers/free-ports.ts';
 import type { AppInfo } from '../../shared/contract/app.ts';
-import type { BackupKeysHere } from '../../shared/contract/backup-keys.ts';
+import type { LocalBackupKeys } from '../../shared/contract/backup-keys.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { isGoingOn, type RunSummary } from '../../shared/model/run.ts';
 import { callInPage } from '../fixtures/page/call-in-page.ts';
@@ -156,7 +156,7 @@ async function tryPackage(): Promise<void> {
 
   if (!flags.keystore) return;
   const second = await openDesktop();
-  const { keys } = await second.call<BackupKeysHere>('backupKeys.list');
+  const { keys } = await second.call<LocalBackupKeys>('backupKeys.list');
   assert.ok(keys.find(({ name }) => name === 'packaged')?.isHere, 'the keystore kept nothing');
   await second.quit();
   passed('the keystore keeps a backup key over a restart');

@@ -4,7 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { BackupKeyInfo, BackupKeysHere, CreatedBackupKey } from '../../../shared/contract/backup-keys.ts';
+import type { BackupKeyInfo, LocalBackupKeys, CreatedBackupKey } from '../../../shared/contract/backup-keys.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { SecretStore } from '../../kit/host.ts';
@@ -21,7 +21,7 @@ import { appError } from '../../kit/app-error.ts';
 import { keystoreWording } from '../../../shared/texts/say-server.ts';
 
 export interface BackupKeyRing extends BackupKeyFinder {
-  list(): Promise<BackupKeysHere>;
+  list(): Promise<LocalBackupKeys>;
   /** Throws `conflict` if a key has that name. Without a keystore the recovery text is the only copy of the key. */
   create(name: string): Promise<CreatedBackupKey>;
   /** Throws `not_found` if the key is not here. */

@@ -1,7 +1,7 @@
 // `marsad approval`: asks a second person for a plan, or approves one. The two consoles exchange files.
 
 import type { Command } from 'commander';
-import type { ApprovalKey, InspectedRequest } from '../../../shared/contract/approvals.ts';
+import type { ApprovalKey, ApprovalRequestDetails } from '../../../shared/contract/approvals.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { planRunbookFromArgs } from '../runbooks/plan-command.ts';
 import { formatPlanLines, planView } from '../runbooks/plan-view.ts';
@@ -129,7 +129,7 @@ async function sign(session: AppSession, file: string, options: FileOptions): Pr
   printer.result({ file: path }, () => [t('approvalWritten', { file: path, requester: seen.requester, hours })]);
 }
 
-function requestLines(seen: InspectedRequest): string[] {
+function requestLines(seen: ApprovalRequestDetails): string[] {
   const { plan, profileName, requester, reason, createdMs, problems } = seen;
   return [
     t('asks', { requester, at: createdMs, profile: profileName, reason: reason || t('noReason') }),

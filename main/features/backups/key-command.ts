@@ -4,7 +4,7 @@
 import { open, rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import type { BackupKeyInfo, BackupKeysHere } from '../../../shared/contract/backup-keys.ts';
+import type { BackupKeyInfo, LocalBackupKeys } from '../../../shared/contract/backup-keys.ts';
 import { formatCliDateTime } from '../../terminal/figures.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
 import { styleTerminalText } from '../../terminal/printer.ts';
@@ -90,7 +90,7 @@ export function registerBackupKey(program: Command): void {
     );
 }
 
-function listOf({ app, signal }: AppSession): Promise<BackupKeysHere> {
+function listOf({ app, signal }: AppSession): Promise<LocalBackupKeys> {
   return app.call('backupKeys.list', {}, { signal });
 }
 
@@ -157,7 +157,7 @@ async function openSecret(out: string): Promise<SecretFile> {
   };
 }
 
-function listLines({ keys, keystore }: BackupKeysHere): string[] {
+function listLines({ keys, keystore }: LocalBackupKeys): string[] {
   const rows = keys.map(({ keyId, name, createdMs, isHere }) => [
     escapeForTerminal(name),
     keyId,

@@ -8,7 +8,7 @@ import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { formatExactUtcTime } from '../../../shared/backups/moment.ts';
-import type { HistoryTarget, ValueHistoryRequest } from '../../../shared/contract/timeline.ts';
+import type { ValueHistoryTarget, ValueHistoryRequest } from '../../../shared/contract/timeline.ts';
 import type { RevertPreview, RevertRow } from '../../../shared/model/revert.ts';
 import type { Plan } from '../../../shared/model/run.ts';
 import {
@@ -46,7 +46,7 @@ interface HistoryOptions extends ViewCommandOptions, Pick<ValueHistoryRequest, '
   readonly id?: string;
 }
 
-function targetOf({ key, redisDatabase, collection, id }: HistoryOptions): HistoryTarget {
+function targetOf({ key, redisDatabase, collection, id }: HistoryOptions): ValueHistoryTarget {
   if (key !== undefined && (collection ?? id) === undefined)
     return { key: Buffer.from(key).toString('base64'), redisDatabase };
   if (collection !== undefined && id !== undefined && (key ?? redisDatabase) === undefined) return { collection, id };

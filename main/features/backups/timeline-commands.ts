@@ -2,7 +2,7 @@
 // `marsad backups recover` lists what the stores hold of any connection.
 
 import { InvalidArgumentError, type Command } from 'commander';
-import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
+import type { PointInTimePreviewRequest } from '../../../shared/contract/timeline.ts';
 import type { PreviewedValue, PreviewState, LaneCoverage } from '../../../shared/model/timeline.ts';
 import { canRevert, markWords, restoreBefore, revertOf, timeBefore } from '../../../shared/timeline/marks.ts';
 import { changeWords, laneParts, deploymentWords } from '../../../shared/timeline/parts.ts';
@@ -165,7 +165,7 @@ export function integerOptionParser(least: number): (typed: string) => number {
 }
 
 type PreviewOptions = ViewCommandOptions &
-  Pick<PreviewRequest, 'at' | 'key' | 'keys' | 'redisDatabase' | 'collections' | 'id'>;
+  Pick<PointInTimePreviewRequest, 'at' | 'key' | 'keys' | 'redisDatabase' | 'collections' | 'id'>;
 
 export function registerPreview(backups: Command): void {
   addView(backups, {
@@ -183,7 +183,7 @@ export function registerPreview(backups: Command): void {
       if ((database !== 'redis' && database !== 'mongo') || ofOther !== undefined || (key && keys))
         throw appError('bad_request', 'timeline.preview-usage');
       const { profile } = await connectProfile(session);
-      const request: PreviewRequest = {
+      const request: PointInTimePreviewRequest = {
         profileId: profile.id,
         database,
         at,

@@ -2,7 +2,7 @@
 // keys: nobody else knows of reads.
 
 import type { Clock } from '../../../shared/clock.ts';
-import type { CacheReport, CacheServer, FamilyUse } from '../../../shared/contract/redis/cache-advice.ts';
+import type { CacheReport, CacheServerStats, KeyFamilyUsage } from '../../../shared/contract/redis/cache-advice.ts';
 import { spanOf, type UseCell } from '../../../shared/readings/expiry-outlook.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
 import { holdsKeys, type RedisNode } from '../../../shared/model/redis.ts';
@@ -18,7 +18,7 @@ import { hitsAndMissesSinceStart } from '../../redis/traffic/own-traffic.ts';
 import { totalKeyspaceCounts, numericInfoField, parseInfo, type RedisInfo } from '../../redis/reading/parse-info.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
-import type { UnreadNode } from '../../../shared/contract/redis/insight.ts';
+import type { NodeReadFailure } from '../../../shared/contract/redis/insight.ts';
 import { databaseKeyCountsOfNodes } from '../redis-insight/databases.ts';
 import { queryEachRedisNode, type NodeReply } from '../redis-insight/each-node.ts';
 
@@ -78,14 +78,14 @@ export async function readCacheReport(
     unread: [...asked.unread, ...unread],
     seen: tallies.reduce((sum, { groups }) => sum + groups.seen, 0),
     total: tallies.reduce((sum, { total, groups }) => sum + Math.max(total, groups.seen), 0),
-    families: families.map((family): FamilyUse => ({ ...family, cells: cells.get(family.pattern) ?? [] })),
+    families: families.map((family): KeyFamilyUsage => ({ ...family, cells: cells.get(family.pattern) ?? [] })),
     moreFamilies: more,
     largestKey: largest === undefined ? null : { pattern: keyFamilyPattern(largest.key), bytes: largest.bytes },
     idleKnownMs: isCounting || watchedMs.length === 0 ? null : Math.min(...watchedMs),
   };
 }
 
-function serverOf({ role }: RedisNode, server: string, reply: string): CacheServer {
+function serverOf({ role }: RedisNode, server: string, reply: string): CacheServerStats {
   const info = parseInfo(reply);
   const figure = (name: string): number => numericInfoField(info, name) ?? 0;
   const { keys, keysWithTtl } = totalKeyspaceCounts(info);
@@ -148,7 +148,7 @@ async function sampleNode({
   most,
   endsMs,
   ...access
-}: SampleWork): Promise<{ readonly parts: readonly SampledPart[] } | { readonly unread: UnreadNode }> {
+}: SampleWork): Promise<{ readonly parts: readonly SampledPart[] } | { readonly unread: NodeReadFailure }> {
   let parts: readonly SampledPart[] = [];
   try {
     const isWhole = await scanNodeKeys({

@@ -1,11 +1,11 @@
 // The cache rules as a worker for Cloudflare and as lines for nginx. Both decide alike, and neither ever keeps what may be private.
 
-import type { OutputOf } from '../../../shared/contract/index.ts';
+import type { RpcOutputOf } from '../../../shared/contract/index.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { CDN_RULES, type CdnRule } from '../../../shared/model/ready/cdn.ts';
 import { nginxLiteral, quoteNginxArg } from '../../kit/writers/config-text.ts';
 
-export function cdnRuleFiles({ id, site }: Pick<Profile, 'id' | 'site'>): OutputOf<'cdn.files'> {
+export function cdnRuleFiles({ id, site }: Pick<Profile, 'id' | 'site'>): RpcOutputOf<'cdn.files'> {
   return {
     worker: [{ name: 'worker.js', content: WORKER }],
     nginx: [

@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
-import type { ProfileTest, ServerTest } from '../../../shared/contract/fleet.ts';
+import type { ProfileTestResult, ServerTestResult } from '../../../shared/contract/fleet.ts';
 import type { Environment, Profile, Secrets } from '../../../shared/model/profile.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { appError, errorWordingWithHint } from '../../kit/app-error.ts';
@@ -188,7 +188,13 @@ async function withSecrets(
   return { profile: isNopass ? { ...profile, redis: { ...redis, asksPassword: false } } : profile, secrets };
 }
 
-function partsOf({ ssh, kubernetes, redis, mongo, stores }: ProfileTest): (readonly [string, ServerTest])[] {
+function partsOf({
+  ssh,
+  kubernetes,
+  redis,
+  mongo,
+  stores,
+}: ProfileTestResult): (readonly [string, ServerTestResult])[] {
   const named = [
     ['SSH', ssh] as const,
     ['Kubernetes', kubernetes ?? null] as const,
@@ -200,7 +206,7 @@ function partsOf({ ssh, kubernetes, redis, mongo, stores }: ProfileTest): (reado
   );
 }
 
-function linesOf(test: ProfileTest): string[] {
+function linesOf(test: ProfileTestResult): string[] {
   return partsOf(test).map(([name, { ok, found, error }]) => {
     const said = found
       ? sayServer(found, spokenLanguage())

@@ -1,7 +1,7 @@
 // Whoever loosens a rule of a connection must meet that rule first: type the name, give a reason, and bring a second person where the
 // connection wants one. Otherwise anyone could take the rule away and then go on.
 
-import type { LooseningConsent } from '../../../shared/contract/fleet.ts';
+import type { RuleLooseningConsent } from '../../../shared/contract/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { findLoosenedProfileRules, looseningNeedsApproval } from '../../../shared/weakened-rules.ts';
 import type { Approvals } from '../../approvals/approvals.ts';
@@ -26,7 +26,7 @@ export async function requireConsentToRelaxRules(
   approvals: Approvals,
   change: { readonly before: Profile | null; readonly after: Profile | null },
   stored: readonly Profile[],
-  { confirmation, reason, approval }: LooseningConsent,
+  { confirmation, reason, approval }: RuleLooseningConsent,
 ): Promise<RuleRelaxationConsent> {
   const loosened = findLoosenedProfileRules(change, stored);
   if (loosened === null) return NOBODY_ASKED;

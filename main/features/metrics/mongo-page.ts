@@ -2,14 +2,14 @@
 // 0.47. What the server does not tell has no metric.
 
 import type { Document, MongoClient } from 'mongodb';
-import type { MetricsPage } from '../../../shared/contract/metrics.ts';
+import type { PrometheusScrapeResponse } from '../../../shared/contract/metrics.ts';
 import { toMongoError } from '../../mongo/errors.ts';
 import { bsonToNumber, parseReplicaSetStatus, subdocumentOf } from '../../mongo/reading/set-status.ts';
 import { createMetricsPageBuilder, type MetricsPageBuilder } from './page.ts';
 
 const TIMEOUT = { maxTimeMS: 5000 };
 
-export async function mongoMetricsPage(client: MongoClient): Promise<MetricsPage> {
+export async function mongoMetricsPage(client: MongoClient): Promise<PrometheusScrapeResponse> {
   const page = createMetricsPageBuilder();
   const admin = client.db('admin');
   try {

@@ -1,7 +1,7 @@
 // What no exporter knows: what Marsad has found out about each connection it watches.
 
 import { inconsistencyDatabaseKind, DATABASE_KINDS } from '../../../shared/backups/marks.ts';
-import type { MetricsPage } from '../../../shared/contract/metrics.ts';
+import type { PrometheusScrapeResponse } from '../../../shared/contract/metrics.ts';
 import { isAnyServerRead, type FleetState } from '../../../shared/model/fleet.ts';
 import type { Problem } from '../../../shared/model/health.ts';
 import { createMetricsPageBuilder } from './page.ts';
@@ -14,7 +14,10 @@ export interface ConnectionMetricsInput {
   readonly runsUnderWay: number;
 }
 
-export function marsadMetricsPage(all: readonly ConnectionMetricsInput[], nowMs: number): Promise<MetricsPage> {
+export function marsadMetricsPage(
+  all: readonly ConnectionMetricsInput[],
+  nowMs: number,
+): Promise<PrometheusScrapeResponse> {
   const page = createMetricsPageBuilder();
   for (const { connection, state, runsUnderWay } of all) {
     const { clock, redis, mongo, backups, problems } = state;

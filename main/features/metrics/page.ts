@@ -1,14 +1,14 @@
 // A page of metrics. prom-client writes it: names, labels and escapes of its format are not ours to get right.
 
 import { Counter, Gauge, Registry } from 'prom-client';
-import type { MetricsPage } from '../../../shared/contract/metrics.ts';
+import type { PrometheusScrapeResponse } from '../../../shared/contract/metrics.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
 export interface MetricsPageBuilder {
   /** `help`: required of names of our own. What is not known is left out. A name that ends in `_total` counts up. */
   put(metric: string, value: number | null | undefined, labels?: Labels, help?: string): void;
-  print(): Promise<MetricsPage>;
+  print(): Promise<PrometheusScrapeResponse>;
 }
 
 export function createMetricsPageBuilder(): MetricsPageBuilder {

@@ -1,7 +1,7 @@
 // One Redis server, as redis_exporter would tell of it.
 
 import { AppError } from '../../../shared/errors.ts';
-import type { MetricsPage } from '../../../shared/contract/metrics.ts';
+import type { PrometheusScrapeResponse } from '../../../shared/contract/metrics.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
 import { attachedReplicas, parseInfo, type RedisInfo } from '../../redis/reading/parse-info.ts';
 import { createMetricsPageBuilder, type MetricsPageBuilder } from './page.ts';
@@ -13,7 +13,7 @@ import {
 
 const TIMEOUT_MS = 5000;
 
-export async function redisMetricsPage(redis: RedisAccess, nodeId: string): Promise<MetricsPage> {
+export async function redisMetricsPage(redis: RedisAccess, nodeId: string): Promise<PrometheusScrapeResponse> {
   const page = createMetricsPageBuilder();
   try {
     const info = parseInfo(String(await redis.command(nodeId, ['INFO', 'everything'], { timeoutMs: TIMEOUT_MS })));

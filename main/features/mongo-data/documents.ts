@@ -2,7 +2,12 @@
 
 import type { Collection } from 'mongodb';
 import type { z } from 'zod';
-import type { DocumentPage, DocumentQuery, FieldNode, FoundDocument } from '../../../shared/contract/mongo/data.ts';
+import type {
+  DocumentPage,
+  DocumentQuery,
+  DocumentFieldNode,
+  FoundDocument,
+} from '../../../shared/contract/mongo/data.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Session } from '../../fleet/session.ts';
 import { truncateWithEllipsis } from '../../runbooks/data-edits/parts.ts';
@@ -115,7 +120,7 @@ export function bsonToFoundDocument(bytes: Buffer): FoundDocument {
   };
 }
 
-function treeOf(document: Buffer): readonly FieldNode[] {
+function treeOf(document: Buffer): readonly DocumentFieldNode[] {
   return parseBsonElements(document).map(([name, element]) => {
     const node = { name, type: bsonTypeName(element), text: formatMongosh(rawBsonValue(element)) };
     return isBsonObjectOrArray(element)

@@ -1,7 +1,7 @@
 // `marsad documents --csv`, `--jsonl` and `--out`: the result as a file of any size.
 
 import { extname } from 'node:path';
-import type { RequestOf } from '../../../shared/contract/index.ts';
+import type { RpcRequestOf } from '../../../shared/contract/index.ts';
 import type { ExportFormat, ExportSummary } from '../../../shared/contract/mongo/data.ts';
 import { CSV_BOM } from '../../../shared/writers/csv.ts';
 import { chunksOf, exportWarnings } from '../../../shared/views/mongo/export.ts';
@@ -32,7 +32,7 @@ export function chooseExportFormat({ csv, jsonl, out = '' }: DocumentExportOptio
 
 export async function writeDocumentExport(
   { app, printer, signal }: AppSession,
-  query: RequestOf<'mongo.export'>,
+  query: RpcRequestOf<'mongo.export'>,
   out: string | undefined,
 ): Promise<void> {
   const id = await app.call('mongo.export', query, { signal });

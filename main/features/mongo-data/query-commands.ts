@@ -1,7 +1,7 @@
 // `marsad documents`, `aggregate` and `saved-queries`.
 
 import { Option, type Command } from 'commander';
-import type { RequestOf } from '../../../shared/contract/index.ts';
+import type { RpcRequestOf } from '../../../shared/contract/index.ts';
 import type { DocumentPage, SavedQuery } from '../../../shared/contract/mongo/data.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { bidiIsolate } from '../../../shared/text.ts';
@@ -40,7 +40,7 @@ interface QueryOptions extends ViewCommandOptions, DocumentExportOptions, ReadFr
   readonly saved?: string;
 }
 
-type Query = RequestOf<'mongo.queryPlan'>;
+type Query = RpcRequestOf<'mongo.queryPlan'>;
 
 const EXPORT_FLAGS = ['csv', 'jsonl', 'out', 'all'];
 

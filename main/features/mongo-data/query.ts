@@ -2,8 +2,8 @@
 
 import type { AbstractCursor, Collection, Document, Sort } from 'mongodb';
 import type { z } from 'zod';
-import type { ReadFrom } from '../../../shared/contract/define.ts';
-import type { TypedQuery } from '../../../shared/contract/mongo/data.ts';
+import type { ReadPreferenceRole } from '../../../shared/contract/define.ts';
+import type { MongoQueryInput } from '../../../shared/contract/mongo/data.ts';
 import type { MongoMember } from '../../../shared/model/mongo.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -26,7 +26,7 @@ export interface ParsedMongoQuery {
 export async function openCollection(
   session: Session,
   namespace: string,
-  readFrom: ReadFrom = 'replica',
+  readFrom: ReadPreferenceRole = 'replica',
 ): Promise<Collection> {
   const { mongo, fleet } = await requireMongoWithState(session);
   const { database, collection } = parseNamespace(namespace);
@@ -43,7 +43,10 @@ const isReadable = ({ state, presence, health, hidden, delaySeconds }: MongoMemb
 /** On a connection to one member, this reads from that member. */
 export const DIRECT_READ_PREFERENCE = { readPreference: 'primaryPreferred' } as const;
 
-export async function parseMongoQuery(session: Session, typed: z.output<typeof TypedQuery>): Promise<ParsedMongoQuery> {
+export async function parseMongoQuery(
+  session: Session,
+  typed: z.output<typeof MongoQueryInput>,
+): Promise<ParsedMongoQuery> {
   const collection = await openCollection(session, typed.namespace, typed.readFrom);
   const isFind = typed.pipeline.trim() === '';
   const other = (['filter', 'sort', 'fields'] as const).find((name) => typed[name] !== '');

@@ -1,7 +1,7 @@
 // What a collection holds, by a sample of its documents: reading all of them would be felt by everybody else.
 
 import { ObjectId, type Collection, type Document } from 'mongodb';
-import type { CollectionSample, FieldNode } from '../../../shared/contract/mongo/data.ts';
+import type { CollectionSample, DocumentFieldNode } from '../../../shared/contract/mongo/data.ts';
 import { eachBsonField } from '../../backup/mongo/bson/bson.ts';
 import type { Session } from '../../fleet/session.ts';
 import { describeDocumentFields, type SampledDocument } from '../../mongo/queries/describe-fields.ts';
@@ -50,7 +50,7 @@ export async function sampleFieldNames(
   session: Session,
   namespace: string,
   signal: AbortSignal,
-): Promise<readonly Pick<FieldNode, 'name' | 'type'>[]> {
+): Promise<readonly Pick<DocumentFieldNode, 'name' | 'type'>[]> {
   const collection = await openCollection(session, namespace);
   const sampled = await withMongoErrors(namespace, () => sampleRawDocuments(collection, signal, COMPLETION_SAMPLE));
   const { fields } = describeDocumentFields(sampled.map(summariseSampledDocument));

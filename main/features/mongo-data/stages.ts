@@ -1,6 +1,6 @@
 // What each stage of a pipeline gives on a sample, and how the server would run a query.
 
-import type { Explanation, StageOutput } from '../../../shared/contract/mongo/data.ts';
+import type { QueryPlanExplanation, PipelineStageOutput } from '../../../shared/contract/mongo/data.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { isWriteStage, limitPipelineToSample } from '../../mongo/queries/pipeline.ts';
 import { explainQuerySection, winningPlanStages } from '../../mongo/queries/plan-stages.ts';
@@ -19,11 +19,11 @@ const PREVIEW_MS = 10_000;
 export async function previewPipelineStages(
   { collection, stages: typed }: ParsedMongoQuery,
   signal: AbortSignal,
-): Promise<readonly StageOutput[]> {
+): Promise<readonly PipelineStageOutput[]> {
   await withMongoErrors(collection.namespace, () => requireCollectionExists(collection));
   const stages = typed ?? [];
   const endMs = performance.now() + PREVIEW_MS;
-  const outputs: StageOutput[] = [];
+  const outputs: PipelineStageOutput[] = [];
   for (const [index, stage] of stages.entries()) {
     const output = { name: stage.name, text: stage.text, writes: isWriteStage(stage), documents: [], error: null };
     if (output.writes) return [...outputs, output];
@@ -50,7 +50,7 @@ export async function previewPipelineStages(
   return outputs;
 }
 
-export function explainQuery(query: ParsedMongoQuery, signal: AbortSignal): Promise<Explanation> {
+export function explainQuery(query: ParsedMongoQuery, signal: AbortSignal): Promise<QueryPlanExplanation> {
   return withMongoErrors(query.collection.namespace, async () => {
     await requireCollectionExists(query.collection);
     const reply = await readQueryPlan(query, signal);

@@ -1,8 +1,8 @@
 // What clients keep the members busy with now, and who is connected.
 
 import type { Document, MongoClient } from 'mongodb';
-import type { ListOf } from '../../../shared/contract/redis/insight.ts';
-import type { PoolRow, RunningOperationRow } from '../../../shared/contract/mongo/insight.ts';
+import type { MultiServerList } from '../../../shared/contract/redis/insight.ts';
+import type { ConnectionPoolRow, RunningOperationRow } from '../../../shared/contract/mongo/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import {
   CLIENT_HOST_EXPRESSION,
@@ -68,7 +68,7 @@ export async function readRunningOperations(
   session: Session,
   atMs: number,
   signal: AbortSignal,
-): Promise<ListOf<RunningOperationRow>> {
+): Promise<MultiServerList<RunningOperationRow>> {
   const asked = await queryEachMongoMember(session, busyOn, { signal });
   const rows = asked.answered.flatMap(({ of: member, server, answer }) =>
     answer.map((found): RunningOperationRow => {
@@ -117,7 +117,7 @@ export async function readConnectionPools(
   session: Session,
   atMs: number,
   signal: AbortSignal,
-): Promise<ListOf<PoolRow>> {
+): Promise<MultiServerList<ConnectionPoolRow>> {
   const asked = await queryEachMongoMember(
     session,
     (client) =>
@@ -145,7 +145,7 @@ export async function readConnectionPools(
     { signal },
   );
   const rows = asked.answered.flatMap(({ server, answer }) =>
-    answer.map(({ _id, connections, active, watchers, hosts }): PoolRow => {
+    answer.map(({ _id, connections, active, watchers, hosts }): ConnectionPoolRow => {
       const { application, driver, version } = _id as Document;
       const name = [driver, version].filter(Boolean).join(' ');
       return {

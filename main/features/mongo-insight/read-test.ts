@@ -1,7 +1,11 @@
 // Which member answers an application, by its read preference: asked as a driver asks. And what the set can still do with one member fewer.
 
 import { formatAddress, parseAddress } from '../../../shared/address.ts';
-import type { ReadTest, ReadWay, WithoutMember } from '../../../shared/contract/mongo/insight.ts';
+import type {
+  ReadPreferenceTest,
+  ReadPreferenceResult,
+  MemberFailureImpact,
+} from '../../../shared/contract/mongo/insight.ts';
 import { mongoFigure, type MongoMember } from '../../../shared/model/mongo.ts';
 import type { Session } from '../../fleet/session.ts';
 import { toMongoError } from '../../mongo/errors.ts';
@@ -13,7 +17,11 @@ const WAYS = ['primary', 'primaryPreferred', 'secondary', 'secondaryPreferred', 
 const ASKS = 12;
 const ANSWER_MS = 4_000;
 
-export async function testReadPreferences(session: Session, atMs: number, signal: AbortSignal): Promise<ReadTest> {
+export async function testReadPreferences(
+  session: Session,
+  atMs: number,
+  signal: AbortSignal,
+): Promise<ReadPreferenceTest> {
   const { mongo } = await requireMongoWithState(session);
   const reading = await mongo.read();
   const ways = await Promise.all(WAYS.map((way) => tryWay(mongo, reading, way, signal)));
@@ -27,9 +35,9 @@ export async function testReadPreferences(session: Session, atMs: number, signal
 async function tryWay(
   mongo: MongoAccess,
   reading: MongoReading,
-  way: ReadWay['way'],
+  way: ReadPreferenceResult['way'],
   signal: AbortSignal,
-): Promise<ReadWay> {
+): Promise<ReadPreferenceResult> {
   const admin = mongo.client().db('admin');
   const tookMs: number[] = [];
   const answers = new Map<string, number>();
@@ -68,7 +76,7 @@ function lagOf({ members, figures, summary }: MongoReading, server: string): num
 const SERVING: readonly string[] = ['PRIMARY', 'SECONDARY', 'ARBITER'];
 
 /** By the votes that are up now. Where somebody may not read who votes, nothing is said. */
-export function simulateEachMemberLoss(members: readonly MongoMember[]): readonly WithoutMember[] {
+export function simulateEachMemberLoss(members: readonly MongoMember[]): readonly MemberFailureImpact[] {
   if (members.some(({ votes }) => votes === null)) return [];
   const voters = members.filter(({ votes }) => votes! > 0);
   const majority = Math.floor(voters.length / 2) + 1;

@@ -2,8 +2,8 @@
 // line, which stays the same in every version, while its words change and its severity says nothing.
 
 import type { Document, MongoClient } from 'mongodb';
-import type { SetEvent } from '../../../shared/contract/mongo/insight.ts';
-import type { ListOf } from '../../../shared/contract/redis/insight.ts';
+import type { ReplicaSetEvent } from '../../../shared/contract/mongo/insight.ts';
+import type { MultiServerList } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { parseServerJson } from '../../mongo/values/extended-json.ts';
 import { formatExtendedJson } from '../../mongo/values/print.ts';
@@ -12,7 +12,7 @@ import { buildRankedList } from '../server-lists.ts';
 
 const MAX_ROWS = 200;
 
-const KINDS: Readonly<Record<number, SetEvent['kind']>> = {
+const KINDS: Readonly<Record<number, ReplicaSetEvent['kind']>> = {
   21450: 'elected',
   21580: 'stepped-down',
   4784900: 'stepped-down',
@@ -37,7 +37,7 @@ export async function readReplicaSetEvents(
   session: Session,
   atMs: number,
   signal: AbortSignal,
-): Promise<ListOf<SetEvent>> {
+): Promise<MultiServerList<ReplicaSetEvent>> {
   const asked = await queryEachMongoMember(session, readRecentMongoLog, { signal });
   const rows = asked.answered.flatMap(({ server, answer }) => parseReplicaSetEvents(answer.lines, server));
   return buildRankedList(asked, rows, (event) => event.atMs, { atMs, most: MAX_ROWS });
@@ -64,8 +64,8 @@ export function countMissedLogLines(seen: number | undefined, { lines, total }: 
 }
 
 /** `lines`: of one member, the oldest first. */
-export function parseReplicaSetEvents(lines: readonly string[], server: string): readonly SetEvent[] {
-  const events: SetEvent[] = [];
+export function parseReplicaSetEvents(lines: readonly string[], server: string): readonly ReplicaSetEvent[] {
+  const events: ReplicaSetEvent[] = [];
   let reason = '';
   for (const line of lines) {
     const id = Number(/"id":(\d+)/.exec(line)?.[1]);

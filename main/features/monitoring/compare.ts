@@ -1,7 +1,7 @@
 // Is what runs what Marsad would write? Rules that are missing or were changed, and servers that nobody scrapes.
 
 import { z } from 'zod';
-import type { MonitoringCompared } from '../../../shared/contract/recorder.ts';
+import type { PrometheusConfigDiff } from '../../../shared/contract/recorder.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import type { Session } from '../../fleet/session.ts';
@@ -18,7 +18,7 @@ const Rules = z.object({
 });
 
 /** Throws `unreachable` and `unsupported` as every question to a Prometheus does. */
-export async function compareWithPrometheus(url: string, session: Session): Promise<MonitoringCompared> {
+export async function compareWithPrometheus(url: string, session: Session): Promise<PrometheusConfigDiff> {
   const { groups } = await callPrometheusApi(url, 'rules', {}, Rules);
   const there = new Map(groups.flatMap(({ rules }) => rules.map((rule) => [rule.name, rule] as const)));
   const rules = await Promise.all(

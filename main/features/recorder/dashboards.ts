@@ -3,7 +3,7 @@
 
 import { join } from 'node:path';
 import { z } from 'zod';
-import { FigureName } from '../../../shared/contract/recorder.ts';
+import { RecordedFigureName } from '../../../shared/contract/recorder.ts';
 import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { createJsonFileStore } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
@@ -17,7 +17,7 @@ export interface DashboardStore {
 
 const DashboardsFile = z.strictObject({
   version: z.literal(1),
-  dashboards: z.array(z.strictObject({ profileId: z.string().max(100), figures: z.array(FigureName) })),
+  dashboards: z.array(z.strictObject({ profileId: z.string().max(100), figures: z.array(RecordedFigureName) })),
 });
 type DashboardsFile = z.infer<typeof DashboardsFile>;
 

@@ -1,7 +1,11 @@
 // Completes the lines of a chart with what a Prometheus knows of the times in which nobody recorded here.
 
 import { formatAddress } from '../../../shared/address.ts';
-import type { LinesRequest, RecordedLine, RecordedLines } from '../../../shared/contract/recorder.ts';
+import type {
+  RecordedSeriesRequest,
+  RecordedTimeSeries,
+  RecordedSeriesSet,
+} from '../../../shared/contract/recorder.ts';
 import type { Session } from '../../fleet/session.ts';
 import { topSeriesByPeak } from './read-history.ts';
 import type { PrometheusHistory } from '../monitoring/figures-there.ts';
@@ -14,11 +18,11 @@ const SHORTEST_GAP = 3;
 
 /** `reported`: of all servers. The answer has the highest, as many as were asked for. */
 export async function fillGapsFromPrometheus(
-  reported: RecordedLines,
-  { figure, fromMs, toMs, most }: LinesRequest,
+  reported: RecordedSeriesSet,
+  { figure, fromMs, toMs, most }: RecordedSeriesRequest,
   session: Session,
   there: PrometheusHistory,
-): Promise<RecordedLines> {
+): Promise<RecordedSeriesSet> {
   const steps = reported.lines[0]?.mean.length ?? Math.ceil((toMs - fromMs) / reported.stepMs);
   const isEmpty = Array.from({ length: steps }, (_, step) => reported.lines.every(({ mean }) => mean[step] === null));
   if (isEmpty.filter(Boolean).length < SHORTEST_GAP) return withMost(reported, most);
@@ -34,18 +38,21 @@ export async function fillGapsFromPrometheus(
   return withMost({ ...reported, lines: [...lines.values()], prometheus: 'filled' }, most);
 }
 
-function withMost(reported: RecordedLines, most: number): RecordedLines {
+function withMost(reported: RecordedSeriesSet, most: number): RecordedSeriesSet {
   const lines = topSeriesByPeak(reported.lines, most);
   return { ...reported, lines, left: reported.left + reported.lines.length - lines.length };
 }
 
-function completed({ mean, low, high, ...about }: RecordedLine, there: readonly (number | null)[]): RecordedLine {
+function completed(
+  { mean, low, high, ...about }: RecordedTimeSeries,
+  there: readonly (number | null)[],
+): RecordedTimeSeries {
   const fill = (own: readonly (number | null)[]): (number | null)[] =>
     own.map((value, step) => value ?? there[step] ?? null);
   return { ...about, mean: fill(mean), low: fill(low), high: fill(high) };
 }
 
-function emptyLine(subject: string, session: Session, steps: number): RecordedLine {
+function emptyLine(subject: string, session: Session, steps: number): RecordedTimeSeries {
   const { redisNodes, mongoMembers } = session.fleet.get().state;
   const server = redisNodes[subject] ?? mongoMembers[subject];
   const none = Array.from({ length: steps }, () => null);

@@ -1,7 +1,7 @@
 // The calls of the recorder.
 
 import { isCooldownOver } from '../../../shared/clock.ts';
-import type { RecordedLines, recorderContract } from '../../../shared/contract/recorder.ts';
+import type { RecordedSeriesSet, recorderContract } from '../../../shared/contract/recorder.ts';
 import { isAsked } from '../../../shared/readings/recorded-figures.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
@@ -34,7 +34,7 @@ export function recorderHandlers(engine: Engine): Handlers<typeof recorderContra
       const session = engine.fleet.sessionOf(asked.profileId);
       const there = prometheus();
       if (session === undefined || there === null) return readHistorySeries(recorder.file(), asked);
-      const silent = (): RecordedLines => ({ ...readHistorySeries(recorder.file(), asked), prometheus: 'silent' });
+      const silent = (): RecordedSeriesSet => ({ ...readHistorySeries(recorder.file(), asked), prometheus: 'silent' });
       if (!isCooldownOver(failedMs + REST_MS, REST_MS, engine.clock.now())) return silent();
       const all = readHistorySeries(recorder.file(), { ...asked, most: ALL_CHART_SERIES_LIMIT });
       return fillGapsFromPrometheus(all, asked, session, there).catch((error: unknown) => {

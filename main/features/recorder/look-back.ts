@@ -2,7 +2,7 @@
 // it is as if there were none.
 
 import { setImmediate } from 'node:timers/promises';
-import type { LookBack } from '../../../shared/contract/recorder.ts';
+import type { AlertRuleBacktest } from '../../../shared/contract/recorder.ts';
 import { isPastRule, type AlertCondition } from '../../../shared/model/alerting/alert.ts';
 import { readCompleteHistorySpan, HISTORY_RESOLUTIONS, type HistoryFile } from './history-file.ts';
 
@@ -19,7 +19,7 @@ export async function backtestAlertRule(
   { figure, side, limit, minutes }: AlertCondition,
   nowMs: number,
   isAsked: (subject: string) => boolean,
-): Promise<LookBack> {
+): Promise<AlertRuleBacktest> {
   const series = { profileId, figure };
   const firstMs = Math.max(
     nowMs - DAYS * DAY_MS,

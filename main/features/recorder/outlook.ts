@@ -1,6 +1,6 @@
 // When something that fills up steadily is full. It says nothing of what moves up and down: a guess would call people at night.
 
-import type { RecordedLine, RecordedLines } from '../../../shared/contract/recorder.ts';
+import type { RecordedTimeSeries, RecordedSeriesSet } from '../../../shared/contract/recorder.ts';
 
 export interface TrendPoint {
   readonly atMs: number;
@@ -8,7 +8,10 @@ export interface TrendPoint {
 }
 
 /** Leaves out the gaps of a recorded line. */
-export function toTrendPoints({ mean }: RecordedLine, { fromMs, stepMs }: RecordedLines): readonly TrendPoint[] {
+export function toTrendPoints(
+  { mean }: RecordedTimeSeries,
+  { fromMs, stepMs }: RecordedSeriesSet,
+): readonly TrendPoint[] {
   return mean.flatMap((value, step) => (value === null ? [] : [{ atMs: fromMs + step * stepMs, value }]));
 }
 

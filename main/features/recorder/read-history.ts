@@ -1,6 +1,6 @@
 // Answers what a chart asks: any time, in as many points as it has room for.
 
-import type { RecordedEvents, RecordedLines, LinesRequest } from '../../../shared/contract/recorder.ts';
+import type { RecordedEvents, RecordedSeriesSet, RecordedSeriesRequest } from '../../../shared/contract/recorder.ts';
 import type { FleetEvent } from '../../../shared/model/health.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import { CONSOLE } from '../../../shared/readings/recorded-figures.ts';
@@ -31,8 +31,8 @@ function scaleFor(file: HistoryFile, series: HistorySeriesKey, fromMs: number, p
 
 export function readHistorySeries(
   file: HistoryFile,
-  { profileId, figure, fromMs, toMs, points, most }: LinesRequest,
-): RecordedLines {
+  { profileId, figure, fromMs, toMs, points, most }: RecordedSeriesRequest,
+): RecordedSeriesSet {
   const series = { profileId, figure };
   const pointMs = (toMs - fromMs) / points;
   const scale = scaleFor(file, series, fromMs, pointMs);

@@ -2,7 +2,7 @@
 // and passes the guard that lets only reading commands through.
 
 import { formatAddress } from '../../../shared/address.ts';
-import type { CommandHelp, TypedAnswer } from '../../../shared/contract/redis/insight.ts';
+import type { CommandHelp, RedisCommandReply } from '../../../shared/contract/redis/insight.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
@@ -20,7 +20,7 @@ export async function runUserRedisCommand(
   session: Session,
   typed: { readonly node: string; readonly command: string; readonly database?: number | undefined },
   signal: AbortSignal,
-): Promise<TypedAnswer> {
+): Promise<RedisCommandReply> {
   if (session.redis === null) throw appError('not_found', 'fleet.profile-no-redis');
   const command = parseRedisCommandLine(typed.command);
   const database = databaseOf(session.profile, typed.database);

@@ -1,6 +1,6 @@
 // Who is connected to any node, those first that cost the server most.
 
-import type { ListOf, RedisClient } from '../../../shared/contract/redis/insight.ts';
+import type { MultiServerList, RedisClientListRow } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { printableBytes } from '../../redis/keys/key-name.ts';
 import { queryEachRedisNode, type NodeReply } from './each-node.ts';
@@ -12,7 +12,7 @@ export async function readRedisClients(
   session: Session,
   atMs: number,
   signal: AbortSignal,
-): Promise<ListOf<RedisClient>> {
+): Promise<MultiServerList<RedisClientListRow>> {
   const asked = await queryEachRedisNode(
     session,
     [
@@ -28,11 +28,11 @@ export async function readRedisClients(
 }
 
 /** Memory first: it is what takes a server down. Among those who need little, whoever holds it up. */
-function weightOf({ bytes, waitingBytes, isBlocked }: RedisClient): number {
+function weightOf({ bytes, waitingBytes, isBlocked }: RedisClientListRow): number {
   return waitingBytes * 10 + (bytes ?? 0) + (isBlocked ? 1 : 0);
 }
 
-export type ClientListEntry = Omit<RedisClient, 'nodeId' | 'server'>;
+export type ClientListEntry = Omit<RedisClientListRow, 'nodeId' | 'server'>;
 
 /** One line of CLIENT LIST: `id=3 addr=127.0.0.1:52555 name= age=8 …`. */
 export function parseClientListEntry(line: string, ownId = ''): ClientListEntry {
@@ -63,7 +63,7 @@ export function parseClientListEntry(line: string, ownId = ''): ClientListEntry 
   };
 }
 
-function kindOf(flags: string, isOwn: boolean): RedisClient['kind'] {
+function kindOf(flags: string, isOwn: boolean): RedisClientListRow['kind'] {
   if (flags.includes('M')) return 'primary';
   if (flags.includes('O')) return 'monitor';
   if (flags.includes('S')) return 'replica';

@@ -1,6 +1,10 @@
 // What all nodes spend their time on, command by command; with what went wrong: errors they answered, and moments they stood still.
 
-import type { CommandList, CommandUse, ServerTrouble } from '../../../shared/contract/redis/insight.ts';
+import type {
+  CommandStatsList,
+  RedisCommandStats,
+  RedisErrorOrLatencyStat,
+} from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { marsadCausedErrorCount, classifyCommandSender } from '../../redis/traffic/own-traffic.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
@@ -10,7 +14,7 @@ import { buildRankedList } from '../server-lists.ts';
 const MAX_ROWS = 300;
 const MAX_TROUBLES = 200;
 
-export async function readCommandStats(session: Session, atMs: number, signal: AbortSignal): Promise<CommandList> {
+export async function readCommandStats(session: Session, atMs: number, signal: AbortSignal): Promise<CommandStatsList> {
   const asked = await queryEachRedisNode(
     session,
     [
@@ -37,7 +41,7 @@ export async function readCommandStats(session: Session, atMs: number, signal: A
   };
 }
 
-type NodeUse = Omit<CommandUse, 'sender' | 'share' | 'meanMs'>;
+type NodeUse = Omit<RedisCommandStats, 'sender' | 'share' | 'meanMs'>;
 
 /** `cmdstat_get:calls=1,usec=9,usec_per_call=9.00,rejected_calls=0,failed_calls=0`, `latency_percentiles_usec_get:p50=1,p99=2,p99.9=3` */
 export function parseCommandStats(commandStats: string, latencyStats: string): readonly NodeUse[] {
@@ -58,10 +62,10 @@ export function parseCommandStats(commandStats: string, latencyStats: string): r
   });
 }
 
-export function mergeCommandStats(nodes: readonly (readonly NodeUse[])[]): readonly CommandUse[] {
+export function mergeCommandStats(nodes: readonly (readonly NodeUse[])[]): readonly RedisCommandStats[] {
   const byCommand = Map.groupBy(nodes.flat(), ({ command }) => command);
   const allMs = nodes.flat().reduce((sum, { totalMs }) => sum + totalMs, 0);
-  return [...byCommand].map(([command, uses]): CommandUse => {
+  return [...byCommand].map(([command, uses]): RedisCommandStats => {
     const sumOf = (figure: 'calls' | 'totalMs' | 'failed' | 'rejected'): number =>
       uses.reduce((sum, use) => sum + use[figure], 0);
     const [calls, totalMs] = [sumOf('calls'), sumOf('totalMs')];
@@ -84,9 +88,9 @@ function tellsTroubles({ replies: [, , errors, latest] }: NodeReplies): boolean 
   return !(errors instanceof Error) && !(latest instanceof Error);
 }
 
-function troublesOf({ server, replies }: NodeReplies): readonly ServerTrouble[] {
+function troublesOf({ server, replies }: NodeReplies): readonly RedisErrorOrLatencyStat[] {
   const [stats, , errors, latest] = replies;
-  const errorRows = [...parseInfo(textOf(errors))].flatMap(([field, value]): readonly ServerTrouble[] => {
+  const errorRows = [...parseInfo(textOf(errors))].flatMap(([field, value]): readonly RedisErrorOrLatencyStat[] => {
     if (!field.startsWith('errorstat_')) return [];
     const name = field.slice('errorstat_'.length);
     const count =
@@ -94,7 +98,7 @@ function troublesOf({ server, replies }: NodeReplies): readonly ServerTrouble[] 
     if (count <= 0) return [];
     return [{ id: `error ${name}`, kind: 'error', name, server, nodes: 1, count, worstMs: null, lastMs: null }];
   });
-  const latencyRows = (Array.isArray(latest) ? latest : []).flatMap((event): readonly ServerTrouble[] => {
+  const latencyRows = (Array.isArray(latest) ? latest : []).flatMap((event): readonly RedisErrorOrLatencyStat[] => {
     if (!Array.isArray(event)) return [];
     const name = String(event[0]);
     const times = { worstMs: Number(event[3]), lastMs: Number(event[1]) * 1000 };
@@ -104,7 +108,7 @@ function troublesOf({ server, replies }: NodeReplies): readonly ServerTrouble[] 
 }
 
 /** Makes one row of what several nodes tell, and names the node where it is worst. */
-function joinTroubles(troubles: readonly ServerTrouble[]): readonly ServerTrouble[] {
+function joinTroubles(troubles: readonly RedisErrorOrLatencyStat[]): readonly RedisErrorOrLatencyStat[] {
   return [...Map.groupBy(troubles, ({ id }) => id).values()].map((same) => {
     const [worst] = same.toSorted(byHurt);
     const latest = same.flatMap(({ lastMs }) => lastMs ?? []);
@@ -118,7 +122,7 @@ function joinTroubles(troubles: readonly ServerTrouble[]): readonly ServerTroubl
 }
 
 /** Moments of standing still first: every client felt them. */
-function byHurt(a: ServerTrouble, b: ServerTrouble): number {
+function byHurt(a: RedisErrorOrLatencyStat, b: RedisErrorOrLatencyStat): number {
   return (b.worstMs ?? 0) - (a.worstMs ?? 0) || (b.count ?? 0) - (a.count ?? 0);
 }
 

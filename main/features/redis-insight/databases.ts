@@ -1,17 +1,20 @@
 // Which numbered databases hold keys. A primary that does not answer holds up nobody, and is left out.
 
-import type { DatabaseKeys } from '../../../shared/contract/redis/insight.ts';
+import type { DatabaseKeyCount } from '../../../shared/contract/redis/insight.ts';
 import { holdsKeys } from '../../../shared/model/redis.ts';
 import type { Session } from '../../fleet/session.ts';
 import { parseDatabaseKeyCounts } from '../../redis/keys/databases.ts';
 import { queryEachRedisNode, type RedisFanOutResult } from './each-node.ts';
 
-export async function readDatabaseKeyCounts(session: Session, signal: AbortSignal): Promise<readonly DatabaseKeys[]> {
+export async function readDatabaseKeyCounts(
+  session: Session,
+  signal: AbortSignal,
+): Promise<readonly DatabaseKeyCount[]> {
   return databaseKeyCountsOfNodes(await queryEachRedisNode(session, [['INFO', 'keyspace']], signal));
 }
 
 /** From nodes whose first reply is that to INFO. */
-export function databaseKeyCountsOfNodes({ answered }: RedisFanOutResult): readonly DatabaseKeys[] {
+export function databaseKeyCountsOfNodes({ answered }: RedisFanOutResult): readonly DatabaseKeyCount[] {
   return parseDatabaseKeyCounts(
     answered.filter(({ node }) => holdsKeys(node)).map(({ replies: [info] }) => String(info)),
   );

@@ -5,7 +5,7 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import {
   KEY_SCAN_TABLES,
-  type InDatabases,
+  type RedisDatabaseScope,
   type KeyScan,
   type KeyScanState,
   type ScannedShard,
@@ -46,7 +46,7 @@ const TELL_MS = 250;
 const ASK_AGAIN_MS = 15_000;
 const ASK_STOPPED_MS = 2_000;
 
-const NO_SCAN: Omit<KeyScan, keyof InDatabases> = {
+const NO_SCAN: Omit<KeyScan, keyof RedisDatabaseScope> = {
   status: 'none',
   startedMs: null,
   endedMs: null,

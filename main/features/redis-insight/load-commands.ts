@@ -14,7 +14,7 @@ import { rankedListJsonShape, formatRankedList, fetchRankedList } from '../serve
 import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import type { TypedAnswer } from '../../../shared/contract/redis/insight.ts';
+import type { RedisCommandReply } from '../../../shared/contract/redis/insight.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -95,7 +95,7 @@ interface AskOptions extends ViewCommandOptions, DatabaseOption {
 }
 
 export function registerAsk(program: Command): void {
-  addView<TypedAnswer, AskOptions>(program, {
+  addView<RedisCommandReply, AskOptions>(program, {
     name: 'redis-command <command>',
     alias: 'ask',
     description: t('help.ask'),

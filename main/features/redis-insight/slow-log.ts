@@ -1,6 +1,6 @@
 // The slow logs of all nodes as one list, the slowest command first.
 
-import type { ListOf, SlowCommand } from '../../../shared/contract/redis/insight.ts';
+import type { MultiServerList, SlowCommand } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { printableBytes } from '../../redis/keys/key-name.ts';
 import { queryEachRedisNode, type NodeReply } from './each-node.ts';
@@ -12,7 +12,11 @@ const SHOWN_BYTES = 500;
 /** How the server ends an argument of more than 128 bytes. */
 const CUT_OFF = /\.\.\. \(\d+ more bytes\)$/;
 
-export async function readSlowLog(session: Session, atMs: number, signal: AbortSignal): Promise<ListOf<SlowCommand>> {
+export async function readSlowLog(
+  session: Session,
+  atMs: number,
+  signal: AbortSignal,
+): Promise<MultiServerList<SlowCommand>> {
   const asked = await queryEachRedisNode(session, [['SLOWLOG', 'GET', String(MAX_PER_NODE)]], signal);
   const rows = asked.answered.flatMap(({ node, server, replies: [log] }) =>
     entriesOf(log).map((entry): SlowCommand => {

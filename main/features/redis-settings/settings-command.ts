@@ -1,7 +1,7 @@
 // `marsad config-diff`: how the Redis nodes are set up, compared.
 
 import type { Command } from 'commander';
-import type { SettingList, UserList } from '../../../shared/contract/redis/settings.ts';
+import type { RedisConfigList, AclUserList } from '../../../shared/contract/redis/settings.ts';
 import { missingIn, UNREAD_COLUMNS } from '../../../shared/views/redis/load.ts';
 import {
   isOdd,
@@ -27,8 +27,8 @@ interface SettingsOptions extends ViewCommandOptions {
 }
 
 interface SettingsView {
-  readonly settings: SettingList;
-  readonly users: UserList;
+  readonly settings: RedisConfigList;
+  readonly users: AclUserList;
 }
 
 const UNREAD = [{ server: '', error: jsonOutputFields('code', 'message', 'hint') }] as const;

@@ -1,6 +1,11 @@
 // The settings of all nodes side by side: where they differ from each other, and from what their configuration files say.
 
-import type { SettingList, SettingRow, SettingValue, UnknownFile } from '../../../shared/contract/redis/settings.ts';
+import type {
+  RedisConfigList,
+  RedisConfigRow,
+  RedisConfigValueGroup,
+  UnavailableConfigFile,
+} from '../../../shared/contract/redis/settings.ts';
 import type { Session } from '../../fleet/session.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
 import {
@@ -11,7 +16,11 @@ import {
 import { queryEachRedisNode, type NodeReply } from '../redis-insight/each-node.ts';
 import { readRedisConfSettings, type RedisConfSettings } from '../../runbooks/redis/configure/config-file.ts';
 
-export async function readRedisConfigDiff(session: Session, atMs: number, signal: AbortSignal): Promise<SettingList> {
+export async function readRedisConfigDiff(
+  session: Session,
+  atMs: number,
+  signal: AbortSignal,
+): Promise<RedisConfigList> {
   const questions = [
     ['CONFIG', 'GET', '*'],
     ['INFO', 'server'],
@@ -23,7 +32,7 @@ export async function readRedisConfigDiff(session: Session, atMs: number, signal
       return { server, settings: pairsOf(config), file };
     }),
   );
-  const unknownFiles = asked.flatMap(({ server, file }): readonly UnknownFile[] =>
+  const unknownFiles = asked.flatMap(({ server, file }): readonly UnavailableConfigFile[] =>
     typeof file === 'string' ? [{ server, why: file }] : [],
   );
   const rows = compareNodeSettings(
@@ -45,7 +54,7 @@ export interface NodeSettings {
 }
 
 /** Pure. Leaves out what must differ between nodes: ports, paths, addresses. */
-export function compareNodeSettings(nodes: readonly NodeSettings[]): readonly SettingRow[] {
+export function compareNodeSettings(nodes: readonly NodeSettings[]): readonly RedisConfigRow[] {
   const byName = Map.groupBy(
     nodes.flatMap(({ server, settings, file }) =>
       [...settings].map(([said, value]) => ({ server, said, value, file, name: canonicalSettingName(said) })),
@@ -53,7 +62,7 @@ export function compareNodeSettings(nodes: readonly NodeSettings[]): readonly Se
     ({ name }) => name,
   );
   return [...byName]
-    .flatMap(([name, all]): readonly SettingRow[] => {
+    .flatMap(([name, all]): readonly RedisConfigRow[] => {
       const kind = classifyRedisSetting(name);
       if (kind === 'own') return [];
       const each = [...new Map(all.map((one) => [one.server, one])).values()]; // a server may tell it under two names
@@ -64,7 +73,7 @@ export function compareNodeSettings(nodes: readonly NodeSettings[]): readonly Se
         const saved = file?.get(name);
         return JSON.stringify([plain(value), saved === undefined ? null : plain(saved)]);
       });
-      const values = [...groups.values()].map((same): SettingValue => {
+      const values = [...groups.values()].map((same): RedisConfigValueGroup => {
         const { value, file } = same[0]!;
         const saved = file?.get(name);
         const isSaved = saved === undefined ? null : plain(saved) === plain(value);

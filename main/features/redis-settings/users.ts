@@ -1,6 +1,6 @@
 // The ACL users of all nodes, compared. Passwords are compared by their hashes, which stay here.
 
-import type { UserList, UserRow, UserVersion } from '../../../shared/contract/redis/settings.ts';
+import type { AclUserList, AclUserRow, AclUserVariant } from '../../../shared/contract/redis/settings.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { requireRedisWithState, type Session } from '../../fleet/session.ts';
 import { parseAclList, type AclUser } from '../../redis/acl/acl-user.ts';
@@ -9,7 +9,7 @@ import { isReplicationLoginValid, toReplicationLogin, type ReplicationLogin } fr
 import type { RedisReply } from '../../redis/redis-access.ts';
 import { queryEachRedisNode, type NodeReply } from '../redis-insight/each-node.ts';
 
-export async function readAclUserList(session: Session, atMs: number, signal: AbortSignal): Promise<UserList> {
+export async function readAclUserList(session: Session, atMs: number, signal: AbortSignal): Promise<AclUserList> {
   const questions = [
     ['ACL', 'LIST'],
     ['ACL', 'WHOAMI'],
@@ -96,12 +96,12 @@ export interface NodeAclUsers {
 export function compareAclUsers(
   nodes: readonly NodeAclUsers[],
   effect: SayEffect = (_server, rules) => rules,
-): readonly UserRow[] {
+): readonly AclUserRow[] {
   const names = [...new Set(nodes.flatMap(({ users }) => [...users.keys()]))].toSorted();
   return names.map((name) => {
     const having = nodes.flatMap(({ server, users }) => (users.has(name) ? [{ server, user: users.get(name)! }] : []));
     const hashes = [...new Set(having.flatMap(({ user }) => user.passwords))];
-    const versionOf = ({ isOn, isOpen, passwords, rules }: AclUser): Omit<UserVersion, 'servers'> => ({
+    const versionOf = ({ isOn, isOpen, passwords, rules }: AclUser): Omit<AclUserVariant, 'servers'> => ({
       isOn,
       rules,
       passwords: isOpen ? null : passwords.map((hash) => hashes.indexOf(hash) + 1).toSorted((a, b) => a - b),

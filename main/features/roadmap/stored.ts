@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { z } from 'zod';
-import { CalendarInput } from '../../../shared/contract/ready/roadmap.ts';
+import { RoadmapCalendarInput } from '../../../shared/contract/ready/roadmap.ts';
 import { SHIPPED_PLAN } from '../../../shared/model/ready/roadmap.ts';
 import { createJsonFileStore, type JsonFileStore } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
@@ -36,7 +36,7 @@ const RoadmapTaskNotes = z.object({
 export type RoadmapTaskNotes = z.infer<typeof RoadmapTaskNotes>;
 
 const RoadmapPlanNotes = z.object({
-  calendar: CalendarInput.nullable(),
+  calendar: RoadmapCalendarInput.nullable(),
   /** Also of tasks that the file no longer has: a slip in the file loses nothing. */
   tasks: z.record(z.string(), RoadmapTaskNotes),
   obstacles: z.array(

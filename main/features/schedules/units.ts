@@ -3,7 +3,7 @@
 
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { ScheduleUnits, UnitKind } from '../../../shared/contract/schedules.ts';
+import type { SystemSchedulerFiles, SystemSchedulerKind } from '../../../shared/contract/schedules.ts';
 import type { Schedule } from '../../../shared/model/schedule.ts';
 import { parseCron, type CronFields } from './times/cron-fields.ts';
 import { schedulePasswordFilePath } from './timer-passwords.ts';
@@ -65,22 +65,22 @@ export function currentLaunchConfig(marsad = OWN, appDir = process.env['APPDIR']
 export function availableSystemSchedulers(
   platform = PLATFORM,
   runsSystemd = existsSync('/run/systemd/system'), // sd_booted(3)
-): readonly [UnitKind, ...UnitKind[]] {
+): readonly [SystemSchedulerKind, ...SystemSchedulerKind[]] {
   const { isPosix, isLinux } = operatingSystemOf(platform);
   if (!isPosix) return ['tasks'];
   return isLinux && runsSystemd ? ['systemd', 'cron'] : ['cron'];
 }
 
 export function buildSchedulerFiles(
-  kind: UnitKind,
+  kind: SystemSchedulerKind,
   schedules: readonly Times[],
   program = currentLaunchConfig(),
-): ScheduleUnits {
+): SystemSchedulerFiles {
   if (schedules.length === 0) return { files: [], install: [], notes: ['none'] };
   return { systemd: systemdUnits, cron: crontab, tasks: windowsTask }[kind](schedules, program);
 }
 
-function systemdUnits(schedules: readonly Times[], program: MarsadLaunchConfig): ScheduleUnits {
+function systemdUnits(schedules: readonly Times[], program: MarsadLaunchConfig): SystemSchedulerFiles {
   const service = [
     '# Made by `marsad schedule units --systemd`.',
     '[Unit]',
@@ -170,7 +170,7 @@ function environmentLines({ folders }: MarsadLaunchConfig): readonly string[] {
   return Object.entries(folders).map(([name, folder]) => `Environment=${quoteSystemdValue(`${name}=${folder}`)}`);
 }
 
-function crontab(schedules: readonly Times[], program: MarsadLaunchConfig): ScheduleUnits {
+function crontab(schedules: readonly Times[], program: MarsadLaunchConfig): SystemSchedulerFiles {
   const isElsewhere = schedules.some(({ timeZone }) => timeZone !== program.timeZone);
   const command = `${commandOf(program)} schedule run --once`;
   const lines = [
@@ -200,7 +200,7 @@ function crontab(schedules: readonly Times[], program: MarsadLaunchConfig): Sche
 }
 
 /** Looks every minute: `schedule run` knows what is due. The words are for cmd.exe, and one of them holds quotes. */
-function windowsTask(_schedules: readonly Times[], program: MarsadLaunchConfig): ScheduleUnits {
+function windowsTask(_schedules: readonly Times[], program: MarsadLaunchConfig): SystemSchedulerFiles {
   const command = `\\"${program.node}\\" \\"${program.marsad}\\" schedule run --once`;
   return {
     files: [],

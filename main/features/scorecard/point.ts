@@ -1,6 +1,12 @@
 // What a point of the scorecard is, and what it may read. A point never changes a server, and says only what it has read.
 
-import type { CallName, OutputOf, RequestOf, StateOf, StreamName } from '../../../shared/contract/index.ts';
+import type {
+  RpcCallName,
+  RpcOutputOf,
+  RpcRequestOf,
+  StreamStateOf,
+  StreamName,
+} from '../../../shared/contract/index.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { Area, Effort, Remedy, Verdict } from '../../../shared/model/ready/scorecard.ts';
@@ -55,9 +61,9 @@ export interface ScorecardContext {
   /** Aborted when the look ends. */
   readonly signal: AbortSignal;
   /** Any call of the contract that only reads, such as `recorder.lines` or `redis.cacheReport`. Asked once for each input. */
-  call<Name extends CallName>(name: Name, input: RequestOf<Name>): Promise<OutputOf<Name>>;
+  call<Name extends RpcCallName>(name: Name, input: RpcRequestOf<Name>): Promise<RpcOutputOf<Name>>;
   /** The present state of a stream, such as `runs.watch` or `schedules.watch`. Asked once for each input. */
-  state<Name extends StreamName>(name: Name, input: RequestOf<Name>): Promise<StateOf<Name>>;
+  state<Name extends StreamName>(name: Name, input: RpcRequestOf<Name>): Promise<StreamStateOf<Name>>;
   /** Runs `read` once in this look, however many points ask. The function itself is the key: define it at the top of a file. */
   once<Read>(read: (context: ScorecardContext) => Promise<Read>): Promise<Read>;
 }

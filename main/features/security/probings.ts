@@ -3,7 +3,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { ProbeRequest, SecurityState } from '../../../shared/contract/ready/security.ts';
+import type { SecurityProbeRequest, SecurityState } from '../../../shared/contract/ready/security.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { Finding, SecurityReport, SitePath, worstFirst } from '../../../shared/model/ready/security.ts';
 import { wordingsOf } from '../../../shared/text.ts';
@@ -70,7 +70,7 @@ export async function readSecurityState(engine: Engine, profileId: string): Prom
 /** Keeps nothing but its entries in the audit log. */
 export async function runSecurityScan(
   engine: Engine,
-  request: ProbeRequest,
+  request: SecurityProbeRequest,
   signal: AbortSignal,
 ): Promise<SecurityReport> {
   const { profileId, only, burstPath } = request;
@@ -115,7 +115,7 @@ export async function runSecurityScan(
 
 export async function runAndSaveSecurityScan(
   engine: Engine,
-  request: ProbeRequest,
+  request: SecurityProbeRequest,
   signal: AbortSignal,
 ): Promise<SecurityReport> {
   const profile = engine.fleet.profile(request.profileId);

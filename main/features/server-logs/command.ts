@@ -1,7 +1,7 @@
 // `marsad logs`: what the servers wrote down, of all of them at once; with --follow as it comes. A file of a server's log is read the same way.
 
 import type { Command } from 'commander';
-import type { LogLine, LogsRead } from '../../../shared/contract/recorder.ts';
+import type { ServerLogLine, ServerLogsResult } from '../../../shared/contract/recorder.ts';
 import type { Health } from '../../../shared/model/health.ts';
 import { formatDuration } from '../../../shared/text.ts';
 import { systemClock } from '../../kit/system-clock.ts';
@@ -62,11 +62,11 @@ async function showLogs(session: AppSession, options: LogsOptions): Promise<void
   const { app, printer } = session;
   const { profile } = await connectProfile(session);
   const signal = AbortSignal.any([session.signal, stdoutClosedSignal]);
-  const read = (sinceMs: number, seen: LogsRead['seen']): Promise<LogsRead> =>
+  const read = (sinceMs: number, seen: ServerLogsResult['seen']): Promise<ServerLogsResult> =>
     app.call('logs.read', { profileId: profile.id, sinceMs, seen, search: options.search }, { signal });
   /** Servers that did not answer at the last look: each is told once. */
   let silent: readonly string[] = [];
-  const tellSilent = (unread: LogsRead['unread']): void => {
+  const tellSilent = (unread: ServerLogsResult['unread']): void => {
     for (const { server, why } of unread) {
       if (silent.includes(server)) continue;
       if (!printer.isJson) printer.note(t('unread', { server, why }));
@@ -76,7 +76,7 @@ async function showLogs(session: AppSession, options: LogsOptions): Promise<void
   };
   const first = await read(Date.now() - parseDurationOption(options.last), {});
   tellSilent(first.unread);
-  const isShown = ({ health }: LogLine): boolean => options.all === true || health !== 'unknown';
+  const isShown = ({ health }: ServerLogLine): boolean => options.all === true || health !== 'unknown';
   /** Lines that were printed, by when they were written. */
   const reported = new Map<string, number>();
   let { seen } = first;
@@ -98,7 +98,7 @@ async function showLogs(session: AppSession, options: LogsOptions): Promise<void
   }
 }
 
-function silentLine(server: string, text: string): LogLine {
+function silentLine(server: string, text: string): ServerLogLine {
   const atMs = Date.now();
   const about = { id: `${server} silent ${atMs}`, atMs, server, code: 'silent', health: 'attention' } as const;
   return { ...about, text, count: 1, untilMs: null, tookMs: null };
@@ -118,7 +118,7 @@ async function showFile(printer: Printer, { file = '', search, all }: LogsOption
   if (shown === 0) printer.note(t('nothing'));
 }
 
-function print(printer: Printer, { atMs, untilMs, server, code, health, text, count, tookMs }: LogLine): void {
+function print(printer: Printer, { atMs, untilMs, server, code, health, text, count, tookMs }: ServerLogLine): void {
   if (printer.isJson) {
     const at = new Date(atMs).toISOString();
     const until = untilMs === null ? null : new Date(untilMs).toISOString();

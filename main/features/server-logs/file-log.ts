@@ -5,7 +5,7 @@ import { basename } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { appError } from '../../kit/app-error.ts';
 import { streamRegularFile } from '../../kit/files/plain-file.ts';
-import type { LogLine } from '../../../shared/contract/recorder.ts';
+import type { ServerLogLine } from '../../../shared/contract/recorder.ts';
 import { collapseRepeatedLogLines, LogDurationTracker } from './lines.ts';
 import { parseMongoLogLines } from './mongo-log.ts';
 import { parseRedisLogLines } from './redis-log.ts';
@@ -22,7 +22,7 @@ const MAX_LINE_BYTES = 20_000_000;
 const STANDARD_INPUT = '-';
 
 /** In portions, the oldest first. Throws `bad_request` where no line of it is one of Redis or MongoDB. */
-export async function* readServerLogFile(path: string, signal: AbortSignal): AsyncGenerator<readonly LogLine[]> {
+export async function* readServerLogFile(path: string, signal: AbortSignal): AsyncGenerator<readonly ServerLogLine[]> {
   const isPiped = path === STANDARD_INPUT;
   const server = isPiped ? 'stdin' : basename(path);
   if (!isPiped)
@@ -34,7 +34,7 @@ export async function* readServerLogFile(path: string, signal: AbortSignal): Asy
   let [read, found] = [0, 0];
   let portion: string[] = [];
   let rest = '';
-  function* take(): Generator<readonly LogLine[]> {
+  function* take(): Generator<readonly ServerLogLine[]> {
     const linesOf = portion[0]?.startsWith('{') ? parseMongoLogLines : parseRedisLogLines;
     const lines = linesOf(portion, server, read, spans);
     [read, found, portion] = [read + portion.length, found + lines.length, []];

@@ -1,17 +1,17 @@
 // A line of any server's log in one form. How bad it is, is said here: MongoDB logs a rollback of acknowledged writes as mere information.
 
-import type { LogLine } from '../../../shared/contract/recorder.ts';
+import type { ServerLogLine } from '../../../shared/contract/recorder.ts';
 
 /** A line as its server has it; `at`: of the first of several that say the same. */
-export type RawLogLine = Omit<LogLine, 'count' | 'untilMs'>;
+export type RawLogLine = Omit<ServerLogLine, 'count' | 'untilMs'>;
 
 /** Lines that a server repeats all the time while one thing lasts. */
 const REPEATED: ReadonlySet<string> = new Set(['23974', '22943', '22944', '51800', '6723801', '20883']);
 
 /** Makes one line of those that only repeat each other, with how many there were and until when. Oldest first. */
-export function collapseRepeatedLogLines(lines: readonly RawLogLine[]): readonly LogLine[] {
+export function collapseRepeatedLogLines(lines: readonly RawLogLine[]): readonly ServerLogLine[] {
   const last = new Map<string, number>();
-  const out: LogLine[] = [];
+  const out: ServerLogLine[] = [];
   for (const line of lines) {
     const key = `${line.server} ${line.code} ${line.text}`; // of another peer it is another trouble
     const place = last.get(key);

@@ -3,7 +3,7 @@
 import type { Health } from '../../../shared/model/health.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { troubleError } from '../../../shared/model/fleet.ts';
-import type { LogsRead, LogsRequest } from '../../../shared/contract/recorder.ts';
+import type { ServerLogsResult, ServerLogsRequest } from '../../../shared/contract/recorder.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import type { Session } from '../../fleet/session.ts';
@@ -15,14 +15,14 @@ import { collapseRepeatedLogLines, LogDurationTracker, type RawLogLine } from '.
 import { parseMongoLogLines } from './mongo-log.ts';
 import { logLinesFromErrorStats, REDIS_LOG_COMMANDS, logLinesFromRedisReplies } from './redis-log.ts';
 
-type Seen = LogsRequest['seen'];
+type Seen = ServerLogsRequest['seen'];
 
 interface Part {
   readonly lines: readonly RawLogLine[];
   /** Of the servers that answered. */
   readonly seen: Seen;
   readonly answered: readonly string[];
-  readonly unread: LogsRead['unread'];
+  readonly unread: ServerLogsResult['unread'];
   readonly heldSinceMs: number;
 }
 
@@ -30,10 +30,10 @@ const NOTHING: Part = { lines: [], seen: {}, answered: [], unread: [], heldSince
 
 export async function readServerLogs(
   session: Session,
-  { sinceMs, untilMs, seen, search, isTrouble, most }: LogsRequest,
+  { sinceMs, untilMs, seen, search, isTrouble, most }: ServerLogsRequest,
   nowMs: number,
   signal: AbortSignal,
-): Promise<LogsRead> {
+): Promise<ServerLogsResult> {
   const [redis, mongo] = await Promise.all([
     session.redis === null ? NOTHING : ofRedis(session, seen, nowMs, signal),
     session.mongo === null ? NOTHING : ofMongo(session, seen, nowMs, signal),
@@ -65,8 +65,8 @@ export async function readServerLogs(
 function unreadIn(
   { fleet, profile }: Session,
   area: 'redis' | 'mongo',
-  { nodes, unread }: { readonly nodes: number; readonly unread: LogsRead['unread'] },
-): LogsRead['unread'] {
+  { nodes, unread }: { readonly nodes: number; readonly unread: ServerLogsResult['unread'] },
+): ServerLogsResult['unread'] {
   const trouble = fleet.get().state.trouble[area];
   if (nodes > 0 || trouble === null) return unread;
   const server = (profile[area]?.seeds ?? []).join(', ');

@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Collection, Document, MongoClient } from 'mongodb';
-import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
+import type { PointInTimePreviewRequest } from '../../../shared/contract/timeline.ts';
 import type { Changes, CollectionChanges, PreviewedValue, PreviewResult } from '../../../shared/model/timeline.ts';
 import { namespaceOf, parseNamespace, type Namespace } from '../../backup/mongo/collections/names.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
@@ -21,7 +21,7 @@ const BATCH_DOCUMENTS = 500;
 
 export async function previewMongoAtTime(
   context: RunbookContext,
-  asked: PreviewRequest,
+  asked: PointInTimePreviewRequest,
   report: PreviewProgressCallback,
 ): Promise<PreviewResult> {
   const { signal, mongo } = context;

@@ -2,7 +2,7 @@
 
 import { clusterTimeToMs, parseClusterTime } from '../../../shared/backups/moment.ts';
 import type { KeyDetails } from '../../../shared/contract/redis/insight.ts';
-import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
+import type { PointInTimePreviewRequest } from '../../../shared/contract/timeline.ts';
 import { parseDateTime } from '../../../shared/input/date-time.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
 import type { PreviewedValue, PreviewResult } from '../../../shared/model/timeline.ts';
@@ -15,7 +15,7 @@ import type { PreviewProgressCallback } from './preview.ts';
 
 export async function previewRedisAtTime(
   context: RunbookContext,
-  asked: PreviewRequest,
+  asked: PointInTimePreviewRequest,
   report: PreviewProgressCallback,
 ): Promise<PreviewResult> {
   const { redis, profile, signal } = context;

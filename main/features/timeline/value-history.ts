@@ -5,7 +5,7 @@ import { databaseOf } from '../../../shared/model/profile.ts';
 import type { PreviewProgressCallback } from './preview.ts';
 import { DATABASE_KIND_LABELS } from '../../../shared/backups/marks.ts';
 import { minClusterTime, maxClusterTime, msToClusterTime, clusterTimeToMs } from '../../../shared/backups/moment.ts';
-import type { HistoryTarget, ValueHistoryRequest } from '../../../shared/contract/timeline.ts';
+import type { ValueHistoryTarget, ValueHistoryRequest } from '../../../shared/contract/timeline.ts';
 import { WRITE_KINDS, type ValueChange, type ValueHistory } from '../../../shared/model/revert.ts';
 import { readMongoPitrCoverage } from '../../backup/read-coverage.ts';
 import { readRedisPitrCoverage } from '../../backup/redis/stream/read-stream.ts';
@@ -47,7 +47,7 @@ export function valueHistory(
 
 async function documentHistory(
   context: RunbookContext,
-  { collection, id }: Extract<HistoryTarget, { id: string }>,
+  { collection, id }: Extract<ValueHistoryTarget, { id: string }>,
   sinceMs: number,
   limit: number,
   server: TemporaryMongo,
@@ -90,7 +90,7 @@ async function documentHistory(
 
 async function keyHistory(
   context: RunbookContext,
-  of: Extract<HistoryTarget, { key: string }>,
+  of: Extract<ValueHistoryTarget, { key: string }>,
   sinceMs: number,
   limit: number,
 ): Promise<ValueHistory> {

@@ -1,7 +1,7 @@
 // Tries a profile that may not be stored yet: connects, reads once, says in one line what is there, and disconnects.
 
 import type { Clock } from '../../../shared/clock.ts';
-import type { ProfileTest, ServerTest } from '../../../shared/contract/fleet.ts';
+import type { ProfileTestResult, ServerTestResult } from '../../../shared/contract/fleet.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { AppServer } from '../../../shared/model/app-tier.ts';
@@ -22,7 +22,7 @@ export async function testProfileConnection(
   profile: Profile,
   secrets: Secrets,
   clock: Clock,
-): Promise<ProfileTest> {
+): Promise<ProfileTestResult> {
   const lifetime = new Lifetime(`test of ${profile.id}`);
   try {
     const open = async (): Promise<DatabaseAccesses> =>
@@ -69,7 +69,7 @@ async function testKubernetes(
   open: () => Promise<DatabaseAccesses>,
   { context, namespace }: NonNullable<Profile['kubernetes']>,
   clock: Clock,
-): Promise<DatabaseAccesses & { readonly kubernetes: ServerTest }> {
+): Promise<DatabaseAccesses & { readonly kubernetes: ServerTestResult }> {
   let accesses: DatabaseAccesses = { tunnel: null, redis: null, mongo: null };
   const kubernetes = await attempt(clock, async () => {
     const opened = await open();
@@ -80,7 +80,11 @@ async function testKubernetes(
   return { ...accesses, kubernetes };
 }
 
-async function testTunnel(tunnel: Tunnel, { ssh }: Profile, clock: Clock): Promise<NonNullable<ProfileTest['ssh']>> {
+async function testTunnel(
+  tunnel: Tunnel,
+  { ssh }: Profile,
+  clock: Clock,
+): Promise<NonNullable<ProfileTestResult['ssh']>> {
   const test = await attempt(clock, async () => {
     await tunnel.open();
     return sharedText('tested.ssh', { user: ssh!.username });
@@ -89,7 +93,7 @@ async function testTunnel(tunnel: Tunnel, { ssh }: Profile, clock: Clock): Promi
   return { ...test, hostKey: typeof shown === 'string' ? shown : null };
 }
 
-async function attempt(clock: Clock, read: () => Promise<Text>): Promise<ServerTest> {
+async function attempt(clock: Clock, read: () => Promise<Text>): Promise<ServerTestResult> {
   const startedMs = clock.now();
   const took = (): number => clock.now() - startedMs;
   try {
@@ -100,9 +104,9 @@ async function attempt(clock: Clock, read: () => Promise<Text>): Promise<ServerT
   }
 }
 
-function testOfApp({ why, trafficWhy, version, latencyMs }: AppServer): ServerTest {
+function testOfApp({ why, trafficWhy, version, latencyMs }: AppServer): ServerTestResult {
   const tookMs = latencyMs ?? 0;
-  const failed = (error: AppError): ServerTest => ({ ok: false, found: null, error: error.toData(), tookMs });
+  const failed = (error: AppError): ServerTestResult => ({ ok: false, found: null, error: error.toData(), tookMs });
   if (why !== null) return failed(appError('unreachable', 'apps.test-failed', { why }));
   if (trafficWhy !== null) return failed(appError('unreachable', 'apps.test-no-traffic', { why: trafficWhy }));
   const found = version === null ? sharedText('tested.app') : sharedText('tested.app.version', { version });

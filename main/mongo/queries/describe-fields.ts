@@ -2,7 +2,7 @@
 // would get from parting its documents by one of them.
 
 import { BSON, type Document } from 'mongodb';
-import type { FieldRow, ShardKeyVerdict } from '../../../shared/contract/mongo/data.ts';
+import type { SampledFieldStats, ShardKeyVerdict } from '../../../shared/contract/mongo/data.ts';
 import { formatExtendedJson } from '../values/print.ts';
 
 const MAX_FIELDS = 300;
@@ -33,7 +33,7 @@ export interface SampledDocument {
 }
 
 export function describeDocumentFields(documents: readonly SampledDocument[]): {
-  readonly fields: readonly FieldRow[];
+  readonly fields: readonly SampledFieldStats[];
   readonly leftOut: number;
 } {
   const seen = new Map<string, Seen>();
@@ -76,7 +76,12 @@ function lookAt(document: Document, prefix: string, depth: number, tell: (path: 
   }
 }
 
-function rowOf(path: string, { types, values, inOrder, documents }: Seen, all: number, isTimed: boolean): FieldRow {
+function rowOf(
+  path: string,
+  { types, values, inOrder, documents }: Seen,
+  all: number,
+  isTimed: boolean,
+): SampledFieldStats {
   const count = sum(types);
   const compared = sum(values);
   const row = {
@@ -96,7 +101,7 @@ const MAX_COMMON = 0.1;
 const MIN_VALUES = 50;
 
 /** `isGrowing`: null where nobody can tell in which order the documents came. */
-function verdictOf(row: Omit<FieldRow, 'shardKey'>, isGrowing: boolean | null): ShardKeyVerdict | null {
+function verdictOf(row: Omit<SampledFieldStats, 'shardKey'>, isGrowing: boolean | null): ShardKeyVerdict | null {
   if (row.path.includes('[]') || row.types.some(({ name }) => name === 'array')) return 'array';
   if (row.distinct === null || row.commonest === null) return null;
   if (row.present < 1) return 'missing';

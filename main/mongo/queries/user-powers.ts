@@ -1,10 +1,10 @@
 // What a user can really do. Roles hide it: one may inherit another, and a role of one's own may be called anything.
 
 import type { Document } from 'mongodb';
-import type { PowerKind, UserPower } from '../../../shared/contract/mongo/users.ts';
+import type { MongoPrivilegeKind, MongoUserPrivilege } from '../../../shared/contract/mongo/users.ts';
 
 /** Having one of these is enough. */
-const ACTIONS: Readonly<Record<Exclude<PowerKind, 'everything' | 'backup'>, readonly string[]>> = {
+const ACTIONS: Readonly<Record<Exclude<MongoPrivilegeKind, 'everything' | 'backup'>, readonly string[]>> = {
   users: ['grantRole', 'createUser', 'changePassword'],
   cluster: ['shutdown', 'replSetConfigure', 'replSetStateChange'],
   write: ['insert', 'update', 'remove'],
@@ -19,13 +19,13 @@ const OF_SERVER: ReadonlySet<string> = new Set(['admin', 'config', 'local']);
 export function summariseUserPrivileges(
   privileges: readonly Document[],
   roles: readonly { readonly role: string }[],
-): readonly UserPower[] {
+): readonly MongoUserPrivilege[] {
   const has = (privilege: Document, ...actions: readonly string[]): boolean =>
     actions.some((action) => (privilege['actions'] as readonly string[]).includes(action));
   if (privileges.some((privilege) => privilege['resource']?.anyResource && has(privilege, 'anyAction')))
     return [{ kind: 'everything', databases: null }];
 
-  const powers: UserPower[] = WORDS.flatMap(([kind, actions]) => {
+  const powers: MongoUserPrivilege[] = WORDS.flatMap(([kind, actions]) => {
     const databases = new Set<string>();
     for (const privilege of privileges) {
       const { db, collection, cluster, anyResource } = privilege['resource'] as Document;
@@ -42,12 +42,12 @@ export function summariseUserPrivileges(
   return [...withoutRepeats(powers).filter(({ kind }) => !['read', 'watch', 'cluster'].includes(kind)), BACKUP];
 }
 
-const BACKUP: UserPower = { kind: 'backup', databases: null };
+const BACKUP: MongoUserPrivilege = { kind: 'backup', databases: null };
 
 /** Whoever writes reads, too, with every role there is; who reads or writes is not told to watch. */
-function withoutRepeats(powers: readonly UserPower[]): readonly UserPower[] {
+function withoutRepeats(powers: readonly MongoUserPrivilege[]): readonly MongoUserPrivilege[] {
   const writes = powers.find(({ kind }) => kind === 'write');
-  const isCovered = ({ kind, databases }: UserPower): boolean =>
+  const isCovered = ({ kind, databases }: MongoUserPrivilege): boolean =>
     (kind === 'read' && writes !== undefined && isWithin(databases, writes.databases)) ||
     (kind === 'watch' && powers.length > 1);
   return powers.filter((power) => !isCovered(power));
@@ -58,7 +58,7 @@ function isWithin(inner: readonly string[] | null, outer: readonly string[] | nu
 }
 
 /** Such a user can give itself every right there is, or has it. Roles for all databases are given in `admin`. */
-export function isAdministrator(powers: readonly UserPower[]): boolean {
+export function isAdministrator(powers: readonly MongoUserPrivilege[]): boolean {
   return powers.some(
     ({ kind, databases }) =>
       kind === 'everything' || (kind === 'users' && (databases === null || databases.includes('admin'))),

@@ -2,7 +2,7 @@
 // strings, and an exception for the string '65a…' does not protect ObjectId('65a…'). This counts the documents for which that happens.
 
 import type { AggregateOptions, Collection, Document } from 'mongodb';
-import type { OtherTypes } from '../../../shared/contract/mongo/data.ts';
+import type { FilterTypeMismatches } from '../../../shared/contract/mongo/data.ts';
 import { BSONType, documentFromEntries, toBsonElement, documentEntries, isDocument } from './documents.ts';
 
 interface Comparison {
@@ -22,7 +22,7 @@ export async function countFilterTypeMismatches(
   collection: Collection,
   filter: Document,
   options: AggregateOptions,
-): Promise<OtherTypes> {
+): Promise<FilterTypeMismatches> {
   const comparisons = merged(comparisonsIn(filter, '', false));
   const counted = comparisons.slice(0, MAX_COMPARISONS);
   if (counted.length === 0) return { passedOver: 0, notExcepted: 0, fields: [], isLowerBound: false };

@@ -1,6 +1,6 @@
 // The numbered databases of a deployment: which ones hold keys, and how many a server has.
 
-import type { DatabaseKeys } from '../../../shared/contract/redis/insight.ts';
+import type { DatabaseKeyCount } from '../../../shared/contract/redis/insight.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
 import { keyspaceCountsByDatabase, parseInfo } from '../reading/parse-info.ts';
 import type { RedisCommandOptions, RedisAccess } from '../redis-access.ts';
@@ -10,13 +10,13 @@ export async function databasesInUse(
   redis: RedisAccess,
   nodes: readonly Pick<RedisNode, 'id'>[],
   options?: RedisCommandOptions,
-): Promise<readonly DatabaseKeys[]> {
+): Promise<readonly DatabaseKeyCount[]> {
   const replies = await Promise.all(nodes.map(({ id }) => redis.command(id, ['INFO', 'keyspace'], options)));
   return parseDatabaseKeyCounts(replies.map(String));
 }
 
 /** The same from replies to INFO. */
-export function parseDatabaseKeyCounts(infos: readonly string[]): readonly DatabaseKeys[] {
+export function parseDatabaseKeyCounts(infos: readonly string[]): readonly DatabaseKeyCount[] {
   const totals = new Map<number, number>();
   for (const { database, keys } of infos.flatMap((info) => keyspaceCountsByDatabase(parseInfo(info))))
     totals.set(database, (totals.get(database) ?? 0) + keys);

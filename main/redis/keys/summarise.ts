@@ -1,6 +1,6 @@
 // What all tallies say together: families, the largest keys, and totals with their margins.
 
-import type { Estimate, KeyFamily } from '../../../shared/contract/redis/insight.ts';
+import type { SampledEstimate, KeyFamily } from '../../../shared/contract/redis/insight.ts';
 import { SPAN_NAMES } from '../../../shared/readings/expiry-outlook.ts';
 import type { KeyFamilyTally, KeyTally } from './key-tally.ts';
 
@@ -14,7 +14,7 @@ export function estimateFromKeySamples(
   tallies: readonly KeyTally[],
   of: (tally: KeyTally) => KeyFamilyTally | undefined,
   figure: FigureName,
-): Estimate {
+): SampledEstimate {
   let value = 0;
   let variance: number | null = 0;
   let reckoned = 0;

@@ -2,7 +2,7 @@
 // taken out as well. Commands can be subtracted exactly. Hits cannot, because Redis does not say which command found its key: an interval in
 // which Marsad looked up keys is left out of the hit rate.
 
-import type { CommandUse } from '../../../shared/contract/redis/insight.ts';
+import type { RedisCommandStats } from '../../../shared/contract/redis/insight.ts';
 import { RateMeter } from '../../connect/rate-meter.ts';
 import {
   KEY_LENGTH_COMMANDS,
@@ -58,7 +58,7 @@ const NO_CALLS = callsBy(() => 0);
 const groupOf = (name: string): Group | undefined => GROUP_OF.get(name) ?? GROUP_OF.get(name.split('|', 1)[0]!);
 
 /** Who sends a command, by its name in commandstats, such as `client|list`. `both`: applications do, and Marsad does when it works on keys. */
-export function classifyCommandSender(name: string): CommandUse['sender'] {
+export function classifyCommandSender(name: string): RedisCommandStats['sender'] {
   const group = groupOf(name);
   if (group === undefined || group === 'set') return 'applications';
   return group === 'sharedLookup' || group === 'sharedOther' ? 'both' : 'tools';

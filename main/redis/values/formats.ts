@@ -3,7 +3,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import { gunzipSync, gzipSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
-import type { Compression, DecodedValue, ValueFormat } from '../../../shared/contract/redis/browse.ts';
+import type { Compression, DecodedValue, RedisValueFormat } from '../../../shared/contract/redis/browse.ts';
 import { MAX_VALUE_BYTES } from '../../../shared/model/data/key-types.ts';
 import { appError } from '../../kit/app-error.ts';
 import { MAX_VALUE_NESTING_DEPTH, jsonToMessagePack, messagePackToJson } from './message-pack.ts';
@@ -42,7 +42,7 @@ export function decodeValueAsHex(bytes: Buffer): DecodedValue {
   return decoded('hex', lines.map((line) => line.replaceAll(/..(?!$)/g, '$& ')).join('\n'));
 }
 
-function decoded(format: ValueFormat, text: string, isEditable = true): DecodedValue {
+function decoded(format: RedisValueFormat, text: string, isEditable = true): DecodedValue {
   return { format, compression: 'none', text, isEditable, isOverLimit: false };
 }
 
@@ -90,7 +90,7 @@ function indentedJson(text: string): string | null {
 }
 
 /** Throws `bad_request` if the text is not of that format. */
-export function encodeRedisValue(text: string, format: ValueFormat, compression: Compression): Buffer {
+export function encodeRedisValue(text: string, format: RedisValueFormat, compression: Compression): Buffer {
   try {
     const bytes = encodePlain(text, format);
     return compression === 'none' ? bytes : CODECS[compression].compress(bytes);
@@ -100,7 +100,7 @@ export function encodeRedisValue(text: string, format: ValueFormat, compression:
   }
 }
 
-function encodePlain(text: string, format: ValueFormat): Buffer {
+function encodePlain(text: string, format: RedisValueFormat): Buffer {
   if (!text.isWellFormed()) throw new SyntaxError('lone surrogate');
   if (format === 'msgpack') return jsonToMessagePack(text);
   if (format === 'hex') {

@@ -3,7 +3,7 @@
 
 import { createPublicKey, generateKeyPairSync, hash, sign, verify } from 'node:crypto';
 import { z } from 'zod';
-import { TrainerOrder, PersonName } from '../../../shared/contract/school/classroom.ts';
+import { TrainerCommand, PersonName } from '../../../shared/contract/school/classroom.ts';
 import { SIGNALS } from '../../../shared/model/school/classroom.ts';
 
 export const MAX_REPORTED_ATTEMPTS = 100;
@@ -69,7 +69,7 @@ const TraineeMessage = z.object({
 export type TraineeMessage = z.infer<typeof TraineeMessage>;
 
 /** `attemptMs`: the attempt that the trainer saw. An order that comes late must not reset another one. */
-export const NumberedTrainerOrder = z.object({ number: z.int(), attemptMs: Moment.nullable(), order: TrainerOrder });
+export const NumberedTrainerOrder = z.object({ number: z.int(), attemptMs: Moment.nullable(), order: TrainerCommand });
 export type NumberedTrainerOrder = z.infer<typeof NumberedTrainerOrder>;
 
 export const ClassroomReply = z.union([

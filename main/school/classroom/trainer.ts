@@ -4,7 +4,7 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
 import { networkInterfaces } from 'node:os';
 import type { Clock } from '../../../shared/clock.ts';
-import type { TrainerOrder } from '../../../shared/contract/school/classroom.ts';
+import type { TrainerCommand } from '../../../shared/contract/school/classroom.ts';
 import type { BoardState } from '../../../shared/model/school/classroom.ts';
 import { appError } from '../../kit/app-error.ts';
 import { buildClassBoard, isClassOpen, toClassSummary } from './board.ts';
@@ -145,7 +145,7 @@ export function createTrainer({ store, clock, staysOpen, report }: TrainerOption
     },
 
     /** Resolves with how many trainees it was left for. */
-    async order(classId: string, traineeId: string | undefined, order: TrainerOrder): Promise<number> {
+    async order(classId: string, traineeId: string | undefined, order: TrainerCommand): Promise<number> {
       let meant: readonly Trainee[] = [];
       await store.change(classId, (stored) => {
         const { trainees, lastOrder } = whileOpen(stored, clock.now());
@@ -230,7 +230,7 @@ function requireTrainee(stored: StoredClass, id: string): Trainee {
   return trainee;
 }
 
-function appliesTo({ came, report }: Trainee, { kind }: TrainerOrder): boolean {
+function appliesTo({ came, report }: Trainee, { kind }: TrainerCommand): boolean {
   const outcome = report.attempts.at(-1)?.outcome;
   return (
     came === 'network' && (kind === 'message' || outcome === 'working' || (kind === 'reset' && outcome === 'failed'))

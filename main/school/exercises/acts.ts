@@ -1,7 +1,7 @@
 // What a file may do to the lab, to prepare it or as the robot trainee: faults, runbooks, and what a trainee does with a button.
 
 import { z } from 'zod';
-import { FigureName } from '../../../shared/contract/recorder.ts';
+import { RecordedFigureName } from '../../../shared/contract/recorder.ts';
 import { AlertRule } from '../../../shared/model/alerting/alert.ts';
 import { SEVERITIES } from '../../../shared/model/alerting/incident.ts';
 import { dateTimeText } from '../../../shared/input/date-time.ts';
@@ -46,7 +46,7 @@ const Line = z.string().min(1).max(200);
 const FigureNames = z
   .string()
   .transform((names): string[] => names.match(/\S+/g) ?? [])
-  .pipe(z.array(FigureName));
+  .pipe(z.array(RecordedFigureName));
 const LONG_MS = 1000;
 
 export const ShopSwitchesSchema = z.partialRecord(z.enum(SHOP_SWITCHES), z.boolean());

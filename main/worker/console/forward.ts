@@ -1,6 +1,6 @@
 // Passes a call of a screen on to a worker, after this console has authorised it. The worker authorises it again by its own rules.
 
-import type { CallName } from '../../../shared/contract/index.ts';
+import type { RpcCallName } from '../../../shared/contract/index.ts';
 import type { WorkerLocation } from '../../../shared/model/places/worker.ts';
 import type { Secrets } from '../../../shared/model/profile.ts';
 import { RUN_TABLES, type RunState } from '../../../shared/model/run.ts';
@@ -55,7 +55,7 @@ export async function forwardCall(
     worker = await workers.borrow(profileId, on, AbortSignal.any([signal, done.signal]));
     if (READS_SERVERS.test(name)) await connectAll(engine, worker, { profileId, on }, input, signal);
     if (STARTS_WORK.test(name)) await allowAsHere(engine.fleet, worker, profileId, input.reason ?? '', signal);
-    return await worker.call(name as CallName, input as never, { signal });
+    return await worker.call(name as RpcCallName, input as never, { signal });
   } catch (error) {
     throw worker?.closed ? appError('unreachable', 'worker.lost', { place: worker.place, on }) : error;
   } finally {

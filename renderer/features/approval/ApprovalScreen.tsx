@@ -1,7 +1,7 @@
 // For the second person: read what somebody asks for, exactly as their plan shows it, and sign it or not. And the key to sign with.
 
 import { useEffect, useState } from 'react';
-import type { ApprovalKey, InspectedRequest } from '../../../shared/contract/approvals.ts';
+import type { ApprovalKey, ApprovalRequestDetails } from '../../../shared/contract/approvals.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { Button } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
@@ -22,7 +22,7 @@ import { useStream } from '../../stores/use-stream.ts';
 
 interface Open {
   readonly text: string;
-  readonly request: InspectedRequest;
+  readonly request: ApprovalRequestDetails;
 }
 
 export function ApprovalScreen() {

@@ -1,7 +1,7 @@
 // A request as its approver sees it: who asks and why, the whole plan, what speaks against it, and the signature.
 
 import { useState, type ReactNode } from 'react';
-import type { ApprovalKey, InspectedRequest } from '../../../shared/contract/approvals.ts';
+import type { ApprovalKey, ApprovalRequestDetails } from '../../../shared/contract/approvals.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { Button } from '../../components/Button.tsx';
@@ -23,7 +23,7 @@ import en from './en.json';
 export interface ApprovalRequestReviewProps {
   /** The file as it came: what is signed is what is in it. */
   readonly text: string;
-  readonly request: InspectedRequest;
+  readonly request: ApprovalRequestDetails;
   readonly ownKey: ApprovalKey;
   readonly aside: ReactNode;
 }

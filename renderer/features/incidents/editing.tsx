@@ -2,7 +2,7 @@
 
 import { useState, type FocusEvent, type ReactNode } from 'react';
 import { showErrorToast } from '../../components/toasts.ts';
-import type { CallName, RequestOf } from '../../../shared/contract/index.ts';
+import type { RpcCallName, RpcRequestOf } from '../../../shared/contract/index.ts';
 import { call } from '../../rpc/connection.ts';
 
 export interface SaveOnBlurDraft<Value> {
@@ -46,7 +46,7 @@ export function SaveOnBlurGroup({ onLeave, children }: { readonly onLeave: () =>
 // What a press does: the call, and where it fails, the reason as a toast.
 
 /** True when it was done. */
-export async function callWithErrorToast<K extends CallName>(name: K, input: RequestOf<K>): Promise<boolean> {
+export async function callWithErrorToast<K extends RpcCallName>(name: K, input: RpcRequestOf<K>): Promise<boolean> {
   try {
     await call(name, input);
     return true;

@@ -3,7 +3,7 @@
 
 import { useState, type ClipboardEvent } from 'react';
 import { detectAddressFormat, cleanPastedAddress } from '../../../shared/address.ts';
-import type { ReadAddress } from '../../../shared/contract/fleet.ts';
+import type { ParsedConnectionUri } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { Button } from '../../components/Button.tsx';
 import { ErrorNote } from '../../components/States.tsx';
@@ -13,16 +13,16 @@ import { call, toAppError } from '../../rpc/connection.ts';
 import en from './en.json';
 
 export interface ConnectionUriParser {
-  readonly answer: ReadAddress | AppError | undefined;
+  readonly answer: ParsedConnectionUri | AppError | undefined;
   read(address: string): void;
-  take(found: ReadAddress): void;
+  take(found: ParsedConnectionUri): void;
   /** For the whole form: takes what is an address, leaves everything else to the field it was meant for. */
   onPaste(event: ClipboardEvent): void;
 }
 
-export function useConnectionUriParser(onRead: (found: ReadAddress) => void): ConnectionUriParser {
-  const [answer, setAnswer] = useState<ReadAddress | AppError>();
-  const take = (found: ReadAddress): void => {
+export function useConnectionUriParser(onRead: (found: ParsedConnectionUri) => void): ConnectionUriParser {
+  const [answer, setAnswer] = useState<ParsedConnectionUri | AppError>();
+  const take = (found: ParsedConnectionUri): void => {
     setAnswer({ ...found, password: null, sentinelPassword: '' });
     onRead(found);
   };
@@ -84,7 +84,7 @@ export function ConnectionUriField({ answer, read, take }: ConnectionUriParser) 
 }
 
 /** A user name is shown and stored in the clear, so the form is filled only after the answer. */
-function BareLogin({ found, take }: { readonly found: ReadAddress } & Pick<ConnectionUriParser, 'take'>) {
+function BareLogin({ found, take }: { readonly found: ParsedConnectionUri } & Pick<ConnectionUriParser, 'take'>) {
   const t = useWords(en);
   const { hasBareLogin: _bare, ...asUser } = found;
   const { username = '', ...redis } = found.redis!;
@@ -97,7 +97,7 @@ function BareLogin({ found, take }: { readonly found: ReadAddress } & Pick<Conne
   );
 }
 
-function Filled({ found }: { readonly found: ReadAddress }) {
+function Filled({ found }: { readonly found: ParsedConnectionUri }) {
   const t = useWords(en);
   const kind = t(found.mongo ? 'editor.mongo' : 'editor.redis');
   return (

@@ -1,7 +1,7 @@
 // Which named key encrypts a profile's sets; makes one, brings one back, and shows its recovery text to whoever asks.
 
 import { useEffect, useState } from 'react';
-import type { BackupKeyInfo, BackupKeysHere } from '../../../shared/contract/backup-keys.ts';
+import type { BackupKeyInfo, LocalBackupKeys } from '../../../shared/contract/backup-keys.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { Button, CopyButton } from '../../components/Button.tsx';
 import { ErrorNote } from '../../components/States.tsx';
@@ -16,7 +16,7 @@ import en from './en.json';
 
 export function BackupKeyPicker({ draft, change, problems, secrets, changeSecret }: ProfileSectionProps) {
   const t = useWords(en);
-  const [here, setHere] = useState<BackupKeysHere>();
+  const [here, setHere] = useState<LocalBackupKeys>();
   const [error, setError] = useState<AppError>();
   const [task, setTask] = useState<BackupKeyAction>();
 

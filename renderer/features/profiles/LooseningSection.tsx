@@ -3,7 +3,7 @@
 
 import { useState } from 'react';
 import { Send } from 'lucide-react';
-import type { LooseningConsent } from '../../../shared/contract/fleet.ts';
+import type { RuleLooseningConsent } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { findLoosenedProfileRules, looseningNeedsApproval } from '../../../shared/weakened-rules.ts';
@@ -18,14 +18,14 @@ import { downloadDocument } from '../run/save-document.ts';
 import en from './en.json';
 import approvalEn from '../approval/en.json';
 
-export const EMPTY_LOOSENING_CONSENT: LooseningConsent = { confirmation: '', reason: '', approval: null };
+export const EMPTY_LOOSENING_CONSENT: RuleLooseningConsent = { confirmation: '', reason: '', approval: null };
 
 export interface LoosenRulesConsentProps {
   readonly before: Profile | null;
   /** Null: it is removed. Undefined: what is typed is no connection yet. */
   readonly after: Profile | null | undefined;
-  readonly consent: LooseningConsent;
-  readonly onChange: (consent: LooseningConsent) => void;
+  readonly consent: RuleLooseningConsent;
+  readonly onChange: (consent: RuleLooseningConsent) => void;
 }
 
 export function LoosenRulesConsent({ before, after, consent, onChange }: LoosenRulesConsentProps) {

@@ -1,7 +1,7 @@
 // Makes or changes a connection profile: test before save, passwords to the keystore or for the session only.
 
 import { useEffect, useRef, useState } from 'react';
-import type { ProfileTest } from '../../../shared/contract/fleet.ts';
+import type { ProfileTestResult } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { PasswordName, Profile, Secrets, StoreKeys } from '../../../shared/model/profile.ts';
 import { Button } from '../../components/Button.tsx';
@@ -46,7 +46,7 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
   const [keepSecrets, setKeepSecrets] = useState(true);
   const storage = useAppInfo()?.secretStorage;
   const [problems, setProblems] = useState(NO_PROBLEMS);
-  const [test, setTest] = useState<ProfileTest | 'running'>();
+  const [test, setTest] = useState<ProfileTestResult | 'running'>();
   const [error, setError] = useState<AppError>();
   const [isChanged, setChanged] = useState(false);
   const [consent, setConsent] = useState(EMPTY_LOOSENING_CONSENT);

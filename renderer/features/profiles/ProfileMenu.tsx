@@ -12,7 +12,7 @@ import { call } from '../../rpc/connection.ts';
 import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { openProfileEditor, selectAndRememberProfile } from './use-chosen-profile.ts';
-import type { StateOf } from '../../../shared/contract/index.ts';
+import type { StreamStateOf } from '../../../shared/contract/index.ts';
 import { CLASS_LAB_PROFILE } from '../../../shared/model/school/class-lab.ts';
 import { profileDisplayName } from './profile-name.ts';
 import en from './en.json';
@@ -24,7 +24,7 @@ const ONLY_SECURE = ['startSecure'] as const;
 const NOTHING = [] as const;
 
 /** What the running lab can have beside its main servers, and has not yet. */
-function lackingIn(lab: StateOf<'lab.watch'>['lab'] | undefined) {
+function lackingIn(lab: StreamStateOf<'lab.watch'>['lab'] | undefined) {
   if (lab?.running !== true) return NOTHING;
   if (lab.hasSentinels) return lab.hasSecure ? NOTHING : ONLY_SECURE;
   return lab.hasSecure ? ONLY_SENTINEL : BOTH;

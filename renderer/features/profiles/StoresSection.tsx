@@ -1,7 +1,7 @@
 // Where backups of a connection go: a folder of this machine, and S3 stores.
 
 import { useState } from 'react';
-import type { ProfileTest } from '../../../shared/contract/fleet.ts';
+import type { ProfileTestResult } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { isArchiveClass, type StoreKeys } from '../../../shared/model/profile.ts';
 import { Button } from '../../components/Button.tsx';
@@ -94,7 +94,7 @@ interface TestedStoreProps {
 
 /** A store with its own test: the servers of the profile are left alone. */
 function TestedStore({ profile, store, ...fields }: TestedStoreProps) {
-  const [test, setTest] = useState<ProfileTest | 'running'>();
+  const [test, setTest] = useState<ProfileTestResult | 'running'>();
   const [error, setError] = useState<AppError>();
   const [own, setOwn] = useState<S3FormErrors>({});
   const clear = (): void => {

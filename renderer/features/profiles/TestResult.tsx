@@ -1,13 +1,13 @@
 // What testing a profile found, per kind of server: what answered, or what to put right.
 
-import type { ProfileTest, ServerTest } from '../../../shared/contract/fleet.ts';
+import type { ProfileTestResult, ServerTestResult } from '../../../shared/contract/fleet.ts';
 import { Button } from '../../components/Button.tsx';
 import { HealthIcon } from '../../components/Health.tsx';
 import { translateError, sayText, useWords } from '../../words/words.ts';
 import en from './en.json';
 
 export interface ConnectionTestResultProps {
-  readonly test: ProfileTest;
+  readonly test: ProfileTestResult;
   /** Given what an SSH host shows whose key nobody confirmed yet. */
   readonly onTrust?: (hostKey: string) => void;
   /** It is called with the chosen shard, where the address led to the router of a sharded cluster. */
@@ -62,7 +62,7 @@ function shardsIn(reported: unknown): readonly Shard[] {
   });
 }
 
-function Line({ kind, test }: { readonly kind: string; readonly test: ServerTest }) {
+function Line({ kind, test }: { readonly kind: string; readonly test: ServerTestResult }) {
   const t = useWords(en);
   const { ok, found, error, tookMs } = test;
   const { message = '', hint } = found === null ? translateError(error) : { message: sayText(found) };

@@ -1,7 +1,7 @@
 // What the servers wrote down in the time that the charts show, as far as they still have it, newest first.
 
 import { useState, type ReactNode } from 'react';
-import type { LogLine } from '../../../shared/contract/recorder.ts';
+import type { ServerLogLine } from '../../../shared/contract/recorder.ts';
 import { SearchBox, SegmentedControl } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
@@ -87,7 +87,7 @@ export function ServerLogPanel({ profileId, span: { fromMs, toMs }, onLook, choi
   );
 }
 
-function Line({ line, onLook }: { readonly line: LogLine; readonly onLook: (span: AbsoluteTimeRange) => void }) {
+function Line({ line, onLook }: { readonly line: ServerLogLine; readonly onLook: (span: AbsoluteTimeRange) => void }) {
   const t = useWords(en);
   const { atMs, untilMs, health, server, text, count, tookMs } = line;
   return (

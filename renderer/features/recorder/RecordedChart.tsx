@@ -2,7 +2,7 @@
 // the lowest to the highest, so that a short stall is seen in a month, too. Drawing over the chart looks closer.
 
 import { useState, type PointerEvent, type ReactNode } from 'react';
-import type { RecordedLine, RecordedLines } from '../../../shared/contract/recorder.ts';
+import type { RecordedTimeSeries, RecordedSeriesSet } from '../../../shared/contract/recorder.ts';
 import type { FleetEvent } from '../../../shared/model/health.ts';
 import { RECORDED, type RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
@@ -96,7 +96,7 @@ export function RecordedChart(props: RecordedChartProps) {
 }
 
 /** How much of it is shown, and where it comes from. */
-function asideOf({ left, lines, prometheus }: RecordedLines, t: UiTranslator<typeof en>): string {
+function asideOf({ left, lines, prometheus }: RecordedSeriesSet, t: UiTranslator<typeof en>): string {
   return [
     ...(left > 0 ? [t('chart.most', { lines: lines.length, all: left + lines.length })] : []),
     ...(prometheus === null ? [] : [t(`chart.${prometheus}`)]),
@@ -116,8 +116,8 @@ function useLines(profileId: string, figure: RecordedFigure, { fromMs, toMs }: A
 
 interface DrawingProps extends RecordedChartProps {
   readonly title: string;
-  readonly data: RecordedLines;
-  readonly earlier: RecordedLines | undefined;
+  readonly data: RecordedSeriesSet;
+  readonly earlier: RecordedSeriesSet | undefined;
 }
 
 function Drawing({
@@ -139,7 +139,7 @@ function Drawing({
   const top = levels.at(-1) ?? 1;
   const { fromMs, toMs } = span;
   const x = (atMs: number): string => (((atMs - fromMs) / (toMs - fromMs)) * CHART_VIEWBOX_SIZE).toFixed(1);
-  const place = (lines: RecordedLines, laterMs = 0): Place => ({
+  const place = (lines: RecordedSeriesSet, laterMs = 0): Place => ({
     x: (step) => x(lines.fromMs + laterMs + (step + 0.5) * lines.stepMs),
     y: (value) => ((1 - value / top) * CHART_VIEWBOX_SIZE).toFixed(1),
   });
@@ -232,7 +232,7 @@ function pathOf(values: readonly (number | null)[], { x, y }: Place): string {
 }
 
 /** One area for each stretch without a break; none where lowest and highest are the same. */
-function bandOf({ low, high }: RecordedLine, { x, y }: Place): string {
+function bandOf({ low, high }: RecordedTimeSeries, { x, y }: Place): string {
   let path = '';
   let steps: number[] = [];
   const close = (): void => {
@@ -251,7 +251,7 @@ function bandOf({ low, high }: RecordedLine, { x, y }: Place): string {
   return path;
 }
 
-function highestOf(all: readonly RecordedLines[]): number {
+function highestOf(all: readonly RecordedSeriesSet[]): number {
   let highest = 0;
   for (const { lines } of all)
     for (const { high } of lines) for (const value of high) highest = Math.max(highest, value ?? 0);
@@ -259,7 +259,7 @@ function highestOf(all: readonly RecordedLines[]): number {
 }
 
 interface PointerProps {
-  readonly data: RecordedLines;
+  readonly data: RecordedSeriesSet;
   readonly span: AbsoluteTimeRange;
   readonly colourOf: (subject: string) => string;
   readonly format: (value: number) => string;

@@ -2,7 +2,7 @@
 
 import { type KeyboardEvent, useEffect, useState } from 'react';
 import { create } from 'zustand';
-import type { CommandHelp, TypedAnswer } from '../../../shared/contract/redis/insight.ts';
+import type { CommandHelp, RedisCommandReply } from '../../../shared/contract/redis/insight.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { redisRows } from '../../../shared/views/redis/nodes.ts';
 import { Button, ButtonLink, CopyButton } from '../../components/Button.tsx';
@@ -23,7 +23,7 @@ interface Asked {
   readonly node: string;
   readonly database: number;
   /** Is undefined while the command is under way. */
-  readonly answer?: TypedAnswer;
+  readonly answer?: RedisCommandReply;
   readonly error?: AppError;
 }
 

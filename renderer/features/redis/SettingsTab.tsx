@@ -1,8 +1,8 @@
 // How the nodes are set up, compared: settings, then ACL users. What differs is shown; the rest is one switch away.
 
 import { type ReactNode, useState } from 'react';
-import type { ListOf } from '../../../shared/contract/redis/insight.ts';
-import type { SettingList, UserList } from '../../../shared/contract/redis/settings.ts';
+import type { MultiServerList } from '../../../shared/contract/redis/insight.ts';
+import type { RedisConfigList, AclUserList } from '../../../shared/contract/redis/settings.ts';
 import type { Text } from '../../../shared/text.ts';
 import { missingIn, UNREAD_COLUMNS } from '../../../shared/views/redis/load.ts';
 import {
@@ -40,7 +40,7 @@ export function RedisConfigTab() {
   return (
     <>
       <Compared answer={settings} title="settings.title" summary={settingsSummary}>
-        {(list: SettingList, isAll) => (
+        {(list: RedisConfigList, isAll) => (
           <Rows
             title="settings.title"
             columns={SETTING_COLUMNS}
@@ -50,7 +50,7 @@ export function RedisConfigTab() {
         )}
       </Compared>
       <Compared answer={users} title="users.title" summary={usersSummary}>
-        {(list: UserList, isAll) => (
+        {(list: AclUserList, isAll) => (
           <>
             <Rows
               title="users.title"
@@ -110,7 +110,7 @@ interface ComparedProps<List> {
   readonly children: (list: List, isAll: boolean) => ReactNode;
 }
 
-function Compared<List extends ListOf<unknown>>({ answer, title, summary, children }: ComparedProps<List>) {
+function Compared<List extends MultiServerList<unknown>>({ answer, title, summary, children }: ComparedProps<List>) {
   const t = useWords(en);
   const say = useViewWords();
   const [isAll, setIsAll] = useState(false);

@@ -1,7 +1,7 @@
 // The files that make schedules run without a console: shown and copied, never installed from here.
 
 import { useEffect, useState } from 'react';
-import type { SystemUnits, UnitKind } from '../../../shared/contract/schedules.ts';
+import type { SystemSchedulerExport, SystemSchedulerKind } from '../../../shared/contract/schedules.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { Dialog } from '../../components/Dialog.tsx';
 import { ErrorNote, Skeleton } from '../../components/States.tsx';
@@ -13,8 +13,8 @@ import en from './en.json';
 
 export function SchedulerUnitFilesDialog({ onClose }: { readonly onClose: () => void }) {
   const t = useWords(en);
-  const [kind, setKind] = useState<UnitKind | null>(null);
-  const [units, setUnits] = useState<SystemUnits>();
+  const [kind, setKind] = useState<SystemSchedulerKind | null>(null);
+  const [units, setUnits] = useState<SystemSchedulerExport>();
   const [error, setError] = useState<AppError>();
 
   useEffect(() => {

@@ -2,8 +2,8 @@
 
 import { z } from 'zod';
 import type { ErrorData } from '../../errors.ts';
-import { call, OnProfile, ReadFrom } from '../define.ts';
-import type { ListOf } from '../redis/insight.ts';
+import { defineRpcCall, ProfileIdInput, ReadPreferenceRole } from '../define.ts';
+import type { MultiServerList } from '../redis/insight.ts';
 
 export interface CollectionRow {
   /** `<database>.<collection>` */
@@ -21,18 +21,18 @@ export interface CollectionRow {
   readonly grown: number | null;
 }
 
-export interface CollectionList extends ListOf<CollectionRow> {
+export interface CollectionList extends MultiServerList<CollectionRow> {
   /** The oldest backup of the last month that can be read is of this time. */
   readonly grownSinceMs: number | null;
 }
 
-export interface FieldNode {
+export interface DocumentFieldNode {
   readonly name: string;
   /** As `$type` names it. */
   readonly type: string;
   /** In mongosh notation. The text of a document or array is shortened. */
   readonly text: string;
-  readonly children?: readonly FieldNode[];
+  readonly children?: readonly DocumentFieldNode[];
 }
 
 export interface FoundDocument {
@@ -45,12 +45,12 @@ export interface FoundDocument {
   readonly shellText: string | null;
   /** For the parameter `expected` of the runbooks. It fits only a document that was read with all of its fields. */
   readonly version: string;
-  readonly tree?: readonly FieldNode[];
+  readonly tree?: readonly DocumentFieldNode[];
   readonly bytes: number;
 }
 
 /** The documents in which a field has another type than the value that a filter compares it with. */
-export interface OtherTypes {
+export interface FilterTypeMismatches {
   /** The filter does not select them, although they meet its other conditions. */
   readonly passedOver: number;
   /** The filter selects them, because its exception (`$ne`, `$nin`, `$not`, `$nor`) cannot apply to them. */
@@ -77,13 +77,13 @@ export interface DocumentPage {
   readonly plan: { readonly index: string | null; readonly sortsInMemory: boolean } | null;
   readonly tookMs: number;
   /** Counted only when nothing matches. Null: it was not counted, or that took too long. */
-  readonly otherTypes: OtherTypes | null;
+  readonly otherTypes: FilterTypeMismatches | null;
 }
 
 /** Tells how a cluster would fare that parts its documents by this field. */
 export type ShardKeyVerdict = 'good' | 'hashed' | 'missing' | 'few-values' | 'one-value' | 'array';
 
-export interface FieldRow {
+export interface SampledFieldStats {
   /** `items[].price`: of the documents in a list. */
   readonly path: string;
   /** The commonest type comes first. `share`: of its values, 0–1. */
@@ -102,7 +102,7 @@ export interface CollectionSample {
   readonly atMs: number;
   /** The fields are those of so many documents, chosen at random. */
   readonly sampled: number;
-  readonly fields: readonly FieldRow[];
+  readonly fields: readonly SampledFieldStats[];
   /** There are so many more fields than a table can hold. */
   readonly leftOut: number;
   readonly largest: readonly Pick<FoundDocument, 'id' | 'shellId' | 'bytes'>[];
@@ -111,16 +111,16 @@ export interface CollectionSample {
 }
 
 const Typed = z.string().max(100_000).default('');
-const OnCollection = OnProfile.extend({ namespace: z.string().min(3).max(400) });
+const OnCollection = ProfileIdInput.extend({ namespace: z.string().min(3).max(400) });
 
 /** As it is typed in mongosh: `{status: open}`. A pipeline stands in place of the other three. */
 const QUERY_TEXTS = { filter: Typed, sort: Typed, fields: Typed, pipeline: Typed };
 
-export const TypedQuery = OnCollection.extend({ ...QUERY_TEXTS, readFrom: ReadFrom.default('primary') });
+export const MongoQueryInput = OnCollection.extend({ ...QUERY_TEXTS, readFrom: ReadPreferenceRole.default('primary') });
 
 const Skip = z.number().int().min(0).max(10_000_000).default(0);
 
-export const DocumentQuery = TypedQuery.extend({
+export const DocumentQuery = MongoQueryInput.extend({
   skip: Skip,
   limit: z.number().int().min(1).max(1_000).default(20),
   /** `quick`: only where that reads no more documents. Without a filter it is the count in the collection's metadata. */
@@ -131,7 +131,7 @@ export const DocumentQuery = TypedQuery.extend({
   timeLimitMs: z.number().int().min(1).max(3_600_000).default(20_000),
 });
 
-export interface StageOutput {
+export interface PipelineStageOutput {
   readonly name: string;
   readonly text: string;
   /** `$out` or `$merge`, which a preview never runs. */
@@ -141,7 +141,7 @@ export interface StageOutput {
   readonly error: ErrorData | null;
 }
 
-export interface Explanation {
+export interface QueryPlanExplanation {
   /** In the order in which documents pass them: `IXSCAN at_1`, `FETCH`, `$group`. */
   readonly steps: readonly string[];
   readonly text: string;
@@ -158,7 +158,7 @@ export type SavedQuery = z.infer<typeof SavedQuery>;
 export const ExportFormat = z.enum(['csv', 'jsonl']);
 export type ExportFormat = z.infer<typeof ExportFormat>;
 
-export const ExportQuery = TypedQuery.extend({
+export const ExportQuery = MongoQueryInput.extend({
   skip: Skip,
   format: ExportFormat,
   /** Null: all documents. */
@@ -183,29 +183,29 @@ export interface ExportChunk extends ExportSummary {
 const OnExport = z.strictObject({ exportId: z.string().max(100) });
 
 export const mongoDataContract = {
-  'mongo.collections': call<CollectionList>()('read', OnProfile),
-  'mongo.documents': call<DocumentPage>()('read', DocumentQuery),
-  'mongo.export': call<z.infer<typeof OnExport>>()('read', ExportQuery),
+  'mongo.collections': defineRpcCall<CollectionList>()('read', ProfileIdInput),
+  'mongo.documents': defineRpcCall<DocumentPage>()('read', DocumentQuery),
+  'mongo.export': defineRpcCall<z.infer<typeof OnExport>>()('read', ExportQuery),
   /** Null after the last chunk. */
-  'mongo.exportNext': call<ExportChunk | null>()('read', OnExport),
-  'mongo.exportClose': call<null>()('read', OnExport),
-  'mongo.sample': call<CollectionSample>()('read', OnCollection),
+  'mongo.exportNext': defineRpcCall<ExportChunk | null>()('read', OnExport),
+  'mongo.exportClose': defineRpcCall<null>()('read', OnExport),
+  'mongo.sample': defineRpcCall<CollectionSample>()('read', OnCollection),
   /** Dotted paths from a small sample, for completion. */
-  'mongo.fieldNames': call<readonly Pick<FieldNode, 'name' | 'type'>[]>()('read', OnCollection),
-  'mongo.stages': call<readonly StageOutput[]>()('read', TypedQuery),
-  'mongo.queryPlan': call<Explanation>()('read', TypedQuery),
+  'mongo.fieldNames': defineRpcCall<readonly Pick<DocumentFieldNode, 'name' | 'type'>[]>()('read', OnCollection),
+  'mongo.stages': defineRpcCall<readonly PipelineStageOutput[]>()('read', MongoQueryInput),
+  'mongo.queryPlan': defineRpcCall<QueryPlanExplanation>()('read', MongoQueryInput),
   // These change only files of the console, so they work on a read-only connection.
-  'mongo.savedQueries': call<readonly SavedQuery[]>()('read', OnProfile),
-  'mongo.saveQuery': call<null>()('read', OnProfile.extend(SavedQuery.shape)),
-  'mongo.removeQuery': call<null>()('read', OnCollection.extend({ name: SavedQuery.shape.name })),
+  'mongo.savedQueries': defineRpcCall<readonly SavedQuery[]>()('read', ProfileIdInput),
+  'mongo.saveQuery': defineRpcCall<null>()('read', ProfileIdInput.extend(SavedQuery.shape)),
+  'mongo.removeQuery': defineRpcCall<null>()('read', OnCollection.extend({ name: SavedQuery.shape.name })),
   /** Appends to an uploaded file, or begins one. The result is the parameter `file` of the runbook `mongo.import`. */
-  'mongo.upload': call<string>()(
+  'mongo.upload': defineRpcCall<string>()(
     'read',
     z.strictObject({ file: z.string().max(100).nullable(), base64: z.string().max(2_000_000) }),
   ),
-  'mongo.removeUpload': call<null>()('read', z.strictObject({ file: z.string().max(100) })),
+  'mongo.removeUpload': defineRpcCall<null>()('read', z.strictObject({ file: z.string().max(100) })),
   /** The rejected rows of an import from that byte on, in base64. Empty at the end. */
-  'mongo.rejectedRows': call<string>()(
+  'mongo.rejectedRows': defineRpcCall<string>()(
     'read',
     z.strictObject({ runId: z.string().regex(/^[\w-]{1,100}$/), offset: z.number().int().min(0) }),
   ),

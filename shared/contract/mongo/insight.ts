@@ -3,8 +3,8 @@
 
 import { z } from 'zod';
 import type { Wording } from '../../text.ts';
-import { call, OnProfile } from '../define.ts';
-import type { ListOf } from '../redis/insight.ts';
+import { defineRpcCall, ProfileIdInput } from '../define.ts';
+import type { MultiServerList } from '../redis/insight.ts';
 
 /** The index worth trying for a slow query. */
 export interface SuggestedIndex {
@@ -64,7 +64,7 @@ export interface SlowQuery {
   readonly indexNow: string | null;
 }
 
-export interface SlowQueryList extends ListOf<SlowQuery> {
+export interface SlowQueryList extends MultiServerList<SlowQuery> {
   /** Since when the members' logs still have all lines; null where that is not known. */
   readonly sinceMs: number | null;
   /** Operations are written down from this time on, on the member that waits longest. */
@@ -92,7 +92,7 @@ export interface RunningOperationRow {
 }
 
 /** One application has these connections through one driver. */
-export interface PoolRow {
+export interface ConnectionPoolRow {
   readonly id: string;
   readonly application: string;
   readonly driver: string;
@@ -126,7 +126,7 @@ export interface IndexRow {
   readonly build?: Readonly<Record<string, string>>;
 }
 
-export interface IndexList extends ListOf<IndexRow> {
+export interface IndexList extends MultiServerList<IndexRow> {
   /** Why the declared indexes cannot be compared: a fault in their text. */
   readonly declaredFault: string | null;
   /** The same in both languages. */
@@ -138,7 +138,7 @@ export interface IndexList extends ListOf<IndexRow> {
 }
 
 /** What a member wrote down of the set: who was elected and why, who lost the office, what was rolled back. */
-export interface SetEvent {
+export interface ReplicaSetEvent {
   readonly id: string;
   readonly atMs: number;
   readonly server: string;
@@ -148,7 +148,7 @@ export interface SetEvent {
 }
 
 /** One read preference, tried as an application would. */
-export interface ReadWay {
+export interface ReadPreferenceResult {
   readonly way: 'primary' | 'primaryPreferred' | 'secondary' | 'secondaryPreferred' | 'nearest';
   /** The member that answered most often comes first. */
   readonly servers: readonly string[];
@@ -160,33 +160,33 @@ export interface ReadWay {
 }
 
 /** What is left when this member fails next. */
-export interface WithoutMember {
+export interface MemberFailureImpact {
   readonly server: string;
   readonly isPrimary: boolean;
   readonly keepsPrimary: boolean;
   readonly keepsMajorityWrites: boolean;
 }
 
-export interface ReadTest {
+export interface ReadPreferenceTest {
   readonly atMs: number;
-  readonly ways: readonly ReadWay[];
+  readonly ways: readonly ReadPreferenceResult[];
   /** Empty where it is not known who votes. */
-  readonly without: readonly WithoutMember[];
+  readonly without: readonly MemberFailureImpact[];
 }
 
 export const mongoInsightContract = {
-  'mongo.slowQueries': call<SlowQueryList>()('read', OnProfile),
-  'mongo.explain': call<ExplainedQuery>()(
+  'mongo.slowQueries': defineRpcCall<SlowQueryList>()('read', ProfileIdInput),
+  'mongo.explain': defineRpcCall<ExplainedQuery>()(
     'read',
-    OnProfile.extend({
+    ProfileIdInput.extend({
       namespace: z.string().min(3).max(400),
       /** As in {@link SlowQuery}. */
       shape: z.string().min(2).max(10_000),
     }),
   ),
-  'mongo.operations': call<ListOf<RunningOperationRow>>()('read', OnProfile),
-  'mongo.pools': call<ListOf<PoolRow>>()('read', OnProfile),
-  'mongo.indexes': call<IndexList>()('read', OnProfile),
-  'mongo.readTest': call<ReadTest>()('read', OnProfile),
-  'mongo.setEvents': call<ListOf<SetEvent>>()('read', OnProfile),
+  'mongo.operations': defineRpcCall<MultiServerList<RunningOperationRow>>()('read', ProfileIdInput),
+  'mongo.pools': defineRpcCall<MultiServerList<ConnectionPoolRow>>()('read', ProfileIdInput),
+  'mongo.indexes': defineRpcCall<IndexList>()('read', ProfileIdInput),
+  'mongo.readTest': defineRpcCall<ReadPreferenceTest>()('read', ProfileIdInput),
+  'mongo.setEvents': defineRpcCall<MultiServerList<ReplicaSetEvent>>()('read', ProfileIdInput),
 };

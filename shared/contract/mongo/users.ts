@@ -1,13 +1,13 @@
 // Who may sign in at MongoDB, what each can really do, and who does. No password or hash of one is ever read.
 
-import { call, OnProfile } from '../define.ts';
-import type { ListOf } from '../redis/insight.ts';
+import { defineRpcCall, ProfileIdInput } from '../define.ts';
+import type { MultiServerList } from '../redis/insight.ts';
 
-export type PowerKind = 'everything' | 'users' | 'cluster' | 'write' | 'manage' | 'read' | 'backup' | 'watch';
+export type MongoPrivilegeKind = 'everything' | 'users' | 'cluster' | 'write' | 'manage' | 'read' | 'backup' | 'watch';
 
 /** What a user can do, and where. `databases` null: on all of them, also on those that are made later. */
-export interface UserPower {
-  readonly kind: PowerKind;
+export interface MongoUserPrivilege {
+  readonly kind: MongoPrivilegeKind;
   readonly databases: readonly string[] | null;
 }
 
@@ -19,7 +19,7 @@ export interface MongoUserRow {
   readonly database: string;
   /** `readWrite@shop` */
   readonly roles: readonly string[];
-  readonly powers: readonly UserPower[];
+  readonly powers: readonly MongoUserPrivilege[];
   /** On all members now. Null: not every one of them told. */
   readonly connections: number | null;
   readonly applications: readonly string[];
@@ -34,7 +34,7 @@ export interface MongoUserRow {
   readonly finding: 'admin-application' | 'unseen' | 'powerful' | null;
 }
 
-export interface MongoUserList extends ListOf<MongoUserRow> {
+export interface MongoUserList extends MultiServerList<MongoUserRow> {
   /** Everybody may do everything, without signing in. Null: not known. */
   readonly isOpen: boolean | null;
   /** The logs of all members reach back to this time. Null: one did not tell. */
@@ -43,4 +43,4 @@ export interface MongoUserList extends ListOf<MongoUserRow> {
   readonly reachesFar: boolean;
 }
 
-export const mongoUsersContract = { 'mongo.users': call<MongoUserList>()('read', OnProfile) };
+export const mongoUsersContract = { 'mongo.users': defineRpcCall<MongoUserList>()('read', ProfileIdInput) };

@@ -3,19 +3,19 @@
 import { z } from 'zod';
 import type { CdnAudit } from '../../model/ready/cdn.ts';
 import { DEVICES, MAX_LOADS, USUAL_LOADS, type Measurement } from '../../model/ready/vitals.ts';
-import { call, Nothing, OnProfile, stream } from '../define.ts';
+import { defineRpcCall, EmptyInput, ProfileIdInput, defineRpcStream } from '../define.ts';
 
-export interface RuleFile {
+export interface CdnRuleFile {
   readonly name: string;
   readonly content: string;
 }
 
 export const cdnContract = {
   /** Asks every address a few times, and keeps what it found. */
-  'cdn.audit': call<CdnAudit>()('read', OnProfile),
-  'cdn.latest': call<CdnAudit | null>()('read', OnProfile),
+  'cdn.audit': defineRpcCall<CdnAudit>()('read', ProfileIdInput),
+  'cdn.latest': defineRpcCall<CdnAudit | null>()('read', ProfileIdInput),
   /** The rules as a worker for Cloudflare, and as lines for nginx. */
-  'cdn.files': call<Readonly<Record<'worker' | 'nginx', readonly RuleFile[]>>>()('read', OnProfile),
+  'cdn.files': defineRpcCall<Readonly<Record<'worker' | 'nginx', readonly CdnRuleFile[]>>>()('read', ProfileIdInput),
 };
 
 export interface VitalsProgress {
@@ -24,17 +24,17 @@ export interface VitalsProgress {
 }
 
 export const vitalsContract = {
-  'vitals.measure': call<Measurement>()(
+  'vitals.measure': defineRpcCall<Measurement>()(
     'read',
-    OnProfile.extend({
+    ProfileIdInput.extend({
       /** One of the site's; absent: its front page. */
       address: z.string().max(2000).optional(),
       device: z.enum(DEVICES).default('desktop'),
       loads: z.number().int().min(1).max(MAX_LOADS).default(USUAL_LOADS),
     }),
   ),
-  'vitals.progress': stream<VitalsProgress>()(Nothing, []),
-  'vitals.stop': call<null>()('read', Nothing),
+  'vitals.progress': defineRpcStream<VitalsProgress>()(EmptyInput, []),
+  'vitals.stop': defineRpcCall<null>()('read', EmptyInput),
   /** The oldest first. */
-  'vitals.history': call<readonly Measurement[]>()('read', OnProfile),
+  'vitals.history': defineRpcCall<readonly Measurement[]>()('read', ProfileIdInput),
 };

@@ -2,14 +2,14 @@
 
 import { z } from 'zod';
 import { DROP_LIMITS, type DropState } from '../../model/ready/images.ts';
-import { call, Nothing, stream } from '../define.ts';
+import { defineRpcCall, EmptyInput, defineRpcStream } from '../define.ts';
 
 const id = z.string().regex(/^[\w-]{1,40}$/);
 
 export const imagesContract = {
-  'images.watch': stream<DropState>()(Nothing, ['images']),
+  'images.watch': defineRpcStream<DropState>()(EmptyInput, ['images']),
   /** One piece of a file, in order. The work begins with its last piece. Without `uploadId` it is the first. */
-  'images.send': call<{ readonly uploadId: string }>()(
+  'images.send': defineRpcCall<{ readonly uploadId: string }>()(
     'read',
     z.strictObject({
       uploadId: id.optional(),
@@ -20,15 +20,15 @@ export const imagesContract = {
     }),
   ),
   /** A ZIP file with the results and their markup: of one image, or of all. */
-  'images.pack': call<{ readonly archiveId: string; readonly sizeBytes: number }>()(
+  'images.pack': defineRpcCall<{ readonly archiveId: string; readonly sizeBytes: number }>()(
     'read',
     z.strictObject({ imageId: id.optional(), base: z.string().max(500) }),
   ),
   /** The archive is deleted with its last piece. */
-  'images.fetch': call<{ readonly base64: string }>()(
+  'images.fetch': defineRpcCall<{ readonly base64: string }>()(
     'read',
     z.strictObject({ archiveId: id, offset: z.number().int().min(0) }),
   ),
   /** Stops the work, and deletes what was dropped and what was made. */
-  'images.clear': call<null>()('read', Nothing),
+  'images.clear': defineRpcCall<null>()('read', EmptyInput),
 };

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { KitAnswers, KitCheck, KitComparison, KitPreview } from '../../model/ready/provisioning.ts';
 import type { ExportedDocument } from '../../model/run.ts';
-import { call, OnProfile } from '../define.ts';
+import { defineRpcCall, ProfileIdInput } from '../define.ts';
 
 /** By the names of `USUAL_ANSWERS`. What is left out has its usual value. */
 const answers = z.record(z.string().max(100), z.string().max(20_000)).default({});
@@ -14,12 +14,12 @@ const Wanted = z.strictObject({ answers, profileId });
 
 export const provisioningContract = {
   /** The answers that fit what is running. */
-  'provision.answers': call<KitAnswers>()('read', OnProfile),
-  'provision.files': call<KitPreview>()('read', Wanted),
+  'provision.answers': defineRpcCall<KitAnswers>()('read', ProfileIdInput),
+  'provision.files': defineRpcCall<KitPreview>()('read', Wanted),
   /** One folder, as a `.tar.gz`. */
-  'provision.archive': call<ExportedDocument>()('read', Wanted),
+  'provision.archive': defineRpcCall<ExportedDocument>()('read', Wanted),
   /** Starts programs on this machine, on loopback and in a folder that is deleted afterwards. */
-  'provision.check': call<{ readonly checks: readonly KitCheck[] }>()('read', Wanted),
+  'provision.check': defineRpcCall<{ readonly checks: readonly KitCheck[] }>()('read', Wanted),
   /** What `answers` leaves out is taken from what is running. */
-  'provision.compare': call<KitComparison>()('read', OnProfile.extend({ answers })),
+  'provision.compare': defineRpcCall<KitComparison>()('read', ProfileIdInput.extend({ answers })),
 };

@@ -5,14 +5,14 @@ import { z } from 'zod';
 import { WEEKENDS, type Roadmap } from '../../model/ready/roadmap.ts';
 import type { ExportedDocument } from '../../model/run.ts';
 import type { RunbookFileProblem } from '../../model/runbook-file.ts';
-import { call, Nothing, OnProfile } from '../define.ts';
+import { defineRpcCall, EmptyInput, ProfileIdInput } from '../define.ts';
 import { MAX_FILE_BYTES } from '../../input/file-limits.ts';
 
 const id = z.string().min(1).max(80);
 const note = z.string().trim().max(1000);
-const OnPlan = OnProfile.extend({ planId: id });
+const OnPlan = ProfileIdInput.extend({ planId: id });
 
-export const CalendarInput = z.strictObject({
+export const RoadmapCalendarInput = z.strictObject({
   startDay: z.iso.date().regex(/^2/),
   weekend: z.enum(WEEKENDS),
 });
@@ -21,7 +21,7 @@ const Change = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('choose') }),
   /** An own plan, with all that was noted in it. */
   z.strictObject({ do: z.literal('remove') }),
-  CalendarInput.extend({ do: z.literal('start') }),
+  RoadmapCalendarInput.extend({ do: z.literal('start') }),
   /** Refused for a task that has evidence. */
   z.strictObject({ do: z.literal('tick'), taskId: id, note }),
   z.strictObject({ do: z.literal('aside'), taskId: id, note: note.min(1) }),
@@ -36,19 +36,19 @@ export type RoadmapChange = z.infer<typeof Change>;
 
 export const roadmapContract = {
   /** With the evidence that was read last. Asks no server. */
-  'roadmap.get': call<Roadmap>()('read', OnProfile),
+  'roadmap.get': defineRpcCall<Roadmap>()('read', ProfileIdInput),
   /** Reads all evidence now, and keeps it. */
-  'roadmap.check': call<Roadmap>()('read', OnProfile),
-  'roadmap.change': call<Roadmap>()('read', OnPlan.extend({ change: Change })),
+  'roadmap.check': defineRpcCall<Roadmap>()('read', ProfileIdInput),
+  'roadmap.change': defineRpcCall<Roadmap>()('read', OnPlan.extend({ change: Change })),
   /** Keeps a copy of the file and chooses it, unless it has problems. A plan of the same name is replaced; what was noted in it stays. */
-  'roadmap.import': call<{ readonly problems: readonly RunbookFileProblem[] }>()(
+  'roadmap.import': defineRpcCall<{ readonly problems: readonly RunbookFileProblem[] }>()(
     'read',
-    OnProfile.extend({ source: z.string().max(MAX_FILE_BYTES.runbook) }),
+    ProfileIdInput.extend({ source: z.string().max(MAX_FILE_BYTES.runbook) }),
   ),
   /** A file to begin an own plan with. */
-  'roadmap.template': call<ExportedDocument>()('read', Nothing),
-  'roadmap.export': call<ExportedDocument>()(
+  'roadmap.template': defineRpcCall<ExportedDocument>()('read', EmptyInput),
+  'roadmap.export': defineRpcCall<ExportedDocument>()(
     'read',
-    OnProfile.extend({ format: z.enum(['csv', 'markdown']), language: z.enum(['en', 'ar']) }),
+    ProfileIdInput.extend({ format: z.enum(['csv', 'markdown']), language: z.enum(['en', 'ar']) }),
   ),
 };

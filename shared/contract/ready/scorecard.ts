@@ -3,22 +3,22 @@
 import { z } from 'zod';
 import type { JudgedPoint, ScorecardReading, PastLook } from '../../model/ready/scorecard.ts';
 import type { ExportedDocument } from '../../model/run.ts';
-import { call, OnProfile } from '../define.ts';
+import { defineRpcCall, ProfileIdInput } from '../define.ts';
 
 export const scorecardContract = {
   /** Reads all points now, and keeps the look in the history. */
-  'scorecard.read': call<ScorecardReading>()('read', OnProfile),
+  'scorecard.read': defineRpcCall<ScorecardReading>()('read', ProfileIdInput),
   /** The newest look as it counts now, with what has gone stale since. Asks no server. Null: nobody has read the card yet. */
-  'scorecard.latest': call<ScorecardReading | null>()('read', OnProfile),
+  'scorecard.latest': defineRpcCall<ScorecardReading | null>()('read', ProfileIdInput),
   /** Oldest first. */
-  'scorecard.history': call<readonly PastLook[]>()('read', OnProfile),
+  'scorecard.history': defineRpcCall<readonly PastLook[]>()('read', ProfileIdInput),
   /** A look of the history, as it was then. */
-  'scorecard.look': call<ScorecardReading>()('read', OnProfile.extend({ atMs: z.number() })),
+  'scorecard.look': defineRpcCall<ScorecardReading>()('read', ProfileIdInput.extend({ atMs: z.number() })),
   /** The newest look on one page. Throws `not_found` where there is none. */
-  'scorecard.pdf': call<ExportedDocument>()('read', OnProfile.extend({ language: z.enum(['en', 'ar']) })),
+  'scorecard.pdf': defineRpcCall<ExportedDocument>()('read', ProfileIdInput.extend({ language: z.enum(['en', 'ar']) })),
   /** Reads these points now, and keeps nothing. An id that no point has is left out. */
-  'scorecard.judge': call<readonly JudgedPoint[]>()(
+  'scorecard.judge': defineRpcCall<readonly JudgedPoint[]>()(
     'read',
-    OnProfile.extend({ points: z.array(z.string().max(100)).min(1).max(200) }),
+    ProfileIdInput.extend({ points: z.array(z.string().max(100)).min(1).max(200) }),
   ),
 };

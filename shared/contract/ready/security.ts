@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { SitePath, type SecurityReport } from '../../model/ready/security.ts';
 import type { ExportedDocument } from '../../model/run.ts';
-import { call, OnProfile } from '../define.ts';
+import { defineRpcCall, ProfileIdInput } from '../define.ts';
 
 export interface SecurityState {
   /** Null: nothing was probed yet, or the profile has named other servers since. */
@@ -17,11 +17,11 @@ export interface SecurityState {
 }
 
 export const securityContract = {
-  'security.last': call<SecurityState>()('read', OnProfile),
+  'security.last': defineRpcCall<SecurityState>()('read', ProfileIdInput),
   /** Keeps the report as the last one. */
-  'security.probe': call<SecurityReport>()(
+  'security.probe': defineRpcCall<SecurityReport>()(
     'read',
-    OnProfile.extend({
+    ProfileIdInput.extend({
       only: z.enum(['databases', 'site']).optional(),
       /** Paths of the site that must ask for a login. They are remembered; absent: as before. */
       loginPaths: z.array(SitePath).max(20).optional(),
@@ -30,10 +30,10 @@ export const securityContract = {
     }),
   ),
   /** Of the last report. Throws `not_found` where there is none. */
-  'security.export': call<ExportedDocument>()(
+  'security.export': defineRpcCall<ExportedDocument>()(
     'read',
-    OnProfile.extend({ format: z.enum(['markdown', 'pdf']), language: z.enum(['en', 'ar']) }),
+    ProfileIdInput.extend({ format: z.enum(['markdown', 'pdf']), language: z.enum(['en', 'ar']) }),
   ),
 };
 
-export type ProbeRequest = z.output<(typeof securityContract)['security.probe']['input']>;
+export type SecurityProbeRequest = z.output<(typeof securityContract)['security.probe']['input']>;

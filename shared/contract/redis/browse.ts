@@ -1,11 +1,11 @@
 // What the key browser shows: decoded values and the consumer groups of a stream.
 
 /** `json` is stored without whitespace and shown indented. `json-verbatim` has whitespace of its own, which is kept. */
-export type ValueFormat = 'text' | 'json' | 'json-verbatim' | 'msgpack' | 'hex';
+export type RedisValueFormat = 'text' | 'json' | 'json-verbatim' | 'msgpack' | 'hex';
 export type Compression = 'none' | 'gzip' | 'zstd';
 
 export interface DecodedValue {
-  readonly format: ValueFormat;
+  readonly format: RedisValueFormat;
   readonly compression: Compression;
   readonly text: string;
   /** False if saving the text would also change parts that nobody edited. The value can still be edited as hex. */
@@ -14,7 +14,7 @@ export interface DecodedValue {
   readonly isOverLimit: boolean;
 }
 
-export interface StoredValue extends DecodedValue {
+export interface VersionedRedisValue extends DecodedValue {
   /** For the parameter `expected` of `redis.edit-key`. */
   readonly version: string;
 }

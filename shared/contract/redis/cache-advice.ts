@@ -2,11 +2,11 @@
 
 import { z } from 'zod';
 import type { UseCell } from '../../readings/expiry-outlook.ts';
-import { call } from '../define.ts';
-import { OnDatabase, type InDatabases, type KeyFamily, type UnreadNode } from './insight.ts';
+import { defineRpcCall } from '../define.ts';
+import { RedisDatabaseInput, type RedisDatabaseScope, type KeyFamily, type NodeReadFailure } from './insight.ts';
 
 /** Counted since the server started, or since somebody reset its figures. */
-export interface CacheServer {
+export interface CacheServerStats {
   readonly server: string;
   readonly role: 'primary' | 'replica';
   readonly upMs: number;
@@ -25,20 +25,20 @@ export interface CacheServer {
   readonly expired: number;
 }
 
-export interface FamilyUse extends KeyFamily {
+export interface KeyFamilyUsage extends KeyFamily {
   /** Reckoned up to all of its keys. */
   readonly cells: readonly UseCell[];
 }
 
-export interface CacheReport extends InDatabases {
+export interface CacheReport extends RedisDatabaseScope {
   readonly atMs: number;
-  readonly servers: readonly CacheServer[];
-  readonly unread: readonly UnreadNode[];
+  readonly servers: readonly CacheServerStats[];
+  readonly unread: readonly NodeReadFailure[];
   /** Keys that were looked at, on primaries. */
   readonly seen: number;
   readonly total: number;
   /** Those that take most memory first. */
-  readonly families: readonly FamilyUse[];
+  readonly families: readonly KeyFamilyUsage[];
   readonly moreFamilies: number;
   /** Of those that were looked at, by its family. Null: none was. */
   readonly largestKey: { readonly pattern: string; readonly bytes: number } | null;
@@ -48,5 +48,8 @@ export interface CacheReport extends InDatabases {
 
 export const cacheAdviceContract = {
   /** Looks at a part of the keys, for some seconds at most. `isBrief`: at about 2,000, for whoever has not asked for a scan. */
-  'redis.cacheReport': call<CacheReport>()('read', OnDatabase.extend({ isBrief: z.boolean().default(false) })),
+  'redis.cacheReport': defineRpcCall<CacheReport>()(
+    'read',
+    RedisDatabaseInput.extend({ isBrief: z.boolean().default(false) }),
+  ),
 };

@@ -5,8 +5,8 @@ import type { ErrorData } from '../../errors.ts';
 import { RedisDatabase } from '../../model/profile.ts';
 import type { Wording } from '../../text.ts';
 import type { SentinelGroup } from '../../sentinel.ts';
-import { call, OnProfile, ReadFrom, stream } from '../define.ts';
-import type { ConsumerGroup, StoredValue } from './browse.ts';
+import { defineRpcCall, ProfileIdInput, ReadPreferenceRole, defineRpcStream } from '../define.ts';
+import type { ConsumerGroup, VersionedRedisValue } from './browse.ts';
 
 /** A name is bytes that anybody may have written. */
 export interface KeyName {
@@ -17,20 +17,20 @@ export interface KeyName {
 }
 
 /** A numbered database that holds keys, summed over all primaries. */
-export interface DatabaseKeys {
+export interface DatabaseKeyCount {
   readonly database: number;
   readonly keys: number;
 }
 
 /** Figures that are about the keys of one database. */
-export interface InDatabases {
+export interface RedisDatabaseScope {
   readonly database: number;
   /** All that hold keys, on the primaries that answered. */
-  readonly databases: readonly DatabaseKeys[];
+  readonly databases: readonly DatabaseKeyCount[];
 }
 
 /** A figure of all keys, reckoned from those that were seen. */
-export interface Estimate {
+export interface SampledEstimate {
   readonly value: number;
   /** In 19 of 20 cases the true figure is at most this far away. 0: it was counted. Null: too little was seen to say. */
   readonly margin: number | null;
@@ -42,9 +42,9 @@ export interface KeyFamily {
   readonly pattern: string;
   /** Keys of it that were really seen; the figures below are of all there are. */
   readonly seen: number;
-  readonly keys: Estimate;
-  readonly bytes: Estimate;
-  readonly withoutExpiry: Estimate;
+  readonly keys: SampledEstimate;
+  readonly bytes: SampledEstimate;
+  readonly withoutExpiry: SampledEstimate;
   /** About how many keys expire within each of the SPANS; the last figure is of those that stay longer. */
   readonly expiries: readonly number[];
   /** The most frequent first. */
@@ -84,7 +84,7 @@ export interface ScannedShard {
   readonly why: Wording | null;
 }
 
-export interface KeyScan extends InDatabases {
+export interface KeyScan extends RedisDatabaseScope {
   readonly status: 'none' | 'running' | 'done' | 'stopped' | 'failed';
   readonly startedMs: number | null;
   readonly endedMs: number | null;
@@ -93,8 +93,8 @@ export interface KeyScan extends InDatabases {
   readonly total: number | null;
   /** Of all keys there are, 0–1; null while that is not known. */
   readonly share: number | null;
-  readonly bytes: Estimate | null;
-  readonly withoutExpiry: Estimate | null;
+  readonly bytes: SampledEstimate | null;
+  readonly withoutExpiry: SampledEstimate | null;
   readonly perSecond: number | null;
   /** What the servers keep of the use of keys. `counted`: how often, as an LFU policy does. `dated`: only when they were last used. */
   readonly use: 'counted' | 'dated';
@@ -114,20 +114,20 @@ export interface KeyScanState {
 export const KEY_SCAN_TABLES = ['families', 'largest', 'hottest', 'shards'] as const;
 
 /** A node that could not be asked. The lists are without it. */
-export interface UnreadNode {
+export interface NodeReadFailure {
   readonly server: string;
   readonly error: ErrorData;
   readonly why: Wording;
 }
 
-export interface ListOf<Row> {
+export interface MultiServerList<Row> {
   readonly atMs: number;
   /** What hurts most comes first. */
   readonly rows: readonly Row[];
   /** Rows there were beyond those. */
   readonly more: number;
   readonly nodes: number;
-  readonly unread: readonly UnreadNode[];
+  readonly unread: readonly NodeReadFailure[];
 }
 
 export interface SlowCommand {
@@ -143,7 +143,7 @@ export interface SlowCommand {
   readonly clientName: string;
 }
 
-export interface RedisClient {
+export interface RedisClientListRow {
   /** Of its node, as CLIENT KILL ID takes it. */
   readonly id: string;
   readonly nodeId: string;
@@ -163,7 +163,7 @@ export interface RedisClient {
 }
 
 /** Since the servers started, or their statistics were reset. */
-export interface CommandUse {
+export interface RedisCommandStats {
   readonly command: string;
   /** Redis does not count by client, so this goes by the command. `tools`: Marsad, exporters and replicas. `both`: Marsad sends it, too. */
   readonly sender: 'applications' | 'both' | 'tools';
@@ -179,7 +179,7 @@ export interface CommandUse {
 }
 
 /** Errors that commands were answered with, and moments in which a server stood still. */
-export interface ServerTrouble {
+export interface RedisErrorOrLatencyStat {
   readonly id: string;
   readonly kind: 'error' | 'latency';
   /** `WRONGTYPE`, `fork` */
@@ -192,9 +192,9 @@ export interface ServerTrouble {
   readonly lastMs: number | null;
 }
 
-export interface CommandList extends ListOf<CommandUse> {
+export interface CommandStatsList extends MultiServerList<RedisCommandStats> {
   /** Null: nothing was found, and not every node that answered may be asked; or none did. */
-  readonly troubles: readonly ServerTrouble[] | null;
+  readonly troubles: readonly RedisErrorOrLatencyStat[] | null;
   /** Nodes that do not watch their latency: `latency-monitor-threshold` is 0. Null: it may not be read. */
   readonly unwatched: number | null;
 }
@@ -258,7 +258,7 @@ export interface CommandHelp {
 }
 
 /** What a node answered to a command that somebody typed. */
-export interface TypedAnswer {
+export interface RedisCommandReply {
   readonly server: string;
   readonly database: number;
   readonly tookMs: number;
@@ -268,65 +268,68 @@ export interface TypedAnswer {
 }
 
 /** Without `database`: the connection's. */
-export const OnDatabase = OnProfile.extend({ database: RedisDatabase.optional() });
+export const RedisDatabaseInput = ProfileIdInput.extend({ database: RedisDatabase.optional() });
 
 /** The name is in base64. */
-const OnKey = OnDatabase.extend({ key: z.base64().max(6000) });
+const OnKey = RedisDatabaseInput.extend({ key: z.base64().max(6000) });
 
 export const redisInsightContract = {
   /** The databases that hold keys, on the primaries that answer. */
-  'redis.databases': call<readonly DatabaseKeys[]>()('read', OnProfile),
+  'redis.databases': defineRpcCall<readonly DatabaseKeyCount[]>()('read', ProfileIdInput),
   /** The newest scan of a database's keys; it goes on when nobody watches. */
-  'redis.keyScan': stream<KeyScanState>()(OnDatabase, KEY_SCAN_TABLES),
+  'redis.keyScan': defineRpcStream<KeyScanState>()(RedisDatabaseInput, KEY_SCAN_TABLES),
   /** `share`: ends when that part of all keys was seen. A scan under way goes on instead. */
-  'redis.startKeyScan': call<null>()('read', OnDatabase.extend({ share: z.number().positive().max(1).default(1) })),
+  'redis.startKeyScan': defineRpcCall<null>()(
+    'read',
+    RedisDatabaseInput.extend({ share: z.number().positive().max(1).default(1) }),
+  ),
   /** What was seen so far stays. */
-  'redis.stopKeyScan': call<null>()('read', OnDatabase),
+  'redis.stopKeyScan': defineRpcCall<null>()('read', RedisDatabaseInput),
   /** Null: there is no such key. */
-  'redis.key': call<KeyDetails | null>()(
+  'redis.key': defineRpcCall<KeyDetails | null>()(
     'read',
     OnKey.extend({
       from: z.string().max(100).default(''),
       /** A pattern for the fields of a hash, or the members of a set or sorted set. */
       match: z.string().max(1000).default(''),
-      readFrom: ReadFrom.default('primary'),
+      readFrom: ReadPreferenceRole.default('primary'),
     }),
   ),
   /** A pattern without wildcards is looked up, and needs no scan. */
-  'redis.keys': call<KeyList>()(
+  'redis.keys': defineRpcCall<KeyList>()(
     'read',
-    OnDatabase.extend({
+    RedisDatabaseInput.extend({
       pattern: z.string().min(1).max(20_000).default('*'),
       type: z.string().max(40).default(''),
       slot: z.number().int().min(0).max(16_383).nullable().default(null),
       from: z.string().max(100_000).default(''),
       count: z.number().int().min(1).max(1000).default(500),
-      readFrom: ReadFrom.default('replica'),
+      readFrom: ReadPreferenceRole.default('replica'),
     }),
   ),
   /** Null: there is no such key or element. */
-  'redis.value': call<StoredValue | null>()(
+  'redis.value': defineRpcCall<VersionedRedisValue | null>()(
     'read',
     OnKey.extend({
       element: z.string().max(20_000).default(''),
       hex: z.boolean().default(false),
-      readFrom: ReadFrom.default('replica'),
+      readFrom: ReadPreferenceRole.default('replica'),
     }),
   ),
-  'redis.consumerGroups': call<readonly ConsumerGroup[]>()('read', OnKey),
+  'redis.consumerGroups': defineRpcCall<readonly ConsumerGroup[]>()('read', OnKey),
   /** What each Sentinel thinks now, also while no server can be read. */
-  'redis.sentinels': call<SentinelGroup>()('read', OnProfile),
-  'redis.slowLog': call<ListOf<SlowCommand>>()('read', OnProfile),
-  'redis.clients': call<ListOf<RedisClient>>()('read', OnProfile),
-  'redis.commands': call<CommandList>()('read', OnProfile),
+  'redis.sentinels': defineRpcCall<SentinelGroup>()('read', ProfileIdInput),
+  'redis.slowLog': defineRpcCall<MultiServerList<SlowCommand>>()('read', ProfileIdInput),
+  'redis.clients': defineRpcCall<MultiServerList<RedisClientListRow>>()('read', ProfileIdInput),
+  'redis.commands': defineRpcCall<CommandStatsList>()('read', ProfileIdInput),
   /** Null: no such command, or a server before Redis 7. */
-  'redis.commandHelp': call<CommandHelp | null>()(
+  'redis.commandHelp': defineRpcCall<CommandHelp | null>()(
     'read',
     z.strictObject({ profileId: z.string(), name: z.string().regex(/^[\w.-]{1,60}$/) }),
   ),
   /** `node`: id or `host:port`; empty: the one that has the key. Only commands that read are sent. */
-  'redis.ask': call<TypedAnswer>()(
+  'redis.ask': defineRpcCall<RedisCommandReply>()(
     'read',
-    OnDatabase.extend({ node: z.string().max(300).default(''), command: z.string().max(10_000) }),
+    RedisDatabaseInput.extend({ node: z.string().max(300).default(''), command: z.string().max(10_000) }),
   ),
 };

@@ -1,10 +1,10 @@
 // How the nodes of a Redis are set up: their settings and their ACL users, compared. A secret is compared, and never sent.
 
-import { call, OnProfile } from '../define.ts';
-import type { ListOf } from './insight.ts';
+import { defineRpcCall, ProfileIdInput } from '../define.ts';
+import type { MultiServerList } from './insight.ts';
 
 /** Nodes that have the same value, and will all have the same after a restart. */
-export interface SettingValue {
+export interface RedisConfigValueGroup {
   /** Null: a secret that is not sent. */
   readonly value: string | null;
   /** Of a secret: equal ones have equal numbers. */
@@ -17,29 +17,29 @@ export interface SettingValue {
   readonly servers: readonly string[];
 }
 
-export interface SettingRow {
+export interface RedisConfigRow {
   /** As the servers call it. */
   readonly name: string;
   /** `fixed`: read once when a server starts, so redis.restart-nodes sets it. `secret`: no runbook sets it. `common`: redis.configure sets it everywhere. */
   readonly kind: 'common' | 'fixed' | 'secret';
   readonly differs: boolean;
   /** The most frequent first. */
-  readonly values: readonly SettingValue[];
+  readonly values: readonly RedisConfigValueGroup[];
 }
 
 /** `none`: it runs without one. `elsewhere`: it is on another machine. */
-export interface UnknownFile {
+export interface UnavailableConfigFile {
   readonly server: string;
   readonly why: 'none' | 'elsewhere' | 'unreadable';
 }
 
-export interface SettingList extends ListOf<SettingRow> {
+export interface RedisConfigList extends MultiServerList<RedisConfigRow> {
   /** Nodes whose configuration file is not known, so that nobody can say how they will run after a restart. */
-  readonly unknownFiles: readonly UnknownFile[];
+  readonly unknownFiles: readonly UnavailableConfigFile[];
 }
 
 /** A user as some nodes have it. */
-export interface UserVersion {
+export interface AclUserVariant {
   readonly servers: readonly string[];
   readonly isOn: boolean;
   /** In one normal form, without passwords. */
@@ -48,22 +48,22 @@ export interface UserVersion {
   readonly passwords: readonly number[] | null;
 }
 
-export interface UserRow {
+export interface AclUserRow {
   readonly name: string;
   /** The most frequent first. */
-  readonly versions: readonly UserVersion[];
+  readonly versions: readonly AclUserVariant[];
   /** Nodes without this user. */
   readonly missingOn: readonly string[];
   /** `replication`: by it nodes copy from each other. `marsad`: this connection signs in with it. */
   readonly usedBy: readonly ('replication' | 'marsad')[];
 }
 
-export interface UserList extends ListOf<UserRow> {
+export interface AclUserList extends MultiServerList<AclUserRow> {
   /** Nodes that some other would refuse: they stop copying with the next failover, or the next break in the line. */
   readonly refused: readonly string[];
 }
 
 export const redisSettingsContract = {
-  'redis.settings': call<SettingList>()('read', OnProfile),
-  'redis.users': call<UserList>()('read', OnProfile),
+  'redis.settings': defineRpcCall<RedisConfigList>()('read', ProfileIdInput),
+  'redis.users': defineRpcCall<AclUserList>()('read', ProfileIdInput),
 };

@@ -10,25 +10,25 @@ import {
   type RevealedFault,
   type ScenarioState,
 } from '../../model/school/faults.ts';
-import { call, Nothing, stream } from '../define.ts';
+import { defineRpcCall, EmptyInput, defineRpcStream } from '../define.ts';
 
 const Name = z.string().min(1).max(60);
 const Seed = z.int().min(0).max(2_147_483_647);
 const OnSnapshot = z.strictObject({ name: Name });
 
 export const classLabContract = {
-  'classLab.watch': stream<ClassLabState>()(Nothing, []),
+  'classLab.watch': defineRpcStream<ClassLabState>()(EmptyInput, []),
   /** Takes the place of the lab that runs. Answers when it is ready; the stream tells the progress. */
-  'classLab.build': call<null>()('write', z.strictObject({ shape: z.enum(SHAPE_NAMES) })),
+  'classLab.build': defineRpcCall<null>()('write', z.strictObject({ shape: z.enum(SHAPE_NAMES) })),
   /** Snapshots stay. */
-  'classLab.stop': call<null>()('write', Nothing),
-  'classLab.saveSnapshot': call<null>()('write', OnSnapshot),
-  'classLab.restoreSnapshot': call<null>()('write', OnSnapshot),
-  'classLab.deleteSnapshot': call<null>()('write', OnSnapshot),
+  'classLab.stop': defineRpcCall<null>()('write', EmptyInput),
+  'classLab.saveSnapshot': defineRpcCall<null>()('write', OnSnapshot),
+  'classLab.restoreSnapshot': defineRpcCall<null>()('write', OnSnapshot),
+  'classLab.deleteSnapshot': defineRpcCall<null>()('write', OnSnapshot),
   /** Starts a server that is down, and wakes one that is paused. */
-  'classLab.startServer': call<null>()('write', z.strictObject({ name: Name })),
-  'classLab.catalogue': call<FaultCatalogue>()('read', Nothing),
-  'classLab.inject': call<ActiveFault>()(
+  'classLab.startServer': defineRpcCall<null>()('write', z.strictObject({ name: Name })),
+  'classLab.catalogue': defineRpcCall<FaultCatalogue>()('read', EmptyInput),
+  'classLab.inject': defineRpcCall<ActiveFault>()(
     'write',
     z.strictObject({
       fault: z.enum(FAULT_NAMES),
@@ -38,11 +38,14 @@ export const classLabContract = {
     }),
   ),
   /** Without `id`: every fault, hidden ones too, and the scenario ends. */
-  'classLab.undo': call<{ readonly undone: number }>()('write', z.strictObject({ id: Name.optional() })),
+  'classLab.undo': defineRpcCall<{ readonly undone: number }>()('write', z.strictObject({ id: Name.optional() })),
   /** Answers when its first faults are made. */
-  'classLab.scenario': call<ScenarioState>()('write', z.strictObject({ id: z.enum(SCENARIO_IDS), seed: Seed })),
+  'classLab.scenario': defineRpcCall<ScenarioState>()(
+    'write',
+    z.strictObject({ id: z.enum(SCENARIO_IDS), seed: Seed }),
+  ),
   /** Hidden faults become visible, and a scenario makes no further ones. */
-  'classLab.reveal': call<RevealedFault>()('write', Nothing),
+  'classLab.reveal': defineRpcCall<RevealedFault>()('write', EmptyInput),
   /** Can this machine hold a class? It downloads and starts nothing. */
-  'classLab.check': call<Readiness>()('read', Nothing),
+  'classLab.check': defineRpcCall<Readiness>()('read', EmptyInput),
 };

@@ -11,7 +11,7 @@ import {
   type CourseSession,
 } from '../../model/school/course.ts';
 import type { ExampleRun } from '../../model/school/lesson.ts';
-import { call, Nothing } from '../define.ts';
+import { defineRpcCall, EmptyInput } from '../define.ts';
 
 const session = z.int().min(1).max(SESSION_COUNT);
 const language = z.enum(['en', 'ar']);
@@ -24,27 +24,27 @@ export const CoursePositionInput = z.strictObject({
 });
 
 export const courseContract = {
-  'course.sessions': call<readonly CourseSession[]>()('read', Nothing),
+  'course.sessions': defineRpcCall<readonly CourseSession[]>()('read', EmptyInput),
   /** Runs an example of a lesson on the class lab. It takes neither code nor an address. */
-  'course.run': call<ExampleRun>()('write', z.strictObject({ session, example: z.string().min(1).max(60) })),
-  'course.progress': call<CourseProgress>()('read', Nothing),
+  'course.run': defineRpcCall<ExampleRun>()('write', z.strictObject({ session, example: z.string().min(1).max(60) })),
+  'course.progress': defineRpcCall<CourseProgress>()('read', EmptyInput),
   /** Remembers where the trainee is. */
-  'course.visit': call<CourseProgress>()('read', CoursePositionInput),
-  'course.finish': call<CourseProgress>()('read', z.strictObject({ session, stage: z.enum(STAGES) })),
+  'course.visit': defineRpcCall<CourseProgress>()('read', CoursePositionInput),
+  'course.finish': defineRpcCall<CourseProgress>()('read', z.strictObject({ session, stage: z.enum(STAGES) })),
   /** Three at most. They stay the same once one of them is answered. */
-  'course.questions': call<readonly AskedQuestion[]>()('read', OnRound),
+  'course.questions': defineRpcCall<readonly AskedQuestion[]>()('read', OnRound),
   /** The first answer counts. */
-  'course.answer': call<readonly AskedQuestion[]>()(
+  'course.answer': defineRpcCall<readonly AskedQuestion[]>()(
     'read',
     OnRound.extend({ questionId: z.string().max(60), option: z.int().min(0).max(9) }),
   ),
   /** A PDF of one session, or of all. */
-  'course.handout': call<ExportedDocument>()(
+  'course.handout': defineRpcCall<ExportedDocument>()(
     'read',
     z.strictObject({ session: session.optional(), language, withNotes: z.boolean().default(false) }),
   ),
   /** A PDF of the missed questions, to take home. */
-  'course.missed': call<ExportedDocument>()('read', z.strictObject({ language })),
+  'course.missed': defineRpcCall<ExportedDocument>()('read', z.strictObject({ language })),
   /** Forgets the place, what was read and all answers. Attempts at exercises stay. */
-  'course.forget': call<CourseProgress>()('read', Nothing),
+  'course.forget': defineRpcCall<CourseProgress>()('read', EmptyInput),
 };

@@ -1,7 +1,7 @@
 // The exam, the marks of the practical, and certificates. None of it reaches a server.
 
 import { z } from 'zod';
-import { call, Nothing } from '../define.ts';
+import { defineRpcCall, EmptyInput } from '../define.ts';
 import type { ExportedDocument } from '../../model/run.ts';
 import { MAX_CERTIFICATE_BYTES, type Certificate, type CertificateCheck } from '../../model/school/certificate.ts';
 import { OWN, WEIGHTS, type ExamCandidate, type ExamReview, type ExamState } from '../../model/school/exam.ts';
@@ -13,20 +13,23 @@ const points = (most: number) => z.int().min(0).max(most);
 
 export const examContract = {
   /** A sitting whose time is over has ended, whether a console ran meanwhile or not. */
-  'exam.state': call<ExamState>()('read', Nothing),
+  'exam.state': defineRpcCall<ExamState>()('read', EmptyInput),
   /** First sittings with one seed have the same questions. Without a seed, chance picks one. `conflict` while one is under way. */
-  'exam.start': call<ExamState>()('write', z.strictObject({ seed: z.int().min(0).max(999_999_999).optional() })),
+  'exam.start': defineRpcCall<ExamState>()(
+    'write',
+    z.strictObject({ seed: z.int().min(0).max(999_999_999).optional() }),
+  ),
   /** What is left out stays as it is. `blocked` when no sitting is under way. */
-  'exam.answer': call<ExamState>()(
+  'exam.answer': defineRpcCall<ExamState>()(
     'write',
     z.strictObject({ number, chosen: z.int().min(0).max(25).nullable().optional(), isMarked: z.boolean().optional() }),
   ),
-  'exam.finish': call<ExamState>()('write', Nothing),
+  'exam.finish': defineRpcCall<ExamState>()('write', EmptyInput),
   /** Of a sitting that has ended; the newest where none is named. `blocked` while another is under way. */
-  'exam.review': call<ExamReview>()('read', z.strictObject({ sitting: number.optional() })),
+  'exam.review': defineRpcCall<ExamReview>()('read', z.strictObject({ sitting: number.optional() })),
   /** This console's own first, then the trainees on its board. */
-  'exam.candidates': call<readonly ExamCandidate[]>()('read', Nothing),
-  'exam.grade': call<ExamCandidate>()(
+  'exam.candidates': defineRpcCall<readonly ExamCandidate[]>()('read', EmptyInput),
+  'exam.grade': defineRpcCall<ExamCandidate>()(
     'write',
     z.strictObject({
       candidate,
@@ -36,9 +39,9 @@ export const examContract = {
     }),
   ),
   /** Deletes the sittings, the marks and the register of this console. Certificates that were given out stay valid. */
-  'exam.forget': call<ExamState>()('destroy', Nothing),
+  'exam.forget': defineRpcCall<ExamState>()('destroy', EmptyInput),
   /** Signs with the key of `approvals.key`. `blocked` unless the candidate has passed. */
-  'certificate.issue': call<{ readonly certificate: Certificate; readonly document: ExportedDocument }>()(
+  'certificate.issue': defineRpcCall<{ readonly certificate: Certificate; readonly document: ExportedDocument }>()(
     'write',
     z.strictObject({
       candidate,
@@ -54,9 +57,9 @@ export const examContract = {
     }),
   ),
   /** What this console has issued, oldest first. */
-  'certificate.register': call<readonly Certificate[]>()('read', Nothing),
+  'certificate.register': defineRpcCall<readonly Certificate[]>()('read', EmptyInput),
   /** Trusts `publicKey` alone where it is given; else the keys with which this console signs or has issued. */
-  'certificate.check': call<CertificateCheck>()(
+  'certificate.check': defineRpcCall<CertificateCheck>()(
     'read',
     z.strictObject({
       /** Base64. */

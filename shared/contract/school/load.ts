@@ -3,13 +3,13 @@
 import { z } from 'zod';
 import type { ClientTally, LoadState } from '../../model/school/load.ts';
 import { SHOP_MIXES } from '../../model/school/shop.ts';
-import { call, Nothing } from '../define.ts';
+import { defineRpcCall, EmptyInput } from '../define.ts';
 
 const Stage = z.strictObject({ perSecond: z.number().min(1).max(5000), seconds: z.number().min(1).max(14_400) });
 
 export const loadContract = {
   /** Answers when it has begun. */
-  'load.start': call<LoadState>()(
+  'load.start': defineRpcCall<LoadState>()(
     'write',
     z.strictObject({
       clients: z.enum(['shop', 'direct']).optional(),
@@ -27,8 +27,8 @@ export const loadContract = {
       seed: z.int().min(0).max(2_147_483_647).optional(),
     }),
   ),
-  'load.stop': call<LoadState | null>()('write', Nothing),
+  'load.stop': defineRpcCall<LoadState | null>()('write', EmptyInput),
   /** Looks for every acknowledged write on the servers. */
-  'load.tally': call<ClientTally>()('read', Nothing),
-  'load.reset': call<null>()('write', Nothing),
+  'load.tally': defineRpcCall<ClientTally>()('read', EmptyInput),
+  'load.reset': defineRpcCall<null>()('write', EmptyInput),
 };

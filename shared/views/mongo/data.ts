@@ -5,8 +5,8 @@ import type {
   CollectionRow,
   CollectionSample,
   DocumentPage,
-  FieldRow,
-  OtherTypes,
+  SampledFieldStats,
+  FilterTypeMismatches,
   SavedQuery,
   ShardKeyVerdict,
 } from '../../contract/mongo/data.ts';
@@ -48,7 +48,7 @@ export function collectionsSummary({ grownSinceMs }: CollectionList): readonly T
   return grownSinceMs === null ? [] : [viewText('mongo.grownSince', { sinceMs: grownSinceMs })];
 }
 
-export const FIELD_COLUMNS: readonly NamedColumn<FieldRow>[] = [
+export const FIELD_COLUMNS: readonly NamedColumn<SampledFieldStats>[] = [
   { id: 'path', title: 'mongo.field' },
   {
     id: 'types',
@@ -101,7 +101,7 @@ export function pageSummary({ count, plan, tookMs, otherTypes }: DocumentPage, w
 }
 
 /** `at: string ≠ date (120)` */
-export function otherTypesText({ fields }: OtherTypes, ofExceptions: boolean): string {
+export function otherTypesText({ fields }: FilterTypeMismatches, ofExceptions: boolean): string {
   return fields
     .filter(({ isException }) => isException === ofExceptions)
     .map(({ path, found, expected, count }) => `${path}: ${found} ≠ ${expected} (${count})`)

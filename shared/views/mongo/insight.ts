@@ -4,14 +4,14 @@ import type {
   ExplainedQuery,
   IndexList,
   IndexRow,
-  PoolRow,
-  ReadWay,
+  ConnectionPoolRow,
+  ReadPreferenceResult,
   RunningOperationRow,
-  SetEvent,
+  ReplicaSetEvent,
   SlowQuery,
   SlowQueryList,
   SuggestedIndex,
-  WithoutMember,
+  MemberFailureImpact,
 } from '../../contract/mongo/insight.ts';
 import { text, type Text } from '../../text.ts';
 import { viewText, type NamedColumn, type Tone } from '../view.ts';
@@ -111,7 +111,7 @@ export const OPERATION_COLUMNS: readonly NamedColumn<RunningOperationRow>[] = [
   { id: 'server', title: 'server' },
 ];
 
-export const POOL_COLUMNS: readonly NamedColumn<PoolRow>[] = [
+export const POOL_COLUMNS: readonly NamedColumn<ConnectionPoolRow>[] = [
   {
     id: 'application',
     title: 'mongo.application',
@@ -174,7 +174,7 @@ export function indexSummary(list: IndexList): readonly Text[] {
   ];
 }
 
-export const READ_COLUMNS: readonly NamedColumn<ReadWay>[] = [
+export const READ_COLUMNS: readonly NamedColumn<ReadPreferenceResult>[] = [
   { id: 'way', title: 'mongo.readPreference' },
   {
     id: 'servers',
@@ -186,7 +186,7 @@ export const READ_COLUMNS: readonly NamedColumn<ReadWay>[] = [
   { id: 'lagMs', title: 'mongo.behind', as: 'ms' },
 ];
 
-export const WITHOUT_COLUMNS: readonly NamedColumn<WithoutMember>[] = [
+export const WITHOUT_COLUMNS: readonly NamedColumn<MemberFailureImpact>[] = [
   {
     id: 'server',
     title: 'mongo.ifFails',
@@ -206,7 +206,7 @@ export const WITHOUT_COLUMNS: readonly NamedColumn<WithoutMember>[] = [
   },
 ];
 
-export const SET_EVENT_COLUMNS: readonly NamedColumn<SetEvent>[] = [
+export const SET_EVENT_COLUMNS: readonly NamedColumn<ReplicaSetEvent>[] = [
   { id: 'atMs', title: 'load.at', as: 'when' },
   {
     id: 'kind',

@@ -1,7 +1,7 @@
 // How an application should hold its connections, written for its driver. The figures are those of the readiness list: a pool that is too small
 // waits, and one that is too large is what a server dies of when all instances start at once.
 
-import type { PoolRow } from '../../contract/mongo/insight.ts';
+import type { ConnectionPoolRow } from '../../contract/mongo/insight.ts';
 
 export const DRIVERS = ['node', 'mongoose', 'python', 'java', 'go'] as const;
 export type Driver = (typeof DRIVERS)[number];
@@ -37,7 +37,7 @@ export function poolFindings({
   hosts,
   pooled,
   active,
-}: PoolRow): readonly ('large' | 'full' | 'cold' | 'unnamed')[] {
+}: ConnectionPoolRow): readonly ('large' | 'full' | 'cold' | 'unnamed')[] {
   const machines = Math.max(hosts, 1);
   const isLarge = pooled > USUAL_POOL.most * machines;
   return [

@@ -1,12 +1,12 @@
 // Who may sign in at MongoDB, in words.
 // Also the passwords that lie open on a machine.
 
-import type { MongoUserList, MongoUserRow, UserPower } from '../../contract/mongo/users.ts';
+import type { MongoUserList, MongoUserRow, MongoUserPrivilege } from '../../contract/mongo/users.ts';
 import type { Text } from '../../text.ts';
 import { viewText, type NamedColumn } from '../view.ts';
 import type { ExposedSecret, ExposedSecrets } from '../../contract/exposed-secrets.ts';
 
-function powerText({ kind, databases }: UserPower): Text {
+function powerText({ kind, databases }: MongoUserPrivilege): Text {
   if (kind === 'everything' || kind === 'backup' || kind === 'watch' || kind === 'cluster')
     return viewText(`mongo.power.${kind}`);
   return databases === null

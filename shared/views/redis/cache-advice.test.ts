@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CacheReport, CacheServer, FamilyUse } from '../../contract/redis/cache-advice.ts';
+import type { CacheReport, CacheServerStats, KeyFamilyUsage } from '../../contract/redis/cache-advice.ts';
 import { SPANS, spanOf } from '../../readings/expiry-outlook.ts';
 import { adviceOf, expiryOutlooks } from './cache-advice.ts';
 
-const SERVER: CacheServer = {
+const SERVER: CacheServerStats = {
   server: 'redis-1:6379',
   role: 'primary',
   upMs: SPANS['30 d'],
@@ -20,7 +20,7 @@ const SERVER: CacheServer = {
   expired: 0,
 };
 
-function report(servers: readonly Partial<CacheServer>[], families: readonly FamilyUse[] = []): CacheReport {
+function report(servers: readonly Partial<CacheServerStats>[], families: readonly KeyFamilyUsage[] = []): CacheReport {
   return {
     atMs: 0,
     unread: [],
@@ -36,7 +36,7 @@ function report(servers: readonly Partial<CacheServer>[], families: readonly Fam
   };
 }
 
-function adviceFor(...servers: readonly Partial<CacheServer>[]): readonly string[] {
+function adviceFor(...servers: readonly Partial<CacheServerStats>[]): readonly string[] {
   return adviceOf(report(servers)).map(({ id, tone }) => `${id} ${tone}`);
 }
 
@@ -68,7 +68,7 @@ test('a low hit rate is blamed on the memory only where keys were evicted', () =
 });
 
 const DAY = spanOf(SPANS['3 d']);
-const FAMILY: FamilyUse = {
+const FAMILY: KeyFamilyUsage = {
   pattern: 'page:*',
   seen: 100,
   keys: { value: 1000, margin: 10 },

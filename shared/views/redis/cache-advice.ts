@@ -1,8 +1,8 @@
 // What could be better in a cache: each advice with the reading behind it, and the runbook that follows it. And what an expiry would do to each
 // family of keys.
 
-import type { CacheReport, CacheServer, FamilyUse } from '../../contract/redis/cache-advice.ts';
-import type { Estimate } from '../../contract/redis/insight.ts';
+import type { CacheReport, CacheServerStats, KeyFamilyUsage } from '../../contract/redis/cache-advice.ts';
+import type { SampledEstimate } from '../../contract/redis/insight.ts';
 import {
   marginOfPart,
   outlookOf,
@@ -74,10 +74,10 @@ function configure(setting: string, value = ''): AdvisedRunbook {
   return { id: 'redis.configure', parameters: value === '' ? { setting } : { setting, value } };
 }
 
-function aboutDifferences(servers: readonly CacheServer[]): readonly Advice[] {
+function aboutDifferences(servers: readonly CacheServerStats[]): readonly Advice[] {
   const settings = [
-    ['maxmemory-policy', ({ policy }: CacheServer) => policy],
-    ['maxmemory', ({ maxMemoryBytes }: CacheServer) => String(maxMemoryBytes)],
+    ['maxmemory-policy', ({ policy }: CacheServerStats) => policy],
+    ['maxmemory', ({ maxMemoryBytes }: CacheServerStats) => String(maxMemoryBytes)],
   ] as const;
   return settings.flatMap(([setting, of]): readonly Advice[] => {
     const values = [...new Set(servers.map(of))];
@@ -94,7 +94,7 @@ function aboutDifferences(servers: readonly CacheServer[]): readonly Advice[] {
   });
 }
 
-function aboutPolicy(primaries: readonly CacheServer[], fullest: CacheServer): readonly Advice[] {
+function aboutPolicy(primaries: readonly CacheServerStats[], fullest: CacheServerStats): readonly Advice[] {
   const { policy, maxMemoryBytes: limit, usedBytes: used, server } = fullest;
   if (limit === 0) {
     const reading = viewText('advice.noLimit.reading', { used, server });
@@ -153,7 +153,7 @@ function aboutPolicy(primaries: readonly CacheServer[], fullest: CacheServer): r
 /** Of fewer lookups, a handful would decide. */
 const MIN_LOOKUPS = 100;
 
-function aboutHits(primaries: readonly CacheServer[]): readonly Advice[] {
+function aboutHits(primaries: readonly CacheServerStats[]): readonly Advice[] {
   const [hits, misses] = [total(primaries, 'hits'), total(primaries, 'misses')];
   const rate = hits + misses < MIN_LOOKUPS ? 1 : hits / (hits + misses);
   if (rate >= HIT_RATIO_GOAL) return [];
@@ -206,12 +206,12 @@ function aboutUnused({ families, servers, idleKnownMs }: CacheReport): readonly 
   });
 }
 
-function shareUsed({ usedBytes, maxMemoryBytes }: CacheServer): number {
+function shareUsed({ usedBytes, maxMemoryBytes }: CacheServerStats): number {
   return maxMemoryBytes === 0 ? 0 : usedBytes / maxMemoryBytes;
 }
 
 function total(
-  servers: readonly CacheServer[],
+  servers: readonly CacheServerStats[],
   figure: 'keys' | 'keysWithExpiry' | 'hits' | 'misses' | 'evicted' | 'expired' | 'usedBytes',
 ): number {
   return servers.reduce((sum, server) => sum + server[figure], 0);
@@ -227,9 +227,9 @@ export function sampleText({ seen, total: all, unread }: Pick<CacheReport, 'seen
 export interface FamilyOutlook extends ExpiryOutlook {
   readonly pattern: string;
   readonly seen: number;
-  readonly keys: Estimate;
-  readonly withoutExpiry: Estimate;
-  readonly inUse: Estimate | null;
+  readonly keys: SampledEstimate;
+  readonly withoutExpiry: SampledEstimate;
+  readonly inUse: SampledEstimate | null;
 }
 
 /** What it would do to each family. A last use beyond `idleKnownMs` cannot be known. */
@@ -240,7 +240,7 @@ export function expiryOutlooks(
   return families.map((family) => outlookOfFamily(family, question, idleKnownMs));
 }
 
-function outlookOfFamily(family: FamilyUse, question: ExpiryQuestion, idleKnownMs: number | null): FamilyOutlook {
+function outlookOfFamily(family: KeyFamilyUsage, question: ExpiryQuestion, idleKnownMs: number | null): FamilyOutlook {
   const { pattern, seen, keys, withoutExpiry, cells } = family;
   const outlook = outlookOf(cells, question);
   const isKnown = outlook.keysGone === 0 || (idleKnownMs !== null && idleKnownMs >= question.expiryMs);
@@ -258,11 +258,11 @@ function outlookOfFamily(family: FamilyUse, question: ExpiryQuestion, idleKnownM
   };
 }
 
-function aboutNumber({ value, margin }: Estimate): Shown {
+function aboutNumber({ value, margin }: SampledEstimate): Shown {
   return margin === 0 || margin === null ? value : viewText('within.number', { value, margin });
 }
 
-export const CACHE_SERVER_COLUMNS: readonly NamedColumn<CacheServer>[] = [
+export const CACHE_SERVER_COLUMNS: readonly NamedColumn<CacheServerStats>[] = [
   { id: 'server', title: 'server' },
   { id: 'role', title: 'role', as: 'tag' },
   { id: 'hitRatio', title: 'hitRate', as: 'percent' },

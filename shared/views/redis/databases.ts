@@ -1,15 +1,15 @@
 // Says which numbered database a view is about, and that others hold keys too.
 
-import type { InDatabases } from '../../contract/redis/insight.ts';
+import type { RedisDatabaseScope } from '../../contract/redis/insight.ts';
 import { someOf, type Text } from '../../text.ts';
 import { viewText } from '../view.ts';
 
-export function otherDatabases({ database, databases }: InDatabases): InDatabases['databases'] {
+export function otherDatabases({ database, databases }: RedisDatabaseScope): RedisDatabaseScope['databases'] {
   return databases.filter((each) => each.database !== database);
 }
 
 /** Empty where database 0 is the only one in use. */
-export function databaseNotes(view: InDatabases): readonly Text[] {
+export function databaseNotes(view: RedisDatabaseScope): readonly Text[] {
   const { database } = view;
   const others = otherDatabases(view);
   if (others.length === 0) return database === 0 ? [] : [viewText('keys.database', { database })];

@@ -1,7 +1,7 @@
 // What Redis is filled with: families of keys, the largest keys, and how sure the figures are.
 
 import type {
-  Estimate,
+  SampledEstimate,
   HotKey,
   KeyDetails,
   KeyElement,
@@ -65,12 +65,12 @@ export function keysFacts({ status, total, bytes, withoutExpiry, perSecond }: Ke
 }
 
 /** A large figure has no room for its margin. */
-function titled(what: 'keyScan.memory' | 'keyScan.withoutExpiry', estimate: Estimate | null): Text {
+function titled(what: 'keyScan.memory' | 'keyScan.withoutExpiry', estimate: SampledEstimate | null): Text {
   if (estimate === null || estimate.margin === 0) return viewText(what);
   return estimate.margin === null ? viewText(`${what}.about`) : viewText(`${what}.within`, { margin: estimate.margin });
 }
 
-function estimated({ value, margin }: Estimate, as: 'bytes' | 'number'): Shown {
+function estimated({ value, margin }: SampledEstimate, as: 'bytes' | 'number'): Shown {
   if (margin === 0) return value;
   const isBytes = as === 'bytes';
   if (margin === null) return viewText(isBytes ? 'about.bytes' : 'about.number', { value });

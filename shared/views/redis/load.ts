@@ -1,26 +1,26 @@
 // What keeps Redis busy: slow commands, clients, and what all commands cost; of all nodes together.
 
 import type {
-  CommandList,
-  CommandUse,
-  ListOf,
-  RedisClient,
-  ServerTrouble,
+  CommandStatsList,
+  RedisCommandStats,
+  MultiServerList,
+  RedisClientListRow,
+  RedisErrorOrLatencyStat,
   SlowCommand,
-  UnreadNode,
+  NodeReadFailure,
 } from '../../contract/redis/insight.ts';
 import { text, type Text } from '../../text.ts';
 import { viewText, type NamedColumn } from '../view.ts';
 
 /** What a list is without, where it is. */
-export function missingIn({ nodes, unread, more, rows }: ListOf<unknown>): readonly Text[] {
+export function missingIn({ nodes, unread, more, rows }: MultiServerList<unknown>): readonly Text[] {
   return [
     ...(unread.length > 0 ? [viewText('load.part', { read: nodes - unread.length, all: nodes })] : []),
     ...(more > 0 ? [viewText('load.more', { shown: rows.length, all: rows.length + more })] : []),
   ];
 }
 
-export const UNREAD_COLUMNS: readonly NamedColumn<UnreadNode>[] = [
+export const UNREAD_COLUMNS: readonly NamedColumn<NodeReadFailure>[] = [
   { id: 'server', title: 'server' },
   { id: 'error', title: 'load.why', value: ({ why }) => text('words', why) },
 ];
@@ -36,7 +36,7 @@ export const SLOW_COLUMNS: readonly NamedColumn<SlowCommand>[] = [
 /** Waiting replies of this size are what `client-output-buffer-limit` is for. */
 const MUCH_WAITING_BYTES = 1_000_000;
 
-export const CLIENT_COLUMNS: readonly NamedColumn<RedisClient>[] = [
+export const CLIENT_COLUMNS: readonly NamedColumn<RedisClientListRow>[] = [
   { id: 'address', title: 'load.client', value: ({ address, name }) => (name === '' ? address : `${name} ${address}`) },
   { id: 'server', title: 'server' },
   { id: 'kind', title: 'load.kind', value: ({ kind }) => viewText(`client.${kind}`) },
@@ -52,7 +52,7 @@ export const CLIENT_COLUMNS: readonly NamedColumn<RedisClient>[] = [
   { id: 'ageMs', title: 'load.age', as: 'ms' },
 ];
 
-export const COMMAND_COLUMNS: readonly NamedColumn<CommandUse>[] = [
+export const COMMAND_COLUMNS: readonly NamedColumn<RedisCommandStats>[] = [
   { id: 'command', title: 'load.command' },
   { id: 'sender', title: 'load.sender', value: ({ sender }) => viewText(`load.sender.${sender}`) },
   { id: 'share', title: 'load.share', as: 'percent' },
@@ -74,7 +74,7 @@ function short(ms: number): number | Text {
   return ms < 1 ? viewText('load.micros', { micros: Math.round(ms * 1000) }) : ms;
 }
 
-export const TROUBLE_COLUMNS: readonly NamedColumn<ServerTrouble>[] = [
+export const TROUBLE_COLUMNS: readonly NamedColumn<RedisErrorOrLatencyStat>[] = [
   { id: 'name', title: 'load.trouble' },
   { id: 'kind', title: 'load.kind', value: ({ kind }) => viewText(`trouble.${kind}`) },
   { id: 'nodes', title: 'load.nodes', as: 'number' },
@@ -85,6 +85,6 @@ export const TROUBLE_COLUMNS: readonly NamedColumn<ServerTrouble>[] = [
 ];
 
 /** Nodes that would not tell if they stood still. */
-export function unwatchedIn({ unwatched }: CommandList): readonly Text[] {
+export function unwatchedIn({ unwatched }: CommandStatsList): readonly Text[] {
   return unwatched === null || unwatched === 0 ? [] : [viewText('load.unwatched', { nodes: unwatched })];
 }

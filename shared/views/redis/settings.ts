@@ -2,30 +2,31 @@
 // passwords are numbers: equal ones are equal.
 
 import type {
-  SettingList,
-  SettingRow,
-  SettingValue,
-  UnknownFile,
-  UserList,
-  UserRow,
-  UserVersion,
+  RedisConfigList,
+  RedisConfigRow,
+  RedisConfigValueGroup,
+  UnavailableConfigFile,
+  AclUserList,
+  AclUserRow,
+  AclUserVariant,
 } from '../../contract/redis/settings.ts';
 import type { Text } from '../../text.ts';
 import { viewText, type NamedColumn, type Shown } from '../view.ts';
 
-const isUnsaved = ({ values }: SettingRow): boolean => values.some(({ isSaved }) => isSaved === false);
+const isUnsaved = ({ values }: RedisConfigRow): boolean => values.some(({ isSaved }) => isSaved === false);
 
 /** True for what a DBA should know of: another value elsewhere, or after a restart. */
-export function isOdd(row: SettingRow): boolean {
+export function isOdd(row: RedisConfigRow): boolean {
   return row.differs || isUnsaved(row);
 }
 
 /** Of nodes that did not answer nothing is said, so not that all are the same either. */
-export function settingsSummary({ rows, unread, nodes, unknownFiles }: SettingList): readonly Text[] {
+export function settingsSummary({ rows, unread, nodes, unknownFiles }: RedisConfigList): readonly Text[] {
   if (unread.length === nodes) return [];
   const differing = rows.filter(({ differs }) => differs).length;
   const unsaved = rows.filter(isUnsaved).length;
-  const unknownAs = (reason: UnknownFile['why']): number => unknownFiles.filter(({ why }) => why === reason).length;
+  const unknownAs = (reason: UnavailableConfigFile['why']): number =>
+    unknownFiles.filter(({ why }) => why === reason).length;
   return [
     ...(differing > 0 ? [viewText('settings.differ', { count: differing })] : []),
     ...(differing === 0 && unread.length === 0 ? [viewText('settings.same')] : []),
@@ -36,12 +37,12 @@ export function settingsSummary({ rows, unread, nodes, unknownFiles }: SettingLi
   ];
 }
 
-export interface SettingLine extends SettingValue {
+export interface SettingLine extends RedisConfigValueGroup {
   readonly id: string;
-  readonly row: SettingRow;
+  readonly row: RedisConfigRow;
 }
 
-export function settingLines(rows: readonly SettingRow[]): readonly SettingLine[] {
+export function settingLines(rows: readonly RedisConfigRow[]): readonly SettingLine[] {
   return rows.flatMap((row) => row.values.map((value, index) => ({ ...value, id: `${row.name} ${index}`, row })));
 }
 
@@ -76,11 +77,11 @@ function whereIs(servers: readonly string[], isEverywhere: boolean): Shown {
   return servers.length > FEW ? viewText('settings.onMany', { nodes: servers.length }) : servers;
 }
 
-export function isUneven({ versions, missingOn }: UserRow): boolean {
+export function isUneven({ versions, missingOn }: AclUserRow): boolean {
   return versions.length > 1 || missingOn.length > 0;
 }
 
-export function usersSummary({ rows, unread, nodes, refused }: UserList): readonly Text[] {
+export function usersSummary({ rows, unread, nodes, refused }: AclUserList): readonly Text[] {
   if (unread.length === nodes) return [];
   const count = rows.filter(isUneven).length;
   return [
@@ -92,14 +93,14 @@ export function usersSummary({ rows, unread, nodes, refused }: UserList): readon
 
 export interface UserLine {
   readonly id: string;
-  readonly user: UserRow;
+  readonly user: AclUserRow;
   readonly servers: readonly string[];
   /** Null: these nodes have no such user. */
-  readonly version: UserVersion | null;
+  readonly version: AclUserVariant | null;
   readonly isFirst: boolean;
 }
 
-export function userLines(rows: readonly UserRow[]): readonly UserLine[] {
+export function userLines(rows: readonly AclUserRow[]): readonly UserLine[] {
   return rows.flatMap((user) => {
     const versions = [
       ...user.versions.map((version) => ({ version, servers: version.servers })),
@@ -130,7 +131,7 @@ export const USER_COLUMNS: readonly NamedColumn<UserLine>[] = [
   },
 ];
 
-function passwordsOf({ passwords }: UserVersion): Shown {
+function passwordsOf({ passwords }: AclUserVariant): Shown {
   if (passwords === null) return viewText('users.anyPassword');
   return passwords.length === 0
     ? viewText('users.noPassword')

@@ -12,7 +12,7 @@ import {
   parseKeyRecoveryText,
   formatKeyRecoveryText,
 } from '../../../main/backup/keys/recovery-text.ts';
-import type { BackupKeysHere, CreatedBackupKey } from '../../../shared/contract/backup-keys.ts';
+import type { LocalBackupKeys, CreatedBackupKey } from '../../../shared/contract/backup-keys.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
 import { commandRunner, type Result } from '../../fixtures/processes/command-runner.ts';
 
@@ -45,7 +45,7 @@ test('a key is made, shown once, listed by name, and known again by its text as 
   const made = await json<CreatedBackupKey>('create', 'vault');
   assert.equal(computeBackupKeyId(parseKeyRecoveryText(made.recoveryText)), made.keyId);
   assert.equal(made.isHere, false);
-  const { keys, keystore } = await json<BackupKeysHere>('list');
+  const { keys, keystore } = await json<LocalBackupKeys>('list');
   assert.deepEqual(
     keys.map(({ keyId, name, isHere }) => [keyId, name, isHere]),
     [[made.keyId, 'vault', false]],
@@ -96,9 +96,9 @@ test('the text in a file is its owner’s alone; where it cannot be written ther
   assert.equal(await readFile(out, 'utf8'), before);
   await refused(/already/, 'create', 'kept', '--out', join(folder, 'twice'));
   assert.equal(existsSync(join(folder, 'twice')), false, 'no empty file is left');
-  const { keys } = await json<BackupKeysHere>('list');
+  const { keys } = await json<LocalBackupKeys>('list');
   assert.ok(!keys.some(({ name }) => name === 'lost'), 'a key nobody has the text of is not listed');
-  const left = await json<BackupKeysHere>('remove', 'kept', '--confirm', 'kept');
+  const left = await json<LocalBackupKeys>('remove', 'kept', '--confirm', 'kept');
   assert.ok(!left.keys.some(({ name }) => name === 'kept'));
 });
 

@@ -10,7 +10,7 @@ import { auditAnchorPath } from '../../../main/audit/audit-log.ts';
 import { createFileLog } from '../../../main/kit/log.ts';
 import { createNodeHost } from '../../../main/kit/node-host.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
-import type { StateOf, StreamName } from '../../../shared/contract/index.ts';
+import type { StreamStateOf, StreamName } from '../../../shared/contract/index.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
@@ -37,9 +37,9 @@ before(async () => {
 async function now<K extends StreamName>(
   name: K,
   input: object = {},
-  isReady: (state: StateOf<K>) => boolean = () => true,
-): Promise<StateOf<K>> {
-  let latest: StateOf<K> | undefined;
+  isReady: (state: StreamStateOf<K>) => boolean = () => true,
+): Promise<StreamStateOf<K>> {
+  let latest: StreamStateOf<K> | undefined;
   const stop = app.watch(name, input as never, { onState: (state) => (latest = state), onEnd: () => undefined });
   const state = await waitFor(() => latest !== undefined && isReady(latest) && latest, { what: name });
   stop();

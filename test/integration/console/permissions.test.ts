@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
-import type { LooseningConsent } from '../../../shared/contract/fleet.ts';
+import type { RuleLooseningConsent } from '../../../shared/contract/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { createApprovals } from '../../../main/approvals/approvals.ts';
 import { createApp, type App } from '../../../main/app.ts';
@@ -134,7 +134,7 @@ test('the log tells who approved a restore, from which backup, and of which coll
 
 test('whoever loosens a rule needs what the rule asks for, and the log tells who agreed', async () => {
   const { approver, passphrase, approval } = await secondPerson();
-  const save = (profile: Profile, consent?: LooseningConsent) =>
+  const save = (profile: Profile, consent?: RuleLooseningConsent) =>
     app.call('profiles.save', { profile, secrets: {}, keepSecrets: false, ...(consent && { consent }) });
   const strict = { ...shop, approval };
   await save(strict);

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { MongoClient } from 'mongodb';
-import type { ProfileTest } from '../../../shared/contract/fleet.ts';
+import type { ProfileTestResult } from '../../../shared/contract/fleet.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Profile, Secrets, SshHost } from '../../../shared/model/profile.ts';
 import { slotOfKey } from '../../../shared/slots.ts';
@@ -89,7 +89,7 @@ const isWhole = (): boolean =>
   Object.values(fleet.redisNodes).filter(isLive).length === 3 &&
   Object.values(fleet.mongoMembers).filter(isLive).length === 1;
 
-const tryOut = (change: Partial<Profile>, secrets = PASSWORDS): Promise<ProfileTest> =>
+const tryOut = (change: Partial<Profile>, secrets = PASSWORDS): Promise<ProfileTestResult> =>
   app.call('profiles.test', { profile: { ...profile, id: 'tried', stores: [], ...change }, secrets });
 
 test('a cluster and a set are read, backed up and restored through it, and by no other way', async () => {

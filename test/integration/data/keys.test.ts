@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { gunzipSync, gzipSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import fc from 'fast-check';
 import { Cluster, type Redis } from 'ioredis';
-import type { RequestOf } from '../../../shared/contract/index.ts';
+import type { RpcRequestOf } from '../../../shared/contract/index.ts';
 import type { KeyDetails, KeyList } from '../../../shared/contract/redis/insight.ts';
 import { compareAndSetCommand } from '../../../main/runbooks/redis/edit-key/compare-and-write.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
@@ -288,7 +288,7 @@ test('a cluster is scanned on its replicas, only as far as pages are asked for',
   await Promise.all(primaries.map((node) => node.config('RESETSTAT')));
   const console = await startConsole({ lifetime, folder: await servers.newFolder(), redisSeeds: cluster.seeds });
   const { app, profileId } = console;
-  const count = async (search: Partial<RequestOf<'redis.keys'>>): Promise<number> => {
+  const count = async (search: Partial<RpcRequestOf<'redis.keys'>>): Promise<number> => {
     const names = new Set<string>();
     for (let from: string | null = ''; from !== null;) {
       const page: KeyList = await app.call('redis.keys', { ...search, profileId, from });

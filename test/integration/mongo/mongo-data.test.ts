@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 import { Decimal128, Double, Long, type Document } from 'mongodb';
 import { rawBsonDocument } from '../../../main/mongo/values/documents.ts';
 import { streamToFile } from '../../../main/terminal/stream-out.ts';
-import type { RequestOf } from '../../../shared/contract/index.ts';
+import type { RpcRequestOf } from '../../../shared/contract/index.ts';
 import type { ExportSummary } from '../../../shared/contract/mongo/data.ts';
 import { chunksOf } from '../../../shared/views/mongo/export.ts';
 import { anyDocuments } from '../../fixtures/backup/any-bson.ts';
@@ -70,7 +70,7 @@ test('a document too large to show is named, and what is no query is refused', a
   });
 });
 
-async function exported(query: Omit<RequestOf<'mongo.export'>, 'profileId'>, out = join(exportsFolder, 'out')) {
+async function exported(query: Omit<RpcRequestOf<'mongo.export'>, 'profileId'>, out = join(exportsFolder, 'out')) {
   const id = await app.call('mongo.export', { profileId, ...query });
   const opened = { next: () => app.call('mongo.exportNext', id), close: () => app.call('mongo.exportClose', id) };
   let summary: ExportSummary | undefined;

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { SettingRow } from '../../../shared/contract/redis/settings.ts';
+import type { RedisConfigRow } from '../../../shared/contract/redis/settings.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { onServer, SERVER_VERSIONS } from '../../fixtures/test-servers.ts';
@@ -21,7 +21,7 @@ async function consoleOn(seeds: readonly string[], username?: string) {
       });
 }
 
-const unsaved = (rows: readonly SettingRow[]) =>
+const unsaved = (rows: readonly RedisConfigRow[]) =>
   rows.flatMap(({ name, values }) =>
     values.filter(({ isSaved }) => isSaved === false).map(({ saved }) => [name, saved]),
   );

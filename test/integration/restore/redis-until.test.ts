@@ -7,7 +7,7 @@ import { Cluster, Redis } from 'ioredis';
 import { previewMongoAtTime } from '../../../main/features/timeline/preview-mongo.ts';
 import { previewRedisAtTime } from '../../../main/features/timeline/preview-redis.ts';
 import { createBackupTimelineReader } from '../../../main/features/timeline/read-timeline.ts';
-import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
+import type { PointInTimePreviewRequest } from '../../../shared/contract/timeline.ts';
 import type { Timeline } from '../../../shared/model/timeline.ts';
 import { restoreBefore, timeBefore } from '../../../shared/timeline/marks.ts';
 import { restorePreviewed } from '../../../shared/timeline/previewed.ts';
@@ -33,7 +33,7 @@ function timelineOf({ context }: BackupBench): Promise<Timeline> {
   return createBackupTimelineReader({ clock: context.clock, lifetime })(context.backups, asked);
 }
 
-async function preview({ context }: BackupBench, request: Omit<PreviewRequest, 'profileId'>) {
+async function preview({ context }: BackupBench, request: Omit<PointInTimePreviewRequest, 'profileId'>) {
   const asked = { ...request, profileId: 'bench' };
   const result = await (asked.database === 'redis' ? previewRedisAtTime : previewMongoAtTime)(
     context,

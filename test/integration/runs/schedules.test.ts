@@ -10,7 +10,7 @@ import { createApp, type App } from '../../../main/app.ts';
 import { createFileLog } from '../../../main/kit/log.ts';
 import { createNodeHost } from '../../../main/kit/node-host.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
-import type { StateOf, StreamName } from '../../../shared/contract/index.ts';
+import type { StreamStateOf, StreamName } from '../../../shared/contract/index.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import type { Schedule, ScheduleOutcome } from '../../../shared/model/schedule.ts';
@@ -105,13 +105,13 @@ function marsad(
 }
 
 /** What a stream says now, whenever asked. */
-function watched<K extends StreamName>(app: App, name: K): () => StateOf<K> | undefined {
-  let last: StateOf<K> | undefined;
+function watched<K extends StreamName>(app: App, name: K): () => StreamStateOf<K> | undefined {
+  let last: StreamStateOf<K> | undefined;
   app.watch(name, {} as never, { onState: (state) => (last = state), onEnd: () => undefined });
   return () => last;
 }
 
-const outcomesOf = (state: StateOf<'schedules.watch'> | undefined): ScheduleOutcome[] =>
+const outcomesOf = (state: StreamStateOf<'schedules.watch'> | undefined): ScheduleOutcome[] =>
   Object.values(state?.outcomes ?? {});
 
 test(

@@ -17,7 +17,7 @@ import { createSelfSignedTlsIdentity } from '../../../main/school/classroom/cert
 import { sendToTrainer, listenForTrainees } from '../../../main/school/classroom/transport.ts';
 import { newSigningKey, signTraineeMessage, type TraineeMessage } from '../../../main/school/classroom/messages.ts';
 import { parseClassroomToken, formatClassroomToken } from '../../../main/school/classroom/token.ts';
-import type { TrainerOrder } from '../../../shared/contract/school/classroom.ts';
+import type { TrainerCommand } from '../../../shared/contract/school/classroom.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { solutionsOf } from '../../fixtures/school/code-solutions.ts';
 import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
@@ -52,7 +52,7 @@ describe('a class', () => {
   const row = async (name: string) => (await board()).trainees.find((each) => each.name === name)!;
   const sync = (app: App) => app.call('classroom.sync', {});
   const school = (app: App) => app.call('school.check', {});
-  async function order(name: string, given: TrainerOrder): Promise<void> {
+  async function order(name: string, given: TrainerCommand): Promise<void> {
     await trainer.call('classroom.order', { classId, traineeId: (await row(name)).id, order: given });
   }
   /** What a program of somebody who has the token could send. */

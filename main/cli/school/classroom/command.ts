@@ -3,7 +3,7 @@
 import { once } from 'node:events';
 import { extname } from 'node:path';
 import type { Command } from 'commander';
-import type { TrainerOrder } from '../../../../shared/contract/school/classroom.ts';
+import type { TrainerCommand } from '../../../../shared/contract/school/classroom.ts';
 import type { ClassBoard, ClassResults } from '../../../../shared/model/school/classroom.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { jsonOutputFields } from '../../../terminal/json-shape.ts';
@@ -83,7 +83,7 @@ export function registerClass(program: Command): void {
     }).option('--class <name>', t('help.class'));
 
   const ordering =
-    (orderOf: (word: string) => TrainerOrder, isNamedFirst = false): Act =>
+    (orderOf: (word: string) => TrainerCommand, isNamedFirst = false): Act =>
     async ({ app, printer }, board, { to }, [word = '']) => {
       const traineeId = traineeIdOf(board, wholeName(board, isNamedFirst ? word : to));
       printer.note(

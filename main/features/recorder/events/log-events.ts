@@ -2,7 +2,7 @@
 // what was slow. How bad it is, is said here: MongoDB logs a rollback of acknowledged writes as mere information.
 
 import type { FleetEvent, Health } from '../../../../shared/model/health.ts';
-import type { SetEvent } from '../../../../shared/contract/mongo/insight.ts';
+import type { ReplicaSetEvent } from '../../../../shared/contract/mongo/insight.ts';
 import { sharedText } from '../../../../shared/texts/texts.ts';
 import type { Session } from '../../../fleet/session.ts';
 import { queryEachMongoMember } from '../../ask-members.ts';
@@ -19,7 +19,7 @@ import { queryEachRedisNode } from '../../redis-insight/each-node.ts';
 import { readSlowLog } from '../../redis-insight/slow-log.ts';
 import { truncateEventText, latencySpikeEvents, slowCommandEvents, slowQueryEvents } from './slow-events.ts';
 
-const HEALTH: Readonly<Record<SetEvent['kind'], Health>> = {
+const HEALTH: Readonly<Record<ReplicaSetEvent['kind'], Health>> = {
   rollback: 'critical',
   'too-stale': 'critical',
   'copy-failed': 'critical',

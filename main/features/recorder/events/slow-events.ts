@@ -1,7 +1,7 @@
 // What was slow, as events that hold their cause: by morning the servers' own logs have turned over. Values belong to the user's customers, and
 // stay out of a file that is kept for two years.
 
-import type { RecordedSlow, SlowKind } from '../../../../shared/contract/recorder.ts';
+import type { RecordedSlowOperations, SlowOperationGroup } from '../../../../shared/contract/recorder.ts';
 import type { SlowCommand } from '../../../../shared/contract/redis/insight.ts';
 import type { FleetEvent } from '../../../../shared/model/health.ts';
 import type { Text } from '../../../../shared/text.ts';
@@ -91,10 +91,10 @@ export function readRecordedSlowOperations(
   profileId: string,
   fromMs: number,
   toMs: number,
-): RecordedSlow {
+): RecordedSlowOperations {
   const events = file.events(profileId, fromMs, toMs, MAX_READ);
   const slow = events.filter(({ id }) => id.startsWith('slow '));
-  const kinds = [...Map.groupBy(slow, kindOf).values()].map((same): SlowKind => {
+  const kinds = [...Map.groupBy(slow, kindOf).values()].map((same): SlowOperationGroup => {
     const worst = same.reduce((a, b) => (tookMsOf(b) > tookMsOf(a) ? b : a));
     const totalMs = same.reduce((sum, event) => sum + tookMsOf(event), 0);
     return { worst, why: whyOf(worst), count: same.length, totalMs };

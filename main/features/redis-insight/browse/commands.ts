@@ -1,7 +1,7 @@
 // `marsad scan`, `value` and `consumers`: the key browser on the command line.
 
 import { Option, type Command } from 'commander';
-import type { ConsumerGroup, StoredValue } from '../../../../shared/contract/redis/browse.ts';
+import type { ConsumerGroup, VersionedRedisValue } from '../../../../shared/contract/redis/browse.ts';
 import type { KeyList } from '../../../../shared/contract/redis/insight.ts';
 import { KEY_TYPES } from '../../../../shared/model/data/key-types.ts';
 import {
@@ -100,7 +100,7 @@ async function databaseOf(
 const keyOf = (name: string, { base64 }: KeyOptions): string => (base64 ? name : Buffer.from(name).toString('base64'));
 
 export function registerValue(program: Command): void {
-  addView<StoredValue, KeyOptions & ReadFromOption & { readonly hex?: true }>(program, {
+  addView<VersionedRedisValue, KeyOptions & ReadFromOption & { readonly hex?: true }>(program, {
     name: 'value <name> [element]',
     description: t('help.value'),
     servers: ['redis'],

@@ -1,6 +1,6 @@
 // Which nodes the key browser reads from.
 
-import type { ReadFrom } from '../../../../shared/contract/define.ts';
+import type { ReadPreferenceRole } from '../../../../shared/contract/define.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { databaseOf } from '../../../../shared/model/profile.ts';
 import { isInTouch, shardsInUse, type RedisNode, type Shard } from '../../../../shared/model/redis.ts';
@@ -22,13 +22,13 @@ export interface KeyBrowserContext {
   readonly shards: readonly Shard[];
   readonly nodes: readonly RedisNode[];
   readonly isCluster: boolean;
-  readonly readFrom: ReadFrom;
+  readonly readFrom: ReadPreferenceRole;
   readonly signal: AbortSignal;
 }
 
 export async function createKeyBrowserContext(
   session: Session,
-  wanted: { readonly database?: number | undefined; readonly readFrom: ReadFrom },
+  wanted: { readonly database?: number | undefined; readonly readFrom: ReadPreferenceRole },
   signal: AbortSignal,
 ): Promise<KeyBrowserContext> {
   const database = databaseOf(session.profile, wanted.database);
@@ -41,7 +41,10 @@ export async function createKeyBrowserContext(
 }
 
 /** Replicas that have caught up first: whoever looks shall not slow down those who write. */
-export function nodesInReadOrder({ primary, replicas }: Shard, readFrom: ReadFrom = 'replica'): readonly RedisNode[] {
+export function nodesInReadOrder(
+  { primary, replicas }: Shard,
+  readFrom: ReadPreferenceRole = 'replica',
+): readonly RedisNode[] {
   const ready = readFrom === 'replica' ? replicas.filter(isInTouch) : [];
   return [...ready, ...(primary.presence === 'live' || ready.length === 0 ? [primary] : [])];
 }

@@ -1,6 +1,6 @@
 // One value of a key, whole and decoded.
 
-import type { StoredValue } from '../../../../shared/contract/redis/browse.ts';
+import type { VersionedRedisValue } from '../../../../shared/contract/redis/browse.ts';
 import { isSingleValue } from '../../../../shared/model/data/key-types.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { unescapeKeyName } from '../../../redis/keys/key-name.ts';
@@ -13,7 +13,7 @@ export function readStoredValue(
   keyspace: KeyBrowserContext,
   key: Buffer,
   { element, hex }: { readonly element: string; readonly hex: boolean },
-): Promise<StoredValue | null> {
+): Promise<VersionedRedisValue | null> {
   return readFromKeyOwner(keyspace, key, async (ask) => {
     const askKey: SendKeyCommand = async (command) => (await ask([insertKeyArgument(key, command)]))[0]!;
     const type = String(await askKey(['TYPE']));

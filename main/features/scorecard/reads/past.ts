@@ -1,7 +1,7 @@
 // What the recorder and the runs tell of the last days. Only the time that was really watched counts, and less than a day proves nothing:
 // it may lack the busiest hour.
 
-import type { RecordedLines } from '../../../../shared/contract/recorder.ts';
+import type { RecordedSeriesSet } from '../../../../shared/contract/recorder.ts';
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import type { RunSummary } from '../../../../shared/model/run.ts';
 import type { RecordedFigure } from '../../../../shared/readings/recorded.ts';
@@ -25,7 +25,7 @@ export interface MonitoredSeries {
   readonly watchedMs: number;
 }
 
-export function toMonitoredSeries(recorded: RecordedLines): readonly MonitoredSeries[] {
+export function toMonitoredSeries(recorded: RecordedSeriesSet): readonly MonitoredSeries[] {
   return recorded.lines.map((line) => {
     const samples = toTrendPoints(line, recorded);
     return { subject: line.subject, samples, watchedMs: samples.length * recorded.stepMs };

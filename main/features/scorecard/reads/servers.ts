@@ -3,7 +3,7 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import { formatAddress } from '../../../../shared/address.ts';
-import type { UnreadNode } from '../../../../shared/contract/redis/insight.ts';
+import type { NodeReadFailure } from '../../../../shared/contract/redis/insight.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
@@ -29,7 +29,7 @@ export interface ScorecardServerReplies<Server, Answer> {
   readonly gaps: readonly Verdict[];
 }
 
-export function unreadServerVerdicts(unread: readonly UnreadNode[]): readonly Verdict[] {
+export function unreadServerVerdicts(unread: readonly NodeReadFailure[]): readonly Verdict[] {
   return unread.map(({ server, error }) => pointUnknown(w('unread', { server, why: errorWordingWithHint(error) })));
 }
 

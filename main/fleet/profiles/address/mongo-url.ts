@@ -1,7 +1,7 @@
 // `mongodb://` and `mongodb+srv://`, by MongoDB's specifications of connection strings, URI options and DNS seed lists.
 
 import { ConnectionString } from 'mongodb-connection-string-url';
-import type { ReadAddress } from '../../../../shared/contract/fleet.ts';
+import type { ParsedConnectionUri } from '../../../../shared/contract/fleet.ts';
 import { appError } from '../../../kit/app-error.ts';
 import {
   ConnectionStringOptions,
@@ -31,7 +31,7 @@ export async function parseMongoUrl(
   address: string,
   more: readonly ConnectionStringOption[],
   names: DnsResolver,
-): Promise<ReadAddress> {
+): Promise<ParsedConnectionUri> {
   const url = withRedactedParseError(
     () => new ConnectionString(address.replace(/^[^:]*/, (scheme) => scheme.toLowerCase())),
   );

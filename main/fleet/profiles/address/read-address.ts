@@ -3,7 +3,7 @@
 
 import { resolveSrv, resolveTxt } from 'node:dns/promises';
 import { detectAddressFormat, cleanPastedAddress, parseAddress } from '../../../../shared/address.ts';
-import type { ReadAddress } from '../../../../shared/contract/fleet.ts';
+import type { ParsedConnectionUri } from '../../../../shared/contract/fleet.ts';
 import { isSame } from '../../../../shared/wire/same.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { invalidAddressError, toSeedAddress, type ConnectionStringOption } from './address-options.ts';
@@ -16,7 +16,7 @@ import { detectServerKind } from './server-kind.ts';
 export async function parseConnectionString(
   typed: string,
   names: DnsResolver = { resolveSrv, resolveTxt },
-): Promise<ReadAddress> {
+): Promise<ParsedConnectionUri> {
   const address = cleanPastedAddress(typed);
   switch (detectAddressFormat(address)) {
     case 'mongo-url':
@@ -38,12 +38,12 @@ export async function parseConnectionString(
 }
 
 /** Celery and cluster clients list a whole URL for each server. */
-function readRedisUrls(address: string): ReadAddress {
+function readRedisUrls(address: string): ParsedConnectionUri {
   const urls = address.split(/[\s,;]+(?=[a-z+-]+:\/\/)/i);
   // Celery's options stand behind the last URL and hold for all.
   const [query = ''] = /\?.*/s.exec(urls.at(-1)!) ?? [];
   const [first, ...others] = urls.map((url) => parseRedisUrl(url.includes('?') ? url : url + query, []));
-  const withoutSeeds = (read: ReadAddress) => ({ ...read, redis: { ...read.redis, seeds: [] } });
+  const withoutSeeds = (read: ParsedConnectionUri) => ({ ...read, redis: { ...read.redis, seeds: [] } });
   if (others.some((other) => !isSame(withoutSeeds(other), withoutSeeds(first!))))
     throw appError('bad_request', 'fleet.address-urls-differ');
   const seeds = new Set([first!, ...others].flatMap(({ redis }) => redis!.seeds));
@@ -54,7 +54,7 @@ function readRedisUrls(address: string): ReadAddress {
 const AZURE_TLS = /\.redis(enterprise)?\.(cache\.)?(windows|azure)\.net:(6380|10000)$/i;
 
 /** `host:6380,password=…,ssl=True`, as StackExchange.Redis reads it and Azure shows it. Nothing in it is percent-encoded. */
-function readOptionList(address: string): ReadAddress {
+function readOptionList(address: string): ParsedConnectionUri {
   const parts = address.split(',').map((part) => part.trim());
   const firstOption = parts.findIndex((part) => part.includes('='));
   const options = parts.slice(firstOption).flatMap((part): ConnectionStringOption[] => {
@@ -83,7 +83,7 @@ function readOptionList(address: string): ReadAddress {
 }
 
 /** A URL without its scheme, or the path of a socket. */
-async function readServers(address: string, names: DnsResolver): Promise<ReadAddress> {
+async function readServers(address: string, names: DnsResolver): Promise<ParsedConnectionUri> {
   const [, path = '', query = ''] = /^(\/[^?]*)(.*)$/s.exec(address) ?? [];
   const rest = path === '' ? address.replaceAll(/(?<=:\d+)[\s,]+/g, ',') : encodeURIComponent(path) + query;
   const first = path || /^(?:.*@)?([^,/?]*)/s.exec(rest)![1]!;

@@ -2,7 +2,7 @@
 // Predis and Symfony.
 
 import { isSocketPath } from '../../../../shared/address.ts';
-import type { ReadAddress } from '../../../../shared/contract/fleet.ts';
+import type { ParsedConnectionUri } from '../../../../shared/contract/fleet.ts';
 import { RedisDatabase, SentinelTarget } from '../../../../shared/model/profile.ts';
 import { appError } from '../../../kit/app-error.ts';
 import {
@@ -21,7 +21,7 @@ const PARTS = /^([a-z+-]+):(?:\/\/([^/?#]*))?([^?#]*)\??([^#]*)#?(.*)$/is;
 const MASTER = ['sentinelMasterId', 'master_name', 'service_name', 'sentinel_master', 'redis_sentinel'] as const;
 
 /** `more`: options that stood beside the URL. */
-export function parseRedisUrl(address: string, more: readonly ConnectionStringOption[]): ReadAddress {
+export function parseRedisUrl(address: string, more: readonly ConnectionStringOption[]): ParsedConnectionUri {
   const [, scheme = '', authority = '', path = '', query = '', fragment = ''] = PARTS.exec(address) ?? [];
   const at = authority.lastIndexOf('@');
   const login = authority.slice(0, Math.max(0, at));

@@ -1,7 +1,7 @@
 // What the configuration file of a node says. No server tells that, so it is known only of nodes on this machine.
 
 import { isAbsolute } from 'node:path';
-import type { UnknownFile } from '../../../../shared/contract/redis/settings.ts';
+import type { UnavailableConfigFile } from '../../../../shared/contract/redis/settings.ts';
 import { readRegularFile } from '../../../kit/files/plain-file.ts';
 import { processCommandLine } from '../../../kit/platform/process-table.ts';
 import type { RedisInfo } from '../../../redis/reading/parse-info.ts';
@@ -13,7 +13,9 @@ import usual from './usual-settings.json' with { type: 'json' };
 export type RedisConfSettings = ReadonlyMap<string, string>;
 
 /** `info`: what the node says of itself in INFO. */
-export async function readRedisConfSettings(info: RedisInfo): Promise<RedisConfSettings | UnknownFile['why']> {
+export async function readRedisConfSettings(
+  info: RedisInfo,
+): Promise<RedisConfSettings | UnavailableConfigFile['why']> {
   const path = info.get('config_file') ?? '';
   if (path === '') return 'none';
   // The same path on another machine, or outside of its container, is another file.

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { databaseOf } from '../../../../shared/model/profile.ts';
 import { text, type Text } from '../../../../shared/text.ts';
-import type { Estimate } from '../../../../shared/contract/redis/insight.ts';
+import type { SampledEstimate } from '../../../../shared/contract/redis/insight.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
@@ -122,7 +122,7 @@ export const redisExpireKeysRunbook = defineRunbook({
 function concerned(
   { keys, withoutExpiry }: Pick<ShardKeysPreview, 'keys' | 'withoutExpiry'>,
   change: Change,
-): Estimate {
+): SampledEstimate {
   if (change === 'missing') return withoutExpiry;
   if (change === 'all') return keys;
   const margins = [keys.margin, withoutExpiry.margin];

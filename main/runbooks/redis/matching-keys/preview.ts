@@ -1,7 +1,7 @@
 // What a pattern matches, before anything is done to it: counted where that takes seconds, else reckoned from a fair sample.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import type { Estimate } from '../../../../shared/contract/redis/insight.ts';
+import type { SampledEstimate } from '../../../../shared/contract/redis/insight.ts';
 import { holdsKeys, type RedisNode } from '../../../../shared/model/redis.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -24,9 +24,9 @@ export interface KeySelection {
 }
 
 export interface MatchingKeysPreview {
-  readonly keys: Estimate;
-  readonly bytes: Estimate;
-  readonly withoutExpiry: Estimate;
+  readonly keys: SampledEstimate;
+  readonly bytes: SampledEstimate;
+  readonly withoutExpiry: SampledEstimate;
   /** The largest ones. */
   readonly examples: readonly string[];
   /** How many there are in all, where that is known. */
@@ -38,8 +38,8 @@ export interface MatchingKeysPreview {
 
 export interface ShardKeysPreview {
   readonly label: string;
-  readonly keys: Estimate;
-  readonly withoutExpiry: Estimate;
+  readonly keys: SampledEstimate;
+  readonly withoutExpiry: SampledEstimate;
   readonly isWhole: boolean;
 }
 
@@ -87,7 +87,7 @@ async function readPreview(
   const redis = redisOf(context).inDatabase(database);
   const shards = await (key === null ? scanned(context, redis, owners, wanted) : lookedUp(context, redis, owners, key));
   const all = shards.flatMap(({ tallies }) => tallies);
-  const figure = (tallies: readonly KeyTally[], name: 'keys' | 'bytes' | 'withoutExpiry'): Estimate =>
+  const figure = (tallies: readonly KeyTally[], name: 'keys' | 'bytes' | 'withoutExpiry'): SampledEstimate =>
     estimateFromKeySamples(tallies, (tally) => tally.all, name);
   return {
     keys: figure(all, 'keys'),
@@ -184,7 +184,7 @@ async function lookedUp(
 }
 
 /** Puts “about” before a figure that is an estimate. */
-export function describeMatchingKeys(preview: MatchingKeysPreview, count: Estimate): Text {
+export function describeMatchingKeys(preview: MatchingKeysPreview, count: SampledEstimate): Text {
   const values = {
     count: count.value,
     bytes: preview.bytes.value,
@@ -197,7 +197,7 @@ export function describeMatchingKeys(preview: MatchingKeysPreview, count: Estima
     : text('match.about', { ...values, margin: count.margin ?? count.value });
 }
 
-export function describeShardKeyCount({ value }: Estimate, isWhole: boolean): Text {
+export function describeShardKeyCount({ value }: SampledEstimate, isWhole: boolean): Text {
   if (isWhole) return text('seen.counted', { count: value });
   return value === 0 ? text('seen.unseen') : text('seen.about', { count: value });
 }

@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import { ValueHistory } from './ValueHistory.tsx';
 import en from './en.json';
-import type { HistoryTarget } from '../../../../shared/contract/timeline.ts';
+import type { ValueHistoryTarget } from '../../../../shared/contract/timeline.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
 import { Button } from '../../../components/Button.tsx';
 import { SegmentedControl, TextField } from '../../../components/Field.tsx';
@@ -19,7 +19,7 @@ export function ValueHistoryLookup({ databases }: { readonly databases: readonly
   const [key, setKey] = useState('');
   const [collection, setCollection] = useState('');
   const [id, setId] = useState('');
-  const [asked, setAsked] = useState<{ readonly of: HistoryTarget; readonly atMs: number }>();
+  const [asked, setAsked] = useState<{ readonly of: ValueHistoryTarget; readonly atMs: number }>();
   const ask = (): void => {
     const of =
       database === 'redis'

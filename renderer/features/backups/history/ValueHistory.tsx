@@ -2,7 +2,7 @@
 
 import { useMemo } from 'react';
 import en from './en.json';
-import type { HistoryTarget } from '../../../../shared/contract/timeline.ts';
+import type { ValueHistoryTarget } from '../../../../shared/contract/timeline.ts';
 import type { ValueChange } from '../../../../shared/model/revert.ts';
 import { orAbsent } from '../../../../shared/timeline/revert-view.ts';
 import { viewText } from '../../../../shared/views/view.ts';
@@ -16,12 +16,12 @@ import { useWords } from '../../../words/words.ts';
 import { BackedUpValueCell } from '../revert/RevertRows.tsx';
 import { BackupPreviewProgress, useBackupPreview } from '../timeline/PreviewProgress.tsx';
 
-export function ValueHistory({ of }: { readonly of: HistoryTarget }) {
+export function ValueHistory({ of }: { readonly of: ValueHistoryTarget }) {
   const t = useWords(en);
   const say = useViewWords();
   const profileId = useShownProfileId();
   const asked = JSON.stringify(of);
-  const request = useMemo(() => ({ profileId, of: JSON.parse(asked) as HistoryTarget }), [profileId, asked]);
+  const request = useMemo(() => ({ profileId, of: JSON.parse(asked) as ValueHistoryTarget }), [profileId, asked]);
   const { state, error } = useBackupPreview('timeline.history', request);
   const history = state?.result;
   return (

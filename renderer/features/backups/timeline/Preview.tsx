@@ -1,7 +1,7 @@
 // One key or document at the chosen time beside its value now, or a count of what a restore would change.
 
 import { useState } from 'react';
-import type { PreviewRequest } from '../../../../shared/contract/timeline.ts';
+import type { PointInTimePreviewRequest } from '../../../../shared/contract/timeline.ts';
 import type { Database, TimelineMark, PreviewedValue, PreviewResult } from '../../../../shared/model/timeline.ts';
 import { changeWords } from '../../../../shared/timeline/parts.ts';
 import { restorePreviewed } from '../../../../shared/timeline/previewed.ts';
@@ -33,7 +33,7 @@ export function PointInTimePreview({ databases, until, mark }: PreviewProps) {
   const [keys, setKeys] = useState('');
   const [collections, setCollections] = useState(mark?.collections?.join(', ') ?? '');
   const [id, setId] = useState('');
-  const [asked, setAsked] = useState<PreviewRequest | null>(null);
+  const [asked, setAsked] = useState<PointInTimePreviewRequest | null>(null);
   const database = databases.find((each) => each === wanted) ?? databases[0]!;
   const at = until[database];
   // An answer about another time or database is not shown.
@@ -95,7 +95,7 @@ export function PointInTimePreview({ databases, until, mark }: PreviewProps) {
 }
 
 /** Plans the restore of what was looked at, and of nothing else. */
-function RestoreLink({ asked, result }: { readonly asked: PreviewRequest; readonly result: PreviewResult }) {
+function RestoreLink({ asked, result }: { readonly asked: PointInTimePreviewRequest; readonly result: PreviewResult }) {
   const t = useWords(en);
   const isOne = asked.key !== undefined;
   if (isOne && !result.value?.past) return null;

@@ -1,7 +1,7 @@
 // Follows a look at saved values, which takes a temporary server and some time.
 
 import { useEffect, useState } from 'react';
-import type { RequestOf, StateOf } from '../../../../shared/contract/index.ts';
+import type { RpcRequestOf, StreamStateOf } from '../../../../shared/contract/index.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { PreviewState } from '../../../../shared/model/timeline.ts';
 import { ProgressBar } from '../../../components/Progress.tsx';
@@ -18,8 +18,8 @@ interface Previewed<State> {
 /** It begins anew for every new `request` object. Not a shared stream: those are opened again when they end, and closed while the page is hidden. */
 export function useBackupPreview<Name extends PreviewName>(
   name: Name,
-  request: RequestOf<Name> | null,
-): Previewed<StateOf<Name>> {
+  request: RpcRequestOf<Name> | null,
+): Previewed<StreamStateOf<Name>> {
   const [seen, setSeen] = useState<Previewed<PreviewState<unknown>> & { readonly of: unknown }>();
   useEffect(() => {
     if (request === null) return undefined;
@@ -33,7 +33,7 @@ export function useBackupPreview<Name extends PreviewName>(
   }, [name, request]);
   if (request === null) return {};
   return (seen?.of === request ? seen : { state: { stage: 'starting', share: null, result: null } }) as Previewed<
-    StateOf<Name>
+    StreamStateOf<Name>
   >;
 }
 

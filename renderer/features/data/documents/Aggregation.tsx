@@ -1,7 +1,7 @@
 // A pipeline with its plan beside it, its result, and what each stage gives on a sample.
 
 import { useState } from 'react';
-import type { StageOutput } from '../../../../shared/contract/mongo/data.ts';
+import type { PipelineStageOutput } from '../../../../shared/contract/mongo/data.ts';
 import { Button } from '../../../components/Button.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
 import { Disclosure, Panel, Scrollable } from '../../../components/Screen.tsx';
@@ -139,7 +139,7 @@ function Stage({
   stage: { name, text, writes, documents, error },
   position,
 }: {
-  readonly stage: StageOutput;
+  readonly stage: PipelineStageOutput;
   readonly position: number;
 }) {
   const t = useWords(en);

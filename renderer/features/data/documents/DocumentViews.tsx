@@ -2,7 +2,7 @@
 
 import { useMemo } from 'react';
 import { Pencil } from 'lucide-react';
-import type { FieldNode, FoundDocument } from '../../../../shared/contract/mongo/data.ts';
+import type { DocumentFieldNode, FoundDocument } from '../../../../shared/contract/mongo/data.ts';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
 import { DataTable, type DataTableColumn } from '../../../components/DataTable.tsx';
@@ -74,11 +74,11 @@ export function DocumentTable({ documents, onOpen }: DocumentViewProps) {
   );
 }
 
-interface Node extends VirtualTreeNode<Node>, Pick<FieldNode, 'text' | 'type'> {
+interface Node extends VirtualTreeNode<Node>, Pick<DocumentFieldNode, 'text' | 'type'> {
   readonly document?: FoundDocument;
 }
 
-function nodesOf(fields: readonly FieldNode[] | undefined, parent: string): readonly Node[] | undefined {
+function nodesOf(fields: readonly DocumentFieldNode[] | undefined, parent: string): readonly Node[] | undefined {
   return fields?.map(({ name, children, ...field }, index) => {
     const id = `${parent}.${index}`;
     return { ...field, id, label: name, children: nodesOf(children, id) };

@@ -1,7 +1,7 @@
 // Saves the whole result of a query, not only the page that is shown.
 
 import { useEffect, useState } from 'react';
-import type { RequestOf } from '../../../../shared/contract/index.ts';
+import type { RpcRequestOf } from '../../../../shared/contract/index.ts';
 import type { ExportFormat, ExportSummary } from '../../../../shared/contract/mongo/data.ts';
 import { chunksOf, exportWarnings } from '../../../../shared/views/mongo/export.ts';
 import { CSV_BOM } from '../../../../shared/writers/csv.ts';
@@ -17,7 +17,7 @@ import en from './en.json';
 /** A download is put together before it is saved. The command line has no limit. */
 const MAX_SAVED = 100_000;
 
-export function ExportDocumentsButton({ query }: { readonly query: RequestOf<'mongo.queryPlan'> }) {
+export function ExportDocumentsButton({ query }: { readonly query: RpcRequestOf<'mongo.queryPlan'> }) {
   const t = useWords(en);
   const say = useViewWords();
   const [running, setRunning] = useState<AbortController>();

@@ -1,8 +1,8 @@
 // The pages of one query. Stopping it, or sending another, ends it on the server.
 
 import { useState } from 'react';
-import type { ReadFrom } from '../../../../shared/contract/define.ts';
-import type { RequestOf } from '../../../../shared/contract/index.ts';
+import type { ReadPreferenceRole } from '../../../../shared/contract/define.ts';
+import type { RpcRequestOf } from '../../../../shared/contract/index.ts';
 import type { DocumentPage, SavedQuery } from '../../../../shared/contract/mongo/data.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer, type Answer } from '../../../rpc/use-answer.ts';
@@ -22,13 +22,13 @@ interface Sent {
   /** Where each page after the first begins. Large documents make a page shorter. */
   readonly skips: readonly number[];
   readonly count: 'quick' | 'exact';
-  readonly readFrom: ReadFrom;
+  readonly readFrom: ReadPreferenceRole;
   readonly round: number;
 }
 
 export interface DocumentQueryState {
   readonly sent: Sent;
-  readonly query: RequestOf<'mongo.queryPlan'>;
+  readonly query: RpcRequestOf<'mongo.queryPlan'>;
   readonly answer: Answer<DocumentPage | null>;
   readonly run: (texts: QueryTexts | null) => void;
   readonly change: (part: Partial<Sent>) => void;

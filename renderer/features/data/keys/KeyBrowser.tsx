@@ -2,7 +2,7 @@
 
 import { useMemo, useState, type ReactNode } from 'react';
 import { PanelLeft, Search, X } from 'lucide-react';
-import type { RequestOf } from '../../../../shared/contract/index.ts';
+import type { RpcRequestOf } from '../../../../shared/contract/index.ts';
 import type { ListedKey } from '../../../../shared/contract/redis/insight.ts';
 import { KEY_TYPES, typeLabel } from '../../../../shared/model/data/key-types.ts';
 import { someOf } from '../../../../shared/text.ts';
@@ -136,7 +136,7 @@ export function KeyBrowser({ profileId, database, analysis }: KeyBrowserProps) {
 
 interface FoundKeysProps {
   readonly typed: string;
-  readonly search: RequestOf<'redis.keys'>;
+  readonly search: RpcRequestOf<'redis.keys'>;
   readonly separator: string;
   /** Names in base64. */
   readonly current: string | undefined;

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { Eye, Pencil, Trash2 } from 'lucide-react';
-import type { ReadFrom } from '../../../../shared/contract/define.ts';
+import type { ReadPreferenceRole } from '../../../../shared/contract/define.ts';
 import type { DecodedValue } from '../../../../shared/contract/redis/browse.ts';
 import type { KeyDetails, KeyElement } from '../../../../shared/contract/redis/insight.ts';
 import { MAX_VALUE_BYTES } from '../../../../shared/model/data/key-types.ts';
@@ -71,7 +71,7 @@ export function ValueEditor({ label, value: { format, compression, text, isOverL
 
 interface SingleValueProps {
   readonly address: KeyAddress;
-  readonly readFrom: ReadFrom;
+  readonly readFrom: ReadPreferenceRole;
   /** The value is read again when it changes. */
   readonly round: number;
   readonly onEdit: () => void;

@@ -2,7 +2,7 @@
 
 import { useEffect, useEffectEvent, useState } from 'react';
 import { RefreshCw, X } from 'lucide-react';
-import type { ReadFrom } from '../../../../shared/contract/define.ts';
+import type { ReadPreferenceRole } from '../../../../shared/contract/define.ts';
 import { isSingleValue, MAX_VALUE_BYTES } from '../../../../shared/model/data/key-types.ts';
 import { keyFacts } from '../../../../shared/views/redis/keys.ts';
 import { viewText } from '../../../../shared/views/view.ts';
@@ -34,7 +34,7 @@ export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress;
   /** Where each page after the first begins. */
   const [pages, setPages] = useState<readonly string[]>([]);
   const [edit, setEdit] = useState<KeyEdit>();
-  const [{ readFrom, round }, setReading] = useState({ readFrom: 'replica' as ReadFrom, round: 0 });
+  const [{ readFrom, round }, setReading] = useState({ readFrom: 'replica' as ReadPreferenceRole, round: 0 });
   const from = pages.at(-1) ?? '';
   const answer = useAnswer(
     address.key,

@@ -1,7 +1,7 @@
 // Asks for pages of keys until there are enough to look at, and for more only when the user does.
 
 import { useEffect, useEffectEvent, useState } from 'react';
-import type { RequestOf } from '../../../../shared/contract/index.ts';
+import type { RpcRequestOf } from '../../../../shared/contract/index.ts';
 import type { KeyList, ListedKey } from '../../../../shared/contract/redis/insight.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { call, toAppError } from '../../../rpc/connection.ts';
@@ -21,7 +21,11 @@ export interface KeyScan extends KeyList {
 }
 
 /** The search must not change: give its component a `key`. */
-export function useKeyList(typed: string, search: RequestOf<'redis.keys'>, onExact: (key: ListedKey) => void): KeyScan {
+export function useKeyList(
+  typed: string,
+  search: RpcRequestOf<'redis.keys'>,
+  onExact: (key: ListedKey) => void,
+): KeyScan {
   const [list, setList] = useState<KeyList>({ keys: [], next: '', scanned: 0, unread: [] });
   const [isScanning, setScanning] = useState(true);
   const [error, setError] = useState<AppError>();

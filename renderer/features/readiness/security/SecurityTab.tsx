@@ -2,7 +2,7 @@
 
 import { ShieldCheck } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
-import type { RequestOf } from '../../../../shared/contract/index.ts';
+import type { RpcRequestOf } from '../../../../shared/contract/index.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { countsOf, groupsOf, type SecurityReport } from '../../../../shared/model/ready/security.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
@@ -38,7 +38,7 @@ function Probes({ profileId }: { readonly profileId: string }) {
   const running = useRef<AbortController | null>(null);
   useEffect(() => () => running.current?.abort(), []);
 
-  const probe = (more: Omit<RequestOf<'security.probe'>, 'profileId'> = {}): void => {
+  const probe = (more: Omit<RpcRequestOf<'security.probe'>, 'profileId'> = {}): void => {
     const { signal } = (running.current = new AbortController());
     setFailure(null);
     setIsProbing(true);

@@ -1,7 +1,7 @@
 // What the trainer is asked before an order goes out, or results are deleted. Without a trainee it is about the whole class.
 
 import { useState } from 'react';
-import type { TrainerOrder } from '../../../../shared/contract/school/classroom.ts';
+import type { TrainerCommand } from '../../../../shared/contract/school/classroom.ts';
 import type { ClassBoard, TraineeRow } from '../../../../shared/model/school/classroom.ts';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { SegmentedControl, TextField } from '../../../components/Field.tsx';
@@ -21,7 +21,7 @@ export interface PendingTrainerCommand {
 export async function sendTrainerCommand(
   classId: string,
   traineeId: string | undefined,
-  order: TrainerOrder,
+  order: TrainerCommand,
 ): Promise<void> {
   const sent = await call('classroom.order', { classId, order, ...(traineeId !== undefined && { traineeId }) });
   showToast({ health: 'healthy', text: getUiTranslator(en)('ordered', sent) });
@@ -37,7 +37,7 @@ export function TrainerCommandDialog({
   const [text, setText] = useState('');
   const [minutes, setMinutes] = useState<(typeof MINUTES)[number]>('10');
   const common = { title: t(`${kind}.title`, { name: (trainee ?? board).name }), action: t(`${kind}.action`), onClose };
-  const send = (order: TrainerOrder) => () => sendTrainerCommand(board.id, trainee?.id, order);
+  const send = (order: TrainerCommand) => () => sendTrainerCommand(board.id, trainee?.id, order);
   switch (kind) {
     case 'message':
       return (

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { VULNERABILITY_LIST_DATE } from '../../../../main/features/security/versions/known-holes.ts';
 import type { Clock } from '../../../../shared/clock.ts';
-import type { RequestOf } from '../../../../shared/contract/index.ts';
+import type { RpcRequestOf } from '../../../../shared/contract/index.ts';
 import type { Finding, ProbeId, SecurityReport } from '../../../../shared/model/ready/security.ts';
 import type { TestConsole } from '../../../fixtures/console.ts';
 import { clockAhead } from '../../../fixtures/clocks/clock-ahead.ts';
@@ -46,7 +46,7 @@ export function assertFindings(findings: readonly Finding[], wanted: Wanted): vo
 export async function finds(
   { app, profileId }: TestConsole,
   wanted: Wanted,
-  more: Omit<RequestOf<'security.probe'>, 'profileId'> = {},
+  more: Omit<RpcRequestOf<'security.probe'>, 'profileId'> = {},
 ): Promise<SecurityReport> {
   const isOpen = ({ probe, state }: Finding): boolean =>
     state === 'unknown' && probe in wanted && [wanted[probe]].flat()[0] !== 'unknown';
