@@ -1,6 +1,6 @@
 // How a server is named, everywhere: by its address, where an IPv6 address takes brackets, or nobody could tell where its port begins.
 
-import { plainTyped } from './input/typed-text.ts';
+import { normaliseTypedInput } from './input/typed-text.ts';
 
 export interface Address {
   /** Or the path of a Unix socket. */
@@ -47,7 +47,10 @@ export function cleanPastedAddress(pasted: string): string {
     .replace(/^[$>] +/, '')
     .replace(/^(?:export +)?[A-Za-z][\w.-]* *(?:=|: ) *(?=["']?[\w+-]+:\/\/)/, '')
     .replace(/^(["'`])([^"'`]*)\1[;,]?$/s, '$2')
-    .replaceAll(/(?<=[:/]|\s(?:-[pn]|--port) )[\u0660-\u0669\u06F0-\u06F9]+(?=$|[\s,/?])(?![^]*@)/g, plainTyped);
+    .replaceAll(
+      /(?<=[:/]|\s(?:-[pn]|--port) )[\u0660-\u0669\u06F0-\u06F9]+(?=$|[\s,/?])(?![^]*@)/g,
+      normaliseTypedInput,
+    );
 }
 
 const FORMS = {

@@ -9,8 +9,8 @@ import { canonicalJson, hashPlan } from '../runbook/records/plan-hash.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
 import { schemaIssueWithPath } from '../kit/issue-wording.ts';
 import { joinWordings, type Wording } from '../../shared/text.ts';
-import { plainLines } from '../../shared/input/decode-text.ts';
-import { describeFault } from '../../shared/input/fault.ts';
+import { normaliseBomAndNewlines } from '../../shared/input/decode-text.ts';
+import { describeParseError } from '../../shared/input/fault.ts';
 import { parseJson } from '../../shared/input/json-text.ts';
 
 export const APPROVAL_REQUEST_FORMAT = 'marsad-approval-request/1';
@@ -139,8 +139,8 @@ function parseFile<Value>(text: string, schema: z.ZodType<Value>, what: Wording,
   if (text.length > MAX_FILE_LENGTH) {
     throw appError('bad_request', 'approvals.too-long', { what });
   }
-  const { value: json, fault } = parseJson(plainLines(text));
-  if (fault) throw appError('bad_request', 'approvals.not-not-json', { what, fault: describeFault(fault) });
+  const { value: json, fault } = parseJson(normaliseBomAndNewlines(text));
+  if (fault) throw appError('bad_request', 'approvals.not-not-json', { what, fault: describeParseError(fault) });
   const found = typeof json === 'object' && json !== null && 'format' in json ? json.format : undefined;
   if (found !== format) {
     const other =

@@ -4,7 +4,7 @@
 import { wordingsOf, type Wording } from '../../shared/text.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
 import { parseDuration, parseNumber, parsePercent, parseSize } from '../../shared/input/numbers.ts';
-import { plainTyped } from '../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../shared/input/typed-text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -90,7 +90,7 @@ export function parseQuantity(
   written: string | number | boolean,
   unit: Exclude<ReadingUnit, 'text'>,
 ): number | undefined {
-  const text = plainTyped(String(written));
+  const text = normaliseTypedInput(String(written));
   if (unit === 'ms') return parseDuration(text);
   if (unit === 'bytes') return parseSize(text);
   if (unit === 'number') return parseNumber(text);

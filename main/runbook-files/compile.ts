@@ -17,7 +17,7 @@ import { calledRunbook, buildRunbookFileSteps, type FindRunbook } from './steps.
 import { fillWordingTemplate, toBilingualWording, type TemplateValues } from './wording.ts';
 import { appError } from '../kit/app-error.ts';
 import { parseNumber } from '../../shared/input/numbers.ts';
-import { plainTyped } from '../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../shared/input/typed-text.ts';
 
 interface CompileOptions {
   readonly hash: string;
@@ -195,7 +195,7 @@ function valueSchema({ kind, required, choices, initial }: RunbookFileParameter)
 
 /** The value goes into commands as text, so it keeps its digits: `1.10` and a 64-bit id must not be rounded. */
 function plainNumber(typed: string): string {
-  return plainTyped(typed).replaceAll(/[, ]/g, '');
+  return normaliseTypedInput(typed).replaceAll(/[, ]/g, '');
 }
 
 function valueOf(choice: NonNullable<RunbookFileParameter['choices']>[number]): string {

@@ -16,7 +16,7 @@ import {
   type RunbookFileText,
 } from '../../shared/model/runbook-file.ts';
 import { invalidUserFileError, readUserFile } from '../kit/files/user-file.ts';
-import { refuse, type Parsed } from '../../shared/input/fault.ts';
+import { parseFailure, type ParseResult } from '../../shared/input/fault.ts';
 import { MAX_FILE_BYTES } from '../../shared/input/file-limits.ts';
 import { createLiveState, type Live } from '../kit/live.ts';
 import type { Runbook } from '../runbook/runbook.ts';
@@ -170,9 +170,9 @@ export async function readRunbookFolder(
   });
   const meant = names.filter((name) => MEANT_AS_YAML.test(name)).toSorted();
   const loaded = new Set(meant.filter((name) => FILE_NAME.test(name)).slice(0, MAX_FILES));
-  const read = (name: string): Promise<Parsed<string> | null> | Parsed<string> => {
+  const read = (name: string): Promise<ParseResult<string> | null> | ParseResult<string> => {
     if (loaded.has(name)) return readIfFile(join(folder, name));
-    return refuse(FILE_NAME.test(name) ? 'too-many-files' : 'file-name', { maxFiles: MAX_FILES });
+    return parseFailure(FILE_NAME.test(name) ? 'too-many-files' : 'file-name', { maxFiles: MAX_FILES });
   };
   const listed = [...loaded, ...meant.filter((name) => !loaded.has(name)).slice(0, MAX_FILES)];
   const files = await Promise.all(
@@ -186,16 +186,16 @@ export async function readRunbookFolder(
 
 export function toRunbookSourceFile(
   fileName: string,
-  text: Parsed<string>,
+  text: ParseResult<string>,
   origin: RunbookSourceFile['origin'],
 ): RunbookSourceFile {
   return { fileName, source: text.value ?? '', origin, ...(text.fault && { refused: text.fault }) };
 }
 
 /** Null where it was removed meanwhile, or is a folder or a pipe. */
-function readIfFile(path: string): Promise<Parsed<string> | null> {
+function readIfFile(path: string): Promise<ParseResult<string> | null> {
   return readUserFile(path, 'runbook').catch(({ code = 'unknown' }: NodeJS.ErrnoException) =>
-    code === 'ENOENT' || code === 'damaged' ? null : refuse('cannot-open', { code }),
+    code === 'ENOENT' || code === 'damaged' ? null : parseFailure('cannot-open', { code }),
   );
 }
 

@@ -23,8 +23,8 @@ import { RunbookFile } from './format.ts';
 import type { KnownRunbooks } from './lint/lint-steps.ts';
 import { lintRunbookFile } from './lint/lint.ts';
 import type { YamlPath } from './placed-steps.ts';
-import { plainLines } from '../../shared/input/decode-text.ts';
-import { positionAt, type Fault, type TextPosition } from '../../shared/input/fault.ts';
+import { normaliseBomAndNewlines } from '../../shared/input/decode-text.ts';
+import { lineAndColumnAt, type InputParseError, type TextPosition } from '../../shared/input/fault.ts';
 import { MAX_FILE_BYTES } from '../../shared/input/file-limits.ts';
 import { isNestedTooDeeply, checkYamlIndentation, yamlSyntaxFailure } from '../kit/files/yaml-text.ts';
 import { coerceArabicNumerals } from '../kit/files/arabic-numbers.ts';
@@ -46,7 +46,7 @@ export interface ParsedRunbookFile {
 }
 
 /** `refused`: why the file could not be read as text. */
-export function parseRunbookFile(source: string, refused?: Fault): ParsedRunbookFile {
+export function parseRunbookFile(source: string, refused?: InputParseError): ParsedRunbookFile {
   const { data, problems, locate } = refused ? failed([faultToFileProblem(refused)]) : parseYaml(source);
   const fileHash = hash('sha256', source);
   const id = idIn(data);
@@ -153,12 +153,12 @@ export function fileProblemAt(place: TextPosition, ...why: FaultWords): YamlFile
 }
 
 /** A fault of the file's size, encoding or syntax. */
-export function faultToFileProblem({ place = START, cause }: Fault): YamlFileProblem {
+export function faultToFileProblem({ place = START, cause }: InputParseError): YamlFileProblem {
   return problemAt(place, cause, null);
 }
 
 function parseYaml(written: string): ParsedYaml {
-  const source = plainLines(written);
+  const source = normaliseBomAndNewlines(written);
   const refused = refuseText(source);
   if (refused) return failed([refused]);
   const lines = new LineCounter();
@@ -230,7 +230,9 @@ function refuseText(source: string): YamlFileProblem | null {
   const strange = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f\u0080-\u009f\ufffe\uffff]/u.exec(source);
   if (strange === null) return null;
   const code = strange[0].codePointAt(0)!.toString(16).padStart(4, '0');
-  return fileProblemAt(positionAt(source, strange.index), 'control-character', { code: `U+${code.toUpperCase()}` });
+  return fileProblemAt(lineAndColumnAt(source, strange.index), 'control-character', {
+    code: `U+${code.toUpperCase()}`,
+  });
 }
 
 function refuseNodes(root: Node, placeOf: (offset: number) => TextPosition): readonly YamlFileProblem[] {

@@ -10,7 +10,7 @@ import { calledRunbookIds, compileRunbookFile, toParameterField } from './compil
 import { renameOverriddenRunbooks, renameOverriddenIdsInFile, type OverriddenRunbookIds } from './displaced.ts';
 import type { RunbookFile } from './format.ts';
 import { fileProblemAt, parseRunbookFile, type YamlFileProblem, type ParsedRunbookFile } from './read-file.ts';
-import type { Fault } from '../../shared/input/fault.ts';
+import type { InputParseError } from '../../shared/input/fault.ts';
 
 const MAX_CALL_DEPTH = 5;
 
@@ -19,7 +19,7 @@ export interface RunbookSourceFile {
   readonly source: string;
   readonly origin: 'shipped' | 'own';
   /** Why the file could not be read as text. `source` is empty then. */
-  readonly refused?: Fault;
+  readonly refused?: InputParseError;
 }
 
 export interface ResolvedRunbookFile extends RunbookSourceFile {

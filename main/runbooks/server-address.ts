@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { AppError } from '../../shared/errors.ts';
 import { appError } from '../kit/app-error.ts';
-import { plainTyped } from '../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../shared/input/typed-text.ts';
 
 const ADDRESS = /^(\[[0-9a-fA-F:.]+\]|[\w.-]+):(\d{1,5})$/;
 const PORTS = /^(\[[0-9a-fA-F:.]+\]|[\w.-]+):(\d{1,5})-(\d{1,5})$/;
@@ -14,7 +14,7 @@ const MAX_PORTS = 1000;
 export const serverAddressSchema = (usual: number, field = 'server') =>
   z
     .string()
-    .overwrite(plainTyped)
+    .overwrite(normaliseTypedInput)
     .transform((given) => {
       if (ADDRESS.test(given)) return given;
       throw notAnAddress(given, String(usual), field);
@@ -24,7 +24,7 @@ export const serverAddressSchema = (usual: number, field = 'server') =>
 export const serverAddressListSchema = (usual: string, field = 'servers') =>
   z.string().transform((list) => [
     ...new Set(
-      plainTyped(list)
+      normaliseTypedInput(list)
         .split(/[\s,]+/)
         .flatMap((given) => (given === '' ? [] : serversIn(given, usual, field))),
     ),

@@ -1,7 +1,7 @@
 // The schema of a runbook parameter that is a number.
 
 import { z } from 'zod';
-import { parseIn, parseNumber, parseWhole, type FieldUnit } from '../../shared/input/numbers.ts';
+import { parseNumberInUnit, parseNumber, parseInteger, type FieldUnit } from '../../shared/input/numbers.ts';
 
 const PROBLEMS = {
   ms: 'schema.amount.time',
@@ -18,8 +18,8 @@ const PROBLEMS = {
 /** `bounds` checks the number. With a `unit`, a value may name another one: `rate=1 GB`, `delaySeconds=2 h`. */
 export function numberParameterSchema(bounds: z.ZodNumber, unit?: FieldUnit) {
   const read = (typed: string): number | undefined => {
-    if (unit !== undefined && /[\p{L}%٪]/u.test(typed)) return parseIn(unit, typed);
-    return bounds.format === 'safeint' ? parseWhole(typed, -Infinity) : parseNumber(typed);
+    if (unit !== undefined && /[\p{L}%٪]/u.test(typed)) return parseNumberInUnit(unit, typed);
+    return bounds.format === 'safeint' ? parseInteger(typed, -Infinity) : parseNumber(typed);
   };
   const problem = bounds.format === 'safeint' && unit === undefined ? 'schema.amount.whole' : PROBLEMS[unit ?? '%'];
   return z.coerce.string().transform(read).pipe(z.number(problem)).pipe(bounds);

@@ -10,8 +10,8 @@ import { withFileLock, type AssertLockHeld } from '../kit/files/file-lock.ts';
 import { parseCheckedJson } from '../kit/files/checked-json.ts';
 import { parseFaultDetails, invalidUserFileError, readUserFile } from '../kit/files/user-file.ts';
 import { appError } from '../kit/app-error.ts';
-import { describeFault, refuse, type Fault, type Parsed } from '../../shared/input/fault.ts';
-import { MAX_FILE_BYTES, refuseSize } from '../../shared/input/file-limits.ts';
+import { describeParseError, parseFailure, type InputParseError, type ParseResult } from '../../shared/input/fault.ts';
+import { MAX_FILE_BYTES, checkFileSizeLimit } from '../../shared/input/file-limits.ts';
 import { DAMAGED_FILES_TABLES, type DamagedFilesState } from '../../shared/contract/app.ts';
 import { createLiveState, type Live } from '../kit/live.ts';
 import { writeAtomically } from '../kit/platform/files.ts';
@@ -44,14 +44,14 @@ export function createJsonFileStore<Value>(options: JsonFileStoreOptions<Value>)
   let last: Promise<unknown> = Promise.resolve();
   let reported: string | undefined;
 
-  async function load(): Promise<Parsed<Value>> {
+  async function load(): Promise<ParseResult<Value>> {
     const text = await readUserFile(path, 'stored').catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOENT') return null;
       throw error instanceof AppError ? error : unusable(path, error);
     });
     if (text === null) {
       const renamed = await newestRenamed(path);
-      if (renamed !== undefined) reportOnce(damagedFileError(path, refuse('renamed').fault, renamed));
+      if (renamed !== undefined) reportOnce(damagedFileError(path, parseFailure('renamed').fault, renamed));
       return { value: initial };
     }
     if (text.fault?.kind === 'too-large') throw invalidUserFileError(path, text.fault);
@@ -60,8 +60,8 @@ export function createJsonFileStore<Value>(options: JsonFileStoreOptions<Value>)
     return parsed;
   }
 
-  function parse(text: string): Parsed<Value> {
-    return textHasNewerFormatVersion(version, text) ? refuse('newer-version') : parseCheckedJson(text, schema);
+  function parse(text: string): ParseResult<Value> {
+    return textHasNewerFormatVersion(version, text) ? parseFailure('newer-version') : parseCheckedJson(text, schema);
   }
 
   function reportOnce(trouble: AppError): void {
@@ -88,7 +88,7 @@ export function createJsonFileStore<Value>(options: JsonFileStoreOptions<Value>)
         const value = schema.parse(change(stored.value));
         const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
         const text = `${JSON.stringify(isObject ? { version, ...value } : value, null, 2)}\n`;
-        if (refuseSize(Buffer.byteLength(text), 'stored')) {
+        if (checkFileSizeLimit(Buffer.byteLength(text), 'stored')) {
           throw appError('limited', 'settings.would-be-too-large', { file: path, maxBytes: MAX_FILE_BYTES.stored });
         }
         assertHeld();
@@ -99,10 +99,15 @@ export function createJsonFileStore<Value>(options: JsonFileStoreOptions<Value>)
   };
 }
 
-export function damagedFileError(path: string, fault: Fault, keptAs = path): AppError {
+export function damagedFileError(path: string, fault: InputParseError, keptAs = path): AppError {
   const file = basename(path);
   const details = { file, keptAs, ...parseFaultDetails(fault) };
-  return appError('damaged', 'settings.cannot-understood', { file, fault: describeFault(fault), keptAs }, { details });
+  return appError(
+    'damaged',
+    'settings.cannot-understood',
+    { file, fault: describeParseError(fault), keptAs },
+    { details },
+  );
 }
 
 async function newestRenamed(path: string): Promise<string | undefined> {

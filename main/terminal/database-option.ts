@@ -5,7 +5,7 @@ import { appError } from '../kit/app-error.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { terminalWords } from './words.ts';
-import { parseWhole } from '../../shared/input/numbers.ts';
+import { parseInteger } from '../../shared/input/numbers.ts';
 
 const t = terminalWords(en, ar);
 
@@ -18,7 +18,7 @@ export const databaseOption = (): Option => new Option('--database <number>', t(
 /** Undefined stands for the connection's database. */
 export function parseDatabaseOption({ database }: DatabaseOption): number | undefined {
   if (database === undefined) return undefined;
-  const number = parseWhole(database, 0, 999_999_999);
+  const number = parseInteger(database, 0, 999_999_999);
   if (number !== undefined) return number;
   throw appError('bad_request', 'redis.database-not-a-number', { database });
 }

@@ -6,7 +6,7 @@ import { quoteShellArg } from '../kit/process/shell-words.ts';
 import { escapeMessageForTerminal } from './printable.ts';
 import type { ParameterField, RunbookInfo } from '../../shared/model/run.ts';
 import { appError } from '../kit/app-error.ts';
-import { parseIn, parseNumber, parseWhole, type FieldUnit } from '../../shared/input/numbers.ts';
+import { parseNumberInUnit, parseNumber, parseInteger, type FieldUnit } from '../../shared/input/numbers.ts';
 
 /** Throws `bad_request` for a word that is no assignment, a name given twice, or one the runbook does not know. */
 export function parseKeyValueArguments(words: readonly string[], { id, fields }: RunbookInfo): Record<string, string> {
@@ -49,14 +49,14 @@ export function runbookUsageLine(id: string, fields: readonly ParameterField[]):
 
 /** What was typed behind an option such as `--limit`. Throws `bad_request` unless it is a whole number from `least` to `most`. */
 export function parseIntegerOption(option: string, typed: string, [least, most]: readonly [number, number]): number {
-  const count = parseWhole(typed, least, most);
+  const count = parseInteger(typed, least, most);
   if (count !== undefined) return count;
   throw appError('bad_request', 'terminal.no-count', { option, typed, least, most });
 }
 
 /** The same for any number, whose bounds the engine checks. With a `unit`, the value may name another one: `--seconds 2min`. */
 export function parseNumberOption(option: string, typed: string, unit?: FieldUnit): number {
-  const amount = unit === undefined ? parseNumber(typed) : parseIn(unit, typed);
+  const amount = unit === undefined ? parseNumber(typed) : parseNumberInUnit(unit, typed);
   if (amount !== undefined) return amount;
   throw appError('bad_request', 'terminal.no-number', { option, typed });
 }

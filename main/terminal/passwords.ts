@@ -7,7 +7,7 @@ import { Writable } from 'node:stream';
 import type { PasswordName, Secrets } from '../../shared/model/profile.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
 import { terminalWords } from './words.ts';
-import { describeFault } from '../../shared/input/fault.ts';
+import { describeParseError } from '../../shared/input/fault.ts';
 import { parseFaultDetails, readArgumentText } from '../kit/files/user-file.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -47,7 +47,7 @@ async function fromFile(file: string): Promise<Secrets> {
   const { parseCheckedJson } = await import('../kit/files/checked-json.ts');
   const { value, fault } = parseCheckedJson(text, Secrets);
   if (fault === undefined) return value;
-  const values = { fault: describeFault(fault), secretNames: SECRET_NAMES.map((name) => `"${name}"`).join(', ') };
+  const values = { fault: describeParseError(fault), secretNames: SECRET_NAMES.map((name) => `"${name}"`).join(', ') };
   throw appError('bad_request', 'terminal.password-file-not-expected-form', values, {
     details: parseFaultDetails(fault),
   });

@@ -1,8 +1,8 @@
 // Moments of MongoDB: `seconds.increment`, the cluster time of a write. Pure.
 
 import { parseDateTime } from '../input/date-time.ts';
-import type { Parsed } from '../input/fault.ts';
-import { plainTyped } from '../input/typed-text.ts';
+import type { ParseResult } from '../input/fault.ts';
+import { normaliseTypedInput } from '../input/typed-text.ts';
 
 /** `1795178572.8`. Increments begin at 1: `<seconds>.0` is the moment before the first write of that second. */
 export type ClusterTime = string;
@@ -57,8 +57,8 @@ export function msToClusterTime(atMs: number): ClusterTime {
 }
 
 /** A moment as somebody types it: a cluster time, whose seconds have ten digits, or a date and time. */
-export function parseClusterTime(typed: string): Parsed<ClusterTime> {
-  const text = plainTyped(typed);
+export function parseClusterTime(typed: string): ParseResult<ClusterTime> {
+  const text = normaliseTypedInput(typed);
   if (/^\d{10}\./.test(text) && isClusterTime(text)) return { value: text };
   const { value, fault } = parseDateTime(text);
   return fault ? { fault } : { value: msToClusterTime(value) };

@@ -3,7 +3,7 @@ import { after, test } from 'node:test';
 import fc from 'fast-check';
 import { parseClusterTime } from '../backups/moment.ts';
 import { dateTimeText, parseDateTime, parseDay, parseTimeOfDay, withLocalZone } from './date-time.ts';
-import { allZones, canonicalZone, parseTimeZone } from './time-zone.ts';
+import { allTimeZones, canonicalTimeZone, parseTimeZone } from './time-zone.ts';
 
 const ownZone = process.env['TZ'];
 after(() => {
@@ -110,7 +110,7 @@ test('what names no moment is refused with its cause', () => {
 
 test('a zone has one name however it is typed', () => {
   fc.assert(
-    fc.property(fc.constantFrom(...allZones()), fc.boolean(), (zone, isUpper) => {
+    fc.property(fc.constantFrom(...allTimeZones()), fc.boolean(), (zone, isUpper) => {
       assert.equal(parseTimeZone(` \u200e${isUpper ? zone.toUpperCase() : zone.toLowerCase()}`), zone);
     }),
   );
@@ -121,5 +121,5 @@ test('a zone has one name however it is typed', () => {
     'UTC',
   ]);
   for (const typed of ['', 'Riyadh', '+03:00', 'AST', 'ist']) assert.equal(parseTimeZone(typed), undefined, typed);
-  assert.equal(canonicalZone('AST'), 'America/Anchorage', 'a stored schedule goes on at its times');
+  assert.equal(canonicalTimeZone('AST'), 'America/Anchorage', 'a stored schedule goes on at its times');
 });

@@ -1,12 +1,12 @@
 // The one parser of typed dates and times. A time without a zone is local, as every time that Marsad shows without one. It refuses what
 // `Date.parse` guesses: days that do not exist, 01/12/2026, and times that daylight saving skips or repeats.
 
-import { refuse, type Parsed } from './fault.ts';
-import { localZone, parseTimeZone } from './time-zone.ts';
-import { plainTyped } from './typed-text.ts';
+import { parseFailure, type ParseResult } from './fault.ts';
+import { localTimeZone, parseTimeZone } from './time-zone.ts';
+import { normaliseTypedInput } from './typed-text.ts';
 
 /** What a date without a time means: its first moment, its last one, or a fault. */
-export type BareDate = 'start' | 'end' | 'refuse';
+export type DateWithoutTimePolicy = 'start' | 'end' | 'refuse';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
@@ -67,9 +67,9 @@ type Offsets = (atMs: number) => number;
 const localOffsets: Offsets = (atMs) => -Math.round(new Date(atMs).getTimezoneOffset() * MINUTE_MS);
 
 /** Milliseconds since 1970. */
-export function parseDateTime(typed: string, bareDate: BareDate = 'refuse'): Parsed<number> {
-  if (typed.length > MAX_LENGTH) return refuse('date.form');
-  const text = plainTyped(typed)
+export function parseDateTime(typed: string, bareDate: DateWithoutTimePolicy = 'refuse'): ParseResult<number> {
+  if (typed.length > MAX_LENGTH) return parseFailure('date.form');
+  const text = normaliseTypedInput(typed)
     .toLowerCase()
     .replace(WEEKDAY, '')
     .replace(/ \(.*\)$/, '') // JavaScript adds the zone's name to its offset
@@ -78,73 +78,74 @@ export function parseDateTime(typed: string, bareDate: BareDate = 'refuse'): Par
   if (date === undefined) return parseBareDate(text, bareDate);
   const period = parsePeriod(date);
   if (period.fault) return period;
-  if (period.value.nextMs - period.value.startMs !== DAY_MS) return refuse('date.form');
+  if (period.value.nextMs - period.value.startMs !== DAY_MS) return parseFailure('date.form');
   const timeMs = timeOfDayMs([Number(hour), Number(minute), Number(`${second}.${fraction.slice(0, 3)}`)], half);
-  if (timeMs === undefined) return refuse('date.no-such-time');
+  if (timeMs === undefined) return parseFailure('date.no-such-time');
   const offsets = offsetsOf(zone);
-  return offsets === undefined ? refuse('date.zone') : onlyMoment(period.value.startMs + timeMs, offsets);
+  return offsets === undefined ? parseFailure('date.zone') : onlyMoment(period.value.startMs + timeMs, offsets);
 }
 
 /** Adds the local zone to a date that names none, for a reader that may be in another zone. */
 export function withLocalZone(typed: string): string {
-  const zoned = `${typed} ${localZone()}`;
+  const zoned = `${typed} ${localTimeZone()}`;
   const kind = parseDateTime(zoned, 'start').fault?.kind;
   return kind === 'date.form' || kind === 'date.zone' ? typed : zoned;
 }
 
 /** A day of the calendar, as `2026-11-20`. */
-export function parseDay(typed: string): Parsed<string> {
-  const { value, fault } = parsePeriod(plainTyped(typed).toLowerCase().replace(WEEKDAY, ''));
+export function parseDay(typed: string): ParseResult<string> {
+  const { value, fault } = parsePeriod(normaliseTypedInput(typed).toLowerCase().replace(WEEKDAY, ''));
   if (fault) return { fault };
-  return value.nextMs - value.startMs === DAY_MS ? { value: dayText(value.startMs) } : refuse('date.form');
+  return value.nextMs - value.startMs === DAY_MS ? { value: dayText(value.startMs) } : parseFailure('date.form');
 }
 
 /** A time of day, as `22:00`. */
 export function parseTimeOfDay(typed: string): string | undefined {
-  const [, hour, minute, half] = /^(\d\d?):(\d\d)(?: ?(am|pm|ص|م))?$/.exec(plainTyped(typed).toLowerCase()) ?? [];
+  const [, hour, minute, half] =
+    /^(\d\d?):(\d\d)(?: ?(am|pm|ص|م))?$/.exec(normaliseTypedInput(typed).toLowerCase()) ?? [];
   const timeMs = hour === undefined ? undefined : timeOfDayMs([Number(hour), Number(minute), 0], half);
   return timeMs === undefined ? undefined : new Date(timeMs).toISOString().slice(11, 16);
 }
 
-function parseBareDate(text: string, bareDate: BareDate): Parsed<number> {
+function parseBareDate(text: string, bareDate: DateWithoutTimePolicy): ParseResult<number> {
   const [, date = text, zone = ''] = /^(.+?\d) ?(z|utc|gmt|[a-z]+\/\S+)$/.exec(text) ?? [];
   const period = parsePeriod(date);
   if (period.fault) return period;
-  if (bareDate === 'refuse') return refuse('date.needs-time');
+  if (bareDate === 'refuse') return parseFailure('date.needs-time');
   const offsets = offsetsOf(zone);
-  if (offsets === undefined) return refuse('date.zone');
+  if (offsets === undefined) return parseFailure('date.zone');
   // Where the clocks skip midnight, as in Cairo, the day begins when they jump.
   const firstMoment = (wallMs: number): number => momentsAt(wallMs, offsets)[0] ?? wallMs - offsets(wallMs - DAY_MS);
   return { value: bareDate === 'start' ? firstMoment(period.value.startMs) : firstMoment(period.value.nextMs) - 1 };
 }
 
-function parsePeriod(text: string): Parsed<Period> {
+function parsePeriod(text: string): ParseResult<Period> {
   const parts = DATE_FORMS.map((form) => form.exec(text)?.groups).find((groups) => groups !== undefined);
-  if (parts === undefined) return refuse('date.form');
+  if (parts === undefined) return parseFailure('date.form');
   const { name, first, second, onlyMonth } = parts;
   const year = Number(parts['year']);
-  if (year < 1970) return refuse(year > 1300 && year < 1600 ? 'date.hijri' : 'date.form');
+  if (year < 1970) return parseFailure(year > 1300 && year < 1600 ? 'date.hijri' : 'date.form');
   if (first !== undefined) return dayInEitherOrder(year, Number(first), Number(second));
   if (name !== undefined) {
     const month = MONTHS.findIndex((names) => names.includes(name)) + 1;
-    return month === 0 ? refuse('date.form') : dayOf(year, month, Number(parts['day']));
+    return month === 0 ? parseFailure('date.form') : dayOf(year, month, Number(parts['day']));
   }
   if (parts['day'] !== undefined) return dayOf(year, Number(parts['month']), Number(parts['day']));
   const start = dayOf(year, Number(onlyMonth ?? 1), 1);
   return start.fault ? start : { value: { ...start.value, nextMs: Date.UTC(year, Number(onlyMonth ?? 12), 1) } };
 }
 
-function dayOf(year: number, month: number, day: number): Parsed<Period> {
+function dayOf(year: number, month: number, day: number): ParseResult<Period> {
   const startMs = Date.UTC(year, month - 1, day);
   const isReal = new Date(startMs).getUTCMonth() === month - 1 && new Date(startMs).getUTCDate() === day;
-  return isReal ? { value: { startMs, nextMs: startMs + DAY_MS } } : refuse('date.no-such-day');
+  return isReal ? { value: { startMs, nextMs: startMs + DAY_MS } } : parseFailure('date.no-such-day');
 }
 
-function dayInEitherOrder(year: number, first: number, second: number): Parsed<Period> {
+function dayInEitherOrder(year: number, first: number, second: number): ParseResult<Period> {
   const [dayFirst, monthFirst] = [dayOf(year, second, first), dayOf(year, first, second)];
   if (dayFirst.fault) return monthFirst;
   if (monthFirst.fault || first === second) return dayFirst;
-  return refuse('date.ambiguous', {
+  return parseFailure('date.ambiguous', {
     dayFirst: dayText(dayFirst.value.startMs),
     monthFirst: dayText(monthFirst.value.startMs),
   });
@@ -192,11 +193,11 @@ function momentsAt(wallMs: number, offsets: Offsets): readonly number[] {
   return [...around].filter((offsetMs) => offsets(wallMs - offsetMs) === offsetMs).map((offsetMs) => wallMs - offsetMs);
 }
 
-function onlyMoment(wallMs: number, offsets: Offsets): Parsed<number> {
+function onlyMoment(wallMs: number, offsets: Offsets): ParseResult<number> {
   const [first, second] = momentsAt(wallMs, offsets);
-  if (first === undefined) return refuse('date.skipped', { offset: offsetText(offsets(wallMs - DAY_MS)) });
+  if (first === undefined) return parseFailure('date.skipped', { offset: offsetText(offsets(wallMs - DAY_MS)) });
   if (second === undefined) return { value: first };
-  return refuse('date.repeated', { first: offsetText(wallMs - first), second: offsetText(wallMs - second) });
+  return parseFailure('date.repeated', { first: offsetText(wallMs - first), second: offsetText(wallMs - second) });
 }
 
 function offsetText(offsetMs: number): string {

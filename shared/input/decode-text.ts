@@ -1,8 +1,8 @@
 // Turns the bytes of a file into text: UTF-8 or UTF-16, with or without a byte order mark (BOM). A legacy code page cannot be
 // recognised for certain, so such a file is refused with the likely one rather than read with the wrong letters.
 
-import { positionAt, refuse, type Parsed, type Refused } from './fault.ts';
-import type { FileKind } from './file-limits.ts';
+import { lineAndColumnAt, parseFailure, type ParseResult, type ParseFailure } from './fault.ts';
+import type { UserFileKind } from './file-limits.ts';
 
 /** Node and the page both have it, but the types of this folder know neither. */
 declare const TextDecoder: new (
@@ -24,27 +24,27 @@ const OTHER_FORMATS: readonly (readonly [signature: string, format: string])[] =
 ];
 
 /** The text has no BOM and its lines end in LF, except that a runbook stays as it is: schedules and journals hold the hash of its text. */
-export function decodeText(bytes: Uint8Array, kind: FileKind): Parsed<string> {
+export function decodeText(bytes: Uint8Array, kind: UserFileKind): ParseResult<string> {
   const start = String.fromCharCode(...bytes.subarray(0, 8));
   const [, format] = OTHER_FORMATS.find(([signature]) => start.startsWith(signature)) ?? [];
-  if (format !== undefined) return refuse('other-format', { format });
-  const encoding = encodingOf(bytes);
+  if (format !== undefined) return parseFailure('other-format', { format });
+  const encoding = detectTextEncoding(bytes);
   const text = new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes);
   // Certificate bundles carry comments in any code page. Only the ASCII between their markers is used.
   const isPem = kind === 'pem' && /-----BEGIN |PuTTY-User-Key-File/.test(text);
-  if (isPem) return { value: plainLines(text) };
-  if (kind === 'pem') return refuse('no-pem');
+  if (isPem) return { value: normaliseBomAndNewlines(text) };
+  if (kind === 'pem') return parseFailure('no-pem');
   const refused = refuseBytes(bytes, encoding, text);
-  return refused ?? { value: kind === 'runbook' ? text : plainLines(text) };
+  return refused ?? { value: kind === 'runbook' ? text : normaliseBomAndNewlines(text) };
 }
 
 /** Without a BOM, and with LF at the end of each line. */
-export function plainLines(text: string): string {
+export function normaliseBomAndNewlines(text: string): string {
   return text.replace(/^\ufeff+/, '').replaceAll(/\r\n?/g, '\n');
 }
 
 /** UTF-16 without a BOM shows in the zero that each ASCII character has on the same side. */
-export function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
+export function detectTextEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le';
   if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'utf-16be';
   const sample = bytes.subarray(0, SAMPLE_BYTES);
@@ -55,15 +55,15 @@ export function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be'
   return 'utf-8';
 }
 
-function refuseBytes(bytes: Uint8Array, encoding: string, text: string): Refused | null {
+function refuseBytes(bytes: Uint8Array, encoding: string, text: string): ParseFailure | null {
   const placeOf = (character: string) => {
-    const lines = plainLines(text);
-    return positionAt(lines, lines.indexOf(character));
+    const lines = normaliseBomAndNewlines(text);
+    return lineAndColumnAt(lines, lines.indexOf(character));
   };
-  if (text.includes('\0')) return refuse('binary', {}, placeOf('\0'));
+  if (text.includes('\0')) return parseFailure('binary', {}, placeOf('\0'));
   if (!text.includes('\ufffd') || isValid(bytes, encoding)) return null;
-  if (encoding !== 'utf-8') return refuse('broken-utf-16', {}, placeOf('\ufffd'));
-  return refuse('no-utf-8', { encoding: likelyCodePage(bytes) }, placeOf('\ufffd'));
+  if (encoding !== 'utf-8') return parseFailure('broken-utf-16', {}, placeOf('\ufffd'));
+  return parseFailure('no-utf-8', { encoding: likelyCodePage(bytes) }, placeOf('\ufffd'));
 }
 
 function isValid(bytes: Uint8Array, encoding: string): boolean {

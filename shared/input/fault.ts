@@ -6,7 +6,7 @@ import en from './en.json' with { type: 'json' };
 
 const words = wordingsOf(en, ar);
 
-export type FaultKind = TranslationKeyOf<typeof en>;
+export type ParseErrorKind = TranslationKeyOf<typeof en>;
 
 /** Lines and columns count from 1. */
 export interface TextPosition {
@@ -14,25 +14,25 @@ export interface TextPosition {
   readonly column: number;
 }
 
-export interface Fault {
-  readonly kind: FaultKind;
+export interface InputParseError {
+  readonly kind: ParseErrorKind;
   /** Full sentences. They never quote a value from a file, because files hold passwords. */
   readonly cause: Wording;
   readonly place?: TextPosition;
 }
 
-export type Parsed<Value> = { readonly value: Value; readonly fault?: undefined } | Refused;
+export type ParseResult<Value> = { readonly value: Value; readonly fault?: undefined } | ParseFailure;
 
-export interface Refused {
+export interface ParseFailure {
   readonly value?: undefined;
-  readonly fault: Fault;
+  readonly fault: InputParseError;
 }
 
-export function refuse(kind: FaultKind, values?: Text['values'], place?: TextPosition): Refused {
+export function parseFailure(kind: ParseErrorKind, values?: Text['values'], place?: TextPosition): ParseFailure {
   return { fault: { kind, cause: words(kind, values), ...(place && { place }) } };
 }
 
-export function positionAt(text: string, offset: number): TextPosition {
+export function lineAndColumnAt(text: string, offset: number): TextPosition {
   let line = 1;
   let lineStart = 0;
   for (let end = text.indexOf('\n'); end >= 0 && end < offset; end = text.indexOf('\n', lineStart)) {
@@ -43,6 +43,6 @@ export function positionAt(text: string, offset: number): TextPosition {
 }
 
 /** The cause, after its line and column where it has a place. */
-export function describeFault({ cause, place }: Fault): Wording {
+export function describeParseError({ cause, place }: InputParseError): Wording {
   return place === undefined ? cause : words('at', { ...place, cause });
 }

@@ -1,6 +1,6 @@
 // The size limit of each kind of file that people hand to Marsad. docs/command-line.md states the same figures.
 
-import { refuse, type Refused } from './fault.ts';
+import { parseFailure, type ParseFailure } from './fault.ts';
 
 export const MAX_FILE_BYTES = {
   /** Every JSON file in the settings and data folders. */
@@ -23,10 +23,10 @@ export const MAX_FILE_BYTES = {
   cacheRules: 20_000,
 } as const;
 
-export type FileKind = keyof typeof MAX_FILE_BYTES;
+export type UserFileKind = keyof typeof MAX_FILE_BYTES;
 
 /** Null where a file of that size may be read. */
-export function refuseSize(sizeBytes: number, kind: FileKind): Refused | null {
+export function checkFileSizeLimit(sizeBytes: number, kind: UserFileKind): ParseFailure | null {
   const maxBytes = MAX_FILE_BYTES[kind];
-  return sizeBytes > maxBytes ? refuse('too-large', { maxBytes }) : null;
+  return sizeBytes > maxBytes ? parseFailure('too-large', { maxBytes }) : null;
 }

@@ -1,7 +1,7 @@
 // Reads JSON that people may have edited. `JSON.parse` quotes the text around an error, which may be a password, and keeps the last of
 // two equal names in silence. So the text is scanned first, for the place and the cause of its first fault.
 
-import { positionAt, refuse, type FaultKind, type Parsed, type TextPosition } from './fault.ts';
+import { lineAndColumnAt, parseFailure, type ParseErrorKind, type ParseResult, type TextPosition } from './fault.ts';
 
 const MAX_DEPTH = 100;
 
@@ -12,7 +12,7 @@ const PLAIN_CHARACTERS = /[^"\\\u0000-\u001f]*/y;
 const ESCAPE = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
 
 /** Characters that explain an error better than what the grammar expected there. */
-const TELLTALES: readonly (readonly [RegExp, FaultKind])[] = [
+const TELLTALES: readonly (readonly [RegExp, ParseErrorKind])[] = [
   [/^$/, 'json.cut-off'],
   [/[/#]/, 'json.comment'],
   [/['`‘’“”„«»]/, 'json.quotes'],
@@ -22,16 +22,16 @@ const TELLTALES: readonly (readonly [RegExp, FaultKind])[] = [
 
 type Path = readonly PropertyKey[];
 
-export function parseJson(text: string): Parsed<unknown> {
-  if (text.trim() === '') return refuse('empty');
-  if (text.startsWith('```')) return refuse('code-fence', {}, positionAt(text, 0));
+export function parseJson(text: string): ParseResult<unknown> {
+  if (text.trim() === '') return parseFailure('empty');
+  if (text.startsWith('```')) return parseFailure('code-fence', {}, lineAndColumnAt(text, 0));
   try {
     scan(text);
     return { value: JSON.parse(text) as unknown };
   } catch (error) {
     if (!(error instanceof JsonFault)) throw error;
     const code = `U+${(text.codePointAt(error.offset) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
-    return refuse(error.kind, { code, maxDepth: MAX_DEPTH }, positionAt(text, error.offset));
+    return parseFailure(error.kind, { code, maxDepth: MAX_DEPTH }, lineAndColumnAt(text, error.offset));
   }
 }
 
@@ -41,14 +41,14 @@ export function positionInJson(text: string, wanted: Path): TextPosition {
   scan(text, (path, offset) => {
     if (path.every((part, index) => part === wanted[index])) found = offset;
   });
-  return positionAt(text, found);
+  return lineAndColumnAt(text, found);
 }
 
 class JsonFault extends Error {
-  readonly kind: FaultKind;
+  readonly kind: ParseErrorKind;
   readonly offset: number;
 
-  constructor(kind: FaultKind, offset: number) {
+  constructor(kind: ParseErrorKind, offset: number) {
     super(kind);
     this.kind = kind;
     this.offset = offset;
@@ -73,7 +73,7 @@ function scan(text: string, onEntry?: (path: Path, offset: number) => void): voi
     return true;
   }
 
-  function unexpected(expected: FaultKind): JsonFault {
+  function unexpected(expected: ParseErrorKind): JsonFault {
     return new JsonFault(TELLTALES.find(([sign]) => sign.test(text.charAt(at)))?.[1] ?? expected, at);
   }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { parseDuration, parseIn, parseNumber, parsePercent, parseSize, parseWhole } from './numbers.ts';
+import { parseDuration, parseNumberInUnit, parseNumber, parsePercent, parseSize, parseInteger } from './numbers.ts';
 
 /** `Intl` is the oracle: it writes numbers as people of these places do, with its own direction marks. */
 const locales = fc.constantFrom('en', 'ar-SA-u-nu-arab', 'ar-EG', 'ar-u-nu-latn', 'fa');
@@ -12,7 +12,7 @@ const write = (value: number, locale: string, useGrouping = false): string =>
 test('a number is read back from the way each place writes it', () => {
   fc.assert(
     fc.property(fc.integer().filter(Boolean), locales, marks, fc.boolean(), (whole, locale, mark, isGrouped) => {
-      assert.equal(parseWhole(mark + write(whole, locale, isGrouped) + mark, -Infinity), whole);
+      assert.equal(parseInteger(mark + write(whole, locale, isGrouped) + mark, -Infinity), whole);
       assert.equal(parseNumber(mark + write(whole / 100, locale) + mark), whole / 100);
       assert.equal(
         parsePercent(new Intl.NumberFormat(locale, { style: 'percent', useGrouping: false }).format(whole)),
@@ -74,12 +74,12 @@ test('a size is decimal, and binary with an i', () => {
 test('a field converts another unit into its own', () => {
   assert.deepEqual(
     [
-      parseIn('MB/s', '10'),
-      parseIn('MB/s', '10 MB'),
-      parseIn('MB/s', '1.5 GB/s'),
-      parseIn('MiB', '2 GB'),
-      parseIn('s', '1.1h'),
-      parseIn('s', '10 MB'),
+      parseNumberInUnit('MB/s', '10'),
+      parseNumberInUnit('MB/s', '10 MB'),
+      parseNumberInUnit('MB/s', '1.5 GB/s'),
+      parseNumberInUnit('MiB', '2 GB'),
+      parseNumberInUnit('s', '1.1h'),
+      parseNumberInUnit('s', '10 MB'),
     ],
     [10, 10, 1500, 2048, 3960, undefined],
   );
@@ -88,7 +88,7 @@ test('a field converts another unit into its own', () => {
 test('what is unclear is refused', () => {
   for (const [parse, refused] of [
     [parseNumber, ['', ' ', '1,5', '1,500', '1.2.3', '1 2', '12abc', 'Infinity', '1e999', '1,000 000']],
-    [parseWhole, ['', '1.5', '1.000', '-1', '9007199254740993']],
+    [parseInteger, ['', '1.5', '1.000', '-1', '9007199254740993']],
     [parseDuration, ['', '5', 'h', '1M', '1 month', '1,5 h', '30m 1h', '1h 1h', '1h 30', '1h-5m', '1 constructor']],
     [parseSize, ['', '5', 'MB', '10 M', '10 Mb', '1,5 GB', '1 GB 5 MB']],
   ] as const) {

@@ -1,7 +1,7 @@
 // The one parser of typed numbers, percentages, durations and sizes. Each returns undefined for what it cannot read with certainty; the
 // caller knows the field and says what it takes.
 
-import { plainTyped } from './typed-text.ts';
+import { normaliseTypedInput } from './typed-text.ts';
 
 const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 /** The same mark between all groups of three. */
@@ -12,13 +12,13 @@ const ONE_POINT = /^[+-]?[1-9]\d{0,2}\.\d{3}$/;
 
 /** `12`, `-0.5`, `1e3`, `1 500`, `1,500,000`. `1,5` and `1,500` are refused. */
 export function parseNumber(typed: string): number | undefined {
-  const text = plainTyped(typed);
+  const text = normaliseTypedInput(typed);
   return ONE_COMMA.test(text) ? undefined : numberIn(text);
 }
 
 /** A whole number within the bounds. Here `1,500` can only mean fifteen hundred, and `1.000` is refused because it may mean a thousand. */
-export function parseWhole(typed: string, min = 0, max = Number.MAX_SAFE_INTEGER): number | undefined {
-  const text = plainTyped(typed);
+export function parseInteger(typed: string, min = 0, max = Number.MAX_SAFE_INTEGER): number | undefined {
+  const text = normaliseTypedInput(typed);
   const value = ONE_POINT.test(text) ? undefined : numberIn(text);
   return value !== undefined && Number.isSafeInteger(value) && value >= min && value <= max ? value : undefined;
 }
@@ -62,7 +62,7 @@ const MAX_LENGTH = 100;
 export function parseDuration(typed: string): number | undefined {
   // A capital M means months in many tools.
   if (typed.length > MAX_LENGTH || /M(?![A-Za-z])/.test(typed)) return undefined;
-  const text = plainTyped(typed).replaceAll(/\p{M}/gu, '');
+  const text = normaliseTypedInput(typed).replaceAll(/\p{M}/gu, '');
   if (parseNumber(text) === 0) return 0;
   const parts = text
     .replace(/^-/, '')
@@ -80,7 +80,7 @@ export function parseDuration(typed: string): number | undefined {
  * In bytes: `500 kB`, `2GB`, `1.5 GiB`. Only zero needs no unit. `kilo` is 1024 for settings of servers, whose manuals write MB for MiB.
  */
 export function parseSize(typed: string, kilo: 1000 | 1024 = 1000): number | undefined {
-  const text = plainTyped(typed);
+  const text = normaliseTypedInput(typed);
   if (parseNumber(text) === 0) return 0;
   if (/[KMGTP]b$/.test(text)) return undefined; // bits
   const size = measureOf(text, SIZE_UNITS[kilo]);
@@ -89,7 +89,7 @@ export function parseSize(typed: string, kilo: 1000 | 1024 = 1000): number | und
 
 /** The number before the sign, which may be left out: 85 for `85 %`. */
 export function parsePercent(typed: string): number | undefined {
-  return parseNumber(plainTyped(typed).replace(/^% ?| ?%$/, ''));
+  return parseNumber(normaliseTypedInput(typed).replace(/^% ?| ?%$/, ''));
 }
 
 function measureOf(text: string, units: Units): { readonly count: number; readonly factor: number } | undefined {
@@ -102,13 +102,13 @@ function measureOf(text: string, units: Units): { readonly count: number; readon
 export type FieldUnit = 'ms' | 's' | 'min' | 'h' | 'd' | 'MB' | 'MiB' | 'MB/s' | '%';
 
 /** A bare number is in the field's unit. One with a unit is converted: `2 GB` is 2000 in a field of `MB`. */
-export function parseIn(unit: FieldUnit, typed: string): number | undefined {
+export function parseNumberInUnit(unit: FieldUnit, typed: string): number | undefined {
   if (unit === '%') return parsePercent(typed);
   const read = (text: string): number | undefined => {
     if (unit === 'MB/s') return parseSize(text.replace(/ ?\/s$/, ''));
     return unit === 'MB' || unit === 'MiB' ? parseSize(text, unit === 'MB' ? 1000 : 1024) : parseDuration(text);
   };
-  const amount = read(plainTyped(typed));
+  const amount = read(normaliseTypedInput(typed));
   // Rounding removes the noise of binary fractions, so that 1.1 h is a whole number of seconds.
   return amount === undefined ? parseNumber(typed) : Number((amount / read(`1 ${unit}`)!).toPrecision(15));
 }

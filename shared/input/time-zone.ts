@@ -1,6 +1,6 @@
 // Names of time zones, in the spelling of the IANA database, which systemd and other programs insist on.
 
-import { plainTyped } from './typed-text.ts';
+import { normaliseTypedInput } from './typed-text.ts';
 
 /** `Intl` keeps the names that these zones had first. Current Debian and Ubuntu no longer install them. */
 const RENAMED: Readonly<Record<string, string>> = {
@@ -29,7 +29,7 @@ const RENAMED: Readonly<Record<string, string>> = {
 const CLEAR_ABBREVIATIONS = /^(?:UTC|UCT|GMT|CET|EET|MET|WET|HST|PRC|ROC|ROK)$/i;
 
 /** For names that were stored or come from the system. Undefined where there is no such zone. */
-export function canonicalZone(name: string): string | undefined {
+export function canonicalTimeZone(name: string): string | undefined {
   if (!/^[a-z]/i.test(name)) return undefined; // an offset is no zone: it knows nothing of daylight saving time
   try {
     const { timeZone } = new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions();
@@ -41,17 +41,17 @@ export function canonicalZone(name: string): string | undefined {
 
 /** `asia/riyadh` is `Asia/Riyadh`. Undefined for what is unknown or ambiguous. */
 export function parseTimeZone(typed: string): string | undefined {
-  const name = plainTyped(typed).replaceAll(' ', '_');
-  return /^[a-z]{3}$/i.test(name) && !CLEAR_ABBREVIATIONS.test(name) ? undefined : canonicalZone(name);
+  const name = normaliseTypedInput(typed).replaceAll(' ', '_');
+  return /^[a-z]{3}$/i.test(name) && !CLEAR_ABBREVIATIONS.test(name) ? undefined : canonicalTimeZone(name);
 }
 
 /** The zone in which times are shown and typed. */
-export function localZone(): string {
+export function localTimeZone(): string {
   const { timeZone } = new Intl.DateTimeFormat().resolvedOptions();
   return RENAMED[timeZone] ?? timeZone;
 }
 
-export function allZones(): readonly string[] {
+export function allTimeZones(): readonly string[] {
   const zones = Intl.supportedValuesOf('timeZone').map((zone) => RENAMED[zone] ?? zone);
   return zones.sort();
 }

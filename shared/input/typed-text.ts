@@ -12,7 +12,7 @@ const SIGNS: Readonly<Record<string, string>> = {
 };
 
 /** Latin digits for Arabic-Indic and Persian ones, no direction marks, and single ordinary spaces. */
-export function plainTyped(typed: string): string {
+export function normaliseTypedInput(typed: string): string {
   return typed
     .replaceAll(/\p{Cf}/gu, '')
     .replaceAll(/[٠-٩۰-۹]/g, (digit) => String(digit.charCodeAt(0) % 16))

@@ -13,7 +13,7 @@ import {
 } from '../../terminal/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { terminalWords } from '../../terminal/words.ts';
-import { parseWhole } from '../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../shared/input/numbers.ts';
 import ar from '../ar.json' with { type: 'json' };
 import en from '../en.json' with { type: 'json' };
 
@@ -79,7 +79,7 @@ async function serveUntilEnded(
 
 export function parsePortOption(text: string | undefined): { readonly port?: number } {
   if (text === undefined) return {};
-  const port = parseWhole(text, 1, 65_535);
+  const port = parseInteger(text, 1, 65_535);
   if (port !== undefined) return { port };
   throw appError('bad_request', 'cli.not-port', { text });
 }

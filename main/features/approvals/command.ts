@@ -15,7 +15,7 @@ import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { keystoreWording } from '../../../shared/texts/say-server.ts';
 import { readArgumentText } from '../../kit/files/user-file.ts';
-import { parseIn } from '../../../shared/input/numbers.ts';
+import { parseNumberInUnit } from '../../../shared/input/numbers.ts';
 
 const t = terminalWords(en, ar);
 
@@ -118,7 +118,7 @@ async function request(
 async function sign(session: AppSession, file: string, options: FileOptions): Promise<void> {
   const { app, printer, signal } = session;
   const text = await read(file);
-  const hours = parseIn('h', options.hours ?? '') ?? 0;
+  const hours = parseNumberInUnit('h', options.hours ?? '') ?? 0;
   if (!(hours > 0 && hours <= 720)) throw appError('bad_request', 'approvals.hours-takes-number-up-720');
   const seen = await app.call('approvals.inspect', { request: text }, { signal });
   for (const line of requestLines(seen)) printer.note(line);

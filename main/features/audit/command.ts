@@ -23,7 +23,7 @@ import { addWorkerLocationOptions, runLocallyOrOnWorker } from '../../worker/whe
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { serverWording } from '../../../shared/texts/say-server.ts';
-import { parseDateTime, type BareDate } from '../../../shared/input/date-time.ts';
+import { parseDateTime, type DateWithoutTimePolicy } from '../../../shared/input/date-time.ts';
 
 const t = terminalWords(en, ar);
 
@@ -129,7 +129,7 @@ function filterOf({ search = '', who = '', action = '', profile = '', since, unt
   };
 }
 
-function momentOf(text: string | undefined, bareDate: BareDate): number | null {
+function momentOf(text: string | undefined, bareDate: DateWithoutTimePolicy): number | null {
   if (text === undefined) return null;
   const { value, fault } = parseDateTime(text, bareDate);
   if (fault === undefined) return value;

@@ -24,7 +24,7 @@ import { escapeForTerminal } from '../../terminal/printable.ts';
 import { addJsonOption, runCliSession, type CommonCliOptions, type Session } from '../../terminal/session.ts';
 import { formatSection, formatTable } from '../../terminal/table.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { parseWhole } from '../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../shared/input/numbers.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -67,7 +67,7 @@ export function throwImageLibraryError(cause: unknown): never {
 }
 
 function wholeNumber(option: string, written: string, most: number): number {
-  const number = parseWhole(written, 1, most);
+  const number = parseInteger(written, 1, most);
   if (number !== undefined) return number;
   throw appError('bad_request', 'images.bad-number', { option, most });
 }

@@ -9,7 +9,7 @@ import { sharedText } from '../../../shared/texts/texts.ts';
 import { localiseError } from '../../kit/app-error.ts';
 import type { Engine } from '../feature.ts';
 import type { Incidents } from './incidents.ts';
-import { localZone } from '../../../shared/input/time-zone.ts';
+import { localTimeZone } from '../../../shared/input/time-zone.ts';
 
 const DRILL = 'backup.drill';
 
@@ -68,7 +68,7 @@ function notify(run: RunSummary, { notifier, fleet, library }: Engine): void {
       texts: library.info(DRILL).texts,
       profileId,
       profileName: fleet.profile(profileId).name,
-      timeZone: localZone(),
+      timeZone: localTimeZone(),
       outcome: {
         id: `${DRILL}@${id}`,
         scheduleId: '',

@@ -17,7 +17,7 @@ import { appendJsonLinesUnderLock, readJsonLines } from '../../kit/files/line-fi
 import { errorPart } from '../../kit/app-error.ts';
 import { hasNewerFormatVersion, newerVersionError } from '../../kit/files/stored-version.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import { refuse } from '../../../shared/input/fault.ts';
+import { parseFailure } from '../../../shared/input/fault.ts';
 import { damagedFileError } from '../../settings/stored-file.ts';
 
 /** What of an incident people may correct. */
@@ -119,7 +119,7 @@ export async function readIncidentEntries(
   return {
     entries: lines as IncidentEntry[],
     end,
-    damage: isDamaged ? damagedFileError(path, refuse('damaged-line').fault) : null,
+    damage: isDamaged ? damagedFileError(path, parseFailure('damaged-line').fault) : null,
   };
 }
 

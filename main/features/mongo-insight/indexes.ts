@@ -37,7 +37,7 @@ import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { queryEachMongoMember, requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 import { buildRankedList } from '../server-lists.ts';
 import { findIneffectiveTtlIndexes, detectStoppedTtlMonitor } from './expiry.ts';
-import { describeFault } from '../../../shared/input/fault.ts';
+import { describeParseError } from '../../../shared/input/fault.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
 
@@ -185,7 +185,7 @@ async function usesOn(
 function declaredOf({ profile }: Session): { readonly catalogue: IndexCatalogue; readonly fault: Wording | null } {
   try {
     const { value = {}, fault } = parseIndexCatalogue(profile.mongo?.indexes ?? '');
-    return { catalogue: value, fault: fault ? describeFault(fault) : null };
+    return { catalogue: value, fault: fault ? describeParseError(fault) : null };
   } catch (error) {
     return { catalogue: {}, fault: errorWording(error as Error) };
   }

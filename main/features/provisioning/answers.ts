@@ -14,8 +14,8 @@ import {
 import { inBothLanguages, bidiIsolate, joinWordings, type Wording } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { provisioningWording } from './words.ts';
-import { parseIn, parseNumber, parseWhole } from '../../../shared/input/numbers.ts';
-import { plainTyped } from '../../../shared/input/typed-text.ts';
+import { parseNumberInUnit, parseNumber, parseInteger } from '../../../shared/input/numbers.ts';
+import { normaliseTypedInput } from '../../../shared/input/typed-text.ts';
 
 export interface HostAndPort {
   readonly host: string;
@@ -31,7 +31,7 @@ const HOST = /^[A-Za-z0-9][\w-]{0,62}(?:\.[A-Za-z0-9][\w-]{0,62}){0,9}$/;
 /** `read` gives undefined for what it does not take. */
 function answer<Value>(read: (typed: string) => Value | undefined, problem: Wording) {
   return z.string().transform((typed, context) => {
-    const value = read(plainTyped(typed));
+    const value = read(normaliseTypedInput(typed));
     if (value !== undefined) return value;
     context.addIssue({ code: 'custom', params: problem });
     return z.NEVER;
@@ -53,12 +53,12 @@ const oneOf = <Value extends string>(choices: readonly Value[]) =>
 const yesOrNo = oneOf(['yes', 'no']).transform((typed) => typed === 'yes');
 
 const whole = (least: number, most: number) =>
-  answer((typed) => parseWhole(typed, least, most), provisioningWording('problem.whole', { least, most }));
+  answer((typed) => parseInteger(typed, least, most), provisioningWording('problem.whole', { least, most }));
 
 /** A number of MB, or a size such as `2 GB`. */
 function megabytesIn(typed: string, least: number): number | undefined {
-  const amount = /\p{L}/u.test(typed) ? String(parseIn('MiB', typed)) : typed;
-  return parseWhole(amount, least, MAX_MB);
+  const amount = /\p{L}/u.test(typed) ? String(parseNumberInUnit('MiB', typed)) : typed;
+  return parseInteger(amount, least, MAX_MB);
 }
 
 const megabytes = (least: number) =>

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { appError, errorPart } from '../../kit/app-error.ts';
-import { describeFault, refuse, type Parsed } from '../../../shared/input/fault.ts';
+import { describeParseError, parseFailure, type ParseResult } from '../../../shared/input/fault.ts';
 import { parseFaultDetails, readArgumentText } from '../../kit/files/user-file.ts';
 import { parseYamlText } from '../../kit/files/yaml-text.ts';
 
@@ -35,15 +35,15 @@ async function fromFile(file: string): Promise<Readonly<Record<string, string>>>
   throw appError(
     'bad_request',
     'provision.file-not-answers',
-    { file, fault: describeFault(fault) },
+    { file, fault: describeParseError(fault) },
     { details: parseFaultDetails(fault) },
   );
 }
 
-function parseAnswers(text: string): Parsed<Readonly<Record<string, string>>> {
+function parseAnswers(text: string): ParseResult<Readonly<Record<string, string>>> {
   const yaml = parseYamlText(text, { schema: 'failsafe' });
   if (yaml.fault) return yaml;
-  if (yaml.value.data === null) return refuse('empty');
+  if (yaml.value.data === null) return parseFailure('empty');
   const { data, error } = AnswersFile.safeParse(yaml.value.data);
   return error ? yaml.value.refuseAt(error.issues[0]!.path, errorPart('schema.answer')) : { value: data };
 }

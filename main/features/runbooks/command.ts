@@ -16,8 +16,8 @@ import { printFile, styleTerminalText } from '../../terminal/printer.ts';
 import { addJsonOption, runCliSession, type CommonCliOptions } from '../../terminal/session.ts';
 import { appError, localiseError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import type { Parsed } from '../../../shared/input/fault.ts';
-import type { FileKind } from '../../../shared/input/file-limits.ts';
+import type { ParseResult } from '../../../shared/input/fault.ts';
+import type { UserFileKind } from '../../../shared/input/file-limits.ts';
 import { readArgumentFile } from '../../kit/files/user-file.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -106,7 +106,7 @@ function withPlainProblems<File extends { readonly problems: readonly RunbookFil
   return { ...file, problems };
 }
 
-export function readSourceFileArgument(path: string, kind: FileKind): Promise<Parsed<string>> {
+export function readSourceFileArgument(path: string, kind: UserFileKind): Promise<ParseResult<string>> {
   return readArgumentFile(path, kind, () => appError('not_found', 'runbooks.cannot-read', { path }));
 }
 

@@ -7,7 +7,7 @@ import { styleTerminalText } from '../../terminal/printer.ts';
 import type { AppSession } from '../../terminal/session.ts';
 import { withTerminalPrompt, type AskUser } from '../../terminal/terminal.ts';
 import { runbookTranslator, terminalWords } from '../../terminal/words.ts';
-import { parseWhole } from '../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../shared/input/numbers.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -94,7 +94,7 @@ function answersOf({ plan, waitingFor }: Pick<RunState, 'plan' | 'waitingFor'>) 
 async function askOneOf(ask: AskUser, values: readonly string[]): Promise<string> {
   for (;;) {
     const typed = (await ask(t('answer', { count: values.length }))).trim();
-    const chosen = values[(parseWhole(typed) ?? 0) - 1] ?? values.find((value) => value === typed);
+    const chosen = values[(parseInteger(typed) ?? 0) - 1] ?? values.find((value) => value === typed);
     if (chosen !== undefined) return chosen;
   }
 }

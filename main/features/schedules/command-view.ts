@@ -7,7 +7,7 @@ import { styleTerminalText } from '../../terminal/printer.ts';
 import { formatScheduleOutcome } from '../../alerting/notifications/message.ts';
 import { formatTable } from '../../terminal/table.ts';
 import { errorLines, spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { localZone } from '../../../shared/input/time-zone.ts';
+import { localTimeZone } from '../../../shared/input/time-zone.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -54,7 +54,7 @@ export function formatScheduleTable(rows: readonly ScheduleRow[]): string[] {
 function headings(
   ...names: readonly ('schedule' | 'runs' | 'profile' | 'when' | 'next' | 'last' | 'due' | 'result' | 'run')[]
 ) {
-  return names.map((name) => ({ title: t(`column.${name}`, { zone: localZone() }).toUpperCase() }));
+  return names.map((name) => ({ title: t(`column.${name}`, { zone: localTimeZone() }).toUpperCase() }));
 }
 
 function lastWord(outcome: ScheduleOutcome): string {

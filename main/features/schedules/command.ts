@@ -22,7 +22,7 @@ import { runSchedules } from './run-command.ts';
 import { printSchedulerFiles, type SchedulerFilesOptions } from './units-command.ts';
 import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { localZone } from '../../../shared/input/time-zone.ts';
+import { localTimeZone } from '../../../shared/input/time-zone.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -159,7 +159,7 @@ async function printNext(
   session.printer.result({ schedules }, () =>
     schedules.flatMap(({ id, inWords, timeZone, nextMs }) => [
       `${styleTerminalText('bold', id)}  ${inWords} (${timeZone})`,
-      ...nextMs.map((ms) => `  ${formatCliDateTime(ms)} ${localZone()}`),
+      ...nextMs.map((ms) => `  ${formatCliDateTime(ms)} ${localTimeZone()}`),
     ]),
   );
 }
@@ -194,7 +194,7 @@ async function add(
       runbookId,
       parameters,
       cron: options.cron,
-      timeZone: options.timeZone ?? localZone(),
+      timeZone: options.timeZone ?? localTimeZone(),
       missed: options.missed,
       enabled: true,
       notify: { on: options.notify, channels: channelsOf(options.channels) },

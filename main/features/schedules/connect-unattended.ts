@@ -6,7 +6,7 @@ import { readSecrets } from '../../terminal/passwords.ts';
 import type { AppSession } from '../../terminal/session.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import type { SchedulePasswords } from './timer-passwords.ts';
-import { describeFault } from '../../../shared/input/fault.ts';
+import { describeParseError } from '../../../shared/input/fault.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -20,7 +20,7 @@ export async function connectUnattended(
 ): Promise<void> {
   if (fault === 'open') printer.note(t('passwords.open', { file }));
   else if (fault !== null) printer.note(t('passwords.unread', { file, code: fault }));
-  for (const each of textFaults) printer.note(t('passwords.fault', { file, fault: describeFault(each) }));
+  for (const each of textFaults) printer.note(t('passwords.fault', { file, fault: describeParseError(each) }));
   await Promise.all(
     rows.map(async ({ profile: { id: profileId }, fromLab }) => {
       const given = fromLab ? {} : of(profileId); // the lab has none

@@ -24,7 +24,7 @@ import type { ScheduleStore } from './schedule-store.ts';
 import type { Scheduler } from './due/scheduler.ts';
 import { cronInWords } from './times/cron-in-words.ts';
 import { appError } from '../../kit/app-error.ts';
-import { localZone } from '../../../shared/input/time-zone.ts';
+import { localTimeZone } from '../../../shared/input/time-zone.ts';
 
 export interface ScheduleService {
   readonly scheduler: Scheduler;
@@ -99,7 +99,7 @@ export function createScheduleService(options: ScheduleServiceOptions): Schedule
       const presets = schedulePresetsFor(collectionsOf(sessionOf(fleet, profileId)), hasRetention).filter(
         ({ runbookId }) => mayRun.has(runbookId),
       );
-      return { runbooks: known, presets, timeZone: localZone() };
+      return { runbooks: known, presets, timeZone: localTimeZone() };
     },
     async save(id, draft, confirmation) {
       const before = id === null ? null : await find(id);

@@ -9,8 +9,8 @@ import type { SettingsStoreOptions } from '../../settings/settings-store.ts';
 import { createJsonFileStore } from '../../settings/stored-file.ts';
 import { validateCronSchedule } from './times/due-times.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
-import { canonicalZone } from '../../../shared/input/time-zone.ts';
-import { plainTyped } from '../../../shared/input/typed-text.ts';
+import { canonicalTimeZone } from '../../../shared/input/time-zone.ts';
+import { normaliseTypedInput } from '../../../shared/input/typed-text.ts';
 
 export interface ScheduleStore {
   /** What is on disk now. */
@@ -32,8 +32,8 @@ const MAX = 200;
  */
 const StoredSchedule = Schedule.overwrite((schedule) => ({
   ...schedule,
-  cron: plainTyped(schedule.cron),
-  timeZone: canonicalZone(schedule.timeZone) ?? schedule.timeZone,
+  cron: normaliseTypedInput(schedule.cron),
+  timeZone: canonicalTimeZone(schedule.timeZone) ?? schedule.timeZone,
 })).superRefine((schedule, context) => {
   try {
     validateCronSchedule(schedule);

@@ -7,7 +7,7 @@ import type { Secrets } from '../../../shared/model/profile.ts';
 import { createNodeHost } from '../../kit/node-host.ts';
 import { currentOs } from '../../kit/platform/system.ts';
 import { secretsFromEnvironment, profileSecretsFromEnv } from '../../terminal/passwords.ts';
-import type { Fault } from '../../../shared/input/fault.ts';
+import type { InputParseError } from '../../../shared/input/fault.ts';
 import { readUserFile } from '../../kit/files/user-file.ts';
 import { parseEnvFile } from '../../kit/files/env-text.ts';
 
@@ -21,7 +21,7 @@ export interface SchedulePasswords {
   /** `open`: other users of this machine can read it. A code such as EACCES: it is there and cannot be read. */
   readonly fault: 'open' | string | null;
   /** What is wrong in its text. The other lines still count. */
-  readonly textFaults: readonly Fault[];
+  readonly textFaults: readonly InputParseError[];
 }
 
 /** Call it before the engine starts, which takes what it needs itself (for mail, webhooks and buckets) from the environment. */

@@ -10,7 +10,7 @@ import { schedulePasswordFilePath } from './timer-passwords.ts';
 import { appError } from '../../kit/app-error.ts';
 import { quoteShellArg } from '../../kit/process/shell-words.ts';
 import { PLATFORM, currentOs, operatingSystemOf } from '../../kit/platform/system.ts';
-import { localZone } from '../../../shared/input/time-zone.ts';
+import { localTimeZone } from '../../../shared/input/time-zone.ts';
 import { configCommentLine, cronLine, systemdCommand, quoteSystemdValue } from '../../kit/writers/config-text.ts';
 
 type Times = Pick<Schedule, 'name' | 'cron' | 'timeZone'>;
@@ -53,7 +53,7 @@ export function currentLaunchConfig(marsad = OWN, appDir = process.env['APPDIR']
   return {
     node: process.execPath,
     marsad,
-    timeZone: localZone(),
+    timeZone: localTimeZone(),
     folders: Object.fromEntries(
       FOLDERS.flatMap((name) => (process.env[name] ? [[name, process.env[name]] as const] : [])),
     ),

@@ -9,8 +9,8 @@ import type { ServerLogLine } from '../../../shared/contract/recorder.ts';
 import { collapseRepeatedLogLines, LogDurationTracker } from './lines.ts';
 import { parseMongoLogLines } from './mongo-log.ts';
 import { parseRedisLogLines } from './redis-log.ts';
-import { encodingOf } from '../../../shared/input/decode-text.ts';
-import { refuse } from '../../../shared/input/fault.ts';
+import { detectTextEncoding } from '../../../shared/input/decode-text.ts';
+import { parseFailure } from '../../../shared/input/fault.ts';
 import { invalidUserFileError } from '../../kit/files/user-file.ts';
 
 /** What repeats is one line within so many. */
@@ -42,11 +42,11 @@ export async function* readServerLogFile(path: string, signal: AbortSignal): Asy
   }
   const input = isPiped ? process.stdin : streamRegularFile(path, { mayBeLink: true });
   for await (const part of withPauses(input, signal)) {
-    if (part !== null) decoder ??= new TextDecoder(encodingOf(part)); // PowerShell redirects a server's output as UTF-16
+    if (part !== null) decoder ??= new TextDecoder(detectTextEncoding(part)); // PowerShell redirects a server's output as UTF-16
     const lines = part === null ? [] : (rest + decoder!.decode(part, { stream: true })).split(/\r?\n/);
     if (part !== null) rest = lines.pop()!;
     if (rest.length > MAX_LINE_BYTES)
-      throw invalidUserFileError(path, refuse('long-line', { maxBytes: MAX_LINE_BYTES }).fault);
+      throw invalidUserFileError(path, parseFailure('long-line', { maxBytes: MAX_LINE_BYTES }).fault);
     for (const line of lines) if (line.trim() !== '') portion.push(line);
     if (part === null || portion.length >= PORTION) yield* take();
   }

@@ -11,7 +11,7 @@ import { HostPort, type Profile } from '../../../shared/model/profile.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { readRegularFile, replaceRegularFile } from '../../kit/files/plain-file.ts';
 import { shardNumbers } from '../areas/redis/shard-numbers.ts';
-import { refuse, type Parsed } from '../../../shared/input/fault.ts';
+import { parseFailure, type ParseResult } from '../../../shared/input/fault.ts';
 import { parseCheckedJson } from '../../kit/files/checked-json.ts';
 import { damagedFileError } from '../../settings/stored-file.ts';
 import { textHasNewerFormatVersion } from '../../kit/files/stored-version.ts';
@@ -56,13 +56,13 @@ export function createKnownServers(folder: string, report: (error: unknown) => v
 
   let isReported = false;
 
-  async function load(): Promise<Parsed<KnownFile>> {
+  async function load(): Promise<ParseResult<KnownFile>> {
     try {
       const text = (await readRegularFile(path, { mostBytes: MAX_BYTES })).toString('utf8');
-      return textHasNewerFormatVersion(1, text) ? refuse('newer-version') : parseCheckedJson(text, KnownFile);
+      return textHasNewerFormatVersion(1, text) ? parseFailure('newer-version') : parseCheckedJson(text, KnownFile);
     } catch (error) {
       const { code = 'unknown' } = error as NodeJS.ErrnoException;
-      return code === 'ENOENT' ? { value: {} } : refuse('cannot-open', { code });
+      return code === 'ENOENT' ? { value: {} } : parseFailure('cannot-open', { code });
     }
   }
 

@@ -1,12 +1,12 @@
 // Checks JSON text against its schema. A fault names the line and the field, and never the value.
 
 import type { z } from 'zod';
-import { refuse, type Parsed } from '../../../shared/input/fault.ts';
+import { parseFailure, type ParseResult } from '../../../shared/input/fault.ts';
 import { parseJson, positionInJson } from '../../../shared/input/json-text.ts';
 import { errorPart } from '../app-error.ts';
 import { schemaIssueWithPath } from '../issue-wording.ts';
 
-export function parseCheckedJson<Value>(text: string, schema: z.ZodType<Value>): Parsed<Value> {
+export function parseCheckedJson<Value>(text: string, schema: z.ZodType<Value>): ParseResult<Value> {
   const json = parseJson(text);
   if (json.fault) return json;
   const result = schema.safeParse(json.value, { reportInput: true });
@@ -17,5 +17,5 @@ export function parseCheckedJson<Value>(text: string, schema: z.ZodType<Value>):
   const path = issue.code === 'unrecognized_keys' ? [...issue.path, issue.keys[0]!] : issue.path;
   const [first, others] = [schemaIssueWithPath(issue), issues.length - 1];
   const problem = others === 0 ? first : errorPart('settings.and-more', { fault: first, others });
-  return refuse('wrong-field', { problem }, positionInJson(text, path));
+  return parseFailure('wrong-field', { problem }, positionInJson(text, path));
 }

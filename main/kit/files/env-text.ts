@@ -2,11 +2,16 @@
 // show as a failed login, so each line is checked too.
 
 import { parseEnv } from 'node:util';
-import { positionAt, refuse, type Fault, type FaultKind } from '../../../shared/input/fault.ts';
+import {
+  lineAndColumnAt,
+  parseFailure,
+  type InputParseError,
+  type ParseErrorKind,
+} from '../../../shared/input/fault.ts';
 
 export interface EnvFile {
   readonly variables: Readonly<Record<string, string | undefined>>;
-  readonly faults: readonly Fault[];
+  readonly faults: readonly InputParseError[];
 }
 
 const MAX_FAULTS = 5;
@@ -16,18 +21,20 @@ const ENTRY =
   /^([ \t]*(?:export[ \t]+)?[A-Za-z_][\w.-]*[ \t]*=[ \t]*)?((?<==[ \t]*)(?:'[^']*'|"[^"]*"|`[^`]*`))?(.*)$/gm;
 
 export function parseEnvFile(text: string): EnvFile {
-  const faults: Fault[] = [];
+  const faults: InputParseError[] = [];
   for (const { 1: assignment = '', 2: quoted = '', 3: rest = '', index } of text.matchAll(ENTRY)) {
     const [kind, offset] = faultIn(assignment, quoted, rest) ?? [];
     if (kind === undefined) continue;
-    faults.push(refuse(kind, {}, positionAt(text, index + assignment.length + quoted.length + offset!)).fault);
+    faults.push(
+      parseFailure(kind, {}, lineAndColumnAt(text, index + assignment.length + quoted.length + offset!)).fault,
+    );
     if (faults.length === MAX_FAULTS) break;
   }
   return { variables: parseEnv(text), faults };
 }
 
 /** The offset counts from the start of `rest`. */
-function faultIn(assignment: string, quoted: string, rest: string): readonly [FaultKind, offset: number] | null {
+function faultIn(assignment: string, quoted: string, rest: string): readonly [ParseErrorKind, offset: number] | null {
   const isComment = /^\s*(?:#|$)/.test(rest);
   if (assignment === '') return isComment ? null : ['env.no-assignment', 0];
   if (quoted !== '') return isComment ? null : ['env.cut-value', 0];

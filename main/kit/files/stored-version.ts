@@ -2,7 +2,7 @@
 // Marsad wrote is never guessed at and never overwritten.
 
 import type { AppError } from '../../../shared/errors.ts';
-import { describeFault, refuse } from '../../../shared/input/fault.ts';
+import { describeParseError, parseFailure } from '../../../shared/input/fault.ts';
 import { appError } from '../app-error.ts';
 
 /** `stored` is parsed JSON of any shape, because a newer version may have changed all of it but the key `version`. */
@@ -22,6 +22,6 @@ export function textHasNewerFormatVersion(known: number, text: string): boolean 
 
 /** Has the values by which a console lists its unreadable files. */
 export function newerVersionError(path: string): AppError {
-  const values = { file: path, keptAs: path, fault: describeFault(refuse('newer-version').fault) };
+  const values = { file: path, keptAs: path, fault: describeParseError(parseFailure('newer-version').fault) };
   return appError('damaged', 'kit.newer-version', values, { retryable: false, details: { cause: 'newer-version' } });
 }

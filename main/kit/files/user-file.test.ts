@@ -7,14 +7,14 @@ import { after, test } from 'node:test';
 import { promisify } from 'node:util';
 import fc from 'fast-check';
 import { decodeText } from '../../../shared/input/decode-text.ts';
-import { MAX_FILE_BYTES, type FileKind } from '../../../shared/input/file-limits.ts';
+import { MAX_FILE_BYTES, type UserFileKind } from '../../../shared/input/file-limits.ts';
 import { readUserFile, readUserFileSync } from './user-file.ts';
 import { parseYamlText } from './yaml-text.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'marsad-user-file-'));
 after(() => rm(folder, { recursive: true, force: true }));
 
-const KINDS = Object.keys(MAX_FILE_BYTES) as FileKind[];
+const KINDS = Object.keys(MAX_FILE_BYTES) as UserFileKind[];
 
 const ENCODERS = [
   (text: string) => Buffer.from(text),

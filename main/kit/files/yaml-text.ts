@@ -1,11 +1,17 @@
 // Says what is wrong with YAML that people wrote: the line, the column and the cause, in both languages.
 
 import { isNode, parseDocument, type Document, type ErrorCode, type SchemaOptions, type YAMLError } from 'yaml';
-import { plainLines } from '../../../shared/input/decode-text.ts';
-import { positionAt, refuse, type FaultKind, type Parsed, type Refused } from '../../../shared/input/fault.ts';
+import { normaliseBomAndNewlines } from '../../../shared/input/decode-text.ts';
+import {
+  lineAndColumnAt,
+  parseFailure,
+  type ParseErrorKind,
+  type ParseResult,
+  type ParseFailure,
+} from '../../../shared/input/fault.ts';
 import type { Wording } from '../../../shared/text.ts';
 
-const CAUSES: Partial<Record<ErrorCode, FaultKind>> = {
+const CAUSES: Partial<Record<ErrorCode, ParseErrorKind>> = {
   TAB_AS_INDENT: 'yaml.tab',
   DUPLICATE_KEY: 'duplicate-name',
   BLOCK_AS_IMPLICIT_KEY: 'yaml.colon',
@@ -20,44 +26,44 @@ export interface ParsedYaml {
   readonly document: Document;
   readonly data: unknown;
   /** A fault of the value at that path. */
-  refuseAt(path: readonly PropertyKey[], problem: Wording): Refused;
+  refuseAt(path: readonly PropertyKey[], problem: Wording): ParseFailure;
 }
 
 export function parseYamlText(
   source: string,
   options: SchemaOptions & { intAsBigInt?: boolean } = {},
-): Parsed<ParsedYaml> {
-  const text = plainLines(source);
-  if (isNestedTooDeeply(text)) return refuse('too-deep', { maxDepth: MAX_DEPTH });
+): ParseResult<ParsedYaml> {
+  const text = normaliseBomAndNewlines(source);
+  if (isNestedTooDeeply(text)) return parseFailure('too-deep', { maxDepth: MAX_DEPTH });
   const document = parseDocument(text, { ...options, prettyErrors: false, logLevel: 'error' });
   const refused = checkYamlIndentation(text) ?? (document.errors[0] && yamlSyntaxFailure(text, document.errors));
   if (refused) return refused;
   const refuseAt: ParsedYaml['refuseAt'] = (path, problem) => {
     const node = document.getIn(path, true);
     if (!isNode(node) && path.length > 0) return refuseAt(path.slice(0, -1), problem);
-    return refuse('wrong-field', { problem }, positionAt(text, (isNode(node) && node.range?.[0]) || 0));
+    return parseFailure('wrong-field', { problem }, lineAndColumnAt(text, (isNode(node) && node.range?.[0]) || 0));
   };
   try {
     return { value: { document, data: document.toJS(), refuseAt } };
   } catch {
-    return refuse('yaml.alias'); // one that names no anchor, or aliases that expand without bound
+    return parseFailure('yaml.alias'); // one that names no anchor, or aliases that expand without bound
   }
 }
 
 /** The first of the parser's errors. Signs of pasting and tabs go first, because they make other lines look wrong too. */
-export function yamlSyntaxFailure(text: string, errors: readonly YAMLError[]): Refused {
-  if (text.startsWith('```')) return refuse('code-fence', {}, positionAt(text, 0));
+export function yamlSyntaxFailure(text: string, errors: readonly YAMLError[]): ParseFailure {
+  if (text.startsWith('```')) return parseFailure('code-fence', {}, lineAndColumnAt(text, 0));
   const afterName = /(?<=\w:)\u00a0/.exec(text);
-  if (afterName) return refuse('yaml.no-break-space', {}, positionAt(text, afterName.index));
+  if (afterName) return parseFailure('yaml.no-break-space', {}, lineAndColumnAt(text, afterName.index));
   const { code, message, pos } = errors.find((error) => error.code === 'TAB_AS_INDENT') ?? errors[0]!;
   const sentence = message.split('\n')[0]!.slice(0, 200).replace(/\.?$/, '.');
-  return refuse(CAUSES[code] ?? 'yaml.other', { sentence, maxDepth: MAX_DEPTH }, positionAt(text, pos[0]));
+  return parseFailure(CAUSES[code] ?? 'yaml.other', { sentence, maxDepth: MAX_DEPTH }, lineAndColumnAt(text, pos[0]));
 }
 
 /** Web pages and word processors indent with no-break spaces, which YAML takes for a part of the name. */
-export function checkYamlIndentation(text: string): Refused | null {
+export function checkYamlIndentation(text: string): ParseFailure | null {
   const found = /^[\u00a0\u2000-\u200a\u202f\u3000]/m.exec(text);
-  return found && refuse('yaml.no-break-space', {}, positionAt(text, found.index));
+  return found && parseFailure('yaml.no-break-space', {}, lineAndColumnAt(text, found.index));
 }
 
 /** Upper bounds of nesting, cheap and before the parser recurses. Brackets in texts count as well; nobody opens so many. */

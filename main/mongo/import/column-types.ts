@@ -2,7 +2,7 @@
 
 import { AppError } from '../../../shared/errors.ts';
 import { parseDateTime } from '../../../shared/input/date-time.ts';
-import { plainTyped } from '../../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../../shared/input/typed-text.ts';
 import type { ColumnType } from '../../../shared/model/data/column-types.ts';
 import { BSONType } from '../values/documents.ts';
 import { BsonWriter } from './bson-writer.ts';
@@ -21,7 +21,7 @@ const withPoint =
   (text, out) => {
     if (NUMBER.test(text)) return write(text, out);
     // Accountants write a negative amount as (7.25) or 7.25-.
-    const plain = plainTyped(text).replace(/^\((.*\..*)\)$|^(.*\..*)-$/, '-$1$2');
+    const plain = normaliseTypedInput(text).replace(/^\((.*\..*)\)$|^(.*\..*)-$/, '-$1$2');
     return NUMBER.test(plain) || GROUPED.test(plain) ? write(plain.replaceAll(/[, '’]/g, ''), out) : null;
   };
 
@@ -38,7 +38,7 @@ const DAY_AND_MONTH = /^(\d\d?)([-/.])(\d\d?)\2(\d{4})\b/;
 /** A time without a zone is UTC, as in ISODate(). */
 function writeDate(text: string, out: BsonWriter): number | null {
   const iso = out.isoDate(text) ?? out.isoDate(text.length === 10 ? `${text}T00:00:00Z` : `${text.replace(' ', 'T')}Z`);
-  if (iso !== null || DAY_AND_MONTH.test(plainTyped(text))) return iso;
+  if (iso !== null || DAY_AND_MONTH.test(normaliseTypedInput(text))) return iso;
   const inUtc = parseDateTime(text.includes(':') ? `${text} UTC` : `${text} 00:00 UTC`);
   const parsed = inUtc.fault ? parseDateTime(text) : inUtc;
   return parsed.fault ? null : out.date(parsed.value);
@@ -55,8 +55,8 @@ const WRITERS: Readonly<Record<Exclude<ColumnType, 'string' | 'skip'>, WriteCell
   bool: (text, out) =>
     /^(?:true|yes|1|نعم)$/i.test(text) ? out.bool(true) : /^(?:false|no|0|لا)$/i.test(text) ? out.bool(false) : null,
   date: writeDate,
-  'date-dmy': (text, out) => writeDate(plainTyped(text).replace(DAY_AND_MONTH, '$4-$3-$1'), out),
-  'date-mdy': (text, out) => writeDate(plainTyped(text).replace(DAY_AND_MONTH, '$4-$1-$3'), out),
+  'date-dmy': (text, out) => writeDate(normaliseTypedInput(text).replace(DAY_AND_MONTH, '$4-$3-$1'), out),
+  'date-mdy': (text, out) => writeDate(normaliseTypedInput(text).replace(DAY_AND_MONTH, '$4-$1-$3'), out),
   objectId: (text, out) =>
     out.objectId(text.length === 24 ? text : text.replace(/^ObjectId\(["']?(\w+)["']?\)$/, '$1')),
   json(text, out) {

@@ -2,8 +2,8 @@
 
 import { isUtf8 } from 'node:buffer';
 import { AppError } from '../../../shared/errors.ts';
-import { decodeText, encodingOf } from '../../../shared/input/decode-text.ts';
-import { describeFault } from '../../../shared/input/fault.ts';
+import { decodeText, detectTextEncoding } from '../../../shared/input/decode-text.ts';
+import { describeParseError } from '../../../shared/input/fault.ts';
 import { appError } from '../../kit/app-error.ts';
 import { streamRegularFile } from '../../kit/files/plain-file.ts';
 import { trackBufferBytesForGc } from '../../kit/garbage.ts';
@@ -40,7 +40,7 @@ export async function inspectImportFile(
   options: CsvOptions,
 ): Promise<ImportFile> {
   for await (const start of streamRegularFile(path, { mayBeLink: true })) {
-    const encoding = chosenEncoding === 'auto' ? encodingOf(start) : chosenEncoding;
+    const encoding = chosenEncoding === 'auto' ? detectTextEncoding(start) : chosenEncoding;
     const text = new TextDecoder(encoding).decode(start, { stream: true });
     const { fault } = decodeText(start.subarray(0, encoding === 'utf-8' ? wholeLength(start) : start.length), 'stored');
     // A few damaged rows among proper UTF-8 are rejected one by one.
@@ -52,7 +52,7 @@ export async function inspectImportFile(
       throw appError(
         'bad_request',
         'import.unreadable',
-        { fault: describeFault(fault) },
+        { fault: describeParseError(fault) },
         isCodePage ? { advice: 'import.encoding.hint' } : {},
       );
     return {

@@ -11,7 +11,7 @@ import { parseDocument } from '../values/parse.ts';
 import { formatExtendedJson } from '../values/print.ts';
 import { formatIndexKey, parseLiveIndex, type LiveIndex } from './live-index.ts';
 import { findIndexMatches, type IndexDefinition, type IndexMatch } from './same-index.ts';
-import type { Parsed } from '../../../shared/input/fault.ts';
+import type { ParseResult } from '../../../shared/input/fault.ts';
 import { parseYamlText } from '../../kit/files/yaml-text.ts';
 import { schemaIssueWithPath } from '../../kit/issue-wording.ts';
 
@@ -47,7 +47,7 @@ const Catalogue = z.record(z.string().regex(/^[^.\s]+\..+$/), z.array(Declared),
 export type IndexCatalogue = Readonly<Record<string, readonly IndexDefinition[]>>;
 
 /** Throws `bad_request` for a value that is no BSON. */
-export function parseIndexCatalogue(text: string): Parsed<IndexCatalogue> {
+export function parseIndexCatalogue(text: string): ParseResult<IndexCatalogue> {
   const yaml = parseYamlText(text);
   if (yaml.fault) return yaml;
   const [issue] = Catalogue.safeParse(yaml.value.data ?? {}, { reportInput: true }).error?.issues ?? [];

@@ -2,7 +2,7 @@
 // exactly what was typed or refused.
 
 import { BSON, type Document } from 'mongodb';
-import { plainTyped } from '../../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../../shared/input/typed-text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { documentFromEntries, documentEntries, getDocumentField, isDocument, type BsonEntry } from './documents.ts';
 import { toBsonCode, parseEjsonTimestamp, unwrapExtendedJson } from './extended-json.ts';
@@ -189,7 +189,7 @@ function wordOf(word: string): unknown {
   if (KEYWORDS.has(word)) return KEYWORDS.get(word);
   if (word === 'undefined') throw new MongoshParseError('undefined', word);
   if (scalars.isNumberLiteral(word)) return scalars.parseBsonNumber(word);
-  if (/[٠-٩۰-۹]/.test(word) && scalars.isNumberLiteral(plainTyped(word)))
+  if (/[٠-٩۰-۹]/.test(word) && scalars.isNumberLiteral(normaliseTypedInput(word)))
     throw new MongoshParseError('arabic-digits', word);
   if (isArithmetic(word)) return computed(word);
   if (/^(?:[`@%&*!|>]|\/\^)/.test(word)) throw new MongoshParseError('syntax', word);

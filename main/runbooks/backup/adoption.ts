@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { z } from 'zod';
 import type { AppError } from '../../../shared/errors.ts';
 import { parseDateTime } from '../../../shared/input/date-time.ts';
-import { refuse } from '../../../shared/input/fault.ts';
+import { parseFailure } from '../../../shared/input/fault.ts';
 import { encryptsSets } from '../../../shared/model/profile.ts';
 import type { ParameterField } from '../../../shared/model/run.ts';
 import { text, type Text } from '../../../shared/text.ts';
@@ -170,7 +170,7 @@ export function dumpImportSteps(data: DumpImportPlanData, source: CheckStep, ado
 
 export function parseDumpDate(taken: string, nowMs: number): NonNullable<NewBackupPlanData['dated']> {
   const parsed = parseDateTime(taken, 'start');
-  const { value: atMs, fault } = parsed.fault || parsed.value <= nowMs ? parsed : refuse('date.future');
+  const { value: atMs, fault } = parsed.fault || parsed.value <= nowMs ? parsed : parseFailure('date.future');
   if (fault) {
     throw appError(
       'bad_request',

@@ -5,7 +5,7 @@
 import { hash, randomBytes } from 'node:crypto';
 import { isIPv4 } from 'node:net';
 import { appError } from '../../kit/app-error.ts';
-import { plainTyped } from '../../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../../shared/input/typed-text.ts';
 
 export interface ClassroomToken {
   readonly address: string;
@@ -34,7 +34,11 @@ export function formatClassroomToken({ address, port, mark, secret }: ClassroomT
 
 /** Forgives what happens to a token that is typed from a wall, or copied out of Arabic text. */
 export function parseClassroomToken(typed: string): ClassroomToken {
-  const plain = plainTyped(typed).replaceAll(/[ -]/g, '').toUpperCase().replaceAll('O', '0').replaceAll(/[IL]/g, '1');
+  const plain = normaliseTypedInput(typed)
+    .replaceAll(/[ -]/g, '')
+    .toUpperCase()
+    .replaceAll('O', '0')
+    .replaceAll(/[IL]/g, '1');
   const [, address = '', port = '', code = ''] = /^([\d.]+):(\d{1,5})\/([0-9A-TV-Z]{24})$/.exec(plain) ?? [];
   if (!isIPv4(address) || Number(port) < 1 || Number(port) > 65_535) throw appError('bad_request', 'class.no-token');
   return { address, port: Number(port), mark: code.slice(0, MARK_LENGTH), secret: code.slice(MARK_LENGTH) };

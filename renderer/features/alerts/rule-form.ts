@@ -2,7 +2,7 @@
 
 import { typedUnit, type AlertCondition, type AlertRule } from '../../../shared/model/alerting/alert.ts';
 import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
-import { parseNumber, parseWhole } from '../../../shared/input/numbers.ts';
+import { parseNumber, parseInteger } from '../../../shared/input/numbers.ts';
 
 export interface AlertRuleDraft {
   readonly figure: RecordedFigure;
@@ -21,7 +21,7 @@ export function alertConditionToDraft({ figure, side, limit, minutes }: AlertCon
 
 /** Null while something is missing or is no number. */
 export function draftToAlertCondition({ figure, side, limit, minutes }: AlertRuleDraft): AlertCondition | null {
-  const [typed, lasting] = [parseNumber(limit), parseWhole(minutes, 0, 1440)];
+  const [typed, lasting] = [parseNumber(limit), parseInteger(minutes, 0, 1440)];
   if (typed === undefined || lasting === undefined) return null;
   return { figure, side, limit: Number((typed * typedUnit(figure).size).toPrecision(12)), minutes: lasting };
 }

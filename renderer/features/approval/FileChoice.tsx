@@ -6,14 +6,14 @@ import { FileUp } from 'lucide-react';
 import { Button } from '../../components/Button.tsx';
 import { showToast } from '../../components/toasts.ts';
 import { sayWording, useWords } from '../../words/words.ts';
-import { describeFault } from '../../../shared/input/fault.ts';
-import type { FileKind } from '../../../shared/input/file-limits.ts';
+import { describeParseError } from '../../../shared/input/fault.ts';
+import type { UserFileKind } from '../../../shared/input/file-limits.ts';
 import { readChosenFile } from '../../rpc/chosen-file.ts';
 import en from './en.json';
 
 export interface TextFilePickerProps {
   readonly label: string;
-  readonly kind: FileKind;
+  readonly kind: UserFileKind;
   readonly onText: (text: string) => void;
   /** A large place to drop it on; a button alone otherwise. */
   readonly large?: boolean;
@@ -27,7 +27,7 @@ export function TextFilePicker({ label, kind, onText, large = false }: TextFileP
   const take = async (file: File | undefined): Promise<void> => {
     if (file === undefined) return;
     const { value, fault } = await readChosenFile(file, kind);
-    if (fault) showToast({ health: 'attention', text: sayWording(describeFault(fault)) });
+    if (fault) showToast({ health: 'attention', text: sayWording(describeParseError(fault)) });
     else onText(value);
   };
   const onDrop = async ({ items }: DroppedFiles): Promise<void> => {

@@ -48,7 +48,7 @@ import {
   parseS3Draft,
   DEFAULT_RETENTION_DAYS,
 } from './s3-form.ts';
-import { plainTyped } from '../../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../../shared/input/typed-text.ts';
 
 export interface ProfileDraft extends SentinelDraft, RedisLoginDraft {
   readonly id: string;
@@ -349,7 +349,7 @@ function addressMapOf(typed: string): Record<string, string> | undefined {
     .split('\n')
     .map((each) => each.trim())
     .filter(Boolean)) {
-    const [announced = '', reachable = ''] = plainTyped(line).split(/\s*(?:→|->|=>)\s*/);
+    const [announced = '', reachable = ''] = normaliseTypedInput(line).split(/\s*(?:→|->|=>)\s*/);
     if (!HostPort.safeParse(announced).success || !HostPort.safeParse(reachable).success) return undefined;
     map[announced] = reachable;
   }

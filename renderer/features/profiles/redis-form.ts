@@ -1,7 +1,7 @@
 // The Redis part of a connection as the form holds it, and back: its Sentinels, its login and its database.
 
 import { RedisDatabase, SentinelTarget, type RedisTarget } from '../../../shared/model/profile.ts';
-import { parseWhole } from '../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../shared/input/numbers.ts';
 
 export interface RedisLoginDraft {
   readonly redisUsername: string;
@@ -33,7 +33,7 @@ export function parseSentinelDraft(draft: SentinelDraft): { sentinel?: SentinelT
 /** Nothing for an empty field; undefined where it is no number of a database. */
 export function parseRedisDatabaseField(typed: string): Pick<RedisTarget, 'database'> | undefined {
   if (typed.trim() === '') return {};
-  const database = parseWhole(typed);
+  const database = parseInteger(typed);
   return database !== undefined && RedisDatabase.safeParse(database).success ? { database } : undefined;
 }
 

@@ -1,7 +1,7 @@
 // An S3 store as a form holds it (texts) and back. Pure; the contract's schema has the last word.
 
 import { Retention, S3Store, type Secrets } from '../../../shared/model/profile.ts';
-import { parseWhole } from '../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../shared/input/numbers.ts';
 
 export interface S3Draft {
   readonly id: string;
@@ -84,7 +84,7 @@ export function parseS3Draft(
     ...keep,
     ...(draft.lock === 'none'
       ? {}
-      : { objectLock: { mode: draft.lock, days: parseWhole(draft.lockDays) ?? Number.NaN } }),
+      : { objectLock: { mode: draft.lock, days: parseInteger(draft.lockDays) ?? Number.NaN } }),
   });
   const wrong = new Set(parsed.error?.issues.map(({ path }) => path[0]));
   const isTaken = id === '' || otherIds.includes(id) || /[,\s]/.test(id);
@@ -140,7 +140,7 @@ export function parseRetentionDraft({ isOn, ...parts }: RetentionDraft): { reado
   if (!isOn) return {};
   const typed = Object.entries(parts).filter(([, value]) => value.trim() !== '');
   const parsed = Retention.safeParse(
-    Object.fromEntries(typed.map(([part, value]) => [part, parseWhole(value) ?? Number.NaN])),
+    Object.fromEntries(typed.map(([part, value]) => [part, parseInteger(value) ?? Number.NaN])),
   );
   return parsed.success ? { keep: parsed.data } : null;
 }

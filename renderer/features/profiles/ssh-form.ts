@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../shared/address.ts';
 import { SshHost } from '../../../shared/model/profile.ts';
-import { plainTyped } from '../../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../../shared/input/typed-text.ts';
 
 export interface SshDraft {
   readonly isOn: boolean;
@@ -34,7 +34,7 @@ export function sshHostToDraft(ssh: SshHost | undefined): SshDraft {
 export function parseSshDraft(draft: SshDraft): { readonly ssh?: SshHost } | { readonly problems: SshFormErrors } {
   if (!draft.isOn) return {};
   const typed = draft.host.trim();
-  const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^:]+))(?::(\d+))?$/.exec(plainTyped(typed)) ?? [];
+  const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^:]+))(?::(\d+))?$/.exec(normaliseTypedInput(typed)) ?? [];
   const [keyFile, hostKey] = [draft.keyFile.trim(), draft.hostKey.trim()];
   const parsed = SshHost.safeParse({
     host: bracketed ?? plain ?? typed,

@@ -2,7 +2,7 @@
 
 import { useEffect } from 'react';
 import { create } from 'zustand';
-import { parseWhole } from '../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../shared/input/numbers.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
 import { someOf } from '../../../shared/text.ts';
 import { SelectField } from '../../components/Field.tsx';
@@ -23,7 +23,7 @@ export function selectRedisDatabase(profileId: string, database: number): void {
 export function useSelectedRedisDatabase(): number {
   const profileId = useShownProfileId();
   const chosen = useChoices((choices) => choices[profileId]);
-  const linked = parseWhole(useRoute().parameters['database'] ?? '');
+  const linked = parseInteger(useRoute().parameters['database'] ?? '');
   useEffect(() => {
     if (linked !== undefined) useChoices.setState({ [profileId]: linked });
   }, [profileId, linked]);

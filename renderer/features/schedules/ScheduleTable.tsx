@@ -12,7 +12,7 @@ import { call } from '../../rpc/connection.ts';
 import { HealthLabel } from '../../components/Health.tsx';
 import { RunStatusLabel } from '../run/RunTable.tsx';
 import { formatDueTime } from './format-due.ts';
-import { localZone } from '../../../shared/input/time-zone.ts';
+import { localTimeZone } from '../../../shared/input/time-zone.ts';
 import en from './en.json';
 
 export interface ScheduleTableProps {
@@ -65,7 +65,7 @@ export function ScheduleTable({ rows, selectedId }: ScheduleTableProps) {
           cell: ({ inWords, schedule }) => (
             <>
               {inWords[language]}
-              {schedule.timeZone !== localZone() && <bdi className="small block">{schedule.timeZone}</bdi>}
+              {schedule.timeZone !== localTimeZone() && <bdi className="small block">{schedule.timeZone}</bdi>}
             </>
           ),
         },

@@ -16,7 +16,7 @@ import {
   type ScheduleTimelineSpan,
   type ScheduleTimelineTrack,
 } from './timeline.ts';
-import { localZone } from '../../../shared/input/time-zone.ts';
+import { localTimeZone } from '../../../shared/input/time-zone.ts';
 import en from './en.json';
 
 const MINUTE_MS = 60_000;
@@ -84,7 +84,7 @@ export function ScheduleTimeline({ rows, selectedId, onSelect }: ScheduleTimelin
               <Mark />
               {t('timeline.changes')}
             </span>
-            <span className="ms-auto">{t('timeline.zone', { zone: localZone() })}</span>
+            <span className="ms-auto">{t('timeline.zone', { zone: localTimeZone() })}</span>
           </p>
         </div>
       )}

@@ -11,8 +11,8 @@ import { useWords } from '../../words/words.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import { call } from '../../rpc/connection.ts';
 import { formatDueTime } from './format-due.ts';
-import { allZones, localZone } from '../../../shared/input/time-zone.ts';
-import { plainTyped } from '../../../shared/input/typed-text.ts';
+import { allTimeZones, localTimeZone } from '../../../shared/input/time-zone.ts';
+import { normaliseTypedInput } from '../../../shared/input/typed-text.ts';
 import en from './en.json';
 
 const OFTEN = {
@@ -75,7 +75,7 @@ export function ScheduleCronSection({
 function Meaning({ preview, timeZone }: { readonly preview: CronPreview | undefined; readonly timeZone: string }) {
   const t = useWords(en);
   const language = useUi((ui) => ui.language);
-  const isElsewhere = timeZone !== localZone();
+  const isElsewhere = timeZone !== localTimeZone();
   return (
     <div className="min-h-190 px-16 py-14 rounded-small bg-raised">
       <h3 className="small font-medium">{t('editor.meaning')}</h3>
@@ -106,8 +106,8 @@ const SHOWN = 60;
 function TimeZoneField({ value, onChange }: { readonly value: string; readonly onChange: (zone: string) => void }) {
   const t = useWords(en);
   const [typed, setTyped] = useState(value);
-  const zones = useMemo(() => [...new Set([localZone(), 'UTC', ...allZones()])], []);
-  const wanted = plainTyped(typed).toLowerCase().replaceAll(' ', '_');
+  const zones = useMemo(() => [...new Set([localTimeZone(), 'UTC', ...allTimeZones()])], []);
+  const wanted = normaliseTypedInput(typed).toLowerCase().replaceAll(' ', '_');
   const found = typed === value ? zones : zones.filter((zone) => zone.toLowerCase().includes(wanted));
   return (
     <ComboBox

@@ -6,7 +6,7 @@ import type {
   WebhookSettings,
 } from '../../../shared/model/alerting/notification.ts';
 import { CHANNELS } from '../../../shared/model/schedule.ts';
-import { parseIn, parseWhole } from '../../../shared/input/numbers.ts';
+import { parseNumberInUnit, parseInteger } from '../../../shared/input/numbers.ts';
 import { parseTimeOfDay } from '../../../shared/input/date-time.ts';
 
 export interface AlertDeliveryDraft {
@@ -126,11 +126,11 @@ export function draftToNotificationSettings({
       quiet: alerts.isQuiet
         ? { from: parseTimeOfDay(alerts.from) ?? '', until: parseTimeOfDay(alerts.until) ?? '' }
         : null,
-      unansweredMinutes: alerts.unanswered.trim() === '' ? null : (parseIn('min', alerts.unanswered) ?? 0),
+      unansweredMinutes: alerts.unanswered.trim() === '' ? null : (parseNumberInUnit('min', alerts.unanswered) ?? 0),
       heartbeat:
         alerts.heartbeat.trim() === ''
           ? null
-          : { url: alerts.heartbeat.trim(), minutes: parseIn('min', alerts.minutes) ?? 0 },
+          : { url: alerts.heartbeat.trim(), minutes: parseNumberInUnit('min', alerts.minutes) ?? 0 },
     },
     webhook: webhook.isOn
       ? {
@@ -142,7 +142,7 @@ export function draftToNotificationSettings({
     email: isOn
       ? {
           ...rest,
-          port: parseWhole(port) ?? 0,
+          port: parseInteger(port) ?? 0,
           to: to
             .split(',')
             .map((address) => address.trim())

@@ -10,8 +10,8 @@ import type { RunbookInfo, RunsState } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
 import { href } from '../../route.ts';
 import type { CommandPaletteItem } from './palette-search.ts';
-import { parseWhole } from '../../../shared/input/numbers.ts';
-import { plainTyped } from '../../../shared/input/typed-text.ts';
+import { parseInteger } from '../../../shared/input/numbers.ts';
+import { normaliseTypedInput } from '../../../shared/input/typed-text.ts';
 
 export interface CommandPaletteSources {
   readonly fleet: FleetState | undefined;
@@ -93,7 +93,7 @@ export function slotPaletteItems(query: string, words: CommandPaletteLabels): Co
   const typed = query.trim();
   if (typed === '') return [];
   // Only digits name a slot: `1e3` may be a key.
-  const slot = /^\d+$/.test(plainTyped(typed)) ? parseWhole(typed, 0, SLOT_COUNT - 1) : undefined;
+  const slot = /^\d+$/.test(normaliseTypedInput(typed)) ? parseInteger(typed, 0, SLOT_COUNT - 1) : undefined;
   if (slot !== undefined) {
     return [
       {

@@ -5,7 +5,7 @@ import { hashTagOf, SLOT_COUNT, slotOfKey } from '../../../shared/slots.ts';
 import { Code } from '../../components/Code.tsx';
 import { TextField } from '../../components/Field.tsx';
 import { useWords } from '../../words/words.ts';
-import { parseWhole } from '../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../shared/input/numbers.ts';
 import en from './en.json';
 import styles from './KeyFinder.module.css';
 
@@ -14,7 +14,7 @@ export const KeySlotLookup = memo(function KeyFinder({ onFound }: { readonly onF
   const [key, setKey] = useState('');
   const [number, setNumber] = useState('');
   const tag = hashTagOf(key);
-  const isSlot = parseWhole(number, 0, SLOT_COUNT - 1) !== undefined;
+  const isSlot = parseInteger(number, 0, SLOT_COUNT - 1) !== undefined;
 
   const changeKey = (next: string): void => {
     setKey(next);
@@ -22,7 +22,7 @@ export const KeySlotLookup = memo(function KeyFinder({ onFound }: { readonly onF
   };
   const changeNumber = (next: string): void => {
     setNumber(next);
-    const slot = parseWhole(next, 0, SLOT_COUNT - 1);
+    const slot = parseInteger(next, 0, SLOT_COUNT - 1);
     if (slot !== undefined) onFound(slot);
   };
 

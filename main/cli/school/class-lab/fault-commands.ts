@@ -20,7 +20,7 @@ import { styleTerminalText } from '../../../terminal/printer.ts';
 import { formatSection } from '../../../terminal/table.ts';
 import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { terminalWords } from '../../../terminal/words.ts';
-import { parseWhole } from '../../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../../shared/input/numbers.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -61,7 +61,7 @@ export function registerFaults(lab: Command): void {
 
 function seedOf(typed: string | undefined): number | undefined {
   if (typed === undefined) return undefined;
-  const seed = parseWhole(typed, 0, 999_999_999);
+  const seed = parseInteger(typed, 0, 999_999_999);
   if (seed === undefined) throw appError('bad_request', 'faults.bad-seed', { typed });
   return seed;
 }

@@ -19,7 +19,7 @@ import { awaitStreamState } from '../../../terminal/session.ts';
 import { formatTable } from '../../../terminal/table.ts';
 import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
-import { parseWhole } from '../../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../../shared/input/numbers.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -47,7 +47,7 @@ export function registerCourse(program: Command): void {
 }
 
 function sessionOf(word = ''): number {
-  const session = parseWhole(word, 1, SESSION_COUNT);
+  const session = parseInteger(word, 1, SESSION_COUNT);
   if (session !== undefined) return session;
   throw appError('bad_request', 'course.no-session', { word });
 }
@@ -184,7 +184,7 @@ function addQuestions(course: Command): void {
     description: t('help.answer'),
     json: QUESTION,
     async read({ app }, options, [word, questionId = '', option = '']) {
-      const chosen = parseWhole(option, 1, 9);
+      const chosen = parseInteger(option, 1, 9);
       if (chosen === undefined) throw appError('bad_request', 'course.no-option', { questionId });
       const on = roundOf(word, options);
       const round = await app.call('course.answer', { ...on, questionId, option: chosen - 1 });

@@ -16,7 +16,7 @@ import {
   formatExamState,
   t,
 } from './exam-lines.ts';
-import { parseWhole } from '../../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../../shared/input/numbers.ts';
 
 const RESULT = jsonOutputFields('endedMs', 'right', 'asked', 'answers');
 const SCORE = jsonOutputFields('right', 'asked', 'percent', 'isPassed', 'error', 'isClose', 'low', 'high');
@@ -138,7 +138,7 @@ function registerMarks(exam: Command): void {
 }
 
 function wholeNumber(word: string): number {
-  const number = parseWhole(word, 0, 999_999_999);
+  const number = parseInteger(word, 0, 999_999_999);
   if (number === undefined) throw appError('bad_request', 'exam.no-number', { word });
   return number;
 }

@@ -14,7 +14,7 @@ import { formatRunbookFileProblem, readSourceFileArgument } from '../../../featu
 import ar from './ar.json' with { type: 'json' };
 import { formatExerciseAttempt, localiseExerciseText, schoolStateJsonShape } from './attempt-lines.ts';
 import { unwrapParsedFile } from '../../../kit/files/user-file.ts';
-import { parseWhole } from '../../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../../shared/input/numbers.ts';
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
@@ -75,7 +75,7 @@ function exitCodeOf({ current }: SchoolState): ExitCode {
 }
 
 function parseSeed(written: string): number {
-  const seed = parseWhole(written, 0, 999_999_999);
+  const seed = parseInteger(written, 0, 999_999_999);
   if (seed !== undefined) return seed;
   throw new InvalidArgumentError(t('badSeed'));
 }

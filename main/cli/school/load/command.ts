@@ -19,7 +19,7 @@ import { jsonOutputFields } from '../../../terminal/json-shape.ts';
 import { awaitStreamState, type AppSession } from '../../../terminal/session.ts';
 import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { terminalWords } from '../../../terminal/words.ts';
-import { parseIn, parseWhole } from '../../../../shared/input/numbers.ts';
+import { parseNumberInUnit, parseInteger } from '../../../../shared/input/numbers.ts';
 import { parseNumberOption } from '../../../terminal/parameters.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -115,8 +115,8 @@ export function registerLoad(program: Command): void {
 async function run(session: AppSession, options: RunOptions): Promise<LoadState | null> {
   const { app, printer, signal } = session;
   const { guardRails, direct, mix, skew, seed } = options;
-  const users = options.users.split(/[,،]/).map((count) => parseWhole(count) ?? 0);
-  const seconds = parseIn('s', options.seconds) ?? 0;
+  const users = options.users.split(/[,،]/).map((count) => parseInteger(count) ?? 0);
+  const seconds = parseNumberInUnit('s', options.seconds) ?? 0;
   if (
     users.length > 10 ||
     !users.every((count) => count >= 10 && count <= 50_000) ||

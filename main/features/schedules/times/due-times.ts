@@ -5,8 +5,8 @@
 import { Cron } from 'croner';
 import { parseCron } from './cron-fields.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { canonicalZone, parseTimeZone } from '../../../../shared/input/time-zone.ts';
-import { plainTyped } from '../../../../shared/input/typed-text.ts';
+import { canonicalTimeZone, parseTimeZone } from '../../../../shared/input/time-zone.ts';
+import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 
 export interface CronSchedule {
@@ -20,7 +20,7 @@ const HOUR_MS = 3_600_000;
 export function normaliseCronSchedule(typed: CronSchedule, nowMs: number): CronSchedule {
   const timeZone = parseTimeZone(typed.timeZone);
   if (timeZone === undefined) throw noTimeZone(typed);
-  const times = { cron: plainTyped(typed.cron), timeZone };
+  const times = { cron: normaliseTypedInput(typed.cron), timeZone };
   validateCronSchedule(times, nowMs);
   return times;
 }
@@ -32,7 +32,7 @@ function noTimeZone({ timeZone }: CronSchedule): AppError {
 /** Throws `bad_request` where the expression or the zone is wrong, or where it would never be due. */
 export function validateCronSchedule(times: CronSchedule, nowMs = 0): void {
   parseCron(times.cron);
-  if (canonicalZone(times.timeZone) === undefined) throw noTimeZone(times);
+  if (canonicalTimeZone(times.timeZone) === undefined) throw noTimeZone(times);
   if (nextTime(times, nowMs) === null) {
     throw appError('bad_request', 'schedules.would-never-due-no-such');
   }

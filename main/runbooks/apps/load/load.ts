@@ -14,7 +14,7 @@ import { defineRunbook, type ActStep, type Reading, type RunbookContext, type St
 import { check, field, journalledAct, wordsIn } from '../../parts.ts';
 import { DurationUpToFiveMinutes } from '../traffic.ts';
 import { numberParameterSchema } from '../../typed-number.ts';
-import { parseWhole } from '../../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../../shared/input/numbers.ts';
 
 interface LoadData {
   readonly origin: string;
@@ -28,7 +28,7 @@ const MAX_IN_FLIGHT = 500;
 const BAD_SECONDS = 3;
 
 const List = z.string().transform((written) => written.split(/[\s,،]+/).filter(Boolean));
-const Users = List.transform((all) => all.map((each) => parseWhole(each) ?? Number.NaN)).refine(
+const Users = List.transform((all) => all.map((each) => parseInteger(each) ?? Number.NaN)).refine(
   (all) => all.length > 0 && all.length <= 6 && all.every((n) => Number.isInteger(n) && n >= 10 && n <= 50_000),
   'schema.users',
 );

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
-import { parseWhole } from '../../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../../shared/input/numbers.ts';
 import { COLUMN_TYPES, IMPORT_ENCODINGS, type ColumnType } from '../../../../shared/model/data/column-types.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -60,7 +60,7 @@ export const mongoImportRunbook = defineRunbook({
     delimiter: z.enum(DELIMITER_NAMES).default('auto'),
     header: z
       .string()
-      .transform((typed) => parseWhole(typed) ?? 0)
+      .transform((typed) => parseInteger(typed) ?? 0)
       .pipe(z.number().min(1))
       .optional(),
     columns: z

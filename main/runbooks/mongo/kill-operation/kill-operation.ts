@@ -10,7 +10,7 @@ import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/
 import { field, wordsIn } from '../../parts.ts';
 import { majorityWriteCheck } from '../primary.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { plainTyped } from '../../../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 
 interface KillData {
   readonly member: MemberName;
@@ -32,7 +32,7 @@ export const mongoKillOperationRunbook = defineRunbook({
   parameters: z.strictObject({
     opid: z
       .string()
-      .overwrite(plainTyped)
+      .overwrite(normaliseTypedInput)
       .regex(/^-?\d{1,10}$/, 'schema.operation'),
     member: z.string().optional(),
   }),

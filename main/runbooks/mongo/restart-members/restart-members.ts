@@ -15,7 +15,7 @@ import { memberRestartSteps, memberRestartOrder, rollingRestartSteps, type Membe
 import { memberStopWarnings } from '../members/write-concern.ts';
 import { majorityWriteCheck } from '../primary.ts';
 import { mongoUpgradeCheck, verifyMemberVersionStep } from './upgrade.ts';
-import { plainTyped } from '../../../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 
 interface RestartData {
   /** Which they shall run then. Null: it stays. */
@@ -37,7 +37,7 @@ export const mongoRestartMembersRunbook = defineRunbook({
     members: z.string().default(''),
     version: z
       .string()
-      .overwrite(plainTyped)
+      .overwrite(normaliseTypedInput)
       .regex(/^\d+(\.\d+){1,2}$/)
       .optional(),
     by: RestartMethod,

@@ -9,7 +9,7 @@ import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
 import { findNode } from '../failover/plan.ts';
-import { plainTyped } from '../../../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 
 interface DisconnectData {
   readonly node: { readonly id: string; readonly label: string };
@@ -32,7 +32,7 @@ export const redisDisconnectClientRunbook = defineRunbook({
     node: z.string().min(1).max(300),
     client: z
       .string()
-      .overwrite(plainTyped)
+      .overwrite(normaliseTypedInput)
       .regex(/^\d{1,20}$/, 'schema.client'),
   }),
   async plan(context, { node: wanted, client }) {

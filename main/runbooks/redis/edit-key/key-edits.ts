@@ -2,7 +2,7 @@
 
 import { isSingleValue, JSON_TYPE } from '../../../../shared/model/data/key-types.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { plainTyped } from '../../../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { unescapeKeyName, keyName } from '../../../redis/keys/key-name.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
@@ -109,7 +109,7 @@ function writeCommand(type: string, name: Buffer, value: Buffer): RedisCommand {
   if (type === JSON_TYPE) return ['JSON.SET', '.', value];
   if (type === 'set') return ['SADD', name];
   if (type !== 'zset') return [type === 'hash' ? 'HSET' : type === 'list' ? 'LSET' : 'ARSET', name, value];
-  const score = plainTyped(value.toString());
+  const score = normaliseTypedInput(value.toString());
   if (!SCORE.test(score)) throw appError('bad_request', 'redis.score', {}, { details: { field: 'value' } });
   return ['ZADD', score, name];
 }

@@ -3,14 +3,14 @@
 import { z } from 'zod';
 import { RedisDatabase } from '../../../../shared/model/profile.ts';
 import { field } from '../../parts.ts';
-import { parseWhole } from '../../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../../shared/input/numbers.ts';
 
 export const redisDatabaseField = field('database', 'number');
 
 /** An empty value is refused, not read as database 0. */
 export const RedisDatabaseParameter = z.coerce
   .string()
-  .transform((typed) => parseWhole(typed))
+  .transform((typed) => parseInteger(typed))
   .pipe(z.number('schema.redis-database'))
   .pipe(RedisDatabase)
   .optional();

@@ -15,7 +15,7 @@ import { sortedClusterPrimaries, toSlotMoveNode, type SlotMovePlanData, type Pla
 import { countKeysInSlots } from '../slots/slot-keys.ts';
 import { slotMoveSteps, planSlotMoves } from '../slots/steps.ts';
 import { acceptedSideEffects, ClientImpactPolicy, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
-import { plainTyped } from '../../../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 
 export const LARGE_KEY_POLICIES = ['stay', 'move'] as const;
 
@@ -58,7 +58,7 @@ function receiverOf(reading: RedisReading, wanted: string): RedisNode {
 
 /** Reads `0-100, 500`. Any kind of dash will do. */
 export function parseSlots(written: string): readonly SlotRange[] {
-  const ranges = plainTyped(written)
+  const ranges = normaliseTypedInput(written)
     .split(/[,\s]+/)
     .filter(Boolean)
     .map((word) => {

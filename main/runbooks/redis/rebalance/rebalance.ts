@@ -23,7 +23,7 @@ import {
   type SlotTransfer,
 } from './shares.ts';
 import { acceptedSideEffects, ClientImpactPolicy, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
-import { plainTyped } from '../../../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 
 const BY = ['keys', 'memory', 'slots'] as const;
 
@@ -110,7 +110,7 @@ function weightsOf(owners: readonly RedisNode[], written: string): ReadonlyMap<s
     .filter(Boolean);
   return new Map(
     rules.map((rule) => {
-      const [, name, weight] = /^(.+)=(\d{1,3}(?:\.\d{1,2})?)$/.exec(plainTyped(rule)) ?? [];
+      const [, name, weight] = /^(.+)=(\d{1,3}(?:\.\d{1,2})?)$/.exec(normaliseTypedInput(rule)) ?? [];
       const owner = owners.find((node) => node.id === name || formatAddress(node) === name);
       if (owner === undefined) throw appError('bad_request', 'redis.no-weight', { rule });
       return [owner.id, Number(weight)];

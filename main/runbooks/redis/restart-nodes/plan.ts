@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
-import { plainTyped } from '../../../../shared/input/typed-text.ts';
+import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 import { redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -28,7 +28,7 @@ export const RestartNodesParameters = z.strictObject({
   setting: z.string().trim().regex(SETTING, 'tcp-backlog 1024').optional(),
   version: z
     .string()
-    .overwrite(plainTyped)
+    .overwrite(normaliseTypedInput)
     .regex(/^\d+(\.\d+){1,2}$/)
     .optional(),
   by: RestartMethod,

@@ -1,6 +1,6 @@
 // Which ports the servers of a shape are known by: those of the course where they are free.
 
-import { parseWhole } from '../../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../../shared/input/numbers.ts';
 import type { ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { freePorts, isPortFree } from '../../../lab/servers/free-ports.ts';
@@ -32,7 +32,7 @@ const MAX_OFFSET = 30_000;
 /** For a machine on which the ports of the course are taken. */
 function portOffset(): number {
   const written = process.env['MARSAD_CLASS_LAB_PORT_OFFSET'] || '0';
-  const offset = parseWhole(written, 0, MAX_OFFSET);
+  const offset = parseInteger(written, 0, MAX_OFFSET);
   if (offset !== undefined) return offset;
   throw appError('bad_request', 'class-lab.bad-offset', { written, most: MAX_OFFSET });
 }

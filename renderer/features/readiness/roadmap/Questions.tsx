@@ -14,7 +14,7 @@ import { call } from '../../../rpc/connection.ts';
 import { translateError, sayWording, useWords } from '../../../words/words.ts';
 import { downloadDocument } from '../../run/save-document.ts';
 import { formatDate } from './Weeks.tsx';
-import { describeFault } from '../../../../shared/input/fault.ts';
+import { describeParseError } from '../../../../shared/input/fault.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { readChosenFile } from '../../../rpc/chosen-file.ts';
 import en from './en.json';
@@ -110,7 +110,8 @@ export function ImportRoadmapDialog({ profileId, onImported, onClose }: ImportDi
     if (file === undefined) return;
     const { name } = file;
     const { value: source, fault } = await readChosenFile(file, 'runbook');
-    if (fault) return setRefused({ title: t('import.refused', { name }), cause: describeFault(fault), problems: [] });
+    if (fault)
+      return setRefused({ title: t('import.refused', { name }), cause: describeParseError(fault), problems: [] });
     const { problems } = await call('roadmap.import', { profileId, source });
     if (problems.length > 0) return setRefused({ title: t('import.refused', { name }), problems });
     onImported();

@@ -19,7 +19,7 @@ import { sayWording, useWords } from '../../../words/words.ts';
 import en from './en.json';
 import { IssueCertificateDialog } from './IssueDialog.tsx';
 import { TrainerSigningKey } from './TrainerKey.tsx';
-import { parseWhole } from '../../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../../shared/input/numbers.ts';
 
 const HEALTH = { passed: 'healthy', close: 'attention', failed: 'attention', incomplete: 'unknown' } as const;
 
@@ -89,7 +89,7 @@ function Grades({ candidate, onGraded }: { readonly candidate: ExamCandidate; on
   const { id, exam, functional, marks, practical } = candidate;
   const [typed, setTyped] = useState<Partial<Record<(typeof MARKED)[number], string>>>({});
   const textOf = (part: (typeof MARKED)[number]): string => typed[part] ?? String(marks?.[part] ?? '');
-  const markOf = (part: (typeof MARKED)[number]): number | undefined => parseWhole(textOf(part), 0, WEIGHTS[part]);
+  const markOf = (part: (typeof MARKED)[number]): number | undefined => parseInteger(textOf(part), 0, WEIGHTS[part]);
   const fits = (part: (typeof MARKED)[number]): boolean => markOf(part) !== undefined;
   const canSave = MARKED.every(fits) && MARKED.some((part) => markOf(part) !== marks?.[part]);
   const save = (): void => {

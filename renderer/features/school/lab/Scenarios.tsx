@@ -12,7 +12,7 @@ import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from './ActButton.tsx';
 import { ClassLabCommandHint } from './Command.tsx';
-import { parseWhole } from '../../../../shared/input/numbers.ts';
+import { parseInteger } from '../../../../shared/input/numbers.ts';
 import en from './en.json';
 
 interface ScenariosProps {
@@ -57,7 +57,7 @@ function ScenarioChoice({ scenarios }: Pick<ScenariosProps, 'scenarios'>) {
   const [typed, setTyped] = useState(() => String(Math.floor(Math.random() * 1000)));
   const scenario = scenarios.find(({ id }) => id === chosen) ?? scenarios[0];
   if (!scenario) return <p className="text-muted">{t('scenarios.none')}</p>;
-  const seed = parseWhole(typed, 0, 999_999_999);
+  const seed = parseInteger(typed, 0, 999_999_999);
   const isSeed = seed !== undefined;
   return (
     <div className="stack gap-10">
