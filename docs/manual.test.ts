@@ -13,8 +13,14 @@ import { commandPaletteItems, type CommandPaletteLabels } from '../renderer/feat
 import { searchCommandPalette } from '../renderer/features/shell/palette-search.ts';
 import { SCREENS } from '../renderer/route.ts';
 import keywords from '../shared/manual/keywords.json' with { type: 'json' };
-import { releasesOf } from '../shared/manual/releases.ts';
-import { findTasks, partsOf, tasksOfScreen, textsOf, type Task } from '../shared/manual/tasks.ts';
+import { parseChangelog } from '../shared/manual/releases.ts';
+import {
+  searchHelpTasks,
+  parseHelpMarkup,
+  helpTasksForScreen,
+  helpTaskTexts,
+  type HelpTask,
+} from '../shared/manual/tasks.ts';
 import type { RunbookInfo } from '../shared/model/run.ts';
 import { referencePage, shippedRunbooks } from './reference-page.ts';
 import { MANUAL, manualPages } from './write-manual.ts';
@@ -88,7 +94,7 @@ function addressFaults(address: string): string[] {
 }
 
 function markFaults(text: string, language: 'en' | 'ar'): string[] {
-  return partsOf(text).flatMap(({ kind, text: words }) => {
+  return parseHelpMarkup(text).flatMap(({ kind, text: words }) => {
     if (kind === 'label') return LABELS[language].has(bare(words)) ? [] : [`no label ${words}`];
     if (kind === 'plain') return [];
     if (words.startsWith('marsad ')) return commandFaults(words);
@@ -96,12 +102,12 @@ function markFaults(text: string, language: 'en' | 'ar'): string[] {
   });
 }
 
-function faultsOf(task: Task): string[] {
+function faultsOf(task: HelpTask): string[] {
   return [
     ...task.screens.flatMap(addressFaults),
     ...task.steps.flatMap(({ go }) => (go === undefined ? [] : addressFaults(go.slice('#/'.length)))),
     ...task.commands.flatMap(({ run }) => commandFaults(run)),
-    ...textsOf(task).flatMap(({ en, ar }) => [
+    ...helpTaskTexts(task).flatMap(({ en, ar }) => [
       ...markFaults(en, 'en'),
       ...markFaults(ar, 'ar'),
       ...(/\p{Script=Arabic}/u.test(ar) ? [] : [`no Arabic for ${en}`]),
@@ -120,7 +126,7 @@ test('every command, flag, runbook, parameter, screen and label that a task name
 
 test('a task that names what is not there is noticed', () => {
   const words = { en: 'Press **Make it so**, or `marsad backupz`.', ar: 'نفّذ `backup.takes`.' };
-  const wrong: Task = {
+  const wrong: HelpTask = {
     ...tasks[0]!,
     screens: ['nowhere', 'redis?tab=none'],
     steps: [{ ...words, go: '#/runbooks/backup.take?wht=all' }],
@@ -143,7 +149,7 @@ test('a task that names what is not there is noticed', () => {
 test('every screen has a place and a task, and every link to the help leads to a task', () => {
   assert.deepEqual(
     SCREENS.filter(
-      (screen) => navigationItemOfScreen(screen) === undefined || tasksOfScreen(tasks, screen).length === 0,
+      (screen) => navigationItemOfScreen(screen) === undefined || helpTasksForScreen(tasks, screen).length === 0,
     ),
     [],
   );
@@ -158,9 +164,9 @@ test('every screen has a place and a task, and every link to the help leads to a
 });
 
 test('words find their task first, in Arabic also without the hamza', () => {
-  assert.equal(findTasks(tasks, 'restore point', 'en')[0]?.id, 'restore-to-a-moment');
-  assert.equal(findTasks(tasks, 'اخذ نسخة', 'ar')[0]?.id, 'first-backup');
-  assert.deepEqual(findTasks(tasks, 'restore zebra', 'en'), []);
+  assert.equal(searchHelpTasks(tasks, 'restore point', 'en')[0]?.id, 'restore-to-a-moment');
+  assert.equal(searchHelpTasks(tasks, 'اخذ نسخة', 'ar')[0]?.id, 'first-backup');
+  assert.deepEqual(searchHelpTasks(tasks, 'restore zebra', 'en'), []);
 });
 
 /** What a DBA types, the task that it must find first, and the runbook that it must find. */
@@ -195,7 +201,7 @@ for (const language of ['en', 'ar'] as const) {
     } as unknown as CommandPaletteLabels);
     const taskItems = tasks.map((task) => ({ ...task, group: '', label: task.title[language] }));
     for (const [term, task, runbook] of TERMS) {
-      assert.equal(findTasks(tasks, term, language)[0]?.id, task, `manual: ${term}`);
+      assert.equal(searchHelpTasks(tasks, term, language)[0]?.id, task, `manual: ${term}`);
       assert.equal(searchCommandPalette(taskItems, term)[0]?.id, task, `palette: ${term}`);
       if (runbook === undefined) continue;
       const listed = groupRunbooks(all, term, shown).flatMap((group) => group.runbooks.map(({ id }) => id));
@@ -249,7 +255,7 @@ test('every command, flag, runbook and parameter in the examples of the docs is 
 test('the release notes begin with this version, and have the same sections in Arabic', () => {
   const { version } = JSON.parse(read('package.json')) as { readonly version: string };
   const [english, arabic] = ['CHANGELOG.md', 'docs/changelog.ar.md'].map((path) =>
-    releasesOf(read(path)).map(({ title, sections }) => [bare(title).split(' ')[0], sections.length]),
+    parseChangelog(read(path)).map(({ title, sections }) => [bare(title).split(' ')[0], sections.length]),
   );
   assert.equal(english?.[0]?.[0], version);
   assert.deepEqual(arabic, english);

@@ -5,7 +5,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { relative } from 'node:path/posix';
 import { loadManualTasks } from '../main/features/manual/tasks.ts';
-import { CHAPTERS, type Task } from '../shared/manual/tasks.ts';
+import { MANUAL_CHAPTERS, type HelpTask } from '../shared/manual/tasks.ts';
 import { MANUAL_WORDS } from '../shared/manual/words.ts';
 import type { Language } from '../shared/text.ts';
 import { referencePage } from './reference-page.ts';
@@ -13,7 +13,7 @@ import { referencePage } from './reference-page.ts';
 export const MANUAL = join(import.meta.dirname, 'manual');
 
 /** Path below docs/manual → its text. */
-export function manualPages(tasks: readonly Task[]): ReadonlyMap<string, string> {
+export function manualPages(tasks: readonly HelpTask[]): ReadonlyMap<string, string> {
   return new Map([
     ['README.md', page([...contentsOf(tasks, 'en'), '[العربية](ar/README.md)'])],
     ['ar/README.md', arabicPage([...contentsOf(tasks, 'ar'), '[English](../README.md)'])],
@@ -29,11 +29,11 @@ function arabicPage(blocks: readonly string[]): string {
   return page(['<div dir="rtl">', ...blocks, '</div>']);
 }
 
-function contentsOf(tasks: readonly Task[], language: Language): readonly string[] {
+function contentsOf(tasks: readonly HelpTask[], language: Language): readonly string[] {
   return [
     `# ${MANUAL_WORDS('title')[language]}`,
     MANUAL_WORDS('lead')[language],
-    ...CHAPTERS.flatMap((chapter) =>
+    ...MANUAL_CHAPTERS.flatMap((chapter) =>
       section(
         MANUAL_WORDS(`chapter.${chapter}`)[language],
         tasks.filter((task) => task.chapter === chapter).map((task) => linkTo(task, language)),
@@ -42,7 +42,7 @@ function contentsOf(tasks: readonly Task[], language: Language): readonly string
   ];
 }
 
-function arabicBlocks(task: Task, tasks: readonly Task[]): readonly string[] {
+function arabicBlocks(task: HelpTask, tasks: readonly HelpTask[]): readonly string[] {
   const say = (key: 'title' | 'steps' | 'commands' | 'trouble' | 'next' | 'more'): string => MANUAL_WORDS(key).ar;
   const commands = task.commands.flatMap(({ run, ar }) => [`<div dir="ltr">\n\n    ${run}\n\n</div>`, ar]);
   return [
@@ -73,7 +73,7 @@ function section(title: string, lines: readonly string[]): readonly string[] {
   return lines.length === 0 ? [] : [`## ${title}`, lines.join('\n')];
 }
 
-function linkTo({ id, title, more: [subject] }: Task, language: Language): string {
+function linkTo({ id, title, more: [subject] }: HelpTask, language: Language): string {
   if (subject === undefined) throw new Error(`assets/help/${id}.yaml names no page under "more"`);
   return `- [${title[language]}](${language === 'ar' ? `${id}.md` : relative('docs/manual', subject)})`;
 }

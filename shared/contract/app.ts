@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { defineRpcCall, EmptyInput, defineRpcStream } from './define.ts';
 import { Settings } from '../model/settings.ts';
-import type { Task } from '../manual/tasks.ts';
+import type { HelpTask } from '../manual/tasks.ts';
 import type { Wording } from '../text.ts';
 
 /** Why the keystore of the system cannot be used: `keystore.<gap>` of shared/texts says it. */
@@ -80,5 +80,5 @@ export const appContract = {
 
 /** Asked for when somebody opens the help, so that none of it weighs on the first load of the page. */
 export const manualContract = {
-  'manual.tasks': defineRpcCall<readonly Task[]>()('read', EmptyInput),
+  'manual.tasks': defineRpcCall<readonly HelpTask[]>()('read', EmptyInput),
 };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { backupSet, backupsWith } from '../../test/fixtures/fleet-rows.ts';
 import type { BackupSet, BackupsState } from '../model/backup.ts';
-import { firstSteps } from './first-steps.ts';
+import { evaluateOnboardingSteps } from './first-steps.ts';
 
 const { profileId } = backupSet();
 const proven = { atMs: 1, by: 'drill', tookMs: 1 };
@@ -11,7 +11,7 @@ const withSet = (changes: Partial<BackupSet>): BackupsState =>
 
 /** Of store, backup and drill. */
 function statesWith(backups: BackupsState | undefined): string {
-  const steps = firstSteps({ profileId, hasStore: true, backups, fleet: undefined, schedules: undefined });
+  const steps = evaluateOnboardingSteps({ profileId, hasStore: true, backups, fleet: undefined, schedules: undefined });
   return steps
     .slice(1, 4)
     .map(({ state }) => state)

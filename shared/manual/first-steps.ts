@@ -5,11 +5,11 @@ import type { FleetState } from '../model/fleet.ts';
 import { restorability, restorableFacts } from '../backups/restorable.ts';
 import type { SchedulesState } from '../model/schedule.ts';
 
-export const FIRST_STEPS = ['connect', 'store', 'backup', 'drill', 'schedule'] as const;
-export type FirstStepName = (typeof FIRST_STEPS)[number];
+export const ONBOARDING_STEPS = ['connect', 'store', 'backup', 'drill', 'schedule'] as const;
+export type OnboardingStepName = (typeof ONBOARDING_STEPS)[number];
 
-export interface FirstStep {
-  readonly name: FirstStepName;
+export interface OnboardingStep {
+  readonly name: OnboardingStepName;
   /** `failed`: it was set up or tried, and does not work. `unknown`: what would tell is not read. */
   readonly state: 'done' | 'open' | 'failed' | 'unknown';
   /** What was read: the kinds of servers, a store's place, a backup's id, a schedule's name. */
@@ -17,7 +17,7 @@ export interface FirstStep {
 }
 
 /** `undefined`: not read yet. */
-export interface FirstReadings {
+export interface OnboardingReadings {
   readonly profileId: string;
   readonly hasStore: boolean;
   readonly fleet: Pick<FleetState, 'redis' | 'mongo' | 'trouble'> | undefined;
@@ -25,19 +25,19 @@ export interface FirstReadings {
   readonly schedules: SchedulesState | undefined;
 }
 
-type Found = Omit<FirstStep, 'name'>;
+type Found = Omit<OnboardingStep, 'name'>;
 const OPEN: Found = { state: 'open' };
 const UNKNOWN: Found = { state: 'unknown' };
 const KINDS = { redis: 'Redis', mongo: 'MongoDB' } as const;
 
 /** `null`: there is no connection yet. */
-export function firstSteps(readings: FirstReadings | null): readonly FirstStep[] {
-  if (readings === null) return FIRST_STEPS.map((name) => ({ name, ...OPEN }));
+export function evaluateOnboardingSteps(readings: OnboardingReadings | null): readonly OnboardingStep[] {
+  if (readings === null) return ONBOARDING_STEPS.map((name) => ({ name, ...OPEN }));
   const found = { connect: connected(readings), ...backedUp(readings), schedule: scheduled(readings) };
-  return FIRST_STEPS.map((name) => ({ name, ...found[name] }));
+  return ONBOARDING_STEPS.map((name) => ({ name, ...found[name] }));
 }
 
-function connected({ fleet }: FirstReadings): Found {
+function connected({ fleet }: OnboardingReadings): Found {
   if (fleet === undefined) return UNKNOWN;
   const kinds = (having: Record<keyof typeof KINDS, unknown>): string =>
     (['redis', 'mongo'] as const).flatMap((kind) => (having[kind] === null ? [] : KINDS[kind])).join(', ');
@@ -45,7 +45,7 @@ function connected({ fleet }: FirstReadings): Found {
   return kinds(fleet) === '' ? UNKNOWN : { state: 'done', subject: kinds(fleet) };
 }
 
-function backedUp({ profileId, hasStore, backups }: FirstReadings): Record<'store' | 'backup' | 'drill', Found> {
+function backedUp({ profileId, hasStore, backups }: OnboardingReadings): Record<'store' | 'backup' | 'drill', Found> {
   if (!hasStore) return { store: OPEN, backup: OPEN, drill: OPEN };
   const stores = Object.values(backups?.stores ?? {});
   if (backups === undefined || stores[0] === undefined) return { store: UNKNOWN, backup: UNKNOWN, drill: UNKNOWN };
@@ -73,7 +73,7 @@ function backedUp({ profileId, hasStore, backups }: FirstReadings): Record<'stor
   };
 }
 
-function scheduled({ profileId, schedules }: FirstReadings): Found {
+function scheduled({ profileId, schedules }: OnboardingReadings): Found {
   if (schedules === undefined) return UNKNOWN;
   const rows = Object.values(schedules.schedules).filter(
     ({ schedule }) => schedule.profileId === profileId && schedule.runbookId === 'backup.take' && schedule.enabled,

@@ -1,12 +1,12 @@
 // The changelog in its parts, for the console: `##` is a version, `###` a section of it.
 
-export interface Release {
+export interface ChangelogRelease {
   readonly title: string;
   readonly lead: string;
   readonly sections: readonly { readonly title: string; readonly text: string }[];
 }
 
-export function releasesOf(changelog: string): readonly Release[] {
+export function parseChangelog(changelog: string): readonly ChangelogRelease[] {
   // A link to a page of the repository leads nowhere in the console: its words stay.
   const text = changelog.replaceAll('\r', '').replaceAll(/\[([^\]]+)\]\([^)]+\)/g, '$1');
   return below(text, /^## /m).map(({ title, text: whole }) => ({
@@ -16,7 +16,7 @@ export function releasesOf(changelog: string): readonly Release[] {
   }));
 }
 
-function below(text: string, heading: RegExp): Release['sections'] {
+function below(text: string, heading: RegExp): ChangelogRelease['sections'] {
   return text
     .split(heading)
     .slice(1)

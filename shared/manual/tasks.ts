@@ -4,14 +4,24 @@ import type { Language, Wording } from '../text.ts';
 import { matchesKeyword } from './keywords.ts';
 
 /** The chapters of the manual, in its order. */
-export const CHAPTERS = ['begin', 'watch', 'backups', 'redis', 'mongo', 'runs', 'ready', 'edge', 'school'] as const;
-export type Chapter = (typeof CHAPTERS)[number];
+export const MANUAL_CHAPTERS = [
+  'begin',
+  'watch',
+  'backups',
+  'redis',
+  'mongo',
+  'runs',
+  'ready',
+  'edge',
+  'school',
+] as const;
+export type ManualChapter = (typeof MANUAL_CHAPTERS)[number];
 
 /** Texts know two marks: `code`, and **a label that stands on a screen**. */
-export interface Task {
+export interface HelpTask {
   /** The name of its file. */
   readonly id: string;
-  readonly chapter: Chapter;
+  readonly chapter: ManualChapter;
   /** Where the help offers it first: `backups`, or `redis?tab=keys`. */
   readonly screens: readonly string[];
   readonly title: Wording;
@@ -30,12 +40,12 @@ export interface Task {
   readonly more: readonly string[];
 }
 
-export interface Part {
+export interface HelpTextSpan {
   readonly kind: 'plain' | 'code' | 'label';
   readonly text: string;
 }
 
-export function partsOf(text: string): readonly Part[] {
+export function parseHelpMarkup(text: string): readonly HelpTextSpan[] {
   return text
     .split(/(`[^`]+`|\*\*[^*]+\*\*)/)
     .filter((part) => part !== '')
@@ -45,26 +55,28 @@ export function partsOf(text: string): readonly Part[] {
     });
 }
 
-export function textsOf({ title, when, steps, commands, trouble }: Task): readonly Wording[] {
+export function helpTaskTexts({ title, when, steps, commands, trouble }: HelpTask): readonly Wording[] {
   return [title, when, ...steps, ...commands, ...trouble];
 }
 
 /** Those of the open tab first. */
-export function tasksOfScreen(tasks: readonly Task[], screen: string, tab?: string): readonly Task[] {
-  const isOfTab = ({ screens }: Task): number => Number(screens.includes(`${screen}?tab=${tab}`));
+export function helpTasksForScreen(tasks: readonly HelpTask[], screen: string, tab?: string): readonly HelpTask[] {
+  const isOfTab = ({ screens }: HelpTask): number => Number(screens.includes(`${screen}?tab=${tab}`));
   return tasks
     .filter(({ screens }) => screens.some((address) => address.split('?')[0] === screen))
     .sort((a, b) => isOfTab(b) - isOfTab(a));
 }
 
 /** The tasks that hold every word, those with more of them in the title or the keywords first. Latin words find a task in Arabic, too. */
-export function findTasks(tasks: readonly Task[], query: string, language: Language): readonly Task[] {
+export function searchHelpTasks(tasks: readonly HelpTask[], query: string, language: Language): readonly HelpTask[] {
   const words = plain(query).split(/\s+/).filter(Boolean);
   const count = (text: string, keywords: readonly string[] = []): number =>
     words.filter((word) => plain(text).includes(word) || matchesKeyword(keywords, word)).length;
-  const whole = (task: Task): string =>
-    [task.id, ...textsOf(task).flatMap(({ en, ar }) => [en, ar]), ...task.commands.map(({ run }) => run)].join(' ');
-  const rank = ({ id, title, when, keywords }: Task): number =>
+  const whole = (task: HelpTask): string =>
+    [task.id, ...helpTaskTexts(task).flatMap(({ en, ar }) => [en, ar]), ...task.commands.map(({ run }) => run)].join(
+      ' ',
+    );
+  const rank = ({ id, title, when, keywords }: HelpTask): number =>
     3 * count(`${id} ${title[language]}`, keywords) + count(when[language], keywords);
   return tasks.filter((task) => count(whole(task), task.keywords) === words.length).sort((a, b) => rank(b) - rank(a));
 }

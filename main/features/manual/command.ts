@@ -1,7 +1,7 @@
 // `marsad manual`: the tasks, those that some words find, or one of them in full.
 
 import type { Command } from 'commander';
-import { CHAPTERS, findTasks, partsOf, type Task } from '../../../shared/manual/tasks.ts';
+import { MANUAL_CHAPTERS, searchHelpTasks, parseHelpMarkup, type HelpTask } from '../../../shared/manual/tasks.ts';
 import { MANUAL_WORDS } from '../../../shared/manual/words.ts';
 import type { Language, Wording } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -31,7 +31,7 @@ export function registerManual(program: Command): void {
       const all = await app.call('manual.tasks', {});
       const query = words.join(' ');
       const named = all.find(({ id }) => id === query);
-      const tasks = named ? [named] : findTasks(all, query, spokenLanguage());
+      const tasks = named ? [named] : searchHelpTasks(all, query, spokenLanguage());
       if (tasks.length === 0) throw appError('not_found', 'manual.no-task', { query });
       return { tasks: tasks.map(rowOf), isSearch: query !== '' };
     },
@@ -42,7 +42,7 @@ export function registerManual(program: Command): void {
           [{ title: '' }, { title: '' }],
           listed.map(({ id, title }) => [`  ${id}`, title[language]]),
         ).slice(1);
-      const chapters = CHAPTERS.flatMap((chapter) => {
+      const chapters = MANUAL_CHAPTERS.flatMap((chapter) => {
         const inside = tasks.filter((task) => task.chapter === chapter);
         return inside.length === 0 ? [] : [MANUAL_WORDS(`chapter.${chapter}`)[language], ...list(inside), ''];
       });
@@ -51,7 +51,7 @@ export function registerManual(program: Command): void {
   });
 }
 
-function rowOf({ steps, commands, trouble, keywords: _keywords, ...task }: Task) {
+function rowOf({ steps, commands, trouble, keywords: _keywords, ...task }: HelpTask) {
   return {
     ...task,
     steps: steps.map(({ go, ...text }) => ({ text, go: go ?? null })),
@@ -64,7 +64,7 @@ type Row = ReturnType<typeof rowOf>;
 
 function taskLines({ title, when, steps, commands, troubleWords, next, more }: Row, language: Language): string[] {
   const say = (words: Wording): string =>
-    partsOf(words[language])
+    parseHelpMarkup(words[language])
       .map(({ kind, text }) => {
         if (kind === 'label') return language === 'ar' ? `«${text}»` : `“${text}”`;
         return kind === 'code' && language === 'ar' ? `\u2066${text}\u2069` : text;

@@ -3,13 +3,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { CHAPTERS, type Task } from '../../../shared/manual/tasks.ts';
+import { MANUAL_CHAPTERS, type HelpTask } from '../../../shared/manual/tasks.ts';
 
 const FOLDER = new URL('../../../assets/help/', import.meta.url);
 
 const Words = z.strictObject({ en: z.string().min(1), ar: z.string().min(1) });
 const TaskFile = z.strictObject({
-  chapter: z.enum(CHAPTERS),
+  chapter: z.enum(MANUAL_CHAPTERS),
   order: z.int().default(50),
   screens: z.array(z.string()).min(1),
   title: Words,
@@ -22,15 +22,15 @@ const TaskFile = z.strictObject({
   more: z.array(z.string().startsWith('docs/')).default([]),
 });
 
-let shipped: readonly Task[] | undefined;
+let shipped: readonly HelpTask[] | undefined;
 
 /** In the order of the manual. */
-export function loadManualTasks(): readonly Task[] {
+export function loadManualTasks(): readonly HelpTask[] {
   return (shipped ??= readdirSync(FOLDER)
     .filter((name) => name.endsWith('.yaml'))
     .toSorted()
     .map(readTask)
-    .toSorted((a, b) => CHAPTERS.indexOf(a.chapter) - CHAPTERS.indexOf(b.chapter) || a.order - b.order));
+    .toSorted((a, b) => MANUAL_CHAPTERS.indexOf(a.chapter) - MANUAL_CHAPTERS.indexOf(b.chapter) || a.order - b.order));
 }
 
 function readTask(name: string) {

@@ -2,14 +2,14 @@
 
 import english from '../../../CHANGELOG.md?raw';
 import arabic from '../../../docs/changelog.ar.md?raw';
-import { releasesOf } from '../../../shared/manual/releases.ts';
+import { parseChangelog } from '../../../shared/manual/releases.ts';
 import { Markdown } from '../../components/Markdown.tsx';
 import { Disclosure, Panel } from '../../components/Screen.tsx';
 import { useUi } from '../../stores/ui-store.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 
-const RELEASES = { en: releasesOf(english), ar: releasesOf(arabic) };
+const RELEASES = { en: parseChangelog(english), ar: parseChangelog(arabic) };
 
 export function ReleaseNotes() {
   const t = useWords(en);

@@ -3,7 +3,7 @@
 import { useEffect, useRef, useState, type KeyboardEvent } from 'react';
 import { Button as AriaButton, Input, SearchField } from 'react-aria-components';
 import { ArrowLeft, X } from 'lucide-react';
-import { CHAPTERS, findTasks, tasksOfScreen, type Task } from '../../../shared/manual/tasks.ts';
+import { MANUAL_CHAPTERS, searchHelpTasks, helpTasksForScreen, type HelpTask } from '../../../shared/manual/tasks.ts';
 import { MANUAL_WORDS } from '../../../shared/manual/words.ts';
 import { Button } from '../../components/Button.tsx';
 import { FORM_FIELD_CLASSES } from '../../components/Field.tsx';
@@ -70,13 +70,13 @@ export function HelpPanel({ taskId }: { readonly taskId: string | undefined }) {
   );
 }
 
-function Contents({ tasks }: { readonly tasks: readonly Task[] }) {
+function Contents({ tasks }: { readonly tasks: readonly HelpTask[] }) {
   const t = useWords(en);
   const { screen, parameters } = useRoute();
   return (
     <>
-      <TaskList title={t('here')} tasks={tasksOfScreen(tasks, screen, parameters['tab'])} withWhen />
-      {CHAPTERS.map((chapter) => (
+      <TaskList title={t('here')} tasks={helpTasksForScreen(tasks, screen, parameters['tab'])} withWhen />
+      {MANUAL_CHAPTERS.map((chapter) => (
         <TaskList
           key={chapter}
           title={sayWording(MANUAL_WORDS(`chapter.${chapter}`))}
@@ -88,17 +88,17 @@ function Contents({ tasks }: { readonly tasks: readonly Task[] }) {
   );
 }
 
-function Found({ tasks, query }: { readonly tasks: readonly Task[]; readonly query: string }) {
+function Found({ tasks, query }: { readonly tasks: readonly HelpTask[]; readonly query: string }) {
   const t = useWords(en);
   const language = useUi((state) => state.language);
-  const found = findTasks(tasks, query, language);
+  const found = searchHelpTasks(tasks, query, language);
   if (found.length === 0) return <EmptyState title={t('nothing')} text={t('nothingText')} />;
   return <TaskList title={t('found')} tasks={found} withWhen />;
 }
 
 interface TaskListProps {
   readonly title: string;
-  readonly tasks: readonly Task[];
+  readonly tasks: readonly HelpTask[];
   readonly withWhen?: boolean;
 }
 

@@ -1,7 +1,7 @@
 // One task: when you need it, its steps with links into the console, the same by command, and what can go wrong.
 
 import type { ReactNode } from 'react';
-import { partsOf, type Task } from '../../../shared/manual/tasks.ts';
+import { parseHelpMarkup, type HelpTask } from '../../../shared/manual/tasks.ts';
 import { MANUAL_WORDS } from '../../../shared/manual/words.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { CopyButton } from '../../components/Button.tsx';
@@ -12,7 +12,7 @@ import en from './en.json';
 
 export const HELP_HEADING_CLASSES = 'small mb-6 font-semibold';
 
-export function HelpTaskPage({ task, tasks }: { readonly task: Task; readonly tasks: readonly Task[] }) {
+export function HelpTaskPage({ task, tasks }: { readonly task: HelpTask; readonly tasks: readonly HelpTask[] }) {
   const t = useWords(en);
   return (
     <>
@@ -108,7 +108,7 @@ function Section({ name, children }: SectionProps) {
 }
 
 function Marked({ words }: { readonly words: Wording }) {
-  return partsOf(sayWording(words)).map(({ kind, text }, index) => {
+  return parseHelpMarkup(sayWording(words)).map(({ kind, text }, index) => {
     if (kind === 'plain') return text;
     return kind === 'label' ? (
       <strong key={index} className="font-semibold text-text">

@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from 'react';
 import type { ErrorData } from '../../../shared/errors.ts';
-import { findTasks } from '../../../shared/manual/tasks.ts';
+import { searchHelpTasks } from '../../../shared/manual/tasks.ts';
 import type { RunbookInfo, RunSummary } from '../../../shared/model/run.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
@@ -122,7 +122,7 @@ function Groups({ query, runs, profileId, onClear }: GroupsProps) {
 /** Not everything is done by a runbook: "acknowledge" or "FTDC" lead to the manual. */
 function MatchingTasks({ query }: { readonly query: string }) {
   const language = useUi((state) => state.language);
-  const found = findTasks(useHelpTasks().data ?? [], query, language).slice(0, SHOWN_TASKS);
+  const found = searchHelpTasks(useHelpTasks().data ?? [], query, language).slice(0, SHOWN_TASKS);
   return (
     <div className="stack items-center">
       {found.map(({ id, title }) => (

@@ -1,7 +1,7 @@
 // The first steps on the board: how many are done and which is next, until all are done or somebody hides them.
 
 import { Footprints, X } from 'lucide-react';
-import { firstSteps, type FirstStep } from '../../../shared/manual/first-steps.ts';
+import { evaluateOnboardingSteps, type OnboardingStep } from '../../../shared/manual/first-steps.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { Button } from '../../components/Button.tsx';
 import { showToast } from '../../components/toasts.ts';
@@ -42,13 +42,13 @@ function Reminder({ profile, onHide }: { readonly profile: Profile; readonly onH
   );
 }
 
-export function onboardingProgress(steps: readonly FirstStep[]): { readonly done: number; readonly all: number } {
+export function onboardingProgress(steps: readonly OnboardingStep[]): { readonly done: number; readonly all: number } {
   return { done: steps.filter(({ state }) => state === 'done').length, all: steps.length };
 }
 
 /** Of the connection that is shown, while it is connected. */
-export function useOnboardingSteps({ id: profileId, stores }: Profile): readonly FirstStep[] {
-  return firstSteps({
+export function useOnboardingSteps({ id: profileId, stores }: Profile): readonly OnboardingStep[] {
+  return evaluateOnboardingSteps({
     profileId,
     hasStore: stores.length > 0,
     fleet: useFleet(({ data }) => data),

@@ -1,7 +1,7 @@
 // Five steps from the first connection to a proven backup that repeats itself. Each says what was read, and has the button that does it.
 
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
-import { firstSteps, type FirstStep } from '../../../shared/manual/first-steps.ts';
+import { evaluateOnboardingSteps, type OnboardingStep } from '../../../shared/manual/first-steps.ts';
 import { Button, ButtonLink, CopyButton } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
 import { CheckboxField } from '../../components/Field.tsx';
@@ -19,7 +19,7 @@ import { openProfileEditor } from '../profiles/use-chosen-profile.ts';
 import { onboardingProgress, useOnboardingSteps, useOnboardingReminder } from './StartReminder.tsx';
 import en from './en.json';
 
-const SIGNS: Readonly<Record<FirstStep['state'], StepDisplayStatus>> = {
+const SIGNS: Readonly<Record<OnboardingStep['state'], StepDisplayStatus>> = {
   done: 'done',
   open: 'pending',
   failed: 'failed',
@@ -36,18 +36,18 @@ const HELP = {
 
 export function StartScreen() {
   const row = useSelectedProfileRow();
-  if (row === undefined) return <Steps row={undefined} steps={firstSteps(null)} />;
+  if (row === undefined) return <Steps row={undefined} steps={evaluateOnboardingSteps(null)} />;
   if (row.connection !== 'idle') return <Connected row={row} />;
   const unread = { fleet: undefined, backups: undefined, schedules: undefined };
   const { id: profileId, stores } = row.profile;
-  return <Steps row={row} steps={firstSteps({ profileId, hasStore: stores.length > 0, ...unread })} />;
+  return <Steps row={row} steps={evaluateOnboardingSteps({ profileId, hasStore: stores.length > 0, ...unread })} />;
 }
 
 function Connected({ row }: { readonly row: ProfileRow }) {
   return <Steps row={row} steps={useOnboardingSteps(row.profile)} />;
 }
 
-function Steps({ row, steps }: { readonly row: ProfileRow | undefined; readonly steps: readonly FirstStep[] }) {
+function Steps({ row, steps }: { readonly row: ProfileRow | undefined; readonly steps: readonly OnboardingStep[] }) {
   const t = useWords(en);
   const { isShown, show } = useOnboardingReminder(row?.profile.id);
   const next = steps.find(({ state }) => state !== 'done');
@@ -83,7 +83,7 @@ function Steps({ row, steps }: { readonly row: ProfileRow | undefined; readonly 
 }
 
 interface StepProps {
-  readonly step: FirstStep;
+  readonly step: OnboardingStep;
   readonly row: ProfileRow | undefined;
   readonly isNext: boolean;
   /** The backup to prove. */
@@ -113,7 +113,7 @@ function Step({ step: { name, state, subject = '' }, row, isNext, set }: StepPro
   );
 }
 
-interface ActionProps extends Pick<FirstStep, 'name' | 'state'>, Pick<StepProps, 'row' | 'set'> {}
+interface ActionProps extends Pick<OnboardingStep, 'name' | 'state'>, Pick<StepProps, 'row' | 'set'> {}
 
 function Action({ name, state, row, set }: ActionProps) {
   const t = useWords(en);
