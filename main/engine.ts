@@ -5,8 +5,8 @@ import type { Clock } from '../shared/clock.ts';
 import type { AppError } from '../shared/errors.ts';
 import type { Lifetime } from '../shared/lifetime.ts';
 import type { RunsState } from '../shared/model/run.ts';
-import type { Outlook } from '../shared/model/alerting/alert.ts';
-import { LOCK_AFTER_MS } from '../shared/model/profile.ts';
+import type { CapacityForecast } from '../shared/model/alerting/alert.ts';
+import { READ_ONLY_RELOCK_MS } from '../shared/model/profile.ts';
 import { needsApproval } from '../shared/weakened-rules.ts';
 import type { Language } from '../shared/text.ts';
 import { createAuditLog } from './audit/audit-log.ts';
@@ -107,7 +107,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   });
   const keyRing = createBackupKeyRing({ settingsFolder: paths.settings, secrets, clock, report: reportFile });
   const alertRules = await createAlertRules(inSettings);
-  const outlooks = new Map<string, readonly Outlook[]>();
+  const outlooks = new Map<string, readonly CapacityForecast[]>();
   const lab = await createLabService({ paths, clock, lifetime, report });
   const labs = mergeLabProfileSources(lab, managedLab);
 
@@ -144,10 +144,10 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     workOf: (profileId) =>
       topologyChangesByRuns(runs(), (runId) => started!.run(runId).get().state, profileId, clock.now()),
     useOf: (profileId) => runActivityOf(Object.values(runs().runs), profileId),
-    lockAfterMs: LOCK_AFTER_MS,
+    lockAfterMs: READ_ONLY_RELOCK_MS,
     onLockedAgain(profileId) {
       const about = { who: operator(), action: 'profile.lock', target: profileId, subject: 'unused', approvedBy: null };
-      const why = `no run for ${LOCK_AFTER_MS / 60_000} minutes`;
+      const why = `no run for ${READ_ONLY_RELOCK_MS / 60_000} minutes`;
       const change = { before: { readOnly: false }, after: { readOnly: true } };
       audit.append({ ...about, why, runId: null, planHash: null, ...change, result: 'done' }).catch(report);
     },

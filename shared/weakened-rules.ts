@@ -3,7 +3,7 @@
 // `needsApproval` says which runs need a second person.
 
 import { isLoopback, parseAddress } from './address.ts';
-import type { AppsTarget } from './model/app-tier.ts';
+import type { AppServersConfig } from './model/app-tier.ts';
 import type { Approver, Profile } from './model/profile.ts';
 import type { RunbookInfo } from './model/run.ts';
 import { isSame } from './wire/same.ts';
@@ -84,7 +84,7 @@ function seedsOf({ redis, mongo, apps, site, ssh }: Profile): readonly string[] 
 }
 
 /** What the runbooks of application servers act on. One host may deploy many applications, so that address counts whole. */
-function placesOf({ instances, balancer, nginx }: AppsTarget): readonly string[] {
+function placesOf({ instances, balancer, nginx }: AppServersConfig): readonly string[] {
   const balancerHost = balancer?.split(/[/?]/)[2]?.toLowerCase();
   return [nginx?.upstreamFile, balancerHost, ...instances.map(({ deploy }) => deploy)].flatMap((place) => place ?? []);
 }

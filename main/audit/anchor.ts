@@ -6,11 +6,11 @@ import { createHmac, hash } from 'node:crypto';
 import { closeSync, fdatasync, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import type { AuditHead } from '../../shared/model/audit.ts';
+import type { AuditChainHead } from '../../shared/model/audit.ts';
 import { openRegularFileSync } from '../kit/files/plain-file.ts';
 import { openFileIfExists } from './log-file.ts';
 
-export interface AuditAnchorRecord extends AuditHead {
+export interface AuditAnchorRecord extends AuditChainHead {
   /** The hash of the entry that is being added; null: none is. */
   readonly next: string | null;
   readonly atMs: number;
@@ -22,9 +22,9 @@ export interface AuditAnchor {
   /** Null where there is none. Throws where neither place can be read. */
   read(): Promise<AuditAnchorRecord | null>;
   /** On disk when it resolves. */
-  announce(head: AuditHead, next: string, atMs: number): Promise<void>;
+  announce(head: AuditChainHead, next: string, atMs: number): Promise<void>;
   /** Survives the end of the console; a power cut may lose it, and then `announce` still stands. */
-  confirm(head: AuditHead, atMs: number): Promise<void>;
+  confirm(head: AuditChainHead, atMs: number): Promise<void>;
 }
 
 const PLACE_BYTES = 512;

@@ -10,9 +10,9 @@ import type {
   AuditEntry,
   AuditEvent,
   AuditFilter,
-  AuditHead,
+  AuditChainHead,
   AuditPage,
-  AuditVerdict,
+  AuditVerificationResult,
 } from '../../shared/model/audit.ts';
 import { withFileLock, type AssertLockHeld } from '../kit/files/file-lock.ts';
 import type { SecretStore } from '../kit/host.ts';
@@ -45,13 +45,19 @@ import { appError } from '../kit/app-error.ts';
 import { renamePath } from '../kit/platform/files.ts';
 import { textHasNewerFormatVersion, newerVersionError } from '../kit/files/stored-version.ts';
 
-export type { AuditDetail, AuditEntry, AuditEvent, AuditHead, AuditVerdict } from '../../shared/model/audit.ts';
+export type {
+  AuditDetail,
+  AuditEntry,
+  AuditEvent,
+  AuditChainHead,
+  AuditVerificationResult,
+} from '../../shared/model/audit.ts';
 
 export interface AuditLog {
   /** Resolves when the entry is on the disk. Throws `damaged` when the log does not end where its anchor says, except for backups and restores. */
-  append(event: AuditEvent): Promise<AuditHead>;
+  append(event: AuditEvent): Promise<AuditChainHead>;
   /** Reads the whole log and holds it against its anchors. */
-  verify(): Promise<AuditVerdict>;
+  verify(): Promise<AuditVerificationResult>;
   /** Newest first. */
   search(filter: Partial<AuditFilter>, page: AuditPageRequest, signal?: AbortSignal): Promise<AuditPage>;
   /**
@@ -125,7 +131,7 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
     }
   }
 
-  async function appendOne(event: AuditEvent, assertHeld: AssertLockHeld): Promise<AuditHead> {
+  async function appendOne(event: AuditEvent, assertHeld: AssertLockHeld): Promise<AuditChainHead> {
     const { anchor, seal } = await opened();
     await followMove(anchor);
     const found = knownEnd();
@@ -149,7 +155,7 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
     event: AuditEvent,
     found: AuditLogTail,
     assertHeld: AssertLockHeld,
-  ): Promise<AuditHead> {
+  ): Promise<AuditChainHead> {
     const end = isOfRecovery(event) ? await ownEnd(logFile, found) : null;
     if (end === null) throw appError('damaged', 'audit.audit-log-does-not-end');
     const { line, link } = buildNextAuditLine(end, event, clock.now());
@@ -164,7 +170,12 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
     if (entry !== null) for (const listener of listeners) listener(entry);
   }
 
-  async function written({ anchor, seal }: Opened, head: AuditHead, line: string, atMs: number): Promise<AuditHead> {
+  async function written(
+    { anchor, seal }: Opened,
+    head: AuditChainHead,
+    line: string,
+    atMs: number,
+  ): Promise<AuditChainHead> {
     await anchor.confirm(head, atMs).catch(report); // the announcement stands
     seal.tell(head);
     notify(line);
@@ -189,7 +200,7 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
     return { lengthBytes: await auditLogSizeBytes(logFile), record: await anchor.read(), sealed: await seal.read() };
   }
 
-  async function verifyAt(take: () => Promise<AuditSnapshot>): Promise<AuditVerdict> {
+  async function verifyAt(take: () => Promise<AuditSnapshot>): Promise<AuditVerificationResult> {
     const seen = (await witnesses?.()) ?? []; // before the snapshot: what they name must be in it
     const { seal } = await opened();
     return verifyAuditLog({ logFile, seal, ...(await take()), witnesses: seen, nowMs: clock.now });
@@ -236,7 +247,7 @@ interface Opened {
 async function anchoredEnd(
   anchor: AuditAnchor,
   { line, wholeBytes }: AuditLogTail,
-): Promise<{ end: AuditHead; wholeBytes: number } | null> {
+): Promise<{ end: AuditChainHead; wholeBytes: number } | null> {
   const record = await anchor.read();
   if (record === null && line === null) return { end: newChain(), wholeBytes: 0 };
   const link = line === null ? null : linkOf(line);
@@ -250,7 +261,7 @@ async function anchoredEnd(
 }
 
 /** Where the log ends by its own lines. Null if the first or the last is damaged. */
-async function ownEnd(logFile: string, { line, wholeBytes }: AuditLogTail): Promise<AuditHead | null> {
+async function ownEnd(logFile: string, { line, wholeBytes }: AuditLogTail): Promise<AuditChainHead | null> {
   if (line === null) return newChain();
   const [link, check] = [linkOf(line), createAuditChainVerifier()];
   for await (const [first] of readLines(logFile, wholeBytes))
@@ -282,7 +293,7 @@ function linkOf(line: Buffer): AuditChainLink | null {
     : null;
 }
 
-function newChain(): AuditHead {
+function newChain(): AuditChainHead {
   const chain = randomBytes(32).toString('hex');
   return { chain, number: 0, hash: chain };
 }
@@ -311,7 +322,7 @@ async function setAside(logFile: string, atMs: number): Promise<string | null> {
 function acceptance(
   who: string,
   why: string,
-  { fault, entries, head }: AuditVerdict,
+  { fault, entries, head }: AuditVerificationResult,
   aside: string | null,
 ): AuditEvent {
   return {

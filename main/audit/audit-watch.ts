@@ -3,7 +3,12 @@
 
 import type { Clock } from '../../shared/clock.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
-import { AUDIT_TABLES, type AuditEntry, type AuditState, type AuditVerdict } from '../../shared/model/audit.ts';
+import {
+  AUDIT_TABLES,
+  type AuditEntry,
+  type AuditState,
+  type AuditVerificationResult,
+} from '../../shared/model/audit.ts';
 import { createLiveState, activateWhileSubscribed, type Live } from '../kit/live.ts';
 import type { AuditLog } from './audit-log.ts';
 import { auditFault } from './chain.ts';
@@ -11,9 +16,9 @@ import { auditFault } from './chain.ts';
 export interface AuditWatch {
   readonly state: Live<AuditState>;
   /** The check at the start. Never rejects: where it could not be made, that is the fault. */
-  readonly started: Promise<AuditVerdict>;
+  readonly started: Promise<AuditVerificationResult>;
   /** Checks again, for all who watch. */
-  verify(): Promise<AuditVerdict>;
+  verify(): Promise<AuditVerificationResult>;
 }
 
 const NEWEST = 100;
@@ -42,13 +47,13 @@ export function watchAudit(
     AUDIT_TABLES,
   );
 
-  async function verify(): Promise<AuditVerdict> {
+  async function verify(): Promise<AuditVerificationResult> {
     const verdict = await log.verify();
     show(verdict);
     return verdict;
   }
 
-  function show({ ok, entries, fault, head, anchoredMs, sealedNumber, checkedMs }: AuditVerdict): void {
+  function show({ ok, entries, fault, head, anchoredMs, sealedNumber, checkedMs }: AuditVerificationResult): void {
     const status = ok ? 'whole' : 'damaged';
     state.update((before) => ({
       ...before,
@@ -61,7 +66,7 @@ export function watchAudit(
     state.update((before) => ({ ...before, entries: byNumber(entries) }));
   }
 
-  const started = verify().catch((error: unknown): AuditVerdict => {
+  const started = verify().catch((error: unknown): AuditVerificationResult => {
     report(error);
     const verdict = unreadable(clock.now());
     show(verdict);
@@ -128,7 +133,7 @@ function newest(entries: AuditState['entries']): string {
   return last?.hash ?? '';
 }
 
-function unreadable(nowMs: number): AuditVerdict {
+function unreadable(nowMs: number): AuditVerificationResult {
   return {
     ok: false,
     entries: 0,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { AuditEntry, AuditVerdict } from '../../shared/model/audit.ts';
+import type { AuditEntry, AuditVerificationResult } from '../../shared/model/audit.ts';
 import { formatAuditCsv, renderAuditExport, type AuditExportFormat } from './export-log.ts';
 
 const entry = (change: Partial<AuditEntry> = {}): AuditEntry => ({
@@ -21,7 +21,7 @@ const entry = (change: Partial<AuditEntry> = {}): AuditEntry => ({
   ...change,
 });
 
-const verdict: AuditVerdict = {
+const verdict: AuditVerificationResult = {
   ok: true,
   entries: 1,
   fault: null,

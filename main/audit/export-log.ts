@@ -1,7 +1,12 @@
 // The log on its way out: JSON for machines, CSV for spreadsheets, PDF for a change ticket. Each tells what the check of the log
 // said and its head, so that a copy elsewhere is one more anchor.
 
-import { detailWords, type AuditEntry, type AuditFilter, type AuditVerdict } from '../../shared/model/audit.ts';
+import {
+  formatAuditDetail,
+  type AuditEntry,
+  type AuditFilter,
+  type AuditVerificationResult,
+} from '../../shared/model/audit.ts';
 import type { ExportedDocument } from '../../shared/model/run.ts';
 import { say, type Language, type Text } from '../../shared/text.ts';
 import { pdfOfMarkdown } from '../evidence/pdf-of-markdown.ts';
@@ -24,7 +29,7 @@ export interface AuditExportOptions {
   readonly format: AuditExportFormat;
   readonly language: Language;
   readonly filter: Partial<AuditFilter>;
-  readonly verdict: AuditVerdict;
+  readonly verdict: AuditVerificationResult;
   readonly nowMs: number;
 }
 
@@ -110,7 +115,7 @@ export function formatAuditCsv(entries: readonly AuditEntry[]): string {
 }
 
 function valueOf(entry: AuditEntry, field: (typeof CSV_FIELDS)[number]): string {
-  if (field === 'before' || field === 'after' || field === 'about') return detailWords(entry[field] ?? null);
+  if (field === 'before' || field === 'after' || field === 'about') return formatAuditDetail(entry[field] ?? null);
   return String(entry[field] ?? '');
 }
 
@@ -128,12 +133,12 @@ function markdownOf(
   const words = (key: keyof typeof en, values: Text['values'] = {}): string => tell(language, key, values);
   const { fault, head } = verdict;
   const rows = entries.map((entry) => {
-    const change = [detailWords(entry.before), detailWords(entry.after)];
+    const change = [formatAuditDetail(entry.before), formatAuditDetail(entry.after)];
     return [
       String(entry.number),
       entry.at.slice(0, 19).replace('T', ' '),
       entry.approvedBy ? words('approvedBy', { who: entry.who, approver: entry.approvedBy }) : entry.who,
-      `${entry.action} ${entry.subject} ${detailWords(entry.about ?? null).slice(0, 300)}`.trimEnd(),
+      `${entry.action} ${entry.subject} ${formatAuditDetail(entry.about ?? null).slice(0, 300)}`.trimEnd(),
       entry.target,
       entry.why,
       change.every((part) => part === '')

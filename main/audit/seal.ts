@@ -2,7 +2,7 @@
 // put back by whoever only writes files. Faces without a keystore (browser mode, command line) do without, and say so.
 
 import { randomBytes } from 'node:crypto';
-import type { AuditHead } from '../../shared/model/audit.ts';
+import type { AuditChainHead } from '../../shared/model/audit.ts';
 import type { SecretStore } from '../kit/host.ts';
 
 export interface AuditSeal {
@@ -10,9 +10,9 @@ export interface AuditSeal {
   readonly key: string | null;
   /** The keystore held a key before this process asked. */
   readonly isKnown: boolean;
-  read(): Promise<AuditHead | null>;
+  read(): Promise<AuditChainHead | null>;
   /** Told soon, not at once: what comes meanwhile replaces what waits. Never throws; a failure is reported. */
-  tell(head: AuditHead): void;
+  tell(head: AuditChainHead): void;
   /** Resolves when everything is told. */
   idle(): Promise<void>;
 }
@@ -42,7 +42,7 @@ export async function openAuditSeal(
     report(error); // a locked keystore: the anchor in the settings folder still counts
     return none;
   }
-  let waiting: AuditHead | null = null;
+  let waiting: AuditChainHead | null = null;
   let telling: Promise<void> | null = null;
 
   async function tellAll(): Promise<void> {
@@ -59,7 +59,7 @@ export async function openAuditSeal(
     isKnown: known !== undefined,
     async read() {
       const text = await secrets.get(headName);
-      return text === undefined ? null : (JSON.parse(text) as AuditHead);
+      return text === undefined ? null : (JSON.parse(text) as AuditChainHead);
     },
     tell(head) {
       waiting = head;

@@ -2,8 +2,8 @@
 // out here; that the log is damaged is told by its check.
 
 import {
-  detailWords,
-  EVERYTHING,
+  formatAuditDetail,
+  EMPTY_AUDIT_FILTER,
   type AuditEntry,
   type AuditFilter,
   type AuditPage,
@@ -23,7 +23,7 @@ export async function searchAuditLog(
   { limit, cursor }: AuditPageRequest,
   signal?: AbortSignal,
 ): Promise<AuditPage> {
-  const whole = { ...EVERYTHING, ...filter };
+  const whole = { ...EMPTY_AUDIT_FILTER, ...filter };
   const matches = matcher(whole);
   const mayMatch = rawMatcher(whole);
   const entries: AuditEntry[] = [];
@@ -82,5 +82,5 @@ function matcher(filter: AuditFilter): (entry: AuditEntry) => 'yes' | 'no' | 'pa
 const CLOCK_SLACK_MS = 86_400_000;
 
 function wholeText({ before, after, about = null, hash: _hash, prevHash: _prevHash, ...words }: AuditEntry): string {
-  return [...Object.values(words), ...[about, before, after].map(detailWords)].join('\n').toLowerCase();
+  return [...Object.values(words), ...[about, before, after].map(formatAuditDetail)].join('\n').toLowerCase();
 }

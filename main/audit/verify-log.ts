@@ -5,7 +5,7 @@
 //   the journals of runs   the same, where there is no keystore: each run names the head it began at; reports carry it outside
 // Not found: who rewrites log, anchor, keystore and journals alike. Against that only copies elsewhere help: exported reports.
 
-import type { AuditFault, AuditHead, AuditVerdict } from '../../shared/model/audit.ts';
+import type { AuditFault, AuditChainHead, AuditVerificationResult } from '../../shared/model/audit.ts';
 import { hasValidAnchorMac, type AuditAnchorRecord } from './anchor.ts';
 import { auditFault, type AuditChainVerifier, createAuditChainVerifier, parseAuditLine } from './chain.ts';
 import { readLines } from './log-file.ts';
@@ -14,7 +14,7 @@ import { errorPart } from '../kit/app-error.ts';
 import type { Wording } from '../../shared/text.ts';
 
 /** A head that something outside of the log names. */
-export interface ExternalAuditHead extends AuditHead {
+export interface ExternalAuditHead extends AuditChainHead {
   /** In words: `run 2026-11-20T06-40-00Z-k3f9`. */
   readonly who: string;
 }
@@ -23,7 +23,7 @@ export interface ExternalAuditHead extends AuditHead {
 export interface AuditSnapshot {
   readonly lengthBytes: number;
   readonly record: AuditAnchorRecord | null;
-  readonly sealed: AuditHead | null;
+  readonly sealed: AuditChainHead | null;
 }
 
 export interface VerifyAuditLogOptions extends AuditSnapshot {
@@ -37,7 +37,7 @@ export interface VerifyAuditLogOptions extends AuditSnapshot {
 export const AUDIT_ACCEPT_DAMAGE_ACTION = 'audit.accept';
 
 /** Entries may be added meanwhile: only what was there at the moment of the snapshot is read. */
-export async function verifyAuditLog(options: VerifyAuditLogOptions): Promise<AuditVerdict> {
+export async function verifyAuditLog(options: VerifyAuditLogOptions): Promise<AuditVerificationResult> {
   const { logFile, lengthBytes, record, sealed, seal, witnesses, nowMs } = options;
   const startedMs = performance.now();
   const known = [...(record ? [record] : []), ...(sealed ? [sealed] : []), ...witnesses];
@@ -106,7 +106,7 @@ function againstAnchor({ check, hashes }: Found, anchor: AuditAnchorRecord | nul
   return auditFault('grown', anchor.number + 1);
 }
 
-function againstSeal(found: Found, sealed: AuditHead | null): AuditFault | null {
+function againstSeal(found: Found, sealed: AuditChainHead | null): AuditFault | null {
   return sealed === null ? null : against(found, sealed, errorPart('thing.keystore'));
 }
 
@@ -120,7 +120,7 @@ function againstWitnesses(found: Found, witnesses: readonly ExternalAuditHead[])
   return null;
 }
 
-function against({ check, hashes }: Found, head: AuditHead, who: string | Wording): AuditFault | null {
+function against({ check, hashes }: Found, head: AuditChainHead, who: string | Wording): AuditFault | null {
   if (check.chain !== null && check.chain !== head.chain)
     return auditFault('rebuilt', 1, 'audit.fault.rebuilt.seen', { who });
   if (check.last.number < head.number)

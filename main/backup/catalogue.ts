@@ -10,10 +10,10 @@ import {
   type BackupSet,
   type BackupsState,
   type BackupStoreState,
-  newestFirst,
-  type UnfinishedSet,
+  sortBackupsNewestFirst,
+  type UnfinishedBackupInfo,
 } from '../../shared/model/backup.ts';
-import type { Profile, StoreKeys, StoreTarget } from '../../shared/model/profile.ts';
+import type { Profile, S3AccessKeys, BackupStoreConfig } from '../../shared/model/profile.ts';
 import { type BackupKeys, createBackupKeys, type BackupKeyFinder } from './keys/backup-keys.ts';
 import { toBackupStoreError } from './set/errors.ts';
 import type { Manifest } from './set/manifest.ts';
@@ -75,7 +75,7 @@ export interface BackupCatalogueOptions {
   /** Earlier versions downloaded sets to here. */
   readonly cacheFolder: string;
   /** Keys of S3 stores by id, where they are known. */
-  readonly storeKeys: Readonly<Record<string, StoreKeys>>;
+  readonly storeKeys: Readonly<Record<string, S3AccessKeys>>;
   /** Opens the profile's encrypted sets; it was typed or kept. */
   readonly passphrase: string | undefined;
   /** Recovery texts of backup keys that no keystore holds. */
@@ -107,13 +107,13 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): BackupSetCatalog
   /** Stores on this machine come first, the others in the profile's order. */
   const targets = profile.stores.toSorted((a, b) => Number(a.kind === 's3') - Number(b.kind === 's3'));
   const opened = new Map<string, Promise<BackupSetStore>>();
-  const open = (target: StoreTarget): Promise<BackupSetStore> => {
+  const open = (target: BackupStoreConfig): Promise<BackupSetStore> => {
     const store = opened.get(target.id) ?? openStore(target, options);
     opened.set(target.id, store);
     return store;
   };
 
-  const findTarget = (storeId?: string): StoreTarget => {
+  const findTarget = (storeId?: string): BackupStoreConfig => {
     const target =
       storeId === undefined || storeId === '' ? profile.stores[0] : profile.stores.find(({ id }) => id === storeId);
     if (target) return target;
@@ -151,7 +151,7 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): BackupSetCatalog
 
     async function withWayOn({ state, unfinished }: StoreRead): Promise<BackupStoreState> {
       const store = await open(findTarget(state.id));
-      const reported = unfinished.map(async ({ isNoted, ...each }): Promise<UnfinishedSet> => {
+      const reported = unfinished.map(async ({ isNoted, ...each }): Promise<UnfinishedBackupInfo> => {
         const isWhole = sets[each.setId] !== undefined || (await store.folderOf(each.setId).catch(() => null)) !== null;
         return { ...each, goesOnBy: isWhole ? 'backup.copy' : isNoted ? 'backup.resume' : null };
       });
@@ -182,7 +182,7 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): BackupSetCatalog
 
   return {
     read,
-    list: async () => newestFirst(Object.values((await read()).sets)),
+    list: async () => sortBackupsNewestFirst(Object.values((await read()).sets)),
     async open(setId, { storeId, signal } = {}) {
       const store = await (storeId ? open(findTarget(storeId)) : holderOf(setId));
       return openBackupSet(await store.files(setId, signal), keys);
@@ -208,7 +208,7 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): BackupSetCatalog
   };
 }
 
-async function openStore(target: StoreTarget, options: PartOptions): Promise<BackupSetStore> {
+async function openStore(target: BackupStoreConfig, options: PartOptions): Promise<BackupSetStore> {
   const { profile, part, dataFolder, cacheFolder, storeKeys, clock, lifetime } = options;
   if (target.kind === 'local') {
     const isOwn = !isAbsolute(target.folder);
@@ -262,7 +262,7 @@ function noSuchSet(setId: string): AppError {
 export const OPLOG_STORE_FOLDER = 'oplog';
 export const REDIS_STREAM_STORE_FOLDER = 'redis-stream';
 
-function placeOfSlices(store: StoreTarget, part: string): StoreTarget {
+function placeOfSlices(store: BackupStoreConfig, part: string): BackupStoreConfig {
   if (store.kind === 'local') return { ...store, folder: `${store.folder}/${part}` };
   return { ...store, prefix: store.prefix === '' ? part : `${store.prefix}/${part}` };
 }

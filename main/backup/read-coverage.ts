@@ -5,11 +5,11 @@ import type { Clock } from '../../shared/clock.ts';
 import { toMongoBaseBackup, computeOplogCoverage } from '../../shared/backups/coverage.ts';
 import { compareClusterTimes, maxClusterTime } from '../../shared/backups/moment.ts';
 import type { BackupSet, BackupStoreState } from '../../shared/model/backup.ts';
-import type { BaseSet, Coverage, Slice } from '../../shared/model/coverage.ts';
+import type { MongoBaseBackup, OplogCoverage, OplogSlice } from '../../shared/model/coverage.ts';
 import { withTimeout } from '../kit/within-time.ts';
 import type { BackupCatalogue, BackupSetCatalogue } from './catalogue.ts';
 
-export async function readMongoPitrCoverage(backups: BackupCatalogue, profileId: string): Promise<Coverage> {
+export async function readMongoPitrCoverage(backups: BackupCatalogue, profileId: string): Promise<OplogCoverage> {
   return (await readOplogBackupStatus(backups, profileId)).coverage;
 }
 
@@ -17,10 +17,10 @@ const OPLOG_TIMEOUT_MS = 3000;
 
 /** Adds whether a slice could still extend it. The stores can be asked while the servers are down, so without an answer it stays as it is. */
 export async function withOplogRolloverCheck(
-  coverage: Coverage,
+  coverage: OplogCoverage,
   mongo: { client(): MongoClient } | null,
   clock: Clock,
-): Promise<Coverage> {
+): Promise<OplogCoverage> {
   if (mongo === null || coverage.spans.length === 0) return coverage;
   // They load the driver.
   const [{ oldestOplogEntry }, { locateOplogBranch }] = await Promise.all([
@@ -29,7 +29,7 @@ export async function withOplogRolloverCheck(
   ]);
   const { spans } = coverage;
   const saved = { sets: spans.flatMap(({ sets }) => sets), slices: spans.flatMap(({ slices }) => slices) };
-  const ask = async (): Promise<Coverage> => {
+  const ask = async (): Promise<OplogCoverage> => {
     if ((await locateOplogBranch(mongo.client(), saved)).fork) return { ...coverage, outrun: true, diverged: true };
     const end = spans.map(({ to }) => to).reduce(maxClusterTime);
     return compareClusterTimes((await oldestOplogEntry(mongo.client())).at, end) > 0
@@ -41,14 +41,14 @@ export async function withOplogRolloverCheck(
 
 /** What the saving of the oplog is judged by. */
 export interface OplogBackupStatus {
-  readonly coverage: Coverage;
+  readonly coverage: OplogCoverage;
   /** Slices of this profile, in the order they were finished. */
   readonly saved: readonly SavedOplogSlice[];
   /** Stores whose slices could not all be read. */
   readonly troubled: readonly BackupStoreState[];
 }
 
-export interface SavedOplogSlice extends Slice {
+export interface SavedOplogSlice extends OplogSlice {
   readonly finishedMs: number;
 }
 
@@ -67,7 +67,7 @@ export async function readOplogSlices(
   oplog: BackupSetCatalogue,
   profileId: string,
   storeId?: string,
-): Promise<readonly Slice[]> {
+): Promise<readonly OplogSlice[]> {
   const all = await oplog.list();
   const listed = all.filter(({ copies }) => storeId === undefined || copies.some(({ store }) => store === storeId));
   return oplogSlicesOf(listed, profileId);
@@ -80,7 +80,7 @@ export function oplogSlicesOf(sets: readonly BackupSet[], profileId: string): re
 }
 
 /** Sets that the oplog can be replayed on, and that are not known to be damaged. */
-export function pitrBaseBackups(sets: readonly BackupSet[], profileId: string): readonly BaseSet[] {
+export function pitrBaseBackups(sets: readonly BackupSet[], profileId: string): readonly MongoBaseBackup[] {
   return sets.flatMap(
     (set) => (set.profileId === profileId && set.verified?.ok !== false && toMongoBaseBackup(set)) || [],
   );

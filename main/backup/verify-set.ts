@@ -11,7 +11,7 @@ import type { VerifyFileResult, BackupFileKind, VerifyFileTask } from './workers
 import { verifyBackupFile } from './workers/check-file.ts';
 import { WorkerPool } from './workers/worker-pool.ts';
 import { formatCountWithNoun, type CountableNoun, type Wording } from '../../shared/text.ts';
-import type { FileFault } from '../../shared/model/backup.ts';
+import type { BackupFileFault } from '../../shared/model/backup.ts';
 import { errorPart, errorWording } from '../kit/app-error.ts';
 import { unlessAborted } from '../kit/within-time.ts';
 import { sumFileSizes } from './set/files.ts';
@@ -39,7 +39,7 @@ export interface VerifyBackupOptions extends Pick<VerifyFileTask, 'isJustWritten
 export interface VerifyBackupResult {
   /** Null if the manifest itself is damaged; then that is the fault. */
   readonly manifest: Manifest | null;
-  readonly faults: readonly FileFault[];
+  readonly faults: readonly BackupFileFault[];
   readonly files: number;
   readonly bytes: number;
 }
@@ -58,7 +58,7 @@ export async function verifyBackupSet(options: VerifyBackupOptions): Promise<Ver
   const files = only ? manifest.files.filter(only) : manifest.files;
   const totalBytes = sumFileSizes(files);
   const sizes = await source.sizes(manifest.files.map(({ path }) => path));
-  const faults: FileFault[] = [...missingFromManifest(manifest), ...(only ? [] : extraFiles(sizes, manifest))];
+  const faults: BackupFileFault[] = [...missingFromManifest(manifest), ...(only ? [] : extraFiles(sizes, manifest))];
   const contents = new Map(documentFilesOf(manifest).map((each) => [each.file, each]));
   const pool = new WorkerPool();
   const stop = (): void => void pool.close();
@@ -116,7 +116,7 @@ function faultsOf(
   { fault, bson, rdb }: VerifyFileResult,
   manifest: Manifest,
   documents?: BsonFileEntry,
-): FileFault[] {
+): BackupFileFault[] {
   const { path } = checked;
   const shard = manifest.redis?.shards.find(({ file }) => file === path);
   const oplog = oplogIn(checked, manifest);
@@ -147,12 +147,12 @@ function otherCount(found: number, written: number, noun: CountableNoun): Wordin
 }
 
 /** `reason` is what an older console reads. */
-export function backupFileFault(file: string, said: Wording): FileFault {
+export function backupFileFault(file: string, said: Wording): BackupFileFault {
   return { file, reason: said.en, said };
 }
 
 /** Files that collections and shards name, but the manifest does not list. */
-function missingFromManifest({ mongo, redis, oplog, files }: Manifest): FileFault[] {
+function missingFromManifest({ mongo, redis, oplog, files }: Manifest): BackupFileFault[] {
   const listed = new Set<string | null | undefined>([null, undefined, ...files.map(({ path }) => path)]);
   const named = [
     ...(mongo?.collections ?? []).map(({ metadataFile }) => metadataFile),
@@ -164,7 +164,7 @@ function missingFromManifest({ mongo, redis, oplog, files }: Manifest): FileFaul
   return missing.map((file) => backupFileFault(file, errorPart('damage.no-hash')));
 }
 
-function extraFiles(sizes: ReadonlyMap<string, number>, { files }: Manifest): FileFault[] {
+function extraFiles(sizes: ReadonlyMap<string, number>, { files }: Manifest): BackupFileFault[] {
   const known = new Set([...files.map(({ path }) => path), MANIFEST_FILE, BACKUP_VERIFICATION_FILE]);
   const extra = [...sizes.keys()].filter((path) => !known.has(path));
   return extra.map((file) => backupFileFault(file, errorPart('damage.not-of-backup')));

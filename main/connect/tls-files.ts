@@ -3,7 +3,7 @@
 import { getCACertificates, setDefaultCACertificates, type PeerCertificate } from 'node:tls';
 import { isIP } from 'node:net';
 import { isSocketPath } from '../../shared/address.ts';
-import type { Tls } from '../../shared/model/profile.ts';
+import type { TlsSettings } from '../../shared/model/profile.ts';
 import { invalidUserFileError, readUserFileSync } from '../kit/files/user-file.ts';
 import { AppError } from '../../shared/errors.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
@@ -26,7 +26,7 @@ function readPemFile(path: string): string {
 }
 
 /** Throws AppError when a file cannot be read. Certificates are always checked; there is no switch to turn that off. */
-export function loadTlsOptions(tls: Tls, read: ReadFile = readPemFile): TlsMaterial {
+export function loadTlsOptions(tls: TlsSettings, read: ReadFile = readPemFile): TlsMaterial {
   const load = (path: string, what: Wording): string | Buffer => {
     try {
       return read(path);

@@ -3,9 +3,9 @@
 
 import type { Clock } from '../../shared/clock.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
-import type { Outlook } from '../../shared/model/alerting/alert.ts';
+import type { CapacityForecast } from '../../shared/model/alerting/alert.ts';
 import type { Profile } from '../../shared/model/profile.ts';
-import type { ScheduleTrouble } from '../../shared/model/schedule.ts';
+import type { FailingSchedule } from '../../shared/model/schedule.ts';
 import type { RpcClient } from '../../shared/wire/rpc-client.ts';
 import type { Language } from '../../shared/text.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
@@ -69,11 +69,11 @@ export interface Engine {
   readonly notifier: Notifier;
   readonly alerts: Alerts;
   /** The board of a profile warns of schedules that fail; `troublesOf` knows them. */
-  watchSchedules(troublesOf: (profile: Profile) => readonly ScheduleTrouble[]): void;
+  watchSchedules(troublesOf: (profile: Profile) => readonly FailingSchedule[]): void;
   /** Charts of a session begin with what was recorded before it. */
   recallWith(recall: ChartHistoryLoader): void;
   /** The board of a profile warns of what will be full soon. */
-  setOutlook(profileId: string, outlook: readonly Outlook[]): void;
+  setOutlook(profileId: string, outlook: readonly CapacityForecast[]): void;
   /** This console, asked as a page asks it: for a feature that joins what others know. Not while a feature starts. */
   self(): RpcClient;
   /** Another console, composed like this one. */

@@ -2,7 +2,7 @@
 
 import type { Clock } from '../../shared/clock.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
-import type { MongoTarget, Profile, RedisTarget, Secrets, SshHost, StoreKeys } from '../../shared/model/profile.ts';
+import type { MongoTarget, Profile, RedisTarget, Secrets, SshHost, S3AccessKeys } from '../../shared/model/profile.ts';
 import type { BackupCatalogue } from '../backup/catalogue.ts';
 import type { PodOperatorLookup } from '../kubernetes/pod-access.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
@@ -40,7 +40,7 @@ export interface FleetFactories {
   createBackupCatalogue(options: {
     readonly profile: Profile;
     /** Of S3 stores, by id. */
-    readonly storeKeys: Readonly<Record<string, StoreKeys>>;
+    readonly storeKeys: Readonly<Record<string, S3AccessKeys>>;
     /** Of encrypted sets. */
     readonly passphrase: string | undefined;
     readonly backupKey: string | undefined;

@@ -2,9 +2,9 @@
 
 import type { Clock } from '../../shared/clock.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
-import type { AlertRule, Outlook } from '../../shared/model/alerting/alert.ts';
+import type { AlertRule, CapacityForecast } from '../../shared/model/alerting/alert.ts';
 import type { Profile } from '../../shared/model/profile.ts';
-import type { ScheduleTrouble } from '../../shared/model/schedule.ts';
+import type { FailingSchedule } from '../../shared/model/schedule.ts';
 import type { Host } from '../kit/host.ts';
 import type { ProfileStore } from '../settings/profile-store.ts';
 import type { SettingsStore } from '../settings/settings-store.ts';
@@ -32,11 +32,11 @@ export interface FleetOptions extends Pick<SessionOptions, 'recall'> {
   /** Hears that it became read-only by itself. */
   readonly onLockedAgain: (profileId: string) => void;
   /** Schedules of the profile that do not do their work. */
-  readonly schedulesOf: (profile: Profile) => readonly ScheduleTrouble[];
+  readonly schedulesOf: (profile: Profile) => readonly FailingSchedule[];
   /** People's own alert rules about it. */
   readonly rulesOf?: (profileId: string) => readonly AlertRule[];
   /** What will be full soon. */
-  readonly outlookOf?: (profileId: string) => readonly Outlook[];
+  readonly outlookOf?: (profileId: string) => readonly CapacityForecast[];
   /** How long a session goes on reading when nobody looks any more, so that charts have no hole after a look elsewhere. */
   readonly lingerMs: number;
   /** Hears of bugs that must not stop the polling. */

@@ -1,12 +1,12 @@
 // One chart over one window: a fixed number of points, each the mean of what was read in its span of time, and null where
 // nothing was. Points travel as rows of a live table, so that a tick costs one row.
 
-import { HISTORY_TABLES, type HistoryColumn, type HistoryState } from '../../shared/model/fleet.ts';
+import { METRIC_HISTORY_TABLES, type MetricHistoryColumn, type MetricHistoryState } from '../../shared/model/fleet.ts';
 import { createLiveState, type Live } from '../kit/live.ts';
 
 /** What one tick has for a chart. */
 export interface HistorySample {
-  readonly columns: readonly HistoryColumn[];
+  readonly columns: readonly MetricHistoryColumn[];
   readonly values: readonly (number | null)[];
 }
 
@@ -14,14 +14,14 @@ type Point = readonly (number | null)[];
 type Points = Readonly<Record<string, Point>>;
 
 export interface HistoryRing {
-  readonly live: Live<HistoryState>;
+  readonly live: Live<MetricHistoryState>;
   add(atMs: number, intervalMs: number, sample: HistorySample): void;
   /** Puts what was recorded earlier before the first point. A time in which nobody recorded is a gap. */
   recall(past: readonly RecordedHistoryColumn[]): void;
 }
 
 /** `values[n]` belongs to `fromMs + n × stepMs`. */
-export interface RecordedHistoryColumn extends HistoryColumn {
+export interface RecordedHistoryColumn extends MetricHistoryColumn {
   readonly fromMs: number;
   readonly stepMs: number;
   readonly values: readonly (number | null)[];
@@ -33,7 +33,7 @@ export interface HistoryRingOptions {
 }
 
 export function createHistoryRing({ secondsPerPoint, capacity }: HistoryRingOptions): HistoryRing {
-  const value = createLiveState<HistoryState>({ columns: [], points: {} }, HISTORY_TABLES);
+  const value = createLiveState<MetricHistoryState>({ columns: [], points: {} }, METRIC_HISTORY_TABLES);
   const spanMs = secondsPerPoint * 1000;
   let bucket = -1;
   let lastMs = 0;
@@ -97,16 +97,16 @@ export function createHistoryRing({ secondsPerPoint, capacity }: HistoryRingOpti
 
 interface Layout {
   /** Of the sample. */
-  readonly of: readonly HistoryColumn[];
+  readonly of: readonly MetricHistoryColumn[];
   /** Those there were, then new ones: the points of the past, which have nothing there, stay as they are. */
-  readonly columns: readonly HistoryColumn[];
+  readonly columns: readonly MetricHistoryColumn[];
   /** Where the values of the sample stand. */
   readonly places: readonly number[];
   /** Columns that the sample does not have, as of a node that left. They stay as long as some point has a figure for them. */
   readonly gone: readonly number[];
 }
 
-function layoutOf(of: readonly HistoryColumn[], before: readonly HistoryColumn[]): Layout {
+function layoutOf(of: readonly MetricHistoryColumn[], before: readonly MetricHistoryColumn[]): Layout {
   const known = new Map(before.map((column, place) => [nameOf(column), place]));
   const added = of.filter((column) => !known.has(nameOf(column)));
   for (const column of added) known.set(nameOf(column), known.size);
@@ -139,7 +139,7 @@ function newest(points: Points, oldest: number): Points {
   return kept;
 }
 
-function nameOf({ subject, figure }: HistoryColumn): string {
+function nameOf({ subject, figure }: MetricHistoryColumn): string {
   return `${subject} ${figure}`;
 }
 

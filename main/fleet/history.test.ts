@@ -1,6 +1,6 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import { HISTORY_TABLES, type FleetState } from '../../shared/model/fleet.ts';
+import { METRIC_HISTORY_TABLES, type FleetState } from '../../shared/model/fleet.ts';
 import { apply } from '../../shared/wire/patch.ts';
 import { allRead, nodeId, redisFigures, redisReading, stateAfter } from '../../test/fixtures/fleet-rows.ts';
 import { createChartHistory } from './history.ts';
@@ -62,7 +62,7 @@ test('a ring holds its window and no more, and a tick costs one row', () => {
   assert.equal(Object.keys(points).length, 300);
   assert.deepEqual(patches, [{ put: { points: { 400: [400_000, 400] } }, remove: { points: ['100'] } }]);
   assert.deepEqual(apply(copy, patches[0] as Parameters<typeof apply>[1]), ring.live.get().state);
-  assert.deepEqual(ring.live.tables, HISTORY_TABLES);
+  assert.deepEqual(ring.live.tables, METRIC_HISTORY_TABLES);
 });
 
 test('a new column has no past; one that is gone stays while it has one', () => {

@@ -5,8 +5,8 @@
 import {
   HISTORY_WINDOWS,
   type FleetState,
-  type HistoryColumn,
-  type HistoryState,
+  type MetricHistoryColumn,
+  type MetricHistoryState,
   type HistoryWindow,
 } from '../../shared/model/fleet.ts';
 import type { Live } from '../kit/live.ts';
@@ -20,12 +20,12 @@ const WINDOWS = Object.keys(HISTORY_WINDOWS) as HistoryWindow[];
 
 export interface ChartHistory {
   add(state: FleetState): void;
-  of(chart: Chart, window: HistoryWindow): Live<HistoryState>;
+  of(chart: Chart, window: HistoryWindow): Live<MetricHistoryState>;
 }
 
 /** What was recorded of these figures since then, in about so many points. */
 export type LoadRecordedFigures = (
-  columns: readonly HistoryColumn[],
+  columns: readonly MetricHistoryColumn[],
   asked: { readonly chart: Chart; readonly fromMs: number; readonly toMs: number; readonly points: number },
 ) => readonly RecordedHistoryColumn[];
 
@@ -36,7 +36,7 @@ export type ChartHistoryLoader = (
 
 /** `watched`: what every chart is handed out as, so that looking at it makes the session poll. */
 export function createChartHistory(
-  watched: (chart: Live<HistoryState>) => Live<HistoryState> = (chart) => chart,
+  watched: (chart: Live<MetricHistoryState>) => Live<MetricHistoryState> = (chart) => chart,
   recall: LoadRecordedFigures = () => [],
 ): ChartHistory {
   const rings = CHARTS.flatMap((chart) =>

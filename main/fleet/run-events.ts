@@ -1,6 +1,6 @@
 // What runs mean for the fleet: they are events on its board, and a finished backup run means the sets must be read again.
 
-import { RUN_HEALTH, type RunbookInfo, type RunsState, type RunSummary } from '../../shared/model/run.ts';
+import { HEALTH_BY_RUN_STATUS, type RunbookInfo, type RunsState, type RunSummary } from '../../shared/model/run.ts';
 import { text } from '../../shared/text.ts';
 import type { Session } from './session.ts';
 
@@ -27,7 +27,7 @@ export function createRunEvents({ sessionOf, areaOf }: RunEventsOptions): (run: 
     const kind = run.status !== 'running' ? run.status : before === undefined ? 'started' : 'resumed';
     session.addEvent({
       area: areaOf(run.runbookId),
-      health: run.status === 'running' ? 'healthy' : RUN_HEALTH[run.status],
+      health: run.status === 'running' ? 'healthy' : HEALTH_BY_RUN_STATUS[run.status],
       title: text(`event.run.${kind}`, { runbook: run.runbookId }),
       runId: run.id,
     });

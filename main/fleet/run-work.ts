@@ -1,7 +1,7 @@
 // What runs are doing to the servers of a connection, so that the fleet does not take it for trouble: slots that they move, nodes that
 // they removed.
 
-import { isGoingOn, type RunState, type RunsState } from '../../shared/model/run.ts';
+import { isRunActive, type RunState, type RunsState } from '../../shared/model/run.ts';
 import { hasSlot, SLOT_COUNT, slotsInRanges, toSlotRanges, type SlotRange } from '../../shared/slots.ts';
 import { shippedRunbookIdOfRun } from '../../shared/runbook-id.ts';
 import { REMOVED_SERVER_RETENTION_MS } from './areas/rows.ts';
@@ -36,7 +36,7 @@ export function topologyChangesByRuns(
     .filter(({ endedMs }) => endedMs === null || nowMs - endedMs < REMOVED_SERVER_RETENTION_MS)
     .map(({ id }) => stateOf(id));
   return {
-    slots: states.filter(({ run }) => isGoingOn(run.status)).flatMap(slotWork),
+    slots: states.filter(({ run }) => isRunActive(run.status)).flatMap(slotWork),
     removed: states.flatMap(({ plan }) => plan.changes.flatMap(({ removes }) => removes ?? [])),
   };
 }

@@ -3,12 +3,17 @@
 
 import type { Clock } from '../../shared/clock.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
-import type { AlertRule, Outlook } from '../../shared/model/alerting/alert.ts';
+import type { AlertRule, CapacityForecast } from '../../shared/model/alerting/alert.ts';
 import { BACKUPS_TABLES, type BackupsState } from '../../shared/model/backup.ts';
-import { FLEET_TABLES, type FleetState, type HistoryState, type HistoryWindow } from '../../shared/model/fleet.ts';
+import {
+  FLEET_TABLES,
+  type FleetState,
+  type MetricHistoryState,
+  type HistoryWindow,
+} from '../../shared/model/fleet.ts';
 import type { FleetEvent } from '../../shared/model/health.ts';
 import type { Profile } from '../../shared/model/profile.ts';
-import type { ScheduleTrouble } from '../../shared/model/schedule.ts';
+import type { FailingSchedule } from '../../shared/model/schedule.ts';
 import type { BackupCatalogue } from '../backup/catalogue.ts';
 import { createBackupHeartbeatReader, type BackupHeartbeat } from '../backup/continuous/heartbeat.ts';
 import { readOplogBackupStatus, type OplogBackupStatus } from '../backup/read-coverage.ts';
@@ -68,7 +73,7 @@ export interface Session extends Pick<DatabaseAccesses, 'podOperatorOf'> {
    */
   unattended(hear: (state: FleetState) => void): () => void;
   readonly backupSets: Live<BackupsState>;
-  history(chart: Chart, window: HistoryWindow): Live<HistoryState>;
+  history(chart: Chart, window: HistoryWindow): Live<MetricHistoryState>;
   /** One fresh reading, whether or not somebody watches: for the command line and for reports. */
   reading(): Promise<FleetState>;
   /** Something the console itself did: a run began, ended, failed. */
@@ -102,11 +107,11 @@ export interface SessionOptions extends Omit<DatabaseAccesses, 'tunnel'> {
   /** True if the board is not to warn that there is no backup. */
   readonly mayLackBackups?: boolean;
   /** Schedules of the profile that do not do their work. */
-  readonly schedules: () => readonly ScheduleTrouble[];
+  readonly schedules: () => readonly FailingSchedule[];
   /** People's own alert rules. */
   readonly rules?: () => readonly AlertRule[];
   /** What will be full soon. */
-  readonly outlook?: () => readonly Outlook[];
+  readonly outlook?: () => readonly CapacityForecast[];
   /** What was recorded before this session. */
   readonly recall?: ChartHistoryLoader;
   /** What runs are doing to the servers now. */

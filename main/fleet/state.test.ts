@@ -18,7 +18,7 @@ import {
   START_MS,
   stateAfter,
 } from '../../test/fixtures/fleet-rows.ts';
-import { standingOf } from '../../shared/model/mongo.ts';
+import { memberReachability } from '../../shared/model/mongo.ts';
 import { appError } from '../kit/app-error.ts';
 import type { RedisReading } from '../redis/redis-access.ts';
 import { fleetEventsBetween, initialFleetState, withFleetProblems } from './state.ts';
@@ -128,7 +128,7 @@ test('an area that cannot be read keeps its rows as unread, loses its figures an
 test('members that cannot be read are not called down: the console may have lost its network', () => {
   const first = stateAfter(allRead());
   const second = stateAfter({ ...allRead(), mongo: unreachable }, first);
-  assert.equal(standingOf(second.mongoMembers[memberKey(1)]!), 'unread');
+  assert.equal(memberReachability(second.mongoMembers[memberKey(1)]!), 'unread');
 });
 
 test('an area that is late shows its rows late, without figures and without trouble', () => {

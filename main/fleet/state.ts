@@ -2,8 +2,13 @@
 // readings make of the state before. Pure; it invents nothing.
 
 import type { ErrorCode } from '../../shared/errors.ts';
-import { isRouter, type AreaTrouble, type FleetProfile, type FleetState } from '../../shared/model/fleet.ts';
-import { worse, type FleetEvent, type Health, type Problem } from '../../shared/model/health.ts';
+import {
+  isMongosRouterError,
+  type FleetReadError,
+  type FleetProfile,
+  type FleetState,
+} from '../../shared/model/fleet.ts';
+import { worseHealth, type FleetEvent, type Health, type Problem } from '../../shared/model/health.ts';
 import type { Profile } from '../../shared/model/profile.ts';
 import { roundedAge, text, type Wording } from '../../shared/text.ts';
 import { rowsIn } from '../../shared/wire/table.ts';
@@ -75,7 +80,11 @@ export function applyPollToFleetState(before: FleetState, tick: PollTick): Fleet
 /** Without it a profile whose servers are slow to answer would look as if it had none. */
 const NO_ANSWER_YET: ReadingOutcome<never> = { kind: 'failed', error: appError('timeout', 'fleet.no-answer-yet') };
 
-function troubleAfter(before: AreaTrouble | null, outcome: ReadingOutcome<unknown>, nowMs: number): AreaTrouble | null {
+function troubleAfter(
+  before: FleetReadError | null,
+  outcome: ReadingOutcome<unknown>,
+  nowMs: number,
+): FleetReadError | null {
   if (outcome.kind === 'read') return null;
   if (outcome.kind !== 'failed') return before;
   const { code, message, hint = null, text, hintText } = outcome.error;
@@ -116,7 +125,10 @@ export function withFleetProblems(state: FleetState, known: BackupProblemContext
       : [
           [
             part,
-            { ...summary, health: own.reduce<Health>((worst, { health }) => worse(worst, health), summary.health) },
+            {
+              ...summary,
+              health: own.reduce<Health>((worst, { health }) => worseHealth(worst, health), summary.health),
+            },
           ],
         ];
   });
@@ -173,7 +185,7 @@ const unreachableProblems: ProblemRule = ({ state }) =>
         }),
       ];
     const key = trouble.text?.key ?? '';
-    if (isRouter(trouble)) return [problemFinding('unknown', 'mongo.router', { values })];
+    if (isMongosRouterError(trouble)) return [problemFinding('unknown', 'mongo.router', { values })];
     const whole = problemFinding('critical', `${name}.unreachable`, { cause, values });
     if (name === 'backup' || (code !== 'denied' && !NOT_OF_SERVERS.test(key))) return [whole];
     // Nothing says that the servers are down, so the way out of a total failure would mislead.

@@ -8,7 +8,7 @@ import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type * as k8s from '@kubernetes/client-node';
 import { AppError } from '../../shared/errors.ts';
-import type { KubernetesTarget, SecretKey } from '../../shared/model/places/kubernetes.ts';
+import type { KubernetesTarget, KubeSecretKeyRef } from '../../shared/model/places/kubernetes.ts';
 import { appError } from '../kit/app-error.ts';
 import { kubeApiError, type RbacPermission } from './api-errors.ts';
 import { logInToKubernetes, type KubeLogin, type KubeLoginOptions } from './login.ts';
@@ -108,7 +108,7 @@ export class KubeClient {
     return this.#send('get', KUBE_PODS_RESOURCE, { ...options, name: pod, subresource: 'log' });
   }
 
-  async secretValue({ secret, key }: SecretKey): Promise<string> {
+  async secretValue({ secret, key }: KubeSecretKeyRef): Promise<string> {
     const value = (await this.get(KUBE_SECRETS_RESOURCE, secret))?.data?.[key];
     if (typeof value !== 'string')
       throw appError('not_found', 'kubernetes.no-secret-key', { secret, key, namespace: this.place.namespace });

@@ -2,8 +2,8 @@
 // and their Secrets are. For everything else the servers are asked, and a chart's conventions count only where they do not answer.
 
 import type { V1Pod, V1Service } from '@kubernetes/client-node';
-import type { FoundServers } from '../../shared/model/places/found-servers.ts';
-import type { KubernetesTarget, SecretKey } from '../../shared/model/places/kubernetes.ts';
+import type { DiscoveredKubeDeployment } from '../../shared/model/places/found-servers.ts';
+import type { KubernetesTarget, KubeSecretKeyRef } from '../../shared/model/places/kubernetes.ts';
 import { mapConcurrently } from '../kit/at-once.ts';
 import { probePodServer, type PodServerProbeResult } from './ask-servers.ts';
 import { KubeClient, KUBE_PODS_RESOURCE, KUBE_SERVICES_RESOURCE } from './client.ts';
@@ -20,12 +20,12 @@ export async function discoverKubeServers(
   place: KubernetesTarget,
   readsSecrets: boolean,
   options: KubeLoginOptions,
-): Promise<readonly FoundServers[]> {
+): Promise<readonly DiscoveredKubeDeployment[]> {
   const client = new KubeClient(place, options);
   const pods = (await client.list(KUBE_PODS_RESOURCE)).filter((pod) => serverContainersInPod(pod).length > 0);
   // Only pods without a lasting name need a Service, and the right to list them.
   const services = pods.every(hasLastingName) ? [] : await client.list(KUBE_SERVICES_RESOURCE);
-  const read = async (key: SecretKey) => (readsSecrets ? (await client.secretValue(key)).trim() : undefined);
+  const read = async (key: KubeSecretKeyRef) => (readsSecrets ? (await client.secretValue(key)).trim() : undefined);
   return describeKubeServers(pods, services, read, async (server) => {
     const reach = () => client.forward(server.pod.metadata!.name!, server.port, REACH_MS);
     const answer = await probePodServer(server, reach, undefined);
@@ -44,9 +44,9 @@ type Server = ServerContainer & PodServerProbeResult;
 export async function describeKubeServers(
   pods: readonly V1Pod[],
   services: readonly V1Service[],
-  readUsername: (key: SecretKey) => Promise<string | undefined>,
+  readUsername: (key: KubeSecretKeyRef) => Promise<string | undefined>,
   ask: (server: ServerContainer) => Promise<PodServerProbeResult> = async () => ({}),
-): Promise<readonly FoundServers[]> {
+): Promise<readonly DiscoveredKubeDeployment[]> {
   const specified = pods
     .filter(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed')
     .toSorted((a, b) => a.metadata!.name!.localeCompare(b.metadata!.name!, 'en', { numeric: true }))
@@ -56,7 +56,7 @@ export async function describeKubeServers(
     const answer = await ask(group.find(({ pod }) => isPodReady(pod)) ?? group[0]!);
     return group.map((server) => ({ ...server, ...answer }));
   });
-  const found: FoundServers[] = [];
+  const found: DiscoveredKubeDeployment[] = [];
   for (const [name, entries] of Map.groupBy(withDeployments(asked.flat()), ([deployment]) => deployment)) {
     const group = entries.map(([, server]) => server);
     const all = [...new Set(group.map(({ pod }) => pod))];
@@ -95,7 +95,7 @@ function withDeployments(servers: readonly Server[]): (readonly [string, Server]
 function redisOf(
   group: readonly ServerContainer[],
   services: readonly V1Service[],
-): Pick<FoundServers, 'redis' | 'passwords'> {
+): Pick<DiscoveredKubeDeployment, 'redis' | 'passwords'> {
   const sentinels = group.filter(({ kind }) => kind === 'sentinel');
   const nodes = group.filter(({ kind }) => kind === 'redis');
   const [sentinel, node] = [sentinels[0], nodes[0]];
@@ -120,8 +120,8 @@ function redisOf(
 async function mongoOf(
   group: readonly ServerContainer[],
   services: readonly V1Service[],
-  readUsername: (key: SecretKey) => Promise<string | undefined>,
-): Promise<Pick<FoundServers, 'mongo' | 'passwords'>> {
+  readUsername: (key: KubeSecretKeyRef) => Promise<string | undefined>,
+): Promise<Pick<DiscoveredKubeDeployment, 'mongo' | 'passwords'>> {
   // Arbiters have no users, and in Bitnami's chart only they lack the password.
   const { setName, hasTls, password, username: given } = group.find((each) => each.asksPassword) ?? group[0]!;
   const username = typeof given === 'object' ? await readUsername(given) : given;

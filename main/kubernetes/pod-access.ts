@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import { formatAddress, parseAddress } from '../../shared/address.ts';
 import type { AppError } from '../../shared/errors.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
-import { POD_PASSWORDS } from '../../shared/model/places/kubernetes.ts';
+import { POD_PASSWORD_NAMES } from '../../shared/model/places/kubernetes.ts';
 import type { Profile, Secrets } from '../../shared/model/profile.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
 import { appError } from '../kit/app-error.ts';
@@ -34,7 +34,7 @@ export async function loadPodAccess(
   if (ssh !== undefined) throw appError('bad_request', 'kubernetes.with-ssh');
   const client = new KubeClient(kubernetes!, { dataFolder });
   const read: Secrets = {};
-  for (const name of POD_PASSWORDS) {
+  for (const name of POD_PASSWORD_NAMES) {
     const key = kubernetes!.passwords?.[name];
     // `echo password | base64` leaves a line end, which the servers' start scripts drop.
     if (key !== undefined) read[name] = (await client.secretValue(key)).replace(/\r?\n$/, '');
@@ -57,7 +57,7 @@ export async function loadPodAccess(
     },
     withPasswords(typed) {
       const secrets = { ...typed };
-      for (const name of POD_PASSWORDS) if (name in read) secrets[name] ||= read[name];
+      for (const name of POD_PASSWORD_NAMES) if (name in read) secrets[name] ||= read[name];
       return secrets;
     },
     tunnel: (lifetime) => new PodTunnel(client, lifetime, refusal),

@@ -2,7 +2,7 @@
 // common operators. It reads specifications only, and never takes a password that is written into one.
 
 import type { V1Container, V1Pod } from '@kubernetes/client-node';
-import type { SecretKey } from '../../shared/model/places/kubernetes.ts';
+import type { KubeSecretKeyRef } from '../../shared/model/places/kubernetes.ts';
 
 export type ServerKind = 'redis' | 'sentinel' | 'mongo';
 
@@ -12,9 +12,9 @@ export interface ServerContainer {
   readonly port: number;
   readonly hasTls: boolean;
   readonly asksPassword: boolean;
-  readonly password: SecretKey | undefined;
+  readonly password: KubeSecretKeyRef | undefined;
   /** MongoDB's. */
-  readonly username: string | SecretKey | undefined;
+  readonly username: string | KubeSecretKeyRef | undefined;
   /** Of the replica set, or of the primary that a Sentinel monitors. */
   readonly setName: string | undefined;
 }
@@ -52,10 +52,10 @@ function serverIn(pod: V1Pod, container: V1Container): ServerContainer | undefin
   const line = [...(container.command ?? []), ...(container.args ?? [])].join(' ');
   const kind = kindOf(container, line);
   if (kind === undefined) return undefined;
-  const setting = (name: string): string | SecretKey | undefined => settingOf(pod, container, name);
+  const setting = (name: string): string | KubeSecretKeyRef | undefined => settingOf(pod, container, name);
   const plain = (name: string): string | undefined => container.env?.find((each) => each.name === name)?.value;
   /** The value of a flag, or of the variable that stands in its place. */
-  const flag = (name: string): string | SecretKey | undefined => {
+  const flag = (name: string): string | KubeSecretKeyRef | undefined => {
     const value = new RegExp(`--${name}[= ]+["']?([^\\s"']+)`).exec(line)?.[1];
     return value?.startsWith('$') ? setting(value.replaceAll(/[$(){}]/g, '')) : value;
   };
@@ -125,7 +125,7 @@ function kindOf({ name, image = '', ports = [] }: V1Container, line: string): Se
 }
 
 /** A variable's value or its Secret, also where `NAME_FILE` points into a Secret's volume. */
-function settingOf(pod: V1Pod, container: V1Container, name: string): string | SecretKey | undefined {
+function settingOf(pod: V1Pod, container: V1Container, name: string): string | KubeSecretKeyRef | undefined {
   const variable = (wanted: string) => container.env?.find((each) => each.name === wanted);
   const { value, valueFrom } = variable(name) ?? {};
   if (valueFrom?.secretKeyRef?.name) return { secret: valueFrom.secretKeyRef.name, key: valueFrom.secretKeyRef.key };

@@ -1,13 +1,13 @@
 // The figures of a load in a sentence, for the steps of a run and its report.
 
-import type { GuardRail, LoadFigures } from '../../shared/model/school/load.ts';
+import type { LoadAbortReason, LoadTestMetrics } from '../../shared/model/school/load.ts';
 import { wordingsOf, type Wording } from '../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const words = wordingsOf(en, ar);
 
-export function loadFiguresWording(figures: LoadFigures): Wording {
+export function loadFiguresWording(figures: LoadTestMetrics): Wording {
   const {
     p50Ms: p50,
     p95Ms: p95,
@@ -21,6 +21,6 @@ export function loadFiguresWording(figures: LoadFigures): Wording {
   return words('figures', { reached, wanted, p50, p95, p99, failed, unsent });
 }
 
-export function guardRailWording(rail: GuardRail): Wording {
+export function guardRailWording(rail: LoadAbortReason): Wording {
   return words(`rail.${rail}`);
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { USUAL_GUARD_RAILS, type LoadFigures } from '../../shared/model/school/load.ts';
+import { DEFAULT_LOAD_ABORT_LIMITS, type LoadTestMetrics } from '../../shared/model/school/load.ts';
 import { startLoadGenerator } from './generator.ts';
 import { exceededGuardRail } from './guard-rails.ts';
 import { createZipfSampler } from './zipf.ts';
@@ -64,9 +64,9 @@ test('failures are counted by their reason', async () => {
 });
 
 test('each guard rail has its case, and a late generator is named before the servers', () => {
-  const good = { answered: 100, failed: 0, unsent: 0, p95Ms: 20 } as LoadFigures;
-  const railOf = (part: Partial<LoadFigures>, isLate = false) =>
-    exceededGuardRail({ ...good, ...part }, isLate, USUAL_GUARD_RAILS);
+  const good = { answered: 100, failed: 0, unsent: 0, p95Ms: 20 } as LoadTestMetrics;
+  const railOf = (part: Partial<LoadTestMetrics>, isLate = false) =>
+    exceededGuardRail({ ...good, ...part }, isLate, DEFAULT_LOAD_ABORT_LIMITS);
   assert.deepEqual(
     [
       railOf({ failed: 5 }),

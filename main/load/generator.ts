@@ -2,19 +2,19 @@
 // load and look fast. For the same reason a latency counts from the moment the request was due.
 
 import {
-  LATENCY_BARS_MS,
-  type GuardRail,
-  type GuardRails,
-  type LoadFigures,
+  LATENCY_BUCKETS_MS,
+  type LoadAbortReason,
+  type LoadAbortLimits,
+  type LoadTestMetrics,
   type LoadStage,
-  type LoadState,
+  type LoadTestState,
 } from '../../shared/model/school/load.ts';
 import { isLoadGeneratorLate, LATE_REQUEST_THRESHOLD_MS, exceededGuardRail } from './guard-rails.ts';
 import { LoadRequestStats } from './tally.ts';
 
 export interface LoadGeneratorOptions {
   readonly stages: readonly LoadStage[];
-  readonly guardRails: GuardRails | null;
+  readonly guardRails: LoadAbortLimits | null;
   /** Sends request number `n`. It rejects where the request failed, and must end by itself. The error's `code` or message is the reason. */
   send(n: number): Promise<unknown>;
   /** So many may wait for an answer at once. Default: 1,000. */
@@ -26,13 +26,13 @@ export interface LoadGeneratorOptions {
 }
 
 export interface LoadGenerator {
-  state(): LoadState;
+  state(): LoadTestState;
   /** Begins a stretch of time, for before and after. The function it returns ends the stretch, and gives its figures. */
-  measure(): () => LoadFigures;
+  measure(): () => LoadTestMetrics;
   /** Sends no more, and waits for what is under way. */
-  stop(): Promise<LoadState>;
+  stop(): Promise<LoadTestState>;
   /** Never rejects. */
-  readonly ended: Promise<LoadState>;
+  readonly ended: Promise<LoadTestState>;
 }
 
 const KEPT_SECONDS = 180;
@@ -53,18 +53,18 @@ export function startLoadGenerator({
   const [total, second] = [new LoadRequestStats(beganMs), new LoadRequestStats(beganMs)];
   const ofStages = [new LoadRequestStats(beganMs)];
   const listening = new Set([total, second]);
-  const histogram = Array.from({ length: LATENCY_BARS_MS.length + 1 }, () => 0);
+  const histogram = Array.from({ length: LATENCY_BUCKETS_MS.length + 1 }, () => 0);
   const failures = new Map<string, number>();
-  const { promise: ended, resolve } = Promise.withResolvers<LoadState>();
-  let seconds: LoadState['seconds'] = [];
-  let status: LoadState['status'] = 'running';
-  let ending: LoadState['status'] | null = null;
-  let passed: GuardRail | null = null;
+  const { promise: ended, resolve } = Promise.withResolvers<LoadTestState>();
+  let seconds: LoadTestState['seconds'] = [];
+  let status: LoadTestState['status'] = 'running';
+  let ending: LoadTestState['status'] | null = null;
+  let passed: LoadAbortReason | null = null;
   let [stageBeganMs, secondBeganMs] = [beganMs, beganMs];
   let [number, inStage, inFlight, late, lateSeconds, badSeconds] = [0, 0, 0, 0, 0, 0];
   let timer = setTimeout(turn, 0);
 
-  function state(): LoadState {
+  function state(): LoadTestState {
     const nowMs = performance.now();
     return {
       status,
@@ -92,8 +92,8 @@ export function startLoadGenerator({
       const latencyMs = performance.now() - dueMs;
       ofStage.answered(latencyMs);
       for (const tally of listening) tally.answered(latencyMs);
-      const bar = LATENCY_BARS_MS.findIndex((mostMs) => latencyMs <= mostMs);
-      histogram[bar < 0 ? LATENCY_BARS_MS.length : bar]! += 1;
+      const bar = LATENCY_BUCKETS_MS.findIndex((mostMs) => latencyMs <= mostMs);
+      histogram[bar < 0 ? LATENCY_BUCKETS_MS.length : bar]! += 1;
     } catch (error) {
       count(ofStage, 'failed');
       const said = reasonOf(error);
@@ -151,7 +151,7 @@ export function startLoadGenerator({
     onChange?.();
   }
 
-  function end(why: LoadState['status']): void {
+  function end(why: LoadTestState['status']): void {
     ending ??= why;
     clearTimeout(timer);
     for (const tally of [total, ...ofStages]) tally.close(performance.now());

@@ -1,7 +1,7 @@
 // Counts what became of requests in some stretch of time, in constant memory.
 
 import { createHistogram } from 'node:perf_hooks';
-import type { LoadFigures } from '../../shared/model/school/load.ts';
+import type { LoadTestMetrics } from '../../shared/model/school/load.ts';
 
 const MAX_MICROS = 600_000_000;
 
@@ -35,7 +35,7 @@ export class LoadRequestStats {
     this.#fromMs = atMs;
   }
 
-  figures(nowMs: number): LoadFigures {
+  figures(nowMs: number): LoadTestMetrics {
     const seconds = Math.max(0.001, ((this.#untilMs ?? nowMs) - this.#fromMs) / 1000);
     const answered = this.#micros.count;
     const at = (percent: number) => (answered === 0 ? null : Math.round(this.#micros.percentile(percent) / 10) / 100);

@@ -1,11 +1,11 @@
 // Readings of the backup sets of a profile. Only complete sets count, and of them only those that lack nothing.
 
-import { holdsAll, type BackupSet } from '../../shared/model/backup.ts';
+import { hasCompleteMongoData, type BackupSet } from '../../shared/model/backup.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
 import { readingWords, type ReadingDetailLine, type ReadingDefinition, type ReadingValue } from './reading.ts';
 
 async function newest(context: RunbookContext): Promise<BackupSet | undefined> {
-  return (await context.backups.list()).find(holdsAll);
+  return (await context.backups.list()).find(hasCompleteMongoData);
 }
 
 function ageOf(context: RunbookContext, atMs: number | undefined, why: ReadingDetailLine): ReadingValue {

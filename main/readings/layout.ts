@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../shared/address.ts';
 import type { MongoMember } from '../../shared/model/mongo.ts';
-import { holdsKeys, type RedisNode } from '../../shared/model/redis.ts';
+import { isDataBearingPrimary, type RedisNode } from '../../shared/model/redis.ts';
 import { countSlots, SLOT_COUNT } from '../../shared/slots.ts';
 import { appError } from '../kit/app-error.ts';
 import { toMemberName } from '../mongo/member-name.ts';
@@ -87,11 +87,11 @@ async function index(context: RunbookContext, of: string | null): Promise<Readin
 
 export const topologyReadings: readonly ReadingDefinition[] = [
   redisCount('redis.nodes', () => true),
-  redisCount('redis.primaries', holdsKeys),
+  redisCount('redis.primaries', isDataBearingPrimary),
   redisCount(
     'redis.primaries.alone',
     (node, all) =>
-      holdsKeys(node) &&
+      isDataBearingPrimary(node) &&
       !all.some(
         ({ primary, presence, replicationLink }) =>
           primary === node.id && presence === 'live' && replicationLink === 'up',

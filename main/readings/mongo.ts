@@ -1,7 +1,7 @@
 // Readings of MongoDB: the set as a whole, its primary, its worst member, or one member by its address.
 
 import type { Document } from 'mongodb';
-import { mongoFiguresOf, type MongoMember } from '../../shared/model/mongo.ts';
+import { mongoFiguresByName, type MongoMember } from '../../shared/model/mongo.ts';
 import { MONGO_READINGS, MONGO_SHARES } from '../../shared/readings/mongo.ts';
 import type { MongoReading } from '../mongo/mongo-access.ts';
 import { runMemberCommand } from './mongo-command.ts';
@@ -43,7 +43,7 @@ async function figuresOf(context: RunbookContext, of: string | null) {
   return membersOf(reading, of).map((server) => ({
     server,
     name: toMemberName(server).label,
-    figures: mongoFiguresOf(reading.figures[server.key]),
+    figures: mongoFiguresByName(reading.figures[server.key]),
   }));
 }
 

@@ -1,7 +1,7 @@
 // Readings of Redis: the cluster as a whole, its worst node, or one node by its address.
 
 import { formatAddress } from '../../shared/address.ts';
-import { redisFiguresOf, type RedisNode } from '../../shared/model/redis.ts';
+import { redisFiguresByName, type RedisNode } from '../../shared/model/redis.ts';
 import { sumOf } from '../../shared/readings/cache-totals.ts';
 import { REDIS_READINGS, REDIS_SHARES } from '../../shared/readings/redis.ts';
 import { hitsAndMissesBetween } from '../redis/traffic/own-traffic.ts';
@@ -39,7 +39,7 @@ async function figuresOf(context: RunbookContext, of: string | null) {
   return namedOrAllNodes(reading, of).map((server) => ({
     server,
     name: formatAddress(server),
-    figures: redisFiguresOf(reading.figures[server.id]),
+    figures: redisFiguresByName(reading.figures[server.id]),
   }));
 }
 

@@ -1,6 +1,6 @@
 // One reading of the servers for all steps that look at the same moment: checks read together ask once.
 
-import type { AppServer, AppsTarget } from '../../shared/model/app-tier.ts';
+import type { AppServer, AppServersConfig } from '../../shared/model/app-tier.ts';
 import { readAppServers } from '../fleet/areas/apps/read-apps.ts';
 import type { MongoAccess, MongoReading } from '../mongo/mongo-access.ts';
 import type { RedisAccess, RedisReading } from '../redis/redis-access.ts';
@@ -20,7 +20,7 @@ export function mongoOf(context: RunbookContext): MongoAccess {
 }
 
 /** Throws `bad_request` where the profile has no application servers. */
-export function requireAppServers({ profile }: RunbookContext): AppsTarget {
+export function requireAppServers({ profile }: RunbookContext): AppServersConfig {
   if (profile.apps) return profile.apps;
   throw appError('bad_request', 'apps.none', { name: profile.name });
 }

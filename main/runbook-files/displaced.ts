@@ -1,7 +1,7 @@
 // Makes room for own runbooks that have the id of a shipped one. The shipped runbook is renamed to `<id>@shipped`, and so is every
 // mention of it in other shipped runbooks, which must never call or offer the user's runbook in its place.
 
-import type { RunbookOffer } from '../../shared/model/run.ts';
+import type { SuggestedRunbook } from '../../shared/model/run.ts';
 import { unqualifiedRunbookId, shippedRunbookId } from '../../shared/runbook-id.ts';
 import type { Reading, Runbook, Step } from '../runbook/runbook.ts';
 import type { RunbookFile } from './format.ts';
@@ -18,7 +18,7 @@ export function renameOverriddenRunbooks(
   displaced: OverriddenRunbookIds,
 ): readonly Runbook[] {
   if (displaced.size === 0) return runbooks;
-  const renamed = (offers: readonly RunbookOffer[]): readonly RunbookOffer[] =>
+  const renamed = (offers: readonly SuggestedRunbook[]): readonly SuggestedRunbook[] =>
     offers.map((offer) => ({ ...offer, runbookId: listedId(offer.runbookId, displaced) }));
   const inOffers = <Owner extends Pick<Reading, 'offers'>>(owner: Owner): Owner =>
     owner.offers === undefined ? owner : { ...owner, offers: renamed(owner.offers) };

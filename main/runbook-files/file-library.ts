@@ -9,10 +9,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import {
-  OWN_FILES_TABLES,
+  CUSTOM_RUNBOOK_FILES_TABLES,
   type CheckedRunbookFile,
-  type OwnFileRow,
-  type OwnFilesState,
+  type CustomRunbookFileRow,
+  type CustomRunbookFilesState,
   type RunbookFileText,
 } from '../../shared/model/runbook-file.ts';
 import { invalidUserFileError, readUserFile } from '../kit/files/user-file.ts';
@@ -52,7 +52,7 @@ export interface RunbookFileLibrary {
   /** In the order they are offered. */
   runbooks(): readonly Runbook[];
   /** The user's files, faulty ones too. */
-  readonly own: Live<OwnFilesState>;
+  readonly own: Live<CustomRunbookFilesState>;
   readonly ownFolder: string;
   /** Every file as last read. */
   files(): readonly ResolvedRunbookFile[];
@@ -88,7 +88,7 @@ export async function createRunbookFileLibrary(options: FileLibraryOptions): Pro
     }
     return resolved;
   };
-  const own = createLiveState<OwnFilesState>({ files: {} }, OWN_FILES_TABLES);
+  const own = createLiveState<CustomRunbookFilesState>({ files: {} }, CUSTOM_RUNBOOK_FILES_TABLES);
   let reading: Promise<void> = Promise.resolve();
 
   async function readAll(): Promise<void> {
@@ -139,7 +139,7 @@ function watchFolder(
   });
 }
 
-function rowOf({ fileName, id, hash, problems, file }: ResolvedRunbookFile): OwnFileRow {
+function rowOf({ fileName, id, hash, problems, file }: ResolvedRunbookFile): CustomRunbookFileRow {
   return {
     fileName,
     runbookId: id,

@@ -6,7 +6,7 @@ import { mkdir, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { RunbookInfo } from '../../shared/model/run.ts';
-import type { OwnFileRow } from '../../shared/model/runbook-file.ts';
+import type { CustomRunbookFileRow } from '../../shared/model/runbook-file.ts';
 import { cacheUntilCodeChanges } from '../kit/files/code-cache.ts';
 import {
   createRunbookLibrary,
@@ -36,7 +36,7 @@ interface Loaded {
 
 interface Index {
   readonly infos: readonly RunbookInfo[];
-  readonly ownFiles: readonly OwnFileRow[];
+  readonly ownFiles: readonly CustomRunbookFileRow[];
 }
 
 /** Where the user's files are. */
@@ -85,7 +85,8 @@ export async function openLazyRunbookLibrary(options: LazyLibraryOptions): Promi
   };
 }
 
-const ownFilesOf = (files: RunbookFileLibrary): readonly OwnFileRow[] => Object.values(files.own.get().state.files);
+const ownFilesOf = (files: RunbookFileLibrary): readonly CustomRunbookFileRow[] =>
+  Object.values(files.own.get().state.files);
 
 function onChange(folder: string, lifetime: Lifetime, changed: () => void, report: (error: unknown) => void): void {
   try {

@@ -2,7 +2,7 @@
 // rebuilds the steps from this alone, whatever became of the file.
 
 import type { LocalCommandSpec } from '../runbook/local-command.ts';
-import type { PlannedCommand, RunbookOffer } from '../../shared/model/run.ts';
+import type { PlannedCommand, SuggestedRunbook } from '../../shared/model/run.ts';
 import type { Wording } from '../../shared/text.ts';
 import type { ComparisonOperator } from './format.ts';
 import type { StepGuidance } from './wording.ts';
@@ -58,7 +58,7 @@ export type CompiledStepAction =
         readonly label: Wording;
         readonly outcome: 'done' | 'skip' | 'stop';
       }[];
-      readonly offers: readonly RunbookOffer[];
+      readonly offers: readonly SuggestedRunbook[];
     }
   | {
       readonly kind: 'http';

@@ -1,6 +1,6 @@
 // A checked file as its reader will see it, before any server is asked: each step once, loops not unrolled, places as written.
 
-import type { CheckedRunbookFile, PreviewStep } from '../../shared/model/runbook-file.ts';
+import type { CheckedRunbookFile, RunbookPreviewStep } from '../../shared/model/runbook-file.ts';
 import type { Runbook } from '../runbook/runbook.ts';
 import { conditionComparison, toConditionList } from './conditions.ts';
 import { manualStepAnswers } from './doing.ts';
@@ -11,7 +11,7 @@ import { resolveRunbookFiles, type RunbookSourceFile } from './resolve-files.ts'
 import { stepGuidanceOf, toBilingualWording } from './wording.ts';
 import { wordingToText } from '../../shared/text.ts';
 
-function previewStep(placed: FlattenedRunbookStep): PreviewStep {
+function previewStep(placed: FlattenedRunbookStep): RunbookPreviewStep {
   const { step, phase, loop } = placed;
   const { manual, commands = [] } = step;
   const words = (given: BilingualMarkdown) => wordingToText(toBilingualWording(given));
@@ -34,7 +34,7 @@ function previewStep(placed: FlattenedRunbookStep): PreviewStep {
   };
 }
 
-function kindOf(step: RunbookFileStep): PreviewStep['kind'] {
+function kindOf(step: RunbookFileStep): RunbookPreviewStep['kind'] {
   if (step.manual !== undefined) return 'manual';
   if (step.call !== undefined) return 'call';
   if (step.check !== undefined || step.look !== undefined) return 'check';

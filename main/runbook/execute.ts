@@ -2,7 +2,7 @@
 // succeed, and it never throws: whatever happens becomes the outcome of the run.
 
 import { AppError, isCancelled, type ErrorData } from '../../shared/errors.ts';
-import type { Aftermath, RunStatus } from '../../shared/model/run.ts';
+import type { FailedRunAftermath, RunStatus } from '../../shared/model/run.ts';
 import {
   inBothLanguages,
   joinWordings,
@@ -31,7 +31,7 @@ export interface RunOutcome {
   /** `interrupted`: the run stays as it is, and can go on later. */
   readonly status: RunStatus;
   readonly error: ErrorData | null;
-  readonly aftermath?: Aftermath;
+  readonly aftermath?: FailedRunAftermath;
 }
 
 /** Runs the steps that are not done yet, under the harm check. In a new run, that is all of them. */

@@ -7,7 +7,7 @@ import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError, type ErrorData } from '../../shared/errors.ts';
-import { isOver, type RunSummary } from '../../shared/model/run.ts';
+import { isRunFinished, type RunSummary } from '../../shared/model/run.ts';
 import { readRegularFile } from '../kit/files/plain-file.ts';
 import type { RunbookEngineOptions } from './engine-options.ts';
 import { addToJournal, auditRun, runsFolder, type JournalEvent, type WriteJournal } from './records/journal.ts';
@@ -59,7 +59,7 @@ export async function sendRunControlCommand(
   const active = runner.active(runId);
   if (active) return applyCommand(options, active, command, operator);
   const by = options.operator();
-  if (!isOver(status) && status !== 'interrupted') return askOwner(options, runId, by, command);
+  if (!isRunFinished(status) && status !== 'interrupted') return askOwner(options, runId, by, command);
   const isPossible = command.kind === 'note' || (command.kind === 'handOver' && status === 'interrupted');
   if (!isPossible || isDamaged) {
     throw appError(

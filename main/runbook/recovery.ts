@@ -3,7 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import { AppError } from '../../shared/errors.ts';
-import type { RecoveryOption, RecoveryOptions } from '../../shared/model/run.ts';
+import type { RunRecoveryOption, RunRecoveryOptions } from '../../shared/model/run.ts';
 import { text, type Text } from '../../shared/text.ts';
 import { ownProcessIdentity } from '../kit/process/process-identity.ts';
 import type { StartRunRequest } from './engine-options.ts';
@@ -33,7 +33,7 @@ export interface RunRecoveryRequest extends Pick<StartRunRequest, 'takeOver'> {
 export async function readRecoveryOptions(
   { options, list }: RunbookEngineParts,
   runId: string,
-): Promise<RecoveryOptions> {
+): Promise<RunRecoveryOptions> {
   const view = list.view(runId);
   requireRecoverable(view.record());
   const { profileId } = view.record().state.run;
@@ -146,7 +146,7 @@ function requireRecoverable(record: RunRecord): void {
   throw appError('conflict', 'runbook.run-not-interrupted', { id, status }, { retryable: false });
 }
 
-function requireWay({ ways }: RecoveryOptions, wanted: RecoveryOption['way'], hash: string): RecoveryOption {
+function requireWay({ ways }: RunRecoveryOptions, wanted: RunRecoveryOption['way'], hash: string): RunRecoveryOption {
   const way = ways.find((candidate) => candidate.way === wanted)!;
   if (way.hash !== hash) {
     throw appError('conflict', 'runbook.what-servers-say-run-not', {}, { retryable: false });
@@ -172,7 +172,7 @@ async function findWays(
   { dataFolder, library: source, clock }: RunbookEngineParts['options'],
   view: RunView,
   context: RunbookContext | AppError,
-): Promise<RecoveryOptions> {
+): Promise<RunRecoveryOptions> {
   const library = await source.load();
   const runId = view.record().state.run.id;
   const record = (await loadRun(dataFolder, runId)) ?? view.record();
@@ -248,8 +248,8 @@ function isUndecided({ begun, state }: RunRecord, stepId: string): boolean {
   return begun.includes(stepId) && state.steps[stepId]?.status !== 'done';
 }
 
-type UnhashedOption = Omit<RecoveryOption, 'hash'>;
-type WayStep = RecoveryOption['steps'][number];
+type UnhashedOption = Omit<RunRecoveryOption, 'hash'>;
+type WayStep = RunRecoveryOption['steps'][number];
 
 function resumeWay(findings: Findings): UnhashedOption {
   const steps = findings.record.state.plan.steps.map(({ id, title }): WayStep => {

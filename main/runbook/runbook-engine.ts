@@ -28,7 +28,7 @@ import type {
   RunbookInfo,
   RunsState,
   RunState,
-  RecoveryOptions,
+  RunRecoveryOptions,
 } from '../../shared/model/run.ts';
 import type { Language } from '../../shared/text.ts';
 import { withRunTexts } from '../../shared/texts/say-server.ts';
@@ -72,7 +72,7 @@ export interface RunbookEngine {
   /** Makes `to` the run's operator. */
   handOver(runId: string, change: { readonly to: string; readonly note: string }): Promise<void>;
   /** The ways out of an interrupted run, or of one that left something behind. Reads the servers and changes nothing. */
-  ways(runId: string): Promise<RecoveryOptions>;
+  ways(runId: string): Promise<RunRecoveryOptions>;
   /** Goes on from the first act that is not done. Like undo and stop, throws `conflict` if the hash of the way has changed. */
   resume(runId: string, choice: RunRecoveryRequest): Promise<void>;
   /** Cleans up what the run's acts left. */
@@ -104,7 +104,7 @@ export async function createRunbookEngine(options: RunbookEngineOptions): Promis
   }
   const send = async (runId: string, command: RunControlCommand): Promise<void> =>
     (await actions()).send(runId, command);
-  const ways = async (runId: string): Promise<RecoveryOptions> => (await actions()).ways(runId);
+  const ways = async (runId: string): Promise<RunRecoveryOptions> => (await actions()).ways(runId);
 
   return {
     list: () => library.infos().map(withEngineTexts),

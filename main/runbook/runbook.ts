@@ -5,19 +5,19 @@ import type { z } from 'zod';
 import type { Clock } from '../../shared/clock.ts';
 import { AppError } from '../../shared/errors.ts';
 import type { AuditDetail } from '../../shared/model/audit.ts';
-import type { Area } from '../../shared/model/health.ts';
+import type { FleetSubsystem } from '../../shared/model/health.ts';
 import type { Profile } from '../../shared/model/profile.ts';
 import type {
-  ManualAnswer,
-  Measure,
+  ManualStepAnswer,
+  RunMeasure,
   Plan,
   PlannedChange,
   PlannedCommand,
   RunbookInfo,
-  RunbookOffer,
+  SuggestedRunbook,
   StepGuide,
 } from '../../shared/model/run.ts';
-import type { OwnFileRow } from '../../shared/model/runbook-file.ts';
+import type { CustomRunbookFileRow } from '../../shared/model/runbook-file.ts';
 import type { Text } from '../../shared/text.ts';
 import { findRunbook } from '../../shared/runbook-id.ts';
 import type { PodOperatorLookup } from '../kubernetes/pod-access.ts';
@@ -115,7 +115,7 @@ export interface StepContext extends RunbookContext {
   progress(progress: ReportedProgress): void;
   /** Waits while the run is paused. An act calls it where it can safely stand still. Rejects when the run is cancelled, or has done harm. */
   untilContinued(): Promise<void>;
-  measure(name: string, measure: Measure): void;
+  measure(name: string, measure: RunMeasure): void;
   probe(latencyMs: number | null): void;
   /** Keeps data in the journal. It is on disk when this resolves. A later record of the same name replaces it. */
   record(name: string, data: unknown): Promise<void>;
@@ -136,7 +136,7 @@ export interface Reading {
   readonly ok: boolean;
   readonly text: Text;
   /** These runbooks clear the way where a check does not hold. */
-  readonly offers?: readonly RunbookOffer[];
+  readonly offers?: readonly SuggestedRunbook[];
 }
 
 interface StepBase {
@@ -207,8 +207,8 @@ export interface VerifyStep extends StepBase {
 export interface ManualStep extends StepBase {
   readonly kind: 'manual';
   /** At least one. */
-  readonly answers: readonly ManualAnswer[];
-  readonly offers?: readonly RunbookOffer[];
+  readonly answers: readonly ManualStepAnswer[];
+  readonly offers?: readonly SuggestedRunbook[];
 }
 
 export type Step = CheckStep | ActStep | VerifyStep | ManualStep;
@@ -229,7 +229,7 @@ export interface PlanDraft<Data> {
 
 export interface Runbook<Parameters extends z.ZodType = z.ZodType, Data = unknown> extends RunbookInfo {
   /** The servers that a plan is about, if the runbook's area does not tell. Pure, like `steps`. */
-  holds?(data: Data): readonly Area[];
+  holds?(data: Data): readonly FleetSubsystem[];
   /** The changes that a plan makes on purpose. The harm check stops the run for all others. Pure, like `steps`. */
   intends?(data: Data): readonly DeclaredSideEffect[];
   /** The namespaces of a plan that changes collections. The harm check blames it for losses in no other. Pure, like `steps`. */
@@ -305,7 +305,7 @@ export interface RunbookLibrary extends RunbookSource {
 /** Calls both functions every time, because files come and go. If two runbooks have one id, the first counts. */
 export function createRunbookLibrary(
   current: () => readonly Runbook[],
-  ownFiles: () => readonly OwnFileRow[] = () => [],
+  ownFiles: () => readonly CustomRunbookFileRow[] = () => [],
 ): RunbookLibrary {
   const find = (id: string): Runbook | undefined => findRunbook(current(), id);
   const library: RunbookLibrary = {
@@ -337,7 +337,7 @@ export function findRunbookInfo(source: RunbookSource, id: string): RunbookInfo 
 export function missingRunbookError(
   id: string,
   runbooks: readonly { readonly id: string }[],
-  ownFiles: readonly OwnFileRow[],
+  ownFiles: readonly CustomRunbookFileRow[],
 ): AppError {
   const faulty = ownFiles.filter(({ problems }) => problems.length > 0);
   const file =

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError } from '../../shared/errors.ts';
-import type { ParameterField, RunbookOffer } from '../../shared/model/run.ts';
+import type { ParameterField, SuggestedRunbook } from '../../shared/model/run.ts';
 import { msToClusterTime, formatClusterTimeUtc } from '../../shared/backups/moment.ts';
 import { text, type Catalogue, type Language, type Text, type Wording } from '../../shared/text.ts';
 import type { ActStep, CheckStep, Reading, RunbookContext } from '../runbook/runbook.ts';
@@ -48,9 +48,9 @@ export function formSection(position: number, name: string): NonNullable<Paramet
 export function runbookOffer(
   name: string,
   runbookId: string,
-  parameters: RunbookOffer['parameters'] = {},
+  parameters: SuggestedRunbook['parameters'] = {},
   values: Text['values'] = {},
-): RunbookOffer {
+): SuggestedRunbook {
   return { runbookId, parameters, label: text(`offer.${name}`, { ...parameters, ...values }) };
 }
 

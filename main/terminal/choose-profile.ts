@@ -6,7 +6,7 @@ import type { Profile } from '../../shared/model/profile.ts';
 import { readSecrets, profileSecretsFromEnv } from './passwords.ts';
 import { awaitStreamState, type AppSession } from './session.ts';
 import { appError, errorWording } from '../kit/app-error.ts';
-import { troubleError, type FleetState } from '../../shared/model/fleet.ts';
+import { fleetReadErrorToAppError, type FleetState } from '../../shared/model/fleet.ts';
 import { redisFigure } from '../../shared/model/redis.ts';
 import { kindOf } from '../../shared/texts/problem-order.ts';
 import { terminalWords } from './words.ts';
@@ -156,7 +156,7 @@ export async function readFleetAreas(
   const troubles = areas.flatMap((area) => state.trouble[area] ?? []);
   const isAnyRead = areas.some((area) => state[area] !== null && state.trouble[area] === null);
   const [first] = troubles;
-  if (first !== undefined && !isAnyRead) throw troubleError(first);
+  if (first !== undefined && !isAnyRead) throw fleetReadErrorToAppError(first);
   for (const trouble of troubles) session.printer.note(t('leftOut', { message: errorWording(trouble) }));
   return state;
 }

@@ -1,6 +1,6 @@
 // Reads the `k=v` words of the command line as parameters of a runbook. The runbook itself checks the values.
 
-import type { RunbookOffer } from '../../shared/model/run.ts';
+import type { SuggestedRunbook } from '../../shared/model/run.ts';
 import type { Text } from '../../shared/text.ts';
 import { quoteShellArg } from '../kit/process/shell-words.ts';
 import { escapeMessageForTerminal } from './printable.ts';
@@ -63,7 +63,7 @@ export function parseNumberOption(option: string, typed: string, unit?: FieldUni
 
 /** Writes the line that plans and runs a runbook, ready for a shell. `…` stands where a person must fill something in. */
 export function formatMarsadRunCommand(
-  { runbookId, parameters = {} }: Pick<RunbookOffer, 'runbookId'> & Partial<RunbookOffer>,
+  { runbookId, parameters = {} }: Pick<SuggestedRunbook, 'runbookId'> & Partial<SuggestedRunbook>,
   profileId?: string,
 ): string {
   const given = Object.entries(parameters).map(
@@ -76,7 +76,7 @@ export function formatMarsadRunCommand(
 export type RunbookOfferView = ReturnType<typeof runbookOfferViews>[number];
 
 /** `say` knows the words of the runbook that offers them. */
-export function runbookOfferViews(offers: readonly RunbookOffer[], profileId: string, say: (text: Text) => string) {
+export function runbookOfferViews(offers: readonly SuggestedRunbook[], profileId: string, say: (text: Text) => string) {
   return offers.map((offer) => ({
     label: offer.label === undefined ? offer.runbookId : say(offer.label),
     command: formatMarsadRunCommand(offer, profileId),

@@ -1,7 +1,7 @@
 // A live line chart over a window of time: time runs left to right in every language, and nothing is animated, because the data
 // already moves. The frame stands still and moves on in steps; every reading only draws the lines anew. It must know no domain.
 
-import type { HistoryState, HistoryWindow } from '../../shared/model/fleet.ts';
+import type { MetricHistoryState, HistoryWindow } from '../../shared/model/fleet.ts';
 import { useNow } from '../stores/now-store.ts';
 import {
   axisTicks,
@@ -22,7 +22,7 @@ import lagEn from '../features/lag/en.json';
 export interface LiveChartProps {
   /** What the chart shows, for screen readers; the table beside it holds the figures. */
   readonly label: string;
-  readonly history: HistoryState;
+  readonly history: MetricHistoryState;
   readonly window: HistoryWindow;
   /** A stretch of time instead of the window that ends now: for what has a beginning and an end. */
   readonly span?: { readonly startMs: number; readonly endMs: number };

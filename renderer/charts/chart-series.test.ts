@@ -1,6 +1,6 @@
 import { deepEqual, equal } from 'node:assert/strict';
 import { test } from 'node:test';
-import type { HistoryState } from '../../shared/model/fleet.ts';
+import type { MetricHistoryState } from '../../shared/model/fleet.ts';
 import {
   highestSeries,
   latestSeriesValue,
@@ -9,7 +9,7 @@ import {
   roundedChartEndMs,
 } from './chart-series.ts';
 
-const history: HistoryState = {
+const history: MetricHistoryState = {
   columns: [
     { subject: 'a', figure: 'lagMs' },
     { subject: 'b', figure: 'lagMs' },

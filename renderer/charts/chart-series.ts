@@ -1,6 +1,6 @@
 // A HistoryState as the rows a chart draws, and the ticks of its axis: pure, so that gaps and order are tested without a browser.
 
-import { HISTORY_WINDOWS, type HistoryState, type HistoryWindow } from '../../shared/model/fleet.ts';
+import { HISTORY_WINDOWS, type MetricHistoryState, type HistoryWindow } from '../../shared/model/fleet.ts';
 
 /** One point in time; `s0`, `s1`, … are the series in the order they were asked for. */
 export type ChartRow = { readonly atMs: number } & Readonly<Record<`s${number}`, number | null>>;
@@ -22,7 +22,7 @@ export interface ChartSeries extends ChartSeriesKey {
  * instead of joining what nobody saw.
  */
 export function historyToChartRows(
-  history: HistoryState,
+  history: MetricHistoryState,
   series: readonly ChartSeriesKey[],
   window: HistoryWindow,
 ): ChartRow[] {
@@ -59,7 +59,7 @@ function rowAt(atMs: number, values: readonly (number | null)[]): ChartRow {
 
 /** Of many series those that reached highest, in their own order: more lines than these nobody can tell apart. */
 export function highestSeries<Series extends ChartSeriesKey>(
-  history: HistoryState,
+  history: MetricHistoryState,
   series: readonly Series[],
   most: number,
 ): readonly Series[] {
@@ -78,7 +78,7 @@ export function highestSeries<Series extends ChartSeriesKey>(
 
 /** The newest figure of one column, or null. */
 export function latestSeriesValue(
-  history: HistoryState | undefined,
+  history: MetricHistoryState | undefined,
   { subject, figure }: ChartSeriesKey,
 ): number | null {
   if (!history) return null;

@@ -2,7 +2,7 @@
 // without a browser. It must never allocate per slot.
 
 import { SLOT_COUNT } from '../../shared/slots.ts';
-import { serviceOf, type RedisNode, type Shard } from '../../shared/model/redis.ts';
+import { slotServingStatus, type RedisNode, type Shard } from '../../shared/model/redis.ts';
 
 export const SLOT_MAP_SIDE_PX = 128;
 
@@ -25,7 +25,7 @@ export function slotOwnersFromShards(
 ): SlotOwners {
   owners.fill(UNOWNED_SLOT);
   for (const { index, primary } of shards) {
-    for (const { from, to } of primary.ranges) owners.fill(index | SERVICE[serviceOf(primary)], from, to + 1);
+    for (const { from, to } of primary.ranges) owners.fill(index | SERVICE[slotServingStatus(primary)], from, to + 1);
   }
   for (const { primary } of shards) markMoving(primary, owners);
   return owners;

@@ -1,7 +1,7 @@
 // What no stream tells: asked of the engine when a screen opens, when what it depends on changes, and once a minute or as often as it says.
 
 import { useEffect, useState } from 'react';
-import type { RestoreLeft } from '../../shared/model/backup.ts';
+import type { RestoreLeftover } from '../../shared/model/backup.ts';
 import { call } from '../rpc/connection.ts';
 import { useStream } from './use-stream.ts';
 
@@ -55,7 +55,7 @@ const CHANGING: ReadonlySet<string> = new Set([
 ]);
 
 /** Undefined until the first answer. */
-export function useRestoreLeftovers(profileId: string): readonly RestoreLeft[] | undefined {
+export function useRestoreLeftovers(profileId: string): readonly RestoreLeftover[] | undefined {
   const stamp = useStream('runs.watch', {}, ({ data }) =>
     Object.values(data?.runs ?? {})
       .filter((run) => run.profileId === profileId && CHANGING.has(run.runbookId) && run.endedMs !== null)

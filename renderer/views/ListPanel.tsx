@@ -12,7 +12,7 @@ import type { Answer } from '../rpc/use-answer.ts';
 import { useWords, translateError } from '../words/words.ts';
 import { useViewWords } from './view-words.ts';
 import { ViewTable, type ViewTableProps } from './ViewTable.tsx';
-import type { AreaTrouble } from '../../shared/model/fleet.ts';
+import type { FleetReadError } from '../../shared/model/fleet.ts';
 import en from '../words/en.json';
 
 export interface MultiServerListPanelProps<Row> extends Pick<
@@ -86,7 +86,7 @@ export function MultiServerListPanel<Row>({
 
 export interface NoServersStateProps {
   readonly of: 'redis' | 'mongo';
-  readonly trouble: AreaTrouble | null;
+  readonly trouble: FleetReadError | null;
   /** Says what such a server would bring to this screen. */
   readonly text: string;
 }

@@ -1,7 +1,7 @@
 // MongoDB's history as a tree, like PostgreSQL's timelines. Servers go back, and connections get pointed at others: what does not follow
 // the last saved write begins a new branch. Times alone never tell that two slices or backups belong together. Pure.
 
-import type { BaseSet, Slice } from '../model/coverage.ts';
+import type { MongoBaseBackup, OplogSlice } from '../model/coverage.ts';
 import { compareClusterTimes, type ClusterTime } from './moment.ts';
 
 export const INITIAL_HISTORY_BRANCH = 'main';
@@ -9,7 +9,7 @@ export const INITIAL_HISTORY_BRANCH = 'main';
 /** Slices that follow one another without a gap, oldest first. */
 export interface OplogSliceChain {
   readonly branch: string;
-  readonly slices: readonly Slice[];
+  readonly slices: readonly OplogSlice[];
 }
 
 /** What the next slice names this one by. */
@@ -17,7 +17,7 @@ export function oplogSliceEndLink({
   id,
   link,
   endsAs,
-}: Pick<Slice, 'id' | 'link' | 'endsAs'>): NonNullable<Slice['previous']> {
+}: Pick<OplogSlice, 'id' | 'link' | 'endsAs'>): NonNullable<OplogSlice['previous']> {
   return endsAs ?? { id, link };
 }
 
@@ -25,25 +25,25 @@ export function oplogSliceEndLink({
  * Those that lead furthest come first. Where two slices go on from the same, the one that leads further is taken. A merged slice is
  * taken in place of its parts, and every console chooses the same.
  */
-export function buildOplogSliceChains(slices: readonly Slice[]): readonly OplogSliceChain[] {
+export function buildOplogSliceChains(slices: readonly OplogSlice[]): readonly OplogSliceChain[] {
   const inOrder = [...slices].sort(
     (a, b) => compareClusterTimes(a.upTo, b.upTo) || compareClusterTimes(b.after, a.after) || (a.id < b.id ? -1 : 1),
   );
   const byEnd = new Map(inOrder.map((slice) => [oplogSliceEndLink(slice).id, slice]));
-  const previousOf = ({ previous, after }: Slice): Slice | undefined => {
+  const previousOf = ({ previous, after }: OplogSlice): OplogSlice | undefined => {
     const before = previous === null ? undefined : byEnd.get(previous.id);
     const fits = before && oplogSliceEndLink(before).link === previous?.link && before.upTo === after;
     return fits && compareClusterTimes(before.after, after) < 0 ? before : undefined;
   };
-  const taken = new Set<Slice>();
+  const taken = new Set<OplogSlice>();
   const chains: OplogSliceChain[] = [];
   /** How far back the last chain of each branch reaches. What lies within it adds nothing. */
   const reached = new Map<string, ClusterTime>();
   for (const last of [...inOrder].reverse()) {
     if (taken.has(last)) continue;
-    const chain: Slice[] = [];
+    const chain: OplogSlice[] = [];
     // What is in another chain already is walked again: this one goes on from the middle of it.
-    for (let at: Slice | undefined = last; at; at = previousOf(at)) chain.push(at);
+    for (let at: OplogSlice | undefined = last; at; at = previousOf(at)) chain.push(at);
     for (const slice of chain) taken.add(slice);
     const first = chain.at(-1)!;
     const branch = last.lineage?.branch ?? unnamedBranchOf(first);
@@ -55,12 +55,15 @@ export function buildOplogSliceChains(slices: readonly Slice[]): readonly OplogS
 }
 
 /** Before format 5 a fork shows only in the slice that began anew, at a backup from before it. */
-function unnamedBranchOf({ gap, after, term }: Slice): string {
+function unnamedBranchOf({ gap, after, term }: OplogSlice): string {
   return gap === 'rollback' ? `${after}-${term}` : INITIAL_HISTORY_BRANCH;
 }
 
 /** A backup that names no branch is of the last one that was known to have begun. */
-export function historyBranchOfBackup({ lineage, moment }: BaseSet, chains: readonly OplogSliceChain[]): string {
+export function historyBranchOfBackup(
+  { lineage, moment }: MongoBaseBackup,
+  chains: readonly OplogSliceChain[],
+): string {
   const hasBegun = ({ slices: [first] }: OplogSliceChain) =>
     first!.gap === 'rollback' && compareClusterTimes(first!.upTo, moment) < 0;
   return lineage?.branch ?? chains.find(hasBegun)?.branch ?? INITIAL_HISTORY_BRANCH;
@@ -77,15 +80,15 @@ export interface OplogBranchTip {
 
 /** Newest first. `upTo`: as if nothing later were saved. */
 export function oplogBranchTips(
-  sets: readonly BaseSet[],
-  slices: readonly Slice[],
+  sets: readonly MongoBaseBackup[],
+  slices: readonly OplogSlice[],
   upTo?: ClusterTime,
 ): readonly OplogBranchTip[] {
   const chains = buildOplogSliceChains(slices);
   const tipAt = (
     branch: string,
     at: ClusterTime,
-    lineage: Slice['lineage'],
+    lineage: OplogSlice['lineage'],
     term = lineage?.entry?.term,
   ): OplogBranchTip => ({
     branch,
@@ -107,7 +110,10 @@ export function oplogBranchTips(
 }
 
 /** The merged slices that span the times of `part`. Only their bytes prove that they hold its writes. */
-export function mergedSlicesCovering(slices: readonly Slice[], part: Pick<Slice, 'after' | 'upTo'>): readonly Slice[] {
+export function mergedSlicesCovering(
+  slices: readonly OplogSlice[],
+  part: Pick<OplogSlice, 'after' | 'upTo'>,
+): readonly OplogSlice[] {
   return slices.filter(
     ({ endsAs, after, upTo }) =>
       endsAs && compareClusterTimes(after, part.after) <= 0 && compareClusterTimes(part.upTo, upTo) <= 0,

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { baseSet as set, sliceChain as chain } from '../../test/fixtures/backup/slices.ts';
 import { findMongoRestorePoint, computeOplogCoverage } from './coverage.ts';
-import type { Slice } from '../model/coverage.ts';
+import type { OplogSlice } from '../model/coverage.ts';
 
 const spansOf = (...given: Parameters<typeof computeOplogCoverage>): readonly (readonly [string, string])[] =>
   computeOplogCoverage(...given).spans.map(({ from, to }) => [from, to]);
@@ -69,7 +69,7 @@ test('a chain that begins anew says why; one without a set in it covers nothing'
 
 test('two that go on from the same slice: the one that leads further counts', () => {
   const [first, second, third] = chain('s', '10.1', '20.1', '30.1', '40.1');
-  const other: Slice = { ...second!, id: 'x', link: 'link x', upTo: '25.1' };
+  const other: OplogSlice = { ...second!, id: 'x', link: 'link x', upTo: '25.1' };
   const coverage = computeOplogCoverage([set('a', '10.1')], [first!, second!, third!, other]);
   assert.deepEqual(
     coverage.spans.map(({ slices }) => slices.map(({ id }) => id)),

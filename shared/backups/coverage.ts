@@ -1,34 +1,42 @@
 // Sets and slices → spans that can be restored, with the gaps between them. Pure: the same answer for the screen, the command
 // line, the plan of a restore, and whoever wants to know which slice needs which.
 
-import { holdsAll, type BackupSet } from '../model/backup.ts';
+import { hasCompleteMongoData, type BackupSet } from '../model/backup.ts';
 import { findBackupInconsistency } from './marks.ts';
 import { compareClusterTimes, maxClusterTime } from './moment.ts';
 import type { ClusterTime } from './moment.ts';
-import type { BaseSet, Coverage, Gap, RestoreAnswer, RestorePoint, Slice, CoveredSpan } from '../model/coverage.ts';
+import type {
+  MongoBaseBackup,
+  OplogCoverage,
+  OplogCoverageGap,
+  MongoRestorePointResult,
+  MongoRestorePoint,
+  OplogSlice,
+  RestorableOplogRange,
+} from '../model/coverage.ts';
 import { historyBranchOfBackup, buildOplogSliceChains, type OplogSliceChain } from './branches.ts';
 
 /**
  * Null unless the set is of one point in time. The exception is an older set in which only capped collections were read later: the
  * replay allows for those, and the slices that were saved after such a set must stay usable.
  */
-export function toMongoBaseBackup(set: BackupSet): BaseSet | null {
+export function toMongoBaseBackup(set: BackupSet): MongoBaseBackup | null {
   const reason = findBackupInconsistency(set, 'mongo');
   if (!set.mongo?.moment || (reason !== undefined && reason !== 'capped')) return null;
   return {
     id: set.id,
     moment: set.mongo.moment,
-    ...(!holdsAll(set) && { lacks: true }),
+    ...(!hasCompleteMongoData(set) && { lacks: true }),
     ...(set.lineage && { lineage: set.lineage }),
   };
 }
 
 /** `slices` in any order, each once. A slice whose chain does not reach back to a set helps nobody. */
-export function computeOplogCoverage(sets: readonly BaseSet[], slices: readonly Slice[]): Coverage {
+export function computeOplogCoverage(sets: readonly MongoBaseBackup[], slices: readonly OplogSlice[]): OplogCoverage {
   const bases = [...sets].sort((a, b) => compareClusterTimes(a.moment, b.moment));
   const chains = buildOplogSliceChains(slices);
   const ofChains = chains.flatMap((chain) => spansOf(chain, bases, chains));
-  const alone = bases.map((set): CoveredSpan => ({
+  const alone = bases.map((set): RestorableOplogRange => ({
     branch: historyBranchOfBackup(set, chains),
     from: set.moment,
     to: set.moment,
@@ -50,11 +58,11 @@ export interface RestorePointFilter {
 
 /** One for each branch that was live at `moment`: from its last set before that which lacks nothing, so that least is replayed. */
 export function mongoRestorePointsAt(
-  { spans }: Coverage,
+  { spans }: OplogCoverage,
   moment: ClusterTime,
   only: RestorePointFilter = {},
-): readonly RestorePoint[] {
-  const points = new Map<string, RestorePoint>();
+): readonly MongoRestorePoint[] {
+  const points = new Map<string, MongoRestorePoint>();
   for (const { branch, sets, slices } of spans.filter((span) => isWithin(moment, span))) {
     const before = sets.filter(
       ({ id, moment: from, upTo: to = moment }) => (only.set ?? id) === id && isWithin(moment, { from, to }),
@@ -68,10 +76,10 @@ export function mongoRestorePointsAt(
 
 /** Says whether and how `moment` can be restored. */
 export function findMongoRestorePoint(
-  coverage: Coverage,
+  coverage: OplogCoverage,
   moment: ClusterTime,
   only: RestorePointFilter = {},
-): RestoreAnswer {
+): MongoRestorePointResult {
   const points = mongoRestorePointsAt(coverage, moment, only);
   if (points.length === 1) return { possible: true, point: points[0]! };
   if (points.length > 1)
@@ -86,7 +94,7 @@ export function findMongoRestorePoint(
  * Those that hold a write after `from` and up to `to`; also the one that ends exactly at `from`, since a transaction that is
  * committed after it may have begun in it.
  */
-function slicesBetween(slices: readonly Slice[], from: ClusterTime, to: ClusterTime): readonly Slice[] {
+function slicesBetween(slices: readonly OplogSlice[], from: ClusterTime, to: ClusterTime): readonly OplogSlice[] {
   if (compareClusterTimes(from, to) >= 0) return [];
   return slices.filter(({ after, upTo }) => compareClusterTimes(upTo, from) >= 0 && compareClusterTimes(after, to) < 0);
 }
@@ -94,12 +102,12 @@ function slicesBetween(slices: readonly Slice[], from: ClusterTime, to: ClusterT
 /** Empty where no set lies within the chain. There are several where no set leads across a swap. */
 function spansOf(
   { branch, slices }: OplogSliceChain,
-  bases: readonly BaseSet[],
+  bases: readonly MongoBaseBackup[],
   chains: readonly OplogSliceChain[],
-): readonly CoveredSpan[] {
+): readonly RestorableOplogRange[] {
   const [first, end] = [slices[0]!, slices[slices.length - 1]!.upTo];
   const swaps = slices.flatMap((slice) => slice.swaps ?? []);
-  const spans: CoveredSpan[] = [];
+  const spans: RestorableOplogRange[] = [];
   for (const base of bases.filter(({ moment }) => isWithin(moment, { from: first.after, to: end }))) {
     // Before format 5 a fork began at a backup of its parent. It was not live before the parent had ended.
     const isOfParent = first.gap === 'rollback' && base.moment === first.after && base.lineage === undefined;
@@ -121,12 +129,12 @@ function spansOf(
   return spans;
 }
 
-function isWithin(moment: ClusterTime, { from, to }: Pick<CoveredSpan, 'from' | 'to'>): boolean {
+function isWithin(moment: ClusterTime, { from, to }: Pick<RestorableOplogRange, 'from' | 'to'>): boolean {
   return compareClusterTimes(from, moment) <= 0 && compareClusterTimes(moment, to) <= 0;
 }
 
 /** A span that lies within a longer one of its branch (two consoles, each with its own) adds nothing. */
-function withoutCovered(spans: readonly CoveredSpan[]): CoveredSpan[] {
+function withoutCovered(spans: readonly RestorableOplogRange[]): RestorableOplogRange[] {
   return spans.filter(
     (span, index) =>
       !spans.some((other, place) => {
@@ -137,8 +145,11 @@ function withoutCovered(spans: readonly CoveredSpan[]): CoveredSpan[] {
   );
 }
 
-function gapsBetween(spans: readonly CoveredSpan[], slices: readonly Slice[]): readonly Gap[] {
-  return spans.slice(1).flatMap((span, index): Gap[] => {
+function gapsBetween(
+  spans: readonly RestorableOplogRange[],
+  slices: readonly OplogSlice[],
+): readonly OplogCoverageGap[] {
+  return spans.slice(1).flatMap((span, index): OplogCoverageGap[] => {
     const before = spans.slice(0, index + 1).map(({ to }) => to);
     const from = before.reduce(maxClusterTime);
     if (compareClusterTimes(from, span.from) >= 0) return [];
@@ -147,11 +158,11 @@ function gapsBetween(spans: readonly CoveredSpan[], slices: readonly Slice[]): r
 }
 
 function reasonOf(
-  { from: to, slices: [first], branch }: CoveredSpan,
-  before: CoveredSpan,
+  { from: to, slices: [first], branch }: RestorableOplogRange,
+  before: RestorableOplogRange,
   from: ClusterTime,
-  all: readonly Slice[],
-): Gap['reason'] {
+  all: readonly OplogSlice[],
+): OplogCoverageGap['reason'] {
   if (branch !== before.branch) return 'rollback';
   if (compareClusterTimes(before.to, before.slices.at(-1)?.upTo ?? before.to) < 0) return 'swap';
   if (first?.gap) return first.gap;

@@ -3,15 +3,15 @@
 
 import type { BackupSet } from '../model/backup.ts';
 import type {
-  Period,
-  RedisAnswer,
-  RedisBase,
-  RedisCoverage,
-  RedisGap,
-  RedisReach,
-  RedisSlice,
-  SavedPiece,
-  ShardReplay,
+  TimePeriod,
+  RedisRestorePointResult,
+  RedisBaseBackup,
+  RedisPitrCoverage,
+  RedisPitrGap,
+  RedisRestorableRange,
+  ReplStreamSlice,
+  SavedReplStreamSegment,
+  ShardReplayPlan,
 } from '../model/redis-coverage.ts';
 import {
   containsReplicationOffset,
@@ -24,14 +24,17 @@ import {
 export const MAX_UNTIMED_STREAM_MS = 10_000;
 
 /** The sets of a profile that a stream can be replayed on, and that are not known to be damaged. */
-export function redisBaseBackups(sets: readonly BackupSet[], profileId: string): readonly RedisBase[] {
+export function redisBaseBackups(sets: readonly BackupSet[], profileId: string): readonly RedisBaseBackup[] {
   return sets.flatMap(({ id, positions, verified, profileId: of }) =>
     positions && of === profileId && verified?.ok !== false ? [{ id, ...positions }] : [],
   );
 }
 
 /** Both in any order. */
-export function computeRedisPitrCoverage(bases: readonly RedisBase[], slices: readonly RedisSlice[]): RedisCoverage {
+export function computeRedisPitrCoverage(
+  bases: readonly RedisBaseBackup[],
+  slices: readonly ReplStreamSlice[],
+): RedisPitrCoverage {
   const runs = [...contiguousReplStreams(slices)].sort((a, b) => b.toMs - a.toMs);
   const savedMs = slices.reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0);
   const branches = new Map(runs.map(({ branch, pieces }) => [branch, pieces[0]!.branch]));
@@ -52,7 +55,7 @@ export function computeRedisPitrCoverage(bases: readonly RedisBase[], slices: re
     })
     .sort((a, b) => a.atMs - b.atMs);
   const covered = united(spans);
-  const gaps = covered.slice(1).map(({ fromMs: toMs }, index): RedisGap => {
+  const gaps = covered.slice(1).map(({ fromMs: toMs }, index): RedisPitrGap => {
     const gap = { fromMs: covered[index]!.toMs, toMs };
     return { ...gap, reason: reasonOf(gap, reaches, runs) };
   });
@@ -64,12 +67,12 @@ export function computeRedisPitrCoverage(bases: readonly RedisBase[], slices: re
  * is a place in the stream. That is exact even where times are not, as while a large flush blocks the server.
  */
 export function findRedisRestorePoint(
-  coverage: RedisCoverage,
+  coverage: RedisPitrCoverage,
   atMs: number,
   { isBeforeFlush, branch }: { readonly isBeforeFlush?: boolean; readonly branch?: string | undefined } = {},
-): RedisAnswer {
+): RedisRestorePointResult {
   const reaches = coverage.reaches.filter((each) => (branch ?? each.branch) === each.branch);
-  const periodsOf = (reach: RedisReach) =>
+  const periodsOf = (reach: RedisRestorableRange) =>
     isBeforeFlush ? [{ fromMs: reach.base.atMs, toMs: reach.toMs }] : spansOf(reach);
   const live = reaches.filter((each) => periodsOf(each).some((span) => isWithin(atMs, span)));
   const branches = [...new Set(live.map((each) => each.branch))];
@@ -91,18 +94,25 @@ export function findRedisRestorePoint(
 }
 
 /** The slices that none of the full backups needs. Those after the newest one stay: the next full backup may join them. */
-export function unneededRedisSliceIds(bases: readonly RedisBase[], slices: readonly RedisSlice[]): readonly string[] {
+export function unneededRedisSliceIds(
+  bases: readonly RedisBaseBackup[],
+  slices: readonly ReplStreamSlice[],
+): readonly string[] {
   const { reaches } = computeRedisPitrCoverage(bases, slices);
   const needed = new Set(reaches.flatMap(piecesOf).map(({ sliceId }) => sliceId));
   const newestMs = reaches.at(-1)?.base.atMs ?? 0;
-  const endMs = ({ pieces }: RedisSlice): number => Math.max(...pieces.map(({ toMs }) => toMs));
+  const endMs = ({ pieces }: ReplStreamSlice): number => Math.max(...pieces.map(({ toMs }) => toMs));
   return slices.filter((slice) => !needed.has(slice.id) && endMs(slice) < newestMs).map(({ id }) => id);
 }
 
 /** Empty unless every shard of the base joins a stream. `runs`: of one branch; those that lead furthest come first. */
-function reachOf(base: RedisBase, runs: readonly ContiguousReplStream[], savedMs: number): readonly RedisReach[] {
+function reachOf(
+  base: RedisBaseBackup,
+  runs: readonly ContiguousReplStream[],
+  savedMs: number,
+): readonly RedisRestorableRange[] {
   const members: ContiguousReplStream[] = [];
-  const shards: ShardReplay[] = [];
+  const shards: ShardReplayPlan[] = [];
   let toMs = savedMs;
   const join = (run: ContiguousReplStream, baseShard: number | null, offset: number): void => {
     members.push(run);
@@ -138,7 +148,11 @@ function emptyOffsetOf({ pieces }: ContiguousReplStream, atMs: number): number |
 }
 
 /** Pieces without bytes count, too: they say that nothing was written. */
-function piecesAfter({ pieces }: ContiguousReplStream, offset: number, atMs: number): readonly SavedPiece[] {
+function piecesAfter(
+  { pieces }: ContiguousReplStream,
+  offset: number,
+  atMs: number,
+): readonly SavedReplStreamSegment[] {
   const first = pieces.findIndex(({ to, toMs }) => to > offset || (to === offset && toMs >= atMs));
   return pieces.slice(first);
 }
@@ -147,22 +161,22 @@ function hasLeft({ pieces }: ContiguousReplStream): boolean {
   return pieces.at(-1)!.isLast;
 }
 
-function migrationsIn(pieces: readonly SavedPiece[]): NonNullable<SavedPiece['migrations']> {
+function migrationsIn(pieces: readonly SavedReplStreamSegment[]): NonNullable<SavedReplStreamSegment['migrations']> {
   return pieces.flatMap(({ migrations = [] }) => migrations);
 }
 
-function piecesOf({ shards }: RedisReach): readonly SavedPiece[] {
+function piecesOf({ shards }: RedisRestorableRange): readonly SavedReplStreamSegment[] {
   return shards.flatMap(({ pieces }) => pieces);
 }
 
-function lagAt(piece: SavedPiece, atMs: number): number {
+function lagAt(piece: SavedReplStreamSegment, atMs: number): number {
   const blind = piece.blind.filter(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs);
   return Math.max(isWithin(atMs, piece) ? piece.lagMs : 0, ...blind.map(({ fromMs }) => atMs - fromMs));
 }
 
-function spansOf(reach: RedisReach): readonly Period[] {
+function spansOf(reach: RedisRestorableRange): readonly TimePeriod[] {
   const blind = piecesOf(reach).flatMap((piece) => piece.blind);
-  const spans: Period[] = [];
+  const spans: TimePeriod[] = [];
   let fromMs = reach.base.atMs;
   for (const gap of united(blind.filter((period) => period.toMs - period.fromMs > MAX_UNTIMED_STREAM_MS))) {
     spans.push({ fromMs, toMs: Math.min(gap.fromMs, reach.toMs) });
@@ -171,8 +185,8 @@ function spansOf(reach: RedisReach): readonly Period[] {
   return [...spans, { fromMs, toMs: reach.toMs }].filter((span) => span.fromMs <= span.toMs);
 }
 
-function united(periods: readonly Period[]): readonly Period[] {
-  const all: Period[] = [];
+function united(periods: readonly TimePeriod[]): readonly TimePeriod[] {
+  const all: TimePeriod[] = [];
   for (const period of [...periods].sort((a, b) => a.fromMs - b.fromMs)) {
     const last = all.at(-1);
     if (last === undefined || period.fromMs > last.toMs) all.push(period);
@@ -182,10 +196,10 @@ function united(periods: readonly Period[]): readonly Period[] {
 }
 
 function reasonOf(
-  gap: Period,
-  reaches: readonly RedisReach[],
+  gap: TimePeriod,
+  reaches: readonly RedisRestorableRange[],
   runs: readonly ContiguousReplStream[],
-): RedisGap['reason'] {
+): RedisPitrGap['reason'] {
   if (reaches.some(({ base, toMs }) => base.atMs <= gap.fromMs && gap.toMs <= toMs)) return 'late';
   if (runs.some(({ pieces }) => migrationsIn(pieces).some(({ atMs }) => isWithin(atMs, gap)))) return 'migration';
   const begun = runs.filter((run) => isWithin(run.fromMs, gap));
@@ -194,6 +208,6 @@ function reasonOf(
   return reported ?? (isResumed ? 'missing' : 'not-saved');
 }
 
-function isWithin(atMs: number, { fromMs, toMs }: Period): boolean {
+function isWithin(atMs: number, { fromMs, toMs }: TimePeriod): boolean {
   return fromMs <= atMs && atMs <= toMs;
 }

@@ -1,6 +1,6 @@
 // What may be promised of a set: restorable, proven when, in how long, up to which moment. Facts first, judged by the clock later.
 
-import { newestFirst, type BackupSet } from '../model/backup.ts';
+import { sortBackupsNewestFirst, type BackupSet } from '../model/backup.ts';
 
 /** What is known of a set's restorability, as times. Null: never. */
 export interface RestorableFacts {
@@ -49,7 +49,7 @@ export function restorability(
 export function databaseOnlyInOlderBackup(
   sets: readonly BackupSet[],
 ): { readonly part: 'mongo' | 'redis'; readonly last: BackupSet } | null {
-  const sorted = newestFirst(sets);
+  const sorted = sortBackupsNewestFirst(sets);
   for (const part of ['redis', 'mongo'] as const) {
     const last = sorted.find((set) => set[part] !== null);
     if (last !== undefined && sorted[0]?.[part] === null) return { part, last };

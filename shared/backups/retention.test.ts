@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { BackupSet, SetCopy } from '../model/backup.ts';
-import type { Retention, StoreTarget } from '../model/profile.ts';
-import type { Slice } from '../model/coverage.ts';
-import type { RedisSlice } from '../model/redis-coverage.ts';
+import type { BackupSet, BackupCopyStatus } from '../model/backup.ts';
+import type { RetentionPolicy, BackupStoreConfig } from '../model/profile.ts';
+import type { OplogSlice } from '../model/coverage.ts';
+import type { ReplStreamSlice } from '../model/redis-coverage.ts';
 import {
   isBackupExpired,
   isKeptPastRetention,
@@ -50,7 +50,7 @@ function setOf(made: Made): BackupSet {
     proven: proven ? { atMs: 1, by: 'tester', tookMs: 1 } : null,
     drill: null,
   };
-  const copies = stores.map((store): SetCopy => ({ store, ...verification }));
+  const copies = stores.map((store): BackupCopyStatus => ({ store, ...verification }));
   return {
     id: `${daysAgo} days`,
     store: stores[0]!,
@@ -68,7 +68,7 @@ function setOf(made: Made): BackupSet {
   };
 }
 
-const local = (id: string, keep?: Retention): StoreTarget => ({
+const local = (id: string, keep?: RetentionPolicy): BackupStoreConfig => ({
   kind: 'local',
   id,
   folder: `/${id}`,
@@ -76,12 +76,12 @@ const local = (id: string, keep?: Retention): StoreTarget => ({
 });
 
 /** Id of each set of the store `here` → what keeps it. */
-function fatesOf(keep: Retention, sets: readonly Made[]): Readonly<Record<string, readonly RetentionReason[]>> {
+function fatesOf(keep: RetentionPolicy, sets: readonly Made[]): Readonly<Record<string, readonly RetentionReason[]>> {
   const [fates] = evaluateRetention({ id: 'orders', stores: [local('here', keep)] }, sets.map(setOf), [], NOW_MS);
   return Object.fromEntries(fates!.fates.map(({ set, keptBy }) => [set.id, keptBy]));
 }
 
-const gone = (keep: Retention, sets: readonly Made[]): string[] =>
+const gone = (keep: RetentionPolicy, sets: readonly Made[]): string[] =>
   Object.entries(fatesOf(keep, sets)).flatMap(([id, keptBy]) => (isBackupExpired({ keptBy }) ? [id] : []));
 
 test('days and count: a set stays when either says so', () => {
@@ -169,7 +169,9 @@ test('whatever the rule and the sets: the newest sound one, the last verified an
     { minLength: 1, maxLength: 40, selector: ({ daysAgo }) => daysAgo },
   );
   const check = fc.property(rules, sets, (rule, made) => {
-    const given = Object.fromEntries(Object.entries(rule).filter(([, value]) => value !== undefined)) as Retention;
+    const given = Object.fromEntries(
+      Object.entries(rule).filter(([, value]) => value !== undefined),
+    ) as RetentionPolicy;
     const lost = new Set(gone(given, made as readonly Made[]));
     const newestFirst = [...made].sort((a, b) => a.daysAgo - b.daysAgo);
     const last = [
@@ -190,7 +192,7 @@ test('the set before the first of its days stays while slices lead on from it: a
     const mongo = { version: '8', replicaSet: 'rs', ...counts, momentMs: 1, moment: momentOf(daysAgo) };
     return { ...setOf({ daysAgo }), mongo };
   });
-  const slice = (from: number, to: number): Slice => ({
+  const slice = (from: number, to: number): OplogSlice => ({
     id: `${from} to ${to}`,
     sizeBytes: 1,
     term: 1,
@@ -202,7 +204,7 @@ test('the set before the first of its days stays while slices lead on from it: a
     previous: from === 12 ? null : { id: `${from + 1} to ${from}`, link: `${from}` },
   });
   const chain = Array.from({ length: 12 }, (_, index) => slice(12 - index, 11 - index));
-  const goneWith = (slices: readonly Slice[]): string[] =>
+  const goneWith = (slices: readonly OplogSlice[]): string[] =>
     evaluateRetention({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, slices, NOW_MS)[0]!
       .fates.filter(isBackupExpired)
       .map(({ set }) => set.id);
@@ -245,7 +247,7 @@ test('the same holds for Redis: its days keep the backup before them, and the sl
     const piece = { replicationId: 'a', from, to: from + 1, fromMs: msOf(12 - from), toMs: msOf(11 - from) };
     const plain = { fork: null, blind: [], slots: [], emptyAt: null, gap: null, isLast: false };
     return { id: `${12 - from} to ${11 - from}`, upToMs: piece.toMs, pieces: [{ ...piece, ...plain }] };
-  }) as unknown as RedisSlice[];
+  }) as unknown as ReplStreamSlice[];
   const [fates] = evaluateRetention({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, [], NOW_MS, stream);
   assert.deepEqual(
     [

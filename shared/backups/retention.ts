@@ -2,12 +2,17 @@
 // removal itself and the screen. Pure; it knows neither folders nor buckets.
 
 import { toMongoBaseBackup, computeOplogCoverage, mongoRestorePointsAt } from './coverage.ts';
-import { holdsAll, newestFirst, type BackupSet, type SetCopy } from '../model/backup.ts';
-import type { Slice } from '../model/coverage.ts';
-import type { Profile, Retention } from '../model/profile.ts';
+import {
+  hasCompleteMongoData,
+  sortBackupsNewestFirst,
+  type BackupSet,
+  type BackupCopyStatus,
+} from '../model/backup.ts';
+import type { OplogSlice } from '../model/coverage.ts';
+import type { Profile, RetentionPolicy } from '../model/profile.ts';
 import { findBackupInconsistency, DATABASE_KINDS, type DatabaseKind } from './marks.ts';
 import { compareClusterTimes, minClusterTime, msToClusterTime, nextClusterTime } from './moment.ts';
-import type { RedisSlice } from '../model/redis-coverage.ts';
+import type { ReplStreamSlice } from '../model/redis-coverage.ts';
 import { redisBaseBackups, computeRedisPitrCoverage, unneededRedisSliceIds } from './redis-coverage.ts';
 import { findRetentionHolds, isBackupSizeAccepted, flagShrunkenBackups, type RetentionHold } from './shrink.ts';
 
@@ -34,7 +39,7 @@ export interface BackupRetentionDecision {
 
 export interface StoreRetention {
   readonly store: string;
-  readonly rule: Retention;
+  readonly rule: RetentionPolicy;
   /** Newest first; only sets of this profile. */
   readonly fates: readonly BackupRetentionDecision[];
   readonly holds: readonly RetentionHold[];
@@ -46,9 +51,9 @@ const DAY_MS = 86_400_000;
 export function evaluateRetention(
   profile: Pick<Profile, 'id' | 'stores' | DatabaseKind>,
   sets: readonly BackupSet[],
-  slices: readonly Slice[],
+  slices: readonly OplogSlice[],
   nowMs: number,
-  stream: readonly RedisSlice[] = [],
+  stream: readonly ReplStreamSlice[] = [],
 ): readonly StoreRetention[] {
   const { id: profileId, stores } = profile;
   const own = sets
@@ -84,9 +89,9 @@ export function evaluateRetention(
  */
 export function expiredOplogSlices(
   { rule, fates }: StoreRetention,
-  slices: readonly Slice[],
+  slices: readonly OplogSlice[],
   nowMs: number,
-): readonly Slice[] {
+): readonly OplogSlice[] {
   if (fates.some(({ set, keptBy }) => set.mongo !== null && keptBy.includes('held'))) return [];
   const inOrder = [...slices].sort((a, b) => compareClusterTimes(a.upTo, b.upTo));
   const bases = fates.flatMap(({ set, keptBy }) => {
@@ -105,9 +110,9 @@ export function expiredOplogSlices(
 /** The same of Redis' replication stream. `slices`: oldest first. */
 export function expiredRedisSlices(
   { rule, fates }: StoreRetention,
-  slices: readonly RedisSlice[],
+  slices: readonly ReplStreamSlice[],
   nowMs: number,
-): readonly RedisSlice[] {
+): readonly ReplStreamSlice[] {
   if (fates.some(({ set, keptBy }) => set.redis !== null && keptBy.includes('held'))) return [];
   const fromMs = rule.days === undefined ? -Infinity : nowMs - rule.days * DAY_MS;
   const staying = fates.filter(
@@ -138,7 +143,7 @@ export function restorePointMs({ mongo, startedMs }: BackupSet): number {
  * The sets that a store's days cannot be restored without: any moment of them is restored from the last set before it, with the
  * slices of the oplog in between. One for each branch whose slices lead from a set to where those days begin.
  */
-function setsNeededFor(sets: readonly BackupSet[], slices: readonly Slice[], fromMs: number): readonly string[] {
+function setsNeededFor(sets: readonly BackupSet[], slices: readonly OplogSlice[], fromMs: number): readonly string[] {
   const bases = sets.flatMap((set) => toMongoBaseBackup(set) ?? []);
   const coverage = computeOplogCoverage(bases, slices);
   const first = mongoRestorePointsAt(coverage, msToClusterTime(fromMs));
@@ -151,7 +156,7 @@ function setsNeededFor(sets: readonly BackupSet[], slices: readonly Slice[], fro
 
 function redisSetsNeededFor(
   sets: readonly BackupSet[],
-  stream: readonly RedisSlice[],
+  stream: readonly ReplStreamSlice[],
   fromMs: number,
 ): readonly string[] {
   const { reaches } = computeRedisPitrCoverage(redisBaseBackups(sets, sets[0]?.profileId ?? ''), stream);
@@ -162,7 +167,7 @@ function redisSetsNeededFor(
 interface Held {
   readonly set: BackupSet;
   /** As this store holds it. */
-  readonly copy: SetCopy;
+  readonly copy: BackupCopyStatus;
 }
 
 function heldIn(storeId: string, sets: readonly BackupSet[]): readonly Held[] {
@@ -173,7 +178,7 @@ function heldIn(storeId: string, sets: readonly BackupSet[]): readonly Held[] {
 }
 
 /** Neither a verification nor a drill has found anything wrong with it. */
-function isSound({ verified, drill }: SetCopy): boolean {
+function isSound({ verified, drill }: BackupCopyStatus): boolean {
   return verified?.ok !== false && drill?.ok !== false;
 }
 
@@ -184,8 +189,8 @@ interface Known {
   /** The last proven set, and the last of each side that was taken from the servers. */
   readonly proven: readonly (BackupSet | undefined)[];
   readonly holds: readonly RetentionHold[];
-  readonly stream: readonly RedisSlice[];
-  readonly slices: readonly Slice[];
+  readonly stream: readonly ReplStreamSlice[];
+  readonly slices: readonly OplogSlice[];
   /** The kinds of servers that the profile has now. */
   readonly sides: readonly DatabaseKind[];
   readonly nowMs: number;
@@ -194,7 +199,7 @@ interface Known {
 /** `held`: newest first. */
 function keepersOf(
   held: readonly Held[],
-  rule: Retention,
+  rule: RetentionPolicy,
   known: Known,
 ): ReadonlyMap<string, readonly RetentionReason[]> {
   const { proven, holds, slices, stream, sides: databases, nowMs } = known;
@@ -259,7 +264,7 @@ function keepersOf(
 
 /** An election may take back what is unconfirmed, and a set may lack what could not be read. */
 function isWhole({ set }: Held): boolean {
-  return set.mongo?.unconfirmed !== true && holdsAll(set);
+  return set.mongo?.unconfirmed !== true && hasCompleteMongoData(set);
 }
 
 /** The last consistent set of a side, unless it stays as the newest anyway. One that lacks nothing comes first. */
@@ -271,7 +276,9 @@ function displacedConsistent(series: readonly Held[], database: DatabaseKind): H
 
 /** Those of `going` that carry the last acceptance of a side, if the sets that remain would start a hold without them. */
 function neededAcceptances(going: readonly Held[], { own, holds }: Known): readonly Held[] {
-  const last = DATABASE_KINDS.map((database) => newestFirst(own).find((set) => isBackupSizeAccepted(set, database)));
+  const last = DATABASE_KINDS.map((database) =>
+    sortBackupsNewestFirst(own).find((set) => isBackupSizeAccepted(set, database)),
+  );
   const carriers = going.filter(({ set }) => last.includes(set));
   if (carriers.length === 0) return [];
   // A copy in another store remains, but the acceptance must not depend on it: that store may be cleaned up next.

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { backupSet } from '../../test/fixtures/fleet-rows.ts';
 import type { BackupSet } from '../model/backup.ts';
-import type { Profile, Retention } from '../model/profile.ts';
+import type { Profile, RetentionPolicy } from '../model/profile.ts';
 import { DATABASE_KINDS, type DatabaseKind } from './marks.ts';
 import { isBackupExpired, evaluateRetention, expiredOplogSlices } from './retention.ts';
 import { findRetentionHolds, unacceptedBackupShrinks, flagShrunkenBackups } from './shrink.ts';
@@ -66,7 +66,7 @@ function setOf(night: Night, day: number): BackupSet {
 
 const historyOf = (nights: readonly Night[]): BackupSet[] => flagShrunkenBackups(nights.map(setOf));
 
-function retain(sets: readonly BackupSet[], keep: Retention, nowMs: number) {
+function retain(sets: readonly BackupSet[], keep: RetentionPolicy, nowMs: number) {
   const stores = [{ kind: 'local', id: 'disk', folder: '/backups', keep }] as const;
   const profile = { id: PROFILE_ID, stores, mongo: { seeds: [] }, redis: { seeds: [] } } as unknown as Profile;
   const [fates] = evaluateRetention(profile, sets, [], nowMs);

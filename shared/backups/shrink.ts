@@ -3,7 +3,7 @@
 // A set is compared with the largest figures of all earlier sets, back to the last one whose size somebody accepted. Comparing with the
 // previous set alone would miss a slow decline, and would call the second empty night normal.
 
-import { newestFirst, type BackupSet } from '../model/backup.ts';
+import { sortBackupsNewestFirst, type BackupSet } from '../model/backup.ts';
 import { countSlots, formatSlotRanges, SLOT_COUNT } from '../slots.ts';
 import { DATABASE_KINDS, type BackupSizeStats, type ShardSize, type BackupShrink, type DatabaseKind } from './marks.ts';
 
@@ -21,7 +21,7 @@ const MAX_SHRINKS = 5;
 export function flagShrunkenBackups(sets: readonly BackupSet[]): BackupSet[] {
   const found = new Map<string, BackupShrink[]>();
   // An adopted dump may be of any server and of any part of it, so it says nothing about the size of this one.
-  const taken = newestFirst(sets.filter(({ isAdopted }) => !isAdopted)).reverse();
+  const taken = sortBackupsNewestFirst(sets.filter(({ isAdopted }) => !isAdopted)).reverse();
   for (const profileId of new Set(taken.map((set) => set.profileId))) {
     const own = taken.filter(
       (set) => set.profileId === profileId && DATABASE_KINDS.some((database) => set[database] !== null),
@@ -61,7 +61,7 @@ export interface RetentionHold {
 
 /** `sets` have been through `flagShrunkenBackups`. */
 export function findRetentionHolds(sets: readonly BackupSet[], profileId: string): readonly RetentionHold[] {
-  const own = newestFirst(sets.filter((set) => set.profileId === profileId && !set.isAdopted));
+  const own = sortBackupsNewestFirst(sets.filter((set) => set.profileId === profileId && !set.isAdopted));
   return DATABASE_KINDS.flatMap((database) => {
     const history = own.filter((set) => set[database] !== null);
     const set = history.find((each) => unacceptedBackupShrinks(each, database).length > 0);

@@ -1,7 +1,12 @@
 // Puts the pieces of replication streams in order. Within a branch they are joined by replication id and offset, so two consoles may
 // save the same bytes, and a merged slice may stand beside its parts.
 
-import type { RedisSlice, SavedPiece, StreamPosition, StreamPiece } from '../model/redis-coverage.ts';
+import type {
+  ReplStreamSlice,
+  SavedReplStreamSegment,
+  ReplicationPosition,
+  ReplStreamSegment,
+} from '../model/redis-coverage.ts';
 import { INITIAL_HISTORY_BRANCH } from './branches.ts';
 
 /** One shard's stream without a gap, through its failovers. */
@@ -10,29 +15,32 @@ export interface ContiguousReplStream {
   /** The replication ids it descends from, each with the last offset that was not rolled back. */
   readonly history: ReadonlyMap<string, number>;
   /** At least one. */
-  readonly pieces: readonly SavedPiece[];
+  readonly pieces: readonly SavedReplStreamSegment[];
   readonly from: number;
   readonly to: number;
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-export function branchOfStreamSegment({ branch }: Pick<StreamPiece, 'branch'>): string {
+export function branchOfStreamSegment({ branch }: Pick<ReplStreamSegment, 'branch'>): string {
   return branch?.name ?? INITIAL_HISTORY_BRANCH;
 }
 
 /** Servers that were cloned with their memory write different bytes under one replication id. */
-export function isSameReplicationStream(a: StreamPiece, b: StreamPiece): boolean {
+export function isSameReplicationStream(a: ReplStreamSegment, b: ReplStreamSegment): boolean {
   return a.replicationId === b.replicationId && branchOfStreamSegment(a) === branchOfStreamSegment(b);
 }
 
-export function contiguousReplStreams(slices: readonly RedisSlice[]): readonly ContiguousReplStream[] {
+export function contiguousReplStreams(slices: readonly ReplStreamSlice[]): readonly ContiguousReplStream[] {
   const all = slices.flatMap(({ id, pieces }) => pieces.map((piece) => ({ ...piece, sliceId: id })));
   return [...groupedBy(all, branchOfStreamSegment).values()].flatMap(runsOfBranch);
 }
 
-function groupedBy(pieces: readonly SavedPiece[], nameOf: (piece: SavedPiece) => string): Map<string, SavedPiece[]> {
-  const groups = new Map<string, SavedPiece[]>();
+function groupedBy(
+  pieces: readonly SavedReplStreamSegment[],
+  nameOf: (piece: SavedReplStreamSegment) => string,
+): Map<string, SavedReplStreamSegment[]> {
+  const groups = new Map<string, SavedReplStreamSegment[]>();
   for (const piece of pieces) {
     if (!groups.has(nameOf(piece))) groups.set(nameOf(piece), []);
     groups.get(nameOf(piece))!.push(piece);
@@ -40,9 +48,9 @@ function groupedBy(pieces: readonly SavedPiece[], nameOf: (piece: SavedPiece) =>
   return groups;
 }
 
-function runsOfBranch(all: readonly SavedPiece[]): readonly ContiguousReplStream[] {
+function runsOfBranch(all: readonly SavedReplStreamSegment[]): readonly ContiguousReplStream[] {
   const byId = groupedBy(all, ({ replicationId }) => replicationId);
-  const forks = new Map<string, StreamPosition>();
+  const forks = new Map<string, ReplicationPosition>();
   for (const { replicationId, fork } of all) if (fork) forks.set(replicationId, fork);
   const parents = new Set([...forks.values()].map(({ replicationId }) => replicationId));
   return [...byId.keys()]
@@ -56,7 +64,7 @@ function runsOfBranch(all: readonly SavedPiece[]): readonly ContiguousReplStream
 
 export function containsReplicationOffset(
   { history, from, to }: ContiguousReplStream,
-  { replicationId, offset }: StreamPosition,
+  { replicationId, offset }: ReplicationPosition,
 ): boolean {
   return offset <= (history.get(replicationId) ?? -1) && from <= offset && offset <= to;
 }
@@ -65,7 +73,7 @@ export function isSameShard(a: ContiguousReplStream, b: ContiguousReplStream): b
   return [...a.history.keys()].some((id) => b.history.has(id));
 }
 
-function historyOf(newest: string, forks: ReadonlyMap<string, StreamPosition>): ReadonlyMap<string, number> {
+function historyOf(newest: string, forks: ReadonlyMap<string, ReplicationPosition>): ReadonlyMap<string, number> {
   const history = new Map([[newest, Infinity]]);
   let last = Infinity;
   for (let fork = forks.get(newest); fork && !history.has(fork.replicationId); fork = forks.get(fork.replicationId))
@@ -73,14 +81,17 @@ function historyOf(newest: string, forks: ReadonlyMap<string, StreamPosition>): 
   return history;
 }
 
-function upTo(piece: SavedPiece, last: number): SavedPiece {
+function upTo(piece: SavedReplStreamSegment, last: number): SavedReplStreamSegment {
   if (piece.to <= last) return piece;
   const emptyAt = piece.emptyAt !== null && piece.emptyAt <= last ? piece.emptyAt : null;
   return { ...piece, from: Math.min(piece.from, last), to: last, emptyAt, isLast: false };
 }
 
-function joined(pieces: SavedPiece[], history: ContiguousReplStream['history']): readonly ContiguousReplStream[] {
-  const runs: { pieces: SavedPiece[]; from: number; to: number; fromMs: number; toMs: number }[] = [];
+function joined(
+  pieces: SavedReplStreamSegment[],
+  history: ContiguousReplStream['history'],
+): readonly ContiguousReplStream[] {
+  const runs: { pieces: SavedReplStreamSegment[]; from: number; to: number; fromMs: number; toMs: number }[] = [];
   for (const piece of pieces.sort((a, b) => a.from - b.from || a.fromMs - b.fromMs || b.toMs - a.toMs || b.to - a.to)) {
     const { from, to, fromMs, toMs } = piece;
     const run = runs.at(-1);

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { AUDIT_TABLES, type AuditPage, type AuditState, type AuditVerdict } from '../model/audit.ts';
+import { AUDIT_TABLES, type AuditPage, type AuditState, type AuditVerificationResult } from '../model/audit.ts';
 import type { ExportedDocument } from '../model/run.ts';
 import { defineRpcCall, EmptyInput, defineRpcStream } from './define.ts';
 
@@ -27,12 +27,15 @@ export const auditContract = {
     }),
   ),
   /** Reads the whole log again. */
-  'audit.verify': defineRpcCall<AuditVerdict>()('read', EmptyInput),
+  'audit.verify': defineRpcCall<AuditVerificationResult>()('read', EmptyInput),
   /** The newest entries that match, with what the check of the log said. Says so where there are more than fit. */
   'audit.export': defineRpcCall<ExportedDocument>()(
     'read',
     Filter.extend({ format: z.enum(['json', 'csv', 'pdf']), language: z.enum(['en', 'ar']).default('en') }),
   ),
   /** Sets a damaged log aside and begins a new one, whose first entry tells so. Refused with `conflict` where it is whole. */
-  'audit.accept': defineRpcCall<AuditVerdict>()('write', z.strictObject({ reason: z.string().min(1).max(2000) })),
+  'audit.accept': defineRpcCall<AuditVerificationResult>()(
+    'write',
+    z.strictObject({ reason: z.string().min(1).max(2000) }),
+  ),
 };

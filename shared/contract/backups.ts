@@ -1,30 +1,30 @@
 import { z } from 'zod';
 import { defineRpcCall, EmptyInput, ProfileIdInput, defineRpcStream } from './define.ts';
-import type { CollectionInSet, RedisSettingsInSet, RestoreLeft } from '../model/backup.ts';
+import type { CollectionInBackup, RedisSettingsInBackup, RestoreLeftover } from '../model/backup.ts';
 import { RTO_LIMITS } from '../backups/rto/rto.ts';
-import type { ContinuousStatus, RtoStatus } from '../model/continuous.ts';
-import type { Coverage } from '../model/coverage.ts';
-import type { LaneCoverage, SavedDeployment } from '../model/timeline.ts';
+import type { ContinuousBackupStatus, RtoStatus } from '../model/continuous.ts';
+import type { OplogCoverage } from '../model/coverage.ts';
+import type { TimelineCoverage, BackedUpDeployment } from '../model/timeline.ts';
 
 export const backupsContract = {
   /** Which moments of MongoDB can be restored, from all stores. Reads headers of sets and slices: asked when it is looked at. */
-  'backups.coverage': defineRpcCall<Coverage>()('read', ProfileIdInput),
+  'backups.coverage': defineRpcCall<OplogCoverage>()('read', ProfileIdInput),
   /** The same of Redis. With `atMs`, also the full backup that a restore to that time would begin at, or null if there is none. */
-  'backups.redisCoverage': defineRpcCall<LaneCoverage & { readonly set?: string | null }>()(
+  'backups.redisCoverage': defineRpcCall<TimelineCoverage & { readonly set?: string | null }>()(
     'read',
     ProfileIdInput.extend({ atMs: z.number().int().optional() }),
   ),
   /** Every connection that has backups in this one's stores, the one with the newest first. Asks no server. */
-  'backups.deployments': defineRpcCall<readonly SavedDeployment[]>()('read', ProfileIdInput),
+  'backups.deployments': defineRpcCall<readonly BackedUpDeployment[]>()('read', ProfileIdInput),
   /** What restores have left on the servers of MongoDB, newest first. Reads all their names: asked when it is looked at. */
-  'backups.restoresLeft': defineRpcCall<readonly RestoreLeft[]>()('read', ProfileIdInput),
+  'backups.restoresLeft': defineRpcCall<readonly RestoreLeftover[]>()('read', ProfileIdInput),
   /** The collections of a set. Reads its manifest. */
-  'backups.collections': defineRpcCall<readonly CollectionInSet[]>()(
+  'backups.collections': defineRpcCall<readonly CollectionInBackup[]>()(
     'read',
     ProfileIdInput.extend({ setId: z.string().max(100) }),
   ),
   /** What the Redis nodes of a set were set to, shard by shard. Reads the set. */
-  'backups.redisSettings': defineRpcCall<readonly RedisSettingsInSet[]>()(
+  'backups.redisSettings': defineRpcCall<readonly RedisSettingsInBackup[]>()(
     'read',
     ProfileIdInput.extend({ setId: z.string().max(100) }),
   ),
@@ -32,9 +32,9 @@ export const backupsContract = {
 
 export const continuousContract = {
   /** The switch and the RPO of each database. Cheap enough to ask every few seconds. */
-  'continuous.status': defineRpcCall<ContinuousStatus>()('read', ProfileIdInput),
+  'continuous.status': defineRpcCall<ContinuousBackupStatus>()('read', ProfileIdInput),
   /** Turns continuous backup on or off. What was saved stays. */
-  'continuous.set': defineRpcCall<ContinuousStatus>()('write', ProfileIdInput.extend({ enabled: z.boolean() })),
+  'continuous.set': defineRpcCall<ContinuousBackupStatus>()('write', ProfileIdInput.extend({ enabled: z.boolean() })),
   /** How long a restore to the newest second would take, beside the RTO. */
   'continuous.rto': defineRpcCall<RtoStatus>()('read', ProfileIdInput),
   /** Sets the RTO for every console that uses the connection's first store. Null removes it. */

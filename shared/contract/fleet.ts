@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { defineRpcCall, EmptyInput, ProfileIdInput, defineRpcStream } from './define.ts';
-import { FLEET_TABLES, HISTORY_TABLES, type FleetState, type HistoryState } from '../model/fleet.ts';
+import { FLEET_TABLES, METRIC_HISTORY_TABLES, type FleetState, type MetricHistoryState } from '../model/fleet.ts';
 import { Profile, Secrets, type MongoTarget, type PasswordName, type RedisTarget } from '../model/profile.ts';
-import type { FoundServers, KubernetesContext } from '../model/places/found-servers.ts';
+import type { DiscoveredKubeDeployment, KubernetesContext } from '../model/places/found-servers.ts';
 import { KubernetesTarget, type SignInPrompts } from '../model/places/kubernetes.ts';
 import type { ExportedDocument } from '../model/run.ts';
 import type { Text } from '../text.ts';
@@ -139,7 +139,7 @@ export const fleetContract = {
     KubernetesTarget.pick({ kubeconfig: true }),
   ),
   /** `readsSecrets`: the user allows it, for user names that only a Secret holds. No password is read. */
-  'profiles.findInKubernetes': defineRpcCall<readonly FoundServers[]>()(
+  'profiles.findInKubernetes': defineRpcCall<readonly DiscoveredKubeDeployment[]>()(
     'read',
     z.strictObject({ place: KubernetesTarget, readsSecrets: z.boolean() }),
   ),
@@ -162,13 +162,13 @@ export const fleetContract = {
     ProfileIdInput.extend({ quickStart: z.boolean().optional() }),
     FLEET_TABLES,
   ),
-  'history.watch': defineRpcStream<HistoryState>()(
+  'history.watch': defineRpcStream<MetricHistoryState>()(
     z.strictObject({
       profileId: z.string(),
       chart: z.enum(CHARTS),
       window: z.enum(['5m', '30m', '2h']),
     }),
-    HISTORY_TABLES,
+    METRIC_HISTORY_TABLES,
   ),
   'redis.slotWeights': defineRpcCall<SlotWeights>()(
     'read',

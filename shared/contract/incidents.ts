@@ -6,7 +6,7 @@ import {
   INCIDENT_PHASES,
   INCIDENT_TABLES,
   INCIDENTS_TABLES,
-  SEVERITIES,
+  INCIDENT_SEVERITIES,
   type IncidentsState,
   type IncidentState,
 } from '../model/alerting/incident.ts';
@@ -16,7 +16,7 @@ const incidentId = z.string().min(1).max(100);
 const title = z.string().trim().min(1).max(200);
 const longText = z.string().max(20_000);
 const momentMs = z.number().int().min(0).max(8.64e15);
-const Severity = z.enum(SEVERITIES);
+const Severity = z.enum(INCIDENT_SEVERITIES);
 const Phase = z.enum(INCIDENT_PHASES);
 const People = z.array(z.strictObject({ role: z.string().max(80), name: z.string().max(80) })).max(50);
 const PostMortem = z.strictObject({

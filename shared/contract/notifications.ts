@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { defineRpcCall, EmptyInput, defineRpcStream } from './define.ts';
 import { AlertRule, ALERTS_TABLES, type AlertsState } from '../model/alerting/alert.ts';
-import { CHANNELS } from '../model/schedule.ts';
+import { NOTIFICATION_CHANNELS } from '../model/schedule.ts';
 import {
   NOTIFICATIONS_TABLES,
   NotificationSecrets,
@@ -17,7 +17,7 @@ export const notificationsContract = {
     z.strictObject({ settings: NotificationSettings, secrets: NotificationSecrets }),
   ),
   /** Sends a made-up result. Rejects with what is wrong. */
-  'notifications.test': defineRpcCall<null>()('write', z.strictObject({ channel: z.enum(CHANNELS) })),
+  'notifications.test': defineRpcCall<null>()('write', z.strictObject({ channel: z.enum(NOTIFICATION_CHANNELS) })),
 };
 
 /** What people are told of the servers: what is open, who sees to it, and their own rules. */

@@ -2,9 +2,9 @@
 
 import { z } from 'zod';
 import {
-  OWN_FILES_TABLES,
+  CUSTOM_RUNBOOK_FILES_TABLES,
   type CheckedRunbookFile,
-  type OwnFilesState,
+  type CustomRunbookFilesState,
   type RunbookFileText,
 } from '../model/runbook-file.ts';
 import { defineRpcCall, EmptyInput, defineRpcStream } from './define.ts';
@@ -14,7 +14,7 @@ const Source = z.string().max(300_000);
 const Hash = z.string().max(100);
 
 export const runbookFilesContract = {
-  'runbookFiles.watch': defineRpcStream<OwnFilesState>()(EmptyInput, OWN_FILES_TABLES),
+  'runbookFiles.watch': defineRpcStream<CustomRunbookFilesState>()(EmptyInput, CUSTOM_RUNBOOK_FILES_TABLES),
   /** By the runbook's id (shipped ones too), or the name of an own file. */
   'runbookFiles.read': defineRpcCall<RunbookFileText>()('read', z.strictObject({ id: z.string().min(1).max(100) })),
   /** Reads nothing but the text. `fileName`: the file it would replace. */

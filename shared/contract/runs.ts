@@ -12,7 +12,7 @@ import {
   type RunbookInfo,
   type RunsState,
   type RunState,
-  type RecoveryOptions,
+  type RunRecoveryOptions,
 } from '../model/run.ts';
 
 const OnRun = z.strictObject({ runId: z.string().max(100) });
@@ -81,7 +81,7 @@ export const runsContract = {
   /** Stops after what is safe to stop after; never refused while read-only. */
   'runs.cancel': defineRpcCall<null>()('read', OnRun),
   /** Asks the servers what an interrupted run has done, and says how each way from there would go. */
-  'runs.ways': defineRpcCall<RecoveryOptions>()('read', OnRun),
+  'runs.ways': defineRpcCall<RunRecoveryOptions>()('read', OnRun),
   'runs.resume': defineRpcCall<null>()('destroy', OnWay.extend({ takeOver: TakeOver })),
   'runs.undo': defineRpcCall<null>()('destroy', OnWay.extend({ takeOver: TakeOver })),
   /** Leaves everything as it is and ends the run: changes no server. */

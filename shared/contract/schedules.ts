@@ -6,7 +6,7 @@ import {
   type Schedule,
   type ScheduleOutcome,
   type SchedulesState,
-  type Unschedulable,
+  type UnschedulableReason,
 } from '../model/schedule.ts';
 import type { Language } from '../text.ts';
 
@@ -30,7 +30,7 @@ export interface SchedulePreset {
 export interface ScheduleChoices {
   readonly runbooks: readonly {
     readonly id: string;
-    readonly refusal: Unschedulable | null;
+    readonly refusal: UnschedulableReason | null;
     /** The profile's name must be typed when it is saved. */
     readonly asksName: boolean;
   }[];

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { defineRpcCall, ProfileIdInput, defineRpcStream } from './define.ts';
-import type { TimelineMark, PreviewState, Timeline } from '../model/timeline.ts';
+import type { DataLossEvent, BackupPreviewState, BackupTimeline } from '../model/timeline.ts';
 import type { RevertPreview, RevertRow, ValueHistory } from '../model/revert.ts';
 
 export const PointInTimePreviewRequest = ProfileIdInput.extend({
@@ -38,7 +38,7 @@ export type ValueHistoryRequest = z.infer<typeof ValueHistoryRequest>;
 
 export const timelineContract = {
   /** From the headers of sets and slices in all stores. It ends now, unless `toMs` says otherwise. */
-  'timeline.read': defineRpcCall<Timeline>()(
+  'timeline.read': defineRpcCall<BackupTimeline>()(
     'read',
     ProfileIdInput.extend({
       lengthMs: z.number().int().min(1000),
@@ -48,13 +48,13 @@ export const timelineContract = {
     }),
   ),
   /** The flushes, drops and bulk changes of the last half hour that can be undone, newest first. Cheap while there are none, so a board may ask. */
-  'timeline.losses': defineRpcCall<readonly TimelineMark[]>()('read', ProfileIdInput),
+  'timeline.losses': defineRpcCall<readonly DataLossEvent[]>()('read', ProfileIdInput),
   /** Restores into scratch servers and compares with the connection's, which are only read. Closing the stream cancels it. */
-  'timeline.preview': defineRpcStream<PreviewState>()(PointInTimePreviewRequest, []),
+  'timeline.preview': defineRpcStream<BackupPreviewState>()(PointInTimePreviewRequest, []),
   /** The saved changes of one document or key. */
-  'timeline.history': defineRpcStream<PreviewState<ValueHistory>>()(ValueHistoryRequest, []),
+  'timeline.history': defineRpcStream<BackupPreviewState<ValueHistory>>()(ValueHistoryRequest, []),
   /** What `backup.revert` would do with these parameters, for each database. It only reads. */
-  'timeline.revert': defineRpcStream<PreviewState<readonly RevertPreview[]>>()(
+  'timeline.revert': defineRpcStream<BackupPreviewState<readonly RevertPreview[]>>()(
     ProfileIdInput.extend({ parameters: z.record(z.string().max(100), z.string().max(20_000)) }),
     [],
   ),

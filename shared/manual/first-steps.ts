@@ -1,6 +1,6 @@
 // From the first connection to the first proven backup. A step is done by what was read, never because somebody ticked it.
 
-import { holdsAll, newestFirst, type BackupsState } from '../model/backup.ts';
+import { hasCompleteMongoData, sortBackupsNewestFirst, type BackupsState } from '../model/backup.ts';
 import type { FleetState } from '../model/fleet.ts';
 import { restorability, restorableFacts } from '../backups/restorable.ts';
 import type { SchedulesState } from '../model/schedule.ts';
@@ -52,7 +52,9 @@ function backedUp({ profileId, hasStore, backups }: OnboardingReadings): Record<
   const readable = stores.find(({ trouble }) => trouble === null);
   // A store that cannot be read may hold what the others lack.
   const lacking = stores.some(({ trouble }) => trouble !== null) ? UNKNOWN : OPEN;
-  const sets = newestFirst(Object.values(backups.sets)).filter((set) => set.profileId === profileId && holdsAll(set));
+  const sets = sortBackupsNewestFirst(Object.values(backups.sets)).filter(
+    (set) => set.profileId === profileId && hasCompleteMongoData(set),
+  );
   // A proof that has grown old was made all the same: the board tells of its age.
   const judged = (state: string) => sets.find((set) => restorability(restorableFacts(set), 0, Infinity) === state);
   const either = (good: { readonly id: string } | undefined, bad: { readonly id: string } | undefined): Found => {

@@ -12,7 +12,7 @@ export const WebAddress = z
 
 export const AppInstance = z.strictObject({
   name: z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'schema.id'),
-  /** Healthy is what answers a GET with 200 to 299. A JSON answer may tell `version`, `open` and `served`: see `AppHealth`. */
+  /** Healthy is what answers a GET with 200 to 299. A JSON answer may tell `version`, `open` and `served`: see `AppServerHealth`. */
   health: WebAddress,
   /** `host:port`, as its `server` line in the nginx upstream file has it. */
   upstream: z
@@ -36,7 +36,7 @@ export const NginxTarget = z.strictObject({
 });
 export type NginxTarget = z.infer<typeof NginxTarget>;
 
-export const AppsTarget = z.strictObject({
+export const AppServersConfig = z.strictObject({
   instances: z
     .array(AppInstance)
     .min(1)
@@ -51,10 +51,10 @@ export const AppsTarget = z.strictObject({
   /** Absent: Marsad shows health, and neither drains nor deploys. */
   nginx: NginxTarget.optional(),
 });
-export type AppsTarget = z.infer<typeof AppsTarget>;
+export type AppServersConfig = z.infer<typeof AppServersConfig>;
 
 /** What a health address said. */
-export interface AppHealth {
+export interface AppServerHealth {
   /** `failing`: it answers with an error. `down`: nothing listens there. `unknown`: no answer, so Marsad cannot tell. */
   readonly state: 'healthy' | 'failing' | 'down' | 'unknown';
   /** Null while it is healthy. */
@@ -67,7 +67,7 @@ export interface AppHealth {
   readonly served: number | null;
 }
 
-export interface AppServer extends AppHealth {
+export interface AppServer extends AppServerHealth {
   readonly name: string;
   /** As the upstream file has it. `unknown`: the file cannot be read, or lacks its line. `none`: the profile names no nginx for it. */
   readonly traffic: 'serving' | 'drained' | 'unknown' | 'none';

@@ -43,7 +43,7 @@ export interface AuditEntry extends AuditEvent {
 }
 
 /** Names one entry of one chain: what anchors, journals and reports keep outside of the log. */
-export interface AuditHead {
+export interface AuditChainHead {
   /** The previous hash of the chain's first entry: random, so that a chain begun anew is another one. */
   readonly chain: string;
   readonly number: number;
@@ -71,12 +71,12 @@ export interface AuditFault {
   readonly text: Text;
 }
 
-export interface AuditVerdict {
+export interface AuditVerificationResult {
   readonly ok: boolean;
   /** Entries that are certain: those before the fault. */
   readonly entries: number;
   readonly fault: AuditFault | null;
-  readonly head: AuditHead | null;
+  readonly head: AuditChainHead | null;
   /** When the anchor was written. */
   readonly anchoredMs: number | null;
   /** The last entry the keystore vouches for; null where this face reaches none. */
@@ -95,7 +95,14 @@ export interface AuditFilter {
   readonly toMs: number | null;
 }
 
-export const EVERYTHING: AuditFilter = { text: '', who: '', action: '', profileId: '', fromMs: null, toMs: null };
+export const EMPTY_AUDIT_FILTER: AuditFilter = {
+  text: '',
+  who: '',
+  action: '',
+  profileId: '',
+  fromMs: null,
+  toMs: null,
+};
 
 export interface AuditPage {
   /** Newest first. */
@@ -109,7 +116,7 @@ export interface AuditState {
     readonly status: 'checking' | 'whole' | 'damaged';
     readonly entries: number;
     readonly fault: AuditFault | null;
-    readonly head: AuditHead | null;
+    readonly head: AuditChainHead | null;
     readonly anchoredMs: number | null;
     readonly sealedNumber: number | null;
     readonly checkedMs: number | null;
@@ -120,7 +127,7 @@ export interface AuditState {
 
 export const AUDIT_TABLES = ['entries'] as const satisfies readonly (keyof AuditState)[];
 
-export function detailWords(detail: AuditEntry['before']): string {
+export function formatAuditDetail(detail: AuditEntry['before']): string {
   if (detail === null) return '';
   return typeof detail === 'string' ? detail : JSON.stringify(detail);
 }

@@ -11,9 +11,9 @@ import type {
 import type { ClusterTime } from '../backups/moment.ts';
 import type { Wording } from '../text.ts';
 import type { SlotRange } from '../slots.ts';
-import type { SetLineage, SliceHeader } from './coverage.ts';
-import type { StoreTarget } from './profile.ts';
-import type { RedisPositions, RedisSliceHeader } from './redis-coverage.ts';
+import type { BackupLineage, OplogSliceHeader } from './coverage.ts';
+import type { BackupStoreConfig } from './profile.ts';
+import type { RdbReplicationPositions, ReplStreamSliceHeader } from './redis-coverage.ts';
 
 /** Two times by the clock of the machine that took the set. */
 export interface TimeSpan {
@@ -22,7 +22,7 @@ export interface TimeSpan {
 }
 
 /** Why a file is not as it was written. `said`: the reason in both languages; older consoles wrote it in English only. */
-export interface FileFault {
+export interface BackupFileFault {
   readonly file: string;
   readonly reason: string;
   readonly said?: Wording | undefined;
@@ -34,7 +34,7 @@ export interface BackupSet {
   /** The store it is read from: of several that hold it, the first one on this machine. */
   readonly store: string;
   /** Every store that holds it, this one first. */
-  readonly copies: readonly SetCopy[];
+  readonly copies: readonly BackupCopyStatus[];
   readonly profileId: string;
   /** A few of the servers that it was taken of, as `host:port`. Absent in an encrypted set. */
   readonly sources?: readonly string[] | undefined;
@@ -76,13 +76,13 @@ export interface BackupSet {
     readonly slotsCovered: number;
   } | null;
   /** Of MongoDB. Absent before format 5, and where the oplog cannot be read. */
-  readonly lineage?: SetLineage;
+  readonly lineage?: BackupLineage;
   /** Of a slice of the oplog, which holds neither. Slices are not among the sets. */
-  readonly oplog?: SliceHeader;
+  readonly oplog?: OplogSliceHeader;
   /** Of a slice of Redis' replication stream. */
-  readonly stream?: RedisSliceHeader;
+  readonly stream?: ReplStreamSliceHeader;
   /** Absent unless every shard of Redis was copied as a replica gets it, and in encrypted sets of older versions. */
-  readonly positions?: RedisPositions;
+  readonly positions?: RdbReplicationPositions;
   /** Why it is not of one point in time: at most one reason for each side. Absent: it is consistent. */
   readonly inconsistent?: readonly BackupInconsistency[] | undefined;
   /** Absent in encrypted sets of older versions, as is `sizes`. */
@@ -93,7 +93,7 @@ export interface BackupSet {
   /** Where it is empty or much smaller than earlier sets. The catalogue works this out from all sets; it is not stored. */
   readonly shrinks?: readonly BackupShrink[];
   /** From whichever copy has one. */
-  readonly accepted?: SizeAcceptance | undefined;
+  readonly accepted?: BackupSizeAcceptance | undefined;
   /** Last verification of this very content. Null: never verified. */
   readonly verified: {
     readonly atMs: number;
@@ -101,14 +101,14 @@ export interface BackupSet {
     /** What verified it: runbook id and operator name. */
     readonly by: string;
     /** Files that failed, with the reason; empty when ok. */
-    readonly faults: readonly FileFault[];
+    readonly faults: readonly BackupFileFault[];
   } | null;
   /** Last restore that was compared and found equal. */
   readonly proven: { readonly atMs: number; readonly by: string; readonly tookMs: number } | null;
   /** Whether the saved writes lead from the backup before it to exactly this one. Absent: nobody has tried. */
   readonly replayed?: Readonly<Partial<Record<DatabaseKind, ReplayVerdict | undefined>>> | undefined;
   /** Last restore drill that came to a verdict. */
-  readonly drill: DrillVerdict | null;
+  readonly drill: RestoreDrillVerdict | null;
 }
 
 /** Of the writes between two full backups. It bears no name of anything in them: the run has those. */
@@ -125,7 +125,7 @@ export interface ReplayVerdict {
 }
 
 /** Somebody said that a set is rightly as small as it is. Later sets are compared with it, and no longer with those before it. */
-export interface SizeAcceptance {
+export interface BackupSizeAcceptance {
   readonly atMs: number;
   /** Operator. */
   readonly by: string;
@@ -134,7 +134,7 @@ export interface SizeAcceptance {
 }
 
 /** What a restore drill found: the set restored into servers of its own, and compared. Bears no name of anything in the set. */
-export interface DrillVerdict {
+export interface RestoreDrillVerdict {
   readonly startedMs: number;
   readonly endedMs: number;
   readonly ok: boolean;
@@ -158,7 +158,7 @@ export interface DrillVerdict {
 }
 
 /** A collection of a set, as somebody chooses it. */
-export interface CollectionInSet {
+export interface CollectionInBackup {
   readonly database: string;
   readonly name: string;
   readonly documents: number;
@@ -167,7 +167,7 @@ export interface CollectionInSet {
 }
 
 /** What a node of Redis was set to when its shard was copied. */
-export interface RedisSettingsInSet {
+export interface RedisSettingsInBackup {
   /** `host:port` */
   readonly node: string;
   readonly ranges: readonly SlotRange[];
@@ -183,7 +183,7 @@ export interface RedisSettingsInSet {
 }
 
 /** What is known of one store's copy of a set. */
-export interface SetCopy {
+export interface BackupCopyStatus {
   readonly store: string;
   readonly verified: BackupSet['verified'];
   readonly proven: BackupSet['proven'];
@@ -191,12 +191,12 @@ export interface SetCopy {
 }
 
 /** False: some of MongoDB could not be read when it was taken. It helps, and it is not the backup that people count on. */
-export function holdsAll({ mongo }: Pick<BackupSet, 'mongo'>): boolean {
+export function hasCompleteMongoData({ mongo }: Pick<BackupSet, 'mongo'>): boolean {
   return mongo?.missing === undefined;
 }
 
 /** By when they were finished: ids tell seconds, and several sets may be begun in one. */
-export function newestFirst(sets: readonly BackupSet[]): BackupSet[] {
+export function sortBackupsNewestFirst(sets: readonly BackupSet[]): BackupSet[] {
   return [...sets].sort((a, b) => b.finishedMs - a.finishedMs || (a.id < b.id ? 1 : -1));
 }
 
@@ -207,17 +207,17 @@ export interface BackupsState {
 
 export interface BackupStoreState {
   readonly id: string;
-  readonly kind: StoreTarget['kind'];
+  readonly kind: BackupStoreConfig['kind'];
   /** A folder, or `s3://bucket/prefix`. */
   readonly place: string;
   /** Null where the store does not tell. */
   readonly freeBytes: number | null;
   readonly trouble: Wording | null;
   /** What is no complete set: a backup or copy that did not come to its end. It can be removed, never restored. */
-  readonly unfinished: readonly UnfinishedSet[];
+  readonly unfinished: readonly UnfinishedBackupInfo[];
 }
 
-export interface UnfinishedSet {
+export interface UnfinishedBackupInfo {
   /** As the store calls it: the set's id, with `.partial` behind it while files lie in a folder. */
   readonly name: string;
   readonly setId: string;
@@ -248,14 +248,14 @@ export interface UnfinishedSet {
 
 export const BACKUPS_TABLES = ['stores', 'sets'] as const satisfies readonly (keyof BackupsState)[];
 
-export interface LeftCollections {
+export interface LeftoverCollectionStats {
   readonly collections: number;
   readonly documents: number;
   readonly sizeBytes: number;
 }
 
 /** What a restore has left on the MongoDB servers: made beside what is there, or the old collections that it keeps. */
-export interface RestoreLeft {
+export interface RestoreLeftover {
   readonly id: string;
   /** Null: an older version's, or one that did not come to its end. */
   readonly made: {
@@ -268,9 +268,9 @@ export interface RestoreLeft {
   /** Where its collections belong. */
   readonly databases: readonly string[];
   /** Restored and not in place. */
-  readonly beside: LeftCollections;
+  readonly beside: LeftoverCollectionStats;
   /** Those that were there before. */
-  readonly kept: LeftCollections;
+  readonly kept: LeftoverCollectionStats;
   /** `<database>.<collection>` of what a cut-over would put in place. */
   readonly toCutOver: readonly string[];
   readonly canCutBack: boolean;

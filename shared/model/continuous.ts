@@ -2,15 +2,15 @@
 
 import type { ErrorData } from '../errors.ts';
 
-export type ContinuousDatabase = 'mongo' | 'redis';
+export type ContinuousBackupDatabase = 'mongo' | 'redis';
 
 /** `standby`: another console saves, or none does. `base`: a full backup is being taken. `retrying`: see `error`. */
-export type ContinuousPhase = 'off' | 'standby' | 'starting' | 'base' | 'saving' | 'retrying';
+export type ContinuousBackupPhase = 'off' | 'standby' | 'starting' | 'base' | 'saving' | 'retrying';
 
-export interface DatabaseStatus {
-  readonly side: ContinuousDatabase;
+export interface ContinuousBackupDbStatus {
+  readonly side: ContinuousBackupDatabase;
   /** What this console does. */
-  readonly phase: ContinuousPhase;
+  readonly phase: ContinuousBackupPhase;
   /** The newest time that can be restored, as read from the stores. Null if there is none. */
   readonly savedUpToMs: number | null;
   /** How long ago that is. */
@@ -18,12 +18,12 @@ export interface DatabaseStatus {
   readonly error: ErrorData | null;
 }
 
-export interface ContinuousStatus {
+export interface ContinuousBackupStatus {
   readonly enabled: boolean;
   /** One for each database of the connection that can be followed. */
-  readonly sides: readonly DatabaseStatus[];
+  readonly sides: readonly ContinuousBackupDbStatus[];
   /** The others: a MongoDB without an oplog, or a Redis without PSYNC. */
-  readonly leftOut: readonly ContinuousDatabase[];
+  readonly leftOut: readonly ContinuousBackupDatabase[];
 }
 
 /** `exceeded`: until the next full backup. `unreachable`: however often full backups are taken. */

@@ -4,7 +4,7 @@ import type { ClusterTime } from '../backups/moment.ts';
 import type { Activity } from '../timeline/activity.ts';
 
 /** Where a backup, or the end of a slice, lies in the tree of a connection's history. */
-export interface Lineage {
+export interface OplogLineage {
   /** The replica set's `replicaSetId`. A clone has the same. Null if the user may not read it. */
   readonly deployment: string | null;
   readonly branch: string;
@@ -12,15 +12,15 @@ export interface Lineage {
   readonly entry: { readonly term: number; readonly hash: string } | null;
 }
 
-export interface SetLineage extends Lineage {
+export interface BackupLineage extends OplogLineage {
   /** Only in the first backup of a branch. */
-  readonly fork?: Fork | undefined;
+  readonly fork?: OplogHistoryFork | undefined;
   /** The restores whose leftover collections the servers had then. No backup holds those. */
   readonly omits?: readonly string[] | undefined;
 }
 
 /** The servers no longer had the last saved write of `parent`: they went back, or others took their place. */
-export interface Fork {
+export interface OplogHistoryFork {
   readonly parent: string;
   /** The last write that both branches have. Null for another deployment, or if the oplog does not tell. */
   readonly shared: ClusterTime | null;
@@ -36,7 +36,7 @@ export interface CollectionSwap {
 }
 
 /** What a slice of the oplog says of itself to anybody, without any key. */
-export interface SliceHeader {
+export interface OplogSliceHeader {
   /** The last write before the slice; it holds what came after it. */
   readonly after: ClusterTime;
   /** The last write in it, and the term of the primary that took it. */
@@ -46,7 +46,7 @@ export interface SliceHeader {
   /** The slice it goes on from. Null: the first of its chain, which begins at a set. */
   readonly previous: { readonly id: string; readonly link: string } | null;
   /** Why a chain begins anew although there was one. */
-  readonly gap: GapReason | null;
+  readonly gap: OplogGapReason | null;
   /** What the next slice names this one by: a hash over all of the above and its files. */
   readonly link: string;
   /** Only in a merged slice: the last of its parts, by which the next slice names it. */
@@ -54,55 +54,55 @@ export interface SliceHeader {
   /** Absent in older slices. No part of the link. */
   readonly activity?: Activity | undefined;
   /** Absent before format 5, as is `swaps`. No part of the link. */
-  readonly lineage?: Lineage | undefined;
+  readonly lineage?: OplogLineage | undefined;
   readonly swaps?: readonly CollectionSwap[] | undefined;
 }
 
 /** `outrun`: the server had forgotten the writes after the last slice. `rollback`: it went back, or is another one. */
-export type GapReason = 'outrun' | 'rollback';
+export type OplogGapReason = 'outrun' | 'rollback';
 
-export interface Slice extends SliceHeader {
+export interface OplogSlice extends OplogSliceHeader {
   readonly id: string;
   readonly sizeBytes: number;
 }
 
 /** A set that is of one moment of MongoDB. */
-export interface BaseSet {
+export interface MongoBaseBackup {
   readonly id: string;
   readonly moment: ClusterTime;
   /** Some of it could not be read when it was taken. */
   readonly lacks?: true;
-  readonly lineage?: SetLineage | undefined;
+  readonly lineage?: BackupLineage | undefined;
   /** In a span: no replay on it goes further, because it lacks the collections that were swapped in next. */
   readonly upTo?: ClusterTime;
 }
 
 /** Every moment from one to the other can be restored. Without slices it is the moment of one set. Spans of two branches may overlap. */
-export interface CoveredSpan {
+export interface RestorableOplogRange {
   readonly branch: string;
   readonly from: ClusterTime;
   readonly to: ClusterTime;
   /** Oldest first; at least one. */
-  readonly sets: readonly BaseSet[];
+  readonly sets: readonly MongoBaseBackup[];
   /** Without a gap, oldest first. */
-  readonly slices: readonly Slice[];
+  readonly slices: readonly OplogSlice[];
 }
 
 /** `not-saved`: there is no slice at all in between. `missing`: a slice that was there once is not found, or is not the one it was.
  * `swap`: see `BaseSet.upTo`. */
-export interface Gap {
+export interface OplogCoverageGap {
   readonly from: ClusterTime;
   readonly to: ClusterTime;
-  readonly reason: GapReason | 'not-saved' | 'missing' | 'swap';
+  readonly reason: OplogGapReason | 'not-saved' | 'missing' | 'swap';
 }
 
-export interface Coverage {
+export interface OplogCoverage {
   /** Oldest first. */
-  readonly spans: readonly CoveredSpan[];
+  readonly spans: readonly RestorableOplogRange[];
   /** Between the spans. */
-  readonly gaps: readonly Gap[];
+  readonly gaps: readonly OplogCoverageGap[];
   /** Oldest first, each with the moment of its branch's first backup. Absent while history has one branch. */
-  readonly forks?: readonly (Fork & { readonly branch: string; readonly at: ClusterTime })[];
+  readonly forks?: readonly (OplogHistoryFork & { readonly branch: string; readonly at: ClusterTime })[];
   /** The server's oplog no longer reaches back to the last span, so no slice can extend it. Absent: it does, or that is not known. */
   readonly outrun?: true;
   /** With `outrun`: the servers went back or are others, so the store has writes that they lack. */
@@ -110,16 +110,16 @@ export interface Coverage {
 }
 
 /** How one moment would be restored. */
-export interface RestorePoint {
+export interface MongoRestorePoint {
   readonly moment: ClusterTime;
-  readonly set: BaseSet;
+  readonly set: MongoBaseBackup;
   readonly branch: string;
   /** Those to be replayed, oldest first; none where the set is of that very moment. */
-  readonly slices: readonly Slice[];
+  readonly slices: readonly OplogSlice[];
 }
 
-export type RestoreAnswer =
-  | { readonly possible: true; readonly point: RestorePoint }
+export type MongoRestorePointResult =
+  | { readonly possible: true; readonly point: MongoRestorePoint }
   /** The nearest moments that can be restored. `branches`: several were live then, and one has to be chosen. */
   | {
       readonly possible: false;

@@ -5,7 +5,7 @@ import { AppError, type ErrorCode } from '../errors.ts';
 import type { Text } from '../text.ts';
 import type { AppServer } from './app-tier.ts';
 import type { Environment } from './profile.ts';
-import { worse, type FleetEvent, type Health, type Problem } from './health.ts';
+import { worseHealth, type FleetEvent, type Health, type Problem } from './health.ts';
 import type { FiguresRow, RedisNode, RedisSummary } from './redis.ts';
 import type { MongoCollection, MongoMember, MongoSummary } from './mongo.ts';
 
@@ -39,7 +39,7 @@ export interface BackupSummary {
 }
 
 /** Changes on every tick, so it stays small. */
-export interface FleetClock {
+export interface FleetPollTick {
   readonly tick: number;
   readonly atMs: number;
   readonly intervalMs: number;
@@ -49,16 +49,16 @@ export interface FleetClock {
 
 export interface FleetState {
   readonly profile: FleetProfile;
-  readonly clock: FleetClock;
+  readonly clock: FleetPollTick;
   /** Null: the profile has no Redis. `error` in `trouble`: it has one, and it cannot be read. */
   readonly redis: RedisSummary | null;
   readonly mongo: MongoSummary | null;
   readonly backups: BackupSummary | null;
   /** Why an area as a whole cannot be read now: wrong password, nothing reachable. Null where it can. */
   readonly trouble: {
-    readonly redis: AreaTrouble | null;
-    readonly mongo: AreaTrouble | null;
-    readonly backup: AreaTrouble | null;
+    readonly redis: FleetReadError | null;
+    readonly mongo: FleetReadError | null;
+    readonly backup: FleetReadError | null;
   };
   readonly redisNodes: Readonly<Record<string, RedisNode>>;
   readonly redisFigures: Readonly<Record<string, FiguresRow>>;
@@ -72,7 +72,7 @@ export interface FleetState {
   readonly events: Readonly<Record<string, FleetEvent>>;
 }
 
-export interface AreaTrouble {
+export interface FleetReadError {
   readonly code: ErrorCode;
   readonly message: string;
   readonly hint: string | null;
@@ -82,12 +82,12 @@ export interface AreaTrouble {
 }
 
 /** The connection leads to a mongos. It answers, so nothing is broken; Marsad only cannot monitor through it. */
-export function isRouter(trouble: AreaTrouble | null): boolean {
+export function isMongosRouterError(trouble: FleetReadError | null): boolean {
   return trouble?.text?.key === 'mongo.mongodb-at-mongos-router-sharded';
 }
 
 /** Gives back the error that the trouble was made of, so that a command can end with it. */
-export function troubleError({ hint, ...trouble }: AreaTrouble): AppError {
+export function fleetReadErrorToAppError({ hint, ...trouble }: FleetReadError): AppError {
   return new AppError(trouble.code, trouble.message, { ...trouble, ...(hint !== null && { hint }) });
 }
 
@@ -95,7 +95,7 @@ export function troubleError({ hint, ...trouble }: AreaTrouble): AppError {
 export function fleetHealth({ clock, redis, mongo, backups, problems }: FleetState): Health {
   if (clock.tick === 0) return 'unknown';
   return [redis, mongo, backups, ...Object.values(problems)].reduce<Health>(
-    (worst, part) => (part === null ? worst : worse(worst, part.health)),
+    (worst, part) => (part === null ? worst : worseHealth(worst, part.health)),
     'healthy',
   );
 }
@@ -117,18 +117,18 @@ export const FLEET_TABLES = [
 ] as const satisfies readonly (keyof FleetState)[];
 
 /** A chart's data: `points[n]` is `[atMs, …one value per column]`; at most ~360 points whatever the window. */
-export interface HistoryState {
-  readonly columns: readonly HistoryColumn[];
+export interface MetricHistoryState {
+  readonly columns: readonly MetricHistoryColumn[];
   readonly points: Readonly<Record<string, readonly (number | null)[]>>;
 }
 
-export interface HistoryColumn {
+export interface MetricHistoryColumn {
   /** Node id or member key; `cluster` for the sum or mean over all primaries. */
   readonly subject: string;
   readonly figure: string;
 }
 
-export const HISTORY_TABLES = ['points'] as const satisfies readonly (keyof HistoryState)[];
+export const METRIC_HISTORY_TABLES = ['points'] as const satisfies readonly (keyof MetricHistoryState)[];
 
 /** Window of a chart → seconds per point. */
 export const HISTORY_WINDOWS = { '5m': 1, '30m': 5, '2h': 20 } as const;

@@ -9,32 +9,32 @@ export type Health = 'healthy' | 'attention' | 'critical' | 'unknown';
 const ORDER: readonly Health[] = ['healthy', 'unknown', 'attention', 'critical'];
 
 /** The worse of the two: critical > attention > unknown > healthy. */
-export function worse(a: Health, b: Health): Health {
+export function worseHealth(a: Health, b: Health): Health {
   return a === b || ORDER.indexOf(a) >= ORDER.indexOf(b) ? a : b;
 }
 
 /** True for a server that is not as it should be, or of which that is not known. */
-export function isUnwell({ health }: { readonly health: Health }): boolean {
+export function isNotHealthy({ health }: { readonly health: Health }): boolean {
   return health !== 'healthy';
 }
 
 /** False for a server that left its cluster or set. Its row is kept for a day, only to be told of. */
-export function isPresent({ presence }: { readonly presence: string }): boolean {
+export function isStillInTopology({ presence }: { readonly presence: string }): boolean {
   return presence !== 'gone';
 }
 
 /** Every rule and every screen asks for them: they are found once for each table. */
 export const presentIn = memoiseByObject((rows: Readonly<Record<string, { readonly presence: string }>>) =>
-  rowsIn(rows).filter(isPresent),
+  rowsIn(rows).filter(isStillInTopology),
 ) as <Row extends { readonly presence: string }>(rows: Readonly<Record<string, Row>>) => readonly Row[];
 
-export type Area = 'redis' | 'mongo' | 'backup';
+export type FleetSubsystem = 'redis' | 'mongo' | 'backup';
 
 /** Something that is wrong now: a sentence, its cause, and the runbook that helps. */
 export interface Problem {
   readonly id: string;
   /** `operations`: what Marsad was to do by itself. */
-  readonly area: Area | 'apps' | 'operations';
+  readonly area: FleetSubsystem | 'apps' | 'operations';
   readonly health: 'attention' | 'critical' | 'unknown';
   /** Keys of shared/texts: `problem.<kind>.title` and `problem.<kind>.cause`. */
   readonly title: Text;
@@ -53,7 +53,7 @@ export interface Problem {
 export interface FleetEvent {
   readonly id: string;
   readonly atMs: number;
-  readonly area: Area | 'operations';
+  readonly area: FleetSubsystem | 'operations';
   readonly health: Health;
   readonly title: Text;
   readonly runId?: string;

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { primaryRow } from '../../test/fixtures/redis-rows.ts';
 import { allRead, stateAfter } from '../../test/fixtures/fleet-rows.ts';
 import { AppError } from '../errors.ts';
-import { newestFirst, type BackupSet } from './backup.ts';
+import { sortBackupsNewestFirst, type BackupSet } from './backup.ts';
 import { fleetHealth, isAnyServerRead } from './fleet.ts';
-import { worse, type Health } from './health.ts';
+import { worseHealth, type Health } from './health.ts';
 import { MONGO_FIGURES, mongoFigure } from './mongo.ts';
 import { HostPort, Profile, Secrets } from './profile.ts';
 import { REDIS_FIGURES, redisFigure, shardsInUse, shardsOf, type RedisNode } from './redis.ts';
@@ -16,7 +16,7 @@ const node = (id: string, changes: Partial<RedisNode>): RedisNode => primaryRow(
 test('critical is worse than attention, that than unknown, that than healthy', () => {
   const order: Health[] = ['healthy', 'unknown', 'attention', 'critical'];
   for (const [a, first] of order.entries()) {
-    for (const [b, second] of order.entries()) assert.equal(worse(first, second), order[Math.max(a, b)]);
+    for (const [b, second] of order.entries()) assert.equal(worseHealth(first, second), order[Math.max(a, b)]);
   }
 });
 
@@ -113,7 +113,7 @@ test('of several sets begun in one second, the newest is the one finished last, 
   const set = (id: string, finishedMs: number): BackupSet => ({ id, finishedMs }) as BackupSet;
   const sets = [set('…T02-00-00Z-zzz', 1), set('…T02-00-00Z-aaa', 3), set('…T02-00-00Z-mmm', 2)];
   assert.deepEqual(
-    newestFirst(sets).map(({ finishedMs }) => finishedMs),
+    sortBackupsNewestFirst(sets).map(({ finishedMs }) => finishedMs),
     [3, 2, 1],
   );
 });

@@ -76,18 +76,18 @@ export interface MongoMember {
   readonly writeBlock?: { readonly reason: string | null };
   /** It closed this console's connections as soon as they were opened. */
   readonly closesConnections?: true;
-  readonly refusals?: readonly MongoRefusal[];
+  readonly refusals?: readonly MongoClientRejection[];
 }
 
 /** What a member refused its clients in the last seconds. `wtimeouts`: writes whose write concern was not met in time. */
-export interface MongoRefusal {
+export interface MongoClientRejection {
   readonly kind: 'logins' | 'writes' | 'wtimeouts' | 'connections';
   /** The server's own words, from its log. */
   readonly reason: string | null;
 }
 
 /** How it stands, as far as is known: one that the set still hears, or of which nobody can tell, is not called down. */
-export function standingOf({
+export function memberReachability({
   presence,
   cutOffHere,
 }: Pick<MongoMember, 'presence' | 'cutOffHere'>): MongoMember['presence'] | 'unread' {
@@ -112,7 +112,7 @@ export function acknowledgesWrites({ state, delaySeconds, isFsyncLocked }: Repli
   return state === 'SECONDARY' && (lagMs ?? 0) <= STALLED_LAG_MS;
 }
 
-export function acknowledgersOf(
+export function membersWithWriteAckState(
   members: readonly MongoMember[],
   lagOf: (member: MongoMember) => number | null,
 ): readonly (MongoMember & Acknowledger)[] {
@@ -125,13 +125,13 @@ export function acknowledgersOf(
 }
 
 /** Why this member could not take over from the primary now. Null: it could, as far as is known. */
-export function standbyObstacle(member: MongoMember, lagMs: number | null) {
+export function memberFailoverBlocker(member: MongoMember, lagMs: number | null) {
   if (member.arbiter) return 'arbiter';
   if (member.delaySeconds > 0) return 'delayed';
   if (member.hidden === true) return 'hidden';
   if (member.votes === 0) return 'no-vote';
   if (member.priority === 0) return 'priority';
-  if (standingOf(member) === 'unread') return null;
+  if (memberReachability(member) === 'unread') return null;
   if (member.state === 'STARTUP2') return 'initial-sync';
   if (member.state !== 'SECONDARY') return 'state';
   if (member.isFsyncLocked === true) return 'locked';
@@ -146,7 +146,7 @@ export function mongoFigure(row: FiguresRow | undefined, figure: MongoFigure): n
 }
 
 /** A row by the names of its figures. */
-export function mongoFiguresOf(row: FiguresRow | undefined): MongoFigures {
+export function mongoFiguresByName(row: FiguresRow | undefined): MongoFigures {
   return Object.fromEntries(MONGO_FIGURES.map((name, column) => [name, row?.[column] ?? null])) as MongoFigures;
 }
 

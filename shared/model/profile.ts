@@ -2,9 +2,9 @@
 // or are typed for the session (see Secrets).
 
 import { z } from 'zod';
-import { AppsTarget } from './app-tier.ts';
+import { AppServersConfig } from './app-tier.ts';
 import { KubernetesTarget } from './places/kubernetes.ts';
-import { SiteTarget } from './ready/site.ts';
+import { WebsiteConfig } from './ready/site.ts';
 import { MongoSignIn, RedisSignIn } from './access/sign-in.ts';
 
 export const Environment = z.enum(['lab', 'staging', 'production']);
@@ -14,19 +14,19 @@ export type Environment = z.infer<typeof Environment>;
 export const HostPort = z.string().regex(/^(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9_.-]+):\d{1,5}$/, 'schema.host-port');
 
 /** `host:port`, or the absolute path of a Unix socket. */
-export const Seed = z
+export const SeedAddress = z
   .string()
   .refine((seed) => /^\/[^,\p{Cc}]{1,106}$/u.test(seed) || HostPort.safeParse(seed).success, 'schema.host-port');
 
 /** Paths of PEM files on this machine; without `caFile` the system's authorities count. */
-export const Tls = z.strictObject({
+export const TlsSettings = z.strictObject({
   caFile: z.string().optional(),
   certFile: z.string().optional(),
   keyFile: z.string().optional(),
   /** The name expected in the certificate, when it differs from the host. */
   serverName: z.string().optional(),
 });
-export type Tls = z.infer<typeof Tls>;
+export type TlsSettings = z.infer<typeof TlsSettings>;
 
 /** Sentinels lead to the primary, whoever that is now. TLS and the address map hold for them, too. */
 export const SentinelTarget = z.strictObject({
@@ -43,7 +43,7 @@ export const RedisDatabase = z.number().int().min(0).max(2_147_483_647);
 
 export const RedisTarget = z.strictObject({
   /** Any nodes of the cluster, or the one standalone server; with `sentinel`, any Sentinels. */
-  seeds: z.array(Seed).min(1),
+  seeds: z.array(SeedAddress).min(1),
   sentinel: SentinelTarget.optional(),
   username: z.string().optional(),
   /** True without a user: the server asks for a password alone (`requirepass`). False with a user: it has none (`nopass`). */
@@ -52,21 +52,21 @@ export const RedisTarget = z.strictObject({
   signIn: RedisSignIn.optional(),
   /** The default of every screen, command and runbook about keys. Absent: 0. */
   database: RedisDatabase.optional(),
-  tls: Tls.optional(),
+  tls: TlsSettings.optional(),
   /** `announced host:port` → `host:port` reachable from here (NAT, tunnels, containers). */
   addressMap: z.record(z.string(), HostPort).optional(),
 });
 export type RedisTarget = z.infer<typeof RedisTarget>;
 
 export const MongoTarget = z.strictObject({
-  seeds: z.array(Seed).min(1),
+  seeds: z.array(SeedAddress).min(1),
   /** Absent: a standalone server. */
   replicaSet: z.string().optional(),
   username: z.string().optional(),
   authSource: z.string().optional(),
   /** Absent: by password. */
   signIn: MongoSignIn.optional(),
-  tls: Tls.optional(),
+  tls: TlsSettings.optional(),
   /** As for Redis. With TLS the announced name is the one expected in the certificate. */
   addressMap: z.record(z.string(), HostPort).optional(),
   /** The indexes there shall be, as YAML (docs/mongodb.md). */
@@ -131,11 +131,11 @@ export const RestartTarget = z.discriminatedUnion('manager', [
 export type RestartTarget = z.infer<typeof RestartTarget>;
 
 /** What an S3 store's keys are: typed, or kept in the keystore, by the store's id. */
-export const StoreKeys = z.strictObject({
+export const S3AccessKeys = z.strictObject({
   accessKeyId: z.string().min(1).max(300),
   secretAccessKey: z.string().min(1).max(300),
 });
-export type StoreKeys = z.infer<typeof StoreKeys>;
+export type S3AccessKeys = z.infer<typeof S3AccessKeys>;
 
 const StoreId = z.string().min(1);
 
@@ -145,17 +145,17 @@ const Kept = z.number().int().min(1).max(36_500).optional();
  * What a store keeps: a set stays when any part says so. `days`: so long after it was begun. `count`: the newest ones. `daily`,
  * `weekly`, `monthly`, `yearly`: the newest of each of so many last days (weeks, …, in UTC) that have one.
  */
-export const Retention = z
+export const RetentionPolicy = z
   .strictObject({ days: Kept, count: Kept, daily: Kept, weekly: Kept, monthly: Kept, yearly: Kept })
   .refine((rule) => Object.values(rule).some((part) => part !== undefined), 'schema.part');
-export type Retention = z.infer<typeof Retention>;
+export type RetentionPolicy = z.infer<typeof RetentionPolicy>;
 
 const LocalStore = z.strictObject({
   kind: z.literal('local'),
   id: StoreId,
   folder: z.string().min(1),
   /** Absent: everything is kept. */
-  keep: Retention.optional(),
+  keep: RetentionPolicy.optional(),
 });
 export type LocalStore = z.infer<typeof LocalStore>;
 
@@ -190,17 +190,17 @@ export const S3Store = z.strictObject({
   /** Of `~/.aws/config`, with `environment`; absent: `AWS_PROFILE`, or `default`. */
   awsProfile: z.string().min(1).max(200).optional(),
   /** Absent: everything is kept. */
-  keep: Retention.optional(),
+  keep: RetentionPolicy.optional(),
 });
 export type S3Store = z.infer<typeof S3Store>;
 
 /** Objects of these classes cannot be read until they are restored in the bucket, which takes hours. */
-export function isArchiveClass(storageClass: string | undefined): boolean {
+export function isArchiveStorageClass(storageClass: string | undefined): boolean {
   return /^(GLACIER|DEEP_ARCHIVE)$/i.test(storageClass?.trim() ?? '');
 }
 
-export const StoreTarget = z.discriminatedUnion('kind', [LocalStore, S3Store]);
-export type StoreTarget = z.infer<typeof StoreTarget>;
+export const BackupStoreConfig = z.discriminatedUnion('kind', [LocalStore, S3Store]);
+export type BackupStoreConfig = z.infer<typeof BackupStoreConfig>;
 
 /**
  * How sets of this profile are written. `passphrase`: encrypted, with a passphrase that is asked for on connecting; `key`: with a
@@ -239,14 +239,14 @@ export const Profile = z.strictObject({
   redis: RedisTarget.optional(),
   mongo: MongoTarget.optional(),
   /** Application servers. They are reached from this machine, never through SSH. */
-  apps: AppsTarget.optional(),
+  apps: AppServersConfig.optional(),
   /** The site that these servers serve. It is reached from this machine, too. */
-  site: SiteTarget.optional(),
+  site: WebsiteConfig.optional(),
   /** All connections to Redis and MongoDB go through it; their names and addresses are those it knows. Stores are reached from here. */
   ssh: SshHost.optional(),
   /** Redis and MongoDB are pods there, and are reached by port-forwarding, under their names inside the cluster. Not together with `ssh`. */
   kubernetes: KubernetesTarget.optional(),
-  stores: z.array(StoreTarget),
+  stores: z.array(BackupStoreConfig),
   /** Absent: sets are not encrypted. */
   backup: BackupSettings.optional(),
   /** Absent: only runbooks that ask for it need a second person. */
@@ -272,7 +272,7 @@ export const Secrets = z.strictObject({
   /** An API token that may purge the site's zone. */
   cloudflareToken: z.string().optional(),
   /** Store id → its keys. */
-  stores: z.record(z.string().max(100), StoreKeys).optional(),
+  stores: z.record(z.string().max(100), S3AccessKeys).optional(),
 });
 export type Secrets = z.infer<typeof Secrets>;
 
@@ -289,16 +289,16 @@ export const SECRET_NAMES = [
 export type PasswordName = (typeof SECRET_NAMES)[number];
 
 /** The Redis database that is meant: the one that was asked for, or else the connection's. */
-export function databaseOf({ redis }: Pick<Profile, 'redis'>, wanted?: number): number {
+export function resolveRedisDatabase({ redis }: Pick<Profile, 'redis'>, wanted?: number): number {
   return wanted ?? redis?.database ?? 0;
 }
 
-export function encryptsSets({ backup }: Pick<Profile, 'backup'>): boolean {
+export function encryptsBackups({ backup }: Pick<Profile, 'backup'>): boolean {
   return backup !== undefined && backup.encryption !== 'none';
 }
 
 /** How long production stays open for changes after the last run. */
-export const LOCK_AFTER_MS = 15 * 60_000;
+export const READ_ONLY_RELOCK_MS = 15 * 60_000;
 
 /** The profiles of the labs come and go under these ids, and would hide a stored one. */
 const IDS_OF_LABS = ['lab', 'class-lab'];

@@ -5,7 +5,7 @@ import { memoiseByObject } from '../once-per.ts';
 import { FAILOVER_LAG_BYTES, FAILOVER_LAG_MS } from '../readings/reading.ts';
 import { REDIS_READINGS, type RedisFigure, type RedisFigures } from '../readings/redis.ts';
 import type { SlotRange } from '../slots.ts';
-import { isPresent, type Health } from './health.ts';
+import { isStillInTopology, type Health } from './health.ts';
 import type { SentinelGroup } from '../sentinel.ts';
 import type { Wording } from '../text.ts';
 import { rowsIn } from '../wire/table.ts';
@@ -25,7 +25,7 @@ export interface RedisSummary {
   readonly known: number;
   /** Slots that have an owner, whether or not it is up. */
   readonly slotsAssigned: number;
-  /** Slots that are served, as far as is known: see `serviceOf`. */
+  /** Slots that are served, as far as is known: see `slotServingStatus`. */
   readonly slotsCovered: number;
   /** Primaries with slots: they elect. */
   readonly voters: number;
@@ -37,7 +37,7 @@ export interface RedisSummary {
   /** Absent: the profile does not lead through Sentinels. */
   readonly sentinel?: SentinelGroup;
   /** Users that differ among the nodes that serve or could take over. Absent: none was found. */
-  readonly unevenUsers?: readonly UnevenUser[];
+  readonly unevenUsers?: readonly AclUserMismatch[];
   /** A node has just refused clients, and the next readings tell whether that goes on. */
   readonly isUndecided?: true;
   /** A node has refused a client or evicted a key since it started. Two readings close together could miss that it goes on. */
@@ -46,7 +46,7 @@ export interface RedisSummary {
   readonly askedNode: string;
 }
 
-export interface UnevenUser {
+export interface AclUserMismatch {
   readonly user: string;
   readonly kind: 'missing' | 'disabled' | 'password' | 'rules';
   /** The id of a node that accepts the user. */
@@ -56,7 +56,7 @@ export interface UnevenUser {
 }
 
 /** One way in which a node refuses its clients. */
-export interface Refusal {
+export interface RedisClientRejection {
   /** The server's error code, known or not. `PAUSE` and `maxclients` stand for refusals that have no code. */
   readonly code: string;
   /**
@@ -77,7 +77,7 @@ export interface Refusal {
 export type ReplicaFault = 'no-copy' | 'chained' | 'outdated' | 'priority' | 'memory';
 
 /** With fewer primaries, the others are no majority when one fails. */
-export const FEWEST_VOTERS = 3;
+export const MIN_PRIMARIES_FOR_FAILOVER = 3;
 
 export interface OpenSlot {
   readonly slot: number;
@@ -87,14 +87,14 @@ export interface OpenSlot {
 }
 
 /** What the others say of a node that the console does not read. */
-export interface PeerReport {
+export interface PeerReachabilityReport {
   /** How many of them have a link to it and wait for no answer. */
   readonly hearing: number;
   readonly asked: number;
 }
 
 /** The id of the server a profile leads to outside a cluster. Those it replicates with have their addresses as ids. */
-export const STANDALONE_ID = 'standalone';
+export const STANDALONE_NODE_ID = 'standalone';
 
 export interface RedisNode {
   readonly id: string;
@@ -122,7 +122,7 @@ export interface RedisNode {
    */
   readonly presence: 'live' | 'late' | 'unread' | 'down' | 'gone';
   /** Null while it is live, and where no other node could be asked. */
-  readonly peers: PeerReport | null;
+  readonly peers: PeerReachabilityReport | null;
   /** Since when it is live, or when it last was. */
   readonly lastSeenMs: number;
   /** It went down and was not read live since, whatever its presence is now. */
@@ -142,7 +142,7 @@ export interface RedisNode {
   readonly lostBytes?: number;
   readonly maxMemoryPolicy: string;
   /** Absent: it was not found to refuse its clients. */
-  readonly refusals?: readonly Refusal[];
+  readonly refusals?: readonly RedisClientRejection[];
   /** Why this replica could not replace its primary, even with a working link. */
   readonly replicaFault?: ReplicaFault;
   /** Its primary has begun so many full syncs, and it has finished none. `isBufferLimit`: the primary counts clients that it cut off. */
@@ -152,7 +152,7 @@ export interface RedisNode {
 }
 
 /** Nodes on one machine have the same. By a gateway all may be reached at one address, wherever they are. */
-export function machineOf({ host, announcedHost }: Pick<RedisNode, 'host' | 'announcedHost'>): string {
+export function machineHostOfNode({ host, announcedHost }: Pick<RedisNode, 'host' | 'announcedHost'>): string {
   return announcedHost ?? host;
 }
 
@@ -165,16 +165,16 @@ const COLUMNS = new Map(REDIS_FIGURES.map((figure, column) => [figure, column]))
 /** To fill a copy of it is many times as fast as to let an empty object grow. */
 const NO_FIGURES = Object.fromEntries(REDIS_FIGURES.map((figure) => [figure, null])) as RedisFigures;
 
-export function columnOf(figure: RedisFigure): number {
+export function redisFigureColumnIndex(figure: RedisFigure): number {
   return COLUMNS.get(figure)!;
 }
 
 export function redisFigure(row: FiguresRow | undefined, figure: RedisFigure): number | null {
-  return row?.[columnOf(figure)] ?? null;
+  return row?.[redisFigureColumnIndex(figure)] ?? null;
 }
 
 /** A row by the names of its figures. */
-export function redisFiguresOf(row: FiguresRow | undefined): RedisFigures {
+export function redisFiguresByName(row: FiguresRow | undefined): RedisFigures {
   const figures = { ...NO_FIGURES };
   for (let column = 0; column < REDIS_FIGURES.length; column += 1)
     figures[REDIS_FIGURES[column]!] = row?.[column] ?? null;
@@ -182,22 +182,22 @@ export function redisFiguresOf(row: FiguresRow | undefined): RedisFigures {
 }
 
 /** True during the handshake by which a cluster learns a node's own id. */
-export function isBeingMet({ flags }: Pick<RedisNode, 'flags'>): boolean {
+export function isInClusterHandshake({ flags }: Pick<RedisNode, 'flags'>): boolean {
   return flags.includes('handshake');
 }
 
 /** True if clients' keys are written there: a primary with slots, or one outside a cluster. */
-export function holdsKeys({ id, role, ranges }: Pick<RedisNode, 'id' | 'role' | 'ranges'>): boolean {
-  return role === 'primary' && (ranges.length > 0 || isOutsideCluster(id));
+export function isDataBearingPrimary({ id, role, ranges }: Pick<RedisNode, 'id' | 'role' | 'ranges'>): boolean {
+  return role === 'primary' && (ranges.length > 0 || isNonClusterNodeId(id));
 }
 
 /** True for the ids of servers that belong to no cluster. */
-export function isOutsideCluster(id: string): boolean {
-  return id === STANDALONE_ID || id.includes(':');
+export function isNonClusterNodeId(id: string): boolean {
+  return id === STANDALONE_NODE_ID || id.includes(':');
 }
 
 /** Says whether the slots of a primary are served. `unknown`: it has just fallen silent, or nobody could be asked about it. */
-export function serviceOf(primary: RedisNode): 'served' | 'unserved' | 'unknown' {
+export function slotServingStatus(primary: RedisNode): 'served' | 'unserved' | 'unknown' {
   switch (primary.presence) {
     case 'live':
       return primary.loadingMs === null ? 'served' : 'unserved';
@@ -212,21 +212,24 @@ export function serviceOf(primary: RedisNode): 'served' | 'unserved' | 'unknown'
 }
 
 /** It runs, and answers Marsad like every other client with an error such as BUSY. */
-export function refusesEverybody({ refusals }: RedisNode): boolean {
+export function rejectsAllClients({ refusals }: RedisNode): boolean {
   return refusals?.some(({ evidence }) => evidence === 'reply') ?? false;
 }
 
 /** `excluded`: it is set to `cluster-replica-no-failover`, and never takes over by itself. `unknown`: the console cannot read how it stands. */
-export type StandbyBlock = 'down' | 'excluded' | 'loading' | 'syncing' | 'link' | 'unknown' | ReplicaFault;
+export type ReplicaFailoverBlocker = 'down' | 'excluded' | 'loading' | 'syncing' | 'link' | 'unknown' | ReplicaFault;
 
 /** What keeps a replica from taking over; null: nothing. */
-export function standbyBlock({
+export function replicaFailoverBlocker({
   presence,
   flags,
   loadingMs,
   replicationLink,
   replicaFault,
-}: Pick<RedisNode, 'presence' | 'flags' | 'loadingMs' | 'replicationLink' | 'replicaFault'>): StandbyBlock | null {
+}: Pick<
+  RedisNode,
+  'presence' | 'flags' | 'loadingMs' | 'replicationLink' | 'replicaFault'
+>): ReplicaFailoverBlocker | null {
   if (presence === 'down' || presence === 'gone') return 'down';
   if (flags.includes('nofailover')) return 'excluded';
   if (presence !== 'live') return 'unknown';
@@ -237,23 +240,23 @@ export function standbyBlock({
 }
 
 /** Says whether a replica could take over: `unknown` where the console cannot read that. */
-export function standbyOf(replica: RedisNode): 'ready' | 'unready' | 'unknown' {
-  const block = standbyBlock(replica);
+export function replicaFailoverReadiness(replica: RedisNode): 'ready' | 'unready' | 'unknown' {
+  const block = replicaFailoverBlocker(replica);
   return block === null ? 'ready' : block === 'unknown' ? block : 'unready';
 }
 
 /** True if it has what its primary has, whether or not it may take over. */
-export function isInTouch({ presence, loadingMs, replicationLink }: RedisNode): boolean {
+export function isReplicaLinkUp({ presence, loadingMs, replicationLink }: RedisNode): boolean {
   return presence === 'live' && loadingMs === null && replicationLink === 'up';
 }
 
 /** A replica this far behind would make clients wait too long if it took over. */
-export function isFarBehind(row: FiguresRow | undefined): boolean {
-  return (redisFigure(row, 'lagBytes') ?? 0) > FAILOVER_LAG_BYTES || (surestLagMs(row) ?? 0) > FAILOVER_LAG_MS;
+export function exceedsFailoverLag(row: FiguresRow | undefined): boolean {
+  return (redisFigure(row, 'lagBytes') ?? 0) > FAILOVER_LAG_BYTES || (lagLowerBoundMs(row) ?? 0) > FAILOVER_LAG_MS;
 }
 
 /** The lag, or else the least that it is. This can prove that a replica is behind, never that it is close. */
-export function surestLagMs(row: FiguresRow | undefined): number | null {
+export function lagLowerBoundMs(row: FiguresRow | undefined): number | null {
   return redisFigure(row, 'lagMs') ?? redisFigure(row, 'leastLagMs');
 }
 
@@ -262,15 +265,15 @@ export function surestLagMs(row: FiguresRow | undefined): number | null {
  * known, so then a replica that answers is enough, or one that its peers hear; the runbook looks closer before it acts. One that may not take
  * over by itself comes last: a person can still choose it. One without a copy of the data is never a successor.
  */
-export function successorOf(
+export function bestFailoverReplica(
   replicas: readonly RedisNode[],
   figures: Readonly<Record<string, FiguresRow>>,
 ): RedisNode | undefined {
   const lag = ({ id }: RedisNode): number => redisFigure(figures[id], 'lagBytes') ?? Number.MAX_SAFE_INTEGER;
   const isLive = ({ presence }: RedisNode): number => Number(presence === 'live');
-  const isReady = (replica: RedisNode): number => Number(standbyOf(replica) === 'ready');
+  const isReady = (replica: RedisNode): number => Number(replicaFailoverReadiness(replica) === 'ready');
   const isExcluded = (replica: RedisNode): number =>
-    Number(standbyBlock(replica) === 'excluded' || replica.replicaFault !== undefined);
+    Number(replicaFailoverBlocker(replica) === 'excluded' || replica.replicaFault !== undefined);
   return replicas
     .filter(({ replicaFault }) => replicaFault !== 'no-copy')
     .filter(({ presence, loadingMs }) => (presence === 'live' && loadingMs === null) || presence === 'unread')
@@ -306,7 +309,7 @@ export function shardsInUse({
   readonly summary: Pick<RedisSummary, 'sentinel' | 'askedNode'>;
   readonly nodes: Readonly<Record<string, RedisNode>>;
 }): readonly Shard[] {
-  const shards = shardsOf(nodes).filter(({ primary }) => holdsKeys(primary));
+  const shards = shardsOf(nodes).filter(({ primary }) => isDataBearingPrimary(primary));
   const led = shards.filter(({ primary }) => summary.sentinel !== undefined && primary.id === summary.askedNode);
   return led.length > 0 ? led : shards;
 }
@@ -322,7 +325,7 @@ export const shardsOf = memoiseByObject((nodes: Readonly<Record<string, RedisNod
       if (siblings === undefined) replicas.set(primary, [node]);
       else siblings.push(node);
     }
-    if (role !== 'primary' || !isPresent(node)) continue;
+    if (role !== 'primary' || !isStillInTopology(node)) continue;
     // A number is a place: hundreds of shards need no sorting then.
     if (shardNumber === undefined || numbered[shardNumber] !== undefined) others.push(node);
     else numbered[shardNumber] = node;
@@ -339,7 +342,7 @@ export function chainedReplicasOf(
   nodes: Readonly<Record<string, RedisNode>>,
   replicas: readonly RedisNode[],
 ): readonly RedisNode[] {
-  const strays = straysOf(nodes).filter(isPresent);
+  const strays = nodesWithoutShard(nodes).filter(isStillInTopology);
   const below = (above: readonly RedisNode[]): readonly RedisNode[] => {
     const next = strays.filter(({ primary }) => above.some(({ id }) => id === primary));
     return next.length === 0 ? [] : [...next, ...below(next)];
@@ -348,7 +351,7 @@ export function chainedReplicasOf(
 }
 
 /** Returns the nodes that no shard holds: they left the cluster, or follow nobody who is known. */
-export function straysOf(nodes: Readonly<Record<string, RedisNode>>): readonly RedisNode[] {
+export function nodesWithoutShard(nodes: Readonly<Record<string, RedisNode>>): readonly RedisNode[] {
   const shards = shardsOf(nodes);
   if (shards.reduce((held, { replicas }) => held + 1 + replicas.length, 0) === rowsIn(nodes).length) return [];
   const held = new Set(shards.flatMap(({ primary, replicas }) => [primary, ...replicas]));

@@ -2,7 +2,7 @@
 
 import type { ErrorData } from '../errors.ts';
 import type { Text, Wording } from '../text.ts';
-import type { Measure, Plan, RunStatus, RunStep } from './run.ts';
+import type { RunMeasure, Plan, RunStatus, RunStep } from './run.ts';
 
 /** In this order. `remove` happens whatever became of the others. */
 export const REHEARSAL_PHASES = ['shape', 'lab', 'prepare', 'plan', 'run', 'remove'] as const;
@@ -61,7 +61,7 @@ export interface RehearsalState {
   readonly phases: Readonly<Record<string, RehearsalPhase>>;
   readonly differences: Readonly<Record<string, PlanDifference>>;
   readonly steps: Readonly<Record<string, RunStep>>;
-  readonly measures: Readonly<Record<string, Measure>>;
+  readonly measures: Readonly<Record<string, RunMeasure>>;
 }
 
 export const REHEARSAL_TABLES = [

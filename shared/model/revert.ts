@@ -1,6 +1,6 @@
 // What a revert comes to, and the history of one document or key. Values are text; null means that there is no such value.
 
-import type { Database } from './timeline.ts';
+import type { TimelineDatabaseKind } from './timeline.ts';
 
 export const WRITE_KINDS = ['insert', 'update', 'delete', 'drop'] as const;
 export type WriteKind = (typeof WRITE_KINDS)[number];
@@ -11,7 +11,7 @@ export type RevertOutcome = 'reverted' | 'conflict' | 'deleted' | 'refused' | 'u
 /** Documents or keys. One with a reverted field and a conflict in another counts as both. */
 export type RevertCounts = Readonly<Record<RevertOutcome, number>>;
 
-export const NO_COUNTS: RevertCounts = { reverted: 0, conflict: 0, deleted: 0, refused: 0, unchanged: 0 };
+export const ZERO_REVERT_COUNTS: RevertCounts = { reverted: 0, conflict: 0, deleted: 0, refused: 0, unchanged: 0 };
 
 export interface FieldChange {
   /** Empty for the whole document or key. */
@@ -33,14 +33,14 @@ export interface RevertRow extends FieldChange {
 }
 
 /** An index, option or schema change that a revert leaves as it is. */
-export interface SkippedDefinition {
+export interface UnrevertedSchemaChange {
   readonly namespace: string;
   readonly name: string;
   readonly reason: 'duplicates' | 'expires' | 'invalid' | 'redefined' | 'fixed' | 'privilege' | 'refused' | 'command';
 }
 
 export interface RevertPreview {
-  readonly database: Database;
+  readonly database: TimelineDatabaseKind;
   readonly counts: RevertCounts;
   /** Other writes to the same collections or keys since the window began. */
   readonly laterWrites: number;
@@ -51,7 +51,7 @@ export interface RevertPreview {
   readonly conflicts: readonly RevertRow[];
   /** Dropped collections and views that come back. */
   readonly recreated: readonly string[];
-  readonly skipped: readonly SkippedDefinition[];
+  readonly skipped: readonly UnrevertedSchemaChange[];
 }
 
 export interface ValueChange {

@@ -4,7 +4,7 @@ import type { WorkerLocation } from './places/worker.ts';
 import type { SlotRange } from '../slots.ts';
 import type { ErrorData } from '../errors.ts';
 import type { Catalogue, Language, Text } from '../text.ts';
-import type { Area, Health } from './health.ts';
+import type { FleetSubsystem, Health } from './health.ts';
 
 /** A form field of a runbook; `kind` chooses the control that offers what is really there. */
 export interface ParameterField {
@@ -50,7 +50,7 @@ export interface ParameterField {
 }
 
 /** `operations`: about the whole fleet, or about none of the three (deploying, a breach). */
-export type RunbookArea = Area | 'operations';
+export type RunbookArea = FleetSubsystem | 'operations';
 
 export interface RunbookInfo {
   readonly id: string;
@@ -93,14 +93,14 @@ export interface StepGuide {
 }
 
 /** An answer to a manual step: `done` and `skip` go on, `stop` ends the run there as failed. */
-export interface ManualAnswer {
+export interface ManualStepAnswer {
   readonly value: string;
   readonly label: Text;
   readonly outcome: 'done' | 'skip' | 'stop';
 }
 
 /** Another runbook: it does what a manual step asks for, clears what blocks a plan, or comes next. */
-export interface RunbookOffer {
+export interface SuggestedRunbook {
   /** The runbook that offers it says here what it is for. Without a label its title is shown. */
   readonly label?: Text;
   readonly runbookId: string;
@@ -116,14 +116,14 @@ export interface PlannedStep {
   readonly guide?: StepGuide;
   readonly commands: readonly PlannedCommand[];
   /** For `manual`. */
-  readonly answers?: readonly ManualAnswer[];
-  readonly offers?: readonly RunbookOffer[];
+  readonly answers?: readonly ManualStepAnswer[];
+  readonly offers?: readonly SuggestedRunbook[];
   /** The step fails when it takes longer. */
   readonly limitMs?: number;
   /** How often an idempotent step is tried, with growing pauses. */
   readonly tries?: number;
   /** For `check`: the live reading at planning time. */
-  readonly reading?: { readonly ok: boolean; readonly text: Text; readonly offers?: readonly RunbookOffer[] };
+  readonly reading?: { readonly ok: boolean; readonly text: Text; readonly offers?: readonly SuggestedRunbook[] };
   /** True if a cancel is honoured while this step runs (between steps it always is). */
   readonly cancellable: boolean;
 }
@@ -148,7 +148,7 @@ export interface PlannedChange {
 export interface PlanOutcome {
   readonly sentence: Text;
   /** `isLoss`: so much is lost, or could be. */
-  readonly figures: readonly (Measure & { readonly isLoss?: true })[];
+  readonly figures: readonly (RunMeasure & { readonly isLoss?: true })[];
 }
 
 export interface Plan {
@@ -172,7 +172,7 @@ export interface Plan {
   /** What to do if it goes wrong, shown while it runs. */
   readonly wayBack: Text | null;
   /** These usually follow. They are offered when the run is done. */
-  readonly next?: readonly RunbookOffer[];
+  readonly next?: readonly SuggestedRunbook[];
   /** A second person must approve this very plan before it can start. */
   readonly needsApproval: boolean;
   /** Run again from here: acts and manual steps before this one are left out; checks are not. */
@@ -197,13 +197,13 @@ export type RunStatus =
   | 'interrupted'; // the console ended while it ran; steps say what is known
 
 /** It holds its target: it runs, waits for an answer, or is paused. */
-export function isGoingOn(status: RunStatus): boolean {
+export function isRunActive(status: RunStatus): boolean {
   return status === 'running' || status === 'waiting' || status === 'paused';
 }
 
 /** Nothing will happen in it any more, and nothing is left to decide. */
-export function isOver(status: RunStatus): boolean {
-  return !isGoingOn(status) && status !== 'interrupted';
+export function isRunFinished(status: RunStatus): boolean {
+  return !isRunActive(status) && status !== 'interrupted';
 }
 
 export interface RunSummary {
@@ -286,17 +286,17 @@ export interface RunNote {
   readonly handedOver?: { readonly to: string; readonly words: string };
 }
 
-export interface Measure {
+export interface RunMeasure {
   readonly label: Text;
   readonly value: number;
   readonly unit: 'ms' | 'bytes' | 'count';
 }
 
 /** One probe of a failover's write probe: `[ms since the run started, latency in ms or null when the write failed]`. */
-export type ProbePoint = readonly [number, number | null];
+export type WriteProbeSample = readonly [number, number | null];
 
 /** What a run that failed or did harm has left behind, and what others did beside it. */
-export interface Aftermath {
+export interface FailedRunAftermath {
   /** What the harm check found, and how much. */
   readonly harm: readonly Text[];
   /** The acts that were cleaned up, in that order, and what that meant. */
@@ -311,14 +311,14 @@ export interface RunState {
   readonly run: RunSummary;
   readonly plan: Plan;
   readonly steps: Readonly<Record<string, RunStep>>;
-  readonly measures: Readonly<Record<string, Measure>>;
-  readonly probe: Readonly<Record<string, ProbePoint>>;
+  readonly measures: Readonly<Record<string, RunMeasure>>;
+  readonly probe: Readonly<Record<string, WriteProbeSample>>;
   readonly notes: Readonly<Record<string, RunNote>>;
   /** What the run made, by name: the id of a backup set, … */
   readonly outputs: Readonly<Record<string, string>>;
   /** What could not be done while the rest was, each by a name of its own. */
   readonly missing: Readonly<Record<string, Text>>;
-  readonly aftermath?: Aftermath;
+  readonly aftermath?: FailedRunAftermath;
   /** The manual step an answer is waited for. */
   readonly waitingFor: string | null;
   readonly canPause: boolean;
@@ -329,7 +329,7 @@ export interface RunState {
 }
 
 /** Tells what is offered after a run. A dry run has changed nothing that another could go on from. */
-export function nextOf({ run, plan }: Pick<RunState, 'run' | 'plan'>): readonly RunbookOffer[] {
+export function followUpRunbooks({ run, plan }: Pick<RunState, 'run' | 'plan'>): readonly SuggestedRunbook[] {
   return run.status === 'done' && !run.dryRun ? (plan.next ?? []) : [];
 }
 
@@ -347,7 +347,7 @@ export interface RunsState {
 export const RUNS_TABLES = ['runs'] as const satisfies readonly (keyof RunsState)[];
 
 /** A way out of an interrupted run, with its own plan. */
-export interface RecoveryOption {
+export interface RunRecoveryOption {
   readonly way: 'resume' | 'undo' | 'stop';
   readonly possible: boolean;
   /** Why it is not possible, or what it leaves behind. */
@@ -365,12 +365,12 @@ export interface RecoveryOption {
 }
 
 /** What the servers say of an interrupted run now, and the ways from there. */
-export interface RecoveryOptions {
+export interface RunRecoveryOptions {
   readonly runId: string;
   readonly readAtMs: number;
   /** False where the servers could not be read: acts stay unknown. */
   readonly serversRead: boolean;
-  readonly ways: readonly RecoveryOption[];
+  readonly ways: readonly RunRecoveryOption[];
 }
 
 /** A document to save or print: `base64` for PDF, `utf8` for text. */
@@ -382,7 +382,7 @@ export interface ExportedDocument {
 }
 
 /** How the status of a run reads in the grammar of health. A run that goes on is neither well nor unwell: it moves. */
-export const RUN_HEALTH: Readonly<Record<RunStatus, Health>> = {
+export const HEALTH_BY_RUN_STATUS: Readonly<Record<RunStatus, Health>> = {
   running: 'unknown',
   waiting: 'attention',
   paused: 'attention',

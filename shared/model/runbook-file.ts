@@ -1,7 +1,7 @@
 // Runbook files as screens and the command line see them: what stands in them, what is wrong with them, what they would do.
 
 import type { Text } from '../text.ts';
-import type { PlannedCommand, ManualAnswer, RunbookInfo, RunbookOffer, StepGuide, StepKind } from './run.ts';
+import type { PlannedCommand, ManualStepAnswer, RunbookInfo, SuggestedRunbook, StepGuide, StepKind } from './run.ts';
 
 /** `line` and `column` count from 1. */
 export interface RunbookFileProblem {
@@ -15,7 +15,7 @@ export interface RunbookFileProblem {
   readonly hintText?: Text;
 }
 
-export interface OwnFileRow {
+export interface CustomRunbookFileRow {
   readonly fileName: string;
   /** What it calls itself; null where it does not say. */
   readonly runbookId: string | null;
@@ -27,21 +27,21 @@ export interface OwnFileRow {
   readonly problems: readonly RunbookFileProblem[];
 }
 
-export interface OwnFilesState {
-  readonly files: Readonly<Record<string, OwnFileRow>>;
+export interface CustomRunbookFilesState {
+  readonly files: Readonly<Record<string, CustomRunbookFileRow>>;
 }
-export const OWN_FILES_TABLES = ['files'] as const satisfies readonly (keyof OwnFilesState)[];
+export const CUSTOM_RUNBOOK_FILES_TABLES = ['files'] as const satisfies readonly (keyof CustomRunbookFilesState)[];
 
 /** A step as its reader sees it, before any server was asked: places in texts stay as they are written. */
-export interface PreviewStep {
+export interface RunbookPreviewStep {
   readonly id: string;
   readonly kind: StepKind | 'call';
   readonly title: Text;
   readonly phase: Text | null;
   readonly guide: StepGuide;
   readonly commands: readonly PlannedCommand[];
-  readonly answers: readonly ManualAnswer[];
-  readonly offers: readonly RunbookOffer[];
+  readonly answers: readonly ManualStepAnswer[];
+  readonly offers: readonly SuggestedRunbook[];
   /** What it reads, asks, runs or calls, as written: `mongo.lag.max below 10 s`. */
   readonly does: readonly string[];
   /** `mongo.secondaries`, or the name of a list; null outside loops. */
@@ -54,7 +54,7 @@ export interface CheckedRunbookFile {
   readonly hash: string;
   readonly problems: readonly RunbookFileProblem[];
   /** Null while there are problems. */
-  readonly preview: { readonly info: RunbookInfo; readonly steps: readonly PreviewStep[] } | null;
+  readonly preview: { readonly info: RunbookInfo; readonly steps: readonly RunbookPreviewStep[] } | null;
 }
 
 export interface RunbookFileText {

@@ -5,12 +5,12 @@ import type { ErrorData } from '../errors.ts';
 import type { Language } from '../text.ts';
 import type { RunStatus } from './run.ts';
 
-export const CHANNELS = ['desktop', 'webhook', 'email'] as const;
-export type Channel = (typeof CHANNELS)[number];
+export const NOTIFICATION_CHANNELS = ['desktop', 'webhook', 'email'] as const;
+export type NotificationChannel = (typeof NOTIFICATION_CHANNELS)[number];
 
 export const NotifyRule = z.strictObject({
   on: z.enum(['failure', 'always', 'never']),
-  channels: z.array(z.enum(CHANNELS)).max(CHANNELS.length),
+  channels: z.array(z.enum(NOTIFICATION_CHANNELS)).max(NOTIFICATION_CHANNELS.length),
 });
 export type NotifyRule = z.infer<typeof NotifyRule>;
 
@@ -41,7 +41,7 @@ export const Schedule = ScheduleDraft.extend({
 export type Schedule = z.infer<typeof Schedule>;
 
 /** `catch-up`: it was missed and is run late. `by-hand`: somebody pressed "run now". */
-export type OutcomeKind = 'due' | 'catch-up' | 'by-hand';
+export type ScheduleTriggerKind = 'due' | 'catch-up' | 'by-hand';
 
 /** What became of one due time. `claimed`: taken by a console whose run has not begun yet. */
 export interface ScheduleOutcome {
@@ -51,7 +51,7 @@ export interface ScheduleOutcome {
   readonly dueMs: number;
   readonly claimedMs: number;
   readonly endedMs: number | null;
-  readonly kind: OutcomeKind;
+  readonly kind: ScheduleTriggerKind;
   readonly result: RunStatus | 'claimed' | 'skipped';
   /** Why it was skipped: no console ran then, or the run before was still going on. */
   readonly skipped: 'missed' | 'still-running' | null;
@@ -67,7 +67,7 @@ export interface ScheduleRow {
   /** What it runs, as the list of runbooks names it now: `<id>@shipped` once the user has a runbook of the same id. */
   readonly runbookId: string;
   readonly inWords: Readonly<Record<Language, string>>;
-  /** The due times of the next seven days, at most {@link MAX_NEXT_TIMES}; empty while it is switched off. */
+  /** The due times of the next seven days, at most {@link MAX_UPCOMING_DUE_TIMES}; empty while it is switched off. */
   readonly nextMs: readonly number[];
   readonly last: ScheduleOutcome | null;
   /** The outcome that is going on. */
@@ -81,27 +81,27 @@ export interface SchedulesState {
 }
 export const SCHEDULES_TABLES = ['schedules', 'outcomes'] as const satisfies readonly (keyof SchedulesState)[];
 
-export const MAX_NEXT_TIMES = 200;
+export const MAX_UPCOMING_DUE_TIMES = 200;
 
 /**
  * Why a runbook cannot be scheduled: somebody would have to approve it or answer it, or the connection lacks what it works on.
  */
-export type Unschedulable = 'asks-approval' | 'guided' | Lacking;
-export const LACKING = ['no-store', 'no-redis', 'no-mongo'] as const;
-export type Lacking = (typeof LACKING)[number];
+export type UnschedulableReason = 'asks-approval' | 'guided' | MissingPrerequisite;
+export const MISSING_PREREQUISITES = ['no-store', 'no-redis', 'no-mongo'] as const;
+export type MissingPrerequisite = (typeof MISSING_PREREQUISITES)[number];
 
 /** An enabled schedule that does not do its work. */
-export interface ScheduleTrouble {
+export interface FailingSchedule {
   readonly id: string;
   readonly name: string;
   /** `unknown`: its runbook is not there, or has a fault. Null: it could run, and its last run failed. */
-  readonly refusal: Unschedulable | 'unknown' | null;
+  readonly refusal: UnschedulableReason | 'unknown' | null;
   /** Of the last run, where it has one. */
   readonly error: ErrorData | null;
 }
 
 /** True for what somebody should look at. */
-export function isTrouble({ result, skipped }: Pick<ScheduleOutcome, 'result' | 'skipped'>): boolean {
+export function isBadScheduleOutcome({ result, skipped }: Pick<ScheduleOutcome, 'result' | 'skipped'>): boolean {
   if (result === 'skipped') return skipped === 'still-running';
   return ['incomplete', 'blocked', 'failed', 'cancelled', 'stopped', 'interrupted'].includes(result);
 }

@@ -1,36 +1,36 @@
 // Both databases on one axis of time: what can be restored, how much was written, and what destroyed data.
 
 import type { ActivityMark, MarkKind } from '../timeline/activity.ts';
-import type { Gap } from './coverage.ts';
-import type { Period, RedisGap } from './redis-coverage.ts';
+import type { OplogCoverageGap } from './coverage.ts';
+import type { TimePeriod, RedisPitrGap } from './redis-coverage.ts';
 
-export type Database = 'mongo' | 'redis';
+export type TimelineDatabaseKind = 'mongo' | 'redis';
 
-export type { Period };
+export type { TimePeriod };
 
-export interface LaneGap extends Period {
+export interface TimelineCoverageGap extends TimePeriod {
   /** For Redis, `backlog` and `stream-missing` stand for `outrun` and `missing`, whose words are about the oplog. */
-  readonly reason: Gap['reason'] | RedisGap['reason'] | 'backlog' | 'stream-missing';
+  readonly reason: OplogCoverageGap['reason'] | RedisPitrGap['reason'] | 'backlog' | 'stream-missing';
 }
 
-export interface LaneSpan extends Period {
+export interface RestorableTimeSpan extends TimePeriod {
   /** Only where history has several. */
   readonly branch?: string;
 }
 
-export interface LaneProof extends Period {
+export interface ReplayProofSpan extends TimePeriod {
   readonly outcome: 'proven' | 'failed';
 }
 
 export interface TimelineLane {
-  readonly database: Database;
+  readonly database: TimelineDatabaseKind;
   /** What can be restored, oldest first. A backup without slices is a period of no length. */
-  readonly spans: readonly LaneSpan[];
+  readonly spans: readonly RestorableTimeSpan[];
   /** The writes that the servers lost by going back, which exist only in the store. Absent: there are none. */
-  readonly abandoned?: readonly Required<LaneSpan>[];
-  readonly gaps: readonly LaneGap[];
+  readonly abandoned?: readonly Required<RestorableTimeSpan>[];
+  readonly gaps: readonly TimelineCoverageGap[];
   /** Periods between two full backups whose writes were replayed and compared. The rest is only saved. */
-  readonly proofs?: readonly LaneProof[];
+  readonly proofs?: readonly ReplayProofSpan[];
   readonly backups: readonly { readonly id: string; readonly atMs: number }[];
   /** Per second, in equal columns of the timeline. The deletes are among the writes. */
   readonly writes: readonly number[];
@@ -39,10 +39,10 @@ export interface TimelineLane {
   readonly marked: readonly number[];
 }
 
-export type LaneCoverage = Pick<TimelineLane, 'database' | 'spans' | 'gaps' | 'abandoned' | 'proofs'>;
+export type TimelineCoverage = Pick<TimelineLane, 'database' | 'spans' | 'gaps' | 'abandoned' | 'proofs'>;
 
 /** What a store holds of one connection, which this console need not know. */
-export interface SavedDeployment {
+export interface BackedUpDeployment {
   /** What `from` of a restore takes. */
   readonly id: string;
   /** A few of its servers. Encrypted backups name none. */
@@ -54,14 +54,14 @@ export interface SavedDeployment {
     readonly isEncrypted: boolean;
     readonly keyId: string | null;
   };
-  readonly lanes: readonly LaneCoverage[];
+  readonly lanes: readonly TimelineCoverage[];
   /** The parameters of `backup.restore` that bring back the last saved state of each database. */
   readonly restore: Readonly<Record<string, string>>;
 }
 
-export interface TimelineMark extends ActivityMark {
+export interface DataLossEvent extends ActivityMark {
   readonly kind: Exclude<MarkKind, 'slot-move'>;
-  readonly database: Database;
+  readonly database: TimelineDatabaseKind;
   /** `shop.orders` or `shop.*`. Absent where the slice was not read, for example without its key. */
   readonly collections?: readonly string[];
   /** Of a bulk change, under the same condition: the fields that it wrote, and for Redis the patterns of its keys. */
@@ -75,17 +75,17 @@ export interface TimelineMark extends ActivityMark {
   readonly isRestorable: boolean;
 }
 
-export interface Timeline extends Period {
+export interface BackupTimeline extends TimePeriod {
   /** Spans and gaps are all there are; backups, rates and marks are those of the period. */
   readonly lanes: readonly TimelineLane[];
   /** Newest first. */
-  readonly marks: readonly TimelineMark[];
+  readonly marks: readonly DataLossEvent[];
   /** Marks of the period that are not listed. Bursts of deletes are left out first. */
   readonly moreMarks: number;
 }
 
 /** What a restore would do to the keys or documents that are there now. */
-export interface Changes {
+export interface RestoreChangeCounts {
   readonly created: number;
   readonly changed: number;
   /** Those that did not exist then. */
@@ -93,7 +93,7 @@ export interface Changes {
   readonly same: number;
 }
 
-export interface CollectionChanges extends Changes {
+export interface CollectionChangeCounts extends RestoreChangeCounts {
   readonly collection: string;
 }
 
@@ -107,16 +107,16 @@ export interface PreviewedValue {
   readonly hasExpired?: boolean;
 }
 
-export interface PreviewResult {
+export interface PointInTimePreviewResult {
   /** Of one key or document. Null where it does not exist. */
   readonly value?: { readonly past: PreviewedValue | null; readonly now: PreviewedValue | null };
-  readonly changes?: Changes;
+  readonly changes?: RestoreChangeCounts;
   /** Redis: keys of that time whose TTL has run out since. They are not restored. */
   readonly expired?: number;
-  readonly collections?: readonly CollectionChanges[];
+  readonly collections?: readonly CollectionChangeCounts[];
 }
 
-export interface PreviewState<Result = PreviewResult> {
+export interface BackupPreviewState<Result = PointInTimePreviewResult> {
   readonly stage: 'waiting' | 'starting' | 'replaying' | 'comparing' | 'done';
   /** Of the stage, from 0 to 1, where that is known. */
   readonly share: number | null;

@@ -3,7 +3,13 @@
 
 import { presentIn } from '../model/health.ts';
 import type { FleetState } from '../model/fleet.ts';
-import { columnOf, holdsKeys, isOutsideCluster, type FiguresRow, type RedisNode } from '../model/redis.ts';
+import {
+  redisFigureColumnIndex,
+  isDataBearingPrimary,
+  isNonClusterNodeId,
+  type FiguresRow,
+  type RedisNode,
+} from '../model/redis.ts';
 import { memoiseByObject } from '../once-per.ts';
 import { rowsIn } from '../wire/table.ts';
 import { shareOf } from './reading.ts';
@@ -79,8 +85,12 @@ function hitRatioOf({ redisFigures }: View): number | null {
 /** Each server's ratio of the last minute is weighed by how much was asked of it. Where that is not known, all count alike. */
 const lookupsIn = memoiseByObject((figures: View['redisFigures']) => {
   let [perSecond, weighed, weight, ratios, servers, leftOutMs] = [0, 0, 0, 0, 0, 0];
-  const [ofLookups, ofLeftOut] = [columnOf('lookupsPerSecond'), columnOf('leftOutMs')];
-  const [ofRatio, ofHits, ofMisses] = [columnOf('hitRatio'), columnOf('hitsPerSecond'), columnOf('missesPerSecond')];
+  const [ofLookups, ofLeftOut] = [redisFigureColumnIndex('lookupsPerSecond'), redisFigureColumnIndex('leftOutMs')];
+  const [ofRatio, ofHits, ofMisses] = [
+    redisFigureColumnIndex('hitRatio'),
+    redisFigureColumnIndex('hitsPerSecond'),
+    redisFigureColumnIndex('missesPerSecond'),
+  ];
   for (const row of rowsIn(figures)) {
     const ratio = row[ofRatio] ?? null;
     const lookups = row[ofLookups] ?? (row[ofHits] ?? 0) + (row[ofMisses] ?? 0);
@@ -98,8 +108,8 @@ const lookupsIn = memoiseByObject((figures: View['redisFigures']) => {
 /** Outside a cluster a replica has all keys, too: it stands in for a primary that cannot be read. */
 const holdersOf = memoiseByObject((redisNodes: View['redisNodes']): readonly RedisNode[] => {
   const nodes = presentIn(redisNodes);
-  const holders = nodes.filter(holdsKeys);
-  if (holders.some(({ presence }) => presence === 'live') || !Object.keys(redisNodes).some(isOutsideCluster))
+  const holders = nodes.filter(isDataBearingPrimary);
+  if (holders.some(({ presence }) => presence === 'live') || !Object.keys(redisNodes).some(isNonClusterNodeId))
     return holders;
   const standIn = nodes.find(({ presence }) => presence === 'live');
   return standIn === undefined ? holders : [standIn];
@@ -111,7 +121,7 @@ function rowsOfHolders({ redisNodes, redisFigures }: View): readonly (FiguresRow
 
 /** Adds up those that are known, and counts them. Where one node has no limit of its memory, all together have none. */
 function totalOf(rows: readonly (FiguresRow | undefined)[], figure: RedisFigure) {
-  const column = columnOf(figure);
+  const column = redisFigureColumnIndex(figure);
   let [sum, known, hasZero] = [0, 0, false];
   for (const row of rows) {
     const value = row?.[column] ?? null;

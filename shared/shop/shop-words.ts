@@ -1,6 +1,6 @@
 // The switches, lessons and figures of the shop in words, for the page and the terminal alike.
 
-import { SHOP_SWITCHES, type ComparedFigure, type ShopComparison } from '../model/school/shop.ts';
+import { SHOP_SWITCHES, type ShopComparisonMetric, type ShopSwitchComparison } from '../model/school/shop.ts';
 import { formatBytes, formatNumber, wordingsOf, type Language, type Wording } from '../text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -18,10 +18,10 @@ export const LIVE_FIGURES = [
 ] as const;
 
 const NONE = '–';
-const isShare = (figure: ComparedFigure): boolean => /(?:Rate|Share)$/.test(figure);
+const isShare = (figure: ShopComparisonMetric): boolean => /(?:Rate|Share)$/.test(figure);
 
 /** `91.3 %`, `2.4 ms`, `1.2 kB`, `0.25`. */
-export function figureText(figure: ComparedFigure, value: number | null | undefined, language: Language): string {
+export function figureText(figure: ShopComparisonMetric, value: number | null | undefined, language: Language): string {
   if (value === null || value === undefined) return NONE;
   if (isShare(figure)) return `${formatNumber(value * 100, language)} %`;
   if (figure.endsWith('Ms')) return `${formatNumber(value, language, value < 100 ? 1 : 0)} ms`;
@@ -29,14 +29,14 @@ export function figureText(figure: ComparedFigure, value: number | null | undefi
 }
 
 export interface ComparedRow {
-  readonly figure: ComparedFigure;
+  readonly figure: ShopComparisonMetric;
   readonly off: string;
   readonly on: string;
   /** Relative to `off`. */
   readonly change: string;
 }
 
-export function comparedRows({ figures, off, on }: ShopComparison, language: Language): ComparedRow[] {
+export function comparedRows({ figures, off, on }: ShopSwitchComparison, language: Language): ComparedRow[] {
   return figures.map((figure) => {
     const [before, after] = [off?.[figure] ?? null, on?.[figure] ?? null];
     // Only what is gone has fallen by 100 %.
@@ -49,7 +49,7 @@ export function comparedRows({ figures, off, on }: ShopComparison, language: Lan
 }
 
 /** Under what it was measured, and what speaks against its figures. */
-export function conditionsOf(comparison: ShopComparison): Wording[] {
+export function conditionsOf(comparison: ShopSwitchComparison): Wording[] {
   const { mix, perSecond, together, given, isWarm, failed, status } = comparison;
   const { ttlSeconds, busyAbove, switches = {} } = given;
   const turnedOff = SHOP_SWITCHES.filter((name) => switches[name] === false);

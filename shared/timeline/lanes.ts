@@ -1,16 +1,16 @@
 // The coverage of each database on one axis of milliseconds.
 
 import { clusterTimeToMs, type ClusterTime } from '../backups/moment.ts';
-import type { Coverage } from '../model/coverage.ts';
-import type { RedisCoverage } from '../model/redis-coverage.ts';
-import type { LaneCoverage, Period, Database, LaneProof } from '../model/timeline.ts';
+import type { OplogCoverage } from '../model/coverage.ts';
+import type { RedisPitrCoverage } from '../model/redis-coverage.ts';
+import type { TimelineCoverage, TimePeriod, TimelineDatabaseKind, ReplayProofSpan } from '../model/timeline.ts';
 import type { BackupSet } from '../model/backup.ts';
 
-function inMs(from: ClusterTime, to: ClusterTime): Period {
+function inMs(from: ClusterTime, to: ClusterTime): TimePeriod {
   return { fromMs: clusterTimeToMs(from), toMs: clusterTimeToMs(to) };
 }
 
-export function mongoLane({ spans, gaps, forks = [] }: Coverage): LaneCoverage {
+export function mongoLane({ spans, gaps, forks = [] }: OplogCoverage): TimelineCoverage {
   const hasBranches = spans.some(({ branch }) => branch !== spans[0]!.branch);
   const abandoned = forks.flatMap(({ parent, shared, lost }) => {
     const first = spans.find(({ branch }) => branch === parent);
@@ -24,7 +24,7 @@ export function mongoLane({ spans, gaps, forks = [] }: Coverage): LaneCoverage {
   };
 }
 
-export function redisLane({ spans, gaps, forks }: RedisCoverage): LaneCoverage {
+export function redisLane({ spans, gaps, forks }: RedisPitrCoverage): TimelineCoverage {
   // A server that does not say where it left the stream may have lost nothing, as after a restart from its AOF.
   const abandoned = forks.flatMap(({ parent, sharedMs, lostMs }) =>
     sharedMs === null ? [] : [{ fromMs: Math.min(sharedMs, lostMs), toMs: lostMs, branch: parent }],
@@ -40,7 +40,7 @@ export function redisLane({ spans, gaps, forks }: RedisCoverage): LaneCoverage {
   };
 }
 
-export function proofsOf(sets: readonly BackupSet[], database: Database): readonly LaneProof[] {
+export function proofsOf(sets: readonly BackupSet[], database: TimelineDatabaseKind): readonly ReplayProofSpan[] {
   return sets.flatMap(({ replayed }) => {
     const { outcome = 'unproven', fromMs = 0, toMs = 0 } = replayed?.[database] ?? {};
     return outcome === 'unproven' ? [] : [{ outcome, fromMs, toMs }];

@@ -1,7 +1,7 @@
 // From the marks of slices to the events that an operator sees, and from an event to the restore that undoes it.
 
 import { clusterTimeToMs } from '../backups/moment.ts';
-import type { TimelineLane, TimelineMark, Period } from '../model/timeline.ts';
+import type { TimelineLane, DataLossEvent, TimePeriod } from '../model/timeline.ts';
 import { someOf, type Text } from '../text.ts';
 import { viewText } from '../views/view.ts';
 import { joinMarks, SAME_EVENT_MS, type ActivityMark } from './activity.ts';
@@ -15,13 +15,13 @@ const DROP_DATABASE_MS = 10_000;
 const MOST_NAMES = 5;
 
 /** A mark of a slice, with the number of shards that Redis had then. */
-export type SliceMark = ActivityMark & Pick<TimelineMark, 'shards'>;
+export type SliceMark = ActivityMark & Pick<DataLossEvent, 'shards'>;
 
 /** Of all slices of one database, oldest first. */
 export function eventsOf(
   marks: readonly SliceMark[],
   lane: Pick<TimelineLane, 'database' | 'spans'> & Partial<Pick<TimelineLane, 'gaps'>>,
-): readonly TimelineMark[] {
+): readonly DataLossEvent[] {
   const ofKind = (wanted: ActivityMark['kind']): SliceMark[] =>
     joinMarks(
       marks.filter(({ kind }) => kind === wanted),
@@ -55,7 +55,7 @@ export function eventsOf(
           ? (lane.gaps ?? []).filter(({ reason }) => reason === 'late')
           : [];
       const isRestorable = covers([...lane.spans, ...untimed], mark.before ? clusterTimeToMs(mark.before) : mark.atMs);
-      return { ...mark, kind: mark.kind as TimelineMark['kind'], database: lane.database, isRestorable };
+      return { ...mark, kind: mark.kind as DataLossEvent['kind'], database: lane.database, isRestorable };
     })
     .sort((a, b) => a.atMs - b.atMs);
 }
@@ -78,28 +78,28 @@ function isPartial({ count, shards = 1 }: SliceMark): boolean {
 }
 
 /** Bursts of deletes or updates may be routine, and there may be thousands of them. */
-export function isBurst({ kind }: Pick<TimelineMark, 'kind'>): boolean {
+export function isBurst({ kind }: Pick<DataLossEvent, 'kind'>): boolean {
   return kind === 'deletes' || kind === 'updates';
 }
 
 /** The newest `most` of marks that are in order, newest first. Bursts get only the places that the others leave, but at least a fifth. */
-export function foremost(marks: readonly TimelineMark[], most: number): readonly TimelineMark[] {
+export function foremost(marks: readonly DataLossEvent[], most: number): readonly DataLossEvent[] {
   const [bursts, others] = [marks.filter(isBurst), marks.filter((mark) => !isBurst(mark))];
   const kept = others.slice(0, most - Math.min(bursts.length, Math.ceil(most / 5)));
   return [...kept, ...bursts.slice(0, most - kept.length)].sort((a, b) => b.atMs - a.atMs);
 }
 
-export function covers(spans: readonly Period[], atMs: number): boolean {
+export function covers(spans: readonly TimePeriod[], atMs: number): boolean {
   return spans.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs);
 }
 
 /** The last point in time that has nothing of the event, as a restore takes it. */
-export function timeBefore({ before, atMs }: TimelineMark): string {
+export function timeBefore({ before, atMs }: DataLossEvent): string {
   return before ?? new Date(atMs).toISOString();
 }
 
 /** The parameters of `backup.restore` for these events, of which at most one is of Redis. Each database goes back to just before its first. */
-export function restoreBefore(marks: readonly TimelineMark[]): Readonly<Record<string, string>> {
+export function restoreBefore(marks: readonly DataLossEvent[]): Readonly<Record<string, string>> {
   const ofMongo = marks.filter(({ database }) => database === 'mongo').sort((a, b) => a.atMs - b.atMs);
   const mongo = ofMongo.find(({ collections }) => collections) ?? ofMongo[0];
   const redis = marks.find(({ database }) => database === 'redis');
@@ -121,7 +121,7 @@ export function restoreBefore(marks: readonly TimelineMark[]): Readonly<Record<s
 }
 
 /** What an id says of its mark. It needs no look-up, so it stays valid while slices are merged. */
-export type MarkName = Pick<TimelineMark, 'database' | 'kind' | 'atMs' | 'toMs' | 'before'>;
+export type MarkName = Pick<DataLossEvent, 'database' | 'kind' | 'atMs' | 'toMs' | 'before'>;
 
 export function markId({ kind, atMs, toMs, before }: MarkName): string {
   return [kind, atMs, toMs - atMs, before ?? 'redis'].join('_');
@@ -136,22 +136,22 @@ export function parseMarkId(id: string): MarkName | null {
 }
 
 /** The oplog has no writes for the documents that a rename brings, so there is nothing to merge by. */
-export function canRevert({ kind, isRestorable }: TimelineMark): boolean {
+export function canRevert({ kind, isRestorable }: DataLossEvent): boolean {
   return isRestorable && kind !== 'rename';
 }
 
 /** The parameters of `backup.revert` for these events. */
-export function revertOf(marks: readonly TimelineMark[]): Readonly<Record<string, string>> {
+export function revertOf(marks: readonly DataLossEvent[]): Readonly<Record<string, string>> {
   const [first] = marks;
   const dropped = marks.length === 1 && first!.kind === 'drop' && first!.collections;
   return { mark: marks.map(markId).join(','), ...(dropped && { collections: dropped.join(', ') }) };
 }
 
-function isEmptied(mark: TimelineMark): boolean {
+function isEmptied(mark: DataLossEvent): boolean {
   return !isPartial(mark) && (mark.kind === 'flushall' || (mark.kind === 'flushdb' && (mark.shards ?? 1) > 1));
 }
 
-export function markWords(mark: TimelineMark): Text {
+export function markWords(mark: DataLossEvent): Text {
   const { database, kind, count, collections, shards = 1 } = mark;
   if ((kind === 'flushall' || kind === 'flushdb') && isPartial(mark))
     return viewText('timeline.mark.partial', { command: kind.toUpperCase(), flushed: count, shards });

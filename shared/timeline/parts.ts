@@ -1,6 +1,13 @@
 // The spans and gaps of one database in words, for the screen and the command line.
 
-import type { Changes, LaneCoverage, LaneGap, LaneSpan, SavedDeployment, LaneProof } from '../model/timeline.ts';
+import type {
+  RestoreChangeCounts,
+  TimelineCoverage,
+  TimelineCoverageGap,
+  RestorableTimeSpan,
+  BackedUpDeployment,
+  ReplayProofSpan,
+} from '../model/timeline.ts';
 import type { Text } from '../text.ts';
 import { viewText } from '../views/view.ts';
 
@@ -12,7 +19,7 @@ interface Part {
 }
 
 /** The newest, and those first. */
-export function laneParts({ spans, gaps, abandoned = [], proofs = [] }: LaneCoverage): readonly Part[] {
+export function laneParts({ spans, gaps, abandoned = [], proofs = [] }: TimelineCoverage): readonly Part[] {
   const covered = spans.map(({ fromMs: from, toMs: to, branch }) => ({
     fromMs: from,
     health: 'healthy' as const,
@@ -37,23 +44,23 @@ export function laneParts({ spans, gaps, abandoned = [], proofs = [] }: LaneCove
   return [...covered, ...missing, ...lost, ...judged].sort((a, b) => b.fromMs - a.fromMs).slice(0, MOST_PARTS);
 }
 
-export function gapWords({ reason, fromMs: from, toMs: to }: LaneGap): Text {
+export function gapWords({ reason, fromMs: from, toMs: to }: TimelineCoverageGap): Text {
   return viewText(`coverage.gap.${reason}`, { from, to });
 }
 
-export function proofWords({ outcome, fromMs: from, toMs: to }: LaneProof): Text {
+export function proofWords({ outcome, fromMs: from, toMs: to }: ReplayProofSpan): Text {
   return viewText(`coverage.${outcome}`, { from, to });
 }
 
-export function abandonedWords({ fromMs: from, toMs: to, branch }: Required<LaneSpan>): Text {
+export function abandonedWords({ fromMs: from, toMs: to, branch }: Required<RestorableTimeSpan>): Text {
   return viewText('coverage.fork', { from, to, branch });
 }
 
-export function changeWords({ created, changed, removed, same }: Changes): Text {
+export function changeWords({ created, changed, removed, same }: RestoreChangeCounts): Text {
   return viewText('timeline.changes', { created, changed, removed, same });
 }
 
-export function deploymentWords({ backups, newest }: SavedDeployment): readonly Text[] {
+export function deploymentWords({ backups, newest }: BackedUpDeployment): readonly Text[] {
   const key = newest.keyId === null ? viewText('recover.passphrase') : viewText('recover.key', { keyId: newest.keyId });
   return [viewText('recover.backups', { backups, at: newest.finishedMs }), ...(newest.isEncrypted ? [key] : [])];
 }

@@ -1,11 +1,11 @@
 // From a preview to the parameters of `backup.restore` for exactly what it showed.
 
 import type { PointInTimePreviewRequest } from '../contract/timeline.ts';
-import type { PreviewResult } from '../model/timeline.ts';
+import type { PointInTimePreviewResult } from '../model/timeline.ts';
 
 export function restorePreviewed(
   asked: PointInTimePreviewRequest,
-  { value }: PreviewResult,
+  { value }: PointInTimePreviewResult,
 ): Readonly<Record<string, string>> {
   const { database, at: until, collections, redisDatabase } = asked;
   // It goes to a new database: one document is no reason to replace its collection.

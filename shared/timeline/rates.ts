@@ -1,17 +1,20 @@
 // The counts of slices as rates in the columns of a timeline.
 
-import type { TimelineLane, Period } from '../model/timeline.ts';
+import type { TimelineLane, TimePeriod } from '../model/timeline.ts';
 import type { Activity } from './activity.ts';
 
 export const COLUMNS = 150;
 
-export function columnsOf(times: readonly number[], { fromMs, toMs }: Period): readonly number[] {
+export function columnsOf(times: readonly number[], { fromMs, toMs }: TimePeriod): readonly number[] {
   const columnOf = (atMs: number): number => Math.floor(((atMs - fromMs) / (toMs - fromMs)) * COLUMNS);
   return [...new Set(times.map((atMs) => Math.max(0, Math.min(COLUMNS - 1, columnOf(atMs)))))];
 }
 
 /** A step that lies in several columns is shared among them by its length in each. */
-export function ratesOf(all: readonly Activity[], { fromMs, toMs }: Period): Pick<TimelineLane, 'writes' | 'deletes'> {
+export function ratesOf(
+  all: readonly Activity[],
+  { fromMs, toMs }: TimePeriod,
+): Pick<TimelineLane, 'writes' | 'deletes'> {
   const columnMs = (toMs - fromMs) / COLUMNS;
   const [writes, deletes] = [new Float64Array(COLUMNS), new Float64Array(COLUMNS)];
   for (const { stepMs, counts } of all) {

@@ -2,7 +2,7 @@
 
 import { someOf, type Text } from '../text.ts';
 import { viewText, type Fact, type NamedColumn, type Shown } from '../views/view.ts';
-import type { RevertPreview, RevertRow, SkippedDefinition } from '../model/revert.ts';
+import type { RevertPreview, RevertRow, UnrevertedSchemaChange } from '../model/revert.ts';
 import { csvFile } from '../writers/csv.ts';
 
 export function revertFacts({ database, counts, laterWrites }: RevertPreview): readonly Fact[] {
@@ -18,7 +18,7 @@ export function revertFacts({ database, counts, laterWrites }: RevertPreview): r
   ];
 }
 
-export function skippedText({ reason, ...names }: SkippedDefinition): Text {
+export function skippedText({ reason, ...names }: UnrevertedSchemaChange): Text {
   return viewText(`revert.skipped.${reason}`, names);
 }
 

@@ -5,16 +5,16 @@ import { roundUpEstimateMs } from '../backups/rto/restore-time.ts';
 import type { RtoStatus } from '../model/continuous.ts';
 import { databaseKindLabel, isRpoLate } from '../backups/rpo.ts';
 import {
-  newestFirst,
+  sortBackupsNewestFirst,
   type BackupSet,
   type BackupsState,
   type BackupStoreState,
-  type UnfinishedSet,
-  type LeftCollections,
-  type RestoreLeft,
+  type UnfinishedBackupInfo,
+  type LeftoverCollectionStats,
+  type RestoreLeftover,
 } from '../model/backup.ts';
 import type { BackupSummary } from '../model/fleet.ts';
-import { worse, type Health } from '../model/health.ts';
+import { worseHealth, type Health } from '../model/health.ts';
 import { databaseOnlyInOlderBackup, restorability, restorableFacts } from '../backups/restorable.ts';
 import {
   describeBackupInconsistency,
@@ -32,12 +32,12 @@ export type BackupsView = ReturnType<typeof backupsView>;
 
 /** All sets are listed. Only those in `own` are promised. */
 export function backupsView(state: BackupsState, nowMs: number, proofDays: number, own: readonly BackupSet[]) {
-  const sets = newestFirst(own);
+  const sets = sortBackupsNewestFirst(own);
   const facts = sets[0] && restorableFacts(sets[0]);
   const elsewhere = databaseOnlyInOlderBackup(sets);
   return {
     stores: Object.values(state.stores),
-    sets: newestFirst(Object.values(state.sets)),
+    sets: sortBackupsNewestFirst(Object.values(state.sets)),
     /** About the newest. */
     promise:
       facts === undefined
@@ -80,7 +80,7 @@ export function promiseWords(
     ),
   ];
   return {
-    health: worse(state === 'proven' && remarks.length > 0 ? 'attention' : health[state], healthOfMarks(newest)),
+    health: worseHealth(state === 'proven' && remarks.length > 0 ? 'attention' : health[state], healthOfMarks(newest)),
     words: [sentence, ...marks, ...remarks],
   };
 }
@@ -156,7 +156,7 @@ export function healthOfTrust(trust: Trust): Health {
 export function standingOf(set: BackupSet): { readonly health: Health; readonly words: readonly Text[] } {
   const trust = trustOf(set);
   return {
-    health: worse(healthOfTrust(trust), healthOfMarks(set)),
+    health: worseHealth(healthOfTrust(trust), healthOfMarks(set)),
     words: [viewText(`trust.${trust}`), ...markWords(set)],
   };
 }
@@ -208,7 +208,7 @@ export function rtoView({ state, objectiveMs, estimateMs, leastMs }: RtoStatus) 
 
 /** All of them in a few figures. */
 export function backupFacts(state: BackupsState, nowMs: number) {
-  const sets = newestFirst(Object.values(state.sets));
+  const sets = sortBackupsNewestFirst(Object.values(state.sets));
   const stores = Object.values(state.stores);
   const { count, verified, proven, damaged } = countTrust(sets);
   const age = (times: readonly number[]): number | null =>
@@ -293,7 +293,7 @@ export function storeWords({ trouble, freeBytes, kind }: BackupStoreState): Text
 }
 
 /** How far what is no set came, and why it stopped. */
-export function unfinishedWords({ startedMs, sizeBytes, holds, stopped, goesOnBy }: UnfinishedSet) {
+export function unfinishedWords({ startedMs, sizeBytes, holds, stopped, goesOnBy }: UnfinishedBackupInfo) {
   return {
     facts: [
       viewText('unfinished.begun', { at: startedMs, size: sizeBytes }),
@@ -309,11 +309,11 @@ export function unfinishedWords({ startedMs, sizeBytes, holds, stopped, goesOnBy
 }
 
 /** What restores have left on the servers of MongoDB: collections that are not in place, and old ones that are kept. */
-function amount({ collections: count, documents, sizeBytes: size }: LeftCollections): Shown {
+function amount({ collections: count, documents, sizeBytes: size }: LeftoverCollectionStats): Shown {
   return count === 0 ? null : viewText('left.figures', { count, documents, size });
 }
 
-export const LEFT_COLUMNS = pick<RestoreLeft>(
+export const LEFT_COLUMNS = pick<RestoreLeftover>(
   {
     id: { title: 'left.restore' },
     made: {

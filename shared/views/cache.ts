@@ -1,6 +1,6 @@
 // Redis as a cache: the whole of it first, then node by node.
 
-import { isPresent } from '../model/health.ts';
+import { isStillInTopology } from '../model/health.ts';
 import { cacheTotals, type CacheTotals } from '../readings/cache-totals.ts';
 import type { FleetState } from '../model/fleet.ts';
 import { REDIS_READINGS, REDIS_SHARES } from '../readings/redis.ts';
@@ -10,7 +10,7 @@ import { REDIS_COLUMNS, redisRows } from './redis/nodes.ts';
 import { factOf, pick, viewText, type Fact } from './view.ts';
 
 export function cacheView(fleet: FleetState) {
-  const servers = redisRows(fleet).filter(isPresent);
+  const servers = redisRows(fleet).filter(isStillInTopology);
   return {
     atMs: fleet.clock.atMs,
     cluster: cacheTotals(fleet),

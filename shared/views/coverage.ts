@@ -1,14 +1,14 @@
 // Which moments of MongoDB can be restored: spans and gaps along one line of time, and the answer for one moment.
 
 import { findMongoRestorePoint, mongoRestorePointsAt } from '../backups/coverage.ts';
-import type { Coverage, Gap, RestorePoint } from '../model/coverage.ts';
+import type { OplogCoverage, OplogCoverageGap, MongoRestorePoint } from '../model/coverage.ts';
 import { clusterTimeToMs, type ClusterTime } from '../backups/moment.ts';
 import type { Text } from '../text.ts';
 import { viewText } from './view.ts';
 
 export interface BarPart {
   /** `since`: after the last moment that can be restored, until now. */
-  readonly kind: 'span' | 'since' | 'diverged' | Gap['reason'];
+  readonly kind: 'span' | 'since' | 'diverged' | OplogCoverageGap['reason'];
   readonly fromMs: number;
   readonly toMs: number;
   /** Of the whole bar, 0 … 1. */
@@ -20,7 +20,7 @@ export interface BarPart {
 const THINNEST = 0.004;
 
 /** From the first moment that can be restored until now. Empty where there is none. */
-export function barParts({ spans, gaps, outrun, diverged }: Coverage, nowMs: number): readonly BarPart[] {
+export function barParts({ spans, gaps, outrun, diverged }: OplogCoverage, nowMs: number): readonly BarPart[] {
   const times = spans.flatMap(({ from, to }) => [clusterTimeToMs(from), clusterTimeToMs(to)]);
   if (times.length === 0) return [];
   const [first, last] = [Math.min(...times), Math.max(...times)];
@@ -46,14 +46,14 @@ export function partWords({ kind, fromMs: from, toMs: to }: BarPart): Text {
 export interface Answer {
   readonly words: Text;
   /** How it would be restored; null where it cannot be. */
-  readonly point: RestorePoint | null;
+  readonly point: MongoRestorePoint | null;
   /** The nearest that can be, where it cannot; or the same moment on each branch that was live. */
-  readonly near: readonly RestorePoint[];
+  readonly near: readonly MongoRestorePoint[];
   /** MongoDB may still have what was written since the last moment that is saved. */
   readonly isLater: boolean;
 }
 
-export function answerWords(coverage: Coverage, moment: ClusterTime): Answer {
+export function answerWords(coverage: OplogCoverage, moment: ClusterTime): Answer {
   const answer = findMongoRestorePoint(coverage, moment);
   if (!answer.possible) {
     if (answer.branches)

@@ -1,10 +1,17 @@
 // The board: what is wrong first, then Redis and MongoDB in a few figures each, as cards on a screen and as lines in a terminal.
 
 import { cacheTotals, sumOf } from '../readings/cache-totals.ts';
-import { isAnyServerRead, isRouter, type FleetState } from '../model/fleet.ts';
-import { isPresent, type Area, type Health, presentIn } from '../model/health.ts';
-import { isElectable, standbyObstacle } from '../model/mongo.ts';
-import { FEWEST_VOTERS, type FiguresRow, redisFigure, type RedisNode, shardsOf, standbyOf } from '../model/redis.ts';
+import { isAnyServerRead, isMongosRouterError, type FleetState } from '../model/fleet.ts';
+import { isStillInTopology, type FleetSubsystem, type Health, presentIn } from '../model/health.ts';
+import { isElectable, memberFailoverBlocker } from '../model/mongo.ts';
+import {
+  MIN_PRIMARIES_FOR_FAILOVER,
+  type FiguresRow,
+  redisFigure,
+  type RedisNode,
+  shardsOf,
+  replicaFailoverReadiness,
+} from '../model/redis.ts';
 import { isBehind } from '../readings/reading.ts';
 import { largestLag, surely } from './servers.ts';
 import { SLOT_COUNT } from '../slots.ts';
@@ -33,13 +40,14 @@ export interface AreaView {
   readonly word: Text;
 }
 
-export function areaView(fleet: FleetState, area: Area): AreaView {
+export function areaView(fleet: FleetState, area: FleetSubsystem): AreaView {
   const part = { redis: fleet.redis, mongo: fleet.mongo, backup: fleet.backups }[area];
   const count = Object.values(fleet.problems).filter((problem) => problem.area === area).length;
   const isUnread = fleet.trouble[area] !== null;
   // A lab may lack backups without a warning, but that does not make them healthy.
   const isEmpty = !isUnread && area === 'backup' && fleet.backups?.sets === 0 && fleet.backups.health === 'healthy';
-  const health = isEmpty || isRouter(fleet.trouble[area]) ? 'unknown' : isUnread ? 'critical' : (part?.health ?? null);
+  const health =
+    isEmpty || isMongosRouterError(fleet.trouble[area]) ? 'unknown' : isUnread ? 'critical' : (part?.health ?? null);
   const word = isUnread
     ? viewText('area.unreadable')
     : count > 0
@@ -48,7 +56,7 @@ export function areaView(fleet: FleetState, area: Area): AreaView {
   return { name: nameOf(fleet, area), health, word };
 }
 
-function nameOf({ redis, mongo }: FleetState, area: Area): Text {
+function nameOf({ redis, mongo }: FleetState, area: FleetSubsystem): Text {
   if (area === 'redis') return viewText(redis?.mode === 'standalone' ? 'area.redis' : 'area.redisCluster');
   if (area === 'backup') return viewText('area.backup');
   return mongo && mongo.name !== '' ? viewText('area.mongoSet', { name: mongo.name }) : viewText('area.mongo');
@@ -146,11 +154,11 @@ function redisFailoverFact(fleet: FleetState): Fact {
     ({ primary, replicas }) => primary.ranges.length > 0 || replicas.length > 0,
   );
   const isReady = (replica: RedisNode): boolean =>
-    standbyOf(replica) === 'ready' && !isBehind(surely(lagOf(replica, fleet.redisFigures[replica.id])));
-  const canElect = fleet.redis?.mode !== 'cluster' || fleet.redis.voters >= FEWEST_VOTERS;
+    replicaFailoverReadiness(replica) === 'ready' && !isBehind(surely(lagOf(replica, fleet.redisFigures[replica.id])));
+  const canElect = fleet.redis?.mode !== 'cluster' || fleet.redis.voters >= MIN_PRIMARIES_FOR_FAILOVER;
   const unready = shards.filter(({ replicas }) => !canElect || !replicas.some(isReady));
   const unknown = unready.filter(
-    ({ replicas }) => canElect && replicas.some((replica) => standbyOf(replica) === 'unknown'),
+    ({ replicas }) => canElect && replicas.some((replica) => replicaFailoverReadiness(replica) === 'unknown'),
   );
   return {
     title: viewText('area.failover'),
@@ -163,7 +171,7 @@ function redisFailoverFact(fleet: FleetState): Fact {
 }
 
 export function mongoFacts(fleet: FleetState): ServerFacts & Readonly<Record<'lag' | 'ops' | 'cache', Fact>> {
-  const rows = mongoRows(fleet).filter(isPresent);
+  const rows = mongoRows(fleet).filter(isStillInTopology);
   const primary = rows.find(({ key }) => key === fleet.mongo?.primary);
   const {
     connections = null,
@@ -228,7 +236,7 @@ function mongoFailoverFact(rows: readonly MongoRow[]): Fact {
     (member) =>
       member.presence === 'live' &&
       member.lagMs !== null &&
-      standbyObstacle(member, member.lagMs) === null &&
+      memberFailoverBlocker(member, member.lagMs) === null &&
       !isBehind(member),
   );
   return {

@@ -1,6 +1,6 @@
 // How far every replica and member is behind, or why there is no figure: never a guess, never a huge number for a server that is down.
 
-import { isPresent } from '../model/health.ts';
+import { isStillInTopology } from '../model/health.ts';
 import type { FleetState } from '../model/fleet.ts';
 import { isBehind, LAG_ALERT_MS } from '../readings/reading.ts';
 import type { Text } from '../text.ts';
@@ -12,11 +12,11 @@ import { pick, viewText } from './view.ts';
 
 /** `runs`: of all profiles. They tell when a failover was last practised. */
 export function lagView(fleet: FleetState, runs?: Parameters<typeof readinessRows>[1]) {
-  const servers = redisRows(fleet).filter(isPresent);
+  const servers = redisRows(fleet).filter(isStillInTopology);
   return {
     atMs: fleet.clock.atMs,
     redis: servers.filter(({ role }) => role === 'replica'),
-    mongo: mongoRows(fleet).filter(isPresent),
+    mongo: mongoRows(fleet).filter(isStillInTopology),
     readiness: readinessRows(fleet, runs),
     /** The replicas with their primaries. */
     servers,

@@ -1,6 +1,11 @@
 // A load in words and rows: for its panel, for a terminal, and for the report that is copied.
 
-import { LATENCY_BARS_MS, THINK_SECONDS, type ClientTally, type LoadState } from '../model/school/load.ts';
+import {
+  LATENCY_BUCKETS_MS,
+  USER_THINK_TIME_SECONDS,
+  type LabClientCounters,
+  type LoadTestState,
+} from '../model/school/load.ts';
 import type { Text } from '../text.ts';
 import * as md from '../writers/markdown.ts';
 import { cellOf, viewText, wordsOf, type Fact, type NamedColumn } from './view.ts';
@@ -8,7 +13,7 @@ import { cellOf, viewText, wordsOf, type Fact, type NamedColumn } from './view.t
 /** What the course asks of a stage. */
 export const LOAD_GOAL = { p95Ms: 50, errorShare: 0.0001, reachedShare: 0.95 } as const;
 
-export function stageRows({ stages, status }: LoadState) {
+export function stageRows({ stages, status }: LoadTestState) {
   return stages.flatMap(({ perSecond, figures }, index) => {
     if (figures === null) return [];
     const { reachedPerSecond, answered, failed, unsent, p50Ms, p95Ms, p99Ms } = figures;
@@ -18,7 +23,7 @@ export function stageRows({ stages, status }: LoadState) {
       failed + unsent < LOAD_GOAL.errorShare * (answered + failed + unsent);
     const isLast = (stages[index + 1]?.figures ?? null) === null;
     const isOpen = isLast && (status === 'running' || (status !== 'done' && isMet));
-    const users = perSecond * THINK_SECONDS;
+    const users = perSecond * USER_THINK_TIME_SECONDS;
     const meetsGoal = isOpen ? null : isMet;
     return [{ stage: index + 1, users, perSecond, reachedPerSecond, p50Ms, p95Ms, p99Ms, failed, unsent, meetsGoal }];
   });
@@ -41,25 +46,25 @@ export const STAGE_COLUMNS: readonly NamedColumn<ReturnType<typeof stageRows>[nu
   },
 ];
 
-export function loadStatus({ status, passed }: LoadState): Text {
+export function loadStatus({ status, passed }: LoadTestState): Text {
   return viewText(passed === null ? `stage.status.${status}` : `stage.passed.${passed}`);
 }
 
 /** What a reader must know to judge the figures. */
-export function loadNotes({ guardRails, lateSeconds, failures }: LoadState): readonly Text[] {
+export function loadNotes({ guardRails, lateSeconds, failures }: LoadTestState): readonly Text[] {
   const reasons = failures.map(({ reason, count }) => `${reason} × ${count}`).join(', ');
   return [
     ...(reasons === '' ? [] : [viewText('stage.failures', { reasons })]),
     ...(lateSeconds === 0 ? [] : [viewText('stage.late', { lateSeconds })]),
     guardRails === null ? viewText('stage.no-rails') : viewText('stage.rails', { ...guardRails }),
-    viewText('stage.method', { thinkMs: THINK_SECONDS * 1000, p95Ms: LOAD_GOAL.p95Ms }),
+    viewText('stage.method', { thinkMs: USER_THINK_TIME_SECONDS * 1000, p95Ms: LOAD_GOAL.p95Ms }),
   ];
 }
 
-export function histogramRows({ histogram, total }: LoadState) {
+export function histogramRows({ histogram, total }: LoadTestState) {
   return histogram.map((count, index) => {
-    const upToMs = LATENCY_BARS_MS[index] ?? null;
-    const label = upToMs === null ? `> ${LATENCY_BARS_MS.at(-1)} ms` : `≤ ${upToMs} ms`;
+    const upToMs = LATENCY_BUCKETS_MS[index] ?? null;
+    const label = upToMs === null ? `> ${LATENCY_BUCKETS_MS.at(-1)} ms` : `≤ ${upToMs} ms`;
     return { upToMs, label, count, share: count / Math.max(1, total.answered) };
   });
 }
@@ -70,7 +75,7 @@ export const HISTOGRAM_COLUMNS: readonly NamedColumn<ReturnType<typeof histogram
   { id: 'share', title: 'stage.share', as: 'percent' },
 ];
 
-export function tallyFacts({ requests, errors, acknowledgedWrites, lostWrites }: ClientTally): readonly Fact[] {
+export function tallyFacts({ requests, errors, acknowledgedWrites, lostWrites }: LabClientCounters): readonly Fact[] {
   const bad = (count: number | null) => ((count ?? 0) > 0 ? 'critical' : undefined);
   return [
     { title: viewText('tally.requests'), value: requests, as: 'number' },
@@ -87,7 +92,7 @@ export function tallyFacts({ requests, errors, acknowledgedWrites, lostWrites }:
 }
 
 /** As Markdown. */
-export function loadReport(load: LoadState, say: (text: Text) => string): string {
+export function loadReport(load: LoadTestState, say: (text: Text) => string): string {
   const table = <Row>(columns: readonly NamedColumn<Row>[], rows: readonly Row[]): md.Block =>
     md.table(
       columns.map(({ title }) => say(viewText(title))),

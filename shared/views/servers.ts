@@ -1,6 +1,6 @@
 // What is told alike of a node of Redis and of a member of MongoDB: how it is, and how far it is behind or why that is not known.
 
-import type { FleetClock } from '../model/fleet.ts';
+import type { FleetPollTick } from '../model/fleet.ts';
 import type { Health } from '../model/health.ts';
 import type { RedisNode } from '../model/redis.ts';
 import { isBehind, lateBy } from '../readings/reading.ts';
@@ -40,7 +40,7 @@ interface ServerRow {
   readonly silentMs: number | null;
 }
 
-export function silentMsOf({ lastSeenMs }: { readonly lastSeenMs: number }, { atMs }: FleetClock): number | null {
+export function silentMsOf({ lastSeenMs }: { readonly lastSeenMs: number }, { atMs }: FleetPollTick): number | null {
   return lastSeenMs === 0 ? null : roundedAge(atMs - lastSeenMs);
 }
 

@@ -3,7 +3,14 @@
 import { formatAddress } from '../address.ts';
 import type { HeavySlot } from '../contract/fleet.ts';
 import type { FleetState } from '../model/fleet.ts';
-import { chainedReplicasOf, redisFigure, serviceOf, shardsOf, type RedisNode, type Shard } from '../model/redis.ts';
+import {
+  chainedReplicasOf,
+  redisFigure,
+  slotServingStatus,
+  shardsOf,
+  type RedisNode,
+  type Shard,
+} from '../model/redis.ts';
 import {
   countSlots,
   formatSlotRanges,
@@ -34,7 +41,7 @@ export function slotsView(fleet: FleetState, key?: string) {
       index,
       slots: countSlots(primary.ranges),
       ranges: primary.ranges,
-      service: serviceOf(primary),
+      service: slotServingStatus(primary),
       primary,
       replicas,
       chained: chainedReplicasOf(fleet.redisNodes, replicas),
@@ -147,7 +154,7 @@ export function slotWords(shards: readonly Shard[], slot: number): readonly Text
 
 /** What keeps the slots of a primary from being served; null where nothing does, as far as is known. */
 function outageOf(primary: RedisNode): Text | null {
-  const service = serviceOf(primary);
+  const service = slotServingStatus(primary);
   if (service === 'served') return null;
   return viewText(`condition.${service === 'unknown' ? 'late' : primary.loadingMs === null ? 'down' : 'loading'}`);
 }
@@ -165,7 +172,7 @@ export const OWNER: NamedColumn<Owned> = {
     const outage = outageOf(shard.primary);
     return outage ? [formatAddress(shard.primary), outage] : formatAddress(shard.primary);
   },
-  tone: ({ shard }) => (shard === null || serviceOf(shard.primary) === 'unserved' ? 'critical' : undefined),
+  tone: ({ shard }) => (shard === null || slotServingStatus(shard.primary) === 'unserved' ? 'critical' : undefined),
 };
 
 export interface OwnerRow extends Owned {

@@ -33,7 +33,7 @@ import { createPasswordFiles } from '../../main/kit/files/password-files.ts';
 import { systemClock } from '../../main/kit/system-clock.ts';
 import type { BackupSet } from '../../shared/model/backup.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
-import type { Profile, Retention, StoreKeys, StoreTarget } from '../../shared/model/profile.ts';
+import type { Profile, RetentionPolicy, S3AccessKeys, BackupStoreConfig } from '../../shared/model/profile.ts';
 import type { RunState } from '../../shared/model/run.ts';
 import { backupProveReplayRunbook } from '../../main/runbooks/backup/prove-replay/prove-replay.ts';
 import { RTO_FILE_PREFIX } from '../../main/backup/recovery/rto-files.ts';
@@ -61,12 +61,12 @@ export interface BackupBenchOptions {
   readonly sentinel?: { readonly master: string };
   readonly redisPassword?: string;
   /** Of the store in `storeFolder`. */
-  readonly keep?: Retention;
+  readonly keep?: RetentionPolicy;
   /** Beside the one in `storeFolder`, after it. */
-  readonly stores?: readonly StoreTarget[];
+  readonly stores?: readonly BackupStoreConfig[];
   /** Instead of it: only `stores`. */
   readonly withoutLocal?: boolean;
-  readonly storeKeys?: Readonly<Record<string, StoreKeys>>;
+  readonly storeKeys?: Readonly<Record<string, S3AccessKeys>>;
   /** Given: sets are encrypted with it. */
   readonly passphrase?: string;
   /** Given: sets are encrypted by this key; without its text it is not at hand. */
@@ -198,7 +198,7 @@ export async function backupBench({
   };
 }
 
-function given(keep: Retention | undefined): { readonly keep?: Retention } {
+function given(keep: RetentionPolicy | undefined): { readonly keep?: RetentionPolicy } {
   return keep ? { keep } : {};
 }
 

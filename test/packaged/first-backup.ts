@@ -16,7 +16,7 @@ import { freePorts } from '../../main/lab/servers/free-ports.ts';
 import type { AppInfo } from '../../shared/contract/app.ts';
 import type { LocalBackupKeys } from '../../shared/contract/backup-keys.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
-import { isGoingOn, type RunSummary } from '../../shared/model/run.ts';
+import { isRunActive, type RunSummary } from '../../shared/model/run.ts';
 import { callInPage } from '../fixtures/page/call-in-page.ts';
 import { connectToPage } from '../fixtures/page/devtools.ts';
 import { waitFor } from '../fixtures/wait-for.ts';
@@ -133,7 +133,7 @@ async function tryPackage(): Promise<void> {
   // Asked of another process, which must not take the running one for dead.
   const status = await waitFor(async () => {
     const runs = await marsad<readonly RunSummary[]>('runs', 'list', '--profile', 'shop');
-    return runs.map((run) => run.status).find((each) => !isGoingOn(each));
+    return runs.map((run) => run.status).find((each) => !isRunActive(each));
   });
   const { data } = await page.send<{ data: string }>('Page.captureScreenshot');
   await writeFile(join(results, 'window.png'), data, 'base64');

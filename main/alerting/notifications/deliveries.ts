@@ -4,11 +4,11 @@ import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { NotificationSettings } from '../../../shared/model/alerting/notification.ts';
-import { CHANNELS, type Channel } from '../../../shared/model/schedule.ts';
+import { NOTIFICATION_CHANNELS, type NotificationChannel } from '../../../shared/model/schedule.ts';
 import { createJsonFileStore } from '../../settings/stored-file.ts';
 
 const NotificationDelivery = z.object({
-  channel: z.enum(CHANNELS),
+  channel: z.enum(NOTIFICATION_CHANNELS),
   atMs: z.number(),
   isDelivered: z.boolean(),
   to: z.string(),
@@ -23,7 +23,7 @@ export interface NotificationDeliveryLog {
 }
 
 /** The address of a webhook may hold a token, so only its hash is kept. */
-const addressOf = (channel: Channel, settings: NotificationSettings): string =>
+const addressOf = (channel: NotificationChannel, settings: NotificationSettings): string =>
   hash('sha256', JSON.stringify(settings[channel]));
 
 export function openNotificationDeliveryLog(

@@ -6,12 +6,17 @@ import type { Lifetime } from '../../../shared/lifetime.ts';
 import {
   NOTIFICATIONS_TABLES,
   type AlertNotice,
-  type ChannelState,
+  type NotificationChannelState,
   type NotificationSecrets,
   type NotificationSettings,
   type NotificationsState,
 } from '../../../shared/model/alerting/notification.ts';
-import { CHANNELS, isTrouble, type Channel, type NotifyRule } from '../../../shared/model/schedule.ts';
+import {
+  NOTIFICATION_CHANNELS,
+  isBadScheduleOutcome,
+  type NotificationChannel,
+  type NotifyRule,
+} from '../../../shared/model/schedule.ts';
 import type { Language } from '../../../shared/text.ts';
 import type { Host } from '../../kit/host.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
@@ -40,7 +45,7 @@ export interface NotifierOptions {
   /** Keeps how the last message of each channel fared. */
   readonly deliveries?: Pick<NotificationDeliveryLog, 'note'>;
   /** Hears of a channel that failed. */
-  readonly onFailure: (channel: Channel, error: AppError) => void;
+  readonly onFailure: (channel: NotificationChannel, error: AppError) => void;
 }
 
 export interface Notifier {
@@ -52,7 +57,7 @@ export interface Notifier {
   alert(alert: AlertNotice, document: object, who: 'chosen' | 'everybody', mail?: Omit<Mail, 'subject'>): void;
   save(settings: NotificationSettings, secrets: NotificationSecrets): Promise<void>;
   /** Sends `result` on one channel. Rejects with what is wrong. */
-  test(channel: Channel, result: ScheduleResult): Promise<void>;
+  test(channel: NotificationChannel, result: ScheduleResult): Promise<void>;
   /** Resolves when everything told so far was sent or given up. */
   idle(): Promise<void>;
 }
@@ -74,7 +79,7 @@ interface Letter {
 /** So many results are shown to a page that is opened later. */
 const NOTICES = 20;
 /** How long is waited between tries; without a word, as the channel does by itself. */
-type Pauses = Partial<Record<Channel, readonly number[]>>;
+type Pauses = Partial<Record<NotificationChannel, readonly number[]>>;
 /** A mail server may refuse whom it does not know yet, and take the same mail some minutes later (greylisting). */
 const FOR_RESULTS: Pauses = { email: [5_000, 60_000, 300_000] };
 /** Nobody else may tell of trouble, and what hears of it may be starting again. */
@@ -85,8 +90,8 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
   const ending = new AbortController();
   const sending = new Set<Promise<void>>();
   /** The newest letter of each channel. */
-  const underWay = new Map<Channel, Promise<void>>();
-  const last = new Map<Channel, { readonly atMs: number; readonly error: AppError | null }>();
+  const underWay = new Map<NotificationChannel, Promise<void>>();
+  const last = new Map<NotificationChannel, { readonly atMs: number; readonly error: AppError | null }>();
   const state = createLiveState<NotificationsState>(
     { settings: await store.read(), channels: {}, notices: {}, alerts: {} },
     NOTIFICATIONS_TABLES,
@@ -97,7 +102,10 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
     await Promise.all(sending);
   });
 
-  async function channelState(id: Channel, settings: NotificationSettings): Promise<ChannelState> {
+  async function channelState(
+    id: NotificationChannel,
+    settings: NotificationSettings,
+  ): Promise<NotificationChannelState> {
     const secret =
       id === 'desktop' ? undefined : await secrets.of(id === 'email' ? 'smtpPassword' : 'webhookSecret', settings);
     const needsPassword = id === 'email' && settings.email?.username !== undefined;
@@ -114,7 +122,7 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
 
   async function showChannels(): Promise<void> {
     const settings = await store.read();
-    const channels = await Promise.all(CHANNELS.map((id) => channelState(id, settings)));
+    const channels = await Promise.all(NOTIFICATION_CHANNELS.map((id) => channelState(id, settings)));
     state.update((now) => ({
       ...now,
       settings,
@@ -146,7 +154,7 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
   }
 
   async function send(
-    channel: Channel,
+    channel: NotificationChannel,
     { message, mail, document, runId, show, onAccepted }: Letter,
     pauses: Pauses,
   ): Promise<void> {
@@ -191,7 +199,7 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
   }
 
   /** Tells how it went; throws again what went wrong. Whoever waits for the answer gives no pauses. */
-  async function sendAndTell(channel: Channel, letter: Letter, pauses: Pauses = {}): Promise<void> {
+  async function sendAndTell(channel: NotificationChannel, letter: Letter, pauses: Pauses = {}): Promise<void> {
     const { settings } = state.get().state;
     let error: AppError | null = null;
     try {
@@ -207,7 +215,7 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
     throw error;
   }
 
-  function sendOn(channels: readonly Channel[], letter: Letter, pauses: Pauses): void {
+  function sendOn(channels: readonly NotificationChannel[], letter: Letter, pauses: Pauses): void {
     for (const channel of channels) {
       // One after the other: what hears that a trouble is over must have heard of it before.
       const accepted = Promise.withResolvers<void>();
@@ -223,12 +231,12 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
   return {
     state,
     tell(rule, result) {
-      if (rule.on === 'never' || (rule.on === 'failure' && !isTrouble(result.outcome))) return;
+      if (rule.on === 'never' || (rule.on === 'failure' && !isBadScheduleOutcome(result.outcome))) return;
       sendOn(rule.channels, letterOf(result), FOR_RESULTS);
     },
     alert(alert, document, who, mail) {
       const { settings, channels } = state.get().state;
-      const all = CHANNELS.filter((channel) => channels[channel]?.ready === true);
+      const all = NOTIFICATION_CHANNELS.filter((channel) => channels[channel]?.ready === true);
       sendOn(who === 'everybody' ? all : settings.alerts.channels, alertLetter(alert, document, mail), FOR_ALERTS);
     },
     async save(settings, given) {

@@ -3,7 +3,7 @@
 
 import type { Clock } from '../../../shared/clock.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import type { RedisGap, RedisFork } from '../../../shared/model/redis-coverage.ts';
+import type { RedisPitrGap, RedisHistoryFork } from '../../../shared/model/redis-coverage.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 
 /** A slice is closed this often, which leaves the rest of the promised 10 s for writing it. */
@@ -27,7 +27,7 @@ export interface BackupFollowerContext<Access> {
   /** It cannot save, and goes on trying by itself. The next `onSaved` ends the trouble. */
   onTrouble?(error: unknown): void;
   /** The newest gap and forks in Redis' coverage, whenever that was read. */
-  onGap?(gap: RedisGap | undefined, forks: readonly RedisFork[]): void;
+  onGap?(gap: RedisPitrGap | undefined, forks: readonly RedisHistoryFork[]): void;
   /**
    * Takes a full backup of this database with `backup.take`, and resolves with its id. The follower may go on saving meanwhile. Rejects
    * if it fails, or if the last one was so recent that another would harm the servers.

@@ -3,8 +3,8 @@
 
 import { z } from 'zod';
 import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
-import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
-import { GAP_REASONS } from '../../../shared/model/redis-coverage.ts';
+import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.ts';
+import { REDIS_PITR_GAP_REASONS } from '../../../shared/model/redis-coverage.ts';
 import type { BackupSetCatalogue } from '../catalogue.ts';
 import { ReplicationBranchSchema } from '../redis/stream/slice-schema.ts';
 
@@ -17,7 +17,7 @@ const Side = z.object({
   /** No full backup can keep the connection's RTO. Every side says the same. */
   unreachableRto: z.object({ objectiveMs: z.number(), leastMs: z.number() }).optional(),
   /** Redis' newest. MongoDB's gaps are read from its slices, which a schedule may save too. */
-  gap: z.object({ fromMs: z.number(), toMs: z.number(), reason: z.enum(GAP_REASONS) }).optional(),
+  gap: z.object({ fromMs: z.number(), toMs: z.number(), reason: z.enum(REDIS_PITR_GAP_REASONS) }).optional(),
   forks: z
     .array(ReplicationBranchSchema.extend({ lostMs: z.number() }))
     .readonly()
@@ -65,7 +65,7 @@ export async function writeBackupHeartbeat(
 /** The same, turned on. What was saved before it was turned off says nothing of the RPO. */
 export function enabledBackupHeartbeat(
   heartbeat: BackupHeartbeat | null,
-  databases: readonly ContinuousDatabase[],
+  databases: readonly ContinuousBackupDatabase[],
   nowMs: number,
 ): BackupHeartbeat {
   const before = heartbeat?.on ? heartbeat : { sinceMs: nowMs, holder: null, sides: {} as HeartbeatByDatabase };

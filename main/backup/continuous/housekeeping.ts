@@ -10,7 +10,7 @@ import {
 } from '../../../shared/backups/merging.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
-import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
+import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { startMsFromBackupId } from '../set/set-folder.ts';
 import type { ReplacedBackupSlice, BackupSliceAdapter } from './slice-kind.ts';
@@ -23,7 +23,7 @@ const ABANDONED_MS = 3_600_000;
 
 export interface SliceHousekeepingOptions extends Omit<BackupSliceTarget, 'catalogue'> {
   readonly backups: BackupCatalogue;
-  readonly side: ContinuousDatabase;
+  readonly side: ContinuousBackupDatabase;
   readonly kind: BackupSliceAdapter;
   /** The connection's other stores. */
   readonly copyTo: readonly string[];

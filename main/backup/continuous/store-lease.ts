@@ -4,7 +4,7 @@
 
 import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../shared/clock.ts';
-import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
+import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.ts';
 import { machineName } from '../../kit/platform/process-table.ts';
 import { mayProcessBeAlive, ownProcessIdentity } from '../../kit/process/process-identity.ts';
 import type { BackupSetCatalogue } from '../catalogue.ts';
@@ -24,7 +24,7 @@ const CERTAIN_BEATS = 4;
 export interface ContinuousBackupLeaseOptions {
   readonly backups: BackupSetCatalogue;
   readonly profileId: string;
-  readonly sides: readonly ContinuousDatabase[];
+  readonly sides: readonly ContinuousBackupDatabase[];
   readonly clock: Clock;
   readonly beatMs: number;
 }

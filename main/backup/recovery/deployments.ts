@@ -3,9 +3,9 @@
 import { DATABASE_KINDS, type DatabaseKind } from '../../../shared/backups/marks.ts';
 import { maxClusterTime } from '../../../shared/backups/moment.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
-import type { Coverage } from '../../../shared/model/coverage.ts';
-import type { RedisCoverage } from '../../../shared/model/redis-coverage.ts';
-import type { SavedDeployment } from '../../../shared/model/timeline.ts';
+import type { OplogCoverage } from '../../../shared/model/coverage.ts';
+import type { RedisPitrCoverage } from '../../../shared/model/redis-coverage.ts';
+import type { BackedUpDeployment } from '../../../shared/model/timeline.ts';
 import { mongoLane, redisLane } from '../../../shared/timeline/lanes.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { readMongoPitrCoverage } from '../read-coverage.ts';
@@ -15,8 +15,8 @@ import { readRedisPitrCoverage } from '../redis/stream/read-stream.ts';
 export async function listBackedUpDeployments(
   backups: BackupCatalogue,
   target: readonly DatabaseKind[],
-): Promise<readonly SavedDeployment[]> {
-  const deployments: SavedDeployment[] = [];
+): Promise<readonly BackedUpDeployment[]> {
+  const deployments: BackedUpDeployment[] = [];
   for (const [id, sets] of Map.groupBy(await backups.list(), ({ profileId }) => profileId)) {
     const [mongo, redis] = await Promise.all([readMongoPitrCoverage(backups, id), readRedisPitrCoverage(backups, id)]);
     const { id: newest, finishedMs, isEncrypted, keyId } = sets[0]!;
@@ -36,8 +36,8 @@ export async function listBackedUpDeployments(
 function lastState(
   sets: readonly BackupSet[],
   target: readonly DatabaseKind[],
-  mongo: Coverage,
-  redis: RedisCoverage,
+  mongo: OplogCoverage,
+  redis: RedisPitrCoverage,
 ): Readonly<Record<string, string>> {
   const [lastMongo, lastRedis] = DATABASE_KINDS.map((side) =>
     sets.find((set) => set[side] !== null && target.includes(side)),

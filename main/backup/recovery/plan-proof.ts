@@ -4,8 +4,12 @@
 import { computeOplogCoverage, mongoRestorePointsAt } from '../../../shared/backups/coverage.ts';
 import { compareClusterTimes, clusterTimeToMs } from '../../../shared/backups/moment.ts';
 import type { ReplayVerdict } from '../../../shared/model/backup.ts';
-import type { RestorePoint } from '../../../shared/model/coverage.ts';
-import type { RedisReach, ShardReplay, StreamPosition } from '../../../shared/model/redis-coverage.ts';
+import type { MongoRestorePoint } from '../../../shared/model/coverage.ts';
+import type {
+  RedisRestorableRange,
+  ShardReplayPlan,
+  ReplicationPosition,
+} from '../../../shared/model/redis-coverage.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { pitrBaseBackups, readOplogSlices } from '../read-coverage.ts';
 import { readRedisPitrCoverage } from '../redis/stream/read-stream.ts';
@@ -17,7 +21,7 @@ export async function planMongoReplayCheck(
   backups: BackupCatalogue,
   source: string,
   setId: string,
-): Promise<(ReplayCheckPeriod & { readonly point: RestorePoint }) | null> {
+): Promise<(ReplayCheckPeriod & { readonly point: MongoRestorePoint }) | null> {
   const bases = pitrBaseBackups(await backups.list(), source);
   const set = bases.find(({ id }) => id === setId);
   if (set === undefined) return null;
@@ -34,7 +38,7 @@ export async function planRedisReplayCheck(
   backups: BackupCatalogue,
   source: string,
   setId: string,
-): Promise<(ReplayCheckPeriod & { readonly shards: readonly ShardReplay[] }) | null> {
+): Promise<(ReplayCheckPeriod & { readonly shards: readonly ShardReplayPlan[] }) | null> {
   const { reaches } = await readRedisPitrCoverage(backups, source);
   const { base, branch } = reaches.find((reach) => reach.base.id === setId) ?? {};
   const earlier =
@@ -46,7 +50,10 @@ export async function planRedisReplayCheck(
   return { from: earlier.base.id, fromMs: earlier.base.atMs, toMs: base.atMs, shards };
 }
 
-function upTo({ shards }: RedisReach, { replicationId, offset }: StreamPosition): ShardReplay | undefined {
+function upTo(
+  { shards }: RedisRestorableRange,
+  { replicationId, offset }: ReplicationPosition,
+): ShardReplayPlan | undefined {
   const shard = shards.find(({ pieces }) => pieces.some((piece) => piece.replicationId === replicationId));
   if (shard === undefined || offset < shard.offset) return undefined;
   const pieces = shard.pieces

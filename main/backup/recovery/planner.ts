@@ -15,8 +15,8 @@ import {
   computeRedisPitrCoverage,
 } from '../../../shared/backups/redis-coverage.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import type { Coverage, RestorePoint } from '../../../shared/model/coverage.ts';
-import type { RedisAnswer, RedisPoint } from '../../../shared/model/redis-coverage.ts';
+import type { OplogCoverage, MongoRestorePoint } from '../../../shared/model/coverage.ts';
+import type { RedisRestorePointResult, RedisRestorePoint } from '../../../shared/model/redis-coverage.ts';
 import { someOf } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { BackupCatalogue, BackupReadOptions } from '../catalogue.ts';
@@ -37,7 +37,7 @@ const OF_BRANCH = { details: { field: 'branch' } } as const;
 export interface MongoPitrTarget extends RestorePointFilter {
   readonly moment: ClusterTime;
   /** Adds what the servers know. It is asked only to explain a refusal. */
-  readonly explain?: (coverage: Coverage) => Promise<Coverage>;
+  readonly explain?: (coverage: OplogCoverage) => Promise<OplogCoverage>;
 }
 
 /** `source`: the connection that saved the history. Throws `bad_request`, with the nearest times that can be restored. */
@@ -45,7 +45,7 @@ export async function planMongoPitr(
   backups: BackupCatalogue,
   source: string,
   time: MongoPitrTarget,
-): Promise<RestorePoint> {
+): Promise<MongoRestorePoint> {
   const { moment, set, branch, explain } = time;
   const coverage = await readMongoPitrCoverage(backups, source);
   requireBranch(branch, coverage.spans);
@@ -87,7 +87,7 @@ export async function lookUpRedisRestorePoint(
   backups: BackupCatalogue,
   connection: string,
   time: RedisPitrTarget,
-): Promise<RedisAnswer> {
+): Promise<RedisRestorePointResult> {
   const { atMs, stop, storeId, branch, source = connection } = time;
   const [sets, slices] = await Promise.all([
     listBackupsInStore(backups, storeId),
@@ -107,7 +107,7 @@ export async function lookUpRedisRestorePoint(
 
 export interface RedisPitrPlan {
   readonly histories: readonly ShardHistory[];
-  /** See `RedisPoint`. */
+  /** See `RedisRestorePoint`. */
   readonly exactMs: number;
 }
 
@@ -132,7 +132,7 @@ export async function planRedisPitr(
 export async function openShardHistories(
   backups: BackupCatalogue,
   setId: string,
-  shards: RedisPoint['shards'],
+  shards: RedisRestorePoint['shards'],
   reading: BackupReadOptions,
 ): Promise<readonly ShardHistory[]> {
   const set = await backups.open(setId, reading);

@@ -16,7 +16,7 @@ import {
 import { profileDatabaseKinds } from '../../../shared/backups/rpo.ts';
 import type { RtoForecast, DatabaseRtoForecast } from '../../../shared/backups/rto/rto.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
-import type { Slice } from '../../../shared/model/coverage.ts';
+import type { OplogSlice } from '../../../shared/model/coverage.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { Activity } from '../../../shared/timeline/activity.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
@@ -61,7 +61,7 @@ export async function readPitrHistory(
 }
 
 /** Older slices tell only their number of entries. */
-function activityOf({ activity, after, upTo, entries }: Slice): Activity {
+function activityOf({ activity, after, upTo, entries }: OplogSlice): Activity {
   const fromMs = clusterTimeToMs(after);
   return activity ?? { stepMs: clusterTimeToMs(upTo) + 1000 - fromMs, counts: [[fromMs, entries, 0]], marks: [] };
 }

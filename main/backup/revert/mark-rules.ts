@@ -9,7 +9,7 @@ import {
   clusterTimeToMs,
   type ClusterTime,
 } from '../../../shared/backups/moment.ts';
-import type { TimelineMark } from '../../../shared/model/timeline.ts';
+import type { DataLossEvent } from '../../../shared/model/timeline.ts';
 import { isBurst, markId, type MarkName } from '../../../shared/timeline/marks.ts';
 import { appError } from '../../kit/app-error.ts';
 import { BULK_CHANGE_RATE_FACTOR, MIN_BULK_CHANGE_WRITES, MIN_BULK_SINGLE_WRITES } from '../activity/bulk-detector.ts';
@@ -34,7 +34,7 @@ export interface TimelineMarkSource {
 
 export interface TimelineMarkRevertRule<Rule> {
   readonly rule: Rule;
-  readonly names: Pick<TimelineMark, 'collections' | 'fields' | 'families'>;
+  readonly names: Pick<DataLossEvent, 'collections' | 'fields' | 'families'>;
 }
 
 const USUAL_MS = 10_000;

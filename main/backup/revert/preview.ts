@@ -1,6 +1,11 @@
 // What a revert would do now, and what single changes did. Nothing is written.
 
-import { NO_COUNTS, type RevertPreview, type RevertRow, type ValueChange } from '../../../shared/model/revert.ts';
+import {
+  ZERO_REVERT_COUNTS,
+  type RevertPreview,
+  type RevertRow,
+  type ValueChange,
+} from '../../../shared/model/revert.ts';
 import {
   mergeRevertSubject,
   revertReportRows,
@@ -32,7 +37,7 @@ export async function previewRevertChangeSet<Value>(
   live: LiveValueAccess<Value>,
   { oldWins, onShare }: { readonly oldWins: boolean; readonly onShare: (share: number) => void },
 ): Promise<Omit<RevertPreview, 'database' | 'recreated' | 'skipped'>> {
-  const counts = { ...NO_COUNTS };
+  const counts = { ...ZERO_REVERT_COUNTS };
   const [sample, conflicts]: [RevertRow[], RevertRow[]] = [[], []];
   await mistake.catchUp();
   for await (const { subjects, done } of revertSubjectBatches(mistake, 0, REVERT_BATCH_SIZE)) {

@@ -4,7 +4,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { collectGarbageNow } from '../../kit/garbage.ts';
-import { NO_COUNTS, type RevertCounts, type RevertOutcome } from '../../../shared/model/revert.ts';
+import { ZERO_REVERT_COUNTS, type RevertCounts, type RevertOutcome } from '../../../shared/model/revert.ts';
 import {
   revertConflictKind,
   mergeRevertSubject,
@@ -38,7 +38,7 @@ export interface RevertCheckpoint {
 export const INITIAL_REVERT_CHECKPOINT: RevertCheckpoint = {
   done: 0,
   checksum: 0,
-  counts: NO_COUNTS,
+  counts: ZERO_REVERT_COUNTS,
   conflictPages: 0,
 };
 

@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { z } from 'zod';
 import type { RevertRow } from '../../../shared/model/revert.ts';
-import type { Database } from '../../../shared/model/timeline.ts';
+import type { TimelineDatabaseKind } from '../../../shared/model/timeline.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { WrappedKey, type StoredWrappedKey } from '../keys/wrapped-key.ts';
@@ -23,7 +23,7 @@ const Edits = z.array(z.tuple([z.string(), z.string(), z.string().nullable(), z.
 export interface UndoLogName {
   readonly profileId: string;
   readonly runId: string;
-  readonly database: Database;
+  readonly database: TimelineDatabaseKind;
 }
 
 /** Null if that run reverted nothing in this database. Throws `denied` without the key. */

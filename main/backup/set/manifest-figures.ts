@@ -1,8 +1,8 @@
 // The figures of a manifest: of a set for lists of sets, of a slice for its chain.
 
 import type { BackupSet, TimeSpan } from '../../../shared/model/backup.ts';
-import type { SliceHeader } from '../../../shared/model/coverage.ts';
-import type { RedisPositions } from '../../../shared/model/redis-coverage.ts';
+import type { OplogSliceHeader } from '../../../shared/model/coverage.ts';
+import type { RdbReplicationPositions } from '../../../shared/model/redis-coverage.ts';
 import { clusterTimeToMs } from '../../../shared/backups/moment.ts';
 import { countSlots } from '../../../shared/slots.ts';
 import { accountCollections } from '../mongo/collections/names.ts';
@@ -21,9 +21,9 @@ import {
  */
 export function buildOplogSliceHeader(
   id: string,
-  slice: Omit<SliceHeader, 'link'>,
+  slice: Omit<OplogSliceHeader, 'link'>,
   files: readonly StoredBackupFile[],
-): SliceHeader {
+): OplogSliceHeader {
   const { after, upTo, term, entries, previous, gap, activity, endsAs, lineage, swaps } = slice;
   const hashes = files.map(({ path, sha256 }) => [path, sha256]);
   const linked = [id, after, upTo, term, entries, previous && [previous.id, previous.link], gap, hashes];
@@ -88,7 +88,7 @@ export function backupDataTimeSpan({ mongo, redis }: Pick<Manifest, 'mongo' | 'r
   return { fromMs: Math.min(...known.map((part) => part.fromMs)), toMs: Math.max(...known.map((part) => part.toMs)) };
 }
 
-function positionsOf({ shards: all }: RedisManifest): RedisPositions | null {
+function positionsOf({ shards: all }: RedisManifest): RdbReplicationPositions | null {
   const shards = all.flatMap(({ replicationId, replicationOffset: offset, adoptedFrom }) =>
     replicationId === null || offset === null || adoptedFrom !== undefined ? [] : [{ replicationId, offset }],
   );

@@ -4,7 +4,7 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
-import type { S3Store, StoreKeys } from '../../../shared/model/profile.ts';
+import type { S3Store, S3AccessKeys } from '../../../shared/model/profile.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { toBackupStoreError } from '../set/errors.ts';
 import { sizeOnDisk, sumFileSizes } from '../set/files.ts';
@@ -44,7 +44,7 @@ import { createS3ObjectStore } from './s3.ts';
 export interface S3StoreOptions {
   readonly target: S3Store;
   /** The keys of this store, if the console knows them. */
-  readonly keys: StoreKeys | undefined;
+  readonly keys: S3AccessKeys | undefined;
   readonly clock: Clock;
   /** Holds the journals of unfinished sets. Earlier versions made whole sets there. */
   readonly madeFolder: string;

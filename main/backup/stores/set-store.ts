@@ -1,7 +1,7 @@
 // What every store of sets can do. A set is a folder of files with a manifest, which is written last: without a manifest it is not a set.
 
-import type { UnfinishedSet } from '../../../shared/model/backup.ts';
-import type { StoreTarget } from '../../../shared/model/profile.ts';
+import type { UnfinishedBackupInfo } from '../../../shared/model/backup.ts';
+import type { BackupStoreConfig } from '../../../shared/model/profile.ts';
 import type { Manifest } from '../set/manifest.ts';
 import type { BackupHeader } from '../set/open-set.ts';
 import type { DiskSpace, DiskSpaceGuard } from '../set/room.ts';
@@ -27,7 +27,7 @@ export interface BackupStoreListing {
 }
 
 /** What the store alone knows. `isNoted`: a journal says how to go on with it. */
-export type UnfinishedBackup = Omit<UnfinishedSet, 'goesOnBy'> & { readonly isNoted: boolean };
+export type UnfinishedBackup = Omit<UnfinishedBackupInfo, 'goesOnBy'> & { readonly isNoted: boolean };
 
 export interface BackupTransferOptions {
   readonly signal: AbortSignal;
@@ -64,7 +64,7 @@ export interface RemoveBackupOptions {
 
 export interface BackupSetStore extends BackupStoreTransfer {
   readonly id: string;
-  readonly kind: StoreTarget['kind'];
+  readonly kind: BackupStoreConfig['kind'];
   /** A folder, or `s3://bucket/prefix`. */
   readonly place: string;
   /** For files that are no part of any set. */

@@ -4,7 +4,7 @@ import { createHash, createHmac } from 'node:crypto';
 import { fromIni, fromNodeProviderChain } from '@aws-sdk/credential-providers';
 import { SignatureV4 } from '@smithy/signature-v4';
 import type { Clock } from '../../../shared/clock.ts';
-import type { ByElastiCache } from '../../../shared/model/access/sign-in.ts';
+import type { ElastiCacheSignIn } from '../../../shared/model/access/sign-in.ts';
 import { appError } from '../../kit/app-error.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import { CREDENTIAL_FETCH_TIMEOUT_MS, type ExpiringCredential, type IssuedLogin } from './credentials.ts';
@@ -41,7 +41,7 @@ export function awsCredentialsProvider(
 
 /** The password is a presigned request to connect, without its scheme. Signing sends nothing. */
 export async function elastiCacheLogin(
-  { cacheName, region, serverless }: ByElastiCache,
+  { cacheName, region, serverless }: ElastiCacheSignIn,
   username: string,
   credentials: AwsKeys,
   nowMs: number,

@@ -2,7 +2,7 @@
 // All of it is asked by calls of other features.
 
 import type { Command } from 'commander';
-import { isGoingOn } from '../../../shared/model/run.ts';
+import { isRunActive } from '../../../shared/model/run.ts';
 import { keystoreWording } from '../../../shared/texts/say-server.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { awaitStreamState } from '../../terminal/session.ts';
@@ -29,7 +29,7 @@ export function registerAbout(program: Command): void {
       const { lab } = await awaitStreamState(session, 'lab.watch', {});
       const { runs } = await awaitStreamState(session, 'runs.watch', {});
       const underWay = Object.values(runs)
-        .filter(({ status }) => isGoingOn(status))
+        .filter(({ status }) => isRunActive(status))
         .map(({ id: runId, runbookId, profileId, status }) => ({ runId, runbookId, profileId, status }));
       const running = { lab: lab.running ? lab.folder : null, runs: underWay };
       return { version, licence, folders: paths, secrets: secretStorage, running };

@@ -1,11 +1,11 @@
 // An nginx configuration for the application servers of a profile, to be included in the `http` block.
 
 import { dirname } from 'node:path';
-import type { AppsTarget } from '../../../shared/model/app-tier.ts';
+import type { AppServersConfig } from '../../../shared/model/app-tier.ts';
 import { nginxInclude, quoteNginxArg } from '../../kit/writers/config-text.ts';
 
 /** A server without an upstream address gets the host and port of its health address. */
-export function nginxConfig(profileId: string, { instances, balancer, nginx }: AppsTarget): string {
+export function nginxConfig(profileId: string, { instances, balancer, nginx }: AppServersConfig): string {
   const name = `${profileId.replaceAll('-', '_')}_apps`;
   const addressOf = ({ hostname, port, protocol }: URL) => `${hostname}:${port || (protocol === 'https:' ? 443 : 80)}`;
   const front = balancer === undefined ? null : new URL(balancer);

@@ -3,11 +3,11 @@
 import { extname } from 'node:path';
 import { Option, type Command } from 'commander';
 import {
-  detailWords,
+  formatAuditDetail,
   type AuditEntry,
   type AuditFilter,
   type AuditPage,
-  type AuditVerdict,
+  type AuditVerificationResult,
 } from '../../../shared/model/audit.ts';
 import type { AuditExportFormat } from '../../audit/export-log.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
@@ -136,7 +136,7 @@ function momentOf(text: string | undefined, bareDate: DateWithoutTimePolicy): nu
   throw appError('bad_request', 'audit.no-time', { text, cause: fault.cause });
 }
 
-function verdictLines({ ok, entries, fault, head, sealedNumber, tookMs }: AuditVerdict): string[] {
+function verdictLines({ ok, entries, fault, head, sealedNumber, tookMs }: AuditVerificationResult): string[] {
   if (!ok && fault !== null) {
     return [
       styleTerminalText('red', t('damaged', { number: fault.number, reason: serverWording(fault.text) })),
@@ -172,7 +172,9 @@ function entryLines(entries: readonly AuditEntry[], more: boolean): string[] {
 }
 
 function changeWords({ before, after }: AuditEntry): string {
-  return before === null && after === null ? '' : `${detailWords(before) || '–'} → ${detailWords(after) || '–'}`;
+  return before === null && after === null
+    ? ''
+    : `${formatAuditDetail(before) || '–'} → ${formatAuditDetail(after) || '–'}`;
 }
 
 function shortened(words: string): string {

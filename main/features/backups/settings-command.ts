@@ -1,7 +1,7 @@
 // `marsad backups settings`: what the Redis nodes of a set were set to, as the text of their own files.
 
 import type { Command } from 'commander';
-import type { RedisSettingsInSet } from '../../../shared/model/backup.ts';
+import type { RedisSettingsInBackup } from '../../../shared/model/backup.ts';
 import { aclFileText, redisConfFileText } from '../../../shared/backups/redis-files.ts';
 import { formatSlotRanges } from '../../../shared/slots.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
@@ -58,7 +58,7 @@ function fileOf(typed: string | undefined): File | null {
   throw appError('bad_request', 'backups.no-file', { typed });
 }
 
-function linesOf(each: RedisSettingsInSet, file: File | null): string[] {
+function linesOf(each: RedisSettingsInBackup, file: File | null): string[] {
   const { node, ranges, settings } = each;
   const title = styleTerminalText('bold', `${node}  ${formatSlotRanges(ranges)}`);
   if (settings === null) return [title, `  ${t('noSettings')}`, ''];
@@ -74,7 +74,7 @@ function linesOf(each: RedisSettingsInSet, file: File | null): string[] {
   ];
 }
 
-function textOf({ settings }: RedisSettingsInSet, file: File): string[] {
+function textOf({ settings }: RedisSettingsInBackup, file: File): string[] {
   const part = file === 'acl' ? settings?.users : settings?.configuration;
   if (part === undefined || part === null) return [`# ${t('notRead')}`];
   const text = file === 'acl' ? aclFileText(settings!.users!) : redisConfFileText(settings!.configuration!);

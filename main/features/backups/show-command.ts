@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { unacceptedBackupShrinks } from '../../../shared/backups/shrink.ts';
-import { newestFirst, type BackupSet, type BackupsState } from '../../../shared/model/backup.ts';
+import { sortBackupsNewestFirst, type BackupSet, type BackupsState } from '../../../shared/model/backup.ts';
 import type { Language } from '../../../shared/text.ts';
 import { markSections, NAMED_SET_COLUMNS, setRows } from '../../../shared/views/backups.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -26,7 +26,7 @@ export function registerShow(backups: Command): void {
         const { profile } = await connectProfile(session);
         const isRead = ({ stores }: BackupsState): boolean => Object.keys(stores).length >= profile.stores.length;
         const { sets } = await awaitStreamState(session, 'backups.watch', { profileId: profile.id }, isRead);
-        const set = newestFirst(Object.values(sets)).find(({ id, profileId }) =>
+        const set = sortBackupsNewestFirst(Object.values(sets)).find(({ id, profileId }) =>
           wanted === 'newest' ? profileId === profile.id : id === wanted,
         );
         if (set === undefined) throw appError('not_found', 'backup.no-backup-set', { setId: wanted });

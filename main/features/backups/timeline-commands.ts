@@ -3,7 +3,7 @@
 
 import { InvalidArgumentError, type Command } from 'commander';
 import type { PointInTimePreviewRequest } from '../../../shared/contract/timeline.ts';
-import type { PreviewedValue, PreviewState, LaneCoverage } from '../../../shared/model/timeline.ts';
+import type { PreviewedValue, BackupPreviewState, TimelineCoverage } from '../../../shared/model/timeline.ts';
 import { canRevert, markWords, restoreBefore, revertOf, timeBefore } from '../../../shared/timeline/marks.ts';
 import { changeWords, laneParts, deploymentWords } from '../../../shared/timeline/parts.ts';
 import { viewText } from '../../../shared/views/view.ts';
@@ -128,7 +128,7 @@ export function registerRecover(backups: Command): void {
   });
 }
 
-function laneLines(lanes: readonly LaneCoverage[], draw: TerminalRenderer): readonly string[] {
+function laneLines(lanes: readonly TimelineCoverage[], draw: TerminalRenderer): readonly string[] {
   return lanes.flatMap((lane) =>
     draw.section(
       `timeline.${lane.database}`,
@@ -147,7 +147,7 @@ export function formatRunbookCommandLine(
 }
 
 /** Prints each stage of a preview as it begins, and returns true at the last one. */
-export function previewStagePrinter({ printer }: AppSession): (state: PreviewState<unknown>) => boolean {
+export function previewStagePrinter({ printer }: AppSession): (state: BackupPreviewState<unknown>) => boolean {
   let last = '';
   return ({ stage }) => {
     if (stage !== last && stage !== 'done')

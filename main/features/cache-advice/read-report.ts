@@ -4,8 +4,8 @@
 import type { Clock } from '../../../shared/clock.ts';
 import type { CacheReport, CacheServerStats, KeyFamilyUsage } from '../../../shared/contract/redis/cache-advice.ts';
 import { spanOf, type UseCell } from '../../../shared/readings/expiry-outlook.ts';
-import { databaseOf } from '../../../shared/model/profile.ts';
-import { holdsKeys, type RedisNode } from '../../../shared/model/redis.ts';
+import { resolveRedisDatabase } from '../../../shared/model/profile.ts';
+import { isDataBearingPrimary, type RedisNode } from '../../../shared/model/redis.ts';
 import { requireRedisWithState, type Session } from '../../fleet/session.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import { topLevelKeyFamily, keyFamilyPattern } from '../../redis/keys/key-family.ts';
@@ -49,12 +49,12 @@ export async function readCacheReport(
   );
   const infos = asked.answered.map(({ node, server, replies: [info] }) => serverOf(node, server, String(info)));
   const { redis, fleet } = await requireRedisWithState(session);
-  const primaries = asked.answered.map(({ node }) => node).filter(holdsKeys);
+  const primaries = asked.answered.map(({ node }) => node).filter(isDataBearingPrimary);
   const endsMs = performance.now() + LONGEST_MS;
   const share = Math.ceil((isBrief ? BRIEF_KEYS : MAX_KEYS) / Math.max(1, primaries.length));
   const most = Math.min(MAX_OF_NODE, Math.max(MIN_OF_NODE, share));
   const isCluster = fleet.redis?.mode === 'cluster';
-  const database = databaseOf(session.profile, wanted);
+  const database = resolveRedisDatabase(session.profile, wanted);
   const samples = await Promise.all(
     primaries.map((node) =>
       sampleNode({ redis: redis.inDatabase(database), clock, signal, node, isCluster, most, endsMs }),

@@ -2,7 +2,7 @@
 // Nothing of a line is kept but its cache status and time.
 
 import { AppError } from '../../../shared/errors.ts';
-import { tallyOf, type CacheStatus, type CdnAudit } from '../../../shared/model/ready/cdn.ts';
+import { tallyCacheStatuses, type CdnCacheStatus, type CdnAudit } from '../../../shared/model/ready/cdn.ts';
 import { wordingsOf } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import { openRegularFile } from '../../kit/files/plain-file.ts';
@@ -24,13 +24,13 @@ export async function readAccessLog(file: string): Promise<NonNullable<CdnAudit[
     all = await newestLines(file);
   } catch (error) {
     const reason = error instanceof AppError ? errorWording(error) : ((error as NodeJS.ErrnoException).code ?? '?');
-    return { file, ...tallyOf([]), fromMs: null, toMs: null, why: words('log.unread', { file, reason }) };
+    return { file, ...tallyCacheStatuses([]), fromMs: null, toMs: null, why: words('log.unread', { file, reason }) };
   }
   const lines = all.filter((line) => !hasMarsadUserAgent(line));
-  const tally = tallyOf(lines.map(statusOfLine));
+  const tally = tallyCacheStatuses(lines.map(statusOfLine));
   const hasAgents = lines.length < all.length || lines.some((line) => AGENT.test(line));
   if (tally.hitRate !== null && !hasAgents)
-    return { file, ...tallyOf([]), fromMs: null, toMs: null, why: words('log.no-agent', { file }) };
+    return { file, ...tallyCacheStatuses([]), fromMs: null, toMs: null, why: words('log.no-agent', { file }) };
   const why = tally.hitRate === null ? words(lines.length === 0 ? 'log.empty' : 'log.no-status', { file }) : null;
   return { file, ...tally, fromMs: timeOf(lines[0]), toMs: timeOf(lines.at(-1)), why };
 }
@@ -52,7 +52,7 @@ async function newestLines(file: string): Promise<readonly string[]> {
 }
 
 /** In whatever format the log has. Quoted texts other than one word are the visitor's own, who could write HIT into them. */
-function statusOfLine(line: string): CacheStatus {
+function statusOfLine(line: string): CdnCacheStatus {
   const own = line.replaceAll(/"(?:\\.|[^"\\])*"/g, (quoted) => (/^"\w*"$/.test(quoted) ? quoted : '""'));
   const bare = own.replaceAll(/"\w*"/g, '""');
   return parseCdnCacheStatus((bare.match(STATUS) ?? own.match(STATUS))?.at(-1) ?? '');

@@ -1,7 +1,7 @@
 // Asks each address of the site a few times, as a visitor without cookies. It sends GET alone, and follows no redirect that leaves the site.
 
-import { ruleOf, type AuditedAddress } from '../../../shared/model/ready/cdn.ts';
-import type { SiteTarget } from '../../../shared/model/ready/site.ts';
+import { cdnRuleForPath, type CdnAuditedUrl } from '../../../shared/model/ready/cdn.ts';
+import type { WebsiteConfig } from '../../../shared/model/ready/site.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
 import { isTimeout, httpFailureReason, sendHttp, type HttpResponse } from '../../connect/http.ts';
 import { isUrlOnSite } from '../../fleet/profiles/site-of.ts';
@@ -23,17 +23,17 @@ const MAX_BODY_BYTES = 2_000_000;
 /** Caches store one variant per encoding, so the audit asks for the one that browsers get. */
 const HEADERS = { 'user-agent': USER_AGENTS.cdnAudit, 'accept-encoding': 'gzip, deflate, br' };
 
-export function auditCdnUrls(site: SiteTarget, signal: AbortSignal): Promise<AuditedAddress[]> {
+export function auditCdnUrls(site: WebsiteConfig, signal: AbortSignal): Promise<CdnAuditedUrl[]> {
   return mapConcurrently(site.addresses, AT_ONCE, (address, stopped) => auditOne(site, address, stopped), signal);
 }
 
-async function auditOne(site: SiteTarget, address: string, signal: AbortSignal): Promise<AuditedAddress> {
+async function auditOne(site: WebsiteConfig, address: string, signal: AbortSignal): Promise<CdnAuditedUrl> {
   let url = new URL(address);
   let redirects = 0;
   const place = () => ({ address, leadsTo: redirects === 0 ? null : url.href });
-  const unknown = (why: Wording): AuditedAddress => ({
+  const unknown = (why: Wording): CdnAuditedUrl => ({
     ...place(),
-    rule: ruleOf(url.pathname)?.path ?? null,
+    rule: cdnRuleForPath(url.pathname)?.path ?? null,
     state: 'unknown',
     why,
     cacheControl: null,

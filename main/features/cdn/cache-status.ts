@@ -1,9 +1,9 @@
 // What a cache says it did with a request, from the four headers that caches use for it. Pure.
 
-import { CACHE_STATUSES, type CacheStatus } from '../../../shared/model/ready/cdn.ts';
+import { CDN_CACHE_STATUSES, type CdnCacheStatus } from '../../../shared/model/ready/cdn.ts';
 
 /** The cache that is nearest to the visitor counts: the headers of those behind it may be as old as its copy. */
-export function cacheStatusFromHeaders(headers: Headers): CacheStatus {
+export function cacheStatusFromHeaders(headers: Headers): CdnCacheStatus {
   const listed = (name: string): string[] =>
     headers
       .get(name)
@@ -22,16 +22,16 @@ export function cacheStatusFromHeaders(headers: Headers): CacheStatus {
 }
 
 /** `HIT`, `Miss from cloudfront`, `TCP_MEM_HIT`, `RefreshHit from cloudfront`. */
-export function parseCdnCacheStatus(said: string): CacheStatus {
+export function parseCdnCacheStatus(said: string): CdnCacheStatus {
   const [word = ''] = said.trim().toUpperCase().split(' ');
   if (/REFRESH_?HIT/.test(word)) return 'REVALIDATED';
   if (word === 'UPDATING') return 'STALE';
   if (word.includes('PASS')) return 'BYPASS';
-  return CACHE_STATUSES.find((status) => word === status || word.endsWith(`_${status}`)) ?? 'NONE';
+  return CDN_CACHE_STATUSES.find((status) => word === status || word.endsWith(`_${status}`)) ?? 'NONE';
 }
 
 /** RFC 9211: `ExampleCache; hit; ttl=30`, `ExampleCache; fwd=stale; fwd-status=304`. */
-function statusOfMember(member: string): CacheStatus {
+function statusOfMember(member: string): CdnCacheStatus {
   const pairs = member.split(';').slice(1);
   const said = new Map(pairs.map((pair) => pair.trim().split('=') as [string, string?]).map(([k, v = '?1']) => [k, v]));
   if (said.get('hit') === '?1') return Number(said.get('ttl')) < 0 ? 'STALE' : 'HIT';

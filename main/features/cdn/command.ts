@@ -1,7 +1,7 @@
 // `marsad cdn`: an audit of the site's cache headers. `marsad cdn worker` and `marsad cdn nginx`: the rules as files.
 
 import type { Command } from 'commander';
-import type { AuditedAddress, CdnAudit, Tally } from '../../../shared/model/ready/cdn.ts';
+import type { CdnAuditedUrl, CdnAudit, CacheStatusTally } from '../../../shared/model/ready/cdn.ts';
 import { wordingToText } from '../../../shared/text.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
 import type { TerminalRenderer } from '../../terminal/draw.ts';
@@ -65,8 +65,8 @@ export function registerCdn(program: Command): void {
   }
 }
 
-function addressLines(one: AuditedAddress, { ADDRESS_HEALTH }: Model, draw: TerminalRenderer): readonly string[] {
-  const [health, word] = [ADDRESS_HEALTH[one.state], t(`state.${one.state}`)];
+function addressLines(one: CdnAuditedUrl, { CDN_VERDICT_HEALTH }: Model, draw: TerminalRenderer): readonly string[] {
+  const [health, word] = [CDN_VERDICT_HEALTH[one.state], t(`state.${one.state}`)];
   const read = [one.rule, one.cacheControl, one.statuses.join(' ')].filter(Boolean).join(' · ');
   const address = one.leadsTo === null ? one.address : `${one.address} → ${one.leadsTo}`;
   return [
@@ -78,10 +78,14 @@ function addressLines(one: AuditedAddress, { ADDRESS_HEALTH }: Model, draw: Term
 
 function rateLines(
   { own, log }: CdnAudit,
-  { countsLine, HIT_RATE_AIM }: Model,
+  { formatCacheStatusCounts, CDN_HIT_RATE_TARGET }: Model,
   draw: TerminalRenderer,
 ): readonly string[] {
-  const of = (tally: Tally) => ({ rate: tally.hitRate ?? 0, counts: countsLine(tally), aim: HIT_RATE_AIM });
+  const of = (tally: CacheStatusTally) => ({
+    rate: tally.hitRate ?? 0,
+    counts: formatCacheStatusCounts(tally),
+    aim: CDN_HIT_RATE_TARGET,
+  });
   const ofLog = log && (log.why ? draw.say(wordingToText(log.why)) : t('rate.log', { ...of(log), file: log.file }));
   return [own.hitRate === null ? t('rate.none') : t('rate.own', of(own)), ofLog ?? t('rate.no-log')];
 }

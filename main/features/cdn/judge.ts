@@ -1,7 +1,7 @@
 // Whether the answers to one address follow its rule. Pure. How long an answer may be kept, http-cache-semantics says.
 
 import CachePolicy from 'http-cache-semantics';
-import { isHit, ruleOf, type AuditedAddress, type CdnRule } from '../../../shared/model/ready/cdn.ts';
+import { isCdnCacheHit, cdnRuleForPath, type CdnAuditedUrl, type CdnRule } from '../../../shared/model/ready/cdn.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
 import { cacheStatusFromHeaders } from './cache-status.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -12,7 +12,7 @@ const words = wordingsOf(en, ar);
 /** A lifetime from `Expires` and `Date` may be off by the second in which they were written. */
 const SLACK_SECONDS = 2;
 
-type Verdict = readonly [AuditedAddress['state'], Wording | null];
+type Verdict = readonly [CdnAuditedUrl['state'], Wording | null];
 
 /** Cloudflare adds cookies of its own behind its cache. */
 const cookiesOf = (headers: Headers): string =>
@@ -35,9 +35,9 @@ function lifetimeOf(headers: Headers, shared: boolean): number {
 export function evaluateCacheHeaders(
   path: string,
   answers: readonly Headers[],
-): Omit<AuditedAddress, 'address' | 'leadsTo'> {
+): Omit<CdnAuditedUrl, 'address' | 'leadsTo'> {
   const last = answers.at(-1)!;
-  const rule = ruleOf(path);
+  const rule = cdnRuleForPath(path);
   const statuses = answers.map(cacheStatusFromHeaders);
   const cacheControl = last.get('cache-control');
   const lifetimeSeconds = lifetimeOf(last, true);
@@ -45,7 +45,7 @@ export function evaluateCacheHeaders(
   const cookies = cookiesOf(last);
 
   function leak(): Verdict | undefined {
-    if (!isHit(statuses.at(-1)!)) return undefined;
+    if (!isCdnCacheHit(statuses.at(-1)!)) return undefined;
     if (isPrivate) return ['leaks', words('why.private-hit')];
     const isRepeated = cookies !== '' && answers.slice(0, -1).some((earlier) => cookiesOf(earlier) === cookies);
     if (isRepeated) return ['leaks', words('why.cookie-hit')];
@@ -62,7 +62,7 @@ export function evaluateCacheHeaders(
     const inBrowser = lifetimeOf(last, false);
     if (inBrowser > seconds + (seconds === 0 ? 0 : SLACK_SECONDS))
       return ['differs', words('why.browser', { wanted, keptMs: inBrowser * 1000 })];
-    const isNeverKept = seconds > 0 && !statuses.some(isHit) && statuses.some((status) => status !== 'NONE');
+    const isNeverKept = seconds > 0 && !statuses.some(isCdnCacheHit) && statuses.some((status) => status !== 'NONE');
     return isNeverKept ? ['differs', words('why.never-hit')] : ['follows', null];
   }
 

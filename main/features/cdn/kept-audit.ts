@@ -1,7 +1,7 @@
 // The latest audit of each profile, on disk: the screen shows it without asking the site, and other features take it as evidence.
 
 import { join } from 'node:path';
-import { CdnAudit, tallyOf } from '../../../shared/model/ready/cdn.ts';
+import { CdnAudit, tallyCacheStatuses } from '../../../shared/model/ready/cdn.ts';
 import { requireProfileSite } from '../../fleet/profiles/site-of.ts';
 import { createJsonFileStore } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
@@ -28,7 +28,7 @@ export async function runAndSaveCdnAudit(engine: Engine, profileId: string, sign
   const addresses = await auditCdnUrls(site, signal);
   // Read last: the audit's own lines show whether the log names user agents.
   const log = site.accessLog === undefined ? null : await readAccessLog(site.accessLog);
-  const own = tallyOf(addresses.flatMap(({ statuses }) => statuses));
+  const own = tallyCacheStatuses(addresses.flatMap(({ statuses }) => statuses));
   const audit = { atMs: engine.clock.now(), addresses, own, log };
   await fileOf(engine, profileId).change(() => audit);
   return audit;

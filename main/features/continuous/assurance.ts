@@ -1,6 +1,6 @@
 // Continuous backup proves by itself that the saved writes lead from one full backup to the next.
 
-import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
+import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.ts';
 import { planMongoReplayCheck, planRedisReplayCheck } from '../../backup/recovery/plan-proof.ts';
 import type { Session } from '../../fleet/session.ts';
 import type { Engine } from '../feature.ts';
@@ -22,7 +22,7 @@ interface Assuring {
 /** Runs `backup.prove-replay` on the newest full backup, once. The board tells its verdict. */
 export async function verifyReplayToNewestBackup(
   { engine, session, signal }: Assuring,
-  database: ContinuousDatabase,
+  database: ContinuousBackupDatabase,
   bases: BaseBackups,
 ): Promise<void> {
   const { backups, profile } = session;

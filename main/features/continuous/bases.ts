@@ -1,7 +1,7 @@
 // Takes the full backups that slices are replayed on: one at a time, and ever more rarely if one after the other is needed or fails, so
 // that a fault never turns into a stream of full backups.
 
-import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
+import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.ts';
 import type { BackupSliceAdapter } from '../../backup/continuous/slice-kind.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -17,20 +17,20 @@ const OLDEST_BASE_MS = 25 * 3_600_000;
 const LEAST_REPLAY_BYTES = 64 * 1024 * 1024;
 
 type Priority = 'normal' | 'low';
-type Wanted = Map<ContinuousDatabase, Priority>;
+type Wanted = Map<ContinuousBackupDatabase, Priority>;
 
 export interface BaseBackups {
   /**
    * Resolves with the backup's id. `onBegin` is called unless the pause after the last one refuses it. At low priority a busy machine may
    * take many times as long, so that is only for a backup that no restore waits for.
    */
-  take(database: ContinuousDatabase, priority: Priority, onBegin?: () => void): Promise<string>;
+  take(database: ContinuousBackupDatabase, priority: Priority, onBegin?: () => void): Promise<string>;
 }
 
 export function createBaseBackups(engine: Engine, session: Session, signal: AbortSignal): BaseBackups {
   const { clock } = engine;
-  const last: Partial<Record<ContinuousDatabase, { endedMs: number; pauseMs: number; failure: unknown }>> = {};
-  const underWay = new Map<ContinuousDatabase, Promise<string>>();
+  const last: Partial<Record<ContinuousBackupDatabase, { endedMs: number; pauseMs: number; failure: unknown }>> = {};
+  const underWay = new Map<ContinuousBackupDatabase, Promise<string>>();
   let gathering: { readonly sides: Wanted; readonly taken: Promise<string> } | undefined;
   let queue: Promise<unknown> = Promise.resolve();
 
@@ -45,7 +45,7 @@ export function createBaseBackups(engine: Engine, session: Session, signal: Abor
     return state!.outputs['set']!;
   }
 
-  function join(database: ContinuousDatabase, priority: Priority): Promise<string> {
+  function join(database: ContinuousBackupDatabase, priority: Priority): Promise<string> {
     if (gathering === undefined) {
       const databases: Wanted = new Map();
       gathering = { sides: databases, taken: queue.then(() => takeNow(databases)) };
@@ -81,7 +81,7 @@ export function createBaseBackups(engine: Engine, session: Session, signal: Abor
 /** True if the newest full backup is over a day old, or if replaying what was saved since would take longer than loading it. */
 export async function isBaseBackupDue(
   { backups, profile }: Pick<Session, 'backups' | 'profile'>,
-  database: ContinuousDatabase,
+  database: ContinuousBackupDatabase,
   kind: BackupSliceAdapter,
   nowMs: number,
 ): Promise<boolean> {

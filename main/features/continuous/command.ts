@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { databaseKindLabel, isRpoLate } from '../../../shared/backups/rpo.ts';
 import { RTO_LIMITS } from '../../../shared/backups/rto/rto.ts';
 import { parseDuration } from '../../../shared/input/numbers.ts';
-import type { ContinuousStatus, RtoStatus, DatabaseStatus } from '../../../shared/model/continuous.ts';
+import type { ContinuousBackupStatus, RtoStatus, ContinuousBackupDbStatus } from '../../../shared/model/continuous.ts';
 import { rtoView } from '../../../shared/views/backups.ts';
 import { appError, localiseError } from '../../kit/app-error.ts';
 import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
@@ -26,7 +26,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-const STATUS: JsonOutputShape<ContinuousStatus> = {
+const STATUS: JsonOutputShape<ContinuousBackupStatus> = {
   enabled: '',
   sides: [
     {
@@ -69,7 +69,7 @@ export function registerContinuous(backups: Command): void {
   })
     .option('--confirm <name>', t('help.confirm'))
     .option('--reason <text>', t('help.reason'));
-  addView<ContinuousStatus & { readonly rto: RtoStatus }>(continuous, {
+  addView<ContinuousBackupStatus & { readonly rto: RtoStatus }>(continuous, {
     servers: [],
     json: { ...STATUS, rto: RTO },
     lines: (status, { say }) => [...statusLines(status), say(rtoView(status.rto).words)],
@@ -127,22 +127,26 @@ async function readOrSetRto(
   return session.app.call('continuous.setRto', { profileId: await confirmed(session, options), objectiveMs });
 }
 
-async function setEnabled(session: AppSession, enabled: boolean, options: SwitchOptions): Promise<ContinuousStatus> {
+async function setEnabled(
+  session: AppSession,
+  enabled: boolean,
+  options: SwitchOptions,
+): Promise<ContinuousBackupStatus> {
   const status = await session.app.call('continuous.set', { profileId: await confirmed(session, options), enabled });
   if (enabled) session.printer.note(t('needsConsole'));
   return status;
 }
 
-function isWell({ rpoMs, error }: DatabaseStatus): boolean {
+function isWell({ rpoMs, error }: ContinuousBackupDbStatus): boolean {
   return rpoMs !== null && !isRpoLate(rpoMs) && error === null;
 }
 
-function statusLines({ enabled, sides: databases, leftOut }: ContinuousStatus): readonly string[] {
+function statusLines({ enabled, sides: databases, leftOut }: ContinuousBackupStatus): readonly string[] {
   const followed = databases.filter(({ phase }) => phase !== 'off').map(sideLine);
   return [t(enabled ? 'isOn' : 'isOff'), ...followed, ...leftOut.map((side) => t(`leftOut.${side}`))];
 }
 
-function sideLine({ side, phase, rpoMs, error }: DatabaseStatus): string {
+function sideLine({ side, phase, rpoMs, error }: ContinuousBackupDbStatus): string {
   const database = databaseKindLabel(side);
   const rpo =
     rpoMs === null

@@ -1,6 +1,6 @@
 // The follower and the slices of each database. Each is loaded when it is needed, with its driver.
 
-import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
+import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.ts';
 import type { BackupFollowerContext } from '../../backup/continuous/follower.ts';
 import type { BackupSliceAdapter } from '../../backup/continuous/slice-kind.ts';
 import type { Session } from '../../fleet/session.ts';
@@ -10,7 +10,7 @@ interface Database {
   slices(): Promise<BackupSliceAdapter>;
 }
 
-export const CONTINUOUS_BACKUP_ADAPTERS: Readonly<Record<ContinuousDatabase, Database>> = {
+export const CONTINUOUS_BACKUP_ADAPTERS: Readonly<Record<ContinuousBackupDatabase, Database>> = {
   mongo: {
     follow: async ({ mongo }, following) =>
       (await import('../../backup/mongo/oplog/follow-oplog.ts')).followOplog({ ...following, access: mongo! }),

@@ -4,7 +4,7 @@
 import type { continuousContract } from '../../../shared/contract/backups.ts';
 import { rpoOf, profileDatabaseKinds } from '../../../shared/backups/rpo.ts';
 import { rtoStatus } from '../../../shared/backups/rto/rto.ts';
-import type { ContinuousStatus, RtoStatus } from '../../../shared/model/continuous.ts';
+import type { ContinuousBackupStatus, RtoStatus } from '../../../shared/model/continuous.ts';
 import { runAudited } from '../../audit/audited.ts';
 import {
   readBackupHeartbeat,
@@ -86,7 +86,7 @@ async function statusOf(
   service: ContinuousBackups,
   profileId: string,
   enabled: boolean,
-): Promise<ContinuousStatus> {
+): Promise<ContinuousBackupStatus> {
   const profile = fleet.profile(profileId);
   const work = service.workOf(profileId);
   const read = async (): Promise<BackupHeartbeat | null> =>

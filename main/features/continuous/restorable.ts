@@ -1,7 +1,7 @@
 // Checks before the day all that a restore to the last saved time would need. The errors reach the status file, which is not encrypted, so
 // they name no data.
 
-import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
+import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.ts';
 import { joinWordings } from '../../../shared/text.ts';
 import { readOplogEntries } from '../../backup/mongo/oplog/entries.ts';
 import { openOplogSlice } from '../../backup/mongo/oplog/open-slice.ts';
@@ -22,7 +22,7 @@ import { withPreemptibleScratch } from '../../scratch/in-background.ts';
 /** Throws what is missing: files, the key, privileges, room or a server. `readsWrites`: it also goes through all writes since the full backup. */
 export function requireRestorable(
   context: RunbookContext,
-  database: ContinuousDatabase,
+  database: ContinuousBackupDatabase,
   readsWrites: boolean,
 ): Promise<void> {
   return (database === 'mongo' ? requireMongo : requireRedis)(context, readsWrites);

@@ -1,7 +1,7 @@
 // `marsad backups continuous run`: saves until SIGTERM or Ctrl-C, and prints a line whenever a database's phase or error changes.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { DatabaseStatus } from '../../../shared/model/continuous.ts';
+import type { ContinuousBackupDbStatus } from '../../../shared/model/continuous.ts';
 import { appError } from '../../kit/app-error.ts';
 import { chooseProfile } from '../../terminal/choose-profile.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
@@ -21,7 +21,7 @@ const LOOK_EVERY_MS = 2000;
 const wasLaunched = process.env['LAUNCHER_OF_MARSAD'] === String(process.ppid);
 const isOrphaned = (): boolean => wasLaunched && process.env['LAUNCHER_OF_MARSAD'] !== String(process.ppid);
 
-type LineOf = (status: DatabaseStatus) => string;
+type LineOf = (status: ContinuousBackupDbStatus) => string;
 
 export async function runContinuousBackup(options: CommonCliOptions, lineOf: LineOf): Promise<void> {
   const passwords = await readSchedulePasswords();

@@ -2,8 +2,8 @@
 
 import { isBackupDueForRto, RTO_CHECK_INTERVAL_MS, rtoStatus } from '../../../shared/backups/rto/rto.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
-import type { RedisGap, RedisFork } from '../../../shared/model/redis-coverage.ts';
+import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.ts';
+import type { RedisPitrGap, RedisHistoryFork } from '../../../shared/model/redis-coverage.ts';
 import { BACKUP_SLICE_INTERVAL_MS, type BackupFollowerContext } from '../../backup/continuous/follower.ts';
 import { runSliceHousekeeping } from '../../backup/continuous/housekeeping.ts';
 import { readRtoTarget } from '../../backup/recovery/rto-files.ts';
@@ -30,14 +30,14 @@ export interface DatabaseBackupState {
   savedUpToMs: number | null;
   /** While `saving`, it is the error of housekeeping. */
   error: AppError | null;
-  gap?: RedisGap | undefined;
-  forks?: readonly RedisFork[];
+  gap?: RedisPitrGap | undefined;
+  forks?: readonly RedisHistoryFork[];
   /** What a restore on this machine would fail of, though the writes are saved. */
   unrestorable?: AppError | null;
   unreachableRto?: { readonly objectiveMs: number; readonly leastMs: number } | undefined;
 }
 
-export type DatabaseBackupStates = Partial<Record<ContinuousDatabase, DatabaseBackupState>>;
+export type DatabaseBackupStates = Partial<Record<ContinuousBackupDatabase, DatabaseBackupState>>;
 
 export interface ContinuousBackupContext {
   readonly engine: Engine;
@@ -51,7 +51,7 @@ export interface ContinuousBackupContext {
 /** Resolves after `signal` has aborted and what was pending is saved. Never rejects. */
 export async function runBackupFollowers(saving: ContinuousBackupContext): Promise<void> {
   const bases = createBaseBackups(saving.engine, saving.session, saving.signal);
-  const databases = Object.keys(saving.states) as ContinuousDatabase[];
+  const databases = Object.keys(saving.states) as ContinuousBackupDatabase[];
   await Promise.all([
     ...databases.flatMap((database) => [
       keepFollowing(saving, database, bases),
@@ -69,7 +69,7 @@ export async function runBackupFollowers(saving: ContinuousBackupContext): Promi
 
 async function keepFollowing(
   { engine, session, states, signal }: ContinuousBackupContext,
-  database: ContinuousDatabase,
+  database: ContinuousBackupDatabase,
   bases: BaseBackups,
 ) {
   const { clock, log } = engine;
@@ -110,7 +110,7 @@ async function keepFollowing(
 /** Tidying, renewing the full backup and proving go on side by side: each may take hours. */
 async function keepTidy(
   saving: ContinuousBackupContext,
-  database: ContinuousDatabase,
+  database: ContinuousBackupDatabase,
   bases: BaseBackups,
 ): Promise<void> {
   const { engine, session, states, signal, isHeld } = saving;
@@ -164,7 +164,7 @@ async function keepTidy(
  * As soon as something is saved, then daily; once a minute for as long as something is missing. The writes themselves are first read when
  * there are some, and after a failure of theirs only once an hour: that may take long.
  */
-function keepChecking(saving: ContinuousBackupContext, database: ContinuousDatabase): Promise<void> {
+function keepChecking(saving: ContinuousBackupContext, database: ContinuousBackupDatabase): Promise<void> {
   const { engine, session, signal } = saving;
   const { clock, log } = engine;
   const state = saving.states[database]!;

@@ -2,8 +2,8 @@
 
 import { profileDatabaseKinds } from '../../../shared/backups/rpo.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
-import { encryptsSets } from '../../../shared/model/profile.ts';
+import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.ts';
+import { encryptsBackups } from '../../../shared/model/profile.ts';
 import type { HeartbeatByDatabase } from '../../backup/continuous/heartbeat.ts';
 import { BACKUP_HEARTBEAT_INTERVAL_MS, ContinuousBackupLease } from '../../backup/continuous/store-lease.ts';
 import type { Session } from '../../fleet/session.ts';
@@ -114,7 +114,7 @@ export function startBackupLoop(engine: Engine, profileId: string): BackupLoop {
 }
 
 /** A database that can never be followed is left out if the other one can be. Alone, its follower says why. */
-async function followedSides({ profile, mongo, redis }: Session): Promise<readonly ContinuousDatabase[]> {
+async function followedSides({ profile, mongo, redis }: Session): Promise<readonly ContinuousBackupDatabase[]> {
   const databases = profileDatabaseKinds(profile);
   if (databases.length < 2) return databases;
   const reading = await mongo?.read().catch(() => null); // its follower says why it does not answer
@@ -141,7 +141,7 @@ function reportOf(states: DatabaseBackupStates, { profile }: Session): Heartbeat
           gap,
           forks,
           unreachableRto,
-          problem: error && !encryptsSets(profile) ? errorWordingWithHint(error) : null,
+          problem: error && !encryptsBackups(profile) ? errorWordingWithHint(error) : null,
           // It is about programs, room and keys, and names no data.
           ...(unrestorable && { unrestorable: errorWordingWithHint(unrestorable) }),
         },

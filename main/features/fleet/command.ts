@@ -2,7 +2,7 @@
 
 import { Option, type Command } from 'commander';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import type { Area, Problem } from '../../../shared/model/health.ts';
+import type { FleetSubsystem, Problem } from '../../../shared/model/health.ts';
 import { MONGO_FIGURES } from '../../../shared/model/mongo.ts';
 import { REDIS_FIGURES } from '../../../shared/model/redis.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
@@ -146,7 +146,7 @@ async function watchBoard(session: AppSession): Promise<ExitCode> {
 
 function boardLines({ fleet, redis, mongo, sets, openRuns }: Board, draw: TerminalRenderer): readonly string[] {
   const { name, environment, readOnly } = fleet.profile;
-  const area = (of: Area, lines: () => readonly string[]) => areaLines(fleet, of, draw, lines);
+  const area = (of: FleetSubsystem, lines: () => readonly string[]) => areaLines(fleet, of, draw, lines);
   const facts = ({ about, figures, details }: ServerFacts) => [
     draw.say(about),
     ...draw.facts([...figures, ...details]),
@@ -215,7 +215,7 @@ function problemLines(draw: TerminalRenderer) {
 /** Nothing where the connection has none; the reason where it cannot be read. */
 function areaLines(
   fleet: FleetState,
-  area: Area,
+  area: FleetSubsystem,
   draw: TerminalRenderer,
   lines: () => readonly string[],
 ): readonly string[] {

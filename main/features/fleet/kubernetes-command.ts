@@ -3,9 +3,9 @@
 
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { secretKeysIn, type FoundServers } from '../../../shared/model/places/found-servers.ts';
+import { kubeSecretKeyPaths, type DiscoveredKubeDeployment } from '../../../shared/model/places/found-servers.ts';
 import type { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
-import type { Profile, Tls } from '../../../shared/model/profile.ts';
+import type { Profile, TlsSettings } from '../../../shared/model/profile.ts';
 import { appError } from '../../kit/app-error.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
 import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
@@ -56,8 +56,8 @@ async function find(session: AppSession, options: KubernetesOptions): Promise<vo
   const { kubeconfig = null, context, namespace } = place;
   const found = await app.call('profiles.findInKubernetes', { place, readsSecrets: false }, { signal });
   const where = { context: escapeForTerminal(context), namespace };
-  const rowOf = ({ name, redis, mongo, pods, readyPods, passwords }: FoundServers): string[] =>
-    [name, `${readyPods}/${pods}`, (redis ?? mongo)!.seeds[0]!, secretKeysIn(passwords).join(', ')].map((cell) =>
+  const rowOf = ({ name, redis, mongo, pods, readyPods, passwords }: DiscoveredKubeDeployment): string[] =>
+    [name, `${readyPods}/${pods}`, (redis ?? mongo)!.seeds[0]!, kubeSecretKeyPaths(passwords).join(', ')].map((cell) =>
       escapeForTerminal(cell),
     );
   const titles = [t('connections.name'), t('kubernetes.ready'), t('kubernetes.address'), t('kubernetes.secret')];
@@ -96,7 +96,7 @@ export async function resolveServerArguments(
   const all =
     names.length === 0 ? [] : await session.app.call('profiles.findInKubernetes', input, { signal: session.signal });
   const servers = { ...typed.servers, kubernetes: place };
-  const withCa = <Target extends { readonly tls?: Tls | undefined }>(target: Target): Target =>
+  const withCa = <Target extends { readonly tls?: TlsSettings | undefined }>(target: Target): Target =>
     podCa === undefined || target.tls === undefined
       ? target
       : { ...target, tls: { ...target.tls, caFile: resolve(podCa) } };
@@ -109,7 +109,7 @@ export async function resolveServerArguments(
     if ((redis && servers.redis) || (mongo && servers.mongo)) throw appError('bad_request', 'fleet.one-address-each');
     if (redis) servers.redis = withCa(redis);
     if (mongo) servers.mongo = withCa(mongo);
-    const keys = escapeForTerminal(secretKeysIn(passwords).join(', '));
+    const keys = escapeForTerminal(kubeSecretKeyPaths(passwords).join(', '));
     if (keys === '') continue;
     if (useSecrets) servers.kubernetes = { ...place, passwords: { ...servers.kubernetes.passwords, ...passwords } };
     session.printer.note(t(useSecrets ? 'kubernetes.reads' : 'kubernetes.could-read', { name, keys }));

@@ -3,7 +3,7 @@
 import { Option, type Command } from 'commander';
 import type { SlotWeights } from '../../../shared/contract/fleet.ts';
 import { AppError } from '../../../shared/errors.ts';
-import { troubleError } from '../../../shared/model/fleet.ts';
+import { fleetReadErrorToAppError } from '../../../shared/model/fleet.ts';
 import { shardsOf, type Shard } from '../../../shared/model/redis.ts';
 import { SLOT_WEIGHT_METRICS, type SlotWeightMetric } from '../../../shared/slots.ts';
 import {
@@ -87,7 +87,7 @@ export function registerSlots(program: Command): void {
       if (fleet.redis !== null) return { ...slotsView(fleet, key), weights, fleet };
       const { profile, trouble } = fleet;
       if (trouble.redis === null) throw appError('not_found', 'readings.profile-no-redis', { name: profile.name });
-      throw troubleError(trouble.redis);
+      throw fleetReadErrorToAppError(trouble.redis);
     },
     lines({ fleet, weights, ...view }, draw) {
       const shards = shardsOf(fleet.redisNodes);

@@ -3,7 +3,7 @@
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { addAbortSignal } from 'node:stream';
-import type { Profile, Secrets, Tls } from '../../../shared/model/profile.ts';
+import type { Profile, Secrets, TlsSettings } from '../../../shared/model/profile.ts';
 import { appError } from '../../kit/app-error.ts';
 import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import { promptWithoutEcho, hasTerminal } from '../../terminal/passwords.ts';
@@ -50,7 +50,7 @@ async function hiddenAddresses(signal: AbortSignal): Promise<readonly string[]> 
 }
 
 /** The connection is used from other folders too. */
-function withAbsolutePaths<Target extends { readonly tls?: Tls | undefined }>(target: Target): Target {
+function withAbsolutePaths<Target extends { readonly tls?: TlsSettings | undefined }>(target: Target): Target {
   if (target.tls === undefined) return target;
   const tls = { ...target.tls };
   for (const name of ['caFile', 'certFile', 'keyFile'] as const)

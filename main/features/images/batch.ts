@@ -2,7 +2,12 @@
 
 import { join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
-import { allMarkup, isMade, MARKUP_FILE, type ImageResult } from '../../../shared/model/ready/images.ts';
+import {
+  allPictureMarkup,
+  isImageOptimised,
+  PICTURE_MARKUP_FILE,
+  type ImageResult,
+} from '../../../shared/model/ready/images.ts';
 import type { Progress } from '../../../shared/model/run.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { convertImage, type OriginalImage, type ImageConversionOptions } from './convert.ts';
@@ -22,7 +27,7 @@ export function createImageProgressMeter(clock: Pick<Clock, 'now'>): ImageProgre
   return {
     count(result) {
       done += 1;
-      if (!isMade(result) || result.kept === result.files.length) return;
+      if (!isImageOptimised(result) || result.kept === result.files.length) return;
       worked += 1;
       perSecond = (worked * 1000) / Math.max(1, clock.now() - startedMs);
     },
@@ -62,7 +67,8 @@ export async function convertImageBatch(
     return result;
   };
   const results = await mapConcurrently(originals, jobs, one, signal);
-  const made = results.filter(isMade);
-  if (made.length > 0) await writeImageAtomically(join(folder, MARKUP_FILE), [Buffer.from(allMarkup(made, base))]);
+  const made = results.filter(isImageOptimised);
+  if (made.length > 0)
+    await writeImageAtomically(join(folder, PICTURE_MARKUP_FILE), [Buffer.from(allPictureMarkup(made, base))]);
   return results;
 }

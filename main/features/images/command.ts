@@ -4,16 +4,16 @@ import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import {
-  FORMAT_NAMES,
+  IMAGE_FORMAT_LABELS,
   IMAGE_FORMATS,
   IMAGE_QUALITY,
-  isMade,
-  MARKUP_FILE,
+  isImageOptimised,
+  PICTURE_MARKUP_FILE,
   pictureMarkup,
-  sizeReport,
+  imageSavingsReport,
   type ImageResult,
-  type SizeReport,
-  type SizeRow,
+  type ImageSavingsReport,
+  type ImageSavingsRow,
 } from '../../../shared/model/ready/images.ts';
 import type { Progress } from '../../../shared/model/run.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -91,10 +91,10 @@ async function makeImages(session: Session, paths: readonly string[], options: I
     onProgress,
     clock: systemClock,
   });
-  const report = sizeReport(results.filter(isMade));
-  const markupFile = report === null ? null : join(folder, MARKUP_FILE);
+  const report = imageSavingsReport(results.filter(isImageOptimised));
+  const markupFile = report === null ? null : join(folder, PICTURE_MARKUP_FILE);
   const images = results.map((result) =>
-    isMade(result) ? { ...result, markup: pictureMarkup(result, base) } : { ...result, why: result.why.en },
+    isImageOptimised(result) ? { ...result, markup: pictureMarkup(result, base) } : { ...result, why: result.why.en },
   );
   printer.result({ folder, markupFile, images, report }, () => [
     ...formatSection(t('left'), leftLines(results)),
@@ -112,14 +112,16 @@ function progressLine({ done, total, perSecond, remainingMs }: Progress): string
 
 function leftLines(results: readonly ImageResult[]): readonly string[] {
   return results.flatMap((result) =>
-    isMade(result) ? [] : [`${escapeForTerminal(result.source)}  ${escapeForTerminal(result.why[spokenLanguage()])}`],
+    isImageOptimised(result)
+      ? []
+      : [`${escapeForTerminal(result.source)}  ${escapeForTerminal(result.why[spokenLanguage()])}`],
   );
 }
 
-function reportLines({ widest, byWidth }: SizeReport): readonly string[] {
+function reportLines({ widest, byWidth }: ImageSavingsReport): readonly string[] {
   const right = (title: string) => ({ title, align: 'right' as const });
-  const formats = IMAGE_FORMATS.map((format) => right(FORMAT_NAMES[format]));
-  const sizes = (row: SizeRow): readonly string[] =>
+  const formats = IMAGE_FORMATS.map((format) => right(IMAGE_FORMAT_LABELS[format]));
+  const sizes = (row: ImageSavingsRow): readonly string[] =>
     row.formats.map(({ sizeBytes, saving }) => {
       const change = `(${saving > 0 ? '−' : '+'}${Math.abs(Math.round(saving * 100))} %)`;
       return sizeBytes === row.againstBytes ? formatCliBytes(sizeBytes) : `${formatCliBytes(sizeBytes)} ${change}`;
@@ -142,15 +144,15 @@ function reportLines({ widest, byWidth }: SizeReport): readonly string[] {
   ];
 }
 
-function closingLines(results: readonly ImageResult[], { all }: SizeReport, folder: string, base: string) {
-  const made = results.filter(isMade);
+function closingLines(results: readonly ImageResult[], { all }: ImageSavingsReport, folder: string, base: string) {
+  const made = results.filter(isImageOptimised);
   const kept = made.reduce((sum, image) => sum + image.kept, 0);
   const transparent = made.filter(({ isTransparent }) => isTransparent).length;
   return [
     t('written', { ...all, folder }),
     ...(kept > 0 ? [t('kept', { kept })] : []),
     ...(transparent > 0 ? [t('transparent', { transparent })] : []),
-    t('markup', { file: join(folder, MARKUP_FILE) }),
+    t('markup', { file: join(folder, PICTURE_MARKUP_FILE) }),
     ...(made.length === 1 ? ['', ...pictureMarkup(made[0]!, base).split('\n')] : []),
   ];
 }

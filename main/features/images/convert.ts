@@ -12,7 +12,7 @@ import {
   type ImageFile,
   type ImageFormat,
   type ImageResult,
-  type LeftImage,
+  type SkippedOrFailedImage,
 } from '../../../shared/model/ready/images.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
@@ -61,7 +61,11 @@ export async function convertImage(
   recipe: ImageConversionOptions,
   signal: AbortSignal,
 ): Promise<ImageResult> {
-  const left = (state: LeftImage['state'], why: Wording): LeftImage => ({ state, source: original.name, why });
+  const left = (state: SkippedOrFailedImage['state'], why: Wording): SkippedOrFailedImage => ({
+    state,
+    source: original.name,
+    why,
+  });
   try {
     const bytes = await readRegularFile(original.path, { mayBeLink: true, mostBytes: MAX_BYTES });
     const kind = detectImageFileKind(bytes);

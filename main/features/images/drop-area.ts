@@ -7,14 +7,14 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { imagesContract } from '../../../shared/contract/ready/images.ts';
 import {
-  allMarkup,
-  DROP_LIMITS,
+  allPictureMarkup,
+  IMAGE_UPLOAD_LIMITS,
   IMAGE_QUALITY,
-  isMade,
-  MARKUP_FILE,
-  type DroppedImage,
-  type DropState,
-  type MadeImage,
+  isImageOptimised,
+  PICTURE_MARKUP_FILE,
+  type UploadedImage,
+  type ImageUploadState,
+  type OptimisedImage,
 } from '../../../shared/model/ready/images.ts';
 import { appError, errorWordingWithHint } from '../../kit/app-error.ts';
 import { toClientSafeError, type Handlers } from '../../kit/handlers.ts';
@@ -46,18 +46,18 @@ export async function createImageDropHandlers(engine: Engine): Promise<Handlers<
   const folder = join(host.paths.cache, 'images');
   await prepareImageOutputFolder(folder, 0o700);
   await deleteOld(folder, clock.now() - KEPT_MS).catch(report);
-  const state = createLiveState<DropState>({ images: {}, progress: null }, ['images']);
+  const state = createLiveState<ImageUploadState>({ images: {}, progress: null }, ['images']);
   const transfers = new Map<string, Transfer>();
   const waiting: Dropped[] = [];
   const lanes = new Set<Promise<void>>();
   let stop = new AbortController();
   let round = { pace: createImageProgressMeter(clock), total: 0 };
 
-  const rows = (): readonly DroppedImage[] => Object.values(state.get().state.images);
-  const madeOf = (images: readonly DroppedImage[]): readonly MadeImage[] =>
-    images.flatMap(({ result }) => (result !== null && isMade(result) ? [result] : []));
+  const rows = (): readonly UploadedImage[] => Object.values(state.get().state.images);
+  const madeOf = (images: readonly UploadedImage[]): readonly OptimisedImage[] =>
+    images.flatMap(({ result }) => (result !== null && isImageOptimised(result) ? [result] : []));
 
-  function show(image: DroppedImage): void {
+  function show(image: UploadedImage): void {
     const progress = round.pace.of(round.total);
     state.update(({ images }) => ({
       images: { ...images, [image.id]: image },
@@ -68,7 +68,7 @@ export async function createImageDropHandlers(engine: Engine): Promise<Handlers<
   async function workOn(original: Dropped, signal: AbortSignal) {
     try {
       const result = await convertImage(original, { folder, quality: original.quality }, signal);
-      const small = isMade(result) ? result.files.find(({ format }) => format === 'webp') : undefined;
+      const small = isImageOptimised(result) ? result.files.find(({ format }) => format === 'webp') : undefined;
       return { result, preview: small === undefined ? null : await createImageThumbnail(join(folder, small.name)) };
     } catch (error) {
       const why = errorWordingWithHint(toClientSafeError(error, 'images', log));
@@ -136,8 +136,8 @@ export async function createImageDropHandlers(engine: Engine): Promise<Handlers<
         if (upload.sizeBytes > sizeBytes) throw appError('bad_request', 'images.transfer-over');
         await appendFile(upload.path, piece, { mode: 0o600 });
         transfer(id); // the list may have been cleared meanwhile
-        if (rows().length >= DROP_LIMITS.files)
-          throw appError('limited', 'images.too-many', { most: DROP_LIMITS.files });
+        if (rows().length >= IMAGE_UPLOAD_LIMITS.files)
+          throw appError('limited', 'images.too-many', { most: IMAGE_UPLOAD_LIMITS.files });
       } catch (error) {
         transfers.delete(id);
         await rm(upload.path, { force: true });
@@ -164,7 +164,7 @@ export async function createImageDropHandlers(engine: Engine): Promise<Handlers<
       const names = new Set(made.flatMap(({ files }) => files.map(({ name }) => name)));
       const entries = [
         ...[...names].map((name) => ({ name, read: read(name) })),
-        { name: MARKUP_FILE, read: async () => Buffer.from(allMarkup(made, base)) },
+        { name: PICTURE_MARKUP_FILE, read: async () => Buffer.from(allPictureMarkup(made, base)) },
       ];
       const [archiveId, archive] = await begin();
       try {
@@ -181,7 +181,7 @@ export async function createImageDropHandlers(engine: Engine): Promise<Handlers<
       const { path, sizeBytes } = transfer(archiveId);
       const file = await open(path);
       const { buffer, bytesRead } = await file
-        .read({ buffer: Buffer.alloc(DROP_LIMITS.pieceBytes), position: offset })
+        .read({ buffer: Buffer.alloc(IMAGE_UPLOAD_LIMITS.pieceBytes), position: offset })
         .finally(() => file.close());
       if (offset + bytesRead >= sizeBytes) await end(archiveId);
       return { base64: buffer.toString('base64', 0, bytesRead) };

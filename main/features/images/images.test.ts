@@ -8,7 +8,12 @@ import { after, test } from 'node:test';
 import { crc32 } from 'node:zlib';
 import sharp from 'sharp';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import { isMade, pictureMarkup, sizeReport, type MadeImage } from '../../../shared/model/ready/images.ts';
+import {
+  isImageOptimised,
+  pictureMarkup,
+  imageSavingsReport,
+  type OptimisedImage,
+} from '../../../shared/model/ready/images.ts';
 import { smallDisk } from '../../../test/fixtures/faults.ts';
 import { systemClock } from '../../kit/system-clock.ts';
 import { convertImageBatch, createImageProgressMeter } from './batch.ts';
@@ -37,7 +42,7 @@ async function run(from: string, folder = join(from, 'out')) {
 async function madeOf(name: string, content: Buffer) {
   const from = await folderWith({ [name]: content });
   const [made] = await run(from);
-  assert.ok(made !== undefined && isMade(made), JSON.stringify(made));
+  assert.ok(made !== undefined && isImageOptimised(made), JSON.stringify(made));
   return { made, paths: made.files.map((file) => join(from, 'out', file.name)) };
 }
 
@@ -139,7 +144,7 @@ test('what cannot be made says why, and stops no other image', async () => {
     }),
   );
   assert.deepEqual(
-    results.map((result) => (isMade(result) ? 'made' : `${result.state}: ${result.why.en.slice(0, 13)}`)),
+    results.map((result) => (isImageOptimised(result) ? 'made' : `${result.state}: ${result.why.en.slice(0, 13)}`)),
     [
       ...['skipped: It is animate', 'skipped: It is animate', 'failed: It is too lar', 'failed: It is damaged'],
       ...['skipped: It is an SVG ', 'failed: It is not a J', 'made', 'failed: It would be t'],
@@ -158,7 +163,7 @@ test('hostile and equal names become plain and different ones', { skip: process.
     ]),
   );
   const from = await folderWith(Object.fromEntries(files));
-  const made = (await run(from)).filter(isMade);
+  const made = (await run(from)).filter(isImageOptimised);
   const written = (await readdir(join(from, 'out'))).filter((name) => !name.endsWith('.html'));
   assert.equal(written.length, names.length * 3);
   for (const name of written) assert.match(name, /^[\p{L}\p{N}][\p{L}\p{N}-]+\.(avif|webp|jpg)$/u);
@@ -170,7 +175,7 @@ test('a second run makes only what is missing, also where the results lie among 
   const from = await folderWith({ 'a.png': original, '.marsad-999999999-0123456789ab.part': 'of a dead run' });
   if (process.platform !== 'win32') await symlink(from, join(from, 'circle'));
   const before = await stat(join(from, 'a.png'));
-  const [first] = (await run(from, from)).filter(isMade);
+  const [first] = (await run(from, from)).filter(isImageOptimised);
   await rm(join(from, first!.files[0]!.name));
   assert.deepEqual(await run(from, from), [{ ...first, kept: 2 }]);
   assert.deepEqual(
@@ -180,7 +185,7 @@ test('a second run makes only what is missing, also where the results lie among 
   assert.deepEqual(await readFile(join(from, 'a.png')), original);
   assert.equal((await stat(join(from, 'a.png'))).mtimeMs, before.mtimeMs);
   await writeFile(join(from, 'a.png'), await plain(16, 16, '#0000ff').png().toBuffer());
-  assert.equal((await run(from, from)).filter(isMade)[0]!.kept, 0, 'a changed original is made anew');
+  assert.equal((await run(from, from)).filter(isImageOptimised)[0]!.kept, 0, 'a changed original is made anew');
 });
 
 test('a full disk stops the run, leaves no half file, and the next run goes on', async (t) => {
@@ -193,10 +198,10 @@ test('a full disk stops the run, leaves no half file, and the next run goes on',
   await assert.rejects(run(from, disk.folder), { code: 'limited', message: /is full/ });
   assert.equal((await readdir(disk.folder)).length, 3);
   await rm(join(disk.folder, 'filler'));
-  assert.equal((await run(from, disk.folder)).filter(isMade)[0]!.kept, 2);
+  assert.equal((await run(from, disk.folder)).filter(isImageOptimised)[0]!.kept, 2);
 });
 
-const image: MadeImage = {
+const image: OptimisedImage = {
   state: 'made',
   source: 'a',
   sizeBytes: 1000,
@@ -214,13 +219,13 @@ const image: MadeImage = {
 };
 
 test('the report keeps fewer pixels apart from a better format, and the markup offers no larger format', () => {
-  const { widest, byWidth } = sizeReport([image])!;
+  const { widest, byWidth } = imageSavingsReport([image])!;
   assert.deepEqual([widest.narrowed, ...widest.formats.map(({ saving }) => saving)], [1, 0.75, 0.9, 0.8]);
   assert.deepEqual(
     byWidth.flatMap(({ formats }) => formats.map(({ saving }) => saving)),
     [-0.25, 0.5, 0],
   );
-  const offered = (made: MadeImage) => pictureMarkup(made, '').match(/image\/\w+/g);
+  const offered = (made: OptimisedImage) => pictureMarkup(made, '').match(/image\/\w+/g);
   assert.deepEqual(offered(image), ['image/webp']);
   assert.deepEqual(offered({ ...image, isTransparent: true }), ['image/webp', 'image/avif']);
 });

@@ -3,12 +3,12 @@
 import { Option, type Command } from 'commander';
 import {
   INCIDENT_PHASES,
-  inOrder,
-  SEVERITIES,
+  sortedIncidentTimeline,
+  INCIDENT_SEVERITIES,
   type IncidentPhase,
   type IncidentState,
   type IncidentSummary,
-  type Severity,
+  type IncidentSeverity,
 } from '../../../shared/model/alerting/incident.ts';
 import { formatCliDuration } from '../../terminal/figures.ts';
 import { chooseProfile } from '../../terminal/choose-profile.ts';
@@ -39,7 +39,7 @@ JSON (--json):
   ${t('json.others')}: {incidentId}`;
 
 interface OpenOptions extends CommonCliOptions {
-  readonly severity: Severity;
+  readonly severity: IncidentSeverity;
   readonly impact: string;
   readonly people: readonly string[];
 }
@@ -59,7 +59,7 @@ export function registerIncident(program: Command): void {
     addCommonCliOptions(incident.command(usage)).description(description);
 
   command('open <title>', t('help.incident.open'))
-    .addOption(new Option('--severity <severity>', severityHelp()).choices(SEVERITIES).default('SEV2'))
+    .addOption(new Option('--severity <severity>', severityHelp()).choices(INCIDENT_SEVERITIES).default('SEV2'))
     .option('--impact <text>', t('help.incident.open.impact'), '')
     .option('--person <role:name>', t('help.incident.open.person'), (word, all: string[]) => [...all, word], [])
     .action((title: string, options: OpenOptions & { readonly person: readonly string[] }) =>
@@ -122,7 +122,7 @@ export function registerIncident(program: Command): void {
 }
 
 function severityHelp(): string {
-  return SEVERITIES.map(
+  return INCIDENT_SEVERITIES.map(
     (severity) => `${severity}: ${sayServer({ key: `incident.severity.${severity}` }, spokenLanguage())}`,
   ).join('; ');
 }
@@ -220,7 +220,7 @@ function viewOf({ incident, impact, people, measures, tasks, timeline }: Inciden
     people,
     measures,
     tasks: Object.values(tasks),
-    timeline: inOrder(timeline).map(({ atMs, kind, health, title, detail, detailText, by, runId }) => ({
+    timeline: sortedIncidentTimeline(timeline).map(({ atMs, kind, health, title, detail, detailText, by, runId }) => ({
       atMs,
       kind,
       health,

@@ -7,8 +7,8 @@ import type {
   IncidentPerson,
   IncidentPhase,
   PostMortem,
-  Severity,
-  TimelineEntry,
+  IncidentSeverity,
+  IncidentTimelineEntry,
 } from '../../../shared/model/alerting/incident.ts';
 import type { Problem } from '../../../shared/model/health.ts';
 import type { RunStatus } from '../../../shared/model/run.ts';
@@ -23,7 +23,7 @@ import { damagedFileError } from '../../settings/stored-file.ts';
 /** What of an incident people may correct. */
 export interface IncidentChanges {
   readonly title?: string;
-  readonly severity?: Severity;
+  readonly severity?: IncidentSeverity;
   readonly impact?: string;
   readonly people?: readonly IncidentPerson[];
   readonly startedMs?: number;
@@ -55,7 +55,7 @@ export type IncidentEvent =
       readonly profileId: string;
       readonly profileName: string;
       readonly title: string;
-      readonly severity: Severity;
+      readonly severity: IncidentSeverity;
       readonly impact: string;
       readonly people: readonly IncidentPerson[];
       readonly startedMs: number;
@@ -65,7 +65,7 @@ export type IncidentEvent =
   | { readonly type: 'phase'; readonly to: IncidentPhase; readonly by: string }
   | { readonly type: 'task'; readonly task: string; readonly done: boolean; readonly by: string }
   | { readonly type: 'note'; readonly text: string; readonly by: string }
-  | { readonly type: 'saw'; readonly subject: IncidentSubject; readonly entry: Omit<TimelineEntry, 'id'> }
+  | { readonly type: 'saw'; readonly subject: IncidentSubject; readonly entry: Omit<IncidentTimelineEntry, 'id'> }
   | { readonly type: 'closed'; readonly by: string }
   | { readonly type: 'reopened'; readonly reason: string; readonly by: string };
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { inOrder, type IncidentPhase } from '../../../shared/model/alerting/incident.ts';
+import { sortedIncidentTimeline, type IncidentPhase } from '../../../shared/model/alerting/incident.ts';
 import type { IncidentEntry, IncidentEvent } from './incident-journal.ts';
 import { applyIncidentEntry, initialIncidentRecord, type IncidentRecord } from './incident-record.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
@@ -31,7 +31,7 @@ function after(...events: readonly IncidentEvent[]): IncidentRecord {
 const phase = (to: IncidentPhase): IncidentEvent => ({ type: 'phase', to, by: 'ada' });
 
 function timelineOf({ state }: IncidentRecord): string[] {
-  return inOrder(state.timeline).map(({ title }) => sayServer(title));
+  return sortedIncidentTimeline(state.timeline).map(({ title }) => sayServer(title));
 }
 
 test('the measures follow the phases', () => {

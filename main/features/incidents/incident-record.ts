@@ -4,13 +4,13 @@ import type { Health } from '../../../shared/model/health.ts';
 import {
   INCIDENT_PHASES,
   INCIDENT_TASKS,
-  measuresOf,
+  incidentResponseTimes,
   type IncidentPhase,
   type IncidentState,
   type IncidentSummary,
   type IncidentTask,
-  type Severity,
-  type TimelineEntry,
+  type IncidentSeverity,
+  type IncidentTimelineEntry,
 } from '../../../shared/model/alerting/incident.ts';
 import type { RunStatus } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
@@ -31,7 +31,7 @@ export interface IncidentRecord {
   readonly count: number;
 }
 
-const SEVERITY_HEALTH: Readonly<Record<Severity, Health>> = {
+const SEVERITY_HEALTH: Readonly<Record<IncidentSeverity, Health>> = {
   SEV1: 'critical',
   SEV2: 'critical',
   SEV3: 'attention',
@@ -61,7 +61,7 @@ export function initialIncidentRecord(entry: IncidentEntry | undefined): Inciden
     impact,
     people,
     postMortem: { summary: '', wentWell: '', wentBadly: '', rootCause: '', actions: [] },
-    measures: measuresOf(incident),
+    measures: incidentResponseTimes(incident),
     tasks: Object.fromEntries(allTasks().map((task) => [task.id, task])),
     timeline: {},
   };
@@ -216,11 +216,11 @@ function remember(record: IncidentRecord, subject: IncidentSubject): IncidentRec
   }
 }
 
-type Line = Omit<TimelineEntry, 'id'>;
+type Line = Omit<IncidentTimelineEntry, 'id'>;
 
 function line(
   { atMs }: IncidentEntry,
-  kind: TimelineEntry['kind'],
+  kind: IncidentTimelineEntry['kind'],
   title: Text,
   by: string,
   more: Partial<Line> = {},
@@ -230,7 +230,7 @@ function line(
 
 function withIncident(record: IncidentRecord, change: Partial<IncidentSummary>): IncidentRecord {
   const incident = { ...record.state.incident, ...change };
-  return { ...record, state: { ...record.state, incident, measures: measuresOf(incident) } };
+  return { ...record, state: { ...record.state, incident, measures: incidentResponseTimes(incident) } };
 }
 
 /** An entry may give several lines: `7`, `7.01`, `7.02`. */

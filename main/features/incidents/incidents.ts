@@ -11,7 +11,7 @@ import {
   type IncidentPhase,
   type IncidentsState,
   type IncidentState,
-  type Severity,
+  type IncidentSeverity,
 } from '../../../shared/model/alerting/incident.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
 import { newTimestampedId } from '../../kit/files/timed-id.ts';
@@ -29,7 +29,7 @@ import { appError } from '../../kit/app-error.ts';
 export interface IncidentDeclaration {
   readonly profileId: string;
   readonly title: string;
-  readonly severity: Severity;
+  readonly severity: IncidentSeverity;
   readonly impact: string;
   readonly people: readonly IncidentPerson[];
   /** Null: what the console knows. */

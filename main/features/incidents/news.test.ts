@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { LOOK_BACK_MS } from '../../../shared/model/alerting/incident.ts';
+import { INCIDENT_LOOKBACK_MS } from '../../../shared/model/alerting/incident.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { allRead, backupsView, redisReading, stateAfter } from '../../../test/fixtures/fleet-rows.ts';
 import { appendFleetEvents } from '../../fleet/areas/event.ts';
@@ -124,8 +124,11 @@ test('the half hour before is looked back to, and no further', () => {
       { id: `${ms}`, atMs: ms, area: 'redis', health: 'healthy', title: { key: 'event.redis.reachable' } },
     ]);
   const state = withFleetProblems(healthy, NO_BACKUPS);
-  assert.equal(learn(declared, { fleet: { ...state, events: at(DECLARED_MS - LOOK_BACK_MS) } })[1].length, 1);
-  assert.equal(learn(declared, { fleet: { ...state, events: at(DECLARED_MS - LOOK_BACK_MS - 1) } })[1].length, 0);
+  assert.equal(learn(declared, { fleet: { ...state, events: at(DECLARED_MS - INCIDENT_LOOKBACK_MS) } })[1].length, 1);
+  assert.equal(
+    learn(declared, { fleet: { ...state, events: at(DECLARED_MS - INCIDENT_LOOKBACK_MS - 1) } })[1].length,
+    0,
+  );
 });
 
 test('a run is told when it starts, waits and ends; one that began from the incident whatever its profile', () => {

@@ -5,8 +5,8 @@ import { z } from 'zod';
 import type { AuditEntry } from '../../audit/audit-log.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Health } from '../../../shared/model/health.ts';
-import { LOOK_BACK_MS, type TimelineEntry } from '../../../shared/model/alerting/incident.ts';
-import { RUN_HEALTH, type RunStatus, type RunSummary } from '../../../shared/model/run.ts';
+import { INCIDENT_LOOKBACK_MS, type IncidentTimelineEntry } from '../../../shared/model/alerting/incident.ts';
+import { HEALTH_BY_RUN_STATUS, type RunStatus, type RunSummary } from '../../../shared/model/run.ts';
 import { wordingToText } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import type { ObservedIncidentEvent, IncidentSubject } from './incident-journal.ts';
@@ -45,7 +45,7 @@ export function unrecordedIncidentEvents(record: IncidentRecord, seen: IncidentO
 /** From this moment on things belong to the incident. */
 export function incidentWindowStartMs({ state }: IncidentRecord): number {
   const { startedMs, declaredMs } = state.incident;
-  return Math.min(declaredMs - LOOK_BACK_MS, Math.max(startedMs, declaredMs - 24 * 3_600_000));
+  return Math.min(declaredMs - INCIDENT_LOOKBACK_MS, Math.max(startedMs, declaredMs - 24 * 3_600_000));
 }
 
 /** Runs' own events are told from the runs themselves. */
@@ -99,7 +99,7 @@ function runNews(record: IncidentRecord, run: RunSummary, seen: IncidentObservat
   const isDoneBefore = run.status === 'done' && run.endedMs !== null && run.endedMs < incident.declaredMs;
   if (known === undefined && isDoneBefore && run.scheduleId !== null && !seen.changesServers(run.runbookId)) return [];
   const tell = (status: RunStatus, key: RunStatus | 'started', atMs: number): ObservedIncidentEvent =>
-    saw({ kind: 'run', id: run.id, status }, 'run', atMs, RUN_HEALTH[status], {
+    saw({ kind: 'run', id: run.id, status }, 'run', atMs, HEALTH_BY_RUN_STATUS[status], {
       title: sharedText(`incident.run.${key}`, { runbook: run.runbookId }),
       ...(key === 'started'
         ? { detail: run.reason || null }
@@ -149,11 +149,11 @@ function handedOver({ who, subject: runbook, runId }: AuditEntry, { operator, no
   };
 }
 
-type Said = Pick<TimelineEntry, 'title'> & Partial<TimelineEntry>;
+type Said = Pick<IncidentTimelineEntry, 'title'> & Partial<IncidentTimelineEntry>;
 
 function saw(
   subject: IncidentSubject,
-  kind: TimelineEntry['kind'],
+  kind: IncidentTimelineEntry['kind'],
   atMs: number,
   health: Health,
   more: Said,

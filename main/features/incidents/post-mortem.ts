@@ -2,10 +2,10 @@
 
 import {
   INCIDENT_PHASES,
-  inOrder,
+  sortedIncidentTimeline,
   type IncidentState,
   type PostMortem,
-  type TimelineEntry,
+  type IncidentTimelineEntry,
 } from '../../../shared/model/alerting/incident.ts';
 import { formatDuration, type Language } from '../../../shared/text.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
@@ -32,7 +32,7 @@ export function postMortemOf(state: IncidentState, language: Language): string {
     ...written('incident.report.impact', impact),
     md.heading(2, words('incident.report.timeline')),
     md.paragraph(words('incident.report.timelineNote')),
-    timelineTable(inOrder(state.timeline), words, language),
+    timelineTable(sortedIncidentTimeline(state.timeline), words, language),
     ...written('incident.report.wentWell', postMortem.wentWell),
     ...written('incident.report.wentBadly', postMortem.wentBadly),
     ...written('incident.report.rootCause', postMortem.rootCause),
@@ -74,7 +74,7 @@ function factLines({ incident, people, measures }: IncidentState, words: Words, 
   return facts.map(([key, value]) => [words(key), ': ', value]);
 }
 
-function timelineTable(entries: readonly TimelineEntry[], words: Words, language: Language): md.Block {
+function timelineTable(entries: readonly IncidentTimelineEntry[], words: Words, language: Language): md.Block {
   return md.table(
     [words('incident.report.time'), words('incident.report.what'), words('incident.report.by')],
     entries.map((entry) => [moment(entry.atMs), sentence(entry, language), entry.by ?? '']),
@@ -82,7 +82,7 @@ function timelineTable(entries: readonly TimelineEntry[], words: Words, language
 }
 
 /** Title and detail in one line; a note is its text alone. */
-function sentence({ kind, title, detail, detailText, health }: TimelineEntry, language: Language): string {
+function sentence({ kind, title, detail, detailText, health }: IncidentTimelineEntry, language: Language): string {
   if (kind === 'note' && detail !== null) return detail;
   const isCause = kind === 'problem' && health !== 'healthy'; // what to do about it is in the console, not in the past
   const more = detail ?? (detailText === null || isCause ? null : sayServer(detailText, language));

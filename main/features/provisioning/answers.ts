@@ -5,11 +5,11 @@ import { isIPv6 } from 'node:net';
 import { z } from 'zod';
 import { formatAddress, parseAddress } from '../../../shared/address.ts';
 import {
-  ANSWER_CHOICES,
-  USUAL_ANSWERS,
-  type AnswerName,
-  type KitPreview,
-  type TypedAnswers,
+  PROVISIONING_INPUT_CHOICES,
+  DEFAULT_PROVISIONING_INPUTS,
+  type ProvisioningInputName,
+  type ProvisioningPreview,
+  type ProvisioningInputs,
 } from '../../../shared/model/ready/provisioning.ts';
 import { inBothLanguages, bidiIsolate, joinWordings, type Wording } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -38,10 +38,10 @@ function answer<Value>(read: (typed: string) => Value | undefined, problem: Word
   });
 }
 
-const like = (form: RegExp, name: AnswerName) =>
+const like = (form: RegExp, name: ProvisioningInputName) =>
   answer(
     (typed) => (form.test(typed) ? typed : undefined),
-    provisioningWording('problem.form', { example: USUAL_ANSWERS[name] }),
+    provisioningWording('problem.form', { example: DEFAULT_PROVISIONING_INPUTS[name] }),
   );
 
 const oneOf = <Value extends string>(choices: readonly Value[]) =>
@@ -96,23 +96,23 @@ const MAX_MB = 8_388_608;
 
 const Typed = z.object({
   name: like(/^[a-z](?:[a-z0-9-]{0,28}[a-z0-9])?$/, 'name'),
-  platform: oneOf(ANSWER_CHOICES.platform),
+  platform: oneOf(PROVISIONING_INPUT_CHOICES.platform),
   tls: yesOrNo,
   monitoring: yesOrNo,
   network: like(new RegExp(String.raw`^${BYTE}\.${BYTE}\.${BYTE}$`), 'network'),
   logMb: whole(1, 100_000),
   logFiles: whole(1, 1000),
-  redis: oneOf(ANSWER_CHOICES.redis),
+  redis: oneOf(PROVISIONING_INPUT_CHOICES.redis),
   redisServers: places,
   sentinels: places,
   master: like(/^\w[\w.-]{0,99}$/, 'master'),
   redisCpus: cpus,
   redisMemoryMb: megabytes(64),
   maxMemoryMb: megabytesOrEmpty(1),
-  eviction: oneOf(ANSWER_CHOICES.eviction),
+  eviction: oneOf(PROVISIONING_INPUT_CHOICES.eviction),
   appendOnly: yesOrNo,
   redisImage: like(IMAGE, 'redisImage'),
-  mongo: oneOf(ANSWER_CHOICES.mongo),
+  mongo: oneOf(PROVISIONING_INPUT_CHOICES.mongo),
   mongoServers: places,
   arbiter: places,
   replicaSet: like(/^\w[\w.-]{0,99}$/, 'replicaSet'),
@@ -130,32 +130,32 @@ const Typed = z.object({
   appCpus: cpus,
   appMemoryMb: megabytes(64),
   appImage: like(IMAGE, 'appImage'),
-} satisfies Record<AnswerName, z.ZodType>);
+} satisfies Record<ProvisioningInputName, z.ZodType>);
 
 /** Complete: the lists hold the servers that there will be, and are empty for what the kit leaves out. */
 export type ProvisioningAnswers = Omit<z.output<typeof Typed>, 'maxMemoryMb' | 'cacheMb'> & {
   readonly maxMemoryMb: number;
   readonly cacheMb: number;
-  readonly typed: TypedAnswers;
+  readonly typed: ProvisioningInputs;
 };
 
 /** Beyond these shares of its limit, a server is killed when it forks or sorts. */
 const MAX_OF_REDIS = 0.75;
 const MAX_OF_MONGO = 0.6;
 
-type Problems = KitPreview['problems'];
+type Problems = ProvisioningPreview['problems'];
 
 /** Throws `bad_request` for a name that no answer has. */
 export function parseProvisioningAnswers(
   given: Readonly<Record<string, string>>,
 ): ProvisioningAnswers | { readonly problems: Problems } {
-  const odd = Object.keys(given).find((name) => !Object.hasOwn(USUAL_ANSWERS, name));
+  const odd = Object.keys(given).find((name) => !Object.hasOwn(DEFAULT_PROVISIONING_INPUTS, name));
   if (odd !== undefined)
     throw appError('bad_request', 'provision.no-such-answer', {
       name: odd,
-      names: Object.keys(USUAL_ANSWERS).join(', '),
+      names: Object.keys(DEFAULT_PROVISIONING_INPUTS).join(', '),
     });
-  const typed = { ...USUAL_ANSWERS, ...given };
+  const typed = { ...DEFAULT_PROVISIONING_INPUTS, ...given };
   const parsed = Typed.safeParse(typed);
   if (!parsed.success) {
     const found = parsed.error.issues.map((issue) => [issue.path[0], (issue as z.core.$ZodIssueCustom).params]);
@@ -205,7 +205,7 @@ function completed(given: z.output<typeof Typed>): Omit<ProvisioningAnswers, 'ty
 
 function contradictions(answers: ProvisioningAnswers): Problems {
   const { redis, mongo, redisServers, mongoServers, arbiter } = answers;
-  const problems: { [Name in AnswerName]?: Wording } = {};
+  const problems: { [Name in ProvisioningInputName]?: Wording } = {};
   const taken = new Set<string>();
   for (const name of ['redisServers', 'sentinels', 'mongoServers', 'arbiter', 'appServers'] as const) {
     const offsets = name === 'redisServers' && redis === 'cluster' ? [0, CLUSTER_BUS_PORT_OFFSET] : [0];

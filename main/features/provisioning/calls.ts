@@ -1,7 +1,12 @@
 // Answers the calls about the kit.
 
 import { Lifetime } from '../../../shared/lifetime.ts';
-import type { KitAnswers, KitComparison, KitFile, KitPreview } from '../../../shared/model/ready/provisioning.ts';
+import type {
+  SuggestedProvisioningInputs,
+  ProvisioningComparison,
+  ProvisioningFile,
+  ProvisioningPreview,
+} from '../../../shared/model/ready/provisioning.ts';
 import type { ExportedDocument } from '../../../shared/model/run.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { Engine } from '../feature.ts';
@@ -24,11 +29,11 @@ export async function suggestProvisioningAnswers(
   engine: Engine,
   profileId: string,
   signal: AbortSignal,
-): Promise<KitAnswers> {
+): Promise<SuggestedProvisioningInputs> {
   return prefillProvisioningAnswers(await engine.contextOf(profileId, signal));
 }
 
-export async function previewProvisioningKit(engine: Engine, wanted: Wanted): Promise<KitPreview> {
+export async function previewProvisioningKit(engine: Engine, wanted: Wanted): Promise<ProvisioningPreview> {
   const read = parseProvisioningAnswers(wanted.answers);
   if ('problems' in read) return { files: [], warnings: [], problems: read.problems };
   return { files: await filesOf(engine, read, wanted.profileId), warnings: provisioningWarnings(read), problems: {} };
@@ -69,7 +74,7 @@ export async function compareProvisioningKit(
   engine: Engine,
   wanted: Wanted<string>,
   signal: AbortSignal,
-): Promise<KitComparison> {
+): Promise<ProvisioningComparison> {
   const context = await engine.contextOf(wanted.profileId, signal);
   return compareProvisionedConfig(
     context,
@@ -81,7 +86,7 @@ async function filesOf(
   { host, fleet, reportFile }: Engine,
   read: ProvisioningAnswers,
   id: string | null,
-): Promise<readonly KitFile[]> {
+): Promise<readonly ProvisioningFile[]> {
   const profileId = id === null ? null : fleet.profile(id).id;
   const lifetime = new Lifetime('kit');
   try {

@@ -3,11 +3,11 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import {
-  countLines,
-  USUAL_ANSWERS,
-  type ComparedLine,
-  type ComparedServer,
-  type KitCheck,
+  countComparedSettings,
+  DEFAULT_PROVISIONING_INPUTS,
+  type ComparedConfigSetting,
+  type ServerConfigComparison,
+  type ProvisioningFileCheck,
 } from '../../../shared/model/ready/provisioning.ts';
 import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
@@ -39,7 +39,7 @@ const checksShape = (): AnyJsonOutputShape => [
   { file: '', program: '', state: 'accepted, refused, unchecked', said: '' },
 ];
 const SHAPES = {
-  answers: (): AnyJsonOutputShape => ({ answers: jsonOutputFields(...Object.keys(USUAL_ANSWERS)) }),
+  answers: (): AnyJsonOutputShape => ({ answers: jsonOutputFields(...Object.keys(DEFAULT_PROVISIONING_INPUTS)) }),
   write: (): AnyJsonOutputShape => ({ folder: '', files: '', checks: checksShape() }),
   check: (): AnyJsonOutputShape => ({ checks: checksShape() }),
   compare: (): AnyJsonOutputShape => {
@@ -131,12 +131,13 @@ async function check({ app, printer, signal }: AppSession, wanted: Awaited<Retur
   return (await app.call('provision.check', wanted, { signal })).checks;
 }
 
-function exitOf(checks: readonly KitCheck[]): ExitCode {
+function exitOf(checks: readonly ProvisioningFileCheck[]): ExitCode {
   return checks.some(({ state }) => state === 'refused') ? EXIT.failed : EXIT.done;
 }
 
-function checkLines(checks: readonly KitCheck[]): readonly string[] {
-  const count = (wanted: KitCheck['state']): number => checks.filter(({ state }) => state === wanted).length;
+function checkLines(checks: readonly ProvisioningFileCheck[]): readonly string[] {
+  const count = (wanted: ProvisioningFileCheck['state']): number =>
+    checks.filter(({ state }) => state === wanted).length;
   const columns = (['state', 'file', 'program', 'said'] as const).map((name) => ({ title: t(`column.${name}`) }));
   const rows = checks.map(({ state, file, program, said }) => [
     ...[t(`state.${state}`), file, program],
@@ -150,7 +151,7 @@ async function compare(session: AppSession, words: readonly string[], options: P
   const answers = await (await import('./typed-answers.ts')).readCliProvisioningAnswers(words, options.answers);
   const profileId = (await connectProfile(session)).profile.id;
   const found = await session.app.call('provision.compare', { profileId, answers }, { signal: session.signal });
-  const counts = countLines(found.servers);
+  const counts = countComparedSettings(found.servers);
   session.printer.result(pickJsonOutputFields(found, SHAPES.compare()), () => [
     ...found.servers.flatMap((server) => serverLines(server, profileId, options.all === true)),
     t('compared', counts),
@@ -164,12 +165,12 @@ async function compare(session: AppSession, words: readonly string[], options: P
 }
 
 function serverLines(
-  { kind, server, file, lines }: ComparedServer,
+  { kind, server, file, lines }: ServerConfigComparison,
   profileId: string,
   all: boolean,
 ): readonly string[] {
   const language = spokenLanguage();
-  const nextOf = ({ why, remedy }: ComparedLine): string => {
+  const nextOf = ({ why, remedy }: ComparedConfigSetting): string => {
     const values = Object.entries(remedy?.parameters ?? {}).map(([name, value]) => `${name}=${value}`);
     const run =
       remedy?.runbookId && quoteShellCommand(['marsad', 'run', remedy.runbookId, ...values, '--profile', profileId]);

@@ -3,16 +3,16 @@
 import { lstat, mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { KitFile } from '../../../shared/model/ready/provisioning.ts';
+import type { ProvisioningFile } from '../../../shared/model/ready/provisioning.ts';
 import { appError } from '../../kit/app-error.ts';
 
 /** The servers run as users of their own. */
-const modeOf = ({ isScript }: KitFile): number => (isScript ? 0o755 : 0o644);
+const modeOf = ({ isScript }: ProvisioningFile): number => (isScript ? 0o755 : 0o644);
 
 /** Throws `conflict`, before it writes anything, where one of the files is there and may not be replaced. Other files stay. */
 export async function writeProvisioningFiles(
   folder: string,
-  files: readonly KitFile[],
+  files: readonly ProvisioningFile[],
   { replace = false } = {},
 ): Promise<void> {
   for (const { path } of replace ? [] : files) {
@@ -35,7 +35,7 @@ export async function writeProvisioningFiles(
 const BLOCK = 512;
 
 /** In the format ustar of POSIX. */
-export function tarProvisioningFiles(folder: string, files: readonly KitFile[], atMs: number): Buffer {
+export function tarProvisioningFiles(folder: string, files: readonly ProvisioningFile[], atMs: number): Buffer {
   const entries = files.flatMap((file) => {
     const body = Buffer.from(file.content);
     const path = `${folder}/${file.path}`;

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { parse } from 'yaml';
-import { USUAL_ANSWERS } from '../../../shared/model/ready/provisioning.ts';
+import { DEFAULT_PROVISIONING_INPUTS } from '../../../shared/model/ready/provisioning.ts';
 import { parseProvisioningAnswers, requireProvisioningAnswers } from './answers.ts';
 import { toLoopbackLayout } from './check/trial.ts';
 import { compareNginxUpstreams } from './compare/compare.ts';
@@ -51,7 +51,7 @@ test('no answer can add a line, a word or a command to a file', () => {
     '&x',
     '\u2028x',
   ];
-  for (const [name, usual] of Object.entries(USUAL_ANSWERS)) {
+  for (const [name, usual] of Object.entries(DEFAULT_PROVISIONING_INPUTS)) {
     const fitting = usual || (name.endsWith('Mb') ? '300' : 'db:7000');
     assert.deepEqual(wrongIn({ [name]: fitting }), [], name);
     for (const tail of tails)

@@ -1,6 +1,6 @@
 // All files of a kit. It is text alone: the same answers give the same files, and none of them holds a secret.
 
-import type { KitFile } from '../../../shared/model/ready/provisioning.ts';
+import type { ProvisioningFile } from '../../../shared/model/ready/provisioning.ts';
 import type { Schedule } from '../../../shared/model/schedule.ts';
 import { monitoringFiles } from '../monitoring/write-files.ts';
 import { schedulePresetsFor } from '../schedules/presets.ts';
@@ -34,7 +34,10 @@ export interface MarsadInstallation {
 /** Where a connection has no schedules yet. */
 const FIRST_SCHEDULES = ['backup', 'backup-drill', 'backup-check', 'health', 'maintenance'];
 
-export function buildProvisioningFiles(answers: ProvisioningAnswers, marsad: MarsadInstallation): readonly KitFile[] {
+export function buildProvisioningFiles(
+  answers: ProvisioningAnswers,
+  marsad: MarsadInstallation,
+): readonly ProvisioningFile[] {
   const layouts = buildDeploymentLayouts(answers);
   const facts = {
     schedules: marsad.program === null ? 'none' : marsad.schedules.length > 0 ? 'own' : 'presets',
@@ -55,7 +58,7 @@ export function provisioningAnswersFile(typed: ProvisioningAnswers['typed']): st
   return formatYaml(Object.fromEntries(plain), { isAllText: true });
 }
 
-export function deploymentPlatformFiles(layout: DeploymentLayout): readonly KitFile[] {
+export function deploymentPlatformFiles(layout: DeploymentLayout): readonly ProvisioningFile[] {
   const { platform, answers } = layout;
   const writers = { redis: redisConfigFile, sentinel: sentinelConfigFile, mongod: mongodConfigFile, nginx: nginxFile };
   const secrets =
@@ -78,7 +81,7 @@ function consoleFiles(
   answers: ProvisioningAnswers,
   marsad: MarsadInstallation,
   program: MarsadLaunchConfig,
-): readonly KitFile[] {
+): readonly ProvisioningFile[] {
   const presets = schedulePresetsFor([], false)
     .filter(({ id }) => FIRST_SCHEDULES.includes(id))
     .map(({ runbookId, cron }) => ({ name: runbookId, cron, timeZone: program.timeZone }));
@@ -102,6 +105,6 @@ function consoleFiles(
   ];
 }
 
-function inFolder(folder: string, files: readonly KitFile[]): readonly KitFile[] {
+function inFolder(folder: string, files: readonly ProvisioningFile[]): readonly ProvisioningFile[] {
   return files.map((file) => ({ ...file, path: `${folder}/${file.path}` }));
 }

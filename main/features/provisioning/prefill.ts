@@ -6,8 +6,12 @@ import { AppError } from '../../../shared/errors.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import { mongoFigure } from '../../../shared/model/mongo.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { USUAL_ANSWERS, type KitAnswers, type TypedAnswers } from '../../../shared/model/ready/provisioning.ts';
-import { machineOf, redisFigure, type RedisNode } from '../../../shared/model/redis.ts';
+import {
+  DEFAULT_PROVISIONING_INPUTS,
+  type SuggestedProvisioningInputs,
+  type ProvisioningInputs,
+} from '../../../shared/model/ready/provisioning.ts';
+import { machineHostOfNode, redisFigure, type RedisNode } from '../../../shared/model/redis.ts';
 import { distinctSentinels } from '../../../shared/sentinel.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
@@ -20,14 +24,14 @@ import { parseProvisioningAnswers } from './answers.ts';
 import { joinServerAddresses } from './files/layout.ts';
 import { provisioningWording } from './words.ts';
 
-type Found = Partial<TypedAnswers>;
+type Found = Partial<ProvisioningInputs>;
 
 export const MEGABYTE = 1024 * 1024;
 
 /** As the other nodes reach it. */
-export const announcedAddressOf = (node: RedisNode) => ({ host: machineOf(node), port: node.port });
+export const announcedAddressOf = (node: RedisNode) => ({ host: machineHostOfNode(node), port: node.port });
 
-export async function prefillProvisioningAnswers(context: RunbookContext): Promise<KitAnswers> {
+export async function prefillProvisioningAnswers(context: RunbookContext): Promise<SuggestedProvisioningInputs> {
   const { profile } = context;
   const notes: Wording[] = [];
   const orUsual = (area: string, found: Found) => (error: unknown) => {
@@ -50,7 +54,7 @@ export async function prefillProvisioningAnswers(context: RunbookContext): Promi
       delete found[name];
     }
   }
-  return { answers: { ...USUAL_ANSWERS, ...found }, notes };
+  return { answers: { ...DEFAULT_PROVISIONING_INPUTS, ...found }, notes };
 }
 
 function ofProfile({ id, apps, site }: Profile): Found {
@@ -98,7 +102,7 @@ async function ofRedis(context: RunbookContext): Promise<Found> {
       master: summary.sentinel.master,
       sentinels: joinServerAddresses(distinctSentinels(summary.sentinel), ', '),
     }),
-    redisMemoryMb: String(Math.max(Number(USUAL_ANSWERS.redisMemoryMb), 2 * needed)),
+    redisMemoryMb: String(Math.max(Number(DEFAULT_PROVISIONING_INPUTS.redisMemoryMb), 2 * needed)),
     ...(maxMemoryMb > 0 && { maxMemoryMb: String(maxMemoryMb) }),
     // Where the policy cannot be read, the kit must not suggest that keys may go.
     eviction: primary?.maxMemoryPolicy || 'noeviction',
@@ -132,8 +136,8 @@ async function ofMongo(context: RunbookContext): Promise<Found> {
     ...(summary.name !== '' && { replicaSet: summary.name }),
     ...(largest && { database: largest.name }),
     ...(cacheMb > 0 && { cacheMb: String(cacheMb) }),
-    mongoMemoryMb: String(Math.max(Number(USUAL_ANSWERS.mongoMemoryMb), 2 * cacheMb + 1024)),
-    oplogMb: String(Math.max(Number(USUAL_ANSWERS.oplogMb), oplogMb)),
+    mongoMemoryMb: String(Math.max(Number(DEFAULT_PROVISIONING_INPUTS.mongoMemoryMb), 2 * cacheMb + 1024)),
+    oplogMb: String(Math.max(Number(DEFAULT_PROVISIONING_INPUTS.oplogMb), oplogMb)),
     // Its files cannot skip a version.
     ...(summary.version !== '' && { mongoImage: `mongo:${lineOf(summary.version)}` }),
   };

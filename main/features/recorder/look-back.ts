@@ -3,7 +3,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import type { AlertRuleBacktest } from '../../../shared/contract/recorder.ts';
-import { isPastRule, type AlertCondition } from '../../../shared/model/alerting/alert.ts';
+import { breachesAlertThreshold, type AlertCondition } from '../../../shared/model/alerting/alert.ts';
 import { readCompleteHistorySpan, HISTORY_RESOLUTIONS, type HistoryFile } from './history-file.ts';
 
 const DAY_MS = 86_400_000;
@@ -39,7 +39,7 @@ export async function backtestAlertRule(
       // For a minute that counts in full, every reading in it was past the limit; one that tells at once needs a single one.
       const values = (side === 'above') === minutes > 0 ? low : high;
       for (let step = 0; step < steps; step += 1)
-        if (!Number.isNaN(values[step]!) && isPastRule({ side, limit }, values[step]!)) isPast[step] = 1;
+        if (!Number.isNaN(values[step]!) && breachesAlertThreshold({ side, limit }, values[step]!)) isPast[step] = 1;
     }
     for (const [step, past] of isPast.entries()) {
       if (past === 0) continue;

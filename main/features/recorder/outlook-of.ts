@@ -1,7 +1,7 @@
 // What of a connection will be full soon, as the last hours tell.
 
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import type { Outlook } from '../../../shared/model/alerting/alert.ts';
+import type { CapacityForecast } from '../../../shared/model/alerting/alert.ts';
 import { redisFigure } from '../../../shared/model/redis.ts';
 import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
 import type { HistoryFile } from './history-file.ts';
@@ -17,12 +17,12 @@ export function forecastCapacity(
   profileId: string,
   state: FleetState,
   nowMs: number,
-): readonly Outlook[] {
+): readonly CapacityForecast[] {
   const soon = (
-    kind: Outlook['kind'],
+    kind: CapacityForecast['kind'],
     figure: RecordedFigure,
     endOf: (subject: string) => number | null,
-  ): Outlook[] => {
+  ): CapacityForecast[] => {
     const asked = { profileId, figure, fromMs: nowMs - LOOKED_MS, toMs: nowMs, points: POINTS, most: 1000 };
     const reported = readHistorySeries(file, asked);
     return reported.lines.flatMap((line) => {

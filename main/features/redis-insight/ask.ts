@@ -5,13 +5,13 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { CommandHelp, RedisCommandReply } from '../../../shared/contract/redis/insight.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { presentIn } from '../../../shared/model/health.ts';
-import { databaseOf } from '../../../shared/model/profile.ts';
+import { resolveRedisDatabase } from '../../../shared/model/profile.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { readRedisCommandDocs } from '../../redis/typed/command-help.ts';
 import { routeCommandToNode, parseRedisCommandLine } from '../../redis/typed/typed-command.ts';
 import { formatRedisReply, redactRedisReply } from '../../redis/typed/reply-text.ts';
-import { troubleError } from '../../../shared/model/fleet.ts';
+import { fleetReadErrorToAppError } from '../../../shared/model/fleet.ts';
 
 const ANSWER_TIMEOUT_MS = 10_000;
 
@@ -23,7 +23,7 @@ export async function runUserRedisCommand(
 ): Promise<RedisCommandReply> {
   if (session.redis === null) throw appError('not_found', 'fleet.profile-no-redis');
   const command = parseRedisCommandLine(typed.command);
-  const database = databaseOf(session.profile, typed.database);
+  const database = resolveRedisDatabase(session.profile, typed.database);
   const lifetime = new Lifetime('typed command');
   try {
     const redis = session.redis.forRun({
@@ -35,7 +35,7 @@ export async function runUserRedisCommand(
       confirm: async () => undefined,
     });
     const { redisNodes, trouble } = await session.reading();
-    if (trouble.redis?.code === 'denied') throw troubleError(trouble.redis);
+    if (trouble.redis?.code === 'denied') throw fleetReadErrorToAppError(trouble.redis);
     const nodes = presentIn(redisNodes);
     const node = await routeCommandToNode(redis, nodes, { wanted: typed.node, command });
     const startMs = performance.now();

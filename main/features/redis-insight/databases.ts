@@ -1,7 +1,7 @@
 // Which numbered databases hold keys. A primary that does not answer holds up nobody, and is left out.
 
 import type { DatabaseKeyCount } from '../../../shared/contract/redis/insight.ts';
-import { holdsKeys } from '../../../shared/model/redis.ts';
+import { isDataBearingPrimary } from '../../../shared/model/redis.ts';
 import type { Session } from '../../fleet/session.ts';
 import { parseDatabaseKeyCounts } from '../../redis/keys/databases.ts';
 import { queryEachRedisNode, type RedisFanOutResult } from './each-node.ts';
@@ -16,6 +16,6 @@ export async function readDatabaseKeyCounts(
 /** From nodes whose first reply is that to INFO. */
 export function databaseKeyCountsOfNodes({ answered }: RedisFanOutResult): readonly DatabaseKeyCount[] {
   return parseDatabaseKeyCounts(
-    answered.filter(({ node }) => holdsKeys(node)).map(({ replies: [info] }) => String(info)),
+    answered.filter(({ node }) => isDataBearingPrimary(node)).map(({ replies: [info] }) => String(info)),
   );
 }

@@ -1,7 +1,7 @@
 // Answers the calls and the stream about what Redis is filled and busy with.
 
 import type { redisInsightContract } from '../../../shared/contract/redis/insight.ts';
-import { databaseOf } from '../../../shared/model/profile.ts';
+import { resolveRedisDatabase } from '../../../shared/model/profile.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { toClientSafeError, type Handlers } from '../../kit/handlers.ts';
@@ -22,7 +22,7 @@ export function redisInsightHandlers({ fleet, clock, log }: Engine): Handlers<ty
   const scanners = new WeakMap<Session, Map<number, KeyScanner>>();
   const scannerOf = (profileId: string, wanted: number | undefined): KeyScanner => {
     const session = fleet.session(profileId);
-    const database = databaseOf(session.profile, wanted);
+    const database = resolveRedisDatabase(session.profile, wanted);
     const ofSession = scanners.get(session) ?? new Map<number, KeyScanner>();
     const scanner =
       ofSession.get(database) ??

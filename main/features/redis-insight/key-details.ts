@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../shared/address.ts';
 import type { KeyDetails, KeyElement } from '../../../shared/contract/redis/insight.ts';
-import { JSON_TYPE } from '../../../shared/model/data/key-types.ts';
+import { REDIS_JSON_KEY_TYPE } from '../../../shared/model/data/key-types.ts';
 import { slotOfKey } from '../../../shared/slots.ts';
 import { appError } from '../../kit/app-error.ts';
 import {
@@ -125,7 +125,7 @@ async function pageOf(
   ask: SendRedisCommands,
   { key, type, length, bytes, isLarge, from, match }: Wanted,
 ): Promise<Page> {
-  if (type === JSON_TYPE) {
+  if (type === REDIS_JSON_KEY_TYPE) {
     if ((bytes ?? 0) > PAGE_BYTES) return { elements: [], next: null, hidden: 'too-large' };
     return { elements: [element(null, (await ask([['JSON.GET', key]]))[0])], next: null, hidden: null };
   }

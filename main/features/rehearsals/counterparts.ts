@@ -4,7 +4,7 @@
 import { formatAddress } from '../../../shared/address.ts';
 import { escapeRegExp } from '../../../shared/name-patterns.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { holdsKeys, shardsOf, type RedisNode } from '../../../shared/model/redis.ts';
+import { isDataBearingPrimary, shardsOf, type RedisNode } from '../../../shared/model/redis.ts';
 import type { ParameterField } from '../../../shared/model/run.ts';
 import { sentinelPreferredReplicas } from '../../../shared/sentinel.ts';
 import { membersPrimaryFirst } from './shape.ts';
@@ -32,7 +32,7 @@ export function findLabCounterparts(target: FleetState, lab: FleetState): LabCou
 
 function redisPairs(target: FleetState, lab: FleetState): (readonly [RedisNode, RedisNode])[] {
   // Primaries without slots have none here: a lab that has only just begun has none of them, see lab-likeness.ts.
-  const there = shardsOf(target.redisNodes).filter(({ primary }) => holdsKeys(primary));
+  const there = shardsOf(target.redisNodes).filter(({ primary }) => isDataBearingPrimary(primary));
   const here = shardsOf(lab.redisNodes);
   if (here.length === 0) return [];
   return there.flatMap(({ primary, replicas }, index) => {

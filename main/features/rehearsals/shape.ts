@@ -1,6 +1,6 @@
 // Chooses the lab that stands for a fleet: as many shards, replicas and members as the machine can carry.
 
-import { isPresent, presentIn } from '../../../shared/model/health.ts';
+import { isStillInTopology, presentIn } from '../../../shared/model/health.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { isElectable, type MongoMember } from '../../../shared/model/mongo.ts';
@@ -44,7 +44,7 @@ function redisShape(fleet: FleetState): LabRedisTopology {
   if (fleet.redis?.mode === 'standalone') return { mode: 'standalone' };
   const shards = shardsOf(fleet.redisNodes).filter(({ primary }) => primary.ranges.length > 0);
   if (shards.length === 0) throw appError('unreachable', 'rehearsals.shape-redis-cluster-cannot-read');
-  return { mode: 'cluster', replicas: shards.map(({ replicas }) => replicas.filter(isPresent).length) };
+  return { mode: 'cluster', replicas: shards.map(({ replicas }) => replicas.filter(isStillInTopology).length) };
 }
 
 function mongoShape(fleet: FleetState): LabTopology['mongo'] {

@@ -1,7 +1,7 @@
 // `marsad scale-out`: where a connection stands on the road to a replica set and a cluster, and the command that leads on.
 
 import type { Command } from 'commander';
-import type { Road } from '../../../shared/model/ready/road.ts';
+import type { RoadToClusterProgress } from '../../../shared/model/ready/road.ts';
 import { wordingToText } from '../../../shared/text.ts';
 import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
@@ -15,7 +15,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-type Shown = Road & { readonly command: string | null };
+type Shown = RoadToClusterProgress & { readonly command: string | null };
 
 const SIGNS = { done: '✓', open: '·', unknown: '?', 'not-used': '–' } as const;
 

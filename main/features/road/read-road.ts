@@ -2,8 +2,8 @@
 
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
-import type { Road } from '../../../shared/model/ready/road.ts';
-import { isGoingOn } from '../../../shared/model/run.ts';
+import type { RoadToClusterProgress } from '../../../shared/model/ready/road.ts';
+import { isRunActive } from '../../../shared/model/run.ts';
 import { shippedRunbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import { appsReading, mongoReading, redisReading } from '../../readings/shared-reading.ts';
@@ -21,7 +21,11 @@ async function attempt<T>(work: Promise<T>): Promise<ValueOrReadFailure<T>> {
   }
 }
 
-export async function readScaleOutProgress(engine: Engine, profileId: string, signal: AbortSignal): Promise<Road> {
+export async function readScaleOutProgress(
+  engine: Engine,
+  profileId: string,
+  signal: AbortSignal,
+): Promise<RoadToClusterProgress> {
   const context = await engine.contextOf(profileId, signal);
   const { apps: tier, localCommands } = context.profile;
   const sinceMs = engine.labBuiltMs(profileId) ?? 0;
@@ -54,7 +58,7 @@ export async function readScaleOutProgress(engine: Engine, profileId: string, si
     atMs: engine.clock.now(),
     stations,
     next: stations.find(({ state }) => state === 'open' || state === 'unknown')?.id ?? null,
-    unfinishedRunId: runs.find(({ status }) => isGoingOn(status) || status === 'interrupted')?.id ?? null,
+    unfinishedRunId: runs.find(({ status }) => isRunActive(status) || status === 'interrupted')?.id ?? null,
     sinceMs,
     begunMs: starts.length === 0 ? null : Math.min(...starts),
   };

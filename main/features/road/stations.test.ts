@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { looksAround } from '../../../shared/model/ready/road.ts';
+import { scoresBeforeAndAfterRoad } from '../../../shared/model/ready/road.ts';
 import { evaluateScaleOutSteps, type ScaleOutFacts } from './stations.ts';
 
 const app = (name: string, uses = {}) => ({ name, address: `${name}:3000`, isServing: true, isSilent: false, uses });
@@ -53,7 +53,7 @@ test('a single application server that answers late still leads to more of them'
 test('the score before the road is the last one of these servers before its first run', () => {
   const history = [10, 20, 30, 40].map((atMs) => ({ atMs, score: 1, atMost: 1 }));
   const around = (sinceMs: number, begunMs: number | null) =>
-    Object.values(looksAround(history, { sinceMs, begunMs })).map((look) => look?.atMs);
+    Object.values(scoresBeforeAndAfterRoad(history, { sinceMs, begunMs })).map((look) => look?.atMs);
   assert.deepEqual(around(0, 25), [20, 40]);
   assert.deepEqual(around(0, null), [40, undefined]);
   assert.deepEqual(around(22, 25), [undefined, 40]);

@@ -1,6 +1,6 @@
 // Judges each station of the road by what was read, and names the runbook that leads there. Pure.
 
-import { STATIONS, type Station, type StationId } from '../../../shared/model/ready/road.ts';
+import { ROAD_MILESTONES, type RoadMilestone, type RoadMilestoneId } from '../../../shared/model/ready/road.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
 import type { AppDriverModes } from '../../runbooks/road/road-parts.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -46,7 +46,7 @@ export interface ScaleOutFacts {
   readonly labPlaces: readonly { readonly kind: string; readonly address: string }[] | null;
 }
 
-type Verdict = Pick<Station, 'state' | 'seen' | 'offer'>;
+type Verdict = Pick<RoadMilestone, 'state' | 'seen' | 'offer'>;
 
 const ENOUGH = 3;
 
@@ -79,7 +79,7 @@ const ofRedis =
     return facts.redis.mode === 'sentinel' ? notUsed(words('sentinel')) : judge(facts.redis, facts);
   };
 
-const JUDGES: Readonly<Record<StationId, (facts: ScaleOutFacts) => Verdict>> = {
+const JUDGES: Readonly<Record<RoadMilestoneId, (facts: ScaleOutFacts) => Verdict>> = {
   nginx: ({ nginx }) => (nginx === null ? open(words('nginx.open')) : done(words('nginx.done', { address: nginx }))),
   backup({ backup }) {
     if ('unread' in backup) return unknown(backup.unread);
@@ -134,11 +134,11 @@ const JUDGES: Readonly<Record<StationId, (facts: ScaleOutFacts) => Verdict>> = {
   }),
 };
 
-const OF_DATABASES: readonly StationId[] = ['set', 'members', 'cluster', 'nodes', 'slots'];
+const OF_DATABASES: readonly RoadMilestoneId[] = ['set', 'members', 'cluster', 'nodes', 'slots'];
 
-export function evaluateScaleOutSteps(facts: ScaleOutFacts): readonly Station[] {
+export function evaluateScaleOutSteps(facts: ScaleOutFacts): readonly RoadMilestone[] {
   const isOver = OF_DATABASES.every((id) => ['done', 'not-used'].includes(JUDGES[id](facts).state));
-  return STATIONS.map((id) => {
+  return ROAD_MILESTONES.map((id) => {
     const verdict = JUDGES[id](facts);
     // Who has arrived is not sent back for what only the way there needs.
     const isMeans =

@@ -1,7 +1,7 @@
 // What a person notes in a plan. Each change touches one thing of the file as it is at that moment.
 
 import type { RoadmapChange } from '../../../shared/contract/ready/roadmap.ts';
-import type { Signed } from '../../../shared/model/ready/roadmap.ts';
+import type { RoadmapSignOff } from '../../../shared/model/ready/roadmap.ts';
 import { appError } from '../../kit/app-error.ts';
 import { didYouMean } from '../../runbook-files/lint/findings.ts';
 import { roadmapPlanTasks, type RoadmapPlanFile, type RoadmapPlanTask } from './plan-file.ts';
@@ -14,7 +14,7 @@ export function applyRoadmapNoteChange(
   plan: RoadmapPlanFile,
   notes: RoadmapPlanNotes,
   change: RoadmapNoteChange,
-  who: Omit<Signed, 'note'>,
+  who: Omit<RoadmapSignOff, 'note'>,
 ): RoadmapPlanNotes {
   const taskOf = (taskId: string): RoadmapPlanTask => {
     const tasks = roadmapPlanTasks(plan);

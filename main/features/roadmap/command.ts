@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import type { RoadmapChange } from '../../../shared/contract/ready/roadmap.ts';
 import {
-  isSettled,
+  isRoadmapTaskClosed,
   WEEKENDS,
   type Roadmap,
   type RoadmapTask,
@@ -165,7 +165,7 @@ function summary({ title, tally, calendar, trouble }: Roadmap): readonly string[
 
 function taskLines(tasks: readonly RoadmapTask[], { evidence = false }: Options): readonly string[] {
   const colour = ({ state, isLate }: RoadmapTask) =>
-    isSettled(state) ? 'green' : state === 'lost' ? 'red' : isLate ? 'yellow' : 'dim';
+    isRoadmapTaskClosed(state) ? 'green' : state === 'lost' ? 'red' : isLate ? 'yellow' : 'dim';
   const rows = tasks.map((task) => [
     ...[styleTerminalText(colour(task), say(describeRoadmapTaskState(task))), task.id],
     `${say(task.title)}${task.owner === '' ? '' : ` (${escapeForTerminal(task.owner)})`}`,

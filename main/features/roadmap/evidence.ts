@@ -2,8 +2,8 @@
 // What cannot be read is not known, and keeps nothing else from being read.
 
 import { AppError } from '../../../shared/errors.ts';
-import type { Evidence } from '../../../shared/model/ready/roadmap.ts';
-import type { JudgedPoint } from '../../../shared/model/ready/scorecard.ts';
+import type { RoadmapTaskEvidence } from '../../../shared/model/ready/roadmap.ts';
+import type { ScorecardPointResult } from '../../../shared/model/ready/scorecard.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { inBothLanguages, say, type Wording } from '../../../shared/text.ts';
 import { isUrlOnSite } from '../../fleet/profiles/site-of.ts';
@@ -44,7 +44,7 @@ const MAX_LINES = 6;
 
 export interface RoadmapTaskWithEvidence {
   readonly task: RoadmapPlanTask;
-  readonly evidence: readonly Evidence[];
+  readonly evidence: readonly RoadmapTaskEvidence[];
   readonly atMs: number;
   readonly untilMs: number;
 }
@@ -68,7 +68,7 @@ export async function readRoadmapEvidence(
     withEvidence.flatMap(({ evidence = [] }) => evidence).map((asked) => [JSON.stringify(asked), asked]),
   );
   const points = [...all.values()].flatMap(({ point }) => point ?? []);
-  let judged: Promise<readonly JudgedPoint[]> | undefined;
+  let judged: Promise<readonly ScorecardPointResult[]> | undefined;
 
   async function read(asked: EvidenceRequirement): Promise<ExpiringEvidence> {
     const { point, reading, run, security, cdn, vitals, kit } = asked;
@@ -129,7 +129,7 @@ function shortened(says: readonly Wording[]): readonly Wording[] {
   return more > 1 ? [...says.slice(0, MAX_LINES), roadmapWording('more', { more })] : says;
 }
 
-const POINT_STATES: Readonly<Record<JudgedPoint['state'], Evidence['state']>> = {
+const POINT_STATES: Readonly<Record<ScorecardPointResult['state'], RoadmapTaskEvidence['state']>> = {
   earned: 'holds',
   missing: 'missing',
   stale: 'missing',
@@ -137,7 +137,7 @@ const POINT_STATES: Readonly<Record<JudgedPoint['state'], Evidence['state']>> = 
   'not-used': 'not-used',
 };
 
-function pointEvidence(id: string, judged: readonly JudgedPoint[]): ExpiringEvidence {
+function pointEvidence(id: string, judged: readonly ScorecardPointResult[]): ExpiringEvidence {
   const point = judged.find((each) => each.id === id);
   if (point === undefined) return unknown(roadmapWording('gone', { name: id }));
   const { state, title, evidence, remedy, staleAtMs } = point;

@@ -3,9 +3,9 @@
 
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { SHIPPED_PLAN } from '../../../shared/model/ready/roadmap.ts';
-import { PROBES } from '../../../shared/model/ready/security.ts';
-import { VITALS } from '../../../shared/model/ready/vitals.ts';
+import { BUILT_IN_ROADMAP_ID } from '../../../shared/model/ready/roadmap.ts';
+import { SECURITY_PROBE_IDS } from '../../../shared/model/ready/security.ts';
+import { WEB_VITALS } from '../../../shared/model/ready/vitals.ts';
 import { conditionComparison } from '../../runbook-files/conditions.ts';
 import {
   KebabCaseId,
@@ -32,9 +32,9 @@ const EvidenceRequirement = z.strictObject({
   run: RunbookReference.optional(),
   /** Of the run; a list counts where one of its values does. */
   parameter: ReferenceName.optional(),
-  security: z.enum(['no-critical', 'no-high', ...PROBES]).optional(),
+  security: z.enum(['no-critical', 'no-high', ...SECURITY_PROBE_IDS]).optional(),
   cdn: z.enum(['caches', 'rules', 'hit-rate']).optional(),
-  vitals: z.enum(['measured', 'weekly', ...VITALS]).optional(),
+  vitals: z.enum(['measured', 'weekly', ...WEB_VITALS]).optional(),
   /** Its servers run as the provisioning kit would set them up. */
   kit: z.enum(['redis', 'mongod']).optional(),
   'within-days': z.int().min(1).max(3650).optional(),
@@ -108,7 +108,7 @@ export const readRoadmapAsset = (name: string): string =>
 
 let shipped: RoadmapPlanFile | undefined;
 export const builtInRoadmapPlan = (): RoadmapPlanFile =>
-  (shipped ??= parseRoadmapPlan(readRoadmapAsset(SHIPPED_PLAN))!);
+  (shipped ??= parseRoadmapPlan(readRoadmapAsset(BUILT_IN_ROADMAP_ID))!);
 
 function lintPlan({ roadmap, weeks }: RoadmapPlanFile, { runbooks, isOwn }: Known): readonly LintFinding[] {
   const seen = new Set<string>();
@@ -123,7 +123,7 @@ function lintPlan({ roadmap, weeks }: RoadmapPlanFile, { runbooks, isOwn }: Know
     ...evidence.flatMap((asked, index) => lintAsked(asked, [...path, 'evidence', index], runbooks)),
   ];
   return [
-    ...lintFindingIf(isOwn && roadmap === SHIPPED_PLAN, ['roadmap'], 'plan-name-taken', { name: roadmap }),
+    ...lintFindingIf(isOwn && roadmap === BUILT_IN_ROADMAP_ID, ['roadmap'], 'plan-name-taken', { name: roadmap }),
     ...weeks.flatMap(({ stages }, week) =>
       stages.flatMap(({ id, tasks }, stage) => {
         const path = ['weeks', week, 'stages', stage];

@@ -3,15 +3,15 @@
 
 import {
   CDN_RULES,
-  HIT_RATE_AIM,
-  isHit,
-  lookupsIn,
-  type AuditedAddress,
+  CDN_HIT_RATE_TARGET,
+  isCdnCacheHit,
+  countCacheLookups,
+  type CdnAuditedUrl,
   type CdnAudit,
 } from '../../../shared/model/ready/cdn.ts';
-import type { Evidence } from '../../../shared/model/ready/roadmap.ts';
-import { isAtLeast, type Finding, type SecurityReport } from '../../../shared/model/ready/security.ts';
-import { vitalText, type Measurement } from '../../../shared/model/ready/vitals.ts';
+import type { RoadmapTaskEvidence } from '../../../shared/model/ready/roadmap.ts';
+import { isSeverityAtLeast, type SecurityFinding, type SecurityReport } from '../../../shared/model/ready/security.ts';
+import { formatWebVital, type WebVitalsMeasurement } from '../../../shared/model/ready/vitals.ts';
 import type { Wording } from '../../../shared/text.ts';
 import type { EvidenceRequirement } from './plan-file.ts';
 import { roadmapWording } from './words.ts';
@@ -25,7 +25,7 @@ const MIN_LOADS = 3;
 const MIN_SERIES_MS = 13 * DAY_MS;
 const MAX_GAP_MS = 8 * DAY_MS;
 
-export interface ExpiringEvidence extends Evidence {
+export interface ExpiringEvidence extends RoadmapTaskEvidence {
   /** When what holds is too old. */
   readonly untilMs?: number;
 }
@@ -35,7 +35,7 @@ interface Age {
   readonly days: number;
 }
 
-type Judged = readonly [Evidence['state'], ...Wording[]];
+type Judged = readonly [RoadmapTaskEvidence['state'], ...Wording[]];
 
 const PLACES = { security: '#/readiness?tab=security', cdn: '#/edge?tab=cdn', vitals: '#/edge?tab=vitals' } as const;
 
@@ -57,9 +57,9 @@ function ofReport<Report extends { readonly atMs: number }>(
 /** What is known beside the last report. */
 interface Probed {
   /** What the connection has. */
-  readonly kinds: readonly Finding['kind'][];
+  readonly kinds: readonly SecurityFinding['kind'][];
   readonly loginPaths: readonly string[];
-  readonly earlier: readonly Finding[];
+  readonly earlier: readonly SecurityFinding[];
 }
 
 export function securityProbeEvidence(
@@ -69,8 +69,8 @@ export function securityProbeEvidence(
   { kinds = [], loginPaths = [], earlier = [] }: Partial<Probed> = {},
 ): ExpiringEvidence {
   const isOfAll = asked === 'no-critical' || asked === 'no-high';
-  const isAsked = ({ probe, severity }: Finding): boolean =>
-    isOfAll ? isAtLeast(severity, asked === 'no-high' ? 'high' : 'critical') : probe === asked;
+  const isAsked = ({ probe, severity }: SecurityFinding): boolean =>
+    isOfAll ? isSeverityAtLeast(severity, asked === 'no-high' ? 'high' : 'critical') : probe === asked;
   // The evidence is as old as its oldest finding.
   const report = last && {
     findings: [...last.findings, ...earlier],
@@ -105,13 +105,13 @@ export function cdnAuditEvidence(
     if (asked === 'hit-rate') {
       // Marsad's own requests warm the cache that they measure.
       if (log === null || log.hitRate === null) return ['unknown', log?.why ?? roadmapWording('cdn.noLog')];
-      const requests = lookupsIn(log.counts);
+      const requests = countCacheLookups(log.counts);
       if (requests < MIN_REQUESTS) return ['unknown', roadmapWording('cdn.few', { requests, least: MIN_REQUESTS })];
       if (log.toMs !== null && log.toMs + age.days * DAY_MS <= age.nowMs)
         return ['unknown', roadmapWording('cdn.oldLog', { atMs: log.toMs })];
       return [
-        log.hitRate >= HIT_RATE_AIM ? 'holds' : 'missing',
-        roadmapWording('cdn.rate', { rate: log.hitRate, aim: HIT_RATE_AIM }),
+        log.hitRate >= CDN_HIT_RATE_TARGET ? 'holds' : 'missing',
+        roadmapWording('cdn.rate', { rate: log.hitRate, aim: CDN_HIT_RATE_TARGET }),
       ];
     }
     const inState = (...states: readonly string[]) => addresses.filter(({ state }) => states.includes(state));
@@ -120,8 +120,8 @@ export function cdnAuditEvidence(
     const unknown = inState('unknown');
     if (asked === 'caches') {
       // A cache before one host says nothing of another.
-      const originOf = ({ address, leadsTo }: AuditedAddress) => URL.parse(leadsTo ?? address)?.origin;
-      const hits = addresses.filter(({ statuses }) => statuses.some(isHit));
+      const originOf = ({ address, leadsTo }: CdnAuditedUrl) => URL.parse(leadsTo ?? address)?.origin;
+      const hits = addresses.filter(({ statuses }) => statuses.some(isCdnCacheHit));
       const uncached = addresses.filter((each) => !hits.some((hit) => originOf(hit) === originOf(each)));
       const said = roadmapWording('cdn.hits', { hits: hits.length, all: addresses.length });
       if (hits.length > 0 && uncached.length === 0) return ['holds', said];
@@ -144,7 +144,7 @@ export function cdnAuditEvidence(
 /** The newest measurement of each page and device counts, as long as it is not too old. */
 export function vitalsEvidence(
   asked: NonNullable<EvidenceRequirement['vitals']>,
-  all: readonly Measurement[],
+  all: readonly WebVitalsMeasurement[],
   age: Age,
 ): ExpiringEvidence {
   const oldestFirst = all.toSorted((one, other) => one.atMs - other.atMs);
@@ -161,7 +161,7 @@ export function vitalsEvidence(
     }
     const judged = newest.map(({ address, device, figures, loads }) => {
       const spread = figures[asked];
-      const value = spread === null ? '' : vitalText(asked, spread.median);
+      const value = spread === null ? '' : formatWebVital(asked, spread.median);
       const about = { vital: asked, address, value, device: roadmapWording(`vitals.${device}`) };
       const state = spread === null ? 'unknown' : spread.rating === 'good' ? 'holds' : 'missing';
       if (state === 'holds' && loads < MIN_LOADS)

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CDN_RULES, type CdnAudit } from '../../../shared/model/ready/cdn.ts';
-import { tasksOf, workingDay, type Evidence } from '../../../shared/model/ready/roadmap.ts';
-import type { Finding, SecurityReport } from '../../../shared/model/ready/security.ts';
-import { spreadOf, type Measurement } from '../../../shared/model/ready/vitals.ts';
+import { allRoadmapTasks, nthWorkingDay, type RoadmapTaskEvidence } from '../../../shared/model/ready/roadmap.ts';
+import type { SecurityFinding, SecurityReport } from '../../../shared/model/ready/security.ts';
+import { computeWebVitalStats, type WebVitalsMeasurement } from '../../../shared/model/ready/vitals.ts';
 import { applyRoadmapNoteChange } from './changes.ts';
 import { renderRoadmapExport } from './documents.ts';
 import {
@@ -50,12 +50,12 @@ test('the shipped plan has 20 working days in four weeks, all of it in both lang
     weeks.map(({ stages }) => stages.at(-1)!.lastDay),
     [5, 10, 15, 20],
   );
-  for (const { id, title } of tasksOf(weeks)) assert.match(title.ar, /\p{Script=Arabic}/u, id);
+  for (const { id, title } of allRoadmapTasks(weeks)) assert.match(title.ar, /\p{Script=Arabic}/u, id);
 });
 
 test('working days leave out the chosen weekend, also at the start and over a change of the clocks', () => {
   const days = (startDay: string, weekend: 'fri-sat' | 'sat-sun') =>
-    [1, 2, 3, 20].map((number) => workingDay({ startDay, weekend }, number).slice(5));
+    [1, 2, 3, 20].map((number) => nthWorkingDay({ startDay, weekend }, number).slice(5));
   assert.deepEqual(days('2026-01-15', 'fri-sat'), ['01-15', '01-18', '01-19', '02-11']);
   assert.deepEqual(days('2026-01-15', 'sat-sun'), ['01-15', '01-16', '01-19', '02-11']);
   assert.deepEqual(days('2026-03-28', 'fri-sat'), ['03-29', '03-30', '03-31', '04-23']);
@@ -96,8 +96,9 @@ test('a task is late from the day after it is due, unless it is done or set asid
 test('evidence is lost when it is missing again, and only then', () => {
   const task = roadmapPlanTasks(PLAN)[1]!;
   let notes = NO_NOTES;
-  const stateAt = (nowMs: number, plan = PLAN) => tasksOf(computeRoadmapProgress(plan, notes, nowMs).weeks)[1]!.state;
-  const read = (atMs: number, ...states: readonly Evidence['state'][]) => {
+  const stateAt = (nowMs: number, plan = PLAN) =>
+    allRoadmapTasks(computeRoadmapProgress(plan, notes, nowMs).weeks)[1]!.state;
+  const read = (atMs: number, ...states: readonly RoadmapTaskEvidence['state'][]) => {
     const evidence = states.map((state) => ({ state, says: [], place: null }));
     const check = updateRoadmapCheck(
       task,
@@ -157,7 +158,7 @@ const AGE = { nowMs: 40 * DAY_MS, days: 30 };
 const WORDS = { en: 'x', ar: 'x' };
 
 test('probes prove only what they tried, and not for ever', () => {
-  const report = (...found: readonly Partial<Finding>[]): SecurityReport => ({
+  const report = (...found: readonly Partial<SecurityFinding>[]): SecurityReport => ({
     atMs: AGE.nowMs,
     limits: [],
     listDate: '',
@@ -242,14 +243,14 @@ test('the rules of a CDN need an address for each, and its hit rate enough visit
 });
 
 test('the newest measurement of every page counts', () => {
-  const measured = (address: string, agoMs: number, lcpMs: number): Measurement => ({
+  const measured = (address: string, agoMs: number, lcpMs: number): WebVitalsMeasurement => ({
     atMs: AGE.nowMs - agoMs,
     address,
     device: 'phone',
     browser: '',
     loads: 3,
     advice: [],
-    figures: { LCP: spreadOf('LCP', [lcpMs]), CLS: null, INP: null, FCP: null, TTFB: null },
+    figures: { LCP: computeWebVitalStats('LCP', [lcpMs]), CLS: null, INP: null, FCP: null, TTFB: null },
   });
   const mended = [measured('a', 1, 900), measured('a', 2, 9000)];
   assert.equal(vitalsEvidence('LCP', mended, AGE).state, 'holds');

@@ -1,7 +1,7 @@
 // Answers the calls about roadmaps. Evidence is read before the file is locked: a slow server keeps no other console waiting.
 
 import type { roadmapContract } from '../../../shared/contract/ready/roadmap.ts';
-import { SHIPPED_PLAN, type Roadmap } from '../../../shared/model/ready/roadmap.ts';
+import { BUILT_IN_ROADMAP_ID, type Roadmap } from '../../../shared/model/ready/roadmap.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { toBilingualWording } from '../../runbook-files/wording.ts';
@@ -35,7 +35,7 @@ const MAX_PLANS = 20;
 function planOf(stored: StoredRoadmap, planId: string): RoadmapPlanFile | null {
   const source = roadmapPlanSource(stored, planId);
   if (source !== undefined) return parseRoadmapPlan(source);
-  return planId === SHIPPED_PLAN ? builtInRoadmapPlan() : null;
+  return planId === BUILT_IN_ROADMAP_ID ? builtInRoadmapPlan() : null;
 }
 
 const chosenPlan = (stored: StoredRoadmap): RoadmapPlanFile => planOf(stored, stored.chosen) ?? builtInRoadmapPlan();
@@ -48,7 +48,7 @@ export function roadmapHandlers(engine: Engine): Handlers<typeof roadmapContract
 
   function roadmapOf(stored: StoredRoadmap): Roadmap {
     const plan = chosenPlan(stored);
-    const plans = [SHIPPED_PLAN, ...Object.keys(stored.sources)].flatMap((id) => planOf(stored, id) ?? []);
+    const plans = [BUILT_IN_ROADMAP_ID, ...Object.keys(stored.sources)].flatMap((id) => planOf(stored, id) ?? []);
     return {
       ...computeRoadmapProgress(plan, roadmapPlanNotes(stored, plan.roadmap), clock.now()),
       plans: plans.map(({ roadmap, title }) => ({ id: roadmap, title: toBilingualWording(title) })),
@@ -68,7 +68,7 @@ export function roadmapHandlers(engine: Engine): Handlers<typeof roadmapContract
         engine,
         profileId,
         roadmapPlanTasks(plan),
-        plan.roadmap === SHIPPED_PLAN,
+        plan.roadmap === BUILT_IN_ROADMAP_ID,
         signal,
       );
       const keep = (stored: StoredRoadmap): StoredRoadmap =>
@@ -85,11 +85,11 @@ export function roadmapHandlers(engine: Engine): Handlers<typeof roadmapContract
       const who = { by: engine.operator(), atMs: clock.now() };
       const after = await roadmapFile(engine, profileId).change((stored) => {
         if (change.do === 'remove' && roadmapPlanSource(stored, planId) !== undefined) {
-          const chosen = stored.chosen === planId ? SHIPPED_PLAN : stored.chosen;
+          const chosen = stored.chosen === planId ? BUILT_IN_ROADMAP_ID : stored.chosen;
           return { ...stored, chosen, sources: without(stored.sources, planId), notes: without(stored.notes, planId) };
         }
         const plan = planOf(stored, planId);
-        const known = [SHIPPED_PLAN, ...Object.keys(stored.sources)].join(', ');
+        const known = [BUILT_IN_ROADMAP_ID, ...Object.keys(stored.sources)].join(', ');
         if (plan === null) throw appError('not_found', 'roadmap.no-plan', { planId, known });
         if (change.do === 'remove') throw appError('bad_request', 'roadmap.shipped');
         if (change.do === 'choose') return { ...stored, chosen: planId };

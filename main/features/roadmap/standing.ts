@@ -2,16 +2,16 @@
 
 import { hash } from 'node:crypto';
 import {
-  dayOf,
-  isSettled,
-  tallyOf,
-  tasksOf,
-  workingDay,
-  type Evidence,
+  localIsoDate,
+  isRoadmapTaskClosed,
+  countRoadmapTasks,
+  allRoadmapTasks,
+  nthWorkingDay,
+  type RoadmapTaskEvidence,
   type Roadmap,
   type RoadmapStage,
   type RoadmapTask,
-  type TaskState,
+  type RoadmapTaskState,
 } from '../../../shared/model/ready/roadmap.ts';
 import { toBilingualWording } from '../../runbook-files/wording.ts';
 import type { RoadmapPlanFile, RoadmapPlanTask } from './plan-file.ts';
@@ -22,20 +22,20 @@ export type RoadmapProgress = Omit<Roadmap, 'plans' | 'trouble'>;
 
 export function computeRoadmapProgress(plan: RoadmapPlanFile, notes: RoadmapPlanNotes, nowMs: number): RoadmapProgress {
   const { calendar, obstacles } = notes;
-  const today = dayOf(nowMs);
+  const today = localIsoDate(nowMs);
   let lastDay = 0;
   const weeks = plan.weeks.map((week) => {
     const stages = week.stages.map(({ id, title, days, owner = '', tasks }): RoadmapStage => {
       const firstDay = lastDay + 1;
       lastDay += days;
-      const due = calendar && workingDay(calendar, lastDay);
+      const due = calendar && nthWorkingDay(calendar, lastDay);
       return {
         id,
         title: toBilingualWording(title),
         firstDay,
         lastDay,
         due,
-        from: calendar && workingDay(calendar, firstDay),
+        from: calendar && nthWorkingDay(calendar, firstDay),
         tasks: tasks.map((task) => {
           const noted = roadmapTaskNotes(notes, task.id);
           const found = stateOf(task, noted, nowMs);
@@ -46,21 +46,21 @@ export function computeRoadmapProgress(plan: RoadmapPlanFile, notes: RoadmapPlan
             kind: task.evidence === undefined ? 'hand' : 'evidence',
             ...found,
             owner: noted.owner ?? task.owner ?? owner,
-            isLate: due !== null && due < today && !isSettled(found.state),
+            isLate: due !== null && due < today && !isRoadmapTaskClosed(found.state),
           };
         }),
       };
     });
-    return { title: toBilingualWording(week.title), tally: tallyOf(tasksOf([{ stages }])), stages };
+    return { title: toBilingualWording(week.title), tally: countRoadmapTasks(allRoadmapTasks([{ stages }])), stages };
   });
-  const tasks = tasksOf(weeks);
+  const tasks = allRoadmapTasks(weeks);
   const times = tasks.flatMap(({ readAtMs }) => readAtMs ?? []);
   return {
     planId: plan.roadmap,
     title: toBilingualWording(plan.title),
     calendar,
     today,
-    tally: tallyOf(tasks),
+    tally: countRoadmapTasks(tasks),
     weeks,
     obstacles,
     readAtMs: times.length === 0 ? null : Math.min(...times),
@@ -86,8 +86,8 @@ function stateOf(task: RoadmapPlanTask, { tick, aside, check }: RoadmapTaskNotes
 }
 
 /** All must hold. What is missing weighs more than what is not known, and a kind of server that is not used asks for nothing. */
-function verdictOf(evidence: readonly Evidence[]): TaskState {
-  const has = (wanted: Evidence['state']): boolean => evidence.some(({ state }) => state === wanted);
+function verdictOf(evidence: readonly RoadmapTaskEvidence[]): RoadmapTaskState {
+  const has = (wanted: RoadmapTaskEvidence['state']): boolean => evidence.some(({ state }) => state === wanted);
   if (has('missing')) return 'open';
   if (has('unknown')) return 'unknown';
   return has('holds') ? 'proven' : 'not-used';

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { RoadmapCalendarInput } from '../../../shared/contract/ready/roadmap.ts';
-import { SHIPPED_PLAN } from '../../../shared/model/ready/roadmap.ts';
+import { BUILT_IN_ROADMAP_ID } from '../../../shared/model/ready/roadmap.ts';
 import { createJsonFileStore, type JsonFileStore } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
 
@@ -54,7 +54,7 @@ const StoredRoadmap = z.object({
 });
 export type StoredRoadmap = z.infer<typeof StoredRoadmap>;
 
-export const EMPTY_STORED_ROADMAP: StoredRoadmap = { version: 1, chosen: SHIPPED_PLAN, sources: {}, notes: {} };
+export const EMPTY_STORED_ROADMAP: StoredRoadmap = { version: 1, chosen: BUILT_IN_ROADMAP_ID, sources: {}, notes: {} };
 
 /** Throws `not_found` for an id that no connection has, so no path is made of a stranger's words. */
 export function roadmapFile({ host, fleet, reportFile }: Engine, profileId: string): JsonFileStore<StoredRoadmap> {

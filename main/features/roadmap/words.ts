@@ -1,13 +1,19 @@
 // The words that evidence, documents and the command line have in common.
 
-import type { Obstacle, RoadmapStage, RoadmapTask, Signed, Tally } from '../../../shared/model/ready/roadmap.ts';
+import type {
+  RoadmapObstacle,
+  RoadmapStage,
+  RoadmapTask,
+  RoadmapSignOff,
+  RoadmapTaskCounts,
+} from '../../../shared/model/ready/roadmap.ts';
 import { joinWordings, wordingsOf, type Wording } from '../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 export const roadmapWording = wordingsOf(en, ar);
 
-export function describeRoadmapTally({ total, proven, ticked, ...others }: Tally): Wording {
+export function describeRoadmapTally({ total, proven, ticked, ...others }: RoadmapTaskCounts): Wording {
   const done = roadmapWording('tally', { done: proven + ticked, total, proven, ticked });
   const rest = (['late', 'lost', 'unknown', 'aside'] as const).filter((name) => others[name] > 0);
   return joinWordings([done, ...rest.map((name) => roadmapWording(`tally.${name}`, { tasks: others[name] }))]);
@@ -23,7 +29,7 @@ export function describeRoadmapTaskState({ state, kind, isLate }: RoadmapTask): 
   return isLate ? roadmapWording('state.late', { state: said }) : said;
 }
 
-const signedWords = ({ by, atMs, note }: Signed): Wording =>
+const signedWords = ({ by, atMs, note }: RoadmapSignOff): Wording =>
   roadmapWording(note === '' ? 'signed' : 'signed.note', { by, atMs, note });
 
 /** Why a task stands as it does. Of evidence that is incomplete, only what is missing or not known. */
@@ -36,7 +42,7 @@ export function roadmapTaskStateReasons({ state, signed, evidence, provenAtMs }:
 }
 
 /** `task`: its title, for a reader who types no ids. */
-export function describeRoadmapObstacle({ number, taskId, raised, solved }: Obstacle, task?: Wording): Wording {
+export function describeRoadmapObstacle({ number, taskId, raised, solved }: RoadmapObstacle, task?: Wording): Wording {
   const said = roadmapWording(taskId === null ? 'obstacle' : 'obstacle.task', {
     ...raised,
     number,

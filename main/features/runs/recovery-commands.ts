@@ -3,7 +3,7 @@
 
 import type { Command } from 'commander';
 import { AppError } from '../../../shared/errors.ts';
-import type { RunbookInfo, RecoveryOption, RecoveryOptions } from '../../../shared/model/run.ts';
+import type { RunbookInfo, RunRecoveryOption, RunRecoveryOptions } from '../../../shared/model/run.ts';
 import { connectOtherProfiles, connectProfile } from '../../terminal/choose-profile.ts';
 import { promptChangeConfirmation } from '../../terminal/confirm-target.ts';
 import { exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
@@ -74,7 +74,7 @@ function withRecoveryOptions(command: Command): Command {
 async function recover(
   session: AppSession,
   runId: string,
-  way: RecoveryOption['way'],
+  way: RunRecoveryOption['way'],
   options: RecoveryFlags,
   given?: PresetStepAnswer,
 ): Promise<ExitCode> {
@@ -152,7 +152,7 @@ function effectOf(runbook: RunbookInfo | undefined): RunbookInfo['effect'] {
   return runbook?.effect ?? 'destroy';
 }
 
-function waysView({ ways, ...read }: RecoveryOptions, texts: RunbookInfo['texts']) {
+function waysView({ ways, ...read }: RunRecoveryOptions, texts: RunbookInfo['texts']) {
   const say = runbookTranslator(texts);
   return {
     ...read,

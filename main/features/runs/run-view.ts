@@ -1,6 +1,6 @@
 // A run in words: as JSON with stable keys, and as lines for people.
 
-import { nextOf, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { followUpRunbooks, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { stepsWithFailedChecks } from '../../../shared/unmet.ts';
 import { formatCliBytes, formatCliCount, formatCliDuration } from '../../terminal/figures.ts';
 import { formatRunbookOffer, runbookOfferViews } from '../../terminal/parameters.ts';
@@ -84,7 +84,7 @@ export function runView(
             wayBack: plan.wayBack === null ? null : say(plan.wayBack),
           },
     result: outputs,
-    next: runbookOfferViews(nextOf({ run, plan }), run.profileId, say),
+    next: runbookOfferViews(followUpRunbooks({ run, plan }), run.profileId, say),
     notes: Object.values(notes).map(({ id: _id, handedOver: _apart, ...note }) => note),
     error: run.error,
   };

@@ -2,7 +2,7 @@
 
 import { Option, type Command } from 'commander';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
-import type { Channel, ScheduleRow, SchedulesState } from '../../../shared/model/schedule.ts';
+import type { NotificationChannel, ScheduleRow, SchedulesState } from '../../../shared/model/schedule.ts';
 import { chooseProfile } from '../../terminal/choose-profile.ts';
 import { formatCliDateTime } from '../../terminal/figures.ts';
 import { requireNoMissingArguments } from '../../terminal/confirm-target.ts';
@@ -40,9 +40,9 @@ JSON (--json):
 
 /** Written out, and held complete by its type: the model they stand in loads zod, which is slow for help. */
 const CHANNELS = Object.keys({ desktop: true, webhook: true, email: true } satisfies Record<
-  Channel,
+  NotificationChannel,
   true
->) as Channel[];
+>) as NotificationChannel[];
 
 interface AddOptions extends CommonCliOptions {
   readonly cron: string;
@@ -210,7 +210,7 @@ async function add(
   ]);
 }
 
-function channelsOf(list: string): Channel[] {
+function channelsOf(list: string): NotificationChannel[] {
   return list
     .split(',')
     .map((word) => word.trim())

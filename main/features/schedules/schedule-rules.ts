@@ -4,11 +4,11 @@ import { AppError } from '../../../shared/errors.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import type {
-  Lacking,
+  MissingPrerequisite,
   ScheduleOutcome,
   SchedulesState,
-  ScheduleTrouble,
-  Unschedulable,
+  FailingSchedule,
+  UnschedulableReason,
 } from '../../../shared/model/schedule.ts';
 import { needsApproval } from '../../../shared/weakened-rules.ts';
 import { findRunbook } from '../../../shared/runbook-id.ts';
@@ -16,13 +16,13 @@ import { appError } from '../../kit/app-error.ts';
 
 type Facts = Pick<RunbookInfo, 'effect' | 'guided' | 'asksApproval' | 'area' | 'fields'>;
 
-export function unschedulableReason(runbook: Facts, profile: Profile): Unschedulable | null {
+export function unschedulableReason(runbook: Facts, profile: Profile): UnschedulableReason | null {
   if (runbook.guided) return 'guided';
   return needsApproval(profile, runbook) ? 'asks-approval' : lackingFor(runbook, profile);
 }
 
 /** What restores left is on the servers: that alone of the backups needs no store. */
-function lackingFor({ area, fields }: Facts, { redis, mongo, stores }: Profile): Lacking | null {
+function lackingFor({ area, fields }: Facts, { redis, mongo, stores }: Profile): MissingPrerequisite | null {
   const needsStore = area === 'backup' && !fields.some(({ kind }) => kind === 'mongo-restored');
   if (needsStore && stores.length === 0) return 'no-store';
   if (area === 'redis' && redis === undefined) return 'no-redis';
@@ -33,7 +33,7 @@ export function scheduleNeedsConfirmation(runbook: Pick<RunbookInfo, 'effect'>, 
   return runbook.effect !== 'read' && profile.environment === 'production';
 }
 
-export function unschedulableError(refusal: Unschedulable, runbookId: string): AppError {
+export function unschedulableError(refusal: UnschedulableReason, runbookId: string): AppError {
   switch (refusal) {
     case 'guided':
       return appError('unsupported', 'schedules.steps-done-by-hand-cannot', { runbookId });
@@ -59,7 +59,7 @@ export function scheduleTroubles(
   profile: Profile,
   /** Asked only where there is a schedule: to list them reads every runbook file. */
   runbooks: () => readonly RunbookInfo[],
-): ScheduleTrouble[] {
+): FailingSchedule[] {
   return Object.values(schedules).flatMap(({ id, schedule, last }) => {
     if (schedule.profileId !== profile.id || !schedule.enabled) return [];
     const runbook = findRunbook(runbooks(), schedule.runbookId);

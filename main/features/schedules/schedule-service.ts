@@ -6,7 +6,7 @@ import type { CronPreview, ScheduleChoices } from '../../../shared/contract/sche
 import { AppError } from '../../../shared/errors.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
-import type { Schedule, ScheduleDraft, ScheduleOutcome, ScheduleTrouble } from '../../../shared/model/schedule.ts';
+import type { Schedule, ScheduleDraft, ScheduleOutcome, FailingSchedule } from '../../../shared/model/schedule.ts';
 import type { Fleet } from '../../fleet/fleet.ts';
 import type { Session } from '../../fleet/session.ts';
 import type { RunbookEngine } from '../../runbook/runbook-engine.ts';
@@ -38,7 +38,7 @@ export interface ScheduleService {
   find(id: string): Promise<Schedule>;
   list(): Promise<readonly Schedule[]>;
   /** As they were at the last look. */
-  troublesOf(profile: Profile): readonly ScheduleTrouble[];
+  troublesOf(profile: Profile): readonly FailingSchedule[];
 }
 
 export interface ScheduleServiceOptions {

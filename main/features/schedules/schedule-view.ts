@@ -2,7 +2,7 @@
 
 import type { RunSummary } from '../../../shared/model/run.ts';
 import {
-  MAX_NEXT_TIMES,
+  MAX_UPCOMING_DUE_TIMES,
   type Schedule,
   type ScheduleOutcome,
   type ScheduleRow,
@@ -43,7 +43,7 @@ export function createScheduleView(): (
     const known = computed.get(id);
     const isFresh = known?.times === times && known.atMs <= nowMs && nowMs < known.atMs + RENEWED_MS;
     if (known && isFresh && (known.nextMs[0] ?? Infinity) > nowMs) return known.nextMs;
-    const nextMs = nextCronTimes({ cron, timeZone }, nowMs, MAX_NEXT_TIMES, nowMs + WEEK_MS);
+    const nextMs = nextCronTimes({ cron, timeZone }, nowMs, MAX_UPCOMING_DUE_TIMES, nowMs + WEEK_MS);
     computed.set(id, {
       times,
       atMs: nowMs,

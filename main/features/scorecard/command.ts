@@ -1,7 +1,12 @@
 // `marsad scorecard`: how ready a connection is, what would raise the score, and what has changed.
 
 import type { Command } from 'commander';
-import type { JudgedPoint, ScorecardReading, PastLook, Remedy } from '../../../shared/model/ready/scorecard.ts';
+import type {
+  ScorecardPointResult,
+  ScorecardReading,
+  ScorecardHistoryEntry,
+  ScorecardRemedy,
+} from '../../../shared/model/ready/scorecard.ts';
 import { wordingToText, type Wording } from '../../../shared/text.ts';
 import {
   answerWords,
@@ -52,7 +57,7 @@ interface ScorecardOptions extends ViewCommandOptions {
 }
 
 /** With what earns it, as a command or as words. */
-interface ShownPoint extends JudgedPoint {
+interface ShownPoint extends ScorecardPointResult {
   readonly command: string | null;
   readonly advice: Wording | null;
 }
@@ -60,15 +65,15 @@ interface ShownPoint extends JudgedPoint {
 interface Card extends Score, Pick<ScorecardReading, 'atMs'> {
   readonly points: readonly ShownPoint[];
   readonly next: NextPoint | null;
-  readonly before: PastLook | null;
+  readonly before: ScorecardHistoryEntry | null;
   readonly changes: readonly Change[];
-  readonly history: readonly PastLook[];
+  readonly history: readonly ScorecardHistoryEntry[];
   readonly file: string | null;
   readonly min: number | null;
   readonly asked: ScorecardOptions;
 }
 
-const TONES: Readonly<Record<JudgedPoint['state'], Tone>> = {
+const TONES: Readonly<Record<ScorecardPointResult['state'], Tone>> = {
   earned: 'healthy',
   missing: 'critical',
   stale: 'attention',
@@ -157,7 +162,7 @@ async function readCard(session: AppSession, asked: ScorecardOptions): Promise<C
   };
 }
 
-function wayOf(remedy: Remedy): Pick<ShownPoint, 'command' | 'advice'> {
+function wayOf(remedy: ScorecardRemedy): Pick<ShownPoint, 'command' | 'advice'> {
   if ('place' in remedy) return { command: null, advice: remedy.says };
   return { command: formatMarsadRunCommand(remedy), advice: null };
 }
@@ -165,13 +170,13 @@ function wayOf(remedy: Remedy): Pick<ShownPoint, 'command' | 'advice'> {
 function lines(card: Card, draw: TerminalRenderer): readonly string[] {
   const { areas, points, next, before, changes, history, file, min, score, asked } = card;
   const say = (words: Wording): string => draw.say(wordingToText(words));
-  const stateOf = ({ state }: JudgedPoint): string =>
+  const stateOf = ({ state }: ScorecardPointResult): string =>
     draw.cell({ value: wordingToText(cardWords(`state.${state}`)), tone: TONES[state] });
-  const wayLine = ({ remedy }: JudgedPoint): string => {
+  const wayLine = ({ remedy }: ScorecardPointResult): string => {
     const { command, advice } = wayOf(remedy);
     return `  ${advice ? `  → ${say(advice)}` : draw.command(command!.slice('marsad '.length))}`;
   };
-  const pointLines = (point: JudgedPoint): readonly string[] => [
+  const pointLines = (point: ScorecardPointResult): readonly string[] => [
     `${stateOf(point)}: ${say(point.title)}`,
     ...point.evidence.map((line) => `    ${say(line)}`),
     ...(isLost(point) ? [wayLine(point)] : []),

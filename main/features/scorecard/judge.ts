@@ -2,8 +2,8 @@
 
 import { contract } from '../../../shared/contract/index.ts';
 import { AppError } from '../../../shared/errors.ts';
-import { troubleError } from '../../../shared/model/fleet.ts';
-import type { Area, JudgedPoint, Verdict } from '../../../shared/model/ready/scorecard.ts';
+import { fleetReadErrorToAppError } from '../../../shared/model/fleet.ts';
+import type { ScorecardArea, ScorecardPointResult, ScorecardVerdict } from '../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../shared/text.ts';
 import { errorWordingWithHint } from '../../kit/app-error.ts';
 import { waitForStreamState, withTimeout } from '../../kit/within-time.ts';
@@ -24,11 +24,11 @@ export async function evaluateScorecardPoints(
   profileId: string,
   points: readonly ScorecardPoint[],
   given: AbortSignal,
-): Promise<readonly JudgedPoint[]> {
+): Promise<readonly ScorecardPointResult[]> {
   const ended = new AbortController();
   try {
     const context = await contextOf(engine, profileId, AbortSignal.any([given, ended.signal]));
-    const judged: JudgedPoint[] = [];
+    const judged: ScorecardPointResult[] = [];
     const waiting = points.entries();
     const work = async (): Promise<void> => {
       for (const [index, point] of waiting) judged[index] = keep(point, await read(point, context), engine.clock.now());
@@ -73,7 +73,7 @@ async function contextOf(engine: Engine, profileId: string, signal: AbortSignal)
   return context;
 }
 
-async function read(point: ScorecardPoint, context: ScorecardContext): Promise<Verdict> {
+async function read(point: ScorecardPoint, context: ScorecardContext): Promise<ScorecardVerdict> {
   const { engine, signal, session, fleet } = context;
   if (point.needs !== undefined) {
     const kinds = (point.needs === 'servers' ? (['redis', 'mongo'] as const) : [point.needs]).filter(
@@ -82,7 +82,7 @@ async function read(point: ScorecardPoint, context: ScorecardContext): Promise<V
     if (kinds.length === 0) return pointNotApplicable(w(`without.${point.needs}`));
     const troubles = kinds.flatMap((kind) => fleet.trouble[kind] ?? []);
     if (troubles.length > 0)
-      return pointUnknown(...troubles.map((trouble) => errorWordingWithHint(troubleError(trouble))));
+      return pointUnknown(...troubles.map((trouble) => errorWordingWithHint(fleetReadErrorToAppError(trouble))));
     if (kinds.some((kind) => fleet[kind] === null)) return pointUnknown(w('unread'));
   }
   try {
@@ -96,7 +96,7 @@ async function read(point: ScorecardPoint, context: ScorecardContext): Promise<V
   }
 }
 
-function keep(point: ScorecardPoint, verdict: Verdict, readAtMs: number): JudgedPoint {
+function keep(point: ScorecardPoint, verdict: ScorecardVerdict, readAtMs: number): ScorecardPointResult {
   const { id, worth, title, risk, freshMs } = point;
   const { state, evidence, happenedAtMs, remedy, effort = point.effort, holdsMs = point.holdsMs } = verdict;
   const heldMs = holdsMs === undefined || happenedAtMs === undefined ? Infinity : happenedAtMs + holdsMs;
@@ -104,7 +104,7 @@ function keep(point: ScorecardPoint, verdict: Verdict, readAtMs: number): Judged
   const more = evidence.length - MAX_EVIDENCE;
   return {
     id,
-    area: id.slice(0, id.indexOf('.')) as Area,
+    area: id.slice(0, id.indexOf('.')) as ScorecardArea,
     worth,
     effort,
     title,

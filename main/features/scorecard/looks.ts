@@ -4,7 +4,12 @@
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { AREAS, EFFORTS, type ScorecardReading, type PastLook } from '../../../shared/model/ready/scorecard.ts';
+import {
+  SCORECARD_AREAS,
+  REMEDY_EFFORT_LEVELS,
+  type ScorecardReading,
+  type ScorecardHistoryEntry,
+} from '../../../shared/model/ready/scorecard.ts';
 import { scoreOf } from '../../../shared/views/ready/scorecard.ts';
 import { appError } from '../../kit/app-error.ts';
 import { readRegularFile, replaceRegularFile } from '../../kit/files/plain-file.ts';
@@ -23,9 +28,9 @@ const StoredLook = z.object({
   points: z.array(
     z.object({
       id: z.string(),
-      area: z.enum(AREAS),
+      area: z.enum(SCORECARD_AREAS),
       worth: z.number(),
-      effort: z.enum(EFFORTS),
+      effort: z.enum(REMEDY_EFFORT_LEVELS),
       title: Words,
       risk: Words,
       evidence: z.array(Words),
@@ -43,7 +48,7 @@ const StoredLook = z.object({
 
 export interface ScorecardHistoryStore {
   /** Oldest first. */
-  history(): Promise<readonly PastLook[]>;
+  history(): Promise<readonly ScorecardHistoryEntry[]>;
   /** Throws `not_found`, `damaged`. */
   at(atMs: number): Promise<ScorecardReading>;
   /** The newest that can be read. */
@@ -57,10 +62,10 @@ export function openScorecardHistoryStore(
   report: (error: unknown) => void,
 ): ScorecardHistoryStore {
   const folder = join(dataFolder, 'scorecard', profileId);
-  const pathOf = ({ atMs, score, atMost }: PastLook): string =>
+  const pathOf = ({ atMs, score, atMost }: ScorecardHistoryEntry): string =>
     join(folder, `${atMs}-${Math.round(score * 10)}-${Math.round(atMost * 10)}.json`);
 
-  async function history(): Promise<readonly PastLook[]> {
+  async function history(): Promise<readonly ScorecardHistoryEntry[]> {
     const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOENT') return [];
       throw error;
@@ -76,7 +81,7 @@ export function openScorecardHistoryStore(
       .toSorted((a, b) => a.atMs - b.atMs);
   }
 
-  async function read(past: PastLook): Promise<ScorecardReading> {
+  async function read(past: ScorecardHistoryEntry): Promise<ScorecardReading> {
     const file = pathOf(past);
     try {
       const text = (await readRegularFile(file)).toString();
@@ -108,7 +113,7 @@ export function openScorecardHistoryStore(
         JSON.stringify({ version: VERSION, ...look }),
       );
       const all = await history();
-      const dayOf = ({ atMs }: PastLook): number => Math.floor(atMs / DAY_MS);
+      const dayOf = ({ atMs }: ScorecardHistoryEntry): number => Math.floor(atMs / DAY_MS);
       const spare = all
         .slice(1, -NEWEST_KEPT)
         .filter((past, index) => dayOf(past) === dayOf(all[index + 2]!) || look.atMs - past.atMs > DAYS_KEPT * DAY_MS);

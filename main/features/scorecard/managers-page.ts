@@ -1,7 +1,7 @@
 // The scorecard for somebody who is no DBA, on one page of A4. Everything has a fixed place and a most of lines, so nothing can make it two.
 
 import { buffer } from 'node:stream/consumers';
-import type { ScorecardReading, PastLook } from '../../../shared/model/ready/scorecard.ts';
+import type { ScorecardReading, ScorecardHistoryEntry } from '../../../shared/model/ready/scorecard.ts';
 import { wordingsOf, type Language, type Wording } from '../../../shared/text.ts';
 import {
   answerWords,
@@ -40,7 +40,7 @@ const LISTED = 3;
 
 export interface ScorecardSummaryPdfOptions {
   readonly look: ScorecardReading;
-  readonly before: PastLook | undefined;
+  readonly before: ScorecardHistoryEntry | undefined;
   readonly connection: string;
   readonly language: Language;
   readonly createdMs: number;
@@ -124,7 +124,7 @@ function drawTotal(
   { width, write, box }: Pen,
   look: ScorecardReading,
   score: Score,
-  before: PastLook | undefined,
+  before: ScorecardHistoryEntry | undefined,
 ): void {
   box({ x: 0, y: 94, width }, 104, PDF_COLOURS.shade);
   const figure = cardWords('figure', { score: score.score });

@@ -9,7 +9,12 @@ import type {
 } from '../../../shared/contract/index.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import type { Area, Effort, Remedy, Verdict } from '../../../shared/model/ready/scorecard.ts';
+import type {
+  ScorecardArea,
+  RemedyEffort,
+  ScorecardRemedy,
+  ScorecardVerdict,
+} from '../../../shared/model/ready/scorecard.ts';
 import type { Wording } from '../../../shared/text.ts';
 import type { Session } from '../../fleet/session.ts';
 import type { Engine } from '../feature.ts';
@@ -24,16 +29,16 @@ export const SCORECARD_DATABASE_KINDS = [
 
 export interface ScorecardPoint {
   /** `<area>.<name>`. Histories and roadmaps know the point by it. */
-  readonly id: `${Area}.${string}`;
+  readonly id: `${ScorecardArea}.${string}`;
   /** A whole number. The points of an area add up to 10. */
   readonly worth: number;
   /** What is true when it is earned, as a short statement: "A backup is less than 26 hours old". */
   readonly title: Wording;
   /** What can happen without it, in one short sentence for somebody who is no DBA. */
   readonly risk: Wording;
-  readonly effort: Effort;
+  readonly effort: RemedyEffort;
   /** What usually earns it. A verdict may name something else. */
-  readonly remedy: Remedy;
+  readonly remedy: ScorecardRemedy;
   /** How long a reading counts. After that the point is lost until it is read again. */
   readonly freshMs: number;
   /** How long evidence counts from its `happenedAtMs`, such as a drill. */
@@ -44,7 +49,7 @@ export interface ScorecardPoint {
    */
   readonly needs?: 'redis' | 'mongo' | 'servers';
   /** Whatever it throws makes the point `unknown`, with the error as its evidence. So does taking too long. */
-  read(context: ScorecardContext): Promise<Verdict> | Verdict;
+  read(context: ScorecardContext): Promise<ScorecardVerdict> | ScorecardVerdict;
 }
 
 /** One look has one context: what one point has read, the others get without asking the servers again. */
@@ -68,13 +73,16 @@ export interface ScorecardContext {
   once<Read>(read: (context: ScorecardContext) => Promise<Read>): Promise<Read>;
 }
 
-export const pointEarned = (...evidence: readonly Wording[]): Verdict => ({ state: 'earned', evidence });
-export const pointMissing = (...evidence: readonly Wording[]): Verdict => ({ state: 'missing', evidence });
-export const pointUnknown = (...evidence: readonly Wording[]): Verdict => ({ state: 'unknown', evidence });
-export const pointNotApplicable = (...evidence: readonly Wording[]): Verdict => ({ state: 'not-used', evidence });
+export const pointEarned = (...evidence: readonly Wording[]): ScorecardVerdict => ({ state: 'earned', evidence });
+export const pointMissing = (...evidence: readonly Wording[]): ScorecardVerdict => ({ state: 'missing', evidence });
+export const pointUnknown = (...evidence: readonly Wording[]): ScorecardVerdict => ({ state: 'unknown', evidence });
+export const pointNotApplicable = (...evidence: readonly Wording[]): ScorecardVerdict => ({
+  state: 'not-used',
+  evidence,
+});
 
 /** One verdict of several, such as one for each server. What is missing anywhere is missing; else what is not known is not known. */
-export function combineVerdicts(verdicts: readonly Verdict[]): Verdict {
+export function combineVerdicts(verdicts: readonly ScorecardVerdict[]): ScorecardVerdict {
   for (const state of ['missing', 'unknown', 'earned'] as const) {
     const found = verdicts.filter((verdict) => verdict.state === state);
     if (found.length === 0) continue;

@@ -2,7 +2,7 @@
 
 import { extname } from 'node:path';
 import { Option, type Command } from 'commander';
-import type { Finding, SecurityReport, Severity } from '../../../shared/model/ready/security.ts';
+import type { SecurityFinding, SecurityReport, SecuritySeverity } from '../../../shared/model/ready/security.ts';
 import { bidiIsolate } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
@@ -23,7 +23,7 @@ interface SecurityOptions extends ViewCommandOptions {
   readonly only?: 'databases' | 'site';
   readonly needsLogin?: readonly string[];
   readonly burst?: string | true;
-  readonly failOn: Severity;
+  readonly failOn: SecuritySeverity;
   readonly last?: true;
   readonly all?: true;
   readonly output?: string;
@@ -71,10 +71,8 @@ async function read(session: AppSession, options: SecurityOptions) {
   const { only, needsLogin, burst, failOn, last, all, output } = options;
   if (output !== undefined && !['.md', '.pdf'].includes(extname(output)))
     throw appError('bad_request', 'reports.format', { output });
-  const [{ countsOf, groupsOf, isAtLeast, SitePath }, { securityFixCommandLine }] = await Promise.all([
-    import('../../../shared/model/ready/security.ts'),
-    import('./document.ts'),
-  ]);
+  const [{ countFindingsByState, groupSecurityFindings, isSeverityAtLeast, SitePath }, { securityFixCommandLine }] =
+    await Promise.all([import('../../../shared/model/ready/security.ts'), import('./document.ts')]);
   for (const [option, paths] of Object.entries({ '--burst': [burst], '--needs-login': needsLogin ?? [] })) {
     const path = paths.find((each) => typeof each === 'string' && !SitePath.safeParse(each).success);
     if (path !== undefined) throw appError('bad_request', 'security.bad-path', { option, path: String(path) });
@@ -98,11 +96,11 @@ async function read(session: AppSession, options: SecurityOptions) {
   } as const;
   const file =
     output === undefined ? null : await writeExportedDocument(output, await app.call('security.export', wanted));
-  const counts = countsOf(report.findings);
-  const weighty = countsOf(report.findings.filter(({ severity }) => isAtLeast(severity, failOn)));
+  const counts = countFindingsByState(report.findings);
+  const weighty = countFindingsByState(report.findings.filter(({ severity }) => isSeverityAtLeast(severity, failOn)));
   const exitCode: ExitCode = weighty.failed > 0 ? EXIT.critical : weighty.unknown > 0 ? EXIT.incomplete : EXIT.done;
   const lines = (draw: TerminalRenderer): readonly string[] => [
-    ...groupsOf(report.findings.filter(({ state }) => all || state !== 'passed')).flatMap((group) => {
+    ...groupSecurityFindings(report.findings.filter(({ state }) => all || state !== 'passed')).flatMap((group) => {
       const runbook = group[0]!.fix?.runbook;
       return [
         ...linesOf(group, draw),
@@ -122,7 +120,7 @@ async function read(session: AppSession, options: SecurityOptions) {
   return { ...report, findings, limits: report.limits.map((limit) => limit.en), counts, file, exitCode, lines };
 }
 
-function linesOf(group: readonly Finding[], { language }: TerminalRenderer): readonly string[] {
+function linesOf(group: readonly SecurityFinding[], { language }: TerminalRenderer): readonly string[] {
   const { kind, title, state, severity, says, evidence, fix } = group[0]!;
   const word = state === 'failed' ? `${t('state.failed')}, ${t(`severity.${severity}`)}` : t(`state.${state}`);
   const colour =

@@ -1,7 +1,12 @@
 // A report as a document: what failed first, each finding with its evidence and its fix.
 
 import type { Profile } from '../../../shared/model/profile.ts';
-import { countsOf, groupsOf, type Finding, type SecurityReport } from '../../../shared/model/ready/security.ts';
+import {
+  countFindingsByState,
+  groupSecurityFindings,
+  type SecurityFinding,
+  type SecurityReport,
+} from '../../../shared/model/ready/security.ts';
 import type { ExportedDocument } from '../../../shared/model/run.ts';
 import { say, wordingsOf, type Language } from '../../../shared/text.ts';
 import * as md from '../../../shared/writers/markdown.ts';
@@ -15,7 +20,7 @@ const w = wordingsOf(en, ar);
 export function securityFixCommandLine({
   id,
   parameters,
-}: NonNullable<NonNullable<Finding['fix']>['runbook']>): string {
+}: NonNullable<NonNullable<SecurityFinding['fix']>['runbook']>): string {
   return ['run', id, ...Object.entries(parameters).map(([name, value]) => `${name}=${quoteShellArg(value)}`)].join(' ');
 }
 
@@ -28,12 +33,12 @@ export async function renderSecurityReport(
   const t = (...text: Parameters<typeof w>): string => w(...text)[language];
   const { atMs, findings, limits } = report;
   const sections = (['failed', 'unknown', 'passed'] as const).map((state) => {
-    const groups = groupsOf(findings.filter((finding) => finding.state === state));
+    const groups = groupSecurityFindings(findings.filter((finding) => finding.state === state));
     return md.section(2, t(`state.${state}`), ...groups.flatMap((group) => blocksOf(group, language)));
   });
   const markdown = md.markdownOf([
     md.heading(1, t('document.title', { name })),
-    md.paragraph(t('summary', { atMs, ...countsOf(findings) })),
+    md.paragraph(t('summary', { atMs, ...countFindingsByState(findings) })),
     ...overviewOf(findings, language),
     ...sections,
     md.section(2, t('limits'), md.list(limits.map((limit) => limit[language]))),
@@ -51,8 +56,8 @@ export async function renderSecurityReport(
 }
 
 /** For a reader who stops after the first page. */
-function overviewOf(findings: readonly Finding[], language: Language): readonly md.Block[] {
-  const groups = groupsOf(findings.filter(({ state }) => state === 'failed'));
+function overviewOf(findings: readonly SecurityFinding[], language: Language): readonly md.Block[] {
+  const groups = groupSecurityFindings(findings.filter(({ state }) => state === 'failed'));
   if (groups.length === 0) return [];
   const t = (key: Parameters<typeof w>[0]): string => w(key)[language];
   const rows = groups.map((group) => {
@@ -64,7 +69,7 @@ function overviewOf(findings: readonly Finding[], language: Language): readonly 
   return [md.heading(2, t('overview')), md.paragraph(t('overview.count')), md.table(head, rows)];
 }
 
-function blocksOf(group: readonly Finding[], language: Language): readonly md.Block[] {
+function blocksOf(group: readonly SecurityFinding[], language: Language): readonly md.Block[] {
   const { kind, title, state, severity, says, fix } = group[0]!;
   const rank = state === 'failed' ? ` (${w(`severity.${severity}`)[language]})` : '';
   const evidence = group.flatMap(({ target, atMs, evidence: all }) => [

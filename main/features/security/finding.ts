@@ -1,7 +1,13 @@
 // How a probe says what it saw. Whatever a server sent is cut short and made printable before it is kept.
 
 import { AppError } from '../../../shared/errors.ts';
-import type { Exchange, Finding, Fix, ProbeId, Severity } from '../../../shared/model/ready/security.ts';
+import type {
+  ProbeRequestResponse,
+  SecurityFinding,
+  SecurityFix,
+  SecurityProbeId,
+  SecuritySeverity,
+} from '../../../shared/model/ready/security.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
 import { errorWordingWithHint } from '../../kit/app-error.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -10,7 +16,7 @@ import en from './en.json' with { type: 'json' };
 const w = wordingsOf(en, ar);
 
 /** How bad it usually is when a probe fails. */
-const SEVERITY: Readonly<Record<ProbeId, Severity>> = {
+const SEVERITY: Readonly<Record<SecurityProbeId, SecuritySeverity>> = {
   login: 'critical',
   'default-users': 'high',
   'dangerous-commands': 'high',
@@ -33,13 +39,15 @@ const SEVERITY: Readonly<Record<ProbeId, Severity>> = {
   banner: 'low',
 };
 
-export type ProbeOutcome = Pick<Finding, 'state' | 'says' | 'evidence' | 'fix'> & { readonly severity?: Severity };
+export type ProbeOutcome = Pick<SecurityFinding, 'state' | 'says' | 'evidence' | 'fix'> & {
+  readonly severity?: SecuritySeverity;
+};
 type Says = Wording | readonly Wording[];
 
 const MAX_CHARACTERS = 400;
 const MAX_LINES = 24;
 
-export const probePassed = (says: Says, evidence: readonly Exchange[]): ProbeOutcome => ({
+export const probePassed = (says: Says, evidence: readonly ProbeRequestResponse[]): ProbeOutcome => ({
   state: 'passed',
   says: [says].flat(),
   evidence,
@@ -48,8 +56,8 @@ export const probePassed = (says: Says, evidence: readonly Exchange[]): ProbeOut
 
 export const probeInconclusive = (
   says: Says,
-  evidence: readonly Exchange[] = [],
-  fix: Fix | null = null,
+  evidence: readonly ProbeRequestResponse[] = [],
+  fix: SecurityFix | null = null,
 ): ProbeOutcome => ({
   state: 'unknown',
   says: [says].flat(),
@@ -59,9 +67,9 @@ export const probeInconclusive = (
 
 export const probeFailed = (
   says: Says,
-  evidence: readonly Exchange[],
-  fix: Fix,
-  severity?: Severity,
+  evidence: readonly ProbeRequestResponse[],
+  fix: SecurityFix,
+  severity?: SecuritySeverity,
 ): ProbeOutcome => ({
   state: 'failed',
   says: [says].flat(),
@@ -71,7 +79,9 @@ export const probeFailed = (
 });
 
 /** Each gives null where there is nothing to probe, such as the certificate of a server without TLS. */
-export type SecurityProbes = { readonly [Id in ProbeId]?: () => Promise<ProbeOutcome | null> | ProbeOutcome | null };
+export type SecurityProbes = {
+  readonly [Id in SecurityProbeId]?: () => Promise<ProbeOutcome | null> | ProbeOutcome | null;
+};
 
 export interface ProbeContext {
   readonly signal: AbortSignal;
@@ -80,12 +90,12 @@ export interface ProbeContext {
 
 /** One after the other, so that a server has one more connection at a time. An AppError makes that probe unknown. */
 export async function runSecurityProbes(
-  about: Pick<Finding, 'kind' | 'target'>,
+  about: Pick<SecurityFinding, 'kind' | 'target'>,
   probes: SecurityProbes,
   { signal, now }: ProbeContext,
-): Promise<readonly Finding[]> {
-  const findings: Finding[] = [];
-  for (const probe of Object.keys(probes) as ProbeId[]) {
+): Promise<readonly SecurityFinding[]> {
+  const findings: SecurityFinding[] = [];
+  for (const probe of Object.keys(probes) as SecurityProbeId[]) {
     const outcome = await (async () => probes[probe]!())().catch((error: unknown) => {
       signal.throwIfAborted();
       if (error instanceof AppError) return probeInconclusive(errorWordingWithHint(error));

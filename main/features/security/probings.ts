@@ -5,7 +5,12 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { SecurityProbeRequest, SecurityState } from '../../../shared/contract/ready/security.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { Finding, SecurityReport, SitePath, worstFirst } from '../../../shared/model/ready/security.ts';
+import {
+  SecurityFinding,
+  SecurityReport,
+  SitePath,
+  sortFindingsWorstFirst,
+} from '../../../shared/model/ready/security.ts';
 import { wordingsOf } from '../../../shared/text.ts';
 import { runAudited } from '../../audit/audited.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -23,7 +28,7 @@ const Kept = z.object({
   proofToken: z.string(),
   loginPaths: z.array(SitePath),
   /** `of`: tells whether the profile still names what was probed. `earlier`: the newest findings of what the last probing left out. */
-  last: z.object({ of: z.string(), report: SecurityReport, earlier: z.array(Finding).default([]) }).nullable(),
+  last: z.object({ of: z.string(), report: SecurityReport, earlier: z.array(SecurityFinding).default([]) }).nullable(),
 });
 
 export const siteUrlsToProbe = ({ site, apps }: Profile): readonly string[] => [
@@ -108,7 +113,7 @@ export async function runSecurityScan(
       ...(ofServers === null && (profile.redis ?? profile.mongo) ? [w('limit.no-databases')] : []),
       ...(ofSite?.limits ?? [w(only === 'databases' ? 'limit.site-left-out' : 'limit.no-site')]),
     ];
-    const findings = worstFirst([...(ofServers ?? []), ...(ofSite?.findings ?? [])]);
+    const findings = sortFindingsWorstFirst([...(ofServers ?? []), ...(ofSite?.findings ?? [])]);
     return { atMs, findings, limits, listDate: VULNERABILITY_LIST_DATE };
   });
 }
@@ -121,7 +126,7 @@ export async function runAndSaveSecurityScan(
   const profile = engine.fleet.profile(request.profileId);
   const report = await runSecurityScan(engine, request, signal);
   const of = markOf(profile);
-  const isLeftOut = ({ kind, probe: id }: Finding): boolean =>
+  const isLeftOut = ({ kind, probe: id }: SecurityFinding): boolean =>
     request.only === (kind === 'site' ? 'databases' : 'site') ||
     (id === 'rate-limit' && request.burstPath === undefined);
   await fileOf(engine, profile).change(({ last, ...kept }) => ({
@@ -133,7 +138,7 @@ export async function runAndSaveSecurityScan(
 }
 
 /** A probing of the site alone, or one without a burst, takes back nothing of what it did not try. */
-export async function earlierSecurityFindings(engine: Engine, profile: Profile): Promise<readonly Finding[]> {
+export async function earlierSecurityFindings(engine: Engine, profile: Profile): Promise<readonly SecurityFinding[]> {
   const { last } = await fileOf(engine, profile).read();
   return last?.of === markOf(profile) ? last.earlier : [];
 }

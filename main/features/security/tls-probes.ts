@@ -1,7 +1,7 @@
 // What the TLS of a database or a site accepts, by real handshakes. A refusal counts only where a usual handshake succeeds.
 
 import { createSecureContext, type ConnectionOptions } from 'node:tls';
-import type { Exchange, Fix } from '../../../shared/model/ready/security.ts';
+import type { ProbeRequestResponse, SecurityFix } from '../../../shared/model/ready/security.ts';
 import { wordingsOf } from '../../../shared/text.ts';
 import { certificateRemainingMs } from '../../connect/tls-files.ts';
 import type { ProbeEndpoint } from '../../connect/endpoint.ts';
@@ -27,7 +27,7 @@ const ANY_CIPHER = 'ALL:@SECLEVEL=0';
 /** Without a proof of who answers, without encryption, and broken. */
 const WEAK_CIPHERS = ['aNULL', 'eNULL', '3DES', 'RC4'];
 
-export type TlsFixes = Readonly<Record<'protocols' | 'ciphers' | 'certificate', Fix>>;
+export type TlsFixes = Readonly<Record<'protocols' | 'ciphers' | 'certificate', SecurityFix>>;
 
 export function tlsProbes(endpoint: ProbeEndpoint, fixes: TlsFixes, { signal, now }: ProbeContext) {
   const usual = memoiseAsync(() => probeTlsHandshake(endpoint, { minVersion: 'TLSv1', ciphers: ANY_CIPHER }, signal));
@@ -75,12 +75,16 @@ function canOffer(options: ConnectionOptions): boolean {
   }
 }
 
-function reported(offer: string, probed: ProbeResult<ProbeHandshake>): Exchange {
+function reported(offer: string, probed: ProbeResult<ProbeHandshake>): ProbeRequestResponse {
   const got = probed.how === 'answered' ? `${probed.answer.protocol} ${probed.answer.cipher}` : probed.code;
   return { sent: `ClientHello ${offer}`, got };
 }
 
-function judgeCertificate({ certificate, distrust, protocol }: ProbeHandshake, nowMs: number, fix: Fix): ProbeOutcome {
+function judgeCertificate(
+  { certificate, distrust, protocol }: ProbeHandshake,
+  nowMs: number,
+  fix: SecurityFix,
+): ProbeOutcome {
   const sent = 'ClientHello TLS';
   if (certificate === undefined) return probeFailed(w('certificate.none'), [{ sent, got: protocol }], fix);
   const life = { fromMs: certificate.validFromDate.getTime(), toMs: certificate.validToDate.getTime() };

@@ -2,7 +2,7 @@
 
 import type { Health } from '../../../shared/model/health.ts';
 import { AppError } from '../../../shared/errors.ts';
-import { troubleError } from '../../../shared/model/fleet.ts';
+import { fleetReadErrorToAppError } from '../../../shared/model/fleet.ts';
 import type { ServerLogsResult, ServerLogsRequest } from '../../../shared/contract/recorder.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
@@ -70,7 +70,7 @@ function unreadIn(
   const trouble = fleet.get().state.trouble[area];
   if (nodes > 0 || trouble === null) return unread;
   const server = (profile[area]?.seeds ?? []).join(', ');
-  return [{ server, error: troubleError(trouble).toData(), why: errorWording(trouble) }];
+  return [{ server, error: fleetReadErrorToAppError(trouble).toData(), why: errorWording(trouble) }];
 }
 
 async function ofRedis(session: Session, before: Seen, nowMs: number, signal: AbortSignal): Promise<Part> {

@@ -4,8 +4,8 @@
 import { compareClusterTimes } from '../../../shared/backups/moment.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import type { Slice } from '../../../shared/model/coverage.ts';
-import type { TimelineMark } from '../../../shared/model/timeline.ts';
+import type { OplogSlice } from '../../../shared/model/coverage.ts';
+import type { DataLossEvent } from '../../../shared/model/timeline.ts';
 import type { ActivityMark } from '../../../shared/timeline/activity.ts';
 import { isBurst } from '../../../shared/timeline/marks.ts';
 import type { BackupCatalogue } from '../../backup/catalogue.ts';
@@ -22,22 +22,22 @@ const RETRY_MS = 30_000;
 interface Source {
   readonly profileId: string;
   readonly backups: BackupCatalogue;
-  readonly slices: readonly Slice[];
+  readonly slices: readonly OplogSlice[];
 }
 
 /** For each mark of a slice, how often it hit each collection. */
 type Found = readonly { readonly mark: ActivityMark; readonly counts: Map<string, number> }[];
 
-type Namer = (marks: readonly TimelineMark[], source: Source, patienceMs: number) => Promise<readonly TimelineMark[]>;
+type Namer = (marks: readonly DataLossEvent[], source: Source, patienceMs: number) => Promise<readonly DataLossEvent[]>;
 
 export function createTimelineMarkLabeller(clock: Clock, lifetime: Lifetime): Namer {
   const [known, failedMs] = [new Map<string, Found>(), new Map<string, number>()];
-  const ofBulk = new Map<string, Partial<TimelineMark>>();
+  const ofBulk = new Map<string, Partial<DataLossEvent>>();
   const stop = new AbortController();
   let reading: Promise<void> | null = null;
   lifetime.add(() => (stop.abort(), reading ?? undefined));
 
-  const read = async (source: Source, slices: readonly Slice[], bulk: readonly TimelineMark[]): Promise<void> => {
+  const read = async (source: Source, slices: readonly OplogSlice[], bulk: readonly DataLossEvent[]): Promise<void> => {
     let leftBytes = MOST_READ_BYTES;
     for (const slice of slices) {
       if (leftBytes <= 0 || stop.signal.aborted) return;
@@ -62,7 +62,7 @@ export function createTimelineMarkLabeller(clock: Clock, lifetime: Lifetime): Na
   return async (marks, source, patienceMs) => {
     for (const memory of [known, ofBulk, failedMs]) if (memory.size > MOST_REMEMBERED) memory.clear();
     const marked = source.slices.filter(({ activity }) => activity?.marks.length);
-    const slicesOf = (mark: TimelineMark): readonly Slice[] =>
+    const slicesOf = (mark: DataLossEvent): readonly OplogSlice[] =>
       mark.database === 'mongo' && mark.kind !== 'updates'
         ? marked.filter(({ activity }) => activity!.marks.some((each) => isPart(each, mark)))
         : [];
@@ -86,15 +86,15 @@ export function createTimelineMarkLabeller(clock: Clock, lifetime: Lifetime): Na
   };
 }
 
-const bulkKey = ({ profileId }: Source, mark: TimelineMark): string => `${profileId} ${markId(mark)}`;
+const bulkKey = ({ profileId }: Source, mark: DataLossEvent): string => `${profileId} ${markId(mark)}`;
 
 /** A dropped database is named by its collections, which MongoDB drops first. */
-function isPart(part: ActivityMark, mark: TimelineMark): boolean {
+function isPart(part: ActivityMark, mark: DataLossEvent): boolean {
   const kind = mark.kind === 'drop-database' ? 'drop' : mark.kind;
   return part.kind === kind && part.atMs <= mark.toMs && mark.atMs <= part.toMs;
 }
 
-function namesOf(mark: TimelineMark, found: Found): readonly string[] {
+function namesOf(mark: DataLossEvent, found: Found): readonly string[] {
   const sums = new Map<string, number>();
   for (const { counts } of found.filter((each) => isPart(each.mark, mark)))
     for (const [name, count] of counts) sums.set(name, (sums.get(name) ?? 0) + count);
@@ -103,7 +103,11 @@ function namesOf(mark: TimelineMark, found: Found): readonly string[] {
   return [...sums].flatMap(([name, count]) => (count >= least ? [name] : [])).sort();
 }
 
-async function readNames({ backups: { oplog }, profileId }: Source, slice: Slice, signal: AbortSignal): Promise<Found> {
+async function readNames(
+  { backups: { oplog }, profileId }: Source,
+  slice: OplogSlice,
+  signal: AbortSignal,
+): Promise<Found> {
   const [{ readOplogEntries }, { openOplogSlice }, { MongoWriteActivityRecorder }] = await Promise.all([
     import('../../backup/mongo/oplog/entries.ts'),
     import('../../backup/mongo/oplog/open-slice.ts'),

@@ -3,7 +3,12 @@
 import { createHash } from 'node:crypto';
 import type { Collection, Document, MongoClient } from 'mongodb';
 import type { PointInTimePreviewRequest } from '../../../shared/contract/timeline.ts';
-import type { Changes, CollectionChanges, PreviewedValue, PreviewResult } from '../../../shared/model/timeline.ts';
+import type {
+  RestoreChangeCounts,
+  CollectionChangeCounts,
+  PreviewedValue,
+  PointInTimePreviewResult,
+} from '../../../shared/model/timeline.ts';
 import { namespaceOf, parseNamespace, type Namespace } from '../../backup/mongo/collections/names.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { decodeDocument, decodeBsonElement, parseBsonElements } from '../../mongo/values/documents.ts';
@@ -23,7 +28,7 @@ export async function previewMongoAtTime(
   context: RunbookContext,
   asked: PointInTimePreviewRequest,
   report: PreviewProgressCallback,
-): Promise<PreviewResult> {
+): Promise<PointInTimePreviewResult> {
   const { signal, mongo } = context;
   if (mongo === null) throw appError('not_found', 'readings.profile-no-mongodb', { name: context.profile.name });
   if (asked.id !== undefined && !/^[^*,.]+\.[^*,]+$/.test(asked.collections ?? ''))
@@ -48,13 +53,14 @@ export async function previewMongoAtTime(
         };
       }
       const stored = made.filter(({ type }) => type === 'collection');
-      const collections: CollectionChanges[] = [];
+      const collections: CollectionChangeCounts[] = [];
       for (const [index, each] of stored.entries()) {
         report('comparing', index / stored.length);
         const changes = await compare(at(client, sideOf(each)), at(mongo.client(), each), signal);
         collections.push({ collection: namespaceOf(each), ...changes });
       }
-      const sum = (figure: keyof Changes): number => collections.reduce((total, each) => total + each[figure], 0);
+      const sum = (figure: keyof RestoreChangeCounts): number =>
+        collections.reduce((total, each) => total + each[figure], 0);
       const changes = { created: sum('created'), changed: sum('changed'), removed: sum('removed'), same: sum('same') };
       return { changes, collections };
     });
@@ -80,7 +86,7 @@ async function readDocument(
 }
 
 /** Reads the live collection once, and looks its documents up in the restored one, a batch at a time. */
-async function compare(past: Collection, now: Collection, signal: AbortSignal): Promise<Changes> {
+async function compare(past: Collection, now: Collection, signal: AbortSignal): Promise<RestoreChangeCounts> {
   const counts = { changed: 0, removed: 0, same: 0 };
   const batch = new Map<string, { readonly id: unknown; readonly hash: string }>();
   const lookUp = async (): Promise<void> => {

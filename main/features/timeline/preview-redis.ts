@@ -4,8 +4,8 @@ import { clusterTimeToMs, parseClusterTime } from '../../../shared/backups/momen
 import type { KeyDetails } from '../../../shared/contract/redis/insight.ts';
 import type { PointInTimePreviewRequest } from '../../../shared/contract/timeline.ts';
 import { parseDateTime } from '../../../shared/input/date-time.ts';
-import { databaseOf } from '../../../shared/model/profile.ts';
-import type { PreviewedValue, PreviewResult } from '../../../shared/model/timeline.ts';
+import { resolveRedisDatabase } from '../../../shared/model/profile.ts';
+import type { PreviewedValue, PointInTimePreviewResult } from '../../../shared/model/timeline.ts';
 import { SlotOwners } from '../../backup/redis/restore/slot-owners.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
@@ -17,7 +17,7 @@ export async function previewRedisAtTime(
   context: RunbookContext,
   asked: PointInTimePreviewRequest,
   report: PreviewProgressCallback,
-): Promise<PreviewResult> {
+): Promise<PointInTimePreviewResult> {
   const { redis, profile, signal } = context;
   if (redis === null) throw appError('not_found', 'readings.profile-no-redis', { name: profile.name });
   const { value: moment, fault } = parseClusterTime(asked.at);
@@ -33,7 +33,7 @@ export async function previewRedisAtTime(
     });
     return { changes, expired };
   }
-  const [key, database] = [Buffer.from(asked.key), databaseOf(profile, asked.redisDatabase)];
+  const [key, database] = [Buffer.from(asked.key), resolveRedisDatabase(profile, asked.redisDatabase)];
   const past = await readKeyAtPointInTime(context, time, { key, database }, (scratch, node) =>
     readKeyValuePage(scratch.inDatabase(database), node, { key, from: '' }, signal),
   );

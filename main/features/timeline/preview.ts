@@ -1,21 +1,21 @@
 // A look at saved values. It is a stream and no run, so that no value reaches a journal or a log, and it ends when nobody watches.
 
-import type { PreviewState } from '../../../shared/model/timeline.ts';
+import type { BackupPreviewState } from '../../../shared/model/timeline.ts';
 import type { OpenedRpcStream } from '../../kit/handlers.ts';
 import { createLiveState } from '../../kit/live.ts';
 import type { Engine } from '../feature.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 
-export type PreviewProgressCallback = (stage: PreviewState['stage'], share?: number | null) => void;
+export type PreviewProgressCallback = (stage: BackupPreviewState['stage'], share?: number | null) => void;
 
 export async function openBackupPreviewStream<Result>(
   engine: Engine,
   request: { readonly profileId: string },
   look: (context: RunbookContext, report: PreviewProgressCallback) => Promise<Result>,
-): Promise<OpenedRpcStream<PreviewState<Result>>> {
+): Promise<OpenedRpcStream<BackupPreviewState<Result>>> {
   const [work, failed] = [new AbortController(), new AbortController()];
   const context = await engine.contextOf(request.profileId, work.signal);
-  const state = createLiveState<PreviewState<Result>>({ stage: 'starting', share: null, result: null }, []);
+  const state = createLiveState<BackupPreviewState<Result>>({ stage: 'starting', share: null, result: null }, []);
   const report: PreviewProgressCallback = (stage, share = null) =>
     state.update(() => ({ stage, share: share && Math.round(share * 100) / 100, result: null }));
   const ended = look(context, report).then(

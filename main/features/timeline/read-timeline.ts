@@ -4,15 +4,15 @@ import { compareClusterTimes } from '../../../shared/backups/moment.ts';
 import { redisBaseBackups, computeRedisPitrCoverage } from '../../../shared/backups/redis-coverage.ts';
 import { contiguousReplStreams } from '../../../shared/backups/stream-runs.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
-import type { Coverage, Slice } from '../../../shared/model/coverage.ts';
-import type { RedisBase, RedisSlice, StreamPiece } from '../../../shared/model/redis-coverage.ts';
+import type { OplogCoverage, OplogSlice } from '../../../shared/model/coverage.ts';
+import type { RedisBaseBackup, ReplStreamSlice, ReplStreamSegment } from '../../../shared/model/redis-coverage.ts';
 import type {
-  Database,
+  TimelineDatabaseKind,
   TimelineLane,
-  TimelineMark,
-  Period,
-  Timeline,
-  LaneCoverage,
+  DataLossEvent,
+  TimePeriod,
+  BackupTimeline,
+  TimelineCoverage,
 } from '../../../shared/model/timeline.ts';
 import type { Activity, ActivityMark, MarkKind } from '../../../shared/timeline/activity.ts';
 import { eventsOf, foremost } from '../../../shared/timeline/marks.ts';
@@ -37,12 +37,12 @@ interface Asked {
   readonly patienceMs?: number | undefined;
 }
 
-interface Saved extends LaneCoverage {
+interface Saved extends TimelineCoverage {
   readonly activity: readonly Activity[];
-  readonly marks: readonly TimelineMark[];
+  readonly marks: readonly DataLossEvent[];
 }
 
-type Reader = (backups: BackupCatalogue, asked: Asked) => Promise<Timeline>;
+type Reader = (backups: BackupCatalogue, asked: Asked) => Promise<BackupTimeline>;
 
 export function createBackupTimelineReader({ clock, lifetime }: Pick<Engine, 'clock' | 'lifetime'>): Reader {
   const withNames = createTimelineMarkLabeller(clock, lifetime);
@@ -69,7 +69,7 @@ export function createBackupTimelineReader({ clock, lifetime }: Pick<Engine, 'cl
       .filter((mark) => mark.toMs >= period.fromMs && mark.atMs <= endMs)
       .sort((a, b) => b.atMs - a.atMs);
     const listed = new Set(foremost(marks, MOST_LISTED));
-    const unlisted = (database: Database): readonly number[] =>
+    const unlisted = (database: TimelineDatabaseKind): readonly number[] =>
       marks.filter((mark) => mark.database === database && !listed.has(mark)).map(({ atMs }) => atMs);
     return {
       ...period,
@@ -92,7 +92,7 @@ export async function recentDataLossEvents(
   profileId: string,
   read: Reader,
   nowMs: number,
-): Promise<readonly TimelineMark[]> {
+): Promise<readonly DataLossEvent[]> {
   const isLoss = ({ kind, toMs }: ActivityMark): boolean => LOSSES.has(kind) && toMs >= nowMs - RECENT_MS;
   const slices = await Promise.all([
     readOplogSlices(backups.oplog, profileId),
@@ -103,7 +103,7 @@ export async function recentDataLossEvents(
   return marks.filter((mark) => mark.isRestorable && isLoss(mark));
 }
 
-function savedRedis(bases: readonly RedisBase[], all: readonly RedisSlice[]): Saved {
+function savedRedis(bases: readonly RedisBaseBackup[], all: readonly ReplStreamSlice[]): Saved {
   const lane = redisLane(computeRedisPitrCoverage(bases, all));
   // For some minutes a merged slice stands beside its parts. A run has each byte once.
   const used = new Set<string>();
@@ -127,14 +127,14 @@ function savedRedis(bases: readonly RedisBase[], all: readonly RedisSlice[]): Sa
 }
 
 /** After a failover a shard has several pieces, so shards are told apart by their slots. */
-function shardsAt(pieces: readonly StreamPiece[], atMs: number): number {
+function shardsAt(pieces: readonly ReplStreamSegment[], atMs: number): number {
   const ranges = pieces.map(({ slots }) => (slots.findLast(({ fromMs }) => fromMs <= atMs) ?? slots[0]!).ranges);
   return Math.max(1, new Set(ranges.flatMap(([first]) => (first ? [JSON.stringify(first)] : []))).size);
 }
 
 /** Without those that a merged slice holds too. Those that no backup leads to stay, because their marks explain a loss. */
-function distinctSlices(slices: readonly Slice[]): readonly Slice[] {
-  const distinct: Slice[] = [];
+function distinctSlices(slices: readonly OplogSlice[]): readonly OplogSlice[] {
+  const distinct: OplogSlice[] = [];
   for (const slice of slices.toSorted(
     (a, b) => compareClusterTimes(a.after, b.after) || compareClusterTimes(b.upTo, a.upTo),
   ))
@@ -142,7 +142,7 @@ function distinctSlices(slices: readonly Slice[]): readonly Slice[] {
   return distinct;
 }
 
-function savedMongo(coverage: Coverage, byBranch: ReadonlyMap<string, readonly Slice[]>): Saved {
+function savedMongo(coverage: OplogCoverage, byBranch: ReadonlyMap<string, readonly OplogSlice[]>): Saved {
   const lane = mongoLane(coverage);
   const marks = [...byBranch].flatMap(([branch, slices]) => {
     const spans = lane.spans.filter((span) => (span.branch ?? branch) === branch);
@@ -155,7 +155,11 @@ function savedMongo(coverage: Coverage, byBranch: ReadonlyMap<string, readonly S
   return { ...lane, activity: [...byBranch.values()].flat().flatMap(({ activity }) => activity ?? []), marks };
 }
 
-function backupsOf(sets: readonly BackupSet[], database: Database, { fromMs, toMs }: Period): TimelineLane['backups'] {
+function backupsOf(
+  sets: readonly BackupSet[],
+  database: TimelineDatabaseKind,
+  { fromMs, toMs }: TimePeriod,
+): TimelineLane['backups'] {
   return sets
     .filter((set) => set[database])
     .map(({ id, mongo, startedMs }) => ({ id, atMs: (database === 'mongo' && mongo?.momentMs) || startedMs }))

@@ -1,7 +1,7 @@
 // Every saved change of one document or key. It is the search of a revert, with a selection of all writes to that one value.
 
 import { parseMongoshValue } from '../../mongo/values/parse.ts';
-import { databaseOf } from '../../../shared/model/profile.ts';
+import { resolveRedisDatabase } from '../../../shared/model/profile.ts';
 import type { PreviewProgressCallback } from './preview.ts';
 import { DATABASE_KIND_LABELS } from '../../../shared/backups/marks.ts';
 import { minClusterTime, maxClusterTime, msToClusterTime, clusterTimeToMs } from '../../../shared/backups/moment.ts';
@@ -96,7 +96,7 @@ async function keyHistory(
 ): Promise<ValueHistory> {
   const { backups, profile, clock, redis } = context;
   if (redis === null) throw appError('not_found', 'readings.profile-no-redis', { name: profile.name });
-  const [key, database] = [Buffer.from(of.key, 'base64'), databaseOf(profile, of.redisDatabase)];
+  const [key, database] = [Buffer.from(of.key, 'base64'), resolveRedisDatabase(profile, of.redisDatabase)];
   const { spans, reaches } = await readRedisPitrCoverage(backups, profile.id);
   const reach = reaches.find(({ toMs }) => toMs === reaches.at(-1)!.toMs);
   const wantedMs = reach ? Math.min(reach.toMs, Math.max(sinceMs, reach.base.atMs)) : Infinity;

@@ -1,6 +1,6 @@
 // What to change, from what web-vitals attributes a figure to. Pure. It speaks of the load in the middle, never of the best or worst one.
 
-import { VITALS, type Measurement, type Vital } from '../../../shared/model/ready/vitals.ts';
+import { WEB_VITALS, type WebVitalsMeasurement, type WebVital } from '../../../shared/model/ready/vitals.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
 import type { PageLoadMetrics, WebVitalObservation } from './page-script.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -10,9 +10,9 @@ const words = wordingsOf(en, ar);
 
 export function webVitalsAdvice(
   loads: readonly PageLoadMetrics[],
-  figures: Measurement['figures'],
-): Measurement['advice'] {
-  return VITALS.flatMap((vital) => {
+  figures: WebVitalsMeasurement['figures'],
+): WebVitalsMeasurement['advice'] {
+  return WEB_VITALS.flatMap((vital) => {
     if (figures[vital]?.rating === 'good') return [];
     const sorted = loads
       .filter(({ seen }) => seen[vital] !== undefined)
@@ -37,7 +37,7 @@ function beforePaint(tookMs: number, { blocking, blockedMs = 0 }: PageLoadMetric
     : words('paint.blocked', { tookMs, blocking });
 }
 
-const ADVICE: Readonly<Record<Vital, (seen: WebVitalObservation, load: PageLoadMetrics) => Wording>> = {
+const ADVICE: Readonly<Record<WebVital, (seen: WebVitalObservation, load: PageLoadMetrics) => Wording>> = {
   TTFB: ({ value }) => words('server', { tookMs: value }),
   FCP(seen, load) {
     const [part, tookMs] = longest(seen);

@@ -1,7 +1,7 @@
 // `marsad vitals measure`: the Web Vitals of a page, now. `marsad vitals history`: those that were measured before.
 
 import { Option, type Command } from 'commander';
-import type { Device, Measurement } from '../../../shared/model/ready/vitals.ts';
+import type { WebVitalsDevice, WebVitalsMeasurement } from '../../../shared/model/ready/vitals.ts';
 import { wordingToText } from '../../../shared/text.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
@@ -20,7 +20,7 @@ interface WithModel {
 }
 
 interface MeasureOptions extends ViewCommandOptions {
-  readonly device: Device;
+  readonly device: WebVitalsDevice;
   readonly loads?: string;
 }
 
@@ -31,7 +31,7 @@ export function registerVitals(program: Command): void {
     figures: 'LCP, CLS, INP, FCP, TTFB: median, least, most, loads, rating',
     advice: [jsonOutputFields('vital', 'says')],
   } as const;
-  addView<Measurement & WithModel, MeasureOptions>(command, {
+  addView<WebVitalsMeasurement & WithModel, MeasureOptions>(command, {
     name: 'measure [address]',
     description: t('help.measure'),
     help: t('laboratory'),
@@ -47,14 +47,19 @@ export function registerVitals(program: Command): void {
       const measurement = await session.app.call('vitals.measure', order, { signal: session.signal });
       return { ...measurement, model: await loadModel() };
     },
-    lines: ({ address, device, loads, figures, advice, model: { VITALS, RATING_HEALTH, vitalText } }, draw) => [
+    lines: (
+      { address, device, loads, figures, advice, model: { WEB_VITALS, WEB_VITAL_RATING_HEALTH, formatWebVital } },
+      draw,
+    ) => [
       t('measured', { address, device: t(`device.${device}`), loads }),
-      ...VITALS.map((vital) => {
+      ...WEB_VITALS.map((vital) => {
         const spread = figures[vital];
         if (spread === null) return `  ${vital.padEnd(5)}–`;
-        const [median, least, most] = [spread.median, spread.least, spread.most].map((one) => vitalText(vital, one));
+        const [median, least, most] = [spread.median, spread.least, spread.most].map((one) =>
+          formatWebVital(vital, one),
+        );
         const value = `${vital.padEnd(5)}${median!.padStart(8)}  ${`(${least} – ${most})`.padEnd(22)}`;
-        return `  ${draw.cell({ value })}${draw.health(RATING_HEALTH[spread.rating], t(`rating.${spread.rating}`))}`;
+        return `  ${draw.cell({ value })}${draw.health(WEB_VITAL_RATING_HEALTH[spread.rating], t(`rating.${spread.rating}`))}`;
       }),
       '',
       ...advice.map(({ vital, says }) => `${draw.cell({ value: vital })}: ${draw.say(wordingToText(says))}`),
@@ -64,7 +69,7 @@ export function registerVitals(program: Command): void {
     .addOption(new Option('--device <device>', t('help.device')).choices(['desktop', 'phone']).default('desktop'))
     .option('--loads <count>', t('help.loads'));
 
-  addView<{ readonly measurements: readonly Measurement[] } & WithModel>(command, {
+  addView<{ readonly measurements: readonly WebVitalsMeasurement[] } & WithModel>(command, {
     name: 'history',
     description: t('help.history'),
     json: { measurements: [json] },
@@ -73,11 +78,13 @@ export function registerVitals(program: Command): void {
       const measurements = await session.app.call('vitals.history', { profileId: profile.id });
       return { measurements, model: await loadModel() };
     },
-    lines: ({ measurements, model: { VITALS, vitalText } }) =>
+    lines: ({ measurements, model: { WEB_VITALS, formatWebVital } }) =>
       measurements.length === 0
         ? [t('history.none')]
         : measurements.map(({ atMs, address, device, figures }) => {
-            const medians = VITALS.map((one) => `${one} ${figures[one] ? vitalText(one, figures[one].median) : '–'}`);
+            const medians = WEB_VITALS.map(
+              (one) => `${one} ${figures[one] ? formatWebVital(one, figures[one].median) : '–'}`,
+            );
             return t('history.line', { atMs, address, device: t(`device.${device}`), medians: medians.join(' · ') });
           }),
   });

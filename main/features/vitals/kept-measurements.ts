@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { vitalsContract, VitalsProgress } from '../../../shared/contract/ready/edge.ts';
-import { Measurement } from '../../../shared/model/ready/vitals.ts';
+import { WebVitalsMeasurement } from '../../../shared/model/ready/vitals.ts';
 import { isUrlOnSite, requireProfileSite } from '../../fleet/profiles/site-of.ts';
 import { appError } from '../../kit/app-error.ts';
 import { createJsonFileStore } from '../../settings/stored-file.ts';
@@ -13,15 +13,15 @@ const MAX_KEPT = 500;
 
 /** The id becomes part of a path, so it is taken from a profile that exists. */
 const fileOf = ({ host, fleet, reportFile }: Engine, profileId: string) =>
-  createJsonFileStore<Measurement[]>({
+  createJsonFileStore<WebVitalsMeasurement[]>({
     path: join(host.paths.data, 'edge', `${fleet.profile(profileId).id}.vitals.json`),
-    schema: z.array(Measurement),
+    schema: z.array(WebVitalsMeasurement),
     initial: [],
     report: reportFile,
   });
 
 /** The oldest first. */
-export function readWebVitalsHistory(engine: Engine, profileId: string): Promise<readonly Measurement[]> {
+export function readWebVitalsHistory(engine: Engine, profileId: string): Promise<readonly WebVitalsMeasurement[]> {
   return fileOf(engine, profileId).read();
 }
 
@@ -30,7 +30,7 @@ export async function measureAndSaveWebVitals(
   { profileId, address: named, device, loads }: z.output<(typeof vitalsContract)['vitals.measure']['input']>,
   tell: (running: VitalsProgress['running']) => void,
   signal: AbortSignal,
-): Promise<Measurement> {
+): Promise<WebVitalsMeasurement> {
   const site = requireProfileSite(engine.fleet.profile(profileId));
   const url = URL.parse(named ?? site.addresses[0]!, site.addresses[0]);
   if (url === null || url.username !== '' || url.password !== '' || !isUrlOnSite(site, url))

@@ -5,8 +5,13 @@ import { chromium, type Browser, type BrowserContextOptions, type Page } from 'p
 import { z } from 'zod';
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
-import type { SiteTarget } from '../../../shared/model/ready/site.ts';
-import { spreadOf, VITALS, type Device, type Measurement } from '../../../shared/model/ready/vitals.ts';
+import type { WebsiteConfig } from '../../../shared/model/ready/site.ts';
+import {
+  computeWebVitalStats,
+  WEB_VITALS,
+  type WebVitalsDevice,
+  type WebVitalsMeasurement,
+} from '../../../shared/model/ready/vitals.ts';
 import { isUrlOnSite } from '../../fleet/profiles/site-of.ts';
 import { appError } from '../../kit/app-error.ts';
 import { withTimeout } from '../../kit/within-time.ts';
@@ -24,16 +29,16 @@ import {
 } from './page-script.ts';
 
 export interface MeasureWebVitalsOptions {
-  readonly site: SiteTarget;
+  readonly site: WebsiteConfig;
   readonly address: string;
-  readonly device: Device;
+  readonly device: WebVitalsDevice;
   readonly loads: number;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   onLoad(done: number): void;
 }
 
-const SCREENS: Readonly<Record<Device, BrowserContextOptions>> = {
+const SCREENS: Readonly<Record<WebVitalsDevice, BrowserContextOptions>> = {
   desktop: { viewport: { width: 1350, height: 940 } },
   phone: { viewport: { width: 412, height: 823 }, deviceScaleFactor: 1.75, isMobile: true, hasTouch: true },
 };
@@ -51,7 +56,7 @@ const AFTER_CLICK_MS = 400;
 
 const Point = z.object({ x: z.number(), y: z.number() }).nullable();
 
-export async function measureWebVitals(order: MeasureWebVitalsOptions): Promise<Measurement> {
+export async function measureWebVitals(order: MeasureWebVitalsOptions): Promise<WebVitalsMeasurement> {
   const { address, device, loads, clock, signal } = order;
   const script = await webVitalsObserverScript();
   const browser = await launch();
@@ -63,14 +68,14 @@ export async function measureWebVitals(order: MeasureWebVitalsOptions): Promise<
       order.onLoad(all.length);
     }
     const figures = Object.fromEntries(
-      VITALS.map((vital) => [
+      WEB_VITALS.map((vital) => [
         vital,
-        spreadOf(
+        computeWebVitalStats(
           vital,
           all.flatMap(({ seen }) => seen[vital]?.value ?? []),
         ),
       ]),
-    ) as Measurement['figures'];
+    ) as WebVitalsMeasurement['figures'];
     const advice = webVitalsAdvice(all, figures);
     return { atMs: clock.now(), address, device, browser: browser.version(), loads, figures, advice };
   } catch (error) {

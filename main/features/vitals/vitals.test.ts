@@ -1,20 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { spreadOf } from '../../../shared/model/ready/vitals.ts';
+import { computeWebVitalStats } from '../../../shared/model/ready/vitals.ts';
 import { webVitalsAdvice } from './advice.ts';
 import { findBrowser } from './find-browser.ts';
 import { browserPaths } from '../../kit/platform/browser-paths.ts';
 
 test('one slow load moves the spread, and not the median', () => {
-  assert.deepEqual(spreadOf('LCP', [9000, 900, 1100, 1000]), {
+  assert.deepEqual(computeWebVitalStats('LCP', [9000, 900, 1100, 1000]), {
     median: 1050,
     least: 900,
     most: 9000,
     loads: 4,
     rating: 'good',
   });
-  assert.equal(spreadOf('CLS', [0.25])?.rating, 'needs-improvement');
-  assert.equal(spreadOf('INP', []), null);
+  assert.equal(computeWebVitalStats('CLS', [0.25])?.rating, 'needs-improvement');
+  assert.equal(computeWebVitalStats('INP', []), null);
 });
 
 test('advice names the longest part of the load in the middle, and says where a figure is missing', () => {
@@ -24,8 +24,14 @@ test('advice names the longest part of the load in the middle, and says where a 
     },
   });
   const loads = [load(9000, 'resourceLoadDuration'), load(3000, 'elementRenderDelay'), load(4100, 'resourceLoadDelay')];
-  const good = spreadOf('FCP', [1]);
-  const advice = webVitalsAdvice(loads, { LCP: spreadOf('LCP', [4100]), INP: null, CLS: good, FCP: good, TTFB: good });
+  const good = computeWebVitalStats('FCP', [1]);
+  const advice = webVitalsAdvice(loads, {
+    LCP: computeWebVitalStats('LCP', [4100]),
+    INP: null,
+    CLS: good,
+    FCP: good,
+    TTFB: good,
+  });
   assert.deepEqual(
     advice.map(({ vital }) => vital),
     ['LCP', 'INP'],
@@ -44,10 +50,10 @@ test('the browser is looked for where each system has it, and its absence is sai
 });
 
 test('a file is blamed for a late paint only where it came late', () => {
-  const good = spreadOf('TTFB', [1]);
+  const good = computeWebVitalStats('TTFB', [1]);
   const said = (blockedMs: number) => {
     const seen = { FCP: { value: 2200, parts: { timeToFirstByte: 100, firstByteToFCP: 2100 } } };
-    const figures = { LCP: good, INP: good, CLS: good, FCP: spreadOf('FCP', [2200]), TTFB: good };
+    const figures = { LCP: good, INP: good, CLS: good, FCP: computeWebVitalStats('FCP', [2200]), TTFB: good };
     return webVitalsAdvice([{ seen, blocking: '/a.css', blockedMs }], figures)[0]!.says.en;
   };
   assert.match(said(2000), /a\.css/);

@@ -6,7 +6,7 @@ import type { AppServer } from '../../../shared/model/app-tier.ts';
 import type { BackupsState } from '../../../shared/model/backup.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Chart, Reading } from '../../../shared/readings/reading.ts';
-import type { Area, FleetEvent } from '../../../shared/model/health.ts';
+import type { FleetSubsystem, FleetEvent } from '../../../shared/model/health.ts';
 import type { MongoCollection } from '../../../shared/model/mongo.ts';
 import type { MongoReading } from '../../mongo/mongo-access.ts';
 import type { RedisReading } from '../../redis/redis-access.ts';
@@ -37,7 +37,7 @@ export interface PollTick {
 export type ChartSample = readonly [subject: string, figure: string, value: number | null];
 
 export interface FleetArea {
-  readonly name: Area;
+  readonly name: FleetSubsystem;
   /** Where the state and the tick have what concerns the area as a whole. */
   readonly part: 'redis' | 'mongo' | 'backups';
   /** An area that did not answer keeps its rows as last read, marked late or down and without figures. */

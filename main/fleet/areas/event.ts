@@ -1,7 +1,7 @@
 // How an event is written down: an id that is the same whoever computes it, and the newest 200 kept.
 
 import { formatAddress, type Address } from '../../../shared/address.ts';
-import type { Area, FleetEvent, Health } from '../../../shared/model/health.ts';
+import type { FleetSubsystem, FleetEvent, Health } from '../../../shared/model/health.ts';
 import { text, type TextPlaceholderValue } from '../../../shared/text.ts';
 import type { EventKind } from '../../../shared/texts/texts.ts';
 import { byId, copyOf, putRow, renewedIn, type Rows } from '../../../shared/wire/table.ts';
@@ -9,7 +9,7 @@ import type { ObservedServer } from './rows.ts';
 
 export const MAX_FLEET_EVENTS = 200;
 
-type AreaEventKind = Extract<EventKind, `${Area}.${string}`>;
+type AreaEventKind = Extract<EventKind, `${FleetSubsystem}.${string}`>;
 
 /** `subject` tells events of one kind and moment apart. A kind begins with its area. */
 export function createFleetEvent(
@@ -19,7 +19,7 @@ export function createFleetEvent(
   subject: string,
   values: Readonly<Record<string, TextPlaceholderValue>> = {},
 ): FleetEvent {
-  const area = kind.split('.', 1)[0] as Area;
+  const area = kind.split('.', 1)[0] as FleetSubsystem;
   return { id: `${atMs}-${kind}-${subject}`, atMs, area, health, title: text(`event.${kind}`, values) };
 }
 

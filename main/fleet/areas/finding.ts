@@ -3,12 +3,12 @@
 
 import type { BackupHeartbeat } from '../../backup/continuous/heartbeat.ts';
 import type { OplogBackupStatus } from '../../backup/read-coverage.ts';
-import type { AlertRule, Outlook } from '../../../shared/model/alerting/alert.ts';
+import type { AlertRule, CapacityForecast } from '../../../shared/model/alerting/alert.ts';
 import type { BackupsState } from '../../../shared/model/backup.ts';
 import type { RunSlotMigration } from '../run-work.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Problem } from '../../../shared/model/health.ts';
-import type { ScheduleTrouble } from '../../../shared/model/schedule.ts';
+import type { FailingSchedule } from '../../../shared/model/schedule.ts';
 import { text, type TextPlaceholderValue } from '../../../shared/text.ts';
 import type { ProblemKind } from '../../../shared/texts/texts.ts';
 import { REMEDY_RUNBOOKS } from './remedies.ts';
@@ -31,9 +31,9 @@ export interface BackupProblemContext {
   /** True for a lab that begins without a backup: having none is no problem there. */
   readonly mayLackBackups?: boolean;
   /** Absent: nobody asked. */
-  readonly schedules?: readonly ScheduleTrouble[];
+  readonly schedules?: readonly FailingSchedule[];
   /** What will be full soon, as the recorder reckons. */
-  readonly outlook?: readonly Outlook[];
+  readonly outlook?: readonly CapacityForecast[];
   /** People's own, of this connection. */
   readonly rules?: readonly AlertRule[];
   /** Runs that move slots now. */

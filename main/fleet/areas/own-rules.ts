@@ -1,7 +1,7 @@
 // People's own rules: a figure of any server is past the limit that they set.
 
 import { formatAddress } from '../../../shared/address.ts';
-import { isPastRule, type AlertRule } from '../../../shared/model/alerting/alert.ts';
+import { breachesAlertThreshold, type AlertRule } from '../../../shared/model/alerting/alert.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { figuresOf, isAsked, type Figures } from '../../../shared/readings/recorded-figures.ts';
 import { RECORDED } from '../../../shared/readings/recorded.ts';
@@ -23,7 +23,7 @@ export const customAlertRuleProblems: ProblemRule = ({ state, rules = [], wasPro
     const least = rule.figure === 'redis.lagMs' && rule.side === 'above' ? figures.get('redis.leastLagMs') : undefined;
     const past = [...(figures.get(rule.figure) ?? []), ...(least ?? [])]
       .flatMap(([subject, value]) =>
-        value !== null && isAsked(rule, subject, state) && isPastRule({ ...rule, limit }, value)
+        value !== null && isAsked(rule, subject, state) && breachesAlertThreshold({ ...rule, limit }, value)
           ? [{ subject, value }]
           : [],
       )

@@ -4,7 +4,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { isPresent } from '../../../shared/model/health.ts';
+import { isStillInTopology } from '../../../shared/model/health.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { HostPort, type Profile } from '../../../shared/model/profile.ts';
@@ -172,7 +172,7 @@ function serversIn(rows: Rows, before: Servers): Servers {
     const address = HostPort.safeParse(formatAddress(rows[id]!));
     if (address.success) all.set(id, address.data);
   }
-  const rest = Object.entries(before).filter(([id]) => id in rows && isPresent(rows[id]!));
+  const rest = Object.entries(before).filter(([id]) => id in rows && isStillInTopology(rows[id]!));
   for (const [id, address] of rest) if (!all.has(id)) all.set(id, address);
   return Object.fromEntries([...all].slice(0, MAX_SERVERS));
 }

@@ -3,7 +3,7 @@
 import type { Profile } from '../../../shared/model/profile.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { isCooldownOver, type AbortSignalLike, type Clock } from '../../../shared/clock.ts';
-import { isGoingOn, type RunSummary } from '../../../shared/model/run.ts';
+import { isRunActive, type RunSummary } from '../../../shared/model/run.ts';
 import { appError } from '../../kit/app-error.ts';
 
 /** A production profile is looked at until somebody says otherwise, in every session anew. */
@@ -88,7 +88,7 @@ export async function untilConnectionIdle(
 export function runActivityOf(runs: readonly RunSummary[], profileId: string): RunActivity {
   const own = runs.filter((run) => run.profileId === profileId);
   return {
-    isRunning: own.some(({ status }) => isGoingOn(status)),
+    isRunning: own.some(({ status }) => isRunActive(status)),
     lastEndedMs: Math.max(0, ...own.map(({ endedMs, scheduleId }) => (scheduleId === null ? (endedMs ?? 0) : 0))),
   };
 }

@@ -1,17 +1,17 @@
 // The site of a profile, and where it ends.
 
 import type { Profile } from '../../../shared/model/profile.ts';
-import type { SiteTarget } from '../../../shared/model/ready/site.ts';
+import type { WebsiteConfig } from '../../../shared/model/ready/site.ts';
 import { appError } from '../../kit/app-error.ts';
 
 /** Throws `not_found`. */
-export function requireProfileSite({ site, name }: Profile): SiteTarget {
+export function requireProfileSite({ site, name }: Profile): WebsiteConfig {
   if (site === undefined) throw appError('not_found', 'edge.no-site', { name });
   return site;
 }
 
 /** True of the origins of its addresses, and of the same over HTTPS. Another port may be another's service. */
-export function isUrlOnSite({ addresses }: SiteTarget, { origin }: URL): boolean {
+export function isUrlOnSite({ addresses }: WebsiteConfig, { origin }: URL): boolean {
   return addresses.some((address) => {
     const listed = new URL(address);
     return origin === listed.origin || origin === `https://${listed.host}`;

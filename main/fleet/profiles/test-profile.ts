@@ -5,7 +5,7 @@ import type { ProfileTestResult, ServerTestResult } from '../../../shared/contra
 import { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { AppServer } from '../../../shared/model/app-tier.ts';
-import { databaseOf, type Profile, type Secrets } from '../../../shared/model/profile.ts';
+import { resolveRedisDatabase, type Profile, type Secrets } from '../../../shared/model/profile.ts';
 import type { MongoReading } from '../../mongo/mongo-access.ts';
 import { requireDatabase } from '../../redis/keys/databases.ts';
 import type { RedisAccess, RedisReading } from '../../redis/redis-access.ts';
@@ -33,7 +33,7 @@ export async function testProfileConnection(
     const ssh = tunnel && profile.ssh ? await testTunnel(tunnel, profile, clock) : null;
     const isThere = ssh === null || ssh.ok;
     const [redisTest, mongoTest, apps] = await Promise.all([
-      redis && isThere ? attempt(clock, () => testRedis(redis, databaseOf(profile))) : null,
+      redis && isThere ? attempt(clock, () => testRedis(redis, resolveRedisDatabase(profile))) : null,
       mongo && isThere ? attempt(clock, async () => describeMongo(await mongo.read())) : null,
       profile.apps ? readAppServers(profile.apps, new AbortController().signal) : [],
     ]);

@@ -3,7 +3,7 @@
 import { AppError } from '../../../shared/errors.ts';
 import { parseDateTime } from '../../../shared/input/date-time.ts';
 import { normaliseTypedInput } from '../../../shared/input/typed-text.ts';
-import type { ColumnType } from '../../../shared/model/data/column-types.ts';
+import type { ImportColumnType } from '../../../shared/model/data/column-types.ts';
 import { BSONType } from '../values/documents.ts';
 import { BsonWriter } from './bson-writer.ts';
 import { writeExactDecimal128, writeFiniteDouble, writeJsonAsBson } from './json-bson.ts';
@@ -44,7 +44,7 @@ function writeDate(text: string, out: BsonWriter): number | null {
   return parsed.fault ? null : out.date(parsed.value);
 }
 
-const WRITERS: Readonly<Record<Exclude<ColumnType, 'string' | 'skip'>, WriteCell>> = {
+const WRITERS: Readonly<Record<Exclude<ImportColumnType, 'string' | 'skip'>, WriteCell>> = {
   number: withPoint((digits, out) => (/[.e]/i.test(digits) ? writeFiniteDouble(digits, out) : out.integer(digits))),
   int: withPoint((digits, out) => ((Number(digits) | 0) === Number(digits) ? out.int(Number(digits)) : null)),
   long: withPoint((digits, out) => (INTEGER.test(digits) ? out.long(BigInt(digits)) : null)),
@@ -72,7 +72,7 @@ const WRITERS: Readonly<Record<Exclude<ColumnType, 'string' | 'skip'>, WriteCell
 };
 
 /** `isInferred`: nobody chose the type, so a value that it would alter is refused, such as 00963 in a column of numbers. */
-export function csvCellToBsonWriter(type: Exclude<ColumnType, 'skip'>, isInferred: boolean): WriteCell {
+export function csvCellToBsonWriter(type: Exclude<ImportColumnType, 'skip'>, isInferred: boolean): WriteCell {
   if (type === 'string') return (text, out) => out.string(text);
   const write = WRITERS[type];
   const isSafe = isInferred ? SAFE[type] : undefined;
@@ -95,7 +95,7 @@ const fitsDouble = (text: string): boolean =>
     String(Number(text.replace(',', '.'))) === text.replace(',', '.'));
 
 /** The types that are inferred, in the order in which they are tried. */
-const SAFE: Readonly<Partial<Record<ColumnType, (text: string) => boolean>>> = {
+const SAFE: Readonly<Partial<Record<ImportColumnType, (text: string) => boolean>>> = {
   number: (text) => (INTEGER.test(text) ? isQuantity(text) : fitsDouble(text)),
   double: fitsDouble,
   'double-comma': fitsDouble,
@@ -110,21 +110,21 @@ const SAFE: Readonly<Partial<Record<ColumnType, (text: string) => boolean>>> = {
 };
 
 export interface ColumnTypeInference {
-  readonly type: ColumnType;
+  readonly type: ImportColumnType;
   /** It stays text, although it could be one of these types. `value` is the cell that is in the way. */
-  readonly doubt?: { readonly types: readonly ColumnType[]; readonly value: string };
+  readonly doubt?: { readonly types: readonly ImportColumnType[]; readonly value: string };
 }
 
 /** `mayUseComma`: the file is separated by semicolons, as spreadsheets do where the comma is the decimal mark. */
 export function inferColumnType(cells: readonly string[], mayUseComma: boolean): ColumnTypeInference {
   const values = cells.map((cell) => cell.trim()).filter((cell) => cell !== '' && !NULL.test(cell));
   const scratch = new BsonWriter();
-  const fitting = (type: ColumnType): ((value: string) => boolean) => {
+  const fitting = (type: ImportColumnType): ((value: string) => boolean) => {
     const write = csvCellToBsonWriter(type as keyof typeof WRITERS, true);
     return (value) => write(value, scratch) !== null;
   };
-  const fitsAll = (type: ColumnType): boolean => values.length > 0 && values.every(fitting(type));
-  const types = Object.keys(SAFE) as ColumnType[];
+  const fitsAll = (type: ImportColumnType): boolean => values.length > 0 && values.every(fitting(type));
+  const types = Object.keys(SAFE) as ImportColumnType[];
   const type = types.find(fitsAll);
   if (type === undefined) {
     const first = values.slice(0, 20);

@@ -1,6 +1,6 @@
 // Finds out from the beginning of a CSV file how it was saved: its delimiter, its header, and the type of each column.
 
-import type { ColumnType } from '../../../shared/model/data/column-types.ts';
+import type { ImportColumnType } from '../../../shared/model/data/column-types.ts';
 import { appError } from '../../kit/app-error.ts';
 import { inferColumnType, type ColumnTypeInference } from './column-types.ts';
 import { isNonBlankCell, parseCsvRecords, type CsvRecord, type CsvDialect } from './csv-records.ts';
@@ -22,7 +22,7 @@ export interface CsvOptions {
   readonly headerLine: number | undefined;
   /** For a file without a header. */
   readonly names: readonly string[] | undefined;
-  readonly types: ReadonlyMap<string, ColumnType>;
+  readonly types: ReadonlyMap<string, ImportColumnType>;
 }
 
 /** A comma comes last, because it also stands in the numbers and texts of files that use another delimiter. */

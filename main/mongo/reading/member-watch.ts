@@ -3,7 +3,7 @@
 import type { Document, MongoClient, MongoClientOptions } from 'mongodb';
 import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
-import type { MongoRefusal } from '../../../shared/model/mongo.ts';
+import type { MongoClientRejection } from '../../../shared/model/mongo.ts';
 import { readOnlySessionError } from '../../connect/server-error.ts';
 import { CERT_RECHECK_INTERVAL_MS, certificateRemainingMs, type CertificateValidity } from '../../connect/tls-files.ts';
 import { SERVER_DOWN_AFTER_MS, AUTH_FAILURE_BACKOFF_MS, ServerPoller } from '../../connect/server-watch.ts';
@@ -45,7 +45,7 @@ export interface MemberPollResult {
   readonly machine: HostMetrics;
   /** How long its certificate is still valid, when it ends soon. */
   readonly certificateMs: number | null;
-  readonly refusals?: readonly MongoRefusal[];
+  readonly refusals?: readonly MongoClientRejection[];
   readonly isFsyncLocked?: boolean;
 }
 

@@ -2,7 +2,7 @@
 
 import type { Document } from 'mongodb';
 import { isCooldownOver } from '../../../shared/clock.ts';
-import type { MongoRefusal } from '../../../shared/model/mongo.ts';
+import type { MongoClientRejection } from '../../../shared/model/mongo.ts';
 import { RateMeter } from '../../connect/rate-meter.ts';
 import { MARSAD_DATABASE } from '../mongo-access.ts';
 import { authenticationCounters } from './member-figures.ts';
@@ -45,7 +45,7 @@ export class ClientRefusalWatch {
   }
 
   /** `status`: the member's serverStatus. The first reading has no counters to compare with, and relies on the log. */
-  async read(status: Document, atMs: number): Promise<readonly MongoRefusal[]> {
+  async read(status: Document, atMs: number): Promise<readonly MongoClientRejection[]> {
     const counts = countsIn(status);
     this.#counters.take(atMs, String(counts.allWrites === null), counts);
     const { tried, done } = authenticationCounters(status);

@@ -1,6 +1,6 @@
 // What is well and what is not in a replica set, and who votes in it, as pure rules.
 
-import { worse, type Health } from '../../../shared/model/health.ts';
+import { worseHealth, type Health } from '../../../shared/model/health.ts';
 import type { MongoMember, MongoSummary } from '../../../shared/model/mongo.ts';
 import { majorityRequirement } from '../../../shared/readings/write-concern.ts';
 import { isBehind } from '../../../shared/readings/reading.ts';
@@ -31,7 +31,7 @@ export function replicaSetHealth(
   summary: Pick<MongoSummary, 'mode' | 'primary' | 'votersUp' | 'voters' | 'writeMajority'>,
   members: readonly MongoMember[],
 ): Health {
-  const worst = members.reduce<Health>((health, member) => worse(health, member.health), 'healthy');
+  const worst = members.reduce<Health>((health, member) => worseHealth(health, member.health), 'healthy');
   if (summary.mode === 'standalone') return worst;
   const { voters, votersUp, writeMajority } = summary;
   if (summary.primary === null || (writeMajority !== null && writeMajority.up < writeMajority.needed))
@@ -40,7 +40,7 @@ export function replicaSetHealth(
   const majority = Math.floor(voters / 2) + 1;
   if (votersUp < majority) return 'critical';
   const bearsNoFailure = voters >= 3 && votersUp === majority;
-  return worse(worst, bearsNoFailure ? 'attention' : 'healthy');
+  return worseHealth(worst, bearsNoFailure ? 'attention' : 'healthy');
 }
 
 export type ReplicaSetVotes = Pick<MongoSummary, 'voters' | 'votersUp' | 'writeMajority'>;

@@ -4,7 +4,7 @@
 import { formatAddress, parseAddress } from '../../../shared/address.ts';
 import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import { isBeingMet } from '../../../shared/model/redis.ts';
+import { isInClusterHandshake } from '../../../shared/model/redis.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import type { RedisEndpoint } from '../redis-access.ts';
 import { openNodeConnection, type NodeConnectionSettings } from '../wire/node-connection.ts';
@@ -101,7 +101,9 @@ export class NodeAddressChangeFinder {
 
     const isMissed = (id: string, watch = watches.get(id)): boolean =>
       watch === undefined || watch.error !== null || isOtherNode(id, watch);
-    const missed = new Set(lines.filter((line) => isMissed(line.id) && !isBeingMet(line)).map(({ id }) => id));
+    const missed = new Set(
+      lines.filter((line) => isMissed(line.id) && !isInClusterHandshake(line)).map(({ id }) => id),
+    );
     if (missed.size === 0) this.#searchedMs = null;
     else await this.#search(watches, patienceMs);
 

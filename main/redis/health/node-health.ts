@@ -1,7 +1,13 @@
 // What is well and what is not, as pure rules. One place, so that every screen and command says the same.
 
-import { worse, type Health } from '../../../shared/model/health.ts';
-import { holdsKeys, isBeingMet, standbyOf, type RedisNode, type RedisSummary } from '../../../shared/model/redis.ts';
+import { worseHealth, type Health } from '../../../shared/model/health.ts';
+import {
+  isDataBearingPrimary,
+  isInClusterHandshake,
+  replicaFailoverReadiness,
+  type RedisNode,
+  type RedisSummary,
+} from '../../../shared/model/redis.ts';
 import { SLOT_COUNT } from '../../../shared/slots.ts';
 import { isBehind } from '../../../shared/readings/reading.ts';
 
@@ -37,9 +43,9 @@ export function nodeHealth(node: NodeHealthInput, lagMs: number | null): Health 
     case 'unread':
       return 'unknown';
     case 'down':
-      return holdsKeys(node) ? 'critical' : 'attention';
+      return isDataBearingPrimary(node) ? 'critical' : 'attention';
     case 'live':
-      if (isBeingMet(node)) return 'unknown';
+      if (isInClusterHandshake(node)) return 'unknown';
       if (node.loadingMs !== null) return node.role === 'primary' ? 'critical' : 'attention';
       if (isDoubtful(node, lagMs)) return 'attention';
       return node.trouble === null ? 'healthy' : 'unknown';
@@ -70,15 +76,17 @@ export function overallRedisHealth(
   summary: Pick<RedisSummary, 'mode' | 'state' | 'slotsAssigned' | 'disagreeing'>,
   nodes: readonly RedisNode[],
 ): Health {
-  const worst = nodes.reduce<Health>((health, node) => worse(health, node.health), 'healthy');
+  const worst = nodes.reduce<Health>((health, node) => worseHealth(health, node.health), 'healthy');
   if (summary.mode === 'standalone') return worst;
   if (summary.state === 'fail' || summary.slotsAssigned < SLOT_COUNT) return 'critical';
   if (worst === 'attention' || worst === 'critical') return worst;
   if (summary.disagreeing > 0 || hasPrimaryWithoutReplica(nodes)) return 'attention';
-  return summary.state === 'unknown' ? worse(worst, 'unknown') : worst;
+  return summary.state === 'unknown' ? worseHealth(worst, 'unknown') : worst;
 }
 
 function hasPrimaryWithoutReplica(nodes: readonly RedisNode[]): boolean {
-  const followed = new Set(nodes.filter((node) => standbyOf(node) !== 'unready').map(({ primary }) => primary));
+  const followed = new Set(
+    nodes.filter((node) => replicaFailoverReadiness(node) !== 'unready').map(({ primary }) => primary),
+  );
   return nodes.some(({ id, role, ranges }) => role === 'primary' && ranges.length > 0 && !followed.has(id));
 }

@@ -1,7 +1,7 @@
 // Tells from a server's own counters whether it keeps refusing its clients, and with which error. Pure.
 // Every error code counts unless it is known to be part of normal operation, so a code that a later version introduces is noticed too.
 
-import type { Refusal } from '../../../shared/model/redis.ts';
+import type { RedisClientRejection } from '../../../shared/model/redis.ts';
 import { infoFieldsWithPrefix, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
 
 /** Redirections. The server counts them as rejected calls, and clients follow them. */
@@ -77,7 +77,7 @@ interface Episode {
   readonly seenMs: readonly number[];
   readonly startMs: number;
   readonly count: number;
-  readonly refusal: Refusal;
+  readonly refusal: RedisClientRejection;
 }
 
 export class ClientRefusalCounter {
@@ -116,7 +116,7 @@ export class ClientRefusalCounter {
     }
   }
 
-  refusals(): Refusal[] {
+  refusals(): RedisClientRejection[] {
     return [...this.#episodes.values()].filter(isSustained).map(({ refusal }) => refusal);
   }
 
@@ -125,7 +125,7 @@ export class ClientRefusalCounter {
     return [...this.#episodes.values()].some((one) => !isSustained(one) && one.seenMs.at(-1) === this.#readMs);
   }
 
-  #add(refusal: Refusal, count: number, atMs: number): void {
+  #add(refusal: RedisClientRejection, count: number, atMs: number): void {
     const before = this.#episodes.get(refusal.code);
     const commands = [...new Set([...(before?.refusal.commands ?? []), ...(refusal.commands ?? [])])];
     this.#episodes.set(refusal.code, {
@@ -161,7 +161,7 @@ function refusalsBetween(
   before: ErrorCounterSample | null,
   after: ErrorCounterSample,
   hasWritten: boolean,
-): [Refusal, number][] {
+): [RedisClientRejection, number][] {
   const errors = growth(before?.errors, after.errors);
   const rejected = growth(before?.rejected, after.rejected);
   const ofMonitoring = sum(rejected.filter(([name]) => isMonitoringCommand(name)));
@@ -169,7 +169,7 @@ function refusalsBetween(
   const commands = ofClients.map(([name]) => name.replace('|', ' ').toUpperCase());
   // A wrong number of arguments is a rejected call too, and answers ERR.
   const explained = sum(errors.filter(([code]) => code === 'ERR' || REDIRECTIONS.includes(code) || KNOWN.has(code)));
-  return errors.flatMap(([code, count]): [Refusal, number][] => {
+  return errors.flatMap(([code, count]): [RedisClientRejection, number][] => {
     // A refused login or connection is no rejected call.
     if (code === 'WRONGPASS' || code === 'maxclients') return [[{ code, evidence: 'counters' }, count]];
     const ofWork = OF_WRITES.includes(code) ? count : count - ofMonitoring;

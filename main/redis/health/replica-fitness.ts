@@ -1,6 +1,6 @@
 // Why a replica that answers could not replace its primary, apart from the state of its link. Pure.
 
-import { isOutsideCluster, type ReplicaFault } from '../../../shared/model/redis.ts';
+import { isNonClusterNodeId, type ReplicaFault } from '../../../shared/model/redis.ts';
 import type { NodePollResult } from '../reading/node-watch.ts';
 import type { ClusterNodeLine } from '../reading/parse-cluster-nodes.ts';
 import { totalKeyspaceCounts, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
@@ -15,7 +15,7 @@ interface Seen {
 export function replicaFaultOf({ line, answer }: Seen, followed: Seen | undefined): ReplicaFault | null {
   if (answer === null) return null;
   const { info, service } = answer;
-  const isCluster = !isOutsideCluster(line.id);
+  const isCluster = !isNonClusterNodeId(line.id);
   if (numericInfoField(info, 'master_link_down_since_seconds') === -1 && totalKeyspaceCounts(info).keys === 0)
     return 'no-copy';
   if (isCluster && followed !== undefined && followsReplica(info, followed)) return 'chained';

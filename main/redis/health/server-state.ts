@@ -1,7 +1,7 @@
 // What follows from the INFO and the settings of one server, whether or not a client is writing just now. Pure.
 // The rules are the server's own: `processCommand` in server.c and `clusterHandleSlaveFailover` in cluster.c.
 
-import type { Refusal } from '../../../shared/model/redis.ts';
+import type { RedisClientRejection } from '../../../shared/model/redis.ts';
 import { totalKeyspaceCounts, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
 
 /** Replies of CONFIG GET. A setting that could not be read is absent. */
@@ -19,8 +19,12 @@ export function healthCheckConfigNames(info: RedisInfo, isCluster: boolean): rea
 }
 
 /** What the server would answer to the next connection or write. */
-export function predictClientRefusals(info: RedisInfo, settings: NodeSettings, clusterState: string | null): Refusal[] {
-  const found = (code: string, holds: boolean): Refusal[] => (holds ? [{ code, evidence: 'state' }] : []);
+export function predictClientRefusals(
+  info: RedisInfo,
+  settings: NodeSettings,
+  clusterState: string | null,
+): RedisClientRejection[] {
+  const found = (code: string, holds: boolean): RedisClientRejection[] => (holds ? [{ code, evidence: 'state' }] : []);
   const connections = found('maxclients', hasNoFreeConnection(info));
   if (info.get('role') !== 'master' || info.get('loading') === '1') return connections;
   return [
@@ -101,7 +105,7 @@ function cannotPersist(info: RedisInfo, settings: NodeSettings): boolean {
 }
 
 /** INFO has the field only while `min-replicas-to-write` is at least 1, so 0 is too few even where the setting cannot be read. */
-function missingReplicas(info: RedisInfo, settings: NodeSettings): Refusal[] {
+function missingReplicas(info: RedisInfo, settings: NodeSettings): RedisClientRejection[] {
   const good = numericInfoField(info, 'min_slaves_good_slaves');
   const needed = Number(settings.get('min-replicas-to-write') ?? 1);
   return good !== null && good < needed ? [{ code: 'NOREPLICAS', evidence: 'state', replicas: { good, needed } }] : [];

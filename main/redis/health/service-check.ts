@@ -3,7 +3,7 @@
 
 import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
-import type { Refusal } from '../../../shared/model/redis.ts';
+import type { RedisClientRejection } from '../../../shared/model/redis.ts';
 import { SERVER_DOWN_AFTER_MS } from '../../connect/server-watch.ts';
 import { parseAclList } from '../acl/acl-user.ts';
 import type { AclUsers } from '../acl/user-differences.ts';
@@ -29,7 +29,7 @@ import {
 } from './server-state.ts';
 
 export interface NodeServingStatus {
-  readonly refusals: readonly Refusal[];
+  readonly refusals: readonly RedisClientRejection[];
   /** Clients were refused just now, and the next readings tell whether that goes on. */
   readonly isUndecided: boolean;
   /** It has refused a client or evicted a key since it started. */
@@ -143,14 +143,14 @@ export class NodeServingCheck {
   }
 
   /** Adds who is refused, as ACL LOG tells it. A name that was refused only once may be a typing error, and is left out. */
-  async #withUsers(refusals: readonly Refusal[]): Promise<readonly Refusal[]> {
-    const isLogged = ({ code }: Refusal): boolean => code === 'WRONGPASS' || code === 'NOPERM';
+  async #withUsers(refusals: readonly RedisClientRejection[]): Promise<readonly RedisClientRejection[]> {
+    const isLogged = ({ code }: RedisClientRejection): boolean => code === 'WRONGPASS' || code === 'NOPERM';
     if (!refusals.some(isLogged)) return refusals;
     const [log] = await this.#ask('log', [['ACL', 'LOG', String(ACL_LOG_ENTRIES)]]);
     const entries = (Array.isArray(log) ? log.map(fieldsOf) : []).filter(
       (entry) => Number(entry.get('age-seconds')) <= ACL_LOG_MAX_AGE_SECONDS,
     );
-    const usersOf = ({ code }: Refusal): string[] =>
+    const usersOf = ({ code }: RedisClientRejection): string[] =>
       entries
         .filter((entry) =>
           entry.get('reason') === 'auth'

@@ -1,7 +1,7 @@
 // Chooses the node whose CLUSTER NODES a reading shows. Nodes are asked in turn, and gossip reaches them at different times. A reading must
 // not go back for that: a new node would seem to leave again, and a moved slot to return.
 
-import { isBeingMet } from '../../../shared/model/redis.ts';
+import { isInClusterHandshake } from '../../../shared/model/redis.ts';
 import type { RedisNodeWatch } from './node-watch.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import { isClusterViewStale, type ClusterMap } from './peer-views.ts';
@@ -47,6 +47,6 @@ export async function chooseClusterMap(choice: ChooseClusterMapOptions): Promise
 function isBehind(map: ClusterMap, lines: readonly ClusterNodeLine[]): boolean {
   return lines.some(({ id, flags, ranges, configEpoch }) => {
     const line = map.get(id);
-    return line === undefined ? !isBeingMet({ flags }) : ranges.length > 0 && line.configEpoch < configEpoch;
+    return line === undefined ? !isInClusterHandshake({ flags }) : ranges.length > 0 && line.configEpoch < configEpoch;
   });
 }

@@ -4,14 +4,14 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Health } from '../../../shared/model/health.ts';
 import {
-  holdsKeys,
-  isBeingMet,
-  serviceOf,
+  isDataBearingPrimary,
+  isInClusterHandshake,
+  slotServingStatus,
   type FiguresRow,
-  type PeerReport,
+  type PeerReachabilityReport,
   type RedisNode,
   type RedisSummary,
-  type Refusal,
+  type RedisClientRejection,
   type ReplicaFault,
 } from '../../../shared/model/redis.ts';
 import { countSlots } from '../../../shared/slots.ts';
@@ -42,7 +42,7 @@ export interface ObservedNode {
   /** Where it is reached from here; null when its address is not known. */
   readonly endpoint: RedisEndpoint | null;
   readonly presence: Exclude<RedisNode['presence'], 'gone'>;
-  readonly peers: PeerReport | null;
+  readonly peers: PeerReachabilityReport | null;
   readonly lastSeenMs: number;
   /** The newest answer, however old. */
   readonly answer: NodePollResult | null;
@@ -56,7 +56,7 @@ export function toObservedNode(
   line: ClusterNodeLine,
   watch: RedisNodeWatch | undefined,
   own: 'live' | 'late' | 'down',
-  peers: PeerReport | null,
+  peers: PeerReachabilityReport | null,
   lastSeenMs: number,
 ): ObservedNode {
   const answer = watch?.answer ?? null;
@@ -125,7 +125,7 @@ export class NodeReadingCache {
     if (made?.seen === seen && made.source === source?.seen) return made;
     const lag = lagOf(seen, source);
     // In a cluster, a primary without slots has taken over from nobody: it was reset.
-    if (seen.line.role === 'replica' || !holdsKeys(seen.line)) known.followed = source;
+    if (seen.line.role === 'replica' || !isDataBearingPrimary(seen.line)) known.followed = source;
     const isLiveReplica = seen.line.role === 'replica' && seen.presence === 'live';
     const fault = isLiveReplica ? replicaFaultOf(seen, this.#nodes.get(seen.line.primary ?? '')?.seen) : null;
     const row = withLoss(withLack(rowOf(seen, lag, fault, made?.row), known), known);
@@ -250,7 +250,7 @@ function withLoss(row: RedisNode, { seen: { answer }, followed, made }: KnownNod
 
 /** Nothing is lost while the predecessor goes on as a primary with its keys: then the replica was only detached. */
 function bytesBeyond({ info }: NodePollResult, { seen, history: { streamId, offset } }: KnownNode): number {
-  if (offset === null || (seen.presence !== 'down' && holdsKeys(seen.line))) return 0;
+  if (offset === null || (seen.presence !== 'down' && isDataBearingPrimary(seen.line))) return 0;
   const firstLacking = numericInfoField(info, 'second_repl_offset');
   return firstLacking === null || info.get('master_replid2') !== streamId ? 0 : offset - (firstLacking - 1);
 }
@@ -258,14 +258,14 @@ function bytesBeyond({ info }: NodePollResult, { seen, history: { streamId, offs
 /** A stream also carries the pings of its primary and the greetings of Sentinels: so much of it may hold no write at all. */
 const CHATTER_BYTES = 16 * 1024;
 
-const NO_REFUSALS: readonly Refusal[] = [];
+const NO_REFUSALS: readonly RedisClientRejection[] = [];
 
-function refusalsOf({ line, presence, answer, trouble }: ObservedNode): readonly Refusal[] {
+function refusalsOf({ line, presence, answer, trouble }: ObservedNode): readonly RedisClientRejection[] {
   // A server that gives Marsad one of these answers gives it to every client.
   if (trouble?.details?.['reply'] === 'BUSY') return [{ code: 'BUSY', evidence: 'reply' }];
   if (trouble?.text?.key === 'redis.clients') return [{ code: 'maxclients', evidence: 'reply' }];
   const refusals = (presence === 'live' && answer?.service?.refusals) || NO_REFUSALS;
-  if (refusals.length === 0 || holdsKeys(line)) return refusals;
+  if (refusals.length === 0 || isDataBearingPrimary(line)) return refusals;
   // Nobody writes to a primary without slots.
   return refusals.filter(({ code, evidence }) => evidence !== 'state' || code === 'maxclients');
 }
@@ -361,9 +361,9 @@ function saidBy(nodes: readonly ObservedNode[]) {
 function servedBy(rows: readonly RedisNode[]) {
   const counts = { known: 0, slotsAssigned: 0, slotsCovered: 0, voters: 0, votersUp: 0 };
   for (const row of rows) {
-    if (!isBeingMet(row)) counts.known += 1;
+    if (!isInClusterHandshake(row)) counts.known += 1;
     if (row.role !== 'primary' || row.ranges.length === 0) continue;
-    const [slots, isServed] = [countSlots(row.ranges), serviceOf(row) === 'served'];
+    const [slots, isServed] = [countSlots(row.ranges), slotServingStatus(row) === 'served'];
     counts.slotsAssigned += slots;
     counts.voters += 1;
     if (isServed) counts.slotsCovered += slots;
@@ -380,7 +380,7 @@ function stateOf(reported: readonly string[]): RedisSummary['state'] {
 
 /** Outside a cluster it serves as long as one primary does. */
 function standaloneState(rows: readonly RedisNode[]): RedisSummary['state'] {
-  const services = rows.filter(({ role }) => role === 'primary').map(serviceOf);
+  const services = rows.filter(({ role }) => role === 'primary').map(slotServingStatus);
   if (services.includes('served')) return 'ok';
   return services.includes('unserved') ? 'fail' : 'unknown';
 }

@@ -1,6 +1,6 @@
 // One node's figures row out of its INFO.
 
-import { columnOf, REDIS_FIGURES, type FiguresRow } from '../../../shared/model/redis.ts';
+import { redisFigureColumnIndex, REDIS_FIGURES, type FiguresRow } from '../../../shared/model/redis.ts';
 import type { RedisFigure, RedisFigures } from '../../../shared/readings/redis.ts';
 import { RateMeter, CounterIncreaseWindow, type CounterValues } from '../../connect/rate-meter.ts';
 import { marsadCausedErrorCount, ApplicationTrafficMeter } from '../traffic/own-traffic.ts';
@@ -22,7 +22,10 @@ const COPIES_WINDOW_MS = 600_000;
 /** Errors that a user without the rights gets, as INFO counts them. */
 const REFUSALS = ['NOAUTH', 'NOPERM', 'WRONGPASS'];
 
-const AT = Object.fromEntries(REDIS_FIGURES.map((name) => [name, columnOf(name)])) as Record<RedisFigure, number>;
+const AT = Object.fromEntries(REDIS_FIGURES.map((name) => [name, redisFigureColumnIndex(name)])) as Record<
+  RedisFigure,
+  number
+>;
 
 /** The console finds this out by asking a node; its INFO does not tell it. */
 export interface ProbeFigures extends Pick<RedisFigures, 'certificateMs' | 'answerMs'> {

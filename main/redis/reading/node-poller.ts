@@ -4,7 +4,12 @@
 import { formatAddress, parseAddress } from '../../../shared/address.ts';
 import { isCooldownOver } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
-import { isBeingMet, STANDALONE_ID, type PeerReport, type RedisMode } from '../../../shared/model/redis.ts';
+import {
+  isInClusterHandshake,
+  STANDALONE_NODE_ID,
+  type PeerReachabilityReport,
+  type RedisMode,
+} from '../../../shared/model/redis.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { rowsIn } from '../../../shared/wire/table.ts';
 import { cachedEndpointResolver, isSameEndpoint, unreachableNodesError } from './addresses.ts';
@@ -105,7 +110,7 @@ export class NodePoller {
    */
   nodeIds(): readonly string[] {
     if (this.#mode === 'cluster' || this.sentinels !== null)
-      return this.#lines.filter((line) => !isBeingMet(line)).map(({ id }) => id);
+      return this.#lines.filter((line) => !isInClusterHandshake(line)).map(({ id }) => id);
     const read = this.#lines.filter(({ id }) => this.#watches.get(id)?.error === null);
     const [keeper] = [...read.filter(({ role }) => role === 'primary'), ...read, ...this.#lines];
     return keeper === undefined ? [] : [keeper.id];
@@ -139,7 +144,7 @@ export class NodePoller {
     if (this.#mode === 'cluster') await this.#refreshMap(asked, startMs, leftMs);
     else await this.#refreshGroup(startMs, leftMs);
     await this.#followMoved(startMs, Math.min(leftMs(), MEETING_MS));
-    const askedNode = this.#asked ?? STANDALONE_ID;
+    const askedNode = this.#asked ?? STANDALONE_NODE_ID;
     const maps = this.#maps(startMs);
     const nodes = this.#observe(startMs, maps);
     const reading = buildRedisReading({ mode: this.#mode, askedNode, nodes }, this.#memory);
@@ -380,7 +385,7 @@ export class NodePoller {
   #observe(startMs: number, maps: ClusterMaps): ObservedNode[] {
     const isCluster = this.#mode === 'cluster';
     const answers: RedisInfoByNode = isCluster ? new Map() : this.#answers(startMs);
-    const wordOfGroup = (line: ClusterNodeLine): PeerReport | null =>
+    const wordOfGroup = (line: ClusterNodeLine): PeerReachabilityReport | null =>
       this.sentinels?.wordOn(formatAddress(line)) ?? replicationPeerReport(line, this.#lines, answers);
     return this.#lines.map((reported) => {
       const watch = this.#watches.get(reported.id);

@@ -1,7 +1,7 @@
 // What the nodes of a cluster say of one another, put together. Pure. One node's map is one opinion, and a node tells only of
 // itself which of its slots are open: taken from a single map, warnings would come and go with whoever is asked.
 
-import type { PeerReport } from '../../../shared/model/redis.ts';
+import type { PeerReachabilityReport } from '../../../shared/model/redis.ts';
 import { memoiseByObject } from '../../../shared/once-per.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import { numericInfoField, type RedisInfo } from './parse-info.ts';
@@ -70,12 +70,12 @@ function isPlain({ flags, linkState }: ClusterNodeLine): boolean {
 }
 
 /** Null where no other node gave its map. */
-export function peerReportOn(nodeId: string, maps: ClusterMaps): PeerReport | null {
+export function peerReportOn(nodeId: string, maps: ClusterMaps): PeerReachabilityReport | null {
   const reported = peerViewsOfNode(nodeId, maps);
   return reported.length === 0 ? null : { hearing: reported.filter(isPeerLinkHealthy).length, asked: reported.length };
 }
 
-export function isReachableByMostPeers({ hearing, asked }: PeerReport): boolean {
+export function isReachableByMostPeers({ hearing, asked }: PeerReachabilityReport): boolean {
   return hearing * 2 > asked;
 }
 

@@ -2,7 +2,7 @@
 // a replica's INFO its primary. From the server the profile leads to, all others are found. Pure.
 
 import { formatAddress, isSocketPath } from '../../../shared/address.ts';
-import { STANDALONE_ID, type PeerReport } from '../../../shared/model/redis.ts';
+import { STANDALONE_NODE_ID, type PeerReachabilityReport } from '../../../shared/model/redis.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import {
   primaryAddressFromInfo,
@@ -18,7 +18,7 @@ import type { SentinelReportedTopology } from '../sentinel/sentinels.ts';
 export type RedisInfoByNode = ReadonlyMap<string, RedisInfo>;
 
 /** The server the profile leads to, before it has said anything. */
-export function seedNodePlaceholder(endpoint: RedisEndpoint, id = STANDALONE_ID): ClusterNodeLine {
+export function seedNodePlaceholder(endpoint: RedisEndpoint, id = STANDALONE_NODE_ID): ClusterNodeLine {
   return { ...lineOf(id, endpoint, null), isMyself: true };
 }
 
@@ -207,7 +207,7 @@ export function replicationPeerReport(
   line: ClusterNodeLine,
   lines: readonly ClusterNodeLine[],
   answers: RedisInfoByNode,
-): PeerReport | null {
+): PeerReachabilityReport | null {
   const source = line.primary === null ? undefined : answers.get(line.primary);
   if (source !== undefined)
     return { asked: 1, hearing: findAttachedReplica(line, answers.get(line.id), source)?.state === 'online' ? 1 : 0 };

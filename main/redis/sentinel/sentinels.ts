@@ -6,7 +6,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { RedisTarget } from '../../../shared/model/profile.ts';
-import type { PeerReport } from '../../../shared/model/redis.ts';
+import type { PeerReachabilityReport } from '../../../shared/model/redis.ts';
 import {
   sentinelAgreedPrimary,
   sentinelMasterReports,
@@ -108,7 +108,7 @@ export class SentinelPoller {
   }
 
   /** How many of them hear a server; null where none tells of it. */
-  wordOn(address: string): PeerReport | null {
+  wordOn(address: string): PeerReachabilityReport | null {
     const heard = sentinelMasterReports(this.group()).flatMap((opinion) => {
       const replica = opinion.candidates.find((candidate) => candidate.address === address);
       if (replica !== undefined) return [replica.obstacle !== 'down' && replica.obstacle !== 'disconnected'];

@@ -4,12 +4,12 @@
 import { isUtf8 } from 'node:buffer';
 import { gunzipSync, gzipSync, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import type { Compression, DecodedValue, RedisValueFormat } from '../../../shared/contract/redis/browse.ts';
-import { MAX_VALUE_BYTES } from '../../../shared/model/data/key-types.ts';
+import { MAX_EDITABLE_VALUE_BYTES } from '../../../shared/model/data/key-types.ts';
 import { appError } from '../../kit/app-error.ts';
 import { MAX_VALUE_NESTING_DEPTH, jsonToMessagePack, messagePackToJson } from './message-pack.ts';
 
 /** Hex takes three characters for each byte. */
-export const MAX_VALUE_TEXT_LENGTH = 3 * MAX_VALUE_BYTES;
+export const MAX_VALUE_TEXT_LENGTH = 3 * MAX_EDITABLE_VALUE_BYTES;
 
 const CODECS = {
   gzip: { magic: '1f8b08', compress: gzipSync, decompress: gunzipSync },
@@ -21,7 +21,7 @@ export function decodeRedisValue(bytes: Buffer): DecodedValue {
   const compression = (['gzip', 'zstd'] as const).find((name) => start.startsWith(CODECS[name].magic));
   if (compression === undefined) return decodePlain(bytes);
   try {
-    const options = { maxOutputLength: MAX_VALUE_BYTES, info: true };
+    const options = { maxOutputLength: MAX_EDITABLE_VALUE_BYTES, info: true };
     const { buffer, engine } = CODECS[compression].decompress(bytes, options) as unknown as {
       readonly buffer: Buffer;
       readonly engine: { readonly bytesWritten: number };

@@ -2,7 +2,11 @@
 // version that was shown, and the server compares it and writes in one step.
 
 import { hash } from 'node:crypto';
-import { isSingleValue, JSON_TYPE, MAX_VALUE_BYTES } from '../../../shared/model/data/key-types.ts';
+import {
+  isSingleValueKeyType,
+  REDIS_JSON_KEY_TYPE,
+  MAX_EDITABLE_VALUE_BYTES,
+} from '../../../shared/model/data/key-types.ts';
 import { appError } from '../../kit/app-error.ts';
 import { printableBytes } from '../keys/key-name.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
@@ -31,7 +35,7 @@ export const LAST_ARRAY_INDEX = String(2n ** 64n - 2n);
 
 const READ_ALL: Readonly<Record<string, RedisCommand>> = {
   string: ['GET'],
-  [JSON_TYPE]: ['JSON.GET'],
+  [REDIS_JSON_KEY_TYPE]: ['JSON.GET'],
   hash: ['HGETALL'],
   list: ['LRANGE', '0', '-1'],
   set: ['SMEMBERS'],
@@ -68,8 +72,9 @@ export function replyVersionHash(reply: RedisBufferReply, command = ''): string 
 /** Of a large key only the length is compared, because reading all of it would block the server. */
 export async function readKeyVersion(ask: SendKeyCommand, type: string): Promise<RedisValueVersion> {
   const length = LENGTH_COMMAND_BY_TYPE[type];
-  const isShort = isSingleValue(type) || (length !== undefined && Number(await ask([length])) <= MAX_COMPARED_ELEMENTS);
-  const isSmall = isShort && (await sizeOf(ask, type)) <= MAX_VALUE_BYTES;
+  const isShort =
+    isSingleValueKeyType(type) || (length !== undefined && Number(await ask([length])) <= MAX_COMPARED_ELEMENTS);
+  const isSmall = isShort && (await sizeOf(ask, type)) <= MAX_EDITABLE_VALUE_BYTES;
   const command = isSmall ? READ_ALL[type]! : [length ?? 'EXISTS'];
   return { command, version: replyVersionHash(await ask(command), String(command[0])) };
 }
@@ -84,7 +89,7 @@ export async function readValueWithVersion(
   element: Buffer,
 ): Promise<RedisValueVersion & { readonly bytes: Buffer | null }> {
   const command = readCommand(type, element);
-  if (isSingleValue(type)) checkValueSizeLimit(await sizeOf(ask, type));
+  if (isSingleValueKeyType(type)) checkValueSizeLimit(await sizeOf(ask, type));
   if (type === 'hash') checkValueSizeLimit(Number(await ask(['HSTRLEN', element])));
   const reply = await ask(command);
   const bytes =
@@ -102,7 +107,7 @@ export async function readValueWithVersion(
 const ELEMENT_FORMS: Readonly<Record<string, RegExp>> = { list: /^-?\d+$/, array: /^\d+$/, stream: /^\d+-\d+$/ };
 
 function readCommand(type: string, element: Buffer): RedisCommand {
-  if (isSingleValue(type)) return READ_ALL[type]!;
+  if (isSingleValueKeyType(type)) return READ_ALL[type]!;
   const name = READ_ONE[type];
   if (name === undefined) throw appError('unsupported', 'redis.type-unknown', { type });
   if (ELEMENT_FORMS[type]?.test(element.toString()) === false)
@@ -111,8 +116,8 @@ function readCommand(type: string, element: Buffer): RedisCommand {
 }
 
 export function checkValueSizeLimit(sizeBytes: number): void {
-  if (sizeBytes > MAX_VALUE_BYTES)
-    throw appError('limited', 'redis.value-too-large', { sizeBytes, maxBytes: MAX_VALUE_BYTES });
+  if (sizeBytes > MAX_EDITABLE_VALUE_BYTES)
+    throw appError('limited', 'redis.value-too-large', { sizeBytes, maxBytes: MAX_EDITABLE_VALUE_BYTES });
 }
 
 /** Written by hand, because an entry may repeat a field. */

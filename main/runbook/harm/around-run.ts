@@ -1,6 +1,6 @@
 // Starts the harm check of a run, and tells what a run that failed or did harm has left behind.
 
-import type { Aftermath } from '../../../shared/model/run.ts';
+import type { FailedRunAftermath } from '../../../shared/model/run.ts';
 import { wordingToText, type Wording } from '../../../shared/text.ts';
 import type { RunExecutionContext } from '../step-context.ts';
 import { runbookTargetAreas } from '../target-locks.ts';
@@ -26,7 +26,7 @@ export function startRunHarmCheck(execution: RunExecutionContext): HarmCheck {
 export async function describeRunAftermath(
   execution: RunExecutionContext,
   harm: readonly Wording[],
-): Promise<Aftermath | null> {
+): Promise<FailedRunAftermath | null> {
   const { runbook, steps, view, observer, report } = execution;
   const { begun, leftovers, isCleaning } = view.record();
   if (runbook.effect === 'read' || (begun.length === 0 && harm.length === 0)) return null;

@@ -5,13 +5,13 @@ import { existsSync } from 'node:fs';
 import { readdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { ErrorData } from '../../../shared/errors.ts';
-import type { AuditEvent, AuditHead } from '../../../shared/model/audit.ts';
+import type { AuditEvent, AuditChainHead } from '../../../shared/model/audit.ts';
 import type {
-  Aftermath,
-  Measure,
+  FailedRunAftermath,
+  RunMeasure,
   Plan,
   PlannedChange,
-  ProbePoint,
+  WriteProbeSample,
   RunbookInfo,
   RunStatus,
   RunSummary,
@@ -49,7 +49,7 @@ export type JournalEvent =
       readonly incidentId: string | null;
       readonly scheduleId: string | null;
       /** The newest line of the audit log at that moment. So journals can prove that the log was not cut. */
-      readonly auditHead: AuditHead | null;
+      readonly auditHead: AuditChainHead | null;
     }
   /** Another process goes on with the run. With `undo` it only cleans up. */
   | {
@@ -110,15 +110,15 @@ export type JournalEvent =
   | { readonly type: 'missing'; readonly name: string; readonly what: Text }
   | {
       readonly type: 'evidence';
-      readonly measures: Readonly<Record<string, Measure>>;
-      readonly probe: Readonly<Record<string, ProbePoint>>;
+      readonly measures: Readonly<Record<string, RunMeasure>>;
+      readonly probe: Readonly<Record<string, WriteProbeSample>>;
     }
   | {
       readonly type: 'end';
       readonly status: RunStatus;
       readonly error: ErrorData | null;
-      readonly aftermath?: Aftermath;
-      readonly auditHead: AuditHead | null;
+      readonly aftermath?: FailedRunAftermath;
+      readonly auditHead: AuditChainHead | null;
     };
 
 export type JournalEntry = JournalEvent & { readonly atMs: number };
@@ -243,7 +243,7 @@ export function auditRun(
   action: string,
   result: string,
   { who = run.operator, why = run.reason, ...more }: AuditDetails = {},
-): Promise<AuditHead> {
+): Promise<AuditChainHead> {
   const { profileId: target, runbookId: subject, id: runId, planHash } = run;
   return audit.append({ who, action, target, subject, why, runId, planHash, result, ...more });
 }

@@ -4,11 +4,11 @@
 import { stat } from 'node:fs/promises';
 import { AppError } from '../../../shared/errors.ts';
 import {
-  isOver,
+  isRunFinished,
   RUN_TABLES,
   RUNS_TABLES,
-  type Measure,
-  type ProbePoint,
+  type RunMeasure,
+  type WriteProbeSample,
   type Progress,
   type RunsState,
   type RunState,
@@ -71,7 +71,7 @@ export async function createRunList(
   async function readOthers(): Promise<void> {
     for (const runId of (await listRunIds(dataFolder)).slice(0, FOLLOWED_RUNS)) {
       const status = views.get(runId)?.record().state.run.status;
-      if (isOwn(runId) || (status !== undefined && isOver(status))) continue;
+      if (isOwn(runId) || (status !== undefined && isRunFinished(status))) continue;
       const { mtimeMs } = await stat(journalFile(dataFolder, runId)).catch(() => ({ mtimeMs: 0 })); // deleted meanwhile
       const isUnchanged = modifiedMs.get(runId) === mtimeMs;
       modifiedMs.set(runId, mtimeMs);
@@ -81,7 +81,7 @@ export async function createRunList(
       const view = views.get(runId);
       // A short run of this process may have begun and ended while its journal was being read.
       if (!view) add(record);
-      else if (!isOver(view.record().state.run.status)) view.change(() => record);
+      else if (!isRunFinished(view.record().state.run.status)) view.change(() => record);
     }
   }
 
@@ -144,7 +144,7 @@ async function readRun(dataFolder: string, runId: string): Promise<RunRecord | n
     return damagedRun(recordOfId(runId)); // written by a later version, or changed by hand
   }
   const { status } = record.state.run;
-  if (isOver(status)) return record;
+  if (isRunFinished(status)) return record;
   if (written.isDamaged) return damagedRun(record);
   return status === 'interrupted' || mayProcessBeAlive(record.owner) ? record : markRunInterrupted(record);
 }
@@ -209,8 +209,8 @@ export interface RunView {
   change(change: (record: RunRecord) => RunRecord): void;
   note(stepId: string, reading: Text): void;
   progress(stepId: string, progress: Progress): void;
-  measure(name: string, measure: Measure): void;
-  probe(point: ProbePoint): void;
+  measure(name: string, measure: RunMeasure): void;
+  probe(point: WriteProbeSample): void;
 }
 
 const SHOW_EVERY_MS = 60;
@@ -259,7 +259,7 @@ export function createRunView(initial: RunRecord, isWatchedFromAfar = false): Ru
 }
 
 /** Keeps the worst point of every 20 ms. A failed write is worse than any latency. */
-function withProbePoint(probe: RunState['probe'], point: ProbePoint): RunState['probe'] {
+function withProbePoint(probe: RunState['probe'], point: WriteProbeSample): RunState['probe'] {
   const bucket = String(Math.floor(point[0] / PROBE_BUCKET_MS));
   const before = probe[bucket];
   const isWorse = !before || (before[1] !== null && (point[1] === null || point[1] > before[1]));

@@ -2,10 +2,10 @@
 // is read. So screens never show what the journal does not hold. Pure.
 
 import type { ErrorData } from '../../../shared/errors.ts';
-import type { AuditHead } from '../../../shared/model/audit.ts';
+import type { AuditChainHead } from '../../../shared/model/audit.ts';
 import {
-  isGoingOn,
-  isOver,
+  isRunActive,
+  isRunFinished,
   type RunNote,
   type RunState,
   type RunStatus,
@@ -39,7 +39,7 @@ export interface RunRecord {
   readonly isDamaged: boolean;
   readonly decisions: readonly OperatorDecision[];
   /** The newest line of the audit log that this run knows of. */
-  readonly auditHead: AuditHead | null;
+  readonly auditHead: AuditChainHead | null;
   readonly leases: readonly Pick<LeaseView, 'area' | 'scope' | 'fence'>[];
   /** What an operator should know about how the leases were taken. */
   readonly remarks: readonly (string | Wording)[];
@@ -261,7 +261,7 @@ export function withStepVerdicts(record: RunRecord, verdicts: ReadonlyMap<string
 /** True if an operator has to decide about the run: it was interrupted, or it ended and left something behind. */
 export function runNeedsRecovery({ state, leftovers }: RunRecord): boolean {
   const { status } = state.run;
-  return status === 'interrupted' || (isOver(status) && status !== 'stopped' && leftovers.length > 0);
+  return status === 'interrupted' || (isRunFinished(status) && status !== 'stopped' && leftovers.length > 0);
 }
 
 /** Changes the status and what follows from it: what an operator may do now. */
@@ -278,7 +278,7 @@ function withStatus(
       ...state,
       waitingFor: status === 'waiting' ? state.waitingFor : null,
       canPause: (status === 'running' || status === 'waiting') && !isUndoing,
-      canCancel: isGoingOn(status) ? !isUndoing : runNeedsRecovery({ ...record, state }),
+      canCancel: isRunActive(status) ? !isUndoing : runNeedsRecovery({ ...record, state }),
       canResume: status === 'interrupted' && !isDamaged && !isCleaning && !state.run.dryRun,
     },
   };

@@ -2,7 +2,7 @@
 // Where nginx refuses, the file is put back. Nothing here runs while planning: the command of a profile could be any program.
 
 import { createHash } from 'node:crypto';
-import type { AppInstance, AppsTarget, NginxTarget } from '../../../shared/model/app-tier.ts';
+import type { AppInstance, AppServersConfig, NginxTarget } from '../../../shared/model/app-tier.ts';
 import type { PlannedCommand } from '../../../shared/model/run.ts';
 import {
   isDrainedInUpstreamFile,
@@ -19,7 +19,7 @@ import type { RunbookContext } from '../../runbook/runbook.ts';
 import { NEVER_ABORTED_SIGNAL } from '../../runbook/step-context.ts';
 
 /** As it was when the plan was confirmed. */
-export type NginxAppTier = AppsTarget & { readonly nginx: NginxTarget };
+export type NginxAppTier = AppServersConfig & { readonly nginx: NginxTarget };
 export type NginxUpstreamServer = AppInstance & { readonly upstream: string };
 
 const [TEST, RELOAD] = [['-t'], ['-s', 'reload']] as const;

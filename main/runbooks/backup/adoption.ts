@@ -6,7 +6,7 @@ import { z } from 'zod';
 import type { AppError } from '../../../shared/errors.ts';
 import { parseDateTime } from '../../../shared/input/date-time.ts';
 import { parseFailure } from '../../../shared/input/fault.ts';
-import { encryptsSets } from '../../../shared/model/profile.ts';
+import { encryptsBackups } from '../../../shared/model/profile.ts';
 import type { ParameterField } from '../../../shared/model/run.ts';
 import { text, type Text } from '../../../shared/text.ts';
 import { isSame } from '../../../shared/wire/same.ts';
@@ -71,7 +71,7 @@ export async function planDumpImport(context: RunbookContext, { path, store, com
     store: made.id,
     copies: copies.map(({ id }) => id),
     compression,
-    encrypts: encryptsSets(context.profile),
+    encrypts: encryptsBackups(context.profile),
     parameters,
   };
   return { stores, common };

@@ -16,7 +16,7 @@ import { createRateLimiter } from '../../backup/workers/pace.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from '../../runbook/runbook.ts';
 import { failedCheckFromErrorKey, failedCheckResult, check, checkStep, field, journalledAct } from '../parts.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
-import type { FileFault } from '../../../shared/model/backup.ts';
+import type { BackupFileFault } from '../../../shared/model/backup.ts';
 import { writeRestoreGuide } from '../../backup/recovery/restore-guide.ts';
 
 const NEWEST = 'newest';
@@ -146,7 +146,7 @@ export async function verifyWholeBackup(
 const FAULTS_IN_WORDS = 3;
 
 /** Names the files that failed; the whole list stands beside the manifest. */
-export function damagedBackupError(set: string, faults: readonly FileFault[]): AppError {
+export function damagedBackupError(set: string, faults: readonly BackupFileFault[]): AppError {
   const first = faults.slice(0, FAULTS_IN_WORDS).map(({ file, reason, said = { en: reason, ar: reason } }) => ({
     en: `${file}: ${said.en}`,
     ar: `${bidiIsolate(file, 'ar')}: ${said.ar}`,

@@ -1,7 +1,7 @@
 // What a purge is asked to remove, read the same way for every cache.
 
 import { z } from 'zod';
-import type { SiteTarget } from '../../../shared/model/ready/site.ts';
+import type { WebsiteConfig } from '../../../shared/model/ready/site.ts';
 import { isUrlOnSite } from '../../fleet/profiles/site-of.ts';
 import { appError } from '../../kit/app-error.ts';
 import { field } from '../parts.ts';
@@ -17,7 +17,7 @@ export interface CachePurgeTarget {
 }
 
 /** Paths, or whole addresses of the site; none: its listed addresses. Throws `bad_request`. */
-export function parseCachePurgeTargets(site: SiteTarget, typed: string): readonly CachePurgeTarget[] {
+export function parseCachePurgeTargets(site: WebsiteConfig, typed: string): readonly CachePurgeTarget[] {
   const named = typed.split(/[\s,]+/).filter(Boolean);
   return [...new Set(named.length > 0 ? named : site.addresses)].map((one) => {
     const isPath = /^\/(?![/\\])/.test(one);

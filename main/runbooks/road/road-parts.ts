@@ -3,16 +3,16 @@
 
 import { z } from 'zod';
 import type { AppInstance } from '../../../shared/model/app-tier.ts';
-import { holdsAll, type BackupSet } from '../../../shared/model/backup.ts';
+import { hasCompleteMongoData, type BackupSet } from '../../../shared/model/backup.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import type { ManualAnswer } from '../../../shared/model/run.ts';
+import type { ManualStepAnswer } from '../../../shared/model/run.ts';
 import { text } from '../../../shared/text.ts';
 import { sendHttp } from '../../connect/http.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { ActStep, CheckStep, LabControl, RunbookContext, Step, StepContext } from '../../runbook/runbook.ts';
 import { check, journalledAct } from '../parts.ts';
 
-export const YES_OR_STOP_ANSWERS: readonly ManualAnswer[] = [
+export const YES_OR_STOP_ANSWERS: readonly ManualStepAnswer[] = [
   { value: 'done', label: text('answer.yes'), outcome: 'done' },
   { value: 'stop', label: text('answer.stop'), outcome: 'stop' },
 ];
@@ -29,7 +29,7 @@ export async function findRecentBackup(context: RunbookContext, of: 'redis' | 'm
   return (await context.backups.list()).find(
     (set) =>
       set[of] !== null &&
-      holdsAll(set) &&
+      hasCompleteMongoData(set) &&
       set.verified?.ok !== false &&
       context.clock.now() - set.finishedMs < FRESH_MS,
   );

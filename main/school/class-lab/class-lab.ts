@@ -4,8 +4,13 @@
 import { fileURLToPath } from 'node:url';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Secrets } from '../../../shared/model/profile.ts';
-import { NO_CLASS_LAB } from '../../../shared/model/school/class-lab.ts';
-import type { ClassLabState, Readiness, ShapeName, Snapshot } from '../../../shared/model/school/class-lab.ts';
+import { CLASS_LAB_OFF_STATE } from '../../../shared/model/school/class-lab.ts';
+import type {
+  ClassLabState,
+  ClassPreflightResult,
+  LabTopologyName,
+  ClassLabSnapshot,
+} from '../../../shared/model/school/class-lab.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { HostPaths } from '../../kit/host.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
@@ -53,18 +58,18 @@ export interface ClassLab {
   /** The state of this moment, also where another console has just changed the lab. It does not hold the lab. */
   look(): Promise<ClassLabState>;
   /** Starts the supervisor where none runs, and makes the shape anew: this is also the reset. Resolves when it is ready. */
-  build(shape: ShapeName, options?: ClassLabBuildOptions): Promise<ClassLabState>;
+  build(shape: LabTopologyName, options?: ClassLabBuildOptions): Promise<ClassLabState>;
   /** Lets the running lab go on when its last console is gone. */
   keep(): Promise<void>;
   /** Ends it for everybody; snapshots stay. False: none ran. */
   stop(): Promise<boolean>;
   /** Undoes faults and stops load first. Throws `conflict` for a name that is taken, unless `replace`. */
-  saveSnapshot(name: string, options?: { readonly replace?: boolean | undefined }): Promise<Snapshot>;
+  saveSnapshot(name: string, options?: { readonly replace?: boolean | undefined }): Promise<ClassLabSnapshot>;
   /** Also while no lab runs. */
   restoreSnapshot(name: string, options?: ClassLabBuildOptions): Promise<ClassLabState>;
   removeSnapshot(name: string): Promise<void>;
   /** Before class: can this machine run the full platform? It starts and fetches nothing. */
-  check(): Promise<Readiness>;
+  check(): Promise<ClassPreflightResult>;
   /** A method of a part. Throws `not_found` while no lab runs, and `blocked` while it is not ready. */
   call<Name extends keyof ClassLabModules, Method extends keyof MethodsOf<Name> & string>(
     part: Name,
@@ -83,7 +88,7 @@ export interface ClassLabOptions {
 
 export async function openClassLab(options: ClassLabOptions): Promise<ClassLab> {
   const { paths, lifetime, report, folder = classLabFolder(paths) } = options;
-  const state = createLiveState<ClassLabState>(NO_CLASS_LAB, []);
+  const state = createLiveState<ClassLabState>(CLASS_LAB_OFF_STATE, []);
   const now = (): ClassLabState => state.get().state;
   let secrets: Secrets = {};
   let connection: SupervisorConnection | undefined;
@@ -92,7 +97,7 @@ export async function openClassLab(options: ClassLabOptions): Promise<ClassLab> 
   function tell(reported: Told | null): void {
     secrets = reported?.secrets ?? {};
     try {
-      state.update(({ snapshots }) => reported?.state ?? { ...NO_CLASS_LAB, snapshots });
+      state.update(({ snapshots }) => reported?.state ?? { ...CLASS_LAB_OFF_STATE, snapshots });
     } catch (error) {
       report(error);
     }
@@ -103,7 +108,7 @@ export async function openClassLab(options: ClassLabOptions): Promise<ClassLab> 
     connection = await connectToSupervisor(runningLabFolder(folder), tell);
     if (connection) return;
     const snapshots = await listLabSnapshots(folder);
-    state.update(() => ({ ...NO_CLASS_LAB, snapshots }));
+    state.update(() => ({ ...CLASS_LAB_OFF_STATE, snapshots }));
   }
 
   /** One at a time, and never one that began before this call. */

@@ -2,7 +2,7 @@
 //
 //     node main/school/class-lab/class-process.ts <folder of the class lab>
 
-import type { ShapeName } from '../../../shared/model/school/class-lab.ts';
+import type { LabTopologyName } from '../../../shared/model/school/class-lab.ts';
 import { labFolderFromArgv, runLabSupervisor } from '../../lab/supervisor/supervise.ts';
 import { runningLabFolder } from './class-folder.ts';
 import type { ClassLabBuildOptions } from './class-lab.ts';
@@ -22,7 +22,8 @@ await runLabSupervisor(runningLabFolder(folder), (supervision) => {
 
   const methods = {
     keep: () => void (isKept = true),
-    build: (shape: ShapeName, options: ClassLabBuildOptions) => keptIfAsked(options, controller.build(shape, options)),
+    build: (shape: LabTopologyName, options: ClassLabBuildOptions) =>
+      keptIfAsked(options, controller.build(shape, options)),
     restore: (name: string, options: ClassLabBuildOptions) => keptIfAsked(options, controller.restore(name, options)),
     save: (name: string, replace: boolean) => controller.save(name, replace),
     remove: (name: string) => controller.remove(name),

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { Secrets } from '../../../shared/model/profile.ts';
-import { NO_CLASS_LAB, SHAPE_NAMES } from '../../../shared/model/school/class-lab.ts';
-import type { ClassLabState, ShapeName, Snapshot } from '../../../shared/model/school/class-lab.ts';
+import { CLASS_LAB_OFF_STATE, LAB_TOPOLOGY_NAMES } from '../../../shared/model/school/class-lab.ts';
+import type { ClassLabState, LabTopologyName, ClassLabSnapshot } from '../../../shared/model/school/class-lab.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { appError, errorWordingWithHint } from '../../kit/app-error.ts';
 import { systemClock } from '../../kit/system-clock.ts';
@@ -57,7 +57,7 @@ function mongoVersionOf({ madeWith }: store.StoredLabSnapshot): string | undefin
 export class LabController {
   readonly #options: LabControllerOptions;
   #head: Pick<ClassLabState, 'status' | 'shape' | 'doing'> = { status: 'building', shape: null, doing: null };
-  #snapshots: readonly Snapshot[] = [];
+  #snapshots: readonly ClassLabSnapshot[] = [];
   #deployment: Deployment | undefined;
   #turn: Promise<unknown>;
   #ports: PortsByServerName = {};
@@ -81,7 +81,7 @@ export class LabController {
     });
     const builtMs = platform ? this.#builtMs : null;
     const own = { ...this.#head, builtMs, profile: platform?.profile ?? null, servers, snapshots: this.#snapshots };
-    const state = Object.values(parts).reduce((all, part) => ({ ...all, ...part.state() }), NO_CLASS_LAB);
+    const state = Object.values(parts).reduce((all, part) => ({ ...all, ...part.state() }), CLASS_LAB_OFF_STATE);
     return { state: { ...state, ...own }, secrets: platform?.secrets ?? {} };
   }
 
@@ -92,9 +92,9 @@ export class LabController {
     return Object.hasOwn(parts, part) ? parts[part]!.methods : undefined;
   }
 
-  async build(name: ShapeName, buildOptions: ClassLabBuildOptions): Promise<void> {
-    if (!SHAPE_NAMES.includes(name))
-      throw appError('bad_request', 'class-lab.no-shape', { name: String(name), names: SHAPE_NAMES.join(', ') });
+  async build(name: LabTopologyName, buildOptions: ClassLabBuildOptions): Promise<void> {
+    if (!LAB_TOPOLOGY_NAMES.includes(name))
+      throw appError('bad_request', 'class-lab.no-shape', { name: String(name), names: LAB_TOPOLOGY_NAMES.join(', ') });
     await this.#change(name, buildOptions, async (shape) => {
       const programs = await this.#findPrograms(shape);
       await rm(this.#backupsFolder, { recursive: true, force: true });
@@ -123,7 +123,7 @@ export class LabController {
     });
   }
 
-  save(name: string, replace: boolean): Promise<Snapshot> {
+  save(name: string, replace: boolean): Promise<ClassLabSnapshot> {
     return this.#inTurn(async () => {
       const place = store.namedSnapshotFolder(this.#options.folder, name);
       const { platform, parts, pool } = this.#ready();
@@ -167,7 +167,7 @@ export class LabController {
   }
 
   #change(
-    name: ShapeName,
+    name: LabTopologyName,
     buildOptions: ClassLabBuildOptions,
     raise: (shape: ClassLabTopology) => Promise<LabPlatform>,
   ): Promise<void> {

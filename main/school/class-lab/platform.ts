@@ -4,7 +4,7 @@ import type { Redis } from 'ioredis';
 import type { MongoClient } from 'mongodb';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Profile, Secrets } from '../../../shared/model/profile.ts';
-import type { ClassLabState, ClassServer, ClassServerKind } from '../../../shared/model/school/class-lab.ts';
+import type { ClassLabState, ClassLabServer, ClassLabServerKind } from '../../../shared/model/school/class-lab.ts';
 import type { ServerTlsFiles } from '../../lab/servers/redis-process.ts';
 import type { ServerLaunchOptions } from '../../lab/servers/server-process.ts';
 import type { SimulatedNetwork } from './network/impairment.ts';
@@ -13,7 +13,7 @@ import type { ClassLabTopology } from './shapes.ts';
 /** Where a server lives. All ports are on 127.0.0.1. */
 export interface LabServerLocation {
   readonly name: string;
-  readonly kind: ClassServerKind;
+  readonly kind: ClassLabServerKind;
   /** `127.0.0.1:port`: the relay before it. Everybody is told this one, and faults of the network hit it. */
   readonly address: string;
   readonly port: number;
@@ -23,7 +23,7 @@ export interface LabServerLocation {
 }
 
 /** Its fields are always those of this moment. */
-export interface LabServer extends LabServerLocation, ClassServer {
+export interface LabServer extends LabServerLocation, ClassLabServer {
   /** Resolves when the process is gone. Default SIGKILL: a crash. */
   kill(signal?: 'SIGKILL' | 'SIGTERM'): Promise<void>;
   pause(): void;
@@ -57,7 +57,7 @@ export interface LabPlatform {
   readonly tls: ServerTlsFiles | null;
   readonly network: SimulatedNetwork;
   /** Those that were started, in the order of the shape. */
-  servers(kind?: ClassServerKind): readonly LabServer[];
+  servers(kind?: ClassLabServerKind): readonly LabServer[];
   /** Throws `not_found`. */
   server(name: string): LabServer;
   /** Also of `app-1` or `nginx` before they are launched. Throws `not_found`. */

@@ -3,7 +3,11 @@
 import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { AppError } from '../../../shared/errors.ts';
-import type { ClassLabState, Readiness, ReadinessRow } from '../../../shared/model/school/class-lab.ts';
+import type {
+  ClassLabState,
+  ClassPreflightResult,
+  ClassPreflightCheck,
+} from '../../../shared/model/school/class-lab.ts';
 import { errorWordingWithHint } from '../../kit/app-error.ts';
 import { currentOs } from '../../kit/platform/system.ts';
 import { findProgramsOnPath } from '../../lab/programs/on-path.ts';
@@ -18,7 +22,7 @@ const GB = 1024 ** 3;
 const MEMORY = { least: 1.5 * GB, enough: 3 * GB };
 const DISK = { least: 1 * GB, enough: 4 * GB };
 
-export async function checkClassLabPrerequisites(folder: string, state: ClassLabState): Promise<Readiness> {
+export async function checkClassLabPrerequisites(folder: string, state: ClassLabState): Promise<ClassPreflightResult> {
   const rows = await Promise.all([
     program('redis-server'),
     program('mongod'),
@@ -31,7 +35,7 @@ export async function checkClassLabPrerequisites(folder: string, state: ClassLab
   return { isReady: rows.every(({ verdict }) => verdict !== 'failed'), rows };
 }
 
-async function program(id: 'redis-server' | 'mongod' | 'nginx'): Promise<ReadinessRow> {
+async function program(id: 'redis-server' | 'mongod' | 'nginx'): Promise<ClassPreflightCheck> {
   try {
     const { version, path } = await findProgram(id, { mayFetch: false });
     return { id, verdict: 'ok', words: classLabWords('check.program', { name: id, version, path }) };
@@ -43,14 +47,14 @@ async function program(id: 'redis-server' | 'mongod' | 'nginx'): Promise<Readine
   }
 }
 
-async function openssl(): Promise<ReadinessRow> {
+async function openssl(): Promise<ClassPreflightCheck> {
   const [path] = await findProgramsOnPath(['openssl']);
   if (path === undefined) return { id: 'openssl', verdict: 'warning', words: classLabWords('check.noOpenssl') };
   return { id: 'openssl', verdict: 'ok', words: classLabWords('check.tool', { name: 'openssl', path }) };
 }
 
 /** Those that the running class lab holds are in good hands. */
-async function ports({ servers }: ClassLabState): Promise<ReadinessRow> {
+async function ports({ servers }: ClassLabState): Promise<ClassPreflightCheck> {
   const wanted = [CLASS_LAB_TOPOLOGIES.platform, CLASS_LAB_TOPOLOGIES.cluster, CLASS_LAB_TOPOLOGIES.sentinel].flatMap(
     (shape) => defaultClassLabPorts(shape).flat(),
   );
@@ -67,7 +71,7 @@ async function ports({ servers }: ClassLabState): Promise<ReadinessRow> {
   };
 }
 
-function room(id: 'memory' | 'disk', free: number | null, { least, enough }: typeof DISK): ReadinessRow {
+function room(id: 'memory' | 'disk', free: number | null, { least, enough }: typeof DISK): ClassPreflightCheck {
   if (free === null) return { id, verdict: 'unknown', words: classLabWords(`check.${id}.unknown`) };
   const verdict = free >= enough ? 'ok' : free >= least ? 'warning' : 'failed';
   return { id, verdict, words: classLabWords(`check.${id}.${verdict === 'ok' ? 'ok' : 'short'}`, { free, enough }) };

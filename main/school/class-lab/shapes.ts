@@ -1,6 +1,6 @@
 // What each shape of the class lab consists of, as data, and what its servers are called.
 
-import type { ClassServerKind, ShapeName } from '../../../shared/model/school/class-lab.ts';
+import type { ClassLabServerKind, LabTopologyName } from '../../../shared/model/school/class-lab.ts';
 import type { SampleDataSize } from '../../lab/sample/sample-shape.ts';
 
 export const LAB_REPLICA_SET_NAME = 'almashooq-rs';
@@ -10,7 +10,7 @@ export const LAB_SENTINEL_MASTER_NAME = 'almashooq';
 export const NODE_TIMEOUT_MS = 5000;
 
 export interface ClassLabTopology {
-  readonly name: ShapeName;
+  readonly name: LabTopologyName;
   /**
    * `cluster`: `redis-1` to `redis-3` begin as primaries, `redis-4` to `redis-6` as their replicas; further nodes belong to nothing.
    * `loose`: nodes for a cluster that nobody has made. `sentinel`: `redis-1` begins as primary, and three Sentinels watch.
@@ -39,7 +39,7 @@ const SHOP_SIZE = { documents: 60_000, keys: 3000 } as const;
 const ONE_REDIS = { mode: 'standalone', nodes: 1 } as const;
 const SET = { mode: 'set', members: 3 } as const;
 
-export const CLASS_LAB_TOPOLOGIES: Readonly<Record<ShapeName, ClassLabTopology>> = {
+export const CLASS_LAB_TOPOLOGIES: Readonly<Record<LabTopologyName, ClassLabTopology>> = {
   platform: { ...PLAIN, name: 'platform', redis: { mode: 'cluster', nodes: 6 }, mongo: SET, apps: 4, size: SHOP_SIZE },
   minimal: { ...PLAIN, name: 'minimal', redis: ONE_REDIS, mongo: { ...SET, members: 1 }, apps: 2, size: SHOP_SIZE },
   cluster: { ...PLAIN, name: 'cluster', redis: { mode: 'cluster', nodes: 7 } },
@@ -62,7 +62,7 @@ export const CLASS_LAB_TOPOLOGIES: Readonly<Record<ShapeName, ClassLabTopology>>
 export const isSingleMachineLab = ({ name }: ClassLabTopology): boolean => name === 'single';
 
 /** The names of its servers of one kind, in order. */
-export function labServerNames({ redis, mongo, apps }: ClassLabTopology, kind: ClassServerKind): string[] {
+export function labServerNames({ redis, mongo, apps }: ClassLabTopology, kind: ClassLabServerKind): string[] {
   if (kind === 'nginx') return apps > 0 ? ['nginx'] : [];
   const count = {
     redis: redis?.nodes ?? 0,

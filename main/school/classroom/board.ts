@@ -1,8 +1,8 @@
 // The board of a class, from what is stored of it. It never guesses: who has not been heard for a while is silent.
 
 import type { ClassBoard, ClassSummary, TraineeRow } from '../../../shared/model/school/classroom.ts';
-import { PRACTICAL } from '../../../shared/model/school/exercise.ts';
-import type { Attempt } from '../../../shared/model/school/progress.ts';
+import { PRACTICAL_EXERCISE_ID } from '../../../shared/model/school/exercise.ts';
+import type { ExerciseAttempt } from '../../../shared/model/school/progress.ts';
 import type { StoredClass, Trainee } from './class-store.ts';
 import { formatClassroomToken } from './token.ts';
 
@@ -12,8 +12,8 @@ export const TRAINEE_OFFLINE_AFTER_MS = 20_000;
 export const isClassOpen = ({ openUntilMs }: StoredClass, nowMs: number): boolean => (openUntilMs ?? 0) > nowMs;
 
 /** An exercise that the robot solved has no points, and is no result. The practical is told apart. */
-export const isPassedExerciseAttempt = ({ outcome, points, exerciseId }: Attempt): boolean =>
-  outcome === 'passed' && points > 0 && exerciseId !== PRACTICAL;
+export const isPassedExerciseAttempt = ({ outcome, points, exerciseId }: ExerciseAttempt): boolean =>
+  outcome === 'passed' && points > 0 && exerciseId !== PRACTICAL_EXERCISE_ID;
 
 export function toClassSummary(stored: StoredClass, nowMs: number): ClassSummary {
   const { id, name, createdMs, servedMs } = stored;

@@ -6,8 +6,8 @@ import { z } from 'zod';
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import {
-  SIGNALS,
-  type SeatState,
+  TRAINEE_SIGNALS,
+  type TraineeClassState,
   type TraineeSignal,
   type TraineeReport,
 } from '../../../shared/model/school/classroom.ts';
@@ -52,7 +52,7 @@ const Membership = z.object({
   heardMs: z.number(),
   isFrozen: z.boolean(),
   lastOrder: z.number(),
-  signal: z.enum(SIGNALS).nullable(),
+  signal: z.enum(TRAINEE_SIGNALS).nullable(),
   /** A signal is about one attempt, and falls with the next. */
   signalAttemptMs: z.number().nullable(),
   refused: z.object({ en: z.string(), ar: z.string() }).nullable(),
@@ -238,7 +238,7 @@ export function createClassroomClient({ path, clock, work, signal, report }: Cla
       return `${JSON.stringify(await composeMessage('file', { ...(await withKey()), name }), null, 2)}\n`;
     },
 
-    async state(): Promise<SeatState> {
+    async state(): Promise<TraineeClassState> {
       const { name, member } = await read();
       const isLate = member?.status === 'joined' && clock.now() - member.heardMs > TRAINEE_OFFLINE_AFTER_MS;
       return {

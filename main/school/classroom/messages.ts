@@ -4,7 +4,7 @@
 import { createPublicKey, generateKeyPairSync, hash, sign, verify } from 'node:crypto';
 import { z } from 'zod';
 import { TrainerCommand, PersonName } from '../../../shared/contract/school/classroom.ts';
-import { SIGNALS } from '../../../shared/model/school/classroom.ts';
+import { TRAINEE_SIGNALS } from '../../../shared/model/school/classroom.ts';
 
 export const MAX_REPORTED_ATTEMPTS = 100;
 export const MAX_REPORTED_EXAMS = 10;
@@ -20,7 +20,7 @@ const Id = z.string().max(60);
 const Moment = z.number().min(0).max(4_102_444_800_000);
 
 export const TraineeReportSchema = z.object({
-  signal: z.enum(SIGNALS).nullable(),
+  signal: z.enum(TRAINEE_SIGNALS).nullable(),
   attempts: z
     .array(
       z.object({

@@ -1,8 +1,8 @@
 // The results of a class, and the two documents made of them. Names and titles come from trainees: in neither may they be more than text.
 
 import type { ExportedDocument } from '../../../shared/model/run.ts';
-import { candidateId, type ClassResults } from '../../../shared/model/school/classroom.ts';
-import { WEIGHTS, type ExamMarks } from '../../../shared/model/school/exam.ts';
+import { examCandidateId, type ClassResults } from '../../../shared/model/school/classroom.ts';
+import { PRACTICAL_EXAM_WEIGHTS, type ExamMarks } from '../../../shared/model/school/exam.ts';
 import { wordingsOf, type TranslationKeyOf, type Language, type Text } from '../../../shared/text.ts';
 import { csvFile } from '../../../shared/writers/csv.ts';
 import * as md from '../../../shared/writers/markdown.ts';
@@ -28,7 +28,7 @@ export async function computeClassResults(
   return {
     trainees: stored.trainees
       .map(({ id: traineeId, name, report }) => {
-        const id = candidateId(stored.id, traineeId);
+        const id = examCandidateId(stored.id, traineeId);
         return {
           ...gradeExamCandidate({ id, name, ...report }, marks.get(id) ?? null),
           name,
@@ -79,7 +79,14 @@ function csvOf({ trainees }: ClassResults): string {
   const exercises = [
     ...new Set(trainees.flatMap(({ passed }) => passed.map(({ exerciseId }) => exerciseId))),
   ].toSorted();
-  const head = ['name', 'exercises_passed', 'exam_right', 'exam_asked', 'exam_sittings', ...Object.keys(WEIGHTS)];
+  const head = [
+    'name',
+    'exercises_passed',
+    'exam_right',
+    'exam_asked',
+    'exam_sittings',
+    ...Object.keys(PRACTICAL_EXAM_WEIGHTS),
+  ];
   const rows = trainees.map(({ name, passed, exam, functional, marks, practical, standing }) => [
     ...[name, passed.length, exam?.right, exam?.asked, exam?.sittings],
     ...[functional, marks?.code, marks?.documentation, marks?.presentation, practical, standing],

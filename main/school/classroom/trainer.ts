@@ -5,7 +5,7 @@ import { randomBytes, X509Certificate } from 'node:crypto';
 import { networkInterfaces } from 'node:os';
 import type { Clock } from '../../../shared/clock.ts';
 import type { TrainerCommand } from '../../../shared/contract/school/classroom.ts';
-import type { BoardState } from '../../../shared/model/school/classroom.ts';
+import type { TrainerBoardState } from '../../../shared/model/school/classroom.ts';
 import { appError } from '../../kit/app-error.ts';
 import { buildClassBoard, isClassOpen, toClassSummary } from './board.ts';
 import { createSelfSignedTlsIdentity } from './certificate.ts';
@@ -129,7 +129,7 @@ export function createTrainer({ store, clock, staysOpen, report }: TrainerOption
         if (classId !== undefined) await store.change(classId, (stored) => ({ ...stored, servedMs: 0 })).catch(report);
       }),
 
-    async state(classId?: string): Promise<BoardState> {
+    async state(classId?: string): Promise<TrainerBoardState> {
       const all = await store.all();
       const shown =
         all.find(({ id }) => id === classId) ?? all.find((each) => isClassOpen(each, clock.now())) ?? all[0];

@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 import {
   MAX_CODE_CHARACTERS,
-  type CodeCase,
+  type CodeTestCaseResult,
   type CodeTestName,
-  type CodeVerdict,
+  type CodeTestVerdict,
 } from '../../../shared/model/school/coding.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { createSeededRandom } from '../../lab/sample/random.ts';
@@ -52,7 +52,7 @@ export function codingTestStarterCode(test: CodeTestName): string {
 }
 
 /** What will be tested, in the order of a verdict. */
-export function listCodingTestCases(test: CodeTestName): readonly Pick<CodeCase, 'id' | 'title'>[] {
+export function listCodingTestCases(test: CodeTestName): readonly Pick<CodeTestCaseResult, 'id' | 'title'>[] {
   return TESTS[test].cases.map(({ id, title }) => ({ id, title: codingTestWords(title) }));
 }
 
@@ -63,7 +63,7 @@ export async function runCodingTest({
   seed,
   limitMs = LIMIT_MS,
   signal,
-}: CodingTestRequest): Promise<CodeVerdict> {
+}: CodingTestRequest): Promise<CodeTestVerdict> {
   const { declares, cases } = TESTS[test];
   const dice = createSeededRandom(seed);
   const trials = cases.map(({ make }) => make(dice));
@@ -73,7 +73,7 @@ export async function runCodingTest({
   const caged = await runInSandbox({ ...order, code: isTooLong ? '' : code }, limitMs, signal);
   const reports = caged.lines.map(reportOf);
 
-  const judged = (index: number): Pick<CodeCase, 'outcome' | 'words'> => {
+  const judged = (index: number): Pick<CodeTestCaseResult, 'outcome' | 'words'> => {
     if (isTooLong) return { outcome: 'error', words: codingTestWords('end.long', { most: MAX_CODE_CHARACTERS }) };
     const said = reports[0]?.end === 'syntax' ? reports[0] : reports[index];
     if (said === undefined) return { outcome: 'error', words: whyStopped(caged, limitMs) };

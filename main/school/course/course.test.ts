@@ -3,14 +3,18 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { lexer } from 'marked';
 import {
-  allSections,
-  timetableOf,
+  allLessonSections,
+  courseSessionTimetable,
   type CourseSession,
   type StudySection,
 } from '../../../shared/model/school/course.ts';
-import { ADDRESS_PLACE, withAddresses } from '../../../shared/model/school/lesson.ts';
-import { layOut, PICTURE_FONT_SIZE, PICTURE_WIDTH } from '../../../shared/model/school/picture-layout.ts';
-import type { Question } from '../../../shared/model/school/questions.ts';
+import { ADDRESS_PLACEHOLDER_PATTERN, fillAddressPlaceholders } from '../../../shared/model/school/lesson.ts';
+import {
+  layOutLessonPicture,
+  PICTURE_FONT_SIZE,
+  LESSON_PICTURE_WIDTH,
+} from '../../../shared/model/school/picture-layout.ts';
+import type { ExamQuestion } from '../../../shared/model/school/questions.ts';
 import { inBothLanguages } from '../../../shared/text.ts';
 import { loadFontFaces } from '../../evidence/fonts.ts';
 import { unwrappedTextWidth } from '../../evidence/lines.ts';
@@ -45,7 +49,7 @@ test('nine sessions fill three days of eight hours', () => {
 test('warm-up, lesson, each exercise once, review and breaks fill the hours of a session', async () => {
   const { exercises } = await listExercises(join(import.meta.dirname, 'no-settings'));
   const wrong = sessions.flatMap((one) => {
-    const timetable = timetableOf(one, exercises);
+    const timetable = courseSessionTimetable(one, exercises);
     const spare = timetable.reduce((left, { minutes }) => left - minutes, one.minutes);
     assert.ok(one.later.every((later) => exercises.some(({ id, session }) => id === later && session === one.session)));
     return spare >= 0 && spare <= 10 ? [] : [`session ${one.session}: ${spare} left of ${JSON.stringify(timetable)}`];
@@ -56,7 +60,7 @@ test('warm-up, lesson, each exercise once, review and breaks fill the hours of a
 test('both languages of a section have the same blocks and the same code, and no mark of Markdown is left over', () => {
   const blocks = (text: string): string[] => lexer(text).map(({ type }) => type);
   const code = (text: string): string[] => (text.match(/```[^]+?```|`[^`]+`/g) ?? []).toSorted();
-  for (const { title, text } of sessions.flatMap(allSections)) {
+  for (const { title, text } of sessions.flatMap(allLessonSections)) {
     assert.deepEqual(blocks(text.ar), blocks(text.en), title.en);
     assert.deepEqual(code(text.ar), code(text.en), title.en);
     assert.doesNotMatch(
@@ -74,8 +78,8 @@ test('an example has a name of its own, names only servers of its lab, and its r
       const lacks = (what: string): unknown => wrong.push(`${session}/${shown.id}: ${what}`);
       if (examples.filter((other) => other.shown.id === shown.id).length > 1) lacks('a name of its own');
       const run = [file.file ? file.check : shown.code, file.then, file.tidy].join('\n');
-      for (const place of withAddresses([shown.heading, shown.code, run].join(), shown.addresses).match(
-        ADDRESS_PLACE,
+      for (const place of fillAddressPlaceholders([shown.heading, shown.code, run].join(), shown.addresses).match(
+        ADDRESS_PLACEHOLDER_PATTERN,
       ) ?? [])
         lacks(place);
       // Either would reach whatever else runs on the machine.
@@ -97,9 +101,11 @@ test('an example has a name of its own, names only servers of its lab, and its r
 test('in the widths of a real font, the words of every picture stay in it, in their boxes, and off each other', async () => {
   const faces = await loadFontFaces();
   const wrong = sessions.flatMap((one) =>
-    allSections(one).flatMap(({ id, parts }) =>
+    allLessonSections(one).flatMap(({ id, parts }) =>
       parts
-        .flatMap((part) => ('picture' in part ? [layOut(part.picture, 'en'), layOut(part.picture, 'ar')] : []))
+        .flatMap((part) =>
+          'picture' in part ? [layOutLessonPicture(part.picture, 'en'), layOutLessonPicture(part.picture, 'ar')] : [],
+        )
         .flatMap(({ marks }) => {
           const boxes = marks.filter((mark) => mark.type === 'box');
           const lines = marks
@@ -113,7 +119,7 @@ test('in the widths of a real font, the words of every picture stay in it, in th
               const { x, y, half } = line;
               const crosses = (edge: number): boolean => Math.abs(edge - x) < half - 1;
               return (
-                [0, PICTURE_WIDTH].some(crosses) ||
+                [0, LESSON_PICTURE_WIDTH].some(crosses) ||
                 boxes.some(
                   (box) =>
                     y > box.top &&
@@ -138,12 +144,13 @@ test('in the widths of a real font, the words of every picture stay in it, in th
 test('a handout has the diagram of the lab, and every picture, example and usual mistake', () => {
   for (const session of sessions) {
     const { markdown, pictures } = buildCourseHandout([session], { language: 'ar', withNotes: false, exercises: [] });
-    const parts = allSections(session).flatMap((section) => section.parts);
+    const parts = allLessonSections(session).flatMap((section) => section.parts);
     assert.equal(markdown.match(/^::picture \d+$/gm)?.length, pictures?.size);
     assert.equal(pictures?.size, 1 + parts.filter((part) => 'picture' in part).length);
     for (const part of parts)
       if ('example' in part) assert.ok(markdown.includes(part.example.recorded ?? part.example.id));
-    for (const { mistake } of allSections(session)) assert.ok(markdown.includes(mistake?.ar.split('\n')[0] ?? ''));
+    for (const { mistake } of allLessonSections(session))
+      assert.ok(markdown.includes(mistake?.ar.split('\n')[0] ?? ''));
   }
 });
 
@@ -166,7 +173,7 @@ test('a handout has the sections for study behind the main text', () => {
 test('every question of the exam names a section of its session, and every section for study has a question', async () => {
   const placesOf = (pick: (session: CourseSession) => readonly StudySection[]): string[] =>
     sessions.flatMap((one) => pick(one).map(({ id }) => `${one.session} ${id}`));
-  const places = placesOf(allSections);
+  const places = placesOf(allLessonSections);
   const named = (await readExamQuestions()).map(({ id, session, section }) => ({ id, place: `${session} ${section}` }));
   assert.equal(new Set(places).size, places.length);
   assert.deepEqual(
@@ -181,7 +188,7 @@ test('every question of the exam names a section of its session, and every secti
 
 const said = (words: string) => inBothLanguages(() => words);
 const bank = sessions.flatMap(({ session }) =>
-  [1, 2, 3, 4, 5, 6, 7, 8].map((number): Question => ({
+  [1, 2, 3, 4, 5, 6, 7, 8].map((number): ExamQuestion => ({
     id: `redis-${session}0${number}`,
     topic: 'redis',
     session,

@@ -1,7 +1,11 @@
 // A picture of a lesson on paper, as the shared layout has placed it.
 
-import type { Picture } from '../../../shared/model/school/lesson.ts';
-import { layOut, PICTURE_FONT_SIZE, PICTURE_WIDTH } from '../../../shared/model/school/picture-layout.ts';
+import type { LessonPictureSpec } from '../../../shared/model/school/lesson.ts';
+import {
+  layOutLessonPicture,
+  PICTURE_FONT_SIZE,
+  LESSON_PICTURE_WIDTH,
+} from '../../../shared/model/school/picture-layout.ts';
 import type { Language } from '../../../shared/text.ts';
 import { parseMarkdownBlocks } from '../../evidence/blocks.ts';
 import { layOutTextLines, type PdfTextLine } from '../../evidence/lines.ts';
@@ -30,14 +34,14 @@ const around = (middle: number, { width }: PdfTextLine): PdfHorizontalBounds => 
   right: middle + width / 2,
 });
 
-export function drawLessonPicture(page: PdfPage, picture: Picture, language: Language): void {
+export function drawLessonPicture(page: PdfPage, picture: LessonPictureSpec, language: Language): void {
   const { document, faces, left, right } = page;
-  const { height, marks } = layOut(picture, language);
+  const { height, marks } = layOutLessonPicture(picture, language);
   page.need(height * SCALE + 2 * GAP + 2 * PDF_BODY_FONT_SIZE * PDF_LINE_HEIGHT);
   const top = page.y + GAP / 2;
   document
     .save()
-    .translate((left + right - PICTURE_WIDTH * SCALE) / 2, top)
+    .translate((left + right - LESSON_PICTURE_WIDTH * SCALE) / 2, top)
     .scale(SCALE)
     .lineWidth(1.1);
   for (const mark of marks) {
@@ -73,7 +77,7 @@ export function drawLessonPicture(page: PdfPage, picture: Picture, language: Lan
   for (const line of layOutTextLines(spans, {
     faces,
     size: PDF_BODY_FONT_SIZE,
-    width: PICTURE_WIDTH * SCALE,
+    width: LESSON_PICTURE_WIDTH * SCALE,
     direction: page.direction,
   }))
     page.line(line, { ...around((left + right) / 2, line), size: PDF_BODY_FONT_SIZE, ink: PDF_COLOURS.muted });

@@ -1,9 +1,13 @@
 // The files of a session, as assets/school/README.md describes them.
 
 import { z } from 'zod';
-import { SHAPE_NAMES } from '../../../shared/model/school/class-lab.ts';
-import { DIAGRAM_PARTS, SESSION_COUNT } from '../../../shared/model/school/course.ts';
-import { EXAMPLE_KINDS, TONES, type PictureArrow } from '../../../shared/model/school/lesson.ts';
+import { LAB_TOPOLOGY_NAMES } from '../../../shared/model/school/class-lab.ts';
+import { DIAGRAM_PARTS, COURSE_SESSION_COUNT } from '../../../shared/model/school/course.ts';
+import {
+  LESSON_EXAMPLE_KINDS,
+  LESSON_PICTURE_TONES,
+  type LessonPictureArrow,
+} from '../../../shared/model/school/lesson.ts';
 import { toBilingualWording } from '../../runbook-files/wording.ts';
 
 const words = z.strictObject({ en: z.string().min(1), ar: z.string().min(1) }).transform(toBilingualWording);
@@ -11,12 +15,12 @@ const minutes = z.int().min(1);
 const id = z.string().regex(/^[a-z][a-z0-9-]*$/);
 const code = z.string().trim().min(1);
 /** Examples know no passwords. */
-const shape = z.enum(SHAPE_NAMES).exclude(['secure', 'single']);
+const shape = z.enum(LAB_TOPOLOGY_NAMES).exclude(['secure', 'single']);
 
 const say = z.union([z.union([z.string(), z.number().transform(String)]).transform(toBilingualWording), words]);
-const label = z.strictObject({ say: say.optional(), tone: z.enum(TONES).optional() });
+const label = z.strictObject({ say: say.optional(), tone: z.enum(LESSON_PICTURE_TONES).optional() });
 const arrow = label.extend({ from: z.string(), to: z.string(), dashed: z.boolean().optional() });
-const joins = (names: readonly string[], { from, to }: PictureArrow): boolean =>
+const joins = (names: readonly string[], { from, to }: LessonPictureArrow): boolean =>
   from !== to && names.includes(from) && names.includes(to);
 
 const sequence = z
@@ -62,7 +66,7 @@ export const LessonExampleFile = z
     button: z.boolean().default(true),
     lab: shape.optional(),
   })
-  .refine((file) => EXAMPLE_KINDS.filter((kind) => file[kind]).length === 1, EXAMPLE_KINDS.join(' | '))
+  .refine((file) => LESSON_EXAMPLE_KINDS.filter((kind) => file[kind]).length === 1, LESSON_EXAMPLE_KINDS.join(' | '))
   .refine((file) => (file.file && file.unchecked) || file.expect.length > 0, { path: ['expect'] })
   .refine((file) => !file.file || (file.name && (file.check ?? file.unchecked)), 'name, check | unchecked');
 export type LessonExampleFile = z.infer<typeof LessonExampleFile>;
@@ -102,7 +106,7 @@ export const LessonSectionFile = section.extend({ minutes, notes: words }).super
 export const ExampleOutputsFile = z.record(id, z.string());
 
 export const CourseSessionFile = z.strictObject({
-  session: z.int().min(1).max(SESSION_COUNT),
+  session: z.int().min(1).max(COURSE_SESSION_COUNT),
   day: z.int().min(1).max(3),
   minutes,
   shape,

@@ -1,9 +1,13 @@
 // The course on paper, as Markdown: a handout of sessions, and the questions that a trainee missed.
 
-import { timetableOf, type CourseSession, type PlannedServer } from '../../../shared/model/school/course.ts';
+import {
+  courseSessionTimetable,
+  type CourseSession,
+  type PlannedLabServer,
+} from '../../../shared/model/school/course.ts';
 import type { ExerciseSummary } from '../../../shared/model/school/exercise.ts';
-import type { PictureBoxes, Picture } from '../../../shared/model/school/lesson.ts';
-import type { Question } from '../../../shared/model/school/questions.ts';
+import type { LessonBoxDiagram, LessonPictureSpec } from '../../../shared/model/school/lesson.ts';
+import type { ExamQuestion } from '../../../shared/model/school/questions.ts';
 import { wordingsOf, type Language } from '../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -15,7 +19,7 @@ export interface CourseHandout {
   readonly title: string;
   readonly markdown: string;
   /** By the paragraph of the Markdown that stands for each. */
-  readonly pictures?: ReadonlyMap<string, Picture>;
+  readonly pictures?: ReadonlyMap<string, LessonPictureSpec>;
 }
 
 export interface HandoutOptions {
@@ -27,8 +31,8 @@ export interface HandoutOptions {
 
 export function buildCourseHandout(sessions: readonly CourseSession[], options: HandoutOptions): CourseHandout {
   const [only] = sessions.length === 1 ? sessions : [];
-  const pictures = new Map<string, Picture>();
-  const draw = (picture: Picture): string => {
+  const pictures = new Map<string, LessonPictureSpec>();
+  const draw = (picture: LessonPictureSpec): string => {
     const place = `::picture ${pictures.size}`;
     pictures.set(place, picture);
     return place;
@@ -43,7 +47,7 @@ export function buildCourseHandout(sessions: readonly CourseSession[], options: 
 function blocksOf(
   one: CourseSession,
   { language, withNotes, exercises }: HandoutOptions,
-  draw: (picture: Picture) => string,
+  draw: (picture: LessonPictureSpec) => string,
 ): readonly string[] {
   const say: (...words: Parameters<typeof t>) => string = (key, values) => t(key, values)[language];
   const { session, day, minutes, title, goal, sections, study, review, sources } = one;
@@ -53,7 +57,7 @@ function blocksOf(
     `# ${say('session', { session, title })}`,
     say('when', { day, minutes }),
     `**${say('goal')}** ${goal[language]}`,
-    timetableOf(one, exercises)
+    courseSessionTimetable(one, exercises)
       .map(({ part, minutes: count }) => `- ${say(`timetable.${part}`)}: ${time(count)[language]}`)
       .join('\n'),
     draw(labPicture(one)),
@@ -85,16 +89,16 @@ function blocksOf(
 }
 
 /** What stands beside the text on the screen. */
-function labPicture({ servers }: CourseSession): Picture {
+function labPicture({ servers }: CourseSession): LessonPictureSpec {
   const box = (
     key: 'apps' | 'redis' | 'replicas' | 'mongo' | 'secondaries',
-    kind: PlannedServer['kind'],
-    role: PlannedServer['role'],
+    kind: PlannedLabServer['kind'],
+    role: PlannedLabServer['role'],
   ) => {
     const names = servers.filter((server) => server.kind === kind && server.role === role).map(({ name }) => name);
     return { say: t(`diagram.${key}`, { names: [...new Set([names[0], names.at(-1)])].join('\u00A0…\u00A0') }) };
   };
-  const rows: PictureBoxes['rows'] = [
+  const rows: LessonBoxDiagram['rows'] = [
     { visitor: { say: t('diagram.visitor') } },
     { cdn: { say: t('diagram.cdn'), tone: 'muted' } },
     { nginx: { say: t('diagram.nginx') } },
@@ -115,9 +119,9 @@ function labPicture({ servers }: CourseSession): Picture {
 }
 
 /** The answers stand apart from the questions, so that the reader can try first. */
-export function missedQuestionsHandout(questions: readonly Question[], language: Language): CourseHandout {
+export function missedQuestionsHandout(questions: readonly ExamQuestion[], language: Language): CourseHandout {
   const say: (...words: Parameters<typeof t>) => string = (key, values) => t(key, values)[language];
-  const heading = ({ session }: Question, index: number): string =>
+  const heading = ({ session }: ExamQuestion, index: number): string =>
     `### ${say('question', { number: index + 1, session })}`;
   const blocks = [
     `# ${say('missed')}`,

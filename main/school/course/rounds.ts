@@ -4,13 +4,13 @@
 import { z } from 'zod';
 import { CoursePositionInput } from '../../../shared/contract/school/course.ts';
 import {
-  ROUNDS,
-  type AskedQuestion,
+  QUIZ_ROUNDS,
+  type AskedQuizQuestion,
   type CourseProgress,
   type CourseSession,
-  type Round,
+  type QuizRound,
 } from '../../../shared/model/school/course.ts';
-import type { Question } from '../../../shared/model/school/questions.ts';
+import type { ExamQuestion } from '../../../shared/model/school/questions.ts';
 import { appError } from '../../kit/app-error.ts';
 import { shuffled } from '../exam/shuffle.ts';
 
@@ -18,7 +18,7 @@ const ASKED = 3;
 
 const Asked = z.object({
   session: z.int(),
-  round: z.enum(ROUNDS),
+  round: z.enum(QUIZ_ROUNDS),
   questionId: z.string(),
   returns: z.boolean(),
   answer: z.object({ option: z.int(), isRight: z.boolean(), atMs: z.number() }).nullable(),
@@ -37,13 +37,13 @@ export type CourseProgressRecord = z.infer<typeof CourseProgressRecord>;
 export const EMPTY_COURSE_PROGRESS: CourseProgressRecord = { version: 1, place: null, finished: [], asked: [] };
 
 export interface QuizMaterial {
-  readonly bank: readonly Question[];
+  readonly bank: readonly ExamQuestion[];
   readonly sessions: readonly Pick<CourseSession, 'session' | 'day'>[];
 }
 
 export interface QuizRoundRef {
   readonly session: number;
-  readonly round: Round;
+  readonly round: QuizRound;
 }
 
 export function toCourseProgress(record: CourseProgressRecord): CourseProgress {
@@ -62,7 +62,7 @@ export function quizRoundQuestions(
   record: CourseProgressRecord,
   on: QuizRoundRef,
   material: QuizMaterial,
-): readonly AskedQuestion[] {
+): readonly AskedQuizQuestion[] {
   return roundOf(record, on, material).flatMap(({ questionId, returns, answer }) => {
     const question = material.bank.find(({ id }) => id === questionId);
     if (!question) return []; // a later version has dropped it

@@ -1,7 +1,12 @@
 // A section as Markdown, for the terminal and for paper: its examples stand there with the ports of the course and their recorded answers.
 
 import type { StudySection } from '../../../shared/model/school/course.ts';
-import { isTranscript, withAddresses, type Example, type Picture } from '../../../shared/model/school/lesson.ts';
+import {
+  isReplTranscriptExample,
+  fillAddressPlaceholders,
+  type LessonCodeExample,
+  type LessonPictureSpec,
+} from '../../../shared/model/school/lesson.ts';
 import { wordingsOf, type Language } from '../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -12,7 +17,7 @@ export function lessonSectionMarkdown(
   { parts, mistake }: Pick<StudySection, 'parts' | 'mistake'>,
   language: Language,
   /** What stands for a picture. */
-  draw = ({ caption }: Picture): string => t('picture', { caption })[language],
+  draw = ({ caption }: LessonPictureSpec): string => t('picture', { caption })[language],
 ): string {
   const blocks = parts.flatMap((part) => {
     if ('text' in part) return [part.text[language].trimEnd()];
@@ -22,11 +27,11 @@ export function lessonSectionMarkdown(
   return `${blocks.join('\n\n')}\n`;
 }
 
-function exampleBlocks(example: Example, language: Language): readonly string[] {
+function exampleBlocks(example: LessonCodeExample, language: Language): readonly string[] {
   const { id, kind, heading, code, commands, recorded, addresses } = example;
-  const fenced = (text: string): string => `\`\`\`\n${withAddresses(text, addresses)}\n\`\`\``;
+  const fenced = (text: string): string => `\`\`\`\n${fillAddressPlaceholders(text, addresses)}\n\`\`\``;
   const title = `#### ${t('example')[language]} \`${id}\``;
-  if (isTranscript(example)) return [title, fenced(`$ ${heading}\n${recorded ?? code}`)];
+  if (isReplTranscriptExample(example)) return [title, fenced(`$ ${heading}\n${recorded ?? code}`)];
   return [
     kind === 'shell' ? title : `${title} · \`${heading}\``,
     fenced(code),

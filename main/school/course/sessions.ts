@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
 import type { z } from 'zod';
-import type { ClassServerKind } from '../../../shared/model/school/class-lab.ts';
+import type { ClassLabServerKind } from '../../../shared/model/school/class-lab.ts';
 import {
-  SESSION_COUNT,
+  COURSE_SESSION_COUNT,
   type CourseSession,
-  type PlannedServer,
+  type PlannedLabServer,
   type StudySection,
 } from '../../../shared/model/school/course.ts';
 import type { LessonPart } from '../../../shared/model/school/lesson.ts';
@@ -42,7 +42,7 @@ let shipped: Promise<readonly CourseSession[]> | undefined;
 /** In the order of the course. They are read once. */
 export function readCourseSessions(): Promise<readonly CourseSession[]> {
   return (shipped ??= Promise.all(
-    Array.from({ length: SESSION_COUNT }, async (_, at) => (await readLesson(at + 1)).session),
+    Array.from({ length: COURSE_SESSION_COUNT }, async (_, at) => (await readLesson(at + 1)).session),
   ));
 }
 
@@ -94,10 +94,10 @@ export async function readLesson(number: number): Promise<Lesson> {
 const SHARDS = 3;
 
 /** What the diagram draws while no lab runs. */
-function plannedServers(shape: ClassLabTopology): readonly PlannedServer[] {
-  const kinds: readonly ClassServerKind[] = ['nginx', 'app', 'redis', 'mongod'];
+function plannedServers(shape: ClassLabTopology): readonly PlannedLabServer[] {
+  const kinds: readonly ClassLabServerKind[] = ['nginx', 'app', 'redis', 'mongod'];
   return kinds.flatMap((kind) =>
-    labServerNames(shape, kind).map((name, index, names): PlannedServer => {
+    labServerNames(shape, kind).map((name, index, names): PlannedLabServer => {
       const server = { name, kind, follows: null };
       if (kind === 'mongod') return { ...server, role: index === 0 ? 'primary' : 'secondary' };
       if (kind !== 'redis') return { ...server, role: null };

@@ -3,15 +3,16 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DRAWN } from '../../../shared/model/school/exam.ts';
-import { TOPICS, type Question } from '../../../shared/model/school/questions.ts';
+import { EXAM_QUESTIONS_PER_TOPIC } from '../../../shared/model/school/exam.ts';
+import { EXAM_TOPICS, type ExamQuestion } from '../../../shared/model/school/questions.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { parseExamQuestions, readExamQuestions } from './questions.ts';
 import { withShuffledOptions } from './shuffle.ts';
 
 const questions = await readExamQuestions();
-const idsWhere = (isWrong: (question: Question) => boolean): string[] => questions.filter(isWrong).map(({ id }) => id);
-const wordsOf = ({ stem, options }: Question): Wording[] => [
+const idsWhere = (isWrong: (question: ExamQuestion) => boolean): string[] =>
+  questions.filter(isWrong).map(({ id }) => id);
+const wordsOf = ({ stem, options }: ExamQuestion): Wording[] => [
   stem,
   ...options.flatMap(({ words, why }) => [words, why]),
 ];
@@ -20,8 +21,8 @@ const withoutCode = (words: string): string => words.replaceAll(/`[^`]*`/g, '');
 test('there are enough for three sittings without a repeat, and five for the review of each session', () => {
   assert.equal(new Set(questions.map(({ id }) => id)).size, questions.length);
   assert.equal(new Set(questions.map(({ stem }) => stem.en)).size, questions.length);
-  for (const topic of TOPICS)
-    assert.ok(idsWhere((question) => question.topic === topic).length >= 3 * DRAWN[topic], topic);
+  for (const topic of EXAM_TOPICS)
+    assert.ok(idsWhere((question) => question.topic === topic).length >= 3 * EXAM_QUESTIONS_PER_TOPIC[topic], topic);
   for (let session = 1; session <= 9; session += 1)
     assert.ok(idsWhere((question) => question.session === session).length >= 5, `session ${session}`);
 });
@@ -45,14 +46,14 @@ for (const language of ['en', 'ar'] as const) {
   }
 
   test(`the options of a question differ (${language})`, () => {
-    const hasTwins = ({ options }: Question) =>
+    const hasTwins = ({ options }: ExamQuestion) =>
       new Set(options.map(({ words }) => words[language])).size < options.length;
     assert.deepEqual(idsWhere(hasTwins), []);
   });
 }
 
 test('no place is right much more often than another, also among figures, which are not shuffled', () => {
-  const placeOf = (question: Question, seed: number): number =>
+  const placeOf = (question: ExamQuestion, seed: number): number =>
     withShuffledOptions(question, seed).options.findIndex(({ isRight }) => isRight);
   const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
   const fixed = questions.filter(({ options }) => options.every(({ words }) => /^\d/.test(words.en)));
@@ -70,13 +71,13 @@ test('no place is right much more often than another, also among figures, which 
 test('no option gives itself away by an absolute word, or points at the others', () => {
   const ENGLISH = /\b(always|never|all|none|every|impossible|guaranteed?|the above)\b/i;
   const ARABIC = /دائمًا|أبدًا|إطلاقًا|مستحيل|ما سبق/;
-  const isTelling = ({ options }: Question) =>
+  const isTelling = ({ options }: ExamQuestion) =>
     options.some(({ words }) => ENGLISH.test(withoutCode(words.en)) || ARABIC.test(words.ar));
   assert.deepEqual(idsWhere(isTelling), []);
 });
 
 test('a stem ends with its question, which is not a negative one', () => {
-  const isUnclear = ({ stem }: Question) =>
+  const isUnclear = ({ stem }: ExamQuestion) =>
     !stem.en.endsWith('?') || !stem.ar.endsWith('؟') || /\b(not|except)\b[^.]*\?$/i.test(stem.en);
   assert.deepEqual(idsWhere(isUnclear), []);
 });

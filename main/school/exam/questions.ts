@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import { TOPICS, type Question, type QuestionOption } from '../../../shared/model/school/questions.ts';
+import { EXAM_TOPICS, type ExamQuestion, type QuestionOption } from '../../../shared/model/school/questions.ts';
 import { inBothLanguages } from '../../../shared/text.ts';
 import { parseInput } from '../../kit/issue-wording.ts';
 import { toBilingualWording } from '../../runbook-files/wording.ts';
@@ -17,7 +17,7 @@ const option = words.extend({ why: words });
 const questionFile = z.array(
   z.strictObject({
     id: z.string().regex(/^[a-z]+-\d{3}$/),
-    topic: z.enum(TOPICS),
+    topic: z.enum(EXAM_TOPICS),
     session: z.int().min(1).max(9),
     section: z.string().min(1),
     goal: z.string().regex(/^[a-z0-9-]+$/),
@@ -31,7 +31,7 @@ const questionFile = z.array(
 );
 
 /** Throws `bad_request`, with the name of the file and of each field that does not fit. */
-export function parseExamQuestions(yaml: string, fileName: string): readonly Question[] {
+export function parseExamQuestions(yaml: string, fileName: string): readonly ExamQuestion[] {
   const name = inBothLanguages(() => fileName);
   return parseInput(questionFile, parse(yaml), name).map(({ stem, right, wrong, source, version, checked, ...rest }) =>
     withShuffledOptions(
@@ -50,14 +50,14 @@ function optionOf(written: z.infer<typeof option>, isRight: boolean): QuestionOp
   return { words: toBilingualWording(written), isRight, why: toBilingualWording(written.why) };
 }
 
-let shipped: Promise<readonly Question[]> | undefined;
+let shipped: Promise<readonly ExamQuestion[]> | undefined;
 
 /** All that Marsad ships, by id. They are read once. */
-export function readExamQuestions(): Promise<readonly Question[]> {
+export function readExamQuestions(): Promise<readonly ExamQuestion[]> {
   return (shipped ??= readFolder(fileURLToPath(new URL('../../../assets/school/questions', import.meta.url))));
 }
 
-async function readFolder(folder: string): Promise<readonly Question[]> {
+async function readFolder(folder: string): Promise<readonly ExamQuestion[]> {
   const names = (await readdir(folder)).filter((name) => name.endsWith('.yaml'));
   const files = await Promise.all(
     names.map(async (name) => parseExamQuestions(await readFile(join(folder, name), 'utf8'), name)),

@@ -1,8 +1,8 @@
 // What a trainee reads after a sitting: the verdict, how sure it is, the topics, and every reason.
 
-import { PASS_MARK, scoreOf, type ExamReview } from '../../../shared/model/school/exam.ts';
+import { PASS_MARK, computeExamScore, type ExamReview } from '../../../shared/model/school/exam.ts';
 import type { ExamResult } from '../../../shared/model/school/progress.ts';
-import { TOPICS } from '../../../shared/model/school/questions.ts';
+import { EXAM_TOPICS } from '../../../shared/model/school/questions.ts';
 import { examWords } from './words.ts';
 
 interface Ended {
@@ -16,7 +16,7 @@ interface Ended {
 }
 
 export function buildExamReview({ number, seed, result, questions: asked, isOutOfTime, repeated }: Ended): ExamReview {
-  const score = scoreOf(result);
+  const score = computeExamScore(result);
   const { right, percent, error, low, high } = score;
   const figures = { right, asked: score.asked, percent: percent / 100, mark: PASS_MARK / 100 };
   const questions = asked.map((question) => ({ ...question, isRight: result.answers[question.id] === true }));
@@ -32,7 +32,7 @@ export function buildExamReview({ number, seed, result, questions: asked, isOutO
       ...(isOutOfTime ? [examWords('outOfTime')] : []),
       ...(repeated > 0 ? [examWords('repeated', { repeated })] : []),
     ],
-    topics: TOPICS.map((topic) => {
+    topics: EXAM_TOPICS.map((topic) => {
       const own = questions.filter((question) => question.topic === topic);
       const name = examWords(`topic.${topic}`);
       return { topic, name, right: own.filter(({ isRight }) => isRight).length, asked: own.length };

@@ -1,7 +1,7 @@
 // An order that looks like chance and follows from a seed, the same on every machine.
 
 import { hash } from 'node:crypto';
-import type { Question } from '../../../shared/model/school/questions.ts';
+import type { ExamQuestion } from '../../../shared/model/school/questions.ts';
 
 export function shuffled<Item>(items: readonly Item[], seed: string, nameOf: (item: Item) => string): Item[] {
   return items
@@ -11,8 +11,9 @@ export function shuffled<Item>(items: readonly Item[], seed: string, nameOf: (it
 }
 
 /** Options that are all figures stand from small to large: that is how people compare them. */
-export function withShuffledOptions(question: Question, seed: string | number): Question {
-  const figureOf = ({ words }: Question['options'][number]): number => Number.parseFloat(words.en.replaceAll(',', ''));
+export function withShuffledOptions(question: ExamQuestion, seed: string | number): ExamQuestion {
+  const figureOf = ({ words }: ExamQuestion['options'][number]): number =>
+    Number.parseFloat(words.en.replaceAll(',', ''));
   const options = question.options.every((option) => Number.isFinite(figureOf(option)))
     ? question.options.toSorted((one, other) => figureOf(one) - figureOf(other))
     : shuffled(question.options, `${seed} ${question.id}`, ({ words }) => words.en);

@@ -3,7 +3,12 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { DRAWN, EXAM_MS, scoreOf, type ExamSitting } from '../../../shared/model/school/exam.ts';
+import {
+  EXAM_QUESTIONS_PER_TOPIC,
+  EXAM_DURATION_MS,
+  computeExamScore,
+  type ExamSitting,
+} from '../../../shared/model/school/exam.ts';
 import { manualClock } from '../../../test/fixtures/manual-clock.ts';
 import { pickExamQuestions } from './draw.ts';
 import { readExamQuestions } from './questions.ts';
@@ -30,7 +35,7 @@ test('a draw follows its seed, has the shares of the topics, and no goal twice',
   assert.deepEqual(pickExamQuestions(all, 7, []), pickExamQuestions(all, 7, []));
   assert.notDeepEqual(pickExamQuestions(all, 7, []), pickExamQuestions(all, 8, []));
   const drawn = pickExamQuestions(all, 7, []);
-  for (const [topic, count] of Object.entries(DRAWN))
+  for (const [topic, count] of Object.entries(EXAM_QUESTIONS_PER_TOPIC))
     assert.equal(new Set(drawn.filter((each) => each.topic === topic).map(({ goal }) => goal)).size, count, topic);
 });
 
@@ -69,11 +74,11 @@ test('nothing tells the right option before the end', async () => {
 test('answers and the time outlive the console, and a late answer does not count', async () => {
   const { clock, open } = desk('time');
   const sitting = (await open().start(3)).sitting!;
-  const endMs = clock.now() + EXAM_MS;
+  const endMs = clock.now() + EXAM_DURATION_MS;
   await open().answer({ number: 1, chosen: rightPlace(sitting, 1) });
   await open().answer({ number: 1, isMarked: true });
   await open().answer({ number: 2, chosen: (rightPlace(sitting, 2) + 1) % 3 });
-  await clock.advance(EXAM_MS - 1);
+  await clock.advance(EXAM_DURATION_MS - 1);
   const later = (await open().state()).sitting!;
   assert.equal(later.leftMs, 1);
   assert.deepEqual(later.questions[0], { ...sitting.questions[0], chosen: rightPlace(sitting, 1), isMarked: true });
@@ -89,7 +94,7 @@ test('answers and the time outlive the console, and a late answer does not count
       [false, false],
     ],
   );
-  assert.deepEqual(Object.fromEntries(topics.map((each) => [each.topic, each.asked])), DRAWN);
+  assert.deepEqual(Object.fromEntries(topics.map((each) => [each.topic, each.asked])), EXAM_QUESTIONS_PER_TOPIC);
   assert.match(remarks.at(-1)!.en, /time ran out/);
 });
 
@@ -98,12 +103,12 @@ test('a clock that is set back does not return the time up to the last answer', 
   await open().start(4);
   await clock.advance(40 * 60_000);
   await open().answer({ number: 1, chosen: 0 });
-  clock.turnBack(3 * EXAM_MS);
+  clock.turnBack(3 * EXAM_DURATION_MS);
   assert.equal((await open().state()).sitting?.leftMs, 20 * 60_000);
 });
 
 test('35 of 50 pass, and 32 to 38 are too close to be sure', () => {
-  const verdicts = [31, 32, 34, 35, 38, 39].map((right) => scoreOf({ right, asked: 50 }));
+  const verdicts = [31, 32, 34, 35, 38, 39].map((right) => computeExamScore({ right, asked: 50 }));
   assert.deepEqual(
     verdicts.map(({ isPassed }) => isPassed),
     [false, false, false, true, true, true],
@@ -112,7 +117,9 @@ test('35 of 50 pass, and 32 to 38 are too close to be sure', () => {
     verdicts.map(({ isClose }) => isClose),
     [false, true, true, true, true, false],
   );
-  const intervals = [0, 35, 50].map((right) => scoreOf({ right, asked: 50 })).map(({ low, high }) => [low, high]);
+  const intervals = [0, 35, 50]
+    .map((right) => computeExamScore({ right, asked: 50 }))
+    .map(({ low, high }) => [low, high]);
   assert.deepEqual(intervals, [
     [0, 7],
     [56, 81],

@@ -4,9 +4,9 @@
 import { randomInt } from 'node:crypto';
 import { z } from 'zod';
 import type { Clock } from '../../../shared/clock.ts';
-import { EXAM_MS, type ExamReview, type ExamState } from '../../../shared/model/school/exam.ts';
+import { EXAM_DURATION_MS, type ExamReview, type ExamState } from '../../../shared/model/school/exam.ts';
 import type { ExamResult } from '../../../shared/model/school/progress.ts';
-import type { Question } from '../../../shared/model/school/questions.ts';
+import type { ExamQuestion } from '../../../shared/model/school/questions.ts';
 import { appError } from '../../kit/app-error.ts';
 import { createJsonFileStore } from '../../settings/stored-file.ts';
 import { pickExamQuestions } from './draw.ts';
@@ -50,14 +50,14 @@ interface SittingsOptions {
 }
 
 /** The parser of YAML and all questions are loaded only where somebody takes the exam. */
-const allQuestions = async (): Promise<readonly Question[]> => (await import('./questions.ts')).readExamQuestions();
+const allQuestions = async (): Promise<readonly ExamQuestion[]> => (await import('./questions.ts')).readExamQuestions();
 
 export function createExamSittings({ path, clock, report }: SittingsOptions): ExamSittings {
   const schema = z.object({ version: z.literal(1), sittings: z.array(storedSitting) });
   const file = createJsonFileStore({ path, schema, initial: { version: 1 as const, sittings: [] }, report });
 
   /** Every change sees the time first. */
-  async function change(work: (sittings: Stored[], all: readonly Question[]) => Stored[]): Promise<Stored[]> {
+  async function change(work: (sittings: Stored[], all: readonly ExamQuestion[]) => Stored[]): Promise<Stored[]> {
     const all = await allQuestions();
     const timed = (sittings: Stored[]): Stored[] => sittings.map((each) => withTime(each, clock.now(), all));
     return (await file.change((value) => ({ ...value, sittings: work(timed(value.sittings), all) }))).sittings;
@@ -93,7 +93,10 @@ export function createExamSittings({ path, clock, report }: SittingsOptions): Ex
         if (sittings.some(isOpen)) throw appError('conflict', 'exam.under-way', {}, { retryable: false });
         const drawn = pickExamQuestions(all, seed, idsOf(sittings));
         const questions = drawn.map(({ id }) => ({ id, chosen: null, isMarked: false }));
-        return [...sittings, { seed, endsMs: clock.now() + EXAM_MS, seenMs: clock.now(), questions, result: null }];
+        return [
+          ...sittings,
+          { seed, endsMs: clock.now() + EXAM_DURATION_MS, seenMs: clock.now(), questions, result: null },
+        ];
       }).then(stateOf),
     answer: (answer) =>
       change((sittings, all) => {
@@ -132,14 +135,14 @@ const idsOf = (sittings: readonly Stored[]): string[] =>
   sittings.flatMap(({ questions }) => questions.map(({ id }) => id));
 
 /** A clock that was set back takes the end with it: the time that was used stays used. */
-function withTime(sitting: Stored, nowMs: number, all: readonly Question[]): Stored {
+function withTime(sitting: Stored, nowMs: number, all: readonly ExamQuestion[]): Stored {
   if (!isOpen(sitting)) return sitting;
   const endsMs = sitting.endsMs - Math.max(0, sitting.seenMs - nowMs);
   return nowMs >= endsMs ? ended(sitting, endsMs, all) : { ...sitting, endsMs, seenMs: nowMs };
 }
 
 /** As the trainee sees them. A question that a newer Marsad no longer has is left out. */
-function shown({ seed, questions }: Stored, all: readonly Question[]) {
+function shown({ seed, questions }: Stored, all: readonly ExamQuestion[]) {
   return questions
     .flatMap(({ id, chosen, isMarked }) => {
       const known = all.find((question) => question.id === id);
@@ -151,7 +154,7 @@ function shown({ seed, questions }: Stored, all: readonly Question[]) {
     .map((question, index) => ({ ...question, number: index + 1 }));
 }
 
-function answered(sitting: Stored, { number, chosen, isMarked }: Answer, all: readonly Question[]): Stored {
+function answered(sitting: Stored, { number, chosen, isMarked }: Answer, all: readonly ExamQuestion[]): Stored {
   const questions = shown(sitting, all);
   const question = questions[number - 1];
   if (question === undefined) throw appError('bad_request', 'exam.no-such-question', { last: questions.length });
@@ -163,7 +166,7 @@ function answered(sitting: Stored, { number, chosen, isMarked }: Answer, all: re
   return { ...sitting, questions: sitting.questions.map((each) => (each.id === question.id ? changed : each)) };
 }
 
-function ended(sitting: Stored, endedMs: number, all: readonly Question[]): Stored {
+function ended(sitting: Stored, endedMs: number, all: readonly ExamQuestion[]): Stored {
   const judged = shown(sitting, all).map(
     ({ id, options, chosen }) => [id, chosen !== null && options[chosen]!.isRight] as const,
   );

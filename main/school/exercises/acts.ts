@@ -3,9 +3,9 @@
 import { z } from 'zod';
 import { RecordedFigureName } from '../../../shared/contract/recorder.ts';
 import { AlertRule } from '../../../shared/model/alerting/alert.ts';
-import { SEVERITIES } from '../../../shared/model/alerting/incident.ts';
+import { INCIDENT_SEVERITIES } from '../../../shared/model/alerting/incident.ts';
 import { dateTimeText } from '../../../shared/input/date-time.ts';
-import { SCENARIO_IDS } from '../../../shared/model/school/faults.ts';
+import { FAULT_SCENARIO_IDS } from '../../../shared/model/school/faults.ts';
 import { SHOP_SWITCHES } from '../../../shared/model/school/shop.ts';
 import { appError } from '../../kit/app-error.ts';
 import { runningOperations } from '../../readings/mongo-operations.ts';
@@ -55,7 +55,7 @@ export const EXERCISE_ACTION_HANDLERS: ReadonlyMap<string, Act> = new Map(
   Object.entries({
     'lab.start': act(z.strictObject({ server: Line }), ({ server }, { grounds }) => grounds.lab.startServer(server)),
     'lab.undo': act(Nothing, (_, { grounds }) => grounds.lab.undo()),
-    'lab.scenario': act(z.strictObject({ id: z.enum(SCENARIO_IDS) }), ({ id }, { grounds }, seed) =>
+    'lab.scenario': act(z.strictObject({ id: z.enum(FAULT_SCENARIO_IDS) }), ({ id }, { grounds }, seed) =>
       grounds.lab.scenario(id, seed),
     ),
     'shop.switch': act(ShopSwitchesSchema, (switches, { grounds }) => grounds.lab.setSwitches(switches)),
@@ -82,7 +82,7 @@ export const EXERCISE_ACTION_HANDLERS: ReadonlyMap<string, Act> = new Map(
     'dashboard.set': act(z.strictObject({ figures: FigureNames }), ({ figures }, { grounds }) =>
       grounds.dashboard.set(figures),
     ),
-    'incident.open': act(z.strictObject({ title: Line, severity: z.enum(SEVERITIES) }), (given, { grounds }) =>
+    'incident.open': act(z.strictObject({ title: Line, severity: z.enum(INCIDENT_SEVERITIES) }), (given, { grounds }) =>
       grounds.incidents.open(given.title, given.severity),
     ),
     'incident.people': act(z.record(z.string(), z.string().max(80)), async (names, look) => {

@@ -2,7 +2,7 @@
 
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
-import type { SchoolState, StepAnswer } from '../../../shared/model/school/exercise.ts';
+import type { SchoolState, ExerciseStepAnswer } from '../../../shared/model/school/exercise.ts';
 import { appError, errorWordingWithHint, errorWording } from '../../kit/app-error.ts';
 import type { TemplateValues } from '../../runbook-files/wording.ts';
 import type { JsonFileStore } from '../../settings/stored-file.ts';
@@ -90,7 +90,7 @@ export function createAttemptUpdater({ grounds, records, report }: ChangeOptions
 export interface ExerciseStepActions {
   /** `isFree`: the trainer gives it, also while the class is frozen. */
   hint(isFree?: boolean): Promise<SchoolState>;
-  answer(stepId: string, answer: StepAnswer): Promise<SchoolState>;
+  answer(stepId: string, answer: ExerciseStepAnswer): Promise<SchoolState>;
   /** Only in a timed exercise. The step earns no points. */
   giveUp(stepId: string): Promise<SchoolState>;
 }

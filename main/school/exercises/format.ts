@@ -2,9 +2,9 @@
 // coding tests are named, never written out, so a stranger's file runs no program. What a schema cannot say stands in lint.ts.
 
 import { z } from 'zod';
-import { SHAPE_NAMES } from '../../../shared/model/school/class-lab.ts';
+import { LAB_TOPOLOGY_NAMES } from '../../../shared/model/school/class-lab.ts';
 import { CODE_TEST_NAMES } from '../../../shared/model/school/coding.ts';
-import { FAULT_NAMES } from '../../../shared/model/school/faults.ts';
+import { LAB_FAULT_NAMES } from '../../../shared/model/school/faults.ts';
 import {
   DurationText,
   KebabCaseId,
@@ -25,7 +25,7 @@ const With = z.record(z.string().max(40), z.union([z.string().max(1000), z.numbe
 
 const ExerciseFault = z
   .strictObject({
-    fault: z.enum(FAULT_NAMES),
+    fault: z.enum(LAB_FAULT_NAMES),
     /** A server's name, a place, or a role of which the seed picks one. */
     on: ReferenceName.optional(),
     /** The server that was hit becomes the place `{name}`, and its address `{name.address}`. */
@@ -150,7 +150,7 @@ export const ExerciseFile = z
     /** Left out: it needs no servers. */
     lab: z
       .strictObject({
-        shape: z.enum(SHAPE_NAMES),
+        shape: z.enum(LAB_TOPOLOGY_NAMES),
         /** `clients` read and write on the servers themselves; `shop` sends requests through nginx. */
         load: z.enum(['clients', 'shop']).optional(),
         switches: z.record(z.string().max(40), ConditionValue).optional(),

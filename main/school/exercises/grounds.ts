@@ -3,10 +3,15 @@
 import type { Clock } from '../../../shared/clock.ts';
 import type { AlertRule } from '../../../shared/model/alerting/alert.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import type { IncidentPerson, IncidentState, PostMortem, Severity } from '../../../shared/model/alerting/incident.ts';
-import type { ClassLabState, ShapeName } from '../../../shared/model/school/class-lab.ts';
-import type { ActiveFault, FaultOrder, ScenarioId } from '../../../shared/model/school/faults.ts';
-import type { ClientTally } from '../../../shared/model/school/load.ts';
+import type {
+  IncidentPerson,
+  IncidentState,
+  PostMortem,
+  IncidentSeverity,
+} from '../../../shared/model/alerting/incident.ts';
+import type { ClassLabState, LabTopologyName } from '../../../shared/model/school/class-lab.ts';
+import type { ActiveFault, FaultInjectionRequest, FaultScenarioId } from '../../../shared/model/school/faults.ts';
+import type { LabClientCounters } from '../../../shared/model/school/load.ts';
 import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 
@@ -17,14 +22,14 @@ export interface ExerciseEnvironment {
   readonly lab: {
     state(): Promise<ClassLabState>;
     /** Always a fresh one. */
-    build(shape: ShapeName): Promise<void>;
+    build(shape: LabTopologyName): Promise<void>;
     startServer(name: string): Promise<void>;
-    inject(order: FaultOrder): Promise<ActiveFault>;
-    scenario(id: ScenarioId, seed: number): Promise<void>;
+    inject(order: FaultInjectionRequest): Promise<ActiveFault>;
+    scenario(id: FaultScenarioId, seed: number): Promise<void>;
     undo(): Promise<void>;
     startLoad(kind: 'clients' | 'shop'): Promise<void>;
     stopLoad(): Promise<void>;
-    tally(): Promise<ClientTally>;
+    tally(): Promise<LabClientCounters>;
     writeKeys(prefix: string, count: number): Promise<void>;
     /** Null: every primary. */
     flush(server: string | null): Promise<void>;
@@ -65,7 +70,7 @@ export interface ExerciseEnvironment {
   readonly incidents: {
     /** The newest one about the lab that was declared since then. */
     since(sinceMs: number): Promise<IncidentState | null>;
-    open(title: string, severity: Severity): Promise<void>;
+    open(title: string, severity: IncidentSeverity): Promise<void>;
     update(id: string, changes: { people?: IncidentPerson[]; postMortem?: Partial<PostMortem> }): Promise<void>;
     close(id: string): Promise<void>;
   };

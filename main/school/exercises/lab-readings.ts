@@ -3,8 +3,8 @@
 
 import { CLASS_LAB_PROFILE, type ClassLabState } from '../../../shared/model/school/class-lab.ts';
 import type { IncidentState } from '../../../shared/model/alerting/incident.ts';
-import { holdsKeys } from '../../../shared/model/redis.ts';
-import type { ClientTally } from '../../../shared/model/school/load.ts';
+import { isDataBearingPrimary } from '../../../shared/model/redis.ts';
+import type { LabClientCounters } from '../../../shared/model/school/load.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import { sendHttp } from '../../connect/http.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -25,7 +25,7 @@ export interface ExerciseCheckContext {
   /** When the attempt began. */
   readonly sinceMs: number;
   context(): Promise<RunbookContext>;
-  tally(): Promise<ClientTally>;
+  tally(): Promise<LabClientCounters>;
 }
 
 export function createExerciseCheckContext(
@@ -34,7 +34,7 @@ export function createExerciseCheckContext(
   sinceMs: number,
 ): ExerciseCheckContext {
   let context: Promise<RunbookContext> | undefined;
-  let tally: Promise<ClientTally> | undefined;
+  let tally: Promise<LabClientCounters> | undefined;
   return {
     grounds,
     lab,
@@ -95,7 +95,7 @@ async function firing(look: ExerciseCheckContext, figure: string | null): Promis
 /** Clients that were stopped, or have sent nothing, prove nothing by having seen no harm. */
 function ofClients(
   name: string,
-  of: (tally: ClientTally) => readonly [tried: number, harmed: number | null],
+  of: (tally: LabClientCounters) => readonly [tried: number, harmed: number | null],
 ): LabReading {
   return {
     name,
@@ -127,7 +127,7 @@ function ofIncident(name: string, none: string | number, of: (state: IncidentSta
 async function countKeys(look: ExerciseCheckContext, pattern: string | null): Promise<ReadingValue> {
   const context = await look.context();
   const keys = new Set<string>();
-  for (const { id } of namedOrAllNodes(await clusterReading(context), null).filter(holdsKeys)) {
+  for (const { id } of namedOrAllNodes(await clusterReading(context), null).filter(isDataBearingPrimary)) {
     let cursor = '0';
     do {
       const scan = ['SCAN', cursor, 'MATCH', pattern ?? '*', 'COUNT', '10000'];

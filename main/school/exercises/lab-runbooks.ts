@@ -1,7 +1,7 @@
 // The runbooks that an exercise file may run, with their parameters. Others could reach beyond the lab: they take an address, a path or
 // any command. A server is given by its name in the lab, so no file can name one of the user's own.
 
-import type { ClassServer } from '../../../shared/model/school/class-lab.ts';
+import type { ClassLabServer } from '../../../shared/model/school/class-lab.ts';
 import { appError } from '../../kit/app-error.ts';
 
 /** `servers`: names, parted by commas, that become addresses. A list: the only values. */
@@ -36,7 +36,7 @@ export const EXERCISE_ALLOWED_RUNBOOKS: ReadonlyMap<string, Readonly<Record<stri
 export function exerciseRunbookParameters(
   runbookId: string,
   given: Readonly<Record<string, string>>,
-  servers: readonly ClassServer[],
+  servers: readonly ClassLabServer[],
 ): Record<string, string> {
   const addressOf = (what: string): string => {
     const server = servers.find(({ name }) => name === what);

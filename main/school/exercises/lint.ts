@@ -1,6 +1,6 @@
 // What a schema cannot say of an exercise file: names must exist, a step does one thing, and there is a way to pass and a way to fail.
 
-import { FAULT_ROLES } from '../../../shared/model/school/faults.ts';
+import { FAULT_TARGET_ROLES } from '../../../shared/model/school/faults.ts';
 import type { ReadingConditions } from '../../runbook-files/format.ts';
 import {
   didYouMean,
@@ -189,7 +189,7 @@ function lintActions(
 function lintServer(what: string, path: YamlPath): Findings {
   return LAB_SERVER_NAME_PATTERN.test(what) || REPLICA_SELECTOR_PATTERN.test(what)
     ? []
-    : oneOf(what, FAULT_ROLES, path);
+    : oneOf(what, FAULT_TARGET_ROLES, path);
 }
 
 /** In every text of the file but source code. */

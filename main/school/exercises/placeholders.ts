@@ -2,7 +2,7 @@
 
 import { hash } from 'node:crypto';
 import { formatAddress } from '../../../shared/address.ts';
-import type { ClassLabState, ClassServer } from '../../../shared/model/school/class-lab.ts';
+import type { ClassLabState, ClassLabServer } from '../../../shared/model/school/class-lab.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
@@ -27,7 +27,7 @@ export function isSameLabBuild(places: TemplateValues, { status, builtMs }: Clas
   return status === 'ready' && places[LAB_BUILD_TIME_PLACEHOLDER] === String(builtMs);
 }
 
-export function serverPlaceholders(name: string, server: Pick<ClassServer, 'name' | 'address'>): TemplateValues {
+export function serverPlaceholders(name: string, server: Pick<ClassLabServer, 'name' | 'address'>): TemplateValues {
   return { [name]: server.name, [`${name}.address`]: server.address };
 }
 
@@ -45,7 +45,7 @@ export async function pickExerciseServer(
   look: ExerciseCheckContext,
   places: TemplateValues,
   seed: number,
-): Promise<ClassServer> {
+): Promise<ClassLabServer> {
   const addresses = await addressesOf(what, look, places);
   const fitting = look.lab.servers.filter(
     ({ name, kind, address }) => name === what || (what === 'app' && kind === 'app') || addresses.includes(address),

@@ -1,6 +1,6 @@
 // Makes the lab ready for an attempt, and quiet after it.
 
-import { FIRST_SHOP_SETTINGS } from '../../../shared/model/school/shop.ts';
+import { INITIAL_SHOP_SETTINGS } from '../../../shared/model/school/shop.ts';
 import type { TemplateValues } from '../../runbook-files/wording.ts';
 import { performExerciseActions, ShopSwitchesSchema } from './acts.ts';
 import type { ExerciseEnvironment } from './grounds.ts';
@@ -43,5 +43,5 @@ export async function cleanUpAfterExercise(
   if (file.lab.load !== undefined) await grounds.lab.stopLoad();
   await grounds.lab.undo();
   await grounds.continuous.turnOff();
-  if (file.lab.switches !== undefined) await grounds.lab.setSwitches(FIRST_SHOP_SETTINGS.switches);
+  if (file.lab.switches !== undefined) await grounds.lab.setSwitches(INITIAL_SHOP_SETTINGS.switches);
 }

@@ -3,11 +3,11 @@
 import { randomInt } from 'node:crypto';
 import type { CodeTestName } from '../../../shared/model/school/coding.ts';
 import {
-  WRONG_ANSWER_COSTS,
+  WRONG_ANSWER_PENALTY,
   type ExerciseFinding,
-  type ExercisePart,
+  type ExerciseAnswerOption,
   type ExerciseQuestion,
-  type StepAnswer,
+  type ExerciseStepAnswer,
 } from '../../../shared/model/school/exercise.ts';
 import { inBothLanguages, type Wording } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -25,7 +25,7 @@ export function exerciseStepQuestion(
   const { id, order, place, choose, code } = step;
   const mixed = (
     parts: readonly { readonly id: string; readonly label: BilingualMarkdown }[],
-  ): readonly ExercisePart[] => {
+  ): readonly ExerciseAnswerOption[] => {
     const drawn = shuffled(parts, seed, id);
     const isSolved = drawn.every((part, index) => part === parts[index]);
     return (isSolved ? drawn.toReversed() : drawn).map((part) => ({
@@ -52,7 +52,7 @@ export interface GradedExerciseAnswer {
 /** Throws `bad_request` for what is no answer to that step. */
 export async function gradeExerciseAnswer(
   step: ExerciseStep,
-  answer: StepAnswer,
+  answer: ExerciseStepAnswer,
   current: CurrentExerciseAttempt,
 ): Promise<GradedExerciseAnswer> {
   const { id: stepId, order, place, choose, code } = step;
@@ -75,8 +75,8 @@ export async function gradeExerciseAnswer(
     });
 
   const missed = (wrong: Wording): GradedExerciseAnswer => {
-    const findings = [{ holds: false, words: exerciseWords('missed', { points: WRONG_ANSWER_COSTS }) }];
-    return { holds: false, findings, wrong, costs: WRONG_ANSWER_COSTS };
+    const findings = [{ holds: false, words: exerciseWords('missed', { points: WRONG_ANSWER_PENALTY }) }];
+    return { holds: false, findings, wrong, costs: WRONG_ANSWER_PENALTY };
   };
   const right: GradedExerciseAnswer = { holds: true, findings: [], wrong: null, costs: 0 };
   const option = choose?.find(({ id }) => id === answer[0]);

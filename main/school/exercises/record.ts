@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 import { z } from 'zod';
-import { LEVELS } from '../../../shared/model/school/exercise.ts';
-import type { Attempt } from '../../../shared/model/school/progress.ts';
+import { EXERCISE_LEVELS } from '../../../shared/model/school/exercise.ts';
+import type { ExerciseAttempt } from '../../../shared/model/school/progress.ts';
 import { PLATFORM } from '../../kit/platform/system.ts';
 import { fillWordingTemplate, toBilingualWording } from '../../runbook-files/wording.ts';
 import { createJsonFileStore, type JsonFileStore } from '../../settings/stored-file.ts';
@@ -16,7 +16,7 @@ const Outcome = z.enum(['working', 'passed', 'failed', 'left']);
 const CurrentExerciseAttempt = z.strictObject({
   /** As it was at the start: an edit of the file does not change an attempt under way. */
   file: ExerciseFile,
-  level: z.enum(LEVELS),
+  level: z.enum(EXERCISE_LEVELS),
   seed: z.number(),
   /** It tells attempts apart, too. */
   startedMs: z.number(),
@@ -154,7 +154,7 @@ export function withExerciseTimer(
 
 export function endExerciseAttempt(
   current: CurrentExerciseAttempt,
-  outcome: Exclude<Attempt['outcome'], 'working'>,
+  outcome: Exclude<ExerciseAttempt['outcome'], 'working'>,
   nowMs: number,
 ): CurrentExerciseAttempt {
   if (current.outcome !== 'working') return current;
@@ -168,11 +168,11 @@ export function archiveExerciseAttempt(records: ExerciseRecords, nowMs: number):
 }
 
 /** Oldest first. A demo is nobody's attempt. */
-export function listExerciseAttempts({ past, current }: Pick<ExerciseRecords, 'past' | 'current'>): Attempt[] {
+export function listExerciseAttempts({ past, current }: Pick<ExerciseRecords, 'past' | 'current'>): ExerciseAttempt[] {
   return current === null || current.file.demo ? past : [...past, summariseExerciseAttempt(current)];
 }
 
-export function summariseExerciseAttempt(current: CurrentExerciseAttempt): Attempt {
+export function summariseExerciseAttempt(current: CurrentExerciseAttempt): ExerciseAttempt {
   const { file, level, seed, startedMs, endedMs, outcome, lastWrong, places, stepSinceMs: sinceMs } = current;
   const step = currentExerciseStep(current);
   return {

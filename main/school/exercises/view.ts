@@ -1,6 +1,11 @@
 // An attempt as its trainee may see it: without answers, hidden faults and hints that were not taken.
 
-import type { AlwaysView, AttemptView, ExerciseFinding, StepView } from '../../../shared/model/school/exercise.ts';
+import type {
+  ExerciseInvariantView,
+  ExerciseAttemptView,
+  ExerciseFinding,
+  ExerciseStepView,
+} from '../../../shared/model/school/exercise.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { fillTemplate, toBilingualWording, type TemplateValues } from '../../runbook-files/wording.ts';
 import type { ExerciseStep } from './format.ts';
@@ -23,7 +28,7 @@ export function exerciseAttemptView(
   current: CurrentExerciseAttempt,
   seen: ExerciseObservation,
   nowMs: number,
-): AttemptView {
+): ExerciseAttemptView {
   const { file, places, outcome, preparedBy, usedMs, runningSinceMs } = current;
   const noLab = current.trouble ?? seen.noLab;
   const phase = outcome !== 'working' ? 'ended' : noLab ? 'no-lab' : preparedBy === null ? 'working' : 'preparing';
@@ -39,7 +44,7 @@ export function exerciseAttemptView(
     runningSinceMs,
     doing: (phase === 'no-lab' ? noLab : phase === 'preparing' ? seen.doing : null) ?? null,
     steps: file.steps.map((step, index) => stepView(step, index, current, seen, nowMs)),
-    always: (file.always ?? []).map(({ id, title, say }): AlwaysView => {
+    always: (file.always ?? []).map(({ id, title, say }): ExerciseInvariantView => {
       const about = { title: fillExerciseText(title, places), wrong: null };
       if (current.broken?.id === id)
         return { ...about, status: 'broken', findings: current.broken.findings, wrong: fillExerciseText(say, places) };
@@ -56,7 +61,7 @@ function stepView(
   current: CurrentExerciseAttempt,
   seen: ExerciseObservation,
   nowMs: number,
-): StepView {
+): ExerciseStepView {
   const { held, places, level } = current;
   const now = index === held && seen.step?.id === step.id ? seen.step : undefined;
   const result = current.results[step.id];
@@ -83,7 +88,7 @@ function stepView(
   };
 }
 
-function linkOf(open: string, places: TemplateValues): NonNullable<StepView['link']> {
+function linkOf(open: string, places: TemplateValues): NonNullable<ExerciseStepView['link']> {
   const [path = '', query = ''] = open.split('?', 2);
   const [screen = '', id = null] = path.split('/');
   const parameters = [...new URLSearchParams(query)].map(([name, value]) => [name, fillTemplate(value, places)]);

@@ -1,6 +1,6 @@
 // The trainees of every class of this console, for the exam's marks and certificates.
 
-import { candidateId } from '../../../shared/model/school/classroom.ts';
+import { examCandidateId } from '../../../shared/model/school/classroom.ts';
 import { memoiseByObject } from '../../../shared/once-per.ts';
 import { createClassStore } from '../classroom/class-store.ts';
 import type { ExamCandidateResults } from '../exam/candidate.ts';
@@ -14,7 +14,7 @@ export const classStoreOf = memoiseByObject((engine: SchoolEngine) =>
 export async function traineesOf(engine: SchoolEngine): Promise<readonly ExamCandidateResults[]> {
   return (await classStoreOf(engine).all()).flatMap((stored) =>
     stored.trainees.map(({ id, name, report: { exams, attempts } }) => ({
-      id: candidateId(stored.id, id),
+      id: examCandidateId(stored.id, id),
       name,
       exams,
       attempts,

@@ -1,6 +1,6 @@
 // What the visitors of the shop ask for, as a seeded sequence: the same seed brings the same requests. It is no part of the shop's process.
 
-import type { ShopMix } from '../../../shared/model/school/shop.ts';
+import type { ShopTrafficMix } from '../../../shared/model/school/shop.ts';
 import { createSeededRandom, type SeededRandom } from '../../lab/sample/random.ts';
 import {
   SAMPLE_PRODUCT_CATEGORIES,
@@ -17,7 +17,7 @@ export interface ShopVisit {
 }
 
 export interface ShopVisitOptions {
-  readonly mix: ShopMix;
+  readonly mix: ShopTrafficMix;
   readonly seed: number;
   /** The size of the lab's sample. */
   readonly documents: number;
@@ -31,7 +31,7 @@ const SEARCHED = ['lamp', 'chair', 'kettle', 'puzzle', 'mirror'];
 type Kind = 'product' | 'classic' | 'list' | 'orders' | 'summary' | 'bestsellers' | 'search' | 'order' | 'price';
 
 /** Of a hundred visits. */
-const MIXES: Readonly<Record<ShopMix, Readonly<Partial<Record<Kind, number>>>>> = {
+const MIXES: Readonly<Record<ShopTrafficMix, Readonly<Partial<Record<Kind, number>>>>> = {
   everyday: { product: 62, list: 14, orders: 12, summary: 3, bestsellers: 1, search: 1, order: 6, price: 1 },
   browsing: { product: 75, list: 15, bestsellers: 10 },
   products: { product: 100 },

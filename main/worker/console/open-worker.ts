@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import { runsOnWorker, workerLocationOf, type WorkerLocation } from '../../../shared/model/places/worker.ts';
+import { canRunOnWorker, workerLocationOf, type WorkerLocation } from '../../../shared/model/places/worker.ts';
 import { Secrets, type Profile } from '../../../shared/model/profile.ts';
 import type { RpcClient } from '../../../shared/wire/rpc-client.ts';
 import type { AuditLog } from '../../audit/audit-log.ts';
@@ -65,7 +65,7 @@ export async function openWorkerClient(
 
   const call: RpcClient['call'] = async (name, input, options) => {
     const { profileId, runbookId, runId = '', reason = '', secrets } = Request.parse(input);
-    if (runbookId !== undefined && !runsOnWorker(runbookId))
+    if (runbookId !== undefined && !canRunOnWorker(runbookId))
       throw appError('bad_request', 'worker.only-backups', { runbookId });
     const { sshPassword: _ssh, cloudflareToken: _token, ...needed } = secrets ?? {};
     // A pod has the passwords of its own connection from the chart's Secret.

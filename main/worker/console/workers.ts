@@ -5,13 +5,13 @@ import type { Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import {
   WORKERS_TABLES,
-  type WorkerContact,
+  type WorkerConnectionStatus,
   type WorkerRun,
   type WorkersState,
 } from '../../../shared/model/places/worker-runs.ts';
 import { workerLocationOf, type WorkerLocation } from '../../../shared/model/places/worker.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { isGoingOn, isOver, type RunsState } from '../../../shared/model/run.ts';
+import { isRunActive, isRunFinished, type RunsState } from '../../../shared/model/run.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import { toClientSafeError } from '../../kit/handlers.ts';
@@ -80,7 +80,7 @@ export async function createWorkers(options: WorkerManagerOptions): Promise<Work
   function remember({ profileId, on }: WorkerClientRequest, reported: RunsState): void {
     const now = Object.values(reported.runs).map((run): WorkerRun => ({ ...run, profileId, on }));
     const before = state.get().state.runs;
-    if (now.some(({ id, status }) => isOver(status) && before[id]?.status !== status))
+    if (now.some(({ id, status }) => isRunFinished(status) && before[id]?.status !== status))
       fleet.sessionOf(profileId)?.backupsChanged();
     show([...runs().filter((run) => run.profileId !== profileId), ...now]);
     known.replace(profileId, now).catch(report);
@@ -99,7 +99,7 @@ export async function createWorkers(options: WorkerManagerOptions): Promise<Work
     return worker;
   }
 
-  function showContact(profileId: string, contact: WorkerContact | undefined): void {
+  function showContact(profileId: string, contact: WorkerConnectionStatus | undefined): void {
     state.update(({ contacts: { [profileId]: _old, ...others }, ...rest }) => ({
       ...rest,
       contacts: contact ? { ...others, [profileId]: contact } : others,
@@ -128,7 +128,7 @@ export async function createWorkers(options: WorkerManagerOptions): Promise<Work
     const isNeeded = (): boolean =>
       link.users > 0 ||
       clock.now() - link.usedMs < IDLE_MS ||
-      runs().some((run) => run.profileId === profileId && isGoingOn(run.status));
+      runs().some((run) => run.profileId === profileId && isRunActive(run.status));
 
     async function keep(): Promise<void> {
       try {
@@ -171,7 +171,7 @@ export async function createWorkers(options: WorkerManagerOptions): Promise<Work
       // Only connections that are open: the passwords of the others may not be known.
       for (const { profileId, on, status } of runs()) {
         const isReachable = fleet.sessionOf(profileId) && workerLocationOf(fleet.profile(profileId)) === on;
-        if (isGoingOn(status) && isReachable && !links.has(profileId) && !lifetime.ended) openLink(profileId, on);
+        if (isRunActive(status) && isReachable && !links.has(profileId) && !lifetime.ended) openLink(profileId, on);
       }
     },
   };

@@ -1,6 +1,6 @@
 // Which console this is, where it keeps things, what is running, and its release notes.
 
-import { isGoingOn } from '../../../shared/model/run.ts';
+import { isRunActive } from '../../../shared/model/run.ts';
 import { NameValueList } from '../../components/Figure.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { useAppInfo } from '../../stores/use-app-info.ts';
@@ -14,7 +14,7 @@ export function AboutScreen() {
   const info = useAppInfo();
   const lab = useStream('lab.watch', {}, ({ data }) => data?.lab);
   const runs = useStream('runs.watch', {}, ({ data }) => Object.values(data?.runs ?? {}));
-  const underWay = runs.filter(({ status }) => isGoingOn(status)).map(({ id, runbookId }) => `${runbookId} (${id})`);
+  const underWay = runs.filter(({ status }) => isRunActive(status)).map(({ id, runbookId }) => `${runbookId} (${id})`);
   return (
     <ScreenBody>
       <ScreenHeader title={t('screen')} subtitle={t('subtitle')} />

@@ -4,9 +4,9 @@ import { useState } from 'react';
 import { Trash2 } from 'lucide-react';
 import {
   ALERT_PRESETS,
-  isPastRule,
-  RULE_FIGURES,
-  typedUnit,
+  breachesAlertThreshold,
+  ALERTABLE_FIGURES,
+  thresholdInputUnit,
   type AlertCondition,
   type AlertRule,
 } from '../../../shared/model/alerting/alert.ts';
@@ -70,7 +70,7 @@ function ValueNow({ figure, side, limit }: Pick<AlertCondition, 'figure' | 'side
   const now = useFleet(({ data }) => (data ? valueForRule({ figure, side }, data) : null));
   if (now === null) return <>{t('now.unknown')}</>;
   const value = valueText(figure, now);
-  if (limit === undefined || !isPastRule({ side, limit }, now)) return <>{t('now', { value })}</>;
+  if (limit === undefined || !breachesAlertThreshold({ side, limit }, now)) return <>{t('now', { value })}</>;
   return <strong className="text-attention">{t('now.past', { value })}</strong>;
 }
 
@@ -144,7 +144,7 @@ function RuleForm() {
   };
   const { text, choice, check } = useFormFieldProps(en, 'form', { draft, change });
   const condition = draftToAlertCondition(draft);
-  const { sign } = typedUnit(draft.figure);
+  const { sign } = thresholdInputUnit(draft.figure);
   const save = (): void => {
     if (condition === null) return;
     const rule = draftToAlertRule(draft, condition, profileId);
@@ -178,7 +178,7 @@ function RuleForm() {
           help={<ValueNow figure={draft.figure} side={draft.side} />}
           value={draft.figure}
           onChange={(figure) => change({ figure: figure as RecordedFigure })}
-          choices={RULE_FIGURES.filter(has).map((value) => ({ value, label: figureName(value) }))}
+          choices={ALERTABLE_FIGURES.filter(has).map((value) => ({ value, label: figureName(value) }))}
         />
         <div className="grid grid-cols-[120px_1fr_1fr] gap-12">
           <SelectField {...choice('side', ['above', 'below'], (side) => t(`side.${side}`))} />

@@ -1,6 +1,6 @@
 // The form of an alert rule as data: what is typed, and what it means.
 
-import { typedUnit, type AlertCondition, type AlertRule } from '../../../shared/model/alerting/alert.ts';
+import { thresholdInputUnit, type AlertCondition, type AlertRule } from '../../../shared/model/alerting/alert.ts';
 import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { parseNumber, parseInteger } from '../../../shared/input/numbers.ts';
 
@@ -15,7 +15,7 @@ export interface AlertRuleDraft {
 }
 
 export function alertConditionToDraft({ figure, side, limit, minutes }: AlertCondition): AlertRuleDraft {
-  const typed = Number((limit / typedUnit(figure).size).toPrecision(12));
+  const typed = Number((limit / thresholdInputUnit(figure).size).toPrecision(12));
   return { figure, side, limit: String(typed), minutes: String(minutes), isUrgent: false, isEverywhere: false };
 }
 
@@ -23,7 +23,7 @@ export function alertConditionToDraft({ figure, side, limit, minutes }: AlertCon
 export function draftToAlertCondition({ figure, side, limit, minutes }: AlertRuleDraft): AlertCondition | null {
   const [typed, lasting] = [parseNumber(limit), parseInteger(minutes, 0, 1440)];
   if (typed === undefined || lasting === undefined) return null;
-  return { figure, side, limit: Number((typed * typedUnit(figure).size).toPrecision(12)), minutes: lasting };
+  return { figure, side, limit: Number((typed * thresholdInputUnit(figure).size).toPrecision(12)), minutes: lasting };
 }
 
 export function draftToAlertRule(

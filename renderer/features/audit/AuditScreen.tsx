@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { Download, ScrollText, ShieldCheck } from 'lucide-react';
-import { type AuditFilter, type AuditState, EVERYTHING } from '../../../shared/model/audit.ts';
+import { type AuditFilter, type AuditState, EMPTY_AUDIT_FILTER } from '../../../shared/model/audit.ts';
 import { Button } from '../../components/Button.tsx';
 import { EmptyState, ErrorState, Skeleton, StreamLoader } from '../../components/States.tsx';
 import { LayoutColumns, Panel, LayoutRows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
@@ -25,7 +25,7 @@ import en from './en.json';
 export function AuditScreen() {
   const t = useWords(en);
   const stream = useStream('audit.watch', {});
-  const [filter, setFilter] = useState<AuditFilter>(EVERYTHING);
+  const [filter, setFilter] = useState<AuditFilter>(EMPTY_AUDIT_FILTER);
   return (
     <ScreenBody>
       <ScreenHeader title={t('title')} subtitle={t('subtitle')} actions={<ExportButtons filter={filter} />} />
@@ -34,7 +34,12 @@ export function AuditScreen() {
           <LayoutRows>
             <VerdictStrip log={state.log} />
             <AuditFilters filter={filter} onChange={setFilter} />
-            <Entries key={JSON.stringify(filter)} state={state} filter={filter} onAll={() => setFilter(EVERYTHING)} />
+            <Entries
+              key={JSON.stringify(filter)}
+              state={state}
+              filter={filter}
+              onAll={() => setFilter(EMPTY_AUDIT_FILTER)}
+            />
           </LayoutRows>
         )}
       </StreamLoader>
@@ -56,7 +61,7 @@ function Entries({ state, filter, onAll }: EntriesProps) {
   if (error !== undefined && entries.length === 0) return <ErrorState error={error} onRetry={retry} />;
   if (entries.length === 0 && isLoading) return <Skeleton lines={8} height={20} />;
   if (entries.length === 0) {
-    const isFiltered = JSON.stringify(filter) !== JSON.stringify(EVERYTHING);
+    const isFiltered = JSON.stringify(filter) !== JSON.stringify(EMPTY_AUDIT_FILTER);
     return (
       <Panel fill>
         <EmptyState

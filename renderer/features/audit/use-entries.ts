@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from 'react';
 import type { AppError } from '../../../shared/errors.ts';
-import { type AuditEntry, type AuditFilter, type AuditPage, EVERYTHING } from '../../../shared/model/audit.ts';
+import { type AuditEntry, type AuditFilter, type AuditPage, EMPTY_AUDIT_FILTER } from '../../../shared/model/audit.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 
 export interface PagedAuditEntries {
@@ -71,7 +71,7 @@ export function useAuditEntries(newest: Readonly<Record<string, AuditEntry>>, fi
     );
   };
 
-  const isEverything = JSON.stringify(filter) === JSON.stringify(EVERYTHING);
+  const isEverything = JSON.stringify(filter) === JSON.stringify(EMPTY_AUDIT_FILTER);
   const live =
     isEverything && found.entries.length === 0 ? Object.values(newest).sort((a, b) => b.number - a.number) : [];
   return {

@@ -3,7 +3,7 @@
 import { Archive } from 'lucide-react';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { EmptyState, StreamLoader } from '../../components/States.tsx';
-import { newestFirst, type BackupsState } from '../../../shared/model/backup.ts';
+import { sortBackupsNewestFirst, type BackupsState } from '../../../shared/model/backup.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
@@ -57,7 +57,7 @@ function Backups({ state }: { readonly state: BackupsState }) {
   const t = useWords(en);
   const say = useViewWords();
   const { parameters } = useRoute();
-  const sets = newestFirst(Object.values(state.sets));
+  const sets = sortBackupsNewestFirst(Object.values(state.sets));
   const retention = useBackupRetention(sets);
   const profileId = useShownProfileId();
   const hasOwn = sets.some((set) => set.profileId === profileId);

@@ -1,7 +1,7 @@
 // Says whether one could rely on the newest set, on top of the Backups screen, with the way to prove it anew and how long a proof counts.
 
 import { backupsOfConnection } from '../../../shared/backups/own-sets.ts';
-import { newestFirst, type BackupSet, type BackupsState } from '../../../shared/model/backup.ts';
+import { sortBackupsNewestFirst, type BackupSet, type BackupsState } from '../../../shared/model/backup.ts';
 import { DEFAULT_SETTINGS } from '../../../shared/model/settings.ts';
 import { backupsView, promiseWords } from '../../../shared/views/backups.ts';
 import { ButtonLink } from '../../components/Button.tsx';
@@ -22,7 +22,7 @@ const DAYS = [1, 3, 7, 14, 30, 90];
 export function BackupReliabilityPanel({ state }: { readonly state: BackupsState }) {
   const t = useWords(en);
   const { proofDays } = useSettings() ?? DEFAULT_SETTINGS;
-  const [newest] = newestFirst(useConnectionBackups(state));
+  const [newest] = sortBackupsNewestFirst(useConnectionBackups(state));
   const choices = DAYS.includes(proofDays) ? DAYS : [...DAYS, proofDays].sort((a, b) => a - b);
   return (
     <section className={styles.promise} aria-label={t('promise.title')}>

@@ -1,7 +1,7 @@
 // What the stores hold of other connections, with the way to restore it into this one. Shown only while there is something.
 
 import type { BackupSet } from '../../../shared/model/backup.ts';
-import type { SavedDeployment } from '../../../shared/model/timeline.ts';
+import type { BackedUpDeployment } from '../../../shared/model/timeline.ts';
 import { deploymentWords } from '../../../shared/timeline/parts.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
@@ -35,7 +35,7 @@ export function OtherConnectionBackupsPanel({ sets }: { readonly sets: readonly 
   );
 }
 
-function Deployment({ deployment }: { readonly deployment: SavedDeployment }) {
+function Deployment({ deployment }: { readonly deployment: BackedUpDeployment }) {
   const t = useWords(en);
   const say = useViewWords();
   const { id, servers, lanes, restore } = deployment;

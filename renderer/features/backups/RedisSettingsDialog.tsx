@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from 'react';
 import type { AppError } from '../../../shared/errors.ts';
-import type { RedisSettingsInSet } from '../../../shared/model/backup.ts';
+import type { RedisSettingsInBackup } from '../../../shared/model/backup.ts';
 import { aclFileText, redisConfFileText } from '../../../shared/backups/redis-files.ts';
 import { formatSlotRanges } from '../../../shared/slots.ts';
 import { Dialog } from '../../components/Dialog.tsx';
@@ -23,7 +23,7 @@ export interface RedisSettingsDialogProps {
 export function RedisSettingsDialog({ setId, onClose }: RedisSettingsDialogProps) {
   const t = useWords(en);
   const profileId = useShownProfileId();
-  const [nodes, setNodes] = useState<readonly RedisSettingsInSet[]>();
+  const [nodes, setNodes] = useState<readonly RedisSettingsInBackup[]>();
   const [error, setError] = useState<AppError>();
 
   useEffect(() => {
@@ -61,7 +61,7 @@ export function RedisSettingsDialog({ setId, onClose }: RedisSettingsDialogProps
   );
 }
 
-function Settings({ of: { settings } }: { readonly of: RedisSettingsInSet }) {
+function Settings({ of: { settings } }: { readonly of: RedisSettingsInBackup }) {
   const t = useWords(en);
   if (settings === null) return <p className={styles.quiet}>{t('settings.before')}</p>;
   const { users, configuration, leftOut } = settings;

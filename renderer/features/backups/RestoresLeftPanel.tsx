@@ -1,7 +1,7 @@
 // What restores have left on MongoDB's servers: what waits to be cut over, and the old collections that are kept, with the way
 // to put them in place, back, or to let them go. Shown only while there is something.
 
-import type { RestoreLeft } from '../../../shared/model/backup.ts';
+import type { RestoreLeftover } from '../../../shared/model/backup.ts';
 import { Panel } from '../../components/Screen.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { LEFT_COLUMNS } from '../../../shared/views/backups.ts';
@@ -33,7 +33,7 @@ export function RestoreLeftoversPanel() {
   );
 }
 
-function Actions({ left: { id, toCutOver, canCutBack, kept, beside } }: { readonly left: RestoreLeft }) {
+function Actions({ left: { id, toCutOver, canCutBack, kept, beside } }: { readonly left: RestoreLeftover }) {
   const t = useWords(en);
   const what = kept.collections === 0 ? 'restored' : beside.collections === 0 ? 'kept' : 'all';
   return (

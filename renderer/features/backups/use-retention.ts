@@ -2,14 +2,14 @@
 
 import { evaluateRetention, type StoreRetention } from '../../../shared/backups/retention.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
-import type { Coverage } from '../../../shared/model/coverage.ts';
+import type { OplogCoverage } from '../../../shared/model/coverage.ts';
 import { call } from '../../rpc/connection.ts';
 import { useNow } from '../../stores/now-store.ts';
 import { useSelectedProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
 import { usePolledQuery } from '../../stores/use-asked-again.ts';
 
 /** Undefined until that is known, and where there is no backup. A new `stamp` asks again. */
-export function useOplogCoverage(sets: readonly { readonly id: string }[], stamp = ''): Coverage | undefined {
+export function useOplogCoverage(sets: readonly { readonly id: string }[], stamp = ''): OplogCoverage | undefined {
   const profileId = useShownProfileId();
   const about = [stamp, ...sets.map(({ id }) => id)].join(' ');
   return usePolledQuery(sets.length === 0 ? null : profileId, about, (signal) =>

@@ -1,7 +1,7 @@
 // What the cluster as a cache did lately: four charts over one window.
 
 import { memo } from 'react';
-import type { HistoryState, HistoryWindow } from '../../../shared/model/fleet.ts';
+import type { MetricHistoryState, HistoryWindow } from '../../../shared/model/fleet.ts';
 import type { RedisFigure } from '../../../shared/readings/redis.ts';
 import { HIT_RATIO_GOAL } from '../../../shared/readings/totals.ts';
 import { type ChartSeries, latestSeriesValue } from '../../charts/chart-series.ts';
@@ -70,7 +70,7 @@ export const CacheCharts = memo(function CacheCharts({ window }: { readonly wind
 
 interface ChartPanelProps extends Omit<LiveChartProps, 'history' | 'height'> {
   readonly title: string;
-  readonly stream: StreamState<HistoryState>;
+  readonly stream: StreamState<MetricHistoryState>;
 }
 
 function ChartPanel({ title, stream, ...chart }: ChartPanelProps) {

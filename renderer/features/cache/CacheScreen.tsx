@@ -5,7 +5,7 @@ import { SegmentedControl } from '../../components/Field.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { StreamLoader } from '../../components/States.tsx';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { isUnwell } from '../../../shared/model/health.ts';
+import { isNotHealthy } from '../../../shared/model/health.ts';
 import { CACHE_COLUMNS, cacheFacts, cacheSummary, cacheView } from '../../../shared/views/cache.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
 import {
@@ -115,7 +115,7 @@ function Cache({ fleet, window }: CacheProps) {
           columns={CACHE_COLUMNS}
           rows={servers}
           rowKey={({ id }) => id}
-          isUnwell={isUnwell}
+          isUnwell={isNotHealthy}
           around={{
             server: ({ shard, health }, server) => (
               <LegendSwatch colour={shardColour(shard)}>

@@ -1,7 +1,7 @@
 // The run of a change, inside its dialog. One that succeeds closes the dialog, and any other stays to say what happened.
 
 import { useEffect, useEffectEvent, type ReactNode } from 'react';
-import { isGoingOn, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { isRunActive, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { ProgressIndicator, ProgressBar } from '../../components/Progress.tsx';
 import { ErrorNote, Notice } from '../../components/States.tsx';
@@ -38,7 +38,7 @@ export function DataChangeProgress({ runId, texts, extra, onDone, onBack }: Chan
   const measures = Object.entries(state?.measures ?? {});
   return (
     <div className="stack gap-14">
-      {!state || isGoingOn(status) || status === 'done' ? (
+      {!state || isRunActive(status) || status === 'done' ? (
         <>
           <p role="status">{t('run.going')}</p>
           {act?.progress ? (

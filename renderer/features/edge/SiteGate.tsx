@@ -3,7 +3,7 @@
 import { useState, type ReactNode } from 'react';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import type { SiteTarget } from '../../../shared/model/ready/site.ts';
+import type { WebsiteConfig } from '../../../shared/model/ready/site.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { TextField } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
@@ -23,7 +23,7 @@ import en from './en.json';
 export interface RequireSiteUrlsProps {
   /** Stands above the field, where `children` bring their own. */
   readonly header?: ReactNode;
-  readonly children: (site: SiteTarget) => ReactNode;
+  readonly children: (site: WebsiteConfig) => ReactNode;
 }
 
 export function RequireSiteUrls({ header, children }: RequireSiteUrlsProps) {

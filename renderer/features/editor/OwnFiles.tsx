@@ -4,7 +4,7 @@
 import { useState } from 'react';
 import { FilePlus2, Trash2 } from 'lucide-react';
 import type { AppError } from '../../../shared/errors.ts';
-import type { OwnFileRow } from '../../../shared/model/runbook-file.ts';
+import type { CustomRunbookFileRow } from '../../../shared/model/runbook-file.ts';
 import { RUNBOOK_TEMPLATE_NAMES } from '../../../shared/runbook-templates.ts';
 import { Button } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
@@ -32,7 +32,7 @@ export function OwnFiles() {
       (failure: unknown) => setError(toAppError(failure)),
     );
   };
-  const remove = ({ fileName, hash }: OwnFileRow): void =>
+  const remove = ({ fileName, hash }: CustomRunbookFileRow): void =>
     doing(async () => {
       const { trashed } = await call('runbookFiles.remove', { fileName, hash });
       discardRunbookDraft(fileName);
@@ -86,7 +86,7 @@ export function OwnFiles() {
   );
 }
 
-function FileRow({ file, onRemove }: { readonly file: OwnFileRow; readonly onRemove: () => void }) {
+function FileRow({ file, onRemove }: { readonly file: CustomRunbookFileRow; readonly onRemove: () => void }) {
   const t = useWords(en);
   const draft = useRunbookDrafts()[file.fileName];
   const [first] = file.problems;

@@ -2,7 +2,7 @@
 
 import { memo, useState } from 'react';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import type { Area, FleetEvent } from '../../../shared/model/health.ts';
+import type { FleetSubsystem, FleetEvent } from '../../../shared/model/health.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { HealthIcon } from '../../components/Health.tsx';
 import { Panel, Scrollable } from '../../components/Screen.tsx';
@@ -18,7 +18,7 @@ import { mergeSlotMigrationEvents } from './event-lines.ts';
 import en from './en.json';
 import styles from './EventList.module.css';
 
-type Filter = Area | 'all';
+type Filter = FleetSubsystem | 'all';
 const FILTERS: readonly Filter[] = ['all', 'redis', 'mongo', 'backup'];
 
 export const FleetEventList = memo(function EventList({ events }: { readonly events: FleetState['events'] }) {

@@ -3,11 +3,11 @@
 import { memo } from 'react';
 import { formatAddress } from '../../../shared/address.ts';
 import { backupsOfConnection } from '../../../shared/backups/own-sets.ts';
-import { newestFirst } from '../../../shared/model/backup.ts';
+import { sortBackupsNewestFirst } from '../../../shared/model/backup.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import { isElectable, type MongoCollection } from '../../../shared/model/mongo.ts';
-import { shardsOf, successorOf } from '../../../shared/model/redis.ts';
+import { shardsOf, bestFailoverReplica } from '../../../shared/model/redis.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { MenuButton } from '../../components/Menu.tsx';
@@ -71,7 +71,7 @@ function redisFailovers(
   const isMany = shards.length > LISTED;
   const listed = (isMany ? unhealthyShards(shards).slice(0, LISTED) : shards).flatMap(
     ({ index, primary, replicas }) => {
-      const successor = successorOf(replicas, redisFigures);
+      const successor = bestFailoverReplica(replicas, redisFigures);
       if (successor === undefined) return [];
       const values = { shard: String(index + 1), from: formatAddress(primary), to: formatAddress(successor) };
       return [
@@ -93,7 +93,7 @@ const Restore = memo(function Restore() {
   const t = useWords(en);
   const profile = useSelectedProfileRow()?.profile;
   const state = useStream('backups.watch', { profileId: useShownProfileId() }, ({ data }) => data);
-  const sets = state && profile ? newestFirst(backupsOfConnection(state, profile)) : [];
+  const sets = state && profile ? sortBackupsNewestFirst(backupsOfConnection(state, profile)) : [];
   const newest = (['mongo', 'redis'] as const).flatMap((what) => {
     const set = profile?.[what] && sets.find((each) => each[what] !== null);
     return set

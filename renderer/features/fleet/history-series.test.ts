@@ -1,6 +1,6 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import type { HistoryState } from '../../../shared/model/fleet.ts';
+import type { MetricHistoryState } from '../../../shared/model/fleet.ts';
 import { aggregateHistorySeries } from './history-series.ts';
 
 const COLUMNS = [
@@ -9,7 +9,7 @@ const COLUMNS = [
 ];
 
 test('a figure in the order of time; where it was not known there is a gap', () => {
-  const history: HistoryState = {
+  const history: MetricHistoryState = {
     columns: COLUMNS,
     points: { b: [200_000, null, 7], a: [50_000, 3, 9], c: [350_000, 5, 1] },
   };
@@ -18,7 +18,7 @@ test('a figure in the order of time; where it was not known there is a gap', () 
 });
 
 test('a young line keeps its place in the window', () => {
-  const history: HistoryState = { columns: COLUMNS, points: { a: [0, 2, 0], b: [12_000, 4, 0] } };
+  const history: MetricHistoryState = { columns: COLUMNS, points: { a: [0, 2, 0], b: [12_000, 4, 0] } };
   assert.deepEqual(aggregateHistorySeries(history, 'opsPerSecond'), [null, null, null, null, 2, 4]);
 });
 

@@ -1,6 +1,6 @@
 // One line from a chart's history, oldest first: a figure of all servers together, or the largest among them. Pure.
 
-import type { HistoryState } from '../../../shared/model/fleet.ts';
+import type { MetricHistoryState } from '../../../shared/model/fleet.ts';
 
 /** A line covers at least this, and grows to the five minutes that are kept. */
 const WINDOW_MS = 60_000;
@@ -11,7 +11,7 @@ const MOST_POINTS = 75;
  * The last minutes of a figure. What was not watched yet of the first one is null in front, so that a few seconds
  * are not stretched over all of the line.
  */
-export function aggregateHistorySeries(history: HistoryState | undefined, figure: string): (number | null)[] {
+export function aggregateHistorySeries(history: MetricHistoryState | undefined, figure: string): (number | null)[] {
   if (!history) return [];
   const places = history.columns.flatMap((column, index) => (column.figure === figure ? [index + 1] : []));
   const points = Object.values(history.points).sort((a, b) => timeOf(a) - timeOf(b));

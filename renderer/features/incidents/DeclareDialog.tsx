@@ -1,7 +1,11 @@
 // Declares an incident: a sentence and a severity are enough; everything else can be written later.
 
 import { useState } from 'react';
-import { SEVERITIES, type Severity, type IncidentSummary } from '../../../shared/model/alerting/incident.ts';
+import {
+  INCIDENT_SEVERITIES,
+  type IncidentSeverity,
+  type IncidentSummary,
+} from '../../../shared/model/alerting/incident.ts';
 import { ConfirmActionDialog, ReasonDialog } from '../../components/Dialog.tsx';
 import { SelectField, TextField } from '../../components/Field.tsx';
 import { sayText, useWords } from '../../words/words.ts';
@@ -22,7 +26,7 @@ export function DeclareIncidentDialog({ onClose }: { readonly onClose: () => voi
       .at(0),
   );
   const [title, setTitle] = useState(worst === undefined ? '' : sayText(worst.title));
-  const [severity, setSeverity] = useState<Severity>(worst === undefined ? 'SEV3' : 'SEV2');
+  const [severity, setSeverity] = useState<IncidentSeverity>(worst === undefined ? 'SEV3' : 'SEV2');
   const [impact, setImpact] = useState('');
   if (profile === undefined) return null;
   const declare = async (): Promise<void> => {
@@ -50,7 +54,7 @@ export function DeclareIncidentDialog({ onClose }: { readonly onClose: () => voi
       <SelectField
         label={t('declare.severity')}
         value={severity}
-        onChange={(value) => setSeverity(value as Severity)}
+        onChange={(value) => setSeverity(value as IncidentSeverity)}
         choices={severityChoices()}
       />
       <TextField
@@ -65,11 +69,11 @@ export function DeclareIncidentDialog({ onClose }: { readonly onClose: () => voi
 }
 
 export function severityChoices(): {
-  readonly value: Severity;
+  readonly value: IncidentSeverity;
   readonly label: string;
   readonly description: string;
 }[] {
-  return SEVERITIES.map((value) => ({
+  return INCIDENT_SEVERITIES.map((value) => ({
     value,
     label: value,
     description: sayText({ key: `incident.severity.${value}` }),
@@ -112,7 +116,7 @@ export function ReopenIncidentDialog({ incidentId, onClose }: EndDialogProps) {
 
 // The severity as a small word; a closed incident has no colour any more.
 
-const TONES: Readonly<Record<Severity, ColourTone>> = {
+const TONES: Readonly<Record<IncidentSeverity, ColourTone>> = {
   SEV1: 'critical',
   SEV2: 'critical',
   SEV3: 'attention',

@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import { Button as AriaButton } from 'react-aria-components';
 import { Check } from 'lucide-react';
-import { INCIDENT_PHASES, type IncidentState, type Severity } from '../../../shared/model/alerting/incident.ts';
+import { INCIDENT_PHASES, type IncidentState, type IncidentSeverity } from '../../../shared/model/alerting/incident.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { EmptyState, StreamLoader } from '../../components/States.tsx';
@@ -216,7 +216,9 @@ function Situation({ state }: { readonly state: IncidentState }) {
         <SelectField
           label={t('facts.severity')}
           value={incident.severity}
-          onChange={(value) => void callWithErrorToast('incidents.update', { incidentId, severity: value as Severity })}
+          onChange={(value) =>
+            void callWithErrorToast('incidents.update', { incidentId, severity: value as IncidentSeverity })
+          }
           choices={severityChoices()}
         />
         <SaveOnBlurGroup onLeave={impact.leave}>

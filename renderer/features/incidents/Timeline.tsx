@@ -16,9 +16,9 @@ import {
 } from 'lucide-react';
 import {
   type IncidentState,
-  inOrder,
-  type TimelineEntry,
-  type TimelineKind,
+  sortedIncidentTimeline,
+  type IncidentTimelineEntry,
+  type IncidentTimelineKind,
 } from '../../../shared/model/alerting/incident.ts';
 import { COLOUR_TONE_CLASSES } from '../../components/Health.tsx';
 import { Panel, Scrollable } from '../../components/Screen.tsx';
@@ -34,7 +34,7 @@ import type { RunbookInfo } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
 import { withSpokenValues } from '../../../shared/texts/texts.ts';
 
-const ICONS: Readonly<Record<TimelineKind, LucideIcon>> = {
+const ICONS: Readonly<Record<IncidentTimelineKind, LucideIcon>> = {
   event: Activity,
   problem: TriangleAlert,
   run: Play,
@@ -51,14 +51,14 @@ const FILTERS = {
   servers: ['event', 'problem'],
   runs: ['run', 'audit'],
   people: ['note', 'phase', 'severity', 'task', 'incident'],
-} as const satisfies Record<string, readonly TimelineKind[] | null>;
+} as const satisfies Record<string, readonly IncidentTimelineKind[] | null>;
 type Filter = keyof typeof FILTERS;
 
 export function IncidentTimeline({ state }: { readonly state: IncidentState }) {
   const t = useWords(en);
   const [filter, setFilter] = useState<Filter>('all');
-  const kinds: readonly TimelineKind[] | null = FILTERS[filter];
-  const shown = inOrder(state.timeline).filter(({ kind }) => kinds === null || kinds.includes(kind));
+  const kinds: readonly IncidentTimelineKind[] | null = FILTERS[filter];
+  const shown = sortedIncidentTimeline(state.timeline).filter(({ kind }) => kinds === null || kinds.includes(kind));
   const list = useNewestInSight(shown.at(-1)?.id);
   const { declaredMs, id } = state.incident;
   return (
@@ -92,9 +92,9 @@ export function IncidentTimeline({ state }: { readonly state: IncidentState }) {
   );
 }
 
-const MILESTONES: ReadonlySet<TimelineEntry['kind']> = new Set(['phase', 'incident', 'severity']);
+const MILESTONES: ReadonlySet<IncidentTimelineEntry['kind']> = new Set(['phase', 'incident', 'severity']);
 
-function Line({ entry, isBefore }: { readonly entry: TimelineEntry; readonly isBefore: boolean }) {
+function Line({ entry, isBefore }: { readonly entry: IncidentTimelineEntry; readonly isBefore: boolean }) {
   const t = useWords(en);
   const { runbooks } = useRunbooks();
   const { atMs, kind, health, detail, detailText, by, runId } = entry;
@@ -201,7 +201,7 @@ function sayIncident(text: Text): string {
   return sayText(withSpokenValues(text, (key) => sayText({ key })));
 }
 
-function sayEntry({ title }: TimelineEntry, runbooks: readonly RunbookInfo[]): string {
+function sayEntry({ title }: IncidentTimelineEntry, runbooks: readonly RunbookInfo[]): string {
   const texts = runbooks.find(({ id }) => id === title.values?.['runbook'])?.texts;
   if (texts === undefined) return sayIncident(title);
   return sayIncident({ key: title.key, values: { ...title.values, runbook: sayText({ key: 'title' }, texts) } });

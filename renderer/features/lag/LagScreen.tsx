@@ -5,8 +5,8 @@ import { LegendSwatch } from '../../components/Health.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { DeferOffscreen, Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { EmptyState, Skeleton, StreamLoader } from '../../components/States.tsx';
-import type { FleetState, HistoryState, HistoryWindow } from '../../../shared/model/fleet.ts';
-import { isPresent, isUnwell, type Health } from '../../../shared/model/health.ts';
+import type { FleetState, MetricHistoryState, HistoryWindow } from '../../../shared/model/fleet.ts';
+import { isStillInTopology, isNotHealthy, type Health } from '../../../shared/model/health.ts';
 import { shardsOf } from '../../../shared/model/redis.ts';
 import { LAG_ALERT_MS } from '../../../shared/readings/reading.ts';
 import { lagSummary, MONGO_LAG_COLUMNS, REDIS_LAG_COLUMNS } from '../../../shared/views/lag.ts';
@@ -93,7 +93,11 @@ export function LagScreen() {
 }
 
 function viewOf(fleet: FleetState) {
-  return { fleet, redis: redisLagRows(fleet).filter(isPresent), mongo: mongoRows(fleet).filter(isPresent) };
+  return {
+    fleet,
+    redis: redisLagRows(fleet).filter(isStillInTopology),
+    mongo: mongoRows(fleet).filter(isStillInTopology),
+  };
 }
 
 function Readiness({ fleet }: { readonly fleet: FleetState }) {
@@ -128,7 +132,7 @@ const hasLag = ({ role }: LagRow): boolean => role !== 'primary' && role !== 'ar
 /** Of very many it changes all the time who is furthest behind. It is asked when the chart moves on, so that the list can be read. */
 function useFurthestBehind(
   series: readonly ChartSeries[],
-  history: HistoryState | undefined,
+  history: MetricHistoryState | undefined,
   window: HistoryWindow,
 ): readonly ChartSeries[] {
   const step = useNow((ms) => roundedChartEndMs(ms, window));
@@ -198,7 +202,7 @@ function LagPanel<Row extends LagRow>({ kind, rows, columns, window }: LagPanelP
         columns={columns}
         rows={isMany ? [...rows.filter(hasLine), ...rows.filter((row) => !hasLine(row))] : rows}
         rowKey={({ id }) => id}
-        isUnwell={isUnwell}
+        isUnwell={isNotHealthy}
         around={{
           server: (row, server) => (
             <LegendSwatch colour={shardColour(hasLag(row) ? row.shard : null)}>{server}</LegendSwatch>

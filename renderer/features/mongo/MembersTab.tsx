@@ -1,6 +1,6 @@
 // The members of the set side by side with what they are in it, what can be changed, and what they remember of elections.
 
-import { isPresent } from '../../../shared/model/health.ts';
+import { isStillInTopology } from '../../../shared/model/health.ts';
 import { MEMBER_COLUMNS, mongoRows, setSummary, type MongoRow } from '../../../shared/views/mongo/members.ts';
 import { SET_EVENT_COLUMNS } from '../../../shared/views/mongo/insight.ts';
 import { ButtonLink } from '../../components/Button.tsx';
@@ -46,7 +46,7 @@ export function MongoMembersTab() {
         <ViewTable
           title="mongo.members"
           columns={MEMBER_COLUMNS}
-          rows={mongoRows(fleet).filter(isPresent)}
+          rows={mongoRows(fleet).filter(isStillInTopology)}
           rowKey={({ key }) => key}
           {...(isSet && { actions: { title: t('actions'), of: (row: MongoRow) => <MemberActions row={row} /> } })}
         />

@@ -3,7 +3,7 @@
 import { useEffect, useRef, useState } from 'react';
 import type { ProfileTestResult } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import type { PasswordName, Profile, Secrets, StoreKeys } from '../../../shared/model/profile.ts';
+import type { PasswordName, Profile, Secrets, S3AccessKeys } from '../../../shared/model/profile.ts';
 import { Button } from '../../components/Button.tsx';
 import { Dialog } from '../../components/Dialog.tsx';
 import { ErrorNote } from '../../components/States.tsx';
@@ -71,7 +71,7 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
     setChanged(true);
     setTest(undefined);
   };
-  const changeKeys = (storeId: string, keys: StoreKeys): void => {
+  const changeKeys = (storeId: string, keys: S3AccessKeys): void => {
     setSecrets({ ...secrets, stores: { ...secrets.stores, [storeId]: keys } });
     setChanged(true);
     setTest(undefined);

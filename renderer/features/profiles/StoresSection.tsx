@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import type { ProfileTestResult } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import { isArchiveClass, type StoreKeys } from '../../../shared/model/profile.ts';
+import { isArchiveStorageClass, type S3AccessKeys } from '../../../shared/model/profile.ts';
 import { Button } from '../../components/Button.tsx';
 import { ErrorNote, Notice } from '../../components/States.tsx';
 import { CheckboxField, FORM_FIELD_CLASSES, FormSection, SelectField, TextField } from '../../components/Field.tsx';
@@ -24,7 +24,7 @@ import { ConnectionTestResult } from './TestResult.tsx';
 import en from './en.json';
 
 export interface BackupStoresSectionProps extends ProfileSectionProps {
-  readonly changeKeys: (storeId: string, keys: StoreKeys) => void;
+  readonly changeKeys: (storeId: string, keys: S3AccessKeys) => void;
   /** Ids of the stores the profile was opened with: their ids stay, since sets and keys are known by them. */
   readonly storedIds: readonly string[];
 }
@@ -84,11 +84,11 @@ export function BackupStoresSection({
 interface TestedStoreProps {
   readonly profile: ProfileDraft;
   readonly store: S3Draft;
-  readonly keys: StoreKeys | undefined;
+  readonly keys: S3AccessKeys | undefined;
   readonly problems: S3FormErrors;
   readonly isNew: boolean;
   readonly change: (part: Partial<S3Draft>) => void;
-  readonly onKeys: (keys: StoreKeys) => void;
+  readonly onKeys: (keys: S3AccessKeys) => void;
   readonly onRemove: () => void;
 }
 
@@ -142,8 +142,8 @@ export interface S3StoreFieldsProps {
   readonly change: (part: Partial<S3Draft>) => void;
   readonly problems: S3FormErrors;
   /** As far as they are typed. */
-  readonly keys: StoreKeys | undefined;
-  readonly onKeys: (keys: StoreKeys) => void;
+  readonly keys: S3AccessKeys | undefined;
+  readonly onKeys: (keys: S3AccessKeys) => void;
   readonly isNew: boolean;
   readonly onRemove: () => void;
   readonly onTest: () => void;
@@ -188,7 +188,7 @@ function S3StoreFields(props: S3StoreFieldsProps) {
         <SelectField {...choice('lock', LOCKS, (value) => t(`editor.s3.locks.${value}`))} />
         {draft.lock !== 'none' && <TextField {...text('lockDays')} type="number" />}
       </div>
-      {isArchiveClass(draft.storageClass) && (
+      {isArchiveStorageClass(draft.storageClass) && (
         <Notice health="attention" title={t('editor.s3.archive', { name: draft.storageClass.trim() })}>
           {t('editor.s3.archiveHelp')}
         </Notice>

@@ -1,6 +1,6 @@
 // The application servers of a connection as the fields of a form, and back.
 
-import { AppInstance, AppsTarget, NginxTarget } from '../../../shared/model/app-tier.ts';
+import { AppInstance, AppServersConfig, NginxTarget } from '../../../shared/model/app-tier.ts';
 
 export type AppInstanceDraft = Readonly<Record<keyof AppInstance, string>>;
 
@@ -31,7 +31,7 @@ export function newAppInstanceDraft(others: readonly AppInstanceDraft[]): AppIns
   return { name: `app-${number}`, health: '', upstream: '', deploy: '' };
 }
 
-export function appServersToDraft(apps: AppsTarget | undefined): AppServersDraft {
+export function appServersToDraft(apps: AppServersConfig | undefined): AppServersDraft {
   return {
     isOn: apps !== undefined,
     instances: apps?.instances.map(({ name, health, upstream = '', deploy = '' }) => ({
@@ -55,14 +55,14 @@ function filled(fields: Readonly<Record<string, string>>): Readonly<Record<strin
 
 export function parseAppServersDraft(
   draft: AppServersDraft,
-): { readonly apps?: AppsTarget } | { readonly problems: AppServersFormErrors } {
+): { readonly apps?: AppServersConfig } | { readonly problems: AppServersFormErrors } {
   if (!draft.isOn) return {};
   const instances = draft.instances.map(filled);
   const upstreamFile = draft.upstreamFile.trim();
   const command = draft.command.split('\n').flatMap((word) => word.trim() || []);
   const hasNginx = upstreamFile !== '';
   const rest = { ...filled({ balancer: draft.balancer }), ...(hasNginx && { nginx: { upstreamFile, command } }) };
-  const parsed = AppsTarget.safeParse({ instances, ...rest });
+  const parsed = AppServersConfig.safeParse({ instances, ...rest });
   if (parsed.success) return { apps: parsed.data };
   return {
     problems: {

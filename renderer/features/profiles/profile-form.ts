@@ -28,7 +28,7 @@ import { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import { type SshDraft, type SshFormErrors, sshHostToDraft, parseSshDraft } from './ssh-form.ts';
 import {
   HostPort,
-  Seed,
+  SeedAddress,
   freeId,
   MongoTarget,
   Profile,
@@ -329,7 +329,7 @@ export function takenStoreIds({ folderId, otherStores, s3 }: ProfileDraft, excep
 /** `a:1, b:2 c:3` → three seeds; undefined where one is no host:port, or there is none. */
 export function parseSeedAddresses(typed: string): string[] | undefined {
   const seeds = (cleanPastedAddress(typed).match(/\/[^,]*|[^\s,]+/g) ?? []).map((seed) => seed.trim());
-  return seeds.length > 0 && seeds.every((seed) => Seed.safeParse(seed).success) ? seeds : undefined;
+  return seeds.length > 0 && seeds.every((seed) => SeedAddress.safeParse(seed).success) ? seeds : undefined;
 }
 
 /** The path of a socket may hold spaces, so it ends at a comma. */

@@ -1,6 +1,6 @@
 // An S3 store as a form holds it (texts) and back. Pure; the contract's schema has the last word.
 
-import { Retention, S3Store, type Secrets } from '../../../shared/model/profile.ts';
+import { RetentionPolicy, S3Store, type Secrets } from '../../../shared/model/profile.ts';
 import { parseInteger } from '../../../shared/input/numbers.ts';
 
 export interface S3Draft {
@@ -122,7 +122,7 @@ export type RetentionDraft = { readonly isOn: boolean } & Readonly<Record<Retent
 /** What a rule begins with: a week on this machine, a month in a bucket. */
 export const DEFAULT_RETENTION_DAYS = { local: '7', s3: '30' } as const;
 
-export function retentionToDraft(keep: Retention | undefined, usualDays: string): RetentionDraft {
+export function retentionToDraft(keep: RetentionPolicy | undefined, usualDays: string): RetentionDraft {
   const typed = (part: RetentionField): string => (keep?.[part] === undefined ? '' : String(keep[part]));
   return {
     isOn: keep !== undefined,
@@ -136,10 +136,10 @@ export function retentionToDraft(keep: Retention | undefined, usualDays: string)
 }
 
 /** The rule as part of a store; null where a number is none, or no part is filled in. */
-export function parseRetentionDraft({ isOn, ...parts }: RetentionDraft): { readonly keep?: Retention } | null {
+export function parseRetentionDraft({ isOn, ...parts }: RetentionDraft): { readonly keep?: RetentionPolicy } | null {
   if (!isOn) return {};
   const typed = Object.entries(parts).filter(([, value]) => value.trim() !== '');
-  const parsed = Retention.safeParse(
+  const parsed = RetentionPolicy.safeParse(
     Object.fromEntries(typed.map(([part, value]) => [part, parseInteger(value) ?? Number.NaN])),
   );
   return parsed.success ? { keep: parsed.data } : null;

@@ -1,6 +1,6 @@
 // The site of a connection as the form holds it, and back. Pure.
 
-import { SiteTarget } from '../../../shared/model/ready/site.ts';
+import { WebsiteConfig } from '../../../shared/model/ready/site.ts';
 
 const DETAILS = ['cloudflareZone', 'nginxCache', 'accessLog'] as const;
 
@@ -12,25 +12,25 @@ export const EXAMPLE_SITE_URLS = ['/', '/assets/app.js', '/api/products']
   .map((path) => `https://shop.example${path}`)
   .join('\n');
 
-export function siteToDraft(site: SiteTarget | undefined): SiteDraft {
+export function siteToDraft(site: WebsiteConfig | undefined): SiteDraft {
   const { addresses = [], cloudflareZone = '', nginxCache = '', accessLog = '' } = site ?? {};
   return { addresses: addresses.join('\n'), cloudflareZone, nginxCache, accessLog };
 }
 
 /** Undefined where one is no address, or there is none. */
 export function parseSiteUrls(typed: string): string[] | undefined {
-  return SiteTarget.shape.addresses.safeParse([...new Set(typed.split(/\s+/).filter(Boolean))]).data;
+  return WebsiteConfig.shape.addresses.safeParse([...new Set(typed.split(/\s+/).filter(Boolean))]).data;
 }
 
 export function parseSiteDraft(
   draft: SiteDraft,
-): { readonly site?: SiteTarget } | { readonly problems: SiteFormErrors } {
+): { readonly site?: WebsiteConfig } | { readonly problems: SiteFormErrors } {
   const given = DETAILS.filter((name) => draft[name].trim() !== '');
   if (draft.addresses.trim() === '' && given.length === 0) return {};
   const addresses = parseSiteUrls(draft.addresses);
   const problems: SiteFormErrors = addresses === undefined ? { addresses: 'siteAddresses' } : {};
   for (const name of given) {
-    if (!SiteTarget.shape[name].safeParse(draft[name].trim()).success)
+    if (!WebsiteConfig.shape[name].safeParse(draft[name].trim()).success)
       problems[name] = name === 'cloudflareZone' ? 'siteZone' : 'sitePath';
   }
   if (addresses === undefined || Object.keys(problems).length > 0) return { problems };

@@ -10,7 +10,7 @@ import { useNow } from '../../stores/now-store.ts';
 import { useShownProfileId, useFleet } from '../../stores/profile-store.ts';
 import { timeRangeRefreshKey, timeRangeToParams, resolveTimeRange, type AbsoluteTimeRange } from './range.ts';
 import { RecordedChart, type RecordedChartProps } from './RecordedChart.tsx';
-import { isPresent } from '../../../shared/model/health.ts';
+import { isStillInTopology } from '../../../shared/model/health.ts';
 import { formatAddress, type Address } from '../../../shared/address.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
 
@@ -97,7 +97,7 @@ export function useChartServers() {
 
 function inOrder(rows: Readonly<Record<string, Address & { readonly presence: string }>>) {
   return Object.entries(rows)
-    .filter(([, row]) => isPresent(row))
+    .filter(([, row]) => isStillInTopology(row))
     .map(([id, row]) => ({ id, name: formatAddress(row) }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }

@@ -3,7 +3,7 @@
 import { useEffect } from 'react';
 import { create } from 'zustand';
 import { parseInteger } from '../../../shared/input/numbers.ts';
-import { databaseOf } from '../../../shared/model/profile.ts';
+import { resolveRedisDatabase } from '../../../shared/model/profile.ts';
 import { someOf } from '../../../shared/text.ts';
 import { SelectField } from '../../components/Field.tsx';
 import { updateRouteParams, useRoute } from '../../route.ts';
@@ -27,7 +27,7 @@ export function useSelectedRedisDatabase(): number {
   useEffect(() => {
     if (linked !== undefined) useChoices.setState({ [profileId]: linked });
   }, [profileId, linked]);
-  return databaseOf(useSelectedProfileRow()?.profile ?? {}, linked ?? chosen);
+  return resolveRedisDatabase(useSelectedProfileRow()?.profile ?? {}, linked ?? chosen);
 }
 
 /** Offers the databases that hold keys. Shows nothing where database 0 is the only one in use. */
@@ -35,7 +35,7 @@ export function RedisDatabasePicker() {
   const t = useWords(en);
   const profileId = useShownProfileId();
   const database = useSelectedRedisDatabase();
-  const own = databaseOf(useSelectedProfileRow()?.profile ?? {});
+  const own = resolveRedisDatabase(useSelectedProfileRow()?.profile ?? {});
   const { data, ask } = useAnswer(profileId, (signal) => call('redis.databases', { profileId }, { signal }));
   const keys = new Map(data?.map((each) => [each.database, each.keys]));
   const offered = [...new Set([0, own, database, ...keys.keys()])].sort((a, b) => a - b);

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { ClipboardList, Copy, FileText, FileType, Pause, Play, Printer } from 'lucide-react';
-import { isGoingOn, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { isRunActive, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { Button } from '../../components/Button.tsx';
 import { showErrorToast, showToast } from '../../components/toasts.ts';
 import { sayText, useWords } from '../../words/words.ts';
@@ -26,7 +26,7 @@ export function RunActions({ state, rows, texts }: RunActionsProps) {
   const t = useWords(en);
   const [isHandingOver, setIsHandingOver] = useState(false);
   const { run } = state;
-  const goesOn = isGoingOn(run.status);
+  const goesOn = isRunActive(run.status);
   return (
     <>
       <RunMenu state={state} rows={rows} texts={texts} />

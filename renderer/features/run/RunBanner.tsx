@@ -1,7 +1,13 @@
 // Where the run stands, in one sentence that is always in the same place: what it does now, or how it ended and what to do next.
 
 import type { ReactNode } from 'react';
-import { isOver, nextOf, RUN_HEALTH, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import {
+  isRunFinished,
+  followUpRunbooks,
+  HEALTH_BY_RUN_STATUS,
+  type RunbookInfo,
+  type RunState,
+} from '../../../shared/model/run.ts';
 import { stepsWithFailedChecks } from '../../../shared/unmet.ts';
 import { HealthIcon } from '../../components/Health.tsx';
 import { StepStatusIcon } from '../../components/StepLine.tsx';
@@ -33,7 +39,7 @@ export function RunBanner({ state, rows, texts, nowMs }: RunBannerProps) {
   // Nobody may take it for a run that goes on by itself.
   const isStuck = run.status === 'waiting' || run.status === 'interrupted';
   const hasDoubt = run.status === 'done' && stepsWithFailedChecks(state).length > 0;
-  const mayPlanAgain = isOver(run.status) && (run.status !== 'done' || run.dryRun);
+  const mayPlanAgain = isRunFinished(run.status) && (run.status !== 'done' || run.dryRun);
   return (
     <div
       data-run-status={run.status}
@@ -42,13 +48,13 @@ export function RunBanner({ state, rows, texts, nowMs }: RunBannerProps) {
       {run.status === 'running' ? (
         <StepStatusIcon sign="running" />
       ) : (
-        <HealthIcon health={hasDoubt ? 'attention' : RUN_HEALTH[run.status]} decorative />
+        <HealthIcon health={hasDoubt ? 'attention' : HEALTH_BY_RUN_STATUS[run.status]} decorative />
       )}
       <div className="flex-1 min-w-240">
         <p className="font-semibold">{title}</p>
         <p className="min-h-19 text-muted line-clamp-4">{text}</p>
       </div>
-      <OfferedRunbookLinks offers={nextOf(state)} texts={texts} belongs={{ incidentId: run.incidentId }} />
+      <OfferedRunbookLinks offers={followUpRunbooks(state)} texts={texts} belongs={{ incidentId: run.incidentId }} />
       {mayPlanAgain && <ButtonLink href={rerunHref(state)}>{t('banner.runAgain')}</ButtonLink>}
     </div>
   );

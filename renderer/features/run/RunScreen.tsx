@@ -2,7 +2,7 @@
 
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import {
-  isGoingOn,
+  isRunActive,
   type RunbookArea,
   type RunbookInfo,
   type RunState,
@@ -185,7 +185,7 @@ const WAITING_TICK_MS = 1_000;
 function useRunNow(status: RunStatus | null, startedMs: number): number {
   const [nowMs, setNowMs] = useState(() => Date.now());
   const isStopwatch = status === 'running' && nowMs - startedMs < STOPWATCH_MS;
-  const tickMs = isStopwatch ? STOPWATCH_TICK_MS : status && isGoingOn(status) ? WAITING_TICK_MS : null;
+  const tickMs = isStopwatch ? STOPWATCH_TICK_MS : status && isRunActive(status) ? WAITING_TICK_MS : null;
   useEffect(() => {
     if (tickMs === null) return undefined;
     const timer = setInterval(() => setNowMs(Date.now()), tickMs);

@@ -3,7 +3,7 @@
 
 import { EllipsisVertical } from 'lucide-react';
 import { type RefObject, useEffect, useRef } from 'react';
-import { isOver, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { isRunFinished, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { Panel, Disclosure } from '../../components/Screen.tsx';
 import { Code } from '../../components/Code.tsx';
 import { MenuButton } from '../../components/Menu.tsx';
@@ -56,7 +56,7 @@ function Step({ row, state, texts, drafts }: RunStepsProps & { readonly row: Ste
       word={[wordOf(row), tries, took].filter(Boolean).join(' · ')}
       share={row.status === 'running' && row.progress !== null ? progressFraction(row.progress) : undefined}
       more={<More row={row} state={state} texts={texts} drafts={drafts} />}
-      actions={isOver(state.run.status) ? <StepMenu row={row} state={state} /> : undefined}
+      actions={isRunFinished(state.run.status) ? <StepMenu row={row} state={state} /> : undefined}
     />
   );
 }

@@ -1,6 +1,6 @@
 // Runs in a table: when, what, how it ended, how long it took, who and why.
 
-import { isGoingOn, RUN_HEALTH, type RunStatus, type RunSummary } from '../../../shared/model/run.ts';
+import { isRunActive, HEALTH_BY_RUN_STATUS, type RunStatus, type RunSummary } from '../../../shared/model/run.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { DataTable } from '../../components/DataTable.tsx';
 import { HealthLabel, Tag } from '../../components/Health.tsx';
@@ -83,7 +83,7 @@ export function RunTable({ caption, runs, hearsWorker = false }: RunTableProps) 
 
 function Result({ run, isCurrent }: { readonly run: RunSummary; readonly isCurrent: boolean }) {
   const [t, worker] = [useWords(en), useWords(workerEn)];
-  if (!isCurrent && isGoingOn(run.status))
+  if (!isCurrent && isRunActive(run.status))
     return <HealthLabel health="unknown">{worker('lastSeen', { status: t(`status.${run.status}`) })}</HealthLabel>;
   return (
     <span title={run.error === null ? undefined : Object.values(translateError(run.error)).join(' ')}>
@@ -103,7 +103,7 @@ export function RunStatusLabel({ status }: { readonly status: RunStatus }) {
       </span>
     );
   }
-  return <HealthLabel health={RUN_HEALTH[status]}>{t(`status.${status}`)}</HealthLabel>;
+  return <HealthLabel health={HEALTH_BY_RUN_STATUS[status]}>{t(`status.${status}`)}</HealthLabel>;
 }
 
 /** A run the console did not finish: what is known of it, and the way to where its end is decided. It stands above everything else. */

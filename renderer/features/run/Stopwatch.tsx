@@ -1,6 +1,6 @@
 // The figures of a run, large, and the write probe of a failover drawn over time.
 
-import { isOver, type Measure, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { isRunFinished, type RunMeasure, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { NameValueList, MetricTile } from '../../components/Figure.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import {
@@ -35,7 +35,7 @@ export function RunMetricsPanel({ state, nowMs, texts }: RunMetricsPanelProps) {
   const elapsedMs = Math.max(0, (run.endedMs ?? nowMs) - run.startedMs);
   const { large, rows } = layOutRunMeasures(state.measures, isFailover);
   const chart = buildWriteProbeChart(sortedProbePoints(state.probe), failoverStartOffsetMs(state));
-  const labelOf = (name: string, measure: Measure | null): string => {
+  const labelOf = (name: string, measure: RunMeasure | null): string => {
     if (measure !== null) return sayText(measure.label, texts);
     return texts?.en[`measure.${name}`] === undefined ? '' : sayText({ key: `measure.${name}` }, texts);
   };
@@ -58,8 +58,8 @@ export function RunMetricsPanel({ state, nowMs, texts }: RunMetricsPanelProps) {
           />
         ))}
       </div>
-      {(chart !== null || isFailover) && <ProbeChartView chart={chart} isOver={isOver(run.status)} />}
-      {(rows.length > 0 || (isFailover && !isOver(run.status))) && (
+      {(chart !== null || isFailover) && <ProbeChartView chart={chart} isOver={isRunFinished(run.status)} />}
+      {(rows.length > 0 || (isFailover && !isRunFinished(run.status))) && (
         <div className="min-h-140 mt-14">
           <NameValueList facts={rows.map(({ name, measure }) => [labelOf(name, measure), inWords(partsOf(measure))])} />
         </div>
@@ -68,7 +68,7 @@ export function RunMetricsPanel({ state, nowMs, texts }: RunMetricsPanelProps) {
   );
 }
 
-function partsOf({ value, unit }: Measure): ValueAndUnit {
+function partsOf({ value, unit }: RunMeasure): ValueAndUnit {
   if (unit === 'ms') return durationValueAndUnit(value);
   if (unit === 'bytes') return sizeValueAndUnit(value);
   return { value: formatNumber(value, 0), unit: '' };

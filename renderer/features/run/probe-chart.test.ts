@@ -1,9 +1,9 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import type { ProbePoint } from '../../../shared/model/run.ts';
+import type { WriteProbeSample } from '../../../shared/model/run.ts';
 import { latencyBarHeight, sortedProbePoints, buildWriteProbeChart, layOutRunMeasures } from './probe-chart.ts';
 
-const steady = (fromMs: number, toMs: number, everyMs = 10): ProbePoint[] =>
+const steady = (fromMs: number, toMs: number, everyMs = 10): WriteProbeSample[] =>
   Array.from({ length: Math.ceil((toMs - fromMs) / everyMs) }, (_, n) => [fromMs + n * everyMs, 0.4] as const);
 
 test('nothing probed is no chart', () => {
@@ -18,10 +18,10 @@ test('before the hand-over the last two seconds are shown, counted from the star
 });
 
 test('the axis reaches from before the hand-over to after the last failed write, as far as the disturbance was long', () => {
-  const points = [...steady(0, 3_000), [3_000, null], [3_020, null], ...steady(3_040, 9_000)] as ProbePoint[];
+  const points = [...steady(0, 3_000), [3_000, null], [3_020, null], ...steady(3_040, 9_000)] as WriteProbeSample[];
   const chart = buildWriteProbeChart(points, 2_990)!;
   assert.deepEqual([chart.fromMs, chart.toMs], [-1_000, 1_030]);
-  const longGap = [...steady(0, 3_000), [8_000, null], ...steady(8_010, 12_000)] as ProbePoint[];
+  const longGap = [...steady(0, 3_000), [8_000, null], ...steady(8_010, 12_000)] as WriteProbeSample[];
   const long = buildWriteProbeChart(longGap, 2_990)!;
   assert.deepEqual([long.fromMs, long.toMs], [-2_000, 7_010]);
   assert.equal(chart.failed, 2);
@@ -30,7 +30,7 @@ test('the axis reaches from before the hand-over to after the last failed write,
 });
 
 test('a bar keeps the slowest write and counts the failed ones; time without a probe has no bar', () => {
-  const points: ProbePoint[] = [
+  const points: WriteProbeSample[] = [
     [1_000, 0.5],
     [1_001, 38],
     [1_002, null],
@@ -44,7 +44,7 @@ test('a bar keeps the slowest write and counts the failed ones; time without a p
 });
 
 test('a failover of a tenth of a second is drawn that wide, not lost in an empty second', () => {
-  const points: ProbePoint[] = [
+  const points: WriteProbeSample[] = [
     [57, 1.6],
     [78, null],
     [110, 0.8],

@@ -1,7 +1,7 @@
 // Turns a failover's write probe into bars around the hand-over. Pure: it draws nothing and guesses nothing;
 // a stretch of time without a probe stays an empty place.
 
-import type { Measure, ProbePoint, RunState } from '../../../shared/model/run.ts';
+import type { RunMeasure, WriteProbeSample, RunState } from '../../../shared/model/run.ts';
 
 export interface WriteProbeBar {
   /** Place of the bar, 0 … barCount − 1. */
@@ -45,7 +45,10 @@ const MAX_BARS = 100;
 const FOOT_MS = 0.1;
 
 /** The chart of a run's probe, or null where nothing was probed yet. */
-export function buildWriteProbeChart(points: readonly ProbePoint[], handOver: number | null): WriteProbeChart | null {
+export function buildWriteProbeChart(
+  points: readonly WriteProbeSample[],
+  handOver: number | null,
+): WriteProbeChart | null {
   if (points.length === 0) return null;
   const axis = timeAxis(points, handOver);
   const barCount = Math.min(MAX_BARS, Math.max(FEWEST_BARS, Math.round((axis.to - axis.from) / READING_MS)));
@@ -91,7 +94,7 @@ export function failoverStartOffsetMs({ run, plan, steps }: Pick<RunState, 'run'
 }
 
 /** The probe's points in the order they were taken; the table's keys say nothing. */
-export function sortedProbePoints(probe: RunState['probe']): ProbePoint[] {
+export function sortedProbePoints(probe: RunState['probe']): WriteProbeSample[] {
   return Object.values(probe).sort((a, b) => a[0] - b[0]);
 }
 
@@ -99,7 +102,7 @@ export function sortedProbePoints(probe: RunState['probe']): ProbePoint[] {
  * From before the hand-over to after the last failed or slow write, no further than was probed; while there was no
  * hand-over, the newest two seconds.
  */
-function timeAxis(points: readonly ProbePoint[], handOver: number | null): { from: number; to: number } {
+function timeAxis(points: readonly WriteProbeSample[], handOver: number | null): { from: number; to: number } {
   const first = points[0]![0];
   const last = points.at(-1)![0];
   if (handOver === null) return atLeast(Math.max(first, last - 2 * NEAR_MS), last);
@@ -121,7 +124,7 @@ function atLeast(from: number, to: number): { from: number; to: number } {
   return { from: from - lacking / 2, to: to + lacking / 2 };
 }
 
-function medianLatency(points: readonly ProbePoint[]): number {
+function medianLatency(points: readonly WriteProbeSample[]): number {
   const latencies = points.flatMap(([, latencyMs]) => (latencyMs === null ? [] : [latencyMs])).sort((a, b) => a - b);
   return latencies[Math.floor(latencies.length / 2)] ?? 0;
 }
@@ -143,12 +146,12 @@ function latencyScale(slowestMs: number): LatencyScale {
 export interface NamedRunMeasure {
   readonly name: string;
   /** Null: not measured yet, its place is kept. */
-  readonly measure: Measure | null;
+  readonly measure: RunMeasure | null;
 }
 
 export interface RunMeasureLayout {
   readonly large: readonly NamedRunMeasure[];
-  readonly rows: readonly { readonly name: string; readonly measure: Measure }[];
+  readonly rows: readonly { readonly name: string; readonly measure: RunMeasure }[];
 }
 
 const FAILOVER_HEADLINES = ['writeGap', 'lost'] as const;
@@ -157,7 +160,10 @@ const FAILOVER_HEADLINES = ['writeGap', 'lost'] as const;
  * Which measures stand large and which in rows. A failover's decision hangs on two figures; their places are kept from the start,
  * so that nothing moves when they come at the end.
  */
-export function layOutRunMeasures(measures: Readonly<Record<string, Measure>>, isFailover: boolean): RunMeasureLayout {
+export function layOutRunMeasures(
+  measures: Readonly<Record<string, RunMeasure>>,
+  isFailover: boolean,
+): RunMeasureLayout {
   const all = Object.entries(measures).map(([name, measure]) => ({ name, measure }));
   if (!isFailover) return { large: all, rows: [] };
   const isHeadline = (name: string): boolean => FAILOVER_HEADLINES.some((headline) => headline === name);

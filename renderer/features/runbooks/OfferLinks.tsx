@@ -1,13 +1,13 @@
 // Shows the runbooks that another one offers, as links to their plans.
 
-import type { RunbookInfo, RunbookOffer } from '../../../shared/model/run.ts';
+import type { RunbookInfo, SuggestedRunbook } from '../../../shared/model/run.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { sayText } from '../../words/words.ts';
 import { planHref, type PlanRouteParams } from './plan-address.ts';
 
 export interface OfferedRunbookLinksProps {
-  readonly offers: readonly RunbookOffer[];
+  readonly offers: readonly SuggestedRunbook[];
   /** These belong to the runbook that offers them. */
   readonly texts?: RunbookInfo['texts'] | undefined;
   readonly belongs?: Partial<Pick<PlanRouteParams, 'parentRunId' | 'incidentId'>>;
@@ -16,7 +16,7 @@ export interface OfferedRunbookLinksProps {
 export function OfferedRunbookLinks({ offers, texts, belongs }: OfferedRunbookLinksProps) {
   const { runbooks } = useRunbooks();
   if (offers.length === 0) return null;
-  const nameOf = ({ runbookId, label }: RunbookOffer): string => {
+  const nameOf = ({ runbookId, label }: SuggestedRunbook): string => {
     if (label !== undefined) return sayText(label, texts);
     const runbook = runbooks.find(({ id }) => id === runbookId);
     return runbook === undefined ? runbookId : sayText({ key: 'title' }, runbook.texts);

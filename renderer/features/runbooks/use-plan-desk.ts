@@ -4,14 +4,14 @@
 import { useCallback, useEffect, useEffectEvent, useRef, useState } from 'react';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import {
-  isGoingOn,
+  isRunActive,
   type ParameterField,
   type Plan,
   type RunbookInfo,
   type RunSummary,
 } from '../../../shared/model/run.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import { runsOnWorker, workerLocationOf, type WorkerLocation } from '../../../shared/model/places/worker.ts';
+import { canRunOnWorker, workerLocationOf, type WorkerLocation } from '../../../shared/model/places/worker.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { goTo } from '../../route.ts';
@@ -60,7 +60,7 @@ export interface PlanScreenState {
 export function usePlanScreenState(runbook: RunbookInfo, profile: ProfileRow, asked: PlanRouteParams): PlanScreenState {
   const { fields } = runbook;
   const profileId = profile.profile.id;
-  const place = runbook.origin !== 'own' && runsOnWorker(runbook.id) ? workerLocationOf(profile.profile) : null;
+  const place = runbook.origin !== 'own' && canRunOnWorker(runbook.id) ? workerLocationOf(profile.profile) : null;
   const [wanted, setOn] = useState(asked.on ?? null);
   const on = wanted === place ? place : null;
   const allOffers = useRunbookFieldChoices(profileId);
@@ -232,7 +232,7 @@ export function useStartRunShortcut(start: () => void): void {
 export function useRunningRun(profileId: string): { readonly run: RunSummary; readonly title: string } | null {
   const { runbooks } = useRunbooks();
   const run = useStream('runs.watch', {}, ({ data }) =>
-    Object.values(data?.runs ?? {}).find((each) => each.profileId === profileId && isGoingOn(each.status)),
+    Object.values(data?.runs ?? {}).find((each) => each.profileId === profileId && isRunActive(each.status)),
   );
   if (run === undefined) return null;
   return { run, title: sayText(run.title, findRunbook(runbooks, runbookIdOfRun(run))?.texts) };

@@ -5,11 +5,11 @@ import type { AppInfo } from '../../../shared/contract/app.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import {
   CHAT_FORMATS,
-  type ChannelState,
+  type NotificationChannelState,
   type EmailSettings,
   type NotificationsState,
 } from '../../../shared/model/alerting/notification.ts';
-import type { Channel } from '../../../shared/model/schedule.ts';
+import type { NotificationChannel } from '../../../shared/model/schedule.ts';
 import { Button } from '../../components/Button.tsx';
 import { Dialog } from '../../components/Dialog.tsx';
 import { ErrorNote, Skeleton } from '../../components/States.tsx';
@@ -71,8 +71,8 @@ function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
   const common = useWords(commonEn);
   const [draft, setDraft] = useState(() => notificationSettingsToDraft(state.settings));
   const [isChanged, setChanged] = useState(false);
-  const [testing, setTesting] = useState<Channel>();
-  const [failure, setFailure] = useState<{ readonly channel: Channel | null; readonly error: AppError }>();
+  const [testing, setTesting] = useState<NotificationChannel>();
+  const [failure, setFailure] = useState<{ readonly channel: NotificationChannel | null; readonly error: AppError }>();
 
   const change = (part: Partial<NotificationDraft>): void => {
     setDraft({ ...draft, ...part });
@@ -105,7 +105,7 @@ function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
       (error: unknown) => setFailure({ channel: null, error: toAppError(error) }),
     );
   };
-  const test = (channel: Channel): void => {
+  const test = (channel: NotificationChannel): void => {
     setTesting(channel);
     setFailure(undefined);
     store()
@@ -116,7 +116,7 @@ function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
       )
       .finally(() => setTesting(undefined));
   };
-  const section = (channel: Channel, isOn: boolean, children: ReactNode) => (
+  const section = (channel: NotificationChannel, isOn: boolean, children: ReactNode) => (
     <Section
       title={t(`channels.${channel}`)}
       state={state.channels[channel]}
@@ -265,7 +265,7 @@ const SECURITIES = ['starttls', 'tls', 'none'] as const;
 interface EmailFieldsProps {
   readonly draft: NotificationDraft['email'];
   readonly change: (part: Partial<NotificationDraft['email']>) => void;
-  readonly state: ChannelState | undefined;
+  readonly state: NotificationChannelState | undefined;
   readonly kept: string;
 }
 
@@ -307,7 +307,7 @@ function EmailFields({ draft, change, state, kept }: EmailFieldsProps) {
 
 interface SectionProps {
   readonly title: string;
-  readonly state: ChannelState | undefined;
+  readonly state: NotificationChannelState | undefined;
   readonly isOn: boolean;
   readonly isTesting: boolean;
   readonly onTest: () => void;

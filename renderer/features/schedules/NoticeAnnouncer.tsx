@@ -4,7 +4,7 @@
 import { useEffect } from 'react';
 import { useStore } from 'zustand';
 import type { Health } from '../../../shared/model/health.ts';
-import type { AlertNotice, Notice } from '../../../shared/model/alerting/notification.ts';
+import type { AlertNotice, ScheduleResultNotice } from '../../../shared/model/alerting/notification.ts';
 import { showToast } from '../../components/toasts.ts';
 import { translateError, sayWording, useWords } from '../../words/words.ts';
 import { goTo } from '../../route.ts';
@@ -38,7 +38,7 @@ export function ScheduleResultNotifier() {
   return null;
 }
 
-function isNews({ id, atMs }: Pick<Notice, 'id' | 'atMs'>): boolean {
+function isNews({ id, atMs }: Pick<ScheduleResultNotice, 'id' | 'atMs'>): boolean {
   if (reported.has(`${id} ${atMs}`) || atMs < openedMs) return false;
   reported.add(`${id} ${atMs}`);
   return true;
@@ -62,17 +62,17 @@ function mayNotify(): boolean {
 
 const WORDS = ['done', 'incomplete', 'failed', 'blocked', 'cancelled', 'stopped', 'interrupted', 'skipped'] as const;
 
-function wordOf({ outcome }: Notice): (typeof WORDS)[number] {
+function wordOf({ outcome }: ScheduleResultNotice): (typeof WORDS)[number] {
   return WORDS.find((word) => word === outcome.result) ?? 'failed';
 }
 
-const HEALTH: Readonly<Partial<Record<Notice['outcome']['result'], Health>>> = {
+const HEALTH: Readonly<Partial<Record<ScheduleResultNotice['outcome']['result'], Health>>> = {
   done: 'healthy',
   failed: 'critical',
   skipped: 'unknown',
 };
 
-function announce({ profileName, outcome }: Notice, title: string): void {
+function announce({ profileName, outcome }: ScheduleResultNotice, title: string): void {
   showToast({
     health: HEALTH[outcome.result] ?? 'attention',
     text: title,

@@ -5,10 +5,10 @@ import type { ScheduleChoices } from '../../../shared/contract/schedules.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import {
-  type Channel,
-  CHANNELS,
-  type Lacking,
-  LACKING,
+  type NotificationChannel,
+  NOTIFICATION_CHANNELS,
+  type MissingPrerequisite,
+  MISSING_PREREQUISITES,
   type NotifyRule,
   type Schedule,
   type ScheduleDraft,
@@ -192,9 +192,10 @@ function RunbookFields({ draft, change, setDraft, choices, runbooks, schedule }:
   /** A name that somebody typed stays; any other follows the runbook. */
   const [isNamed, setNamed] = useState(() => schedule !== null && hasTypedName(schedule, choices, runbooks));
   const offered = choices.runbooks.filter(({ refusal, id }) => refusal === null || id === schedule?.runbookId);
-  const isLacking = (refusal: string | null): refusal is Lacking => LACKING.some((each) => each === refusal);
+  const isLacking = (refusal: string | null): refusal is MissingPrerequisite =>
+    MISSING_PREREQUISITES.some((each) => each === refusal);
   const refused = choices.runbooks.filter(({ refusal }) => refusal !== null && !isLacking(refusal)).length;
-  const lacking = LACKING.filter((each) => choices.runbooks.some(({ refusal }) => refusal === each));
+  const lacking = MISSING_PREREQUISITES.filter((each) => choices.runbooks.some(({ refusal }) => refusal === each));
   const chosen = choices.runbooks.find(({ id }) => id === draft.runbookId);
   const titleOf = (id: string): string => {
     const runbook = runbooks.find((each) => each.id === id);
@@ -283,11 +284,14 @@ function TellSection({ draft, change, onSetUp }: ScheduleSectionProps & { readon
   const t = useWords(en);
   const states = useStream('notifications.watch', {}, ({ data }) => data?.channels);
   const { on, channels } = draft.notify;
-  const toggle = (channel: Channel, isOn: boolean): void =>
+  const toggle = (channel: NotificationChannel, isOn: boolean): void =>
     change({
-      notify: { on, channels: CHANNELS.filter((each) => (each === channel ? isOn : channels.includes(each))) },
+      notify: {
+        on,
+        channels: NOTIFICATION_CHANNELS.filter((each) => (each === channel ? isOn : channels.includes(each))),
+      },
     });
-  const isReady = (channel: Channel): boolean => states?.[channel]?.ready !== false;
+  const isReady = (channel: NotificationChannel): boolean => states?.[channel]?.ready !== false;
   return (
     <FormSection title={t('editor.result')}>
       <div className="grid grid-cols-[repeat(auto-fit,minmax(240px,1fr))] gap-x-20 gap-y-14 items-start">
@@ -302,7 +306,7 @@ function TellSection({ draft, change, onSetUp }: ScheduleSectionProps & { readon
           ]}
         />
         <div role="group" aria-label={t('editor.channels')} className="stack gap-12 min-w-0">
-          {CHANNELS.map((channel) => (
+          {NOTIFICATION_CHANNELS.map((channel) => (
             <CheckboxField
               key={channel}
               label={

@@ -1,7 +1,12 @@
 // Every schedule in a line: whether it is on, when in words, what comes next, and how the last one ended.
 
 import { Switch } from 'react-aria-components';
-import { isTrouble, type Schedule, type ScheduleOutcome, type ScheduleRow } from '../../../shared/model/schedule.ts';
+import {
+  isBadScheduleOutcome,
+  type Schedule,
+  type ScheduleOutcome,
+  type ScheduleRow,
+} from '../../../shared/model/schedule.ts';
 import { DataTable } from '../../components/DataTable.tsx';
 import { translateError, sayText, useWords } from '../../words/words.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
@@ -136,7 +141,7 @@ export function ScheduleOutcomeLabel({ outcome }: { readonly outcome: ScheduleOu
   if (result === 'claimed') return <HealthLabel health="unknown">{t('result.claimed')}</HealthLabel>;
   if (result === 'skipped') {
     return (
-      <HealthLabel health={isTrouble(outcome) ? 'attention' : 'unknown'}>
+      <HealthLabel health={isBadScheduleOutcome(outcome) ? 'attention' : 'unknown'}>
         {t(`result.${skipped ?? 'missed'}`)}
       </HealthLabel>
     );

@@ -5,7 +5,7 @@ import type {
   NotificationSettings,
   WebhookSettings,
 } from '../../../shared/model/alerting/notification.ts';
-import { CHANNELS } from '../../../shared/model/schedule.ts';
+import { NOTIFICATION_CHANNELS } from '../../../shared/model/schedule.ts';
 import { parseNumberInUnit, parseInteger } from '../../../shared/input/numbers.ts';
 import { parseTimeOfDay } from '../../../shared/input/date-time.ts';
 
@@ -122,7 +122,7 @@ export function draftToNotificationSettings({
     reportsIn,
     monitoring: { prometheus: typed(monitoring.prometheus), alertmanager: typed(monitoring.alertmanager) },
     alerts: {
-      channels: CHANNELS.filter((channel) => alerts[channel]),
+      channels: NOTIFICATION_CHANNELS.filter((channel) => alerts[channel]),
       quiet: alerts.isQuiet
         ? { from: parseTimeOfDay(alerts.from) ?? '', until: parseTimeOfDay(alerts.until) ?? '' }
         : null,

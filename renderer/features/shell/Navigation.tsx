@@ -2,7 +2,7 @@
 
 import { Button } from 'react-aria-components';
 import { CircleHelp } from 'lucide-react';
-import { worse, type Area, type Health } from '../../../shared/model/health.ts';
+import { worseHealth, type FleetSubsystem, type Health } from '../../../shared/model/health.ts';
 import { COLOUR_TONE_CLASSES } from '../../components/Health.tsx';
 import { NavigationTabs } from '../../components/Screen.tsx';
 import { NAVIGATION_GROUPS, navigationItemOfScreen, NAVIGATION_ITEMS, type NavigationItem } from '../../places.ts';
@@ -111,13 +111,13 @@ export function NavigationItemTabs() {
 }
 
 /** How many things are wrong, beside the screen that shows them. */
-function ProblemBadge({ profileId, area }: { readonly profileId: string; readonly area: Area | 'all' }) {
+function ProblemBadge({ profileId, area }: { readonly profileId: string; readonly area: FleetSubsystem | 'all' }) {
   const t = useWords(en);
   const { count, health } = useStream('fleet.watch', { profileId }, ({ data }) => {
     const problems = Object.values(data?.problems ?? {}).filter((problem) => area === 'all' || problem.area === area);
     return {
       count: problems.length,
-      health: problems.reduce<Health>((worst, problem) => worse(worst, problem.health), 'healthy'),
+      health: problems.reduce<Health>((worst, problem) => worseHealth(worst, problem.health), 'healthy'),
     };
   });
   if (count === 0) return null;

@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import { Lock, LockOpen } from 'lucide-react';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
-import { LOCK_AFTER_MS } from '../../../shared/model/profile.ts';
+import { READ_ONLY_RELOCK_MS } from '../../../shared/model/profile.ts';
 import { ConfirmActionDialog } from '../../components/Dialog.tsx';
 import { TextField } from '../../components/Field.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
@@ -64,7 +64,8 @@ export function AllowChangesDialog({ row, onClose, onAllowed }: AllowChangesDial
       }}
     >
       <p>
-        {t('readOnly.text')} {environment === 'production' && t('readOnly.textProduction', { after: LOCK_AFTER_MS })}
+        {t('readOnly.text')}{' '}
+        {environment === 'production' && t('readOnly.textProduction', { after: READ_ONLY_RELOCK_MS })}
       </p>
       <TextField label={t('readOnly.typeName', { name })} value={typed} onChange={setTyped} autoFocus />
       <TextField label={audit('unlock.reason')} help={audit('unlock.reasonHelp')} value={reason} onChange={setReason} />

@@ -1,8 +1,8 @@
 // The picture's parts: Redis, MongoDB, stores. A part that cannot be read says why and keeps its place.
 
 import type { ReactNode } from 'react';
-import type { AreaTrouble, FleetState } from '../../../shared/model/fleet.ts';
-import { isUnwell } from '../../../shared/model/health.ts';
+import type { FleetReadError, FleetState } from '../../../shared/model/fleet.ts';
+import { isNotHealthy } from '../../../shared/model/health.ts';
 import { HealthIcon } from '../../components/Health.tsx';
 import { translateError, sayWording, useWords } from '../../words/words.ts';
 import { Code } from '../../components/Code.tsx';
@@ -78,7 +78,7 @@ export function FleetSections({ fleet, view, selected }: FleetSectionsProps) {
 interface SectionProps {
   readonly title: string;
   readonly aside?: ReactNode;
-  readonly trouble: AreaTrouble | null;
+  readonly trouble: FleetReadError | null;
   readonly children: ReactNode;
 }
 
@@ -144,7 +144,7 @@ export function ServersByHost({ fleet, selected }: ServersByHostProps) {
     <SearchablePagedList
       items={groupServersByHost(fleet)}
       namesOf={({ host, nodes }) => [host, ...nodes.map(({ id }) => id)].join(' ')}
-      isUnwell={({ nodes, members }) => nodes.some(isUnwell) || members.some(isUnwell)}
+      isUnwell={({ nodes, members }) => nodes.some(isNotHealthy) || members.some(isNotHealthy)}
       isSelected={({ nodes, members }) =>
         nodes.some(({ id }) => id === selected) || members.some(({ key }) => key === selected)
       }

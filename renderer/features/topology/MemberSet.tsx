@@ -3,7 +3,12 @@
 import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { FiguresRow } from '../../../shared/model/redis.ts';
-import { mongoFigure, type MongoMember, standbyObstacle, standingOf } from '../../../shared/model/mongo.ts';
+import {
+  mongoFigure,
+  type MongoMember,
+  memberFailoverBlocker,
+  memberReachability,
+} from '../../../shared/model/mongo.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { Code } from '../../components/Code.tsx';
 import { formatNumber, formatRate } from '../../words/format.ts';
@@ -78,7 +83,7 @@ export function MemberCard({ member, source, figures, isSelected, isPortEnough }
       health={member.health}
       name={addressOf(member)}
       title={formatAddress(member)}
-      presence={standingOf(member)}
+      presence={memberReachability(member)}
       isSelected={isSelected}
       tag={<MemberStateLabel state={member.state} />}
       tagName={isPrimary ? 'primary of the set' : undefined}
@@ -102,7 +107,7 @@ function MemberWords({
   readonly source: string | undefined;
 }) {
   const t = useWords(en);
-  const standing = standingOf(member);
+  const standing = memberReachability(member);
   if (standing !== 'live') {
     return (
       <>
@@ -114,7 +119,7 @@ function MemberWords({
   const ops = mongoFigure(figures, 'opsPerSecond');
   const connections = mongoFigure(figures, 'connections');
   const isFollower = member.state !== 'PRIMARY' && member.key !== 'standalone';
-  const isReady = standbyObstacle(member, mongoFigure(figures, 'lagMs')) === null;
+  const isReady = memberFailoverBlocker(member, mongoFigure(figures, 'lagMs')) === null;
   const words = [
     isFollower ? t(isReady ? 'set.electable' : 'set.notElectable') : null,
     isFollower || ops === null ? null : t('node.ops', { rate: formatRate(ops) }),

@@ -2,7 +2,7 @@
 
 import { createContext, memo, use } from 'react';
 import { formatAddress } from '../../../shared/address.ts';
-import { holdsKeys, redisFigure, type FiguresRow, type RedisNode } from '../../../shared/model/redis.ts';
+import { isDataBearingPrimary, redisFigure, type FiguresRow, type RedisNode } from '../../../shared/model/redis.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { formatNumber, formatRate, formatSize } from '../../words/format.ts';
@@ -48,7 +48,7 @@ const Card = memo(function Card({
   compact = false,
 }: Omit<NodeCardProps, 'figures'>) {
   const t = useWords(en);
-  const isPrimary = holdsKeys(node);
+  const isPrimary = isDataBearingPrimary(node);
   const address = formatAddress(node);
   const { screen } = useRoute();
   return (

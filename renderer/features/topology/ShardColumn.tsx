@@ -2,7 +2,7 @@
 
 import { memo, useEffect, useState } from 'react';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { serviceOf, type RedisNode, type Shard } from '../../../shared/model/redis.ts';
+import { slotServingStatus, type RedisNode, type Shard } from '../../../shared/model/redis.ts';
 import { memoiseByObject } from '../../../shared/once-per.ts';
 import { countSlots, formatSlotRanges } from '../../../shared/slots.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
@@ -88,7 +88,7 @@ const ShardSlots = memo(function ShardSlots({ index, primary, mostSlots, movesTo
   const migrating = open.filter(({ kind }) => kind === 'migrating').length;
   const flow = open.length === 0 ? undefined : migrating > 0 ? 'out' : 'in';
   const recentFlow = useRecentFlow(count);
-  const service = serviceOf(primary);
+  const service = slotServingStatus(primary);
   const words = () => {
     if (count > 0 && service === 'unserved')
       return <span className="text-critical">{t('unserved', { slots: count })}</span>;

@@ -2,16 +2,16 @@
 
 import { isSocketPath } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { isUnwell } from '../../../shared/model/health.ts';
-import { mongoFigure, standingOf, type MongoMember } from '../../../shared/model/mongo.ts';
+import { isNotHealthy } from '../../../shared/model/health.ts';
+import { mongoFigure, memberReachability, type MongoMember } from '../../../shared/model/mongo.ts';
 import {
-  holdsKeys,
-  machineOf,
+  isDataBearingPrimary,
+  machineHostOfNode,
   redisFigure,
-  surestLagMs,
+  lagLowerBoundMs,
   shardsOf,
-  standbyOf,
-  straysOf,
+  replicaFailoverReadiness,
+  nodesWithoutShard,
   type FiguresRow,
   type RedisNode,
   type Shard,
@@ -36,7 +36,7 @@ export function replicationLink(replica: RedisNode, figures: FiguresRow | undefi
     return { kind: 'down', lagBytes: null, lagMs: null };
   }
   if (replica.replicationLink === 'syncing') return { kind: 'syncing', lagBytes: null, lagMs: null };
-  if (isBehind({ lagMs: surestLagMs(figures) })) return { kind: 'behind', lagBytes, lagMs };
+  if (isBehind({ lagMs: lagLowerBoundMs(figures) })) return { kind: 'behind', lagBytes, lagMs };
   return { kind: lagMs === null ? 'unknown' : 'close', lagBytes, lagMs };
 }
 
@@ -56,13 +56,13 @@ export type RedisNodeCondition =
 export function redisNodeCondition(node: RedisNode, figures: FiguresRow | undefined): RedisNodeCondition {
   if (node.presence !== 'live') return node.presence;
   if (node.loadingMs !== null) return 'loading';
-  if (node.role === 'primary' && !holdsKeys(node)) return 'slotless';
+  if (node.role === 'primary' && !isDataBearingPrimary(node)) return 'slotless';
   if (node.role === 'primary') return redisFigure(figures, 'opsPerSecond') === null ? 'reading' : 'serving';
   const { kind } = replicationLink(node, figures);
   if (kind === 'down') return 'linkDown';
   if (kind === 'unknown') return 'reading';
   if (kind !== 'close') return kind;
-  return standbyOf(node) === 'ready' ? 'inSync' : 'unfit';
+  return replicaFailoverReadiness(node) === 'ready' ? 'inSync' : 'unfit';
 }
 
 /** Members in the order of the set's configuration, so that nothing moves without a reason. */
@@ -79,7 +79,7 @@ export function memberReplicationLink(
   member: MongoMember,
   figures: FiguresRow | undefined,
 ): ReplicationLinkInfo | null {
-  const standing = standingOf(member);
+  const standing = memberReachability(member);
   const none = { lagBytes: null, lagMs: null };
   if (standing === 'down' || standing === 'gone') return { kind: 'down', ...none };
   if (member.arbiter) return null;
@@ -91,7 +91,7 @@ export function memberReplicationLink(
 export const nodesOfShard = ({ primary, replicas }: Shard): readonly RedisNode[] => [primary, ...replicas];
 
 export function isShardUnhealthy({ primary, replicas }: Shard): boolean {
-  return replicas.length === 0 || isUnwell(primary) || replicas.some(isUnwell);
+  return replicas.length === 0 || isNotHealthy(primary) || replicas.some(isNotHealthy);
 }
 
 export interface ShardLayout {
@@ -120,7 +120,7 @@ export function computeShardLayout(
     replicas: [...deposed.filter(({ id }) => successorOf(all, id, companions) === shard.primary.id), ...shard.replicas],
   });
   const shards = deposed.length === 0 ? all : all.filter((shard) => !isDeposed(shard)).map(withDeposed);
-  return { shards, strays: straysOf(nodes) };
+  return { shards, strays: nodesWithoutShard(nodes) };
 }
 
 /** What {@link computeShardLayout} has to remember of the present picture. */
@@ -144,7 +144,7 @@ export interface HostGroup {
 /** What stands together falls together: nodes and members by the machine they are on. */
 export function groupServersByHost(fleet: Pick<FleetState, 'redisNodes' | 'mongoMembers'>): HostGroup[] {
   const byPort = (a: { port: number }, b: { port: number }): number => a.port - b.port;
-  const nodes = groupBy(Object.values(fleet.redisNodes), machineOf);
+  const nodes = groupBy(Object.values(fleet.redisNodes), machineHostOfNode);
   const members = groupBy(Object.values(fleet.mongoMembers), ({ host }) => host);
   return [...new Set([...nodes.keys(), ...members.keys()])].sort().map((host) => ({
     host,
@@ -156,7 +156,7 @@ export function groupServersByHost(fleet: Pick<FleetState, 'redisNodes' | 'mongo
 /** True if all are on one host, where the port alone says which. */
 export function isSingleHostFleet(fleet: Pick<FleetState, 'redisNodes' | 'mongoMembers'>): boolean {
   const hosts = [
-    ...rowsIn(fleet.redisNodes).map(machineOf),
+    ...rowsIn(fleet.redisNodes).map(machineHostOfNode),
     ...Object.values(fleet.mongoMembers).map(({ host }) => host),
   ];
   return hosts.every((host) => host === hosts[0] && !isSocketPath(host));

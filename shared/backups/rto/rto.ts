@@ -1,6 +1,6 @@
 // Holds the time that a restore to the newest second would take against the RTO, and says when a full backup is due to keep it. Pure.
 
-import type { ContinuousDatabase, RtoStatus } from '../../model/continuous.ts';
+import type { ContinuousBackupDatabase, RtoStatus } from '../../model/continuous.ts';
 import { sum } from './restore-time.ts';
 
 export const RTO_LIMITS = { leastMs: 1000, mostMs: 30 * 24 * 3_600_000 } as const;
@@ -11,7 +11,7 @@ const MARGIN = 1.5;
 const USELESS_BACKUP_REST_MS = 30 * 60_000;
 
 export interface DatabaseRtoForecast {
-  readonly side: ContinuousDatabase;
+  readonly side: ContinuousBackupDatabase;
   /** A restore right after a full backup. */
   readonly baseMs: number;
   /** What the writes since then add. */
@@ -46,7 +46,7 @@ export function rtoStatus({ objectiveMs, sides: databases }: RtoForecast): RtoSt
 /** Never where a backup cannot help. After each one the servers rest for as long as it took. */
 export function isBackupDueForRto(
   { objectiveMs, sides: databases }: RtoForecast,
-  database: ContinuousDatabase,
+  database: ContinuousBackupDatabase,
   nowMs: number,
 ): boolean {
   const own = databases?.find((each) => each.side === database);

@@ -2,7 +2,12 @@
 
 import { z } from 'zod';
 import type { CdnAudit } from '../../model/ready/cdn.ts';
-import { DEVICES, MAX_LOADS, USUAL_LOADS, type Measurement } from '../../model/ready/vitals.ts';
+import {
+  WEB_VITALS_DEVICES,
+  MAX_PAGE_LOADS,
+  DEFAULT_PAGE_LOADS,
+  type WebVitalsMeasurement,
+} from '../../model/ready/vitals.ts';
 import { defineRpcCall, EmptyInput, ProfileIdInput, defineRpcStream } from '../define.ts';
 
 export interface CdnRuleFile {
@@ -24,17 +29,17 @@ export interface VitalsProgress {
 }
 
 export const vitalsContract = {
-  'vitals.measure': defineRpcCall<Measurement>()(
+  'vitals.measure': defineRpcCall<WebVitalsMeasurement>()(
     'read',
     ProfileIdInput.extend({
       /** One of the site's; absent: its front page. */
       address: z.string().max(2000).optional(),
-      device: z.enum(DEVICES).default('desktop'),
-      loads: z.number().int().min(1).max(MAX_LOADS).default(USUAL_LOADS),
+      device: z.enum(WEB_VITALS_DEVICES).default('desktop'),
+      loads: z.number().int().min(1).max(MAX_PAGE_LOADS).default(DEFAULT_PAGE_LOADS),
     }),
   ),
   'vitals.progress': defineRpcStream<VitalsProgress>()(EmptyInput, []),
   'vitals.stop': defineRpcCall<null>()('read', EmptyInput),
   /** The oldest first. */
-  'vitals.history': defineRpcCall<readonly Measurement[]>()('read', ProfileIdInput),
+  'vitals.history': defineRpcCall<readonly WebVitalsMeasurement[]>()('read', ProfileIdInput),
 };

@@ -1,7 +1,12 @@
 // Configuration for production, made from answers. No call changes a server, and none carries a secret: the kit's script makes those.
 
 import { z } from 'zod';
-import type { KitAnswers, KitCheck, KitComparison, KitPreview } from '../../model/ready/provisioning.ts';
+import type {
+  SuggestedProvisioningInputs,
+  ProvisioningFileCheck,
+  ProvisioningComparison,
+  ProvisioningPreview,
+} from '../../model/ready/provisioning.ts';
 import type { ExportedDocument } from '../../model/run.ts';
 import { defineRpcCall, ProfileIdInput } from '../define.ts';
 
@@ -14,12 +19,12 @@ const Wanted = z.strictObject({ answers, profileId });
 
 export const provisioningContract = {
   /** The answers that fit what is running. */
-  'provision.answers': defineRpcCall<KitAnswers>()('read', ProfileIdInput),
-  'provision.files': defineRpcCall<KitPreview>()('read', Wanted),
+  'provision.answers': defineRpcCall<SuggestedProvisioningInputs>()('read', ProfileIdInput),
+  'provision.files': defineRpcCall<ProvisioningPreview>()('read', Wanted),
   /** One folder, as a `.tar.gz`. */
   'provision.archive': defineRpcCall<ExportedDocument>()('read', Wanted),
   /** Starts programs on this machine, on loopback and in a folder that is deleted afterwards. */
-  'provision.check': defineRpcCall<{ readonly checks: readonly KitCheck[] }>()('read', Wanted),
+  'provision.check': defineRpcCall<{ readonly checks: readonly ProvisioningFileCheck[] }>()('read', Wanted),
   /** What `answers` leaves out is taken from what is running. */
-  'provision.compare': defineRpcCall<KitComparison>()('read', ProfileIdInput.extend({ answers })),
+  'provision.compare': defineRpcCall<ProvisioningComparison>()('read', ProfileIdInput.extend({ answers })),
 };

@@ -1,7 +1,7 @@
 // How ready a connection is for production. All of it only reads the servers, so it works on a read-only connection.
 
 import { z } from 'zod';
-import type { JudgedPoint, ScorecardReading, PastLook } from '../../model/ready/scorecard.ts';
+import type { ScorecardPointResult, ScorecardReading, ScorecardHistoryEntry } from '../../model/ready/scorecard.ts';
 import type { ExportedDocument } from '../../model/run.ts';
 import { defineRpcCall, ProfileIdInput } from '../define.ts';
 
@@ -11,13 +11,13 @@ export const scorecardContract = {
   /** The newest look as it counts now, with what has gone stale since. Asks no server. Null: nobody has read the card yet. */
   'scorecard.latest': defineRpcCall<ScorecardReading | null>()('read', ProfileIdInput),
   /** Oldest first. */
-  'scorecard.history': defineRpcCall<readonly PastLook[]>()('read', ProfileIdInput),
+  'scorecard.history': defineRpcCall<readonly ScorecardHistoryEntry[]>()('read', ProfileIdInput),
   /** A look of the history, as it was then. */
   'scorecard.look': defineRpcCall<ScorecardReading>()('read', ProfileIdInput.extend({ atMs: z.number() })),
   /** The newest look on one page. Throws `not_found` where there is none. */
   'scorecard.pdf': defineRpcCall<ExportedDocument>()('read', ProfileIdInput.extend({ language: z.enum(['en', 'ar']) })),
   /** Reads these points now, and keeps nothing. An id that no point has is left out. */
-  'scorecard.judge': defineRpcCall<readonly JudgedPoint[]>()(
+  'scorecard.judge': defineRpcCall<readonly ScorecardPointResult[]>()(
     'read',
     ProfileIdInput.extend({ points: z.array(z.string().max(100)).min(1).max(200) }),
   ),

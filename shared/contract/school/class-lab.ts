@@ -1,14 +1,14 @@
 // The lab of a class. No call names a profile or an address: they reach only servers that the lab started itself.
 
 import { z } from 'zod';
-import { SHAPE_NAMES, type ClassLabState, type Readiness } from '../../model/school/class-lab.ts';
+import { LAB_TOPOLOGY_NAMES, type ClassLabState, type ClassPreflightResult } from '../../model/school/class-lab.ts';
 import type { FaultCatalogue } from '../../model/school/fault-catalogue.ts';
 import {
-  FAULT_NAMES,
-  SCENARIO_IDS,
+  LAB_FAULT_NAMES,
+  FAULT_SCENARIO_IDS,
   type ActiveFault,
   type RevealedFault,
-  type ScenarioState,
+  type FaultScenarioState,
 } from '../../model/school/faults.ts';
 import { defineRpcCall, EmptyInput, defineRpcStream } from '../define.ts';
 
@@ -19,7 +19,7 @@ const OnSnapshot = z.strictObject({ name: Name });
 export const classLabContract = {
   'classLab.watch': defineRpcStream<ClassLabState>()(EmptyInput, []),
   /** Takes the place of the lab that runs. Answers when it is ready; the stream tells the progress. */
-  'classLab.build': defineRpcCall<null>()('write', z.strictObject({ shape: z.enum(SHAPE_NAMES) })),
+  'classLab.build': defineRpcCall<null>()('write', z.strictObject({ shape: z.enum(LAB_TOPOLOGY_NAMES) })),
   /** Snapshots stay. */
   'classLab.stop': defineRpcCall<null>()('write', EmptyInput),
   'classLab.saveSnapshot': defineRpcCall<null>()('write', OnSnapshot),
@@ -31,7 +31,7 @@ export const classLabContract = {
   'classLab.inject': defineRpcCall<ActiveFault>()(
     'write',
     z.strictObject({
-      fault: z.enum(FAULT_NAMES),
+      fault: z.enum(LAB_FAULT_NAMES),
       on: Name.optional(),
       seed: Seed.optional(),
       hidden: z.boolean().optional(),
@@ -40,12 +40,12 @@ export const classLabContract = {
   /** Without `id`: every fault, hidden ones too, and the scenario ends. */
   'classLab.undo': defineRpcCall<{ readonly undone: number }>()('write', z.strictObject({ id: Name.optional() })),
   /** Answers when its first faults are made. */
-  'classLab.scenario': defineRpcCall<ScenarioState>()(
+  'classLab.scenario': defineRpcCall<FaultScenarioState>()(
     'write',
-    z.strictObject({ id: z.enum(SCENARIO_IDS), seed: Seed }),
+    z.strictObject({ id: z.enum(FAULT_SCENARIO_IDS), seed: Seed }),
   ),
   /** Hidden faults become visible, and a scenario makes no further ones. */
   'classLab.reveal': defineRpcCall<RevealedFault>()('write', EmptyInput),
   /** Can this machine hold a class? It downloads and starts nothing. */
-  'classLab.check': defineRpcCall<Readiness>()('read', EmptyInput),
+  'classLab.check': defineRpcCall<ClassPreflightResult>()('read', EmptyInput),
 };

@@ -3,7 +3,12 @@
 
 import { z } from 'zod';
 import type { ExportedDocument } from '../../model/run.ts';
-import { SIGNALS, type BoardState, type ClassResults, type SeatState } from '../../model/school/classroom.ts';
+import {
+  TRAINEE_SIGNALS,
+  type TrainerBoardState,
+  type ClassResults,
+  type TraineeClassState,
+} from '../../model/school/classroom.ts';
 import { defineRpcCall, EmptyInput, defineRpcStream } from '../define.ts';
 
 const classId = z.string().regex(/^[0-9a-f]{8}$/);
@@ -27,7 +32,7 @@ export type TrainerCommand = z.infer<typeof TrainerCommand>;
 
 export const classroomContract = {
   /** Without `classId`: the class that is open, or else the newest. */
-  'classroom.board': defineRpcStream<BoardState>()(z.strictObject({ classId: classId.optional() }), []),
+  'classroom.board': defineRpcStream<TrainerBoardState>()(z.strictObject({ classId: classId.optional() }), []),
   /** Begins to listen. A class of that name is opened again, with its trainees and, where it can, its token. */
   'classroom.open': defineRpcCall<{ readonly classId: string; readonly token: string }>()(
     'write',
@@ -53,15 +58,18 @@ export const classroomContract = {
   /** Without `traineeId`: the whole class. */
   'classroom.delete': defineRpcCall<null>()('destroy', z.strictObject({ classId, traineeId: traineeId.optional() })),
 
-  'classroom.seat': defineRpcStream<SeatState>()(EmptyInput, []),
-  'classroom.join': defineRpcCall<SeatState>()(
+  'classroom.seat': defineRpcStream<TraineeClassState>()(EmptyInput, []),
+  'classroom.join': defineRpcCall<TraineeClassState>()(
     'write',
     z.strictObject({ token: z.string().max(200), name: PersonName }),
   ),
-  'classroom.leave': defineRpcCall<SeatState>()('write', EmptyInput),
-  'classroom.raise': defineRpcCall<SeatState>()('write', z.strictObject({ signal: z.enum(SIGNALS).nullable() })),
+  'classroom.leave': defineRpcCall<TraineeClassState>()('write', EmptyInput),
+  'classroom.raise': defineRpcCall<TraineeClassState>()(
+    'write',
+    z.strictObject({ signal: z.enum(TRAINEE_SIGNALS).nullable() }),
+  ),
   /** Reports now, and does the trainer's orders. A console that stays open does so by itself. */
-  'classroom.sync': defineRpcCall<SeatState>()('write', EmptyInput),
+  'classroom.sync': defineRpcCall<TraineeClassState>()('write', EmptyInput),
   /** The report as a file, for where there is no network. */
   'classroom.handIn': defineRpcCall<ExportedDocument>()('read', z.strictObject({ name: PersonName })),
 };

@@ -3,38 +3,41 @@
 import { z } from 'zod';
 import type { ExportedDocument } from '../../model/run.ts';
 import {
-  ROUNDS,
-  SESSION_COUNT,
-  STAGES,
-  type AskedQuestion,
+  QUIZ_ROUNDS,
+  COURSE_SESSION_COUNT,
+  COURSE_STAGES,
+  type AskedQuizQuestion,
   type CourseProgress,
   type CourseSession,
 } from '../../model/school/course.ts';
-import type { ExampleRun } from '../../model/school/lesson.ts';
+import type { LessonExampleResult } from '../../model/school/lesson.ts';
 import { defineRpcCall, EmptyInput } from '../define.ts';
 
-const session = z.int().min(1).max(SESSION_COUNT);
+const session = z.int().min(1).max(COURSE_SESSION_COUNT);
 const language = z.enum(['en', 'ar']);
-const OnRound = z.strictObject({ session, round: z.enum(ROUNDS) });
+const OnRound = z.strictObject({ session, round: z.enum(QUIZ_ROUNDS) });
 
 export const CoursePositionInput = z.strictObject({
   session,
-  stage: z.enum(STAGES),
+  stage: z.enum(COURSE_STAGES),
   section: z.int().min(1).max(20).default(1),
 });
 
 export const courseContract = {
   'course.sessions': defineRpcCall<readonly CourseSession[]>()('read', EmptyInput),
   /** Runs an example of a lesson on the class lab. It takes neither code nor an address. */
-  'course.run': defineRpcCall<ExampleRun>()('write', z.strictObject({ session, example: z.string().min(1).max(60) })),
+  'course.run': defineRpcCall<LessonExampleResult>()(
+    'write',
+    z.strictObject({ session, example: z.string().min(1).max(60) }),
+  ),
   'course.progress': defineRpcCall<CourseProgress>()('read', EmptyInput),
   /** Remembers where the trainee is. */
   'course.visit': defineRpcCall<CourseProgress>()('read', CoursePositionInput),
-  'course.finish': defineRpcCall<CourseProgress>()('read', z.strictObject({ session, stage: z.enum(STAGES) })),
+  'course.finish': defineRpcCall<CourseProgress>()('read', z.strictObject({ session, stage: z.enum(COURSE_STAGES) })),
   /** Three at most. They stay the same once one of them is answered. */
-  'course.questions': defineRpcCall<readonly AskedQuestion[]>()('read', OnRound),
+  'course.questions': defineRpcCall<readonly AskedQuizQuestion[]>()('read', OnRound),
   /** The first answer counts. */
-  'course.answer': defineRpcCall<readonly AskedQuestion[]>()(
+  'course.answer': defineRpcCall<readonly AskedQuizQuestion[]>()(
     'read',
     OnRound.extend({ questionId: z.string().max(60), option: z.int().min(0).max(9) }),
   ),

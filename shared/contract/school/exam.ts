@@ -3,11 +3,21 @@
 import { z } from 'zod';
 import { defineRpcCall, EmptyInput } from '../define.ts';
 import type { ExportedDocument } from '../../model/run.ts';
-import { MAX_CERTIFICATE_BYTES, type Certificate, type CertificateCheck } from '../../model/school/certificate.ts';
-import { OWN, WEIGHTS, type ExamCandidate, type ExamReview, type ExamState } from '../../model/school/exam.ts';
+import {
+  MAX_CERTIFICATE_PDF_BYTES,
+  type CourseCertificate,
+  type CourseCertificateCheck,
+} from '../../model/school/certificate.ts';
+import {
+  LOCAL_EXAM_CANDIDATE_ID,
+  PRACTICAL_EXAM_WEIGHTS,
+  type ExamCandidate,
+  type ExamReview,
+  type ExamState,
+} from '../../model/school/exam.ts';
 
 const number = z.int().min(1).max(1000);
-const candidate = z.string().min(1).max(200).default(OWN);
+const candidate = z.string().min(1).max(200).default(LOCAL_EXAM_CANDIDATE_ID);
 const name = z.string().trim().min(1).max(80);
 const points = (most: number) => z.int().min(0).max(most);
 
@@ -33,15 +43,18 @@ export const examContract = {
     'write',
     z.strictObject({
       candidate,
-      code: points(WEIGHTS.code),
-      documentation: points(WEIGHTS.documentation),
-      presentation: points(WEIGHTS.presentation),
+      code: points(PRACTICAL_EXAM_WEIGHTS.code),
+      documentation: points(PRACTICAL_EXAM_WEIGHTS.documentation),
+      presentation: points(PRACTICAL_EXAM_WEIGHTS.presentation),
     }),
   ),
   /** Deletes the sittings, the marks and the register of this console. Certificates that were given out stay valid. */
   'exam.forget': defineRpcCall<ExamState>()('destroy', EmptyInput),
   /** Signs with the key of `approvals.key`. `blocked` unless the candidate has passed. */
-  'certificate.issue': defineRpcCall<{ readonly certificate: Certificate; readonly document: ExportedDocument }>()(
+  'certificate.issue': defineRpcCall<{
+    readonly certificate: CourseCertificate;
+    readonly document: ExportedDocument;
+  }>()(
     'write',
     z.strictObject({
       candidate,
@@ -57,13 +70,13 @@ export const examContract = {
     }),
   ),
   /** What this console has issued, oldest first. */
-  'certificate.register': defineRpcCall<readonly Certificate[]>()('read', EmptyInput),
+  'certificate.register': defineRpcCall<readonly CourseCertificate[]>()('read', EmptyInput),
   /** Trusts `publicKey` alone where it is given; else the keys with which this console signs or has issued. */
-  'certificate.check': defineRpcCall<CertificateCheck>()(
+  'certificate.check': defineRpcCall<CourseCertificateCheck>()(
     'read',
     z.strictObject({
       /** Base64. */
-      pdf: z.string().max((MAX_CERTIFICATE_BYTES / 3) * 4),
+      pdf: z.string().max((MAX_CERTIFICATE_PDF_BYTES / 3) * 4),
       publicKey: z.string().max(1000).nullable().default(null),
     }),
   ),

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { defineRpcCall, EmptyInput, defineRpcStream } from '../define.ts';
 import type { RunbookFileProblem } from '../../model/runbook-file.ts';
-import { LEVELS, type ExerciseList, type SchoolState } from '../../model/school/exercise.ts';
+import { EXERCISE_LEVELS, type ExerciseList, type SchoolState } from '../../model/school/exercise.ts';
 
 const id = z.string().min(1).max(60);
 const answer = z.union([z.string().max(50_000), z.array(id).max(20)]);
@@ -17,7 +17,7 @@ export const exercisesContract = {
     'read',
     z.strictObject({
       exerciseId: id,
-      level: z.enum(LEVELS).default('guided'),
+      level: z.enum(EXERCISE_LEVELS).default('guided'),
       seed: z.number().int().min(0).max(999_999_999).optional(),
     }),
   ),

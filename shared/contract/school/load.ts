@@ -1,15 +1,15 @@
 // Load in the lab of a class; `classLab.watch` tells how it goes. No call names an address: load on other servers is the runbook `apps.load`.
 
 import { z } from 'zod';
-import type { ClientTally, LoadState } from '../../model/school/load.ts';
-import { SHOP_MIXES } from '../../model/school/shop.ts';
+import type { LabClientCounters, LoadTestState } from '../../model/school/load.ts';
+import { SHOP_TRAFFIC_MIXES } from '../../model/school/shop.ts';
 import { defineRpcCall, EmptyInput } from '../define.ts';
 
 const Stage = z.strictObject({ perSecond: z.number().min(1).max(5000), seconds: z.number().min(1).max(14_400) });
 
 export const loadContract = {
   /** Answers when it has begun. */
-  'load.start': defineRpcCall<LoadState>()(
+  'load.start': defineRpcCall<LoadTestState>()(
     'write',
     z.strictObject({
       clients: z.enum(['shop', 'direct']).optional(),
@@ -22,13 +22,13 @@ export const loadContract = {
         })
         .nullable()
         .optional(),
-      mix: z.enum(SHOP_MIXES).optional(),
+      mix: z.enum(SHOP_TRAFFIC_MIXES).optional(),
       skew: z.number().min(0).max(3).optional(),
       seed: z.int().min(0).max(2_147_483_647).optional(),
     }),
   ),
-  'load.stop': defineRpcCall<LoadState | null>()('write', EmptyInput),
+  'load.stop': defineRpcCall<LoadTestState | null>()('write', EmptyInput),
   /** Looks for every acknowledged write on the servers. */
-  'load.tally': defineRpcCall<ClientTally>()('read', EmptyInput),
+  'load.tally': defineRpcCall<LabClientCounters>()('read', EmptyInput),
   'load.reset': defineRpcCall<null>()('write', EmptyInput),
 };

@@ -1,7 +1,7 @@
 // The shop of the class lab. Its state is part of `classLab.watch`.
 
 import { z } from 'zod';
-import { SHOP_SWITCHES, type ShopComparison } from '../../model/school/shop.ts';
+import { SHOP_SWITCHES, type ShopSwitchComparison } from '../../model/school/shop.ts';
 import { defineRpcCall, EmptyInput } from '../define.ts';
 
 const Switch = z.enum(SHOP_SWITCHES);
@@ -17,7 +17,7 @@ export const shopContract = {
   ),
   'shop.emptyCaches': defineRpcCall<null>()('write', EmptyInput),
   /** Answers at its end, also where it failed or was stopped. */
-  'shop.compare': defineRpcCall<ShopComparison>()(
+  'shop.compare': defineRpcCall<ShopSwitchComparison>()(
     'write',
     z.strictObject({
       name: Switch,

@@ -22,14 +22,14 @@ const ByAws = z.strictObject({
 });
 
 /** An ElastiCache token is signed for one cache. */
-const ByElastiCache = ByAws.extend({
+const ElastiCacheSignIn = ByAws.extend({
   cacheName: z.string().regex(/^[A-Za-z][A-Za-z0-9-]{0,49}$/),
   region: z.string().regex(/^[a-z0-9-]{1,40}$/),
   serverless: z.boolean().optional(),
 });
-export type ByElastiCache = z.infer<typeof ByElastiCache>;
+export type ElastiCacheSignIn = z.infer<typeof ElastiCacheSignIn>;
 
-export const RedisSignIn = z.discriminatedUnion('method', [ByCertificate, ByCommand, ByElastiCache]);
+export const RedisSignIn = z.discriminatedUnion('method', [ByCertificate, ByCommand, ElastiCacheSignIn]);
 export type RedisSignIn = z.infer<typeof RedisSignIn>;
 
 export const MongoSignIn = z.discriminatedUnion('method', [ByCertificate, ByCommand, ByAws]);

@@ -5,13 +5,13 @@ import { RECORDED, RECORDED_FIGURES, type RecordedFigure } from '../../readings/
 import type { Problem } from '../health.ts';
 
 /** What the console tells of itself is no matter of the servers. */
-export const RULE_FIGURES = RECORDED_FIGURES.filter((figure) => !figure.startsWith('console.'));
+export const ALERTABLE_FIGURES = RECORDED_FIGURES.filter((figure) => !figure.startsWith('console.'));
 
 export const AlertRule = z.strictObject({
   id: z.string().regex(/^[a-z0-9-]{1,40}$/),
   /** Null: it is about every connection. */
   profileId: z.string().max(100).nullable(),
-  figure: z.enum(RULE_FIGURES as [RecordedFigure, ...RecordedFigure[]]),
+  figure: z.enum(ALERTABLE_FIGURES as [RecordedFigure, ...RecordedFigure[]]),
   side: z.enum(['above', 'below']),
   limit: z.number(),
   /** How long the figure has to be past the limit before anybody is told. */
@@ -36,12 +36,12 @@ export const ALERT_PRESETS: readonly AlertCondition[] = [
   { figure: 'mongo.errorShare', side: 'above', limit: 0.01, minutes: 5 },
 ];
 
-export function isPastRule({ side, limit }: Pick<AlertRule, 'side' | 'limit'>, value: number): boolean {
+export function breachesAlertThreshold({ side, limit }: Pick<AlertRule, 'side' | 'limit'>, value: number): boolean {
   return side === 'above' ? value > limit : value < limit;
 }
 
 /** How people type a limit: in percent, milliseconds, megabytes, or as it is. */
-export function typedUnit(figure: RecordedFigure): { readonly sign: string; readonly size: number } {
+export function thresholdInputUnit(figure: RecordedFigure): { readonly sign: string; readonly size: number } {
   switch (RECORDED[figure].as) {
     case 'percent':
       return { sign: '%', size: 0.01 };
@@ -76,7 +76,7 @@ export interface AlertsState {
 export const ALERTS_TABLES = ['open', 'rules'] as const;
 
 /** What fills up so steadily that it will be full soon. */
-export interface Outlook {
+export interface CapacityForecast {
   readonly kind: 'disk' | 'memory';
   /** Node id or member key. */
   readonly subject: string;

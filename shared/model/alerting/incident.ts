@@ -9,8 +9,8 @@ export const INCIDENT_PHASES = ['detect', 'assess', 'respond', 'resolve', 'post-
 export type IncidentPhase = (typeof INCIDENT_PHASES)[number];
 
 /** SEV1: everything is down or data is at risk. SEV4: nobody outside notices. */
-export const SEVERITIES = ['SEV1', 'SEV2', 'SEV3', 'SEV4'] as const;
-export type Severity = (typeof SEVERITIES)[number];
+export const INCIDENT_SEVERITIES = ['SEV1', 'SEV2', 'SEV3', 'SEV4'] as const;
+export type IncidentSeverity = (typeof INCIDENT_SEVERITIES)[number];
 
 /** Free text, both: the console knows nobody. */
 export interface IncidentPerson {
@@ -20,7 +20,7 @@ export interface IncidentPerson {
 }
 
 /** What is looked back to from the moment it was declared. */
-export const LOOK_BACK_MS = 30 * 60_000;
+export const INCIDENT_LOOKBACK_MS = 30 * 60_000;
 
 /** The checklist, by phase; `incident.task.<id>` says what to do. */
 export const INCIDENT_TASKS: Readonly<Record<IncidentPhase, readonly string[]>> = {
@@ -54,7 +54,7 @@ export interface PostMortem {
   readonly actions: readonly IncidentAction[];
 }
 
-export type TimelineKind =
+export type IncidentTimelineKind =
   | 'event' // a change the console saw on the servers
   | 'problem' // one appeared, or cleared
   | 'run'
@@ -65,11 +65,11 @@ export type TimelineKind =
   | 'task'
   | 'incident'; // declared, changed, closed, opened again; the console began to watch
 
-export interface TimelineEntry {
+export interface IncidentTimelineEntry {
   readonly id: string;
   /** When it happened; it may have been written down later. */
   readonly atMs: number;
-  readonly kind: TimelineKind;
+  readonly kind: IncidentTimelineKind;
   readonly health: Health;
   readonly title: Text;
   /** Free text: the note, the reason, the cause in the catalogue's words being `detailText`. */
@@ -85,7 +85,7 @@ export interface IncidentSummary {
   readonly profileId: string;
   /** As it was named when the incident was declared. */
   readonly profileName: string;
-  readonly severity: Severity;
+  readonly severity: IncidentSeverity;
   readonly phase: IncidentPhase;
   /** When the trouble began, as far as known: can be corrected. */
   readonly startedMs: number;
@@ -99,7 +99,7 @@ export interface IncidentSummary {
 }
 
 /** Milliseconds; null while it is not known yet. */
-export interface IncidentMeasures {
+export interface IncidentResponseTimes {
   /** From the beginning of the trouble to the declaration. */
   readonly detectMs: number | null;
   /** From the declaration to the first response. */
@@ -113,9 +113,9 @@ export interface IncidentState {
   readonly impact: string;
   readonly people: readonly IncidentPerson[];
   readonly postMortem: PostMortem;
-  readonly measures: IncidentMeasures;
+  readonly measures: IncidentResponseTimes;
   readonly tasks: Readonly<Record<string, IncidentTask>>;
-  readonly timeline: Readonly<Record<string, TimelineEntry>>;
+  readonly timeline: Readonly<Record<string, IncidentTimelineEntry>>;
 }
 
 export const INCIDENT_TABLES = ['tasks', 'timeline'] as const satisfies readonly (keyof IncidentState)[];
@@ -126,7 +126,7 @@ export interface IncidentsState {
 
 export const INCIDENTS_TABLES = ['incidents'] as const satisfies readonly (keyof IncidentsState)[];
 
-export function measuresOf(incident: IncidentSummary): IncidentMeasures {
+export function incidentResponseTimes(incident: IncidentSummary): IncidentResponseTimes {
   const { startedMs, declaredMs, respondedMs, resolvedMs } = incident;
   return {
     detectMs: startedMs < declaredMs ? declaredMs - startedMs : null, // the beginning is the declaration until somebody says more
@@ -136,6 +136,6 @@ export function measuresOf(incident: IncidentSummary): IncidentMeasures {
 }
 
 /** Oldest first; what was written down first comes first within a millisecond. */
-export function inOrder(timeline: IncidentState['timeline']): TimelineEntry[] {
+export function sortedIncidentTimeline(timeline: IncidentState['timeline']): IncidentTimelineEntry[] {
   return Object.values(timeline).sort((a, b) => a.atMs - b.atMs || Number(a.id) - Number(b.id));
 }

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { ErrorData } from '../../errors.ts';
-import { CHANNELS, type Channel, type ScheduleOutcome } from '../schedule.ts';
+import { NOTIFICATION_CHANNELS, type NotificationChannel, type ScheduleOutcome } from '../schedule.ts';
 import type { Text, Wording } from '../../text.ts';
 import type { Health } from '../health.ts';
 
@@ -46,7 +46,7 @@ const TimeOfDay = z.string().regex(/^([01]\d|2[0-3]):[0-5]\d$/, 'schema.time-of-
 
 /** Who is told when servers of a connection get into trouble. */
 export const AlertSettings = z.strictObject({
-  channels: z.array(z.enum(CHANNELS)).max(CHANNELS.length),
+  channels: z.array(z.enum(NOTIFICATION_CHANNELS)).max(NOTIFICATION_CHANNELS.length),
   /** In this time, of this machine, only what cannot wait is told. */
   quiet: z.strictObject({ from: TimeOfDay, until: TimeOfDay }).nullable(),
   /** After so long without an answer every channel is told of what cannot wait; null: never. */
@@ -84,8 +84,8 @@ export const NotificationSecrets = z.strictObject({
 });
 export type NotificationSecrets = z.infer<typeof NotificationSecrets>;
 
-export interface ChannelState {
-  readonly id: Channel;
+export interface NotificationChannelState {
+  readonly id: NotificationChannel;
   /** It is set up and can be used from here. */
   readonly ready: boolean;
   /** A secret for it is known here. */
@@ -96,7 +96,7 @@ export interface ChannelState {
 }
 
 /** A result as the screen shows it; kept for the session. */
-export interface Notice {
+export interface ScheduleResultNotice {
   readonly id: string;
   readonly atMs: number;
   readonly scheduleName: string;
@@ -117,8 +117,8 @@ export interface AlertNotice {
 
 export interface NotificationsState {
   readonly settings: NotificationSettings;
-  readonly channels: Readonly<Record<string, ChannelState>>;
-  readonly notices: Readonly<Record<string, Notice>>;
+  readonly channels: Readonly<Record<string, NotificationChannelState>>;
+  readonly notices: Readonly<Record<string, ScheduleResultNotice>>;
   readonly alerts: Readonly<Record<string, AlertNotice>>;
 }
 export const NOTIFICATIONS_TABLES = [

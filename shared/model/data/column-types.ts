@@ -1,7 +1,7 @@
 // What an import can be told about a file.
 
 /** `number` is an int, a long or a double, by each value. `-comma` reads 1.234,5. */
-export const COLUMN_TYPES = [
+export const IMPORT_COLUMN_TYPES = [
   'string',
   'number',
   'int',
@@ -18,6 +18,6 @@ export const COLUMN_TYPES = [
   'json',
   'skip',
 ] as const;
-export type ColumnType = (typeof COLUMN_TYPES)[number];
+export type ImportColumnType = (typeof IMPORT_COLUMN_TYPES)[number];
 
 export const IMPORT_ENCODINGS = ['auto', 'windows-1256', 'windows-1252'] as const;

@@ -1,7 +1,7 @@
 // What a kubeconfig and a namespace offer to a new connection.
 
 import type { MongoTarget, RedisTarget } from '../profile.ts';
-import type { CredentialPlugin, PasswordKeys } from './kubernetes.ts';
+import type { CredentialPlugin, PasswordSecretRefs } from './kubernetes.ts';
 
 export interface KubernetesContext {
   readonly name: string;
@@ -11,7 +11,7 @@ export interface KubernetesContext {
 }
 
 /** One Redis or MongoDB deployment, as its pods and its servers describe it. */
-export interface FoundServers {
+export interface DiscoveredKubeDeployment {
   /** `redis/cache`, `mongo/shop-rs0` */
   readonly name: string;
   /** The names of its Sentinels' workloads, where those differ. */
@@ -21,10 +21,10 @@ export interface FoundServers {
   readonly pods: number;
   readonly readyPods: number;
   /** Where its pods take their passwords from. */
-  readonly passwords: PasswordKeys;
+  readonly passwords: PasswordSecretRefs;
 }
 
 /** `cache-redis/redis-password`, for the user to consent to. */
-export function secretKeysIn(passwords: PasswordKeys): readonly string[] {
+export function kubeSecretKeyPaths(passwords: PasswordSecretRefs): readonly string[] {
   return [...new Set(Object.values(passwords).map(({ secret, key }) => `${secret}/${key}`))];
 }

@@ -2,24 +2,24 @@
 
 import { z } from 'zod';
 
-export const Namespace = z.string().regex(/^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/, 'schema.namespace');
+export const KubernetesNamespace = z.string().regex(/^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/, 'schema.namespace');
 
 /** One key of a Secret in the connection's namespace. */
-export const SecretKey = z.strictObject({ secret: z.string().min(1).max(253), key: z.string().min(1).max(253) });
-export type SecretKey = z.infer<typeof SecretKey>;
+export const KubeSecretKeyRef = z.strictObject({ secret: z.string().min(1).max(253), key: z.string().min(1).max(253) });
+export type KubeSecretKeyRef = z.infer<typeof KubeSecretKeyRef>;
 
-export const POD_PASSWORDS = ['redisPassword', 'sentinelPassword', 'mongoPassword'] as const;
-export type PodPassword = (typeof POD_PASSWORDS)[number];
-export type PasswordKeys = Partial<Record<PodPassword, SecretKey>>;
+export const POD_PASSWORD_NAMES = ['redisPassword', 'sentinelPassword', 'mongoPassword'] as const;
+export type PodPasswordName = (typeof POD_PASSWORD_NAMES)[number];
+export type PasswordSecretRefs = Partial<Record<PodPasswordName, KubeSecretKeyRef>>;
 
 export const KubernetesTarget = z.strictObject({
   /** A file on this machine. Absent: the files of `KUBECONFIG`, or `~/.kube/config`. */
   kubeconfig: z.string().min(1).max(4096).optional(),
   /** Always named: `kubectl config use-context` must not move a connection to another cluster. */
   context: z.string().min(1).max(500),
-  namespace: Namespace,
+  namespace: KubernetesNamespace,
   /** Passwords that the user allowed to be read from Secrets, whenever the connection opens. */
-  passwords: z.partialRecord(z.enum(POD_PASSWORDS), SecretKey).optional(),
+  passwords: z.partialRecord(z.enum(POD_PASSWORD_NAMES), KubeSecretKeyRef).optional(),
 });
 export type KubernetesTarget = z.infer<typeof KubernetesTarget>;
 

@@ -10,4 +10,4 @@ export function workerLocationOf({ ssh, kubernetes }: Pick<Profile, 'ssh' | 'kub
   return kubernetes ? 'kubernetes' : ssh ? 'jump-host' : null;
 }
 
-export const runsOnWorker = (runbookId: string): boolean => runbookId.startsWith('backup.');
+export const canRunOnWorker = (runbookId: string): boolean => runbookId.startsWith('backup.');

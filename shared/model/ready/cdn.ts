@@ -11,49 +11,64 @@ export const CDN_RULES = [
 ] as const;
 export type CdnRule = (typeof CDN_RULES)[number];
 
-export const HIT_RATE_AIM = 0.95;
+export const CDN_HIT_RATE_TARGET = 0.95;
 
 /** One `*` stands for anything, slashes too. */
-export function fitsPath(pattern: string, path: string): boolean {
+export function matchesPathPattern(pattern: string, path: string): boolean {
   const [start = '', end] = pattern.split('*');
   if (end === undefined) return path === start;
   return path.length >= start.length + end.length && path.startsWith(start) && path.endsWith(end);
 }
 
-export function ruleOf(path: string): CdnRule | undefined {
-  return CDN_RULES.find((rule) => fitsPath(rule.path, path));
+export function cdnRuleForPath(path: string): CdnRule | undefined {
+  return CDN_RULES.find((rule) => matchesPathPattern(rule.path, path));
 }
 
 /** `BYPASS` and `DYNAMIC`: the cache did not look. `NONE`: no header tells. */
-export const CACHE_STATUSES = ['HIT', 'STALE', 'REVALIDATED', 'EXPIRED', 'MISS', 'BYPASS', 'DYNAMIC', 'NONE'] as const;
-const CacheStatus = z.enum(CACHE_STATUSES);
-export type CacheStatus = z.infer<typeof CacheStatus>;
+export const CDN_CACHE_STATUSES = [
+  'HIT',
+  'STALE',
+  'REVALIDATED',
+  'EXPIRED',
+  'MISS',
+  'BYPASS',
+  'DYNAMIC',
+  'NONE',
+] as const;
+const CdnCacheStatus = z.enum(CDN_CACHE_STATUSES);
+export type CdnCacheStatus = z.infer<typeof CdnCacheStatus>;
 
 /** The visitor did not wait for the origin. */
-export const isHit = (status: CacheStatus): boolean => status === 'HIT' || status === 'STALE';
+export const isCdnCacheHit = (status: CdnCacheStatus): boolean => status === 'HIT' || status === 'STALE';
 
 const Words = z.object({ en: z.string(), ar: z.string() });
 
-const Tally = z.object({
-  counts: z.partialRecord(CacheStatus, z.number()),
+const CacheStatusTally = z.object({
+  counts: z.partialRecord(CdnCacheStatus, z.number()),
   /** Of the requests for which a cache looked, 0–1; null where there was none. */
   hitRate: z.number().nullable(),
 });
-export type Tally = z.infer<typeof Tally>;
+export type CacheStatusTally = z.infer<typeof CacheStatusTally>;
 
 /** The requests for which a cache looked. */
-export function lookupsIn({ HIT = 0, STALE = 0, REVALIDATED = 0, EXPIRED = 0, MISS = 0 }: Tally['counts']): number {
+export function countCacheLookups({
+  HIT = 0,
+  STALE = 0,
+  REVALIDATED = 0,
+  EXPIRED = 0,
+  MISS = 0,
+}: CacheStatusTally['counts']): number {
   return HIT + STALE + REVALIDATED + EXPIRED + MISS;
 }
 
-export function tallyOf(statuses: readonly CacheStatus[]): Tally {
-  const counts: Tally['counts'] = {};
+export function tallyCacheStatuses(statuses: readonly CdnCacheStatus[]): CacheStatusTally {
+  const counts: CacheStatusTally['counts'] = {};
   for (const status of statuses) counts[status] = (counts[status] ?? 0) + 1;
-  const looked = lookupsIn(counts);
-  return { counts, hitRate: looked === 0 ? null : statuses.filter(isHit).length / looked };
+  const looked = countCacheLookups(counts);
+  return { counts, hitRate: looked === 0 ? null : statuses.filter(isCdnCacheHit).length / looked };
 }
 
-const AuditedAddress = z.object({
+const CdnAuditedUrl = z.object({
   address: z.string(),
   /** Where its redirects end; null: it has none. */
   leadsTo: z.string().nullable(),
@@ -66,17 +81,17 @@ const AuditedAddress = z.object({
   /** How long a shared cache may keep it. */
   lifetimeSeconds: z.number().nullable(),
   /** Of each request, in their order. */
-  statuses: z.array(CacheStatus),
+  statuses: z.array(CdnCacheStatus),
 });
-export type AuditedAddress = z.infer<typeof AuditedAddress>;
+export type CdnAuditedUrl = z.infer<typeof CdnAuditedUrl>;
 
 export const CdnAudit = z.object({
   atMs: z.number(),
-  addresses: z.array(AuditedAddress),
+  addresses: z.array(CdnAuditedUrl),
   /** Of Marsad's own requests, which say little about those of visitors. */
-  own: Tally,
+  own: CacheStatusTally,
   /** Of the newest lines of the access log. Null: the site names none. */
-  log: Tally.extend({
+  log: CacheStatusTally.extend({
     file: z.string(),
     fromMs: z.number().nullable(),
     toMs: z.number().nullable(),
@@ -86,7 +101,7 @@ export const CdnAudit = z.object({
 });
 export type CdnAudit = z.infer<typeof CdnAudit>;
 
-export const ADDRESS_HEALTH = {
+export const CDN_VERDICT_HEALTH = {
   leaks: 'critical',
   differs: 'attention',
   unknown: 'unknown',
@@ -96,6 +111,6 @@ export const ADDRESS_HEALTH = {
 } as const;
 
 /** `HIT 12 · MISS 3` */
-export function countsLine({ counts }: Tally): string {
-  return CACHE_STATUSES.flatMap((status) => (counts[status] ? `${status} ${counts[status]}` : [])).join(' · ');
+export function formatCacheStatusCounts({ counts }: CacheStatusTally): string {
+  return CDN_CACHE_STATUSES.flatMap((status) => (counts[status] ? `${status} ${counts[status]}` : [])).join(' · ');
 }

@@ -6,13 +6,13 @@ import type { Progress } from '../run.ts';
 
 export const IMAGE_FORMATS = ['avif', 'webp', 'jpeg'] as const;
 export type ImageFormat = (typeof IMAGE_FORMATS)[number];
-export const FORMAT_NAMES: Readonly<Record<ImageFormat, string>> = { avif: 'AVIF', webp: 'WebP', jpeg: 'JPEG' };
+export const IMAGE_FORMAT_LABELS: Readonly<Record<ImageFormat, string>> = { avif: 'AVIF', webp: 'WebP', jpeg: 'JPEG' };
 
 export const IMAGE_WIDTHS = [320, 640, 1280, 1920] as const;
 export const IMAGE_QUALITY = 80;
 
 /** Of the drop area, whose files travel to the engine and back in pieces. */
-export const DROP_LIMITS = { files: 100, fileBytes: 30_000_000, pieceBytes: 1_000_000 } as const;
+export const IMAGE_UPLOAD_LIMITS = { files: 100, fileBytes: 30_000_000, pieceBytes: 1_000_000 } as const;
 
 export interface ImageFile {
   readonly name: string;
@@ -22,7 +22,7 @@ export interface ImageFile {
   readonly sizeBytes: number;
 }
 
-export interface MadeImage {
+export interface OptimisedImage {
   readonly state: 'made';
   readonly source: string;
   readonly sizeBytes: number;
@@ -37,49 +37,49 @@ export interface MadeImage {
 }
 
 /** `skipped`: it is whole, but not for this tool. `failed`: it should have worked. */
-export interface LeftImage {
+export interface SkippedOrFailedImage {
   readonly state: 'skipped' | 'failed';
   readonly source: string;
   readonly why: Wording;
 }
 
-export type ImageResult = MadeImage | LeftImage;
+export type ImageResult = OptimisedImage | SkippedOrFailedImage;
 
-export interface FormatSize {
+export interface ImageFormatSize {
   readonly format: ImageFormat;
   readonly sizeBytes: number;
   /** Against `againstBytes` of its row, 0–1; below 0 where it is larger. */
   readonly saving: number;
 }
 
-export interface SizeRow {
+export interface ImageSavingsRow {
   readonly images: number;
   readonly againstBytes: number;
-  readonly formats: readonly FormatSize[];
+  readonly formats: readonly ImageFormatSize[];
 }
 
-export interface SizeReport {
+export interface ImageSavingsReport {
   /** The widest file of each image against its original: fewer pixels and another format together. */
-  readonly widest: SizeRow & { readonly narrowed: number };
+  readonly widest: ImageSavingsRow & { readonly narrowed: number };
   /** Against the JPEG of the same width: what the format alone saves. */
-  readonly byWidth: readonly (SizeRow & { readonly width: number })[];
+  readonly byWidth: readonly (ImageSavingsRow & { readonly width: number })[];
   /** A visitor loads one file of an image; the disk holds them all. */
   readonly all: { readonly files: number; readonly sizeBytes: number };
 }
 
-export const isMade = (result: ImageResult): result is MadeImage => result.state === 'made';
+export const isImageOptimised = (result: ImageResult): result is OptimisedImage => result.state === 'made';
 
 const bytesOf = (files: readonly { readonly sizeBytes: number }[]): number =>
   files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
 
-export function widestOf({ files }: MadeImage): readonly ImageFile[] {
+export function widestImageVariants({ files }: OptimisedImage): readonly ImageFile[] {
   return files.filter(({ width }) => width === files.at(-1)?.width);
 }
 
 /** Null where nothing was made. */
-export function sizeReport(images: readonly MadeImage[]): SizeReport | null {
+export function imageSavingsReport(images: readonly OptimisedImage[]): ImageSavingsReport | null {
   if (images.length === 0) return null;
-  const row = (files: readonly ImageFile[], againstBytes: number): SizeRow => ({
+  const row = (files: readonly ImageFile[], againstBytes: number): ImageSavingsRow => ({
     images: files.length / IMAGE_FORMATS.length,
     againstBytes,
     formats: IMAGE_FORMATS.map((format) => {
@@ -91,7 +91,7 @@ export function sizeReport(images: readonly MadeImage[]): SizeReport | null {
   const onDisk = [...new Map(files.map((file) => [file.name, file])).values()];
   return {
     widest: {
-      ...row(images.flatMap(widestOf), bytesOf(images)),
+      ...row(images.flatMap(widestImageVariants), bytesOf(images)),
       narrowed: images.filter((image) => image.width > (image.files.at(-1)?.width ?? 0)).length,
     },
     byWidth: IMAGE_WIDTHS.flatMap((width) => {
@@ -108,7 +108,7 @@ export function sizeReport(images: readonly MadeImage[]): SizeReport | null {
  * A browser takes the first source that it can read, so the smallest format stands first, and one that is larger than the JPEG is left out.
  * It stays for a transparent image, whose JPEG has a white background. `base`: the address of the folder on the site.
  */
-export function pictureMarkup({ files, isTransparent }: MadeImage, base: string): string {
+export function pictureMarkup({ files, isTransparent }: OptimisedImage, base: string): string {
   const folder = base === '' || base.endsWith('/') ? base : `${base}/`;
   // A space or a comma would end an address inside `srcset`.
   const address = ({ name }: ImageFile): string =>
@@ -130,13 +130,13 @@ export function pictureMarkup({ files, isTransparent }: MadeImage, base: string)
   ].join('\n');
 }
 
-export const MARKUP_FILE = 'marsad-pictures.html';
+export const PICTURE_MARKUP_FILE = 'marsad-pictures.html';
 
-export function allMarkup(images: readonly MadeImage[], base: string): string {
+export function allPictureMarkup(images: readonly OptimisedImage[], base: string): string {
   return images.map((image) => `${pictureMarkup(image, base)}\n`).join('\n');
 }
 
-export interface DroppedImage {
+export interface UploadedImage {
   readonly id: string;
   readonly name: string;
   /** Null while it waits or is worked on. */
@@ -145,8 +145,8 @@ export interface DroppedImage {
   readonly preview: string | null;
 }
 
-export interface DropState {
-  readonly images: Readonly<Record<string, DroppedImage>>;
+export interface ImageUploadState {
+  readonly images: Readonly<Record<string, UploadedImage>>;
   /** Null while nothing is worked on. */
   readonly progress: Progress | null;
 }

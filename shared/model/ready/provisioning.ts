@@ -6,7 +6,7 @@ import type { Wording } from '../../text.ts';
  * Every answer as it is typed, with its usual value: the limits are those of the course. An empty one follows from the others, and an empty
  * list of servers gives names such as `redis-1:6379`.
  */
-export const USUAL_ANSWERS = {
+export const DEFAULT_PROVISIONING_INPUTS = {
   name: 'shop',
   platform: 'both',
   tls: 'yes',
@@ -46,12 +46,12 @@ export const USUAL_ANSWERS = {
   appMemoryMb: '2048',
   appImage: 'shop-server:1.0.0',
 };
-export type AnswerName = keyof typeof USUAL_ANSWERS;
-export type TypedAnswers = Readonly<Record<AnswerName, string>>;
+export type ProvisioningInputName = keyof typeof DEFAULT_PROVISIONING_INPUTS;
+export type ProvisioningInputs = Readonly<Record<ProvisioningInputName, string>>;
 
 const YES_NO = ['yes', 'no'] as const;
 
-export const ANSWER_CHOICES = {
+export const PROVISIONING_INPUT_CHOICES = {
   platform: ['both', 'machines', 'compose'],
   tls: YES_NO,
   monitoring: YES_NO,
@@ -65,28 +65,28 @@ export const ANSWER_CHOICES = {
   nginx: YES_NO,
 } as const;
 
-export interface KitAnswers {
-  readonly answers: TypedAnswers;
+export interface SuggestedProvisioningInputs {
+  readonly answers: ProvisioningInputs;
   /** What could not be taken from the connection, and why. */
   readonly notes: readonly Wording[];
 }
 
-export interface KitFile {
+export interface ProvisioningFile {
   /** Inside the kit, with `/`. */
   readonly path: string;
   readonly content: string;
   readonly isScript?: true;
 }
 
-export interface KitPreview {
+export interface ProvisioningPreview {
   /** Empty while an answer is wrong. */
-  readonly files: readonly KitFile[];
+  readonly files: readonly ProvisioningFile[];
   /** What the answers allow, and what is still weak in production. */
   readonly warnings: readonly Wording[];
-  readonly problems: Readonly<Partial<Record<AnswerName, Wording>>>;
+  readonly problems: Readonly<Partial<Record<ProvisioningInputName, Wording>>>;
 }
 
-export interface KitCheck {
+export interface ProvisioningFileCheck {
   readonly file: string;
   readonly program: string;
   /** `unchecked`: the program is not on this machine. */
@@ -95,7 +95,7 @@ export interface KitCheck {
   readonly said: Wording;
 }
 
-export interface GapRemedy {
+export interface ConfigDriftRemedy {
   /** Null: no runbook can do it. */
   readonly runbookId: string | null;
   readonly parameters: Readonly<Record<string, string>>;
@@ -103,7 +103,7 @@ export interface GapRemedy {
   readonly byHand: Wording | null;
 }
 
-export interface ComparedLine {
+export interface ComparedConfigSetting {
   readonly setting: string;
   readonly wanted: string;
   /** In the unit of `wanted`. Null: not known. */
@@ -111,26 +111,28 @@ export interface ComparedLine {
   readonly state: 'same' | 'differs' | 'unknown';
   /** Why it is not known. */
   readonly why: Wording | null;
-  readonly remedy: GapRemedy | null;
+  readonly remedy: ConfigDriftRemedy | null;
 }
 
-export interface ComparedServer {
+export interface ServerConfigComparison {
   /** `limits`: what the machines or containers allow their programs. */
   readonly kind: 'redis' | 'sentinel' | 'mongod' | 'nginx' | 'limits';
   /** `host:port`; empty where the lines are about all servers of that kind. */
   readonly server: string;
   /** Of the kit. */
   readonly file: string;
-  readonly lines: readonly ComparedLine[];
+  readonly lines: readonly ComparedConfigSetting[];
 }
 
-export interface KitComparison {
+export interface ProvisioningComparison {
   readonly atMs: number;
-  readonly servers: readonly ComparedServer[];
+  readonly servers: readonly ServerConfigComparison[];
 }
 
-export function countLines(servers: readonly ComparedServer[]): Readonly<Record<ComparedLine['state'], number>> {
-  const count = (wanted: ComparedLine['state']): number =>
+export function countComparedSettings(
+  servers: readonly ServerConfigComparison[],
+): Readonly<Record<ComparedConfigSetting['state'], number>> {
+  const count = (wanted: ComparedConfigSetting['state']): number =>
     servers.flatMap(({ lines }) => lines).filter(({ state }) => state === wanted).length;
   return { same: count('same'), differs: count('differs'), unknown: count('unknown') };
 }

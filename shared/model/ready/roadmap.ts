@@ -7,23 +7,23 @@ export const WEEKENDS = ['fri-sat', 'sat-sun'] as const;
 export type Weekend = (typeof WEEKENDS)[number];
 
 /** `2026-01-14`: a day of the calendar, in no time zone. */
-export type Day = string;
+export type IsoDate = string;
 
-export interface Calendar {
-  readonly startDay: Day;
+export interface RoadmapCalendar {
+  readonly startDay: IsoDate;
   readonly weekend: Weekend;
 }
 
 /** The plan that comes with Marsad. */
-export const SHIPPED_PLAN = 'production';
+export const BUILT_IN_ROADMAP_ID = 'production';
 
-export interface Signed {
+export interface RoadmapSignOff {
   readonly by: string;
   readonly atMs: number;
   readonly note: string;
 }
 
-export interface Evidence {
+export interface RoadmapTaskEvidence {
   /** `not-used`: the connection has no such server. */
   readonly state: 'holds' | 'missing' | 'unknown' | 'not-used';
   readonly says: readonly Wording[];
@@ -32,18 +32,18 @@ export interface Evidence {
 }
 
 /** `lost`: it was proven once, and is missing now. `aside`: somebody said that it does not apply. */
-export type TaskState = 'proven' | 'ticked' | 'open' | 'lost' | 'unknown' | 'not-used' | 'aside';
+export type RoadmapTaskState = 'proven' | 'ticked' | 'open' | 'lost' | 'unknown' | 'not-used' | 'aside';
 
 export interface RoadmapTask {
   readonly id: string;
   readonly title: Wording;
   readonly kind: 'evidence' | 'hand';
-  readonly state: TaskState;
+  readonly state: RoadmapTaskState;
   readonly isLate: boolean;
   readonly owner: string;
   /** Who ticked it, or set it aside. */
-  readonly signed: Signed | null;
-  readonly evidence: readonly Evidence[];
+  readonly signed: RoadmapSignOff | null;
+  readonly evidence: readonly RoadmapTaskEvidence[];
   readonly readAtMs: number | null;
   /** When its evidence held last. */
   readonly provenAtMs: number | null;
@@ -58,12 +58,12 @@ export interface RoadmapStage {
   readonly firstDay: number;
   readonly lastDay: number;
   /** Null while the plan has no start day. */
-  readonly from: Day | null;
-  readonly due: Day | null;
+  readonly from: IsoDate | null;
+  readonly due: IsoDate | null;
   readonly tasks: readonly RoadmapTask[];
 }
 
-export interface Tally {
+export interface RoadmapTaskCounts {
   /** Tasks that apply: all but those in `aside`. */
   readonly total: number;
   readonly proven: number;
@@ -76,16 +76,16 @@ export interface Tally {
 
 export interface RoadmapWeek {
   readonly title: Wording;
-  readonly tally: Tally;
+  readonly tally: RoadmapTaskCounts;
   readonly stages: readonly RoadmapStage[];
 }
 
-export interface Obstacle {
+export interface RoadmapObstacle {
   readonly number: number;
   readonly taskId: string | null;
   /** Its note says what is in the way. */
-  readonly raised: Signed;
-  readonly solved: Signed | null;
+  readonly raised: RoadmapSignOff;
+  readonly solved: RoadmapSignOff | null;
 }
 
 export interface Roadmap {
@@ -95,22 +95,23 @@ export interface Roadmap {
   readonly plans: readonly { readonly id: string; readonly title: Wording }[];
   /** Why the chosen plan is not the one that is shown. */
   readonly trouble: Wording | null;
-  readonly calendar: Calendar | null;
-  readonly today: Day;
+  readonly calendar: RoadmapCalendar | null;
+  readonly today: IsoDate;
   readonly readAtMs: number | null;
-  readonly tally: Tally;
+  readonly tally: RoadmapTaskCounts;
   readonly weeks: readonly RoadmapWeek[];
-  readonly obstacles: readonly Obstacle[];
+  readonly obstacles: readonly RoadmapObstacle[];
 }
 
-export const isSettled = (state: TaskState): boolean => ['proven', 'ticked', 'not-used', 'aside'].includes(state);
+export const isRoadmapTaskClosed = (state: RoadmapTaskState): boolean =>
+  ['proven', 'ticked', 'not-used', 'aside'].includes(state);
 
-export function tasksOf(weeks: readonly Pick<RoadmapWeek, 'stages'>[]): readonly RoadmapTask[] {
+export function allRoadmapTasks(weeks: readonly Pick<RoadmapWeek, 'stages'>[]): readonly RoadmapTask[] {
   return weeks.flatMap(({ stages }) => stages.flatMap(({ tasks }) => tasks));
 }
 
-export function tallyOf(tasks: readonly RoadmapTask[]): Tally {
-  const count = (wanted: TaskState): number => tasks.filter(({ state }) => state === wanted).length;
+export function countRoadmapTasks(tasks: readonly RoadmapTask[]): RoadmapTaskCounts {
+  const count = (wanted: RoadmapTaskState): number => tasks.filter(({ state }) => state === wanted).length;
   const aside = count('aside') + count('not-used');
   return {
     total: tasks.length - aside,
@@ -127,7 +128,7 @@ export function tallyOf(tasks: readonly RoadmapTask[]): Tally {
 const DAYS_OFF: Readonly<Record<Weekend, readonly number[]>> = { 'fri-sat': [5, 6], 'sat-sun': [6, 0] };
 
 /** The date of a working day, counted from 1. A start in the weekend begins with the next working day. */
-export function workingDay({ startDay, weekend }: Calendar, number: number): Day {
+export function nthWorkingDay({ startDay, weekend }: RoadmapCalendar, number: number): IsoDate {
   const date = new Date(`${startDay}T00:00:00Z`); // UTC has no day of 23 hours
   for (let left = number; ; date.setUTCDate(date.getUTCDate() + 1)) {
     if (!DAYS_OFF[weekend].includes(date.getUTCDay())) left -= 1;
@@ -136,6 +137,6 @@ export function workingDay({ startDay, weekend }: Calendar, number: number): Day
 }
 
 /** By the clock of this machine. */
-export function dayOf(atMs: number): Day {
+export function localIsoDate(atMs: number): IsoDate {
   return new Date(atMs - new Date(atMs).getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
 }

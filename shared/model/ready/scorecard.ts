@@ -2,7 +2,7 @@
 
 import type { Wording } from '../../text.ts';
 
-export const AREAS = [
+export const SCORECARD_AREAS = [
   'schema',
   'indexes',
   'setup',
@@ -14,10 +14,10 @@ export const AREAS = [
   'data',
   'caching',
 ] as const;
-export type Area = (typeof AREAS)[number];
+export type ScorecardArea = (typeof SCORECARD_AREAS)[number];
 
 /** What one look at the servers says of a point. */
-export interface Verdict {
+export interface ScorecardVerdict {
   /** `unknown`: it could not be read, for example for lack of a right. `not-used`: the connection has no such server. */
   readonly state: 'earned' | 'missing' | 'unknown' | 'not-used';
   /** What was read, with its figures and the server it was read from; for `unknown`, why not, and the right that is missing. */
@@ -25,47 +25,47 @@ export interface Verdict {
   /** Of evidence that is older than the look, such as a drill. */
   readonly happenedAtMs?: number;
   /** What earns it here, where that is not the point's usual runbook, or where the runbook needs values. */
-  readonly remedy?: Remedy;
+  readonly remedy?: ScorecardRemedy;
   /** Where it takes more or less here than it usually does. */
-  readonly effort?: Effort;
+  readonly effort?: RemedyEffort;
   /** How long the evidence counts, where a setting decides that. */
   readonly holdsMs?: number;
 }
 
 /** A runbook of the library, with values for its form; or, where no runbook can do it, the place in the console, as `#/…`. */
-export type Remedy =
+export type ScorecardRemedy =
   | { readonly runbookId: string; readonly parameters?: Readonly<Record<string, string>> }
   | { readonly place: string; readonly says: Wording };
 
 /** What it takes to earn a point. The cheapest comes first. */
-export const EFFORTS = ['minutes', 'hour', 'day', 'week'] as const;
-export type Effort = (typeof EFFORTS)[number];
+export const REMEDY_EFFORT_LEVELS = ['minutes', 'hour', 'day', 'week'] as const;
+export type RemedyEffort = (typeof REMEDY_EFFORT_LEVELS)[number];
 
 /** A point with its verdict, as a look keeps it. */
-export interface JudgedPoint extends Omit<Verdict, 'state' | 'remedy' | 'effort' | 'holdsMs'> {
+export interface ScorecardPointResult extends Omit<ScorecardVerdict, 'state' | 'remedy' | 'effort' | 'holdsMs'> {
   /** `<area>.<name>` */
   readonly id: string;
-  readonly area: Area;
+  readonly area: ScorecardArea;
   readonly worth: number;
-  readonly effort: Effort;
+  readonly effort: RemedyEffort;
   readonly title: Wording;
   readonly risk: Wording;
   /** `stale`: it was earned, and its reading or its evidence is too old now. It counts as missing. */
-  readonly state: Verdict['state'] | 'stale';
+  readonly state: ScorecardVerdict['state'] | 'stale';
   readonly readAtMs: number;
   /** When an earned point goes stale; null for any other. */
   readonly staleAtMs: number | null;
-  readonly remedy: Remedy;
+  readonly remedy: ScorecardRemedy;
 }
 
 /** One reading of all points. */
 export interface ScorecardReading {
   readonly atMs: number;
-  readonly points: readonly JudgedPoint[];
+  readonly points: readonly ScorecardPointResult[];
 }
 
 /** A look as the history lists it. */
-export interface PastLook {
+export interface ScorecardHistoryEntry {
   readonly atMs: number;
   readonly score: number;
   /** With all that was not known. */

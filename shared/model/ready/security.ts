@@ -3,24 +3,24 @@
 import { z } from 'zod';
 
 /** The worst first. */
-export const SEVERITIES = ['critical', 'high', 'medium', 'low'] as const;
-export type Severity = (typeof SEVERITIES)[number];
+export const SECURITY_SEVERITIES = ['critical', 'high', 'medium', 'low'] as const;
+export type SecuritySeverity = (typeof SECURITY_SEVERITIES)[number];
 
-export const PROBES = [
+export const SECURITY_PROBE_IDS = [
   ...['login', 'default-users', 'dangerous-commands', 'server-scripts', 'bind', 'holes', 'support'],
   ...['encryption', 'old-protocols', 'weak-ciphers', 'certificate'],
   ...['https', 'headers', 'content-policy', 'cookies', 'banner', 'cors', 'error-pages', 'needs-login', 'rate-limit'],
 ] as const;
-export type ProbeId = (typeof PROBES)[number];
+export type SecurityProbeId = (typeof SECURITY_PROBE_IDS)[number];
 
 const STATES = ['failed', 'unknown', 'passed'] as const;
 
 const Words = z.object({ en: z.string(), ar: z.string() }).readonly();
 
-const Exchange = z.object({ sent: z.string(), got: z.string() }).readonly();
-export type Exchange = z.infer<typeof Exchange>;
+const ProbeRequestResponse = z.object({ sent: z.string(), got: z.string() }).readonly();
+export type ProbeRequestResponse = z.infer<typeof ProbeRequestResponse>;
 
-const Fix = z
+const SecurityFix = z
   .object({
     says: Words,
     /** Of a configuration file. */
@@ -28,31 +28,31 @@ const Fix = z
     runbook: z.object({ id: z.string(), parameters: z.record(z.string(), z.string()) }).optional(),
   })
   .readonly();
-export type Fix = z.infer<typeof Fix>;
+export type SecurityFix = z.infer<typeof SecurityFix>;
 
-export const Finding = z
+export const SecurityFinding = z
   .object({
-    probe: z.enum(PROBES),
+    probe: z.enum(SECURITY_PROBE_IDS),
     title: Words,
     kind: z.enum(['redis', 'mongo', 'site']),
     /** `host:port`, the name of a replica set, or the origin of a site. */
     target: z.string(),
     state: z.enum(STATES),
     /** Of what failed; otherwise how bad it would be. */
-    severity: z.enum(SEVERITIES),
+    severity: z.enum(SECURITY_SEVERITIES),
     atMs: z.number(),
     says: z.array(Words).readonly(),
-    evidence: z.array(Exchange).readonly(),
-    fix: Fix.nullable(),
+    evidence: z.array(ProbeRequestResponse).readonly(),
+    fix: SecurityFix.nullable(),
   })
   .readonly();
-export type Finding = z.infer<typeof Finding>;
+export type SecurityFinding = z.infer<typeof SecurityFinding>;
 
 export const SecurityReport = z
   .object({
     atMs: z.number(),
     /** The worst first. */
-    findings: z.array(Finding).readonly(),
+    findings: z.array(SecurityFinding).readonly(),
     /** What was not tried, and what these probes cannot tell. */
     limits: z.array(Words).readonly(),
     /** The list of known holes and of ends of life knows nothing after this day. */
@@ -68,27 +68,29 @@ export const SitePath = z
   .regex(/^\/(?!\/)[^\s\\?#]*$/, 'schema.site-path');
 
 /** A public site shows that it is the user's by the token in this file. */
-export const PROOF_PATH = '/.well-known/marsad-proof.txt';
+export const SITE_OWNERSHIP_PROOF_PATH = '/.well-known/marsad-proof.txt';
 
 /** Requests of one burst, at most. */
-export const BURST_REQUESTS = 60;
+export const MAX_BURST_PROBE_REQUESTS = 60;
 
-export const isAtLeast = (severity: Severity, least: Severity): boolean =>
-  SEVERITIES.indexOf(severity) <= SEVERITIES.indexOf(least);
+export const isSeverityAtLeast = (severity: SecuritySeverity, least: SecuritySeverity): boolean =>
+  SECURITY_SEVERITIES.indexOf(severity) <= SECURITY_SEVERITIES.indexOf(least);
 
-export function worstFirst(findings: readonly Finding[]): readonly Finding[] {
-  const rank = ({ state, severity, probe }: Finding): number =>
-    (STATES.indexOf(state) * SEVERITIES.length + SEVERITIES.indexOf(severity)) * PROBES.length + PROBES.indexOf(probe);
+export function sortFindingsWorstFirst(findings: readonly SecurityFinding[]): readonly SecurityFinding[] {
+  const rank = ({ state, severity, probe }: SecurityFinding): number =>
+    (STATES.indexOf(state) * SECURITY_SEVERITIES.length + SECURITY_SEVERITIES.indexOf(severity)) *
+      SECURITY_PROBE_IDS.length +
+    SECURITY_PROBE_IDS.indexOf(probe);
   return [...findings].sort(
     (a, b) => rank(a) - rank(b) || a.kind.localeCompare(b.kind) || a.target.localeCompare(b.target),
   );
 }
 
 /** Six nodes with one fault are one thing to fix. Each group has at least one finding. */
-export function groupsOf(findings: readonly Finding[]): readonly (readonly Finding[])[] {
-  const keyOf = ({ kind, probe, state, severity, says, fix }: Finding): string =>
+export function groupSecurityFindings(findings: readonly SecurityFinding[]): readonly (readonly SecurityFinding[])[] {
+  const keyOf = ({ kind, probe, state, severity, says, fix }: SecurityFinding): string =>
     JSON.stringify([kind, probe, state, severity, says, fix]);
-  const groups = new Map<string, Finding[]>();
+  const groups = new Map<string, SecurityFinding[]>();
   for (const finding of findings) {
     const key = keyOf(finding);
     groups.set(key, [...(groups.get(key) ?? []), finding]);
@@ -96,7 +98,9 @@ export function groupsOf(findings: readonly Finding[]): readonly (readonly Findi
   return [...groups.values()];
 }
 
-export function countsOf(findings: readonly Finding[]): Readonly<Record<Finding['state'], number>> {
-  const count = (wanted: Finding['state']): number => findings.filter(({ state }) => state === wanted).length;
+export function countFindingsByState(
+  findings: readonly SecurityFinding[],
+): Readonly<Record<SecurityFinding['state'], number>> {
+  const count = (wanted: SecurityFinding['state']): number => findings.filter(({ state }) => state === wanted).length;
   return { failed: count('failed'), unknown: count('unknown'), passed: count('passed') };
 }

@@ -8,7 +8,7 @@ const WholePath = z
   .max(1000)
   .regex(/^(?:\/|[A-Za-z]:[\\/])./, 'schema.whole-path');
 
-export const SiteTarget = z.strictObject({
+export const WebsiteConfig = z.strictObject({
   /** The first is the front page. */
   addresses: z.array(WebAddress).min(1).max(200),
   /** The id of its zone at Cloudflare, for purging. The token is a secret: `cloudflareToken`. */
@@ -21,4 +21,4 @@ export const SiteTarget = z.strictObject({
   /** An access log on this machine whose lines hold `$upstream_cache_status`. */
   accessLog: WholePath.optional(),
 });
-export type SiteTarget = z.infer<typeof SiteTarget>;
+export type WebsiteConfig = z.infer<typeof WebsiteConfig>;

@@ -2,14 +2,14 @@
 
 import type { Wording } from '../../text.ts';
 import type { Profile } from '../profile.ts';
-import type { ActiveFault, ScenarioState } from './faults.ts';
-import type { LoadState } from './load.ts';
+import type { ActiveFault, FaultScenarioState } from './faults.ts';
+import type { LoadTestState } from './load.ts';
 import type { ShopState } from './shop.ts';
 
 /** The id of its profile, in every console on this machine. */
 export const CLASS_LAB_PROFILE = 'class-lab';
 
-export const SHAPE_NAMES = [
+export const LAB_TOPOLOGY_NAMES = [
   /** 6 Redis nodes, 3 members, 4 application servers behind nginx. */
   'platform',
   /** One Redis, one member, 2 application servers behind nginx. */
@@ -28,45 +28,45 @@ export const SHAPE_NAMES = [
   /** One Redis, one MongoDB and one application server, with logins. Empty servers wait beside them for the road to a cluster. */
   'single',
 ] as const;
-export type ShapeName = (typeof SHAPE_NAMES)[number];
+export type LabTopologyName = (typeof LAB_TOPOLOGY_NAMES)[number];
 
-export type ClassServerKind = 'redis' | 'sentinel' | 'mongod' | 'app' | 'nginx';
+export type ClassLabServerKind = 'redis' | 'sentinel' | 'mongod' | 'app' | 'nginx';
 
-export interface ClassServer {
+export interface ClassLabServer {
   /** `redis-1`, `sentinel-1`, `mongo-1`, `app-1`, `nginx`: the same on every machine, whatever ports were free. */
   readonly name: string;
-  readonly kind: ClassServerKind;
+  readonly kind: ClassLabServerKind;
   /** `host:port`, as clients and other servers reach it. */
   readonly address: string;
   readonly pid: number;
   readonly process: 'running' | 'paused' | 'down';
 }
 
-export interface Snapshot {
+export interface ClassLabSnapshot {
   readonly name: string;
-  readonly shape: ShapeName;
+  readonly shape: LabTopologyName;
   readonly takenMs: number;
   readonly sizeBytes: number;
 }
 
 export interface ClassLabState {
   readonly status: 'off' | 'building' | 'ready' | 'failed';
-  readonly shape: ShapeName | null;
+  readonly shape: LabTopologyName | null;
   /** When it became ready: every build and every restore gives a new one. Null unless it is ready. */
   readonly builtMs: number | null;
   /** What it is doing, or why it failed. */
   readonly doing: Wording | null;
   readonly profile: Profile | null;
-  readonly servers: readonly ClassServer[];
-  readonly snapshots: readonly Snapshot[];
+  readonly servers: readonly ClassLabServer[];
+  readonly snapshots: readonly ClassLabSnapshot[];
   /** Hidden faults are not among them. */
   readonly faults: readonly ActiveFault[];
-  readonly scenario: ScenarioState | null;
+  readonly scenario: FaultScenarioState | null;
   readonly shop: ShopState | null;
-  readonly load: LoadState | null;
+  readonly load: LoadTestState | null;
 }
 
-export const NO_CLASS_LAB: ClassLabState = {
+export const CLASS_LAB_OFF_STATE: ClassLabState = {
   status: 'off',
   shape: null,
   builtMs: null,
@@ -81,9 +81,9 @@ export const NO_CLASS_LAB: ClassLabState = {
 };
 
 /** Letters and digits of any script, with `-`, `_` and spaces between them. */
-export const SNAPSHOT_NAME = /^[\p{L}\p{N}](?:[\p{L}\p{M}\p{N} _-]{0,38}[\p{L}\p{M}\p{N}])?$/u;
+export const LAB_SNAPSHOT_NAME_PATTERN = /^[\p{L}\p{N}](?:[\p{L}\p{M}\p{N} _-]{0,38}[\p{L}\p{M}\p{N}])?$/u;
 
-export interface ReadinessRow {
+export interface ClassPreflightCheck {
   readonly id: 'redis-server' | 'mongod' | 'nginx' | 'openssl' | 'ports' | 'memory' | 'disk';
   /** `warning`: the class can begin, with a limit that the words name. */
   readonly verdict: 'ok' | 'warning' | 'failed' | 'unknown';
@@ -92,8 +92,8 @@ export interface ReadinessRow {
 }
 
 /** Before class: can this machine run the full platform? */
-export interface Readiness {
+export interface ClassPreflightResult {
   /** No row has failed. */
   readonly isReady: boolean;
-  readonly rows: readonly ReadinessRow[];
+  readonly rows: readonly ClassPreflightCheck[];
 }

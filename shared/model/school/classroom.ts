@@ -2,16 +2,16 @@
 
 import type { Wording } from '../../text.ts';
 import type { ExamCandidate } from './exam.ts';
-import type { Attempt, ExamResult } from './progress.ts';
+import type { ExerciseAttempt, ExamResult } from './progress.ts';
 
-export const SIGNALS = ['stuck', 'done'] as const;
-export type TraineeSignal = (typeof SIGNALS)[number];
+export const TRAINEE_SIGNALS = ['stuck', 'done'] as const;
+export type TraineeSignal = (typeof TRAINEE_SIGNALS)[number];
 
 /** All that a trainee's console tells the trainer, beside the name. Never code, connections or anything of other servers. */
 export interface TraineeReport {
   readonly signal: TraineeSignal | null;
   /** Oldest first. */
-  readonly attempts: readonly (Attempt & { readonly title: Wording })[];
+  readonly attempts: readonly (ExerciseAttempt & { readonly title: Wording })[];
   readonly exams: readonly ExamResult[];
   /** Why the trainer's last order could not be done. */
   readonly refused: Wording | null;
@@ -57,7 +57,7 @@ export interface ClassBoard extends ClassSummary {
   readonly commonWrong: readonly { readonly words: Wording; readonly trainees: number }[];
 }
 
-export interface BoardState {
+export interface TrainerBoardState {
   /** Newest first. */
   readonly classes: readonly ClassSummary[];
   readonly board: ClassBoard | null;
@@ -83,9 +83,9 @@ export interface ClassResults {
   }[];
 }
 
-export const candidateId = (classId: string, traineeId: string): string => `${classId}.${traineeId}`;
+export const examCandidateId = (classId: string, traineeId: string): string => `${classId}.${traineeId}`;
 
-export interface SeatState {
+export interface TraineeClassState {
   /** `removed`: the trainer has deleted this trainee. */
   readonly status: 'none' | 'joined' | 'unreachable' | 'removed';
   readonly name: string;

@@ -7,7 +7,7 @@ export type CodeTestName = (typeof CODE_TEST_NAMES)[number];
 
 export const MAX_CODE_CHARACTERS = 50_000;
 
-export interface CodeCase {
+export interface CodeTestCaseResult {
   readonly id: string;
   readonly title: Wording;
   /** `fail`: the code ran and gave a wrong answer. `error`: it gave none. */
@@ -16,11 +16,11 @@ export interface CodeCase {
   readonly words: Wording | null;
 }
 
-export interface CodeVerdict {
+export interface CodeTestVerdict {
   readonly test: CodeTestName;
   readonly seed: number;
   readonly passed: boolean;
-  readonly cases: readonly CodeCase[];
+  readonly cases: readonly CodeTestCaseResult[];
   /** The beginning of what the code gave to `console.log`. */
   readonly printed: string;
   /** `system`: the process had no network at all. `context`: this system cannot do that, and the code only had nothing to reach one with. */

@@ -1,13 +1,13 @@
 // The course: nine sessions in three days, and how far a trainee has come in them.
 
 import type { Wording } from '../../text.ts';
-import type { ClassServerKind, ShapeName } from './class-lab.ts';
+import type { ClassLabServerKind, LabTopologyName } from './class-lab.ts';
 import type { ExerciseSummary } from './exercise.ts';
 import type { LessonPart } from './lesson.ts';
-import type { Attempt } from './progress.ts';
+import type { ExerciseAttempt } from './progress.ts';
 import type { QuestionSource } from './questions.ts';
 
-export const SESSION_COUNT = 9;
+export const COURSE_SESSION_COUNT = 9;
 
 /** What a section of the text can light up in the diagram. */
 export const DIAGRAM_PARTS = [
@@ -37,16 +37,16 @@ export interface StudySection {
 }
 
 /** Of the main text, which is also presented. */
-export interface Section extends StudySection {
+export interface PresentedLessonSection extends StudySection {
   /** For the presenter. */
   readonly notes: Wording;
   readonly minutes: number;
 }
 
 /** A server as it is when its lab has just been built. */
-export interface PlannedServer {
+export interface PlannedLabServer {
   readonly name: string;
-  readonly kind: ClassServerKind;
+  readonly kind: ClassLabServerKind;
   readonly role: 'primary' | 'replica' | 'secondary' | 'outside' | null;
   /** The name of the primary that a replica follows. */
   readonly follows: string | null;
@@ -63,9 +63,9 @@ export interface CourseSession {
   readonly title: Wording;
   readonly goal: Wording;
   /** The lab beside its text. */
-  readonly shape: ShapeName;
-  readonly servers: readonly PlannedServer[];
-  readonly sections: readonly Section[];
+  readonly shape: LabTopologyName;
+  readonly servers: readonly PlannedLabServer[];
+  readonly sections: readonly PresentedLessonSection[];
   /** What the exam asks beyond the main text. Trainees read it by themselves. */
   readonly study: readonly StudySection[];
   readonly review: readonly { readonly ask: Wording; readonly answer: Wording }[];
@@ -73,12 +73,12 @@ export interface CourseSession {
 }
 
 /** In the order in which they are read and numbered. */
-export function allSections({ sections, study }: CourseSession): readonly StudySection[] {
+export function allLessonSections({ sections, study }: CourseSession): readonly StudySection[] {
   return [...sections, ...study];
 }
 
 /** How the hours of a session are spent, in minutes and with each exercise done once. What takes no time is left out. */
-export function timetableOf(
+export function courseSessionTimetable(
   { session, timing, sections, later }: CourseSession,
   exercises: readonly ExerciseSummary[],
 ) {
@@ -95,16 +95,16 @@ export function timetableOf(
 }
 
 /** Of every session, in this order. */
-export const STAGES = ['recall', 'text', 'guided', 'alone', 'review'] as const;
-export type Stage = (typeof STAGES)[number];
+export const COURSE_STAGES = ['recall', 'text', 'guided', 'alone', 'review'] as const;
+export type CourseStage = (typeof COURSE_STAGES)[number];
 
 /** The stages that ask questions: about earlier sessions, and about this one. */
-export const ROUNDS = ['recall', 'review'] as const satisfies readonly Stage[];
-export type Round = (typeof ROUNDS)[number];
+export const QUIZ_ROUNDS = ['recall', 'review'] as const satisfies readonly CourseStage[];
+export type QuizRound = (typeof QUIZ_ROUNDS)[number];
 
 export interface CoursePosition {
   readonly session: number;
-  readonly stage: Stage;
+  readonly stage: CourseStage;
   /** Of the text, from 1. */
   readonly section: number;
 }
@@ -118,7 +118,7 @@ export interface CourseProgress {
   readonly missed: number;
 }
 
-export interface AskedQuestion {
+export interface AskedQuizQuestion {
   readonly id: string;
   /** The session that teaches it. */
   readonly session: number;
@@ -136,28 +136,31 @@ export interface AskedQuestion {
 }
 
 /** The passed attempt with the most points. */
-export function bestAttempt(
-  attempts: readonly Attempt[],
+export function bestExerciseAttempt(
+  attempts: readonly ExerciseAttempt[],
   exerciseId: string,
-  level: Attempt['level'],
-): Attempt | undefined {
+  level: ExerciseAttempt['level'],
+): ExerciseAttempt | undefined {
   return attempts
     .filter((attempt) => attempt.exerciseId === exerciseId && attempt.level === level && attempt.outcome === 'passed')
     .sort((one, other) => other.points - one.points)[0];
 }
 
-export interface Learning {
+export interface TraineeLearningState {
   readonly progress: CourseProgress;
   readonly exercises: readonly ExerciseSummary[];
-  readonly attempts: readonly Attempt[];
+  readonly attempts: readonly ExerciseAttempt[];
 }
 
 /** Who passes an exercise alone does not have to do it guided. */
-export function stagesDone(session: number, { progress, exercises, attempts }: Learning): readonly Stage[] {
+export function completedCourseStages(
+  session: number,
+  { progress, exercises, attempts }: TraineeLearningState,
+): readonly CourseStage[] {
   const own = exercises.filter((exercise) => exercise.session === session);
-  const passedAll = (...levels: readonly Attempt['level'][]): boolean =>
-    own.length > 0 && own.every(({ id }) => levels.some((level) => bestAttempt(attempts, id, level)));
-  return STAGES.filter((stage) => {
+  const passedAll = (...levels: readonly ExerciseAttempt['level'][]): boolean =>
+    own.length > 0 && own.every(({ id }) => levels.some((level) => bestExerciseAttempt(attempts, id, level)));
+  return COURSE_STAGES.filter((stage) => {
     if (stage === 'guided') return passedAll('guided', 'alone');
     if (stage === 'alone') return passedAll('alone');
     return progress.finished.some((done) => done.session === session && done.stage === stage);

@@ -2,14 +2,20 @@
 
 import type { Wording } from '../../text.ts';
 import type { ExamResult } from './progress.ts';
-import type { Question, Topic } from './questions.ts';
+import type { ExamQuestion, ExamTopic } from './questions.ts';
 
-export const DRAWN: Readonly<Record<Topic, number>> = { redis: 15, caching: 15, database: 10, cdn: 5, monitoring: 5 };
-export const EXAM_MS = 60 * 60_000;
+export const EXAM_QUESTIONS_PER_TOPIC: Readonly<Record<ExamTopic, number>> = {
+  redis: 15,
+  caching: 15,
+  database: 10,
+  cdn: 5,
+  monitoring: 5,
+};
+export const EXAM_DURATION_MS = 60 * 60_000;
 /** Of the exam and of the practical, in percent. */
 export const PASS_MARK = 70;
 
-export interface AskedQuestion {
+export interface AskedExamQuestion {
   /** From 1. */
   readonly number: number;
   /** Its name. A word like “primary” means one thing in Redis and another in MongoDB. */
@@ -27,7 +33,7 @@ export interface ExamSitting {
   readonly number: number;
   /** By the clock of the engine, when it answered. */
   readonly leftMs: number;
-  readonly questions: readonly AskedQuestion[];
+  readonly questions: readonly AskedExamQuestion[];
 }
 
 export interface ExamState {
@@ -44,12 +50,13 @@ export interface ExamReview extends ExamScore {
   /** What the result means and how sure it is, a sentence or two each. The first is the verdict. */
   readonly remarks: readonly Wording[];
   readonly topics: readonly {
-    readonly topic: Topic;
+    readonly topic: ExamTopic;
     readonly name: Wording;
     readonly right: number;
     readonly asked: number;
   }[];
-  readonly questions: readonly (Question & Pick<AskedQuestion, 'number' | 'chosen'> & { readonly isRight: boolean })[];
+  readonly questions: readonly (ExamQuestion &
+    Pick<AskedExamQuestion, 'number' | 'chosen'> & { readonly isRight: boolean })[];
 }
 
 /** All figures but the counts are percent. */
@@ -70,7 +77,7 @@ export interface ExamScore {
 const Z_95 = 1.96;
 const tenths = (figure: number): number => Math.round(figure * 10) / 10;
 
-export function scoreOf({ right, asked }: Pick<ExamResult, 'right' | 'asked'>): ExamScore {
+export function computeExamScore({ right, asked }: Pick<ExamResult, 'right' | 'asked'>): ExamScore {
   const share = right / asked;
   const error = Math.sqrt((PASS_MARK * (100 - PASS_MARK)) / asked);
   const pull = Z_95 ** 2 / asked;
@@ -89,13 +96,17 @@ export function scoreOf({ right, asked }: Pick<ExamResult, 'right' | 'asked'>): 
 }
 
 /** The points that each part of the practical can earn. The machine grades the first, the trainer the others. */
-export const WEIGHTS = { functional: 40, code: 30, documentation: 20, presentation: 10 } as const;
-export type PracticalPoints = Readonly<Record<keyof typeof WEIGHTS, number>>;
-export type ExamMarks = Omit<PracticalPoints, 'functional'>;
-export const MARKED = ['code', 'documentation', 'presentation'] as const satisfies readonly (keyof ExamMarks)[];
+export const PRACTICAL_EXAM_WEIGHTS = { functional: 40, code: 30, documentation: 20, presentation: 10 } as const;
+export type PracticalExamPoints = Readonly<Record<keyof typeof PRACTICAL_EXAM_WEIGHTS, number>>;
+export type ExamMarks = Omit<PracticalExamPoints, 'functional'>;
+export const TRAINER_GRADED_PARTS = [
+  'code',
+  'documentation',
+  'presentation',
+] as const satisfies readonly (keyof ExamMarks)[];
 
 /** The id of whoever works at this console. */
-export const OWN = 'own';
+export const LOCAL_EXAM_CANDIDATE_ID = 'own';
 
 /** Somebody who may get a certificate: whoever works at this console, or a trainee on its board. */
 export interface ExamCandidate {

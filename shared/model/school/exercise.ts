@@ -2,16 +2,16 @@
 
 import type { Wording } from '../../text.ts';
 import type { RunbookFileProblem } from '../runbook-file.ts';
-import type { ShapeName } from './class-lab.ts';
-import type { Attempt } from './progress.ts';
+import type { LabTopologyName } from './class-lab.ts';
+import type { ExerciseAttempt } from './progress.ts';
 
-export const LEVELS = ['guided', 'alone'] as const satisfies readonly Attempt['level'][];
+export const EXERCISE_LEVELS = ['guided', 'alone'] as const satisfies readonly ExerciseAttempt['level'][];
 
 /** The exercise that the machine grades in the practical exam. */
-export const PRACTICAL = 'practical';
+export const PRACTICAL_EXERCISE_ID = 'practical';
 
 /** The trainer's tour of ten minutes. */
-export const DEMO = 'demo';
+export const DEMO_EXERCISE_ID = 'demo';
 
 export interface ExerciseSummary {
   readonly id: string;
@@ -20,7 +20,7 @@ export interface ExerciseSummary {
   readonly title: Wording;
   readonly minutes: number;
   /** Null: it needs no servers. */
-  readonly shape: ShapeName | null;
+  readonly shape: LabTopologyName | null;
   readonly steps: number;
   readonly origin: 'shipped' | 'own';
   /** A tour that a trainer shows. It has no points, and is not kept as an attempt. */
@@ -38,7 +38,7 @@ export interface ExerciseList {
   readonly folder: string;
 }
 
-export interface ExercisePart {
+export interface ExerciseAnswerOption {
   readonly id: string;
   readonly label: Wording;
 }
@@ -46,24 +46,24 @@ export interface ExercisePart {
 /** What a step asks that is not read from servers. Parts and options are shuffled by the seed. */
 export type ExerciseQuestion =
   /** The answer: the ids of all parts, first to last. */
-  | { readonly kind: 'order'; readonly parts: readonly ExercisePart[] }
+  | { readonly kind: 'order'; readonly parts: readonly ExerciseAnswerOption[] }
   /** The answer: the id of one part for each place, in the order of the places. `server`: where it lies on the diagram. */
   | {
       readonly kind: 'place';
       readonly places: readonly { readonly label: Wording; readonly server: string | null }[];
-      readonly parts: readonly ExercisePart[];
+      readonly parts: readonly ExerciseAnswerOption[];
     }
   /** The answer: a list with the id of one option. */
-  | { readonly kind: 'choose'; readonly options: readonly ExercisePart[] }
+  | { readonly kind: 'choose'; readonly options: readonly ExerciseAnswerOption[] }
   /** The answer: the source text. */
   | { readonly kind: 'code'; readonly test: string; readonly starter: string };
 
 /** Else whoever tries every option would do as well as whoever looks at the servers. Code may be run as often as one likes. */
-export const WRONG_ANSWER_COSTS = 5;
+export const WRONG_ANSWER_PENALTY = 5;
 
-export type StepAnswer = string | readonly string[];
+export type ExerciseStepAnswer = string | readonly string[];
 
-export interface Hint {
+export interface ExerciseHint {
   /** The points that it costs now, or that it did cost. */
   readonly costs: number;
   /** Null until it is taken. They are taken in order. */
@@ -76,7 +76,7 @@ export interface ExerciseFinding {
   readonly words: Wording;
 }
 
-export interface StepView {
+export interface ExerciseStepView {
   readonly id: string;
   readonly title: Wording;
   /** Steps are judged in order, and one that held stays so. `later`: an earlier one does not hold yet. */
@@ -94,36 +94,36 @@ export interface StepView {
   /** Null: the step is judged by the servers. */
   readonly question: ExerciseQuestion | null;
   /** The last answer that was given. */
-  readonly answer: StepAnswer | null;
+  readonly answer: ExerciseStepAnswer | null;
   readonly findings: readonly ExerciseFinding[];
   /** What the code of the last answer printed. */
   readonly printed: string;
   /** The sentence for the known mistake that is seen now. */
   readonly wrong: Wording | null;
-  readonly hints: readonly Hint[];
+  readonly hints: readonly ExerciseHint[];
 }
 
 /** What must hold from start to end. One that is broken fails the attempt. */
-export interface AlwaysView {
+export interface ExerciseInvariantView {
   readonly title: Wording;
   readonly status: 'holds' | 'broken' | 'cannot-tell';
   readonly findings: readonly ExerciseFinding[];
   readonly wrong: Wording | null;
 }
 
-export interface AttemptView {
-  readonly attempt: Attempt;
+export interface ExerciseAttemptView {
+  readonly attempt: ExerciseAttempt;
   readonly title: Wording;
   /** Markdown. */
   readonly goal: Wording;
-  readonly shape: ShapeName | null;
+  readonly shape: LabTopologyName | null;
   readonly isDemo: boolean;
   /** `preparing`: the lab is being built. `no-lab`: it could not be built, or is gone; a reset builds it again. */
   readonly phase: 'preparing' | 'working' | 'no-lab' | 'ended';
   /** What is being prepared, or what is wrong with the lab. */
   readonly doing: Wording | null;
-  readonly steps: readonly StepView[];
-  readonly always: readonly AlwaysView[];
+  readonly steps: readonly ExerciseStepView[];
+  readonly always: readonly ExerciseInvariantView[];
   /** With the extra time. Only the practical ends when it is over. */
   readonly allowedMs: number;
   /** The time used is `usedMs`, plus what has passed since `runningSinceMs`. That is null while the clock stands. */
@@ -133,9 +133,9 @@ export interface AttemptView {
 
 export interface SchoolState {
   /** The newest attempt, also when it has ended; null before the first, and after leaving. */
-  readonly current: AttemptView | null;
+  readonly current: ExerciseAttemptView | null;
   /** Oldest first, the current one among them unless it is a demo. */
-  readonly attempts: readonly Attempt[];
+  readonly attempts: readonly ExerciseAttempt[];
   /** The trainer has stopped the clock. Nothing is judged, answered or started meanwhile. */
   readonly isFrozen: boolean;
 }

@@ -1,37 +1,37 @@
 // What the lab of a class offers, as a reader meets it: faults and scenarios.
 
 import type { Wording } from '../../text.ts';
-import type { ClassServerKind, ShapeName } from './class-lab.ts';
-import type { FaultName, ScenarioId } from './faults.ts';
+import type { ClassLabServerKind, LabTopologyName } from './class-lab.ts';
+import type { LabFaultName, FaultScenarioId } from './faults.ts';
 
-export const FAULT_GROUPS = ['process', 'network', 'room', 'data', 'clients', 'access'] as const;
-export type FaultGroup = (typeof FAULT_GROUPS)[number];
+export const LAB_FAULT_GROUPS = ['process', 'network', 'room', 'data', 'clients', 'access'] as const;
+export type LabFaultGroup = (typeof LAB_FAULT_GROUPS)[number];
 
 /** A fault as a reader meets it. */
-export interface FaultInfo {
-  readonly fault: FaultName;
-  readonly group: FaultGroup;
+export interface LabFaultInfo {
+  readonly fault: LabFaultName;
+  readonly group: LabFaultGroup;
   readonly title: Wording;
   /** What is done, and what of it is simulated. */
   readonly what: Wording;
   readonly seen: Wording;
   readonly repair: Wording;
-  readonly shapes: readonly ShapeName[];
+  readonly shapes: readonly LabTopologyName[];
   /** The kinds of server that it can hit; none where it hits no server. */
-  readonly kinds: readonly ClassServerKind[];
+  readonly kinds: readonly ClassLabServerKind[];
 }
 
 /** It says what users complain of, never why. */
-export interface ScenarioInfo {
-  readonly id: ScenarioId;
+export interface FaultScenarioInfo {
+  readonly id: FaultScenarioId;
   readonly title: Wording;
   readonly complaint: Wording;
-  readonly shapes: readonly ShapeName[];
+  readonly shapes: readonly LabTopologyName[];
   /** Seeds that follow each other go through all of them. */
   readonly variants: number;
 }
 
 export interface FaultCatalogue {
-  readonly faults: readonly FaultInfo[];
-  readonly scenarios: readonly ScenarioInfo[];
+  readonly faults: readonly LabFaultInfo[];
+  readonly scenarios: readonly FaultScenarioInfo[];
 }

@@ -2,7 +2,7 @@
 
 import type { Wording } from '../../text.ts';
 
-export const FAULT_NAMES = [
+export const LAB_FAULT_NAMES = [
   'kill',
   'pause',
   'slow-network',
@@ -22,10 +22,10 @@ export const FAULT_NAMES = [
   'expired-password',
   'expired-certificate',
 ] as const;
-export type FaultName = (typeof FAULT_NAMES)[number];
+export type LabFaultName = (typeof LAB_FAULT_NAMES)[number];
 
-export interface FaultOrder {
-  readonly fault: FaultName;
+export interface FaultInjectionRequest {
+  readonly fault: LabFaultName;
   /** A server's name, or a role of which `seed` picks one: `redis-primary`, `redis-replica`, `mongo-primary`, `mongo-secondary`, `app`. */
   readonly on?: string | undefined;
   readonly seed?: number | undefined;
@@ -35,7 +35,7 @@ export interface FaultOrder {
 
 export interface ActiveFault {
   readonly id: string;
-  readonly fault: FaultName;
+  readonly fault: LabFaultName;
   /** The name of the server that it hit; null where it hit none in particular. */
   readonly server: string | null;
   readonly sinceMs: number;
@@ -44,17 +44,23 @@ export interface ActiveFault {
 }
 
 /** Faults over time. The same seed brings the same ones. */
-export interface ScenarioState {
+export interface FaultScenarioState {
   readonly id: string;
   readonly seed: number;
   readonly startedMs: number;
 }
 
 /** Of these, `seed` picks one server. */
-export const FAULT_ROLES = ['redis-primary', 'redis-replica', 'mongo-primary', 'mongo-secondary', 'app'] as const;
-export type FaultRole = (typeof FAULT_ROLES)[number];
+export const FAULT_TARGET_ROLES = [
+  'redis-primary',
+  'redis-replica',
+  'mongo-primary',
+  'mongo-secondary',
+  'app',
+] as const;
+export type FaultTargetRole = (typeof FAULT_TARGET_ROLES)[number];
 
-export const SCENARIO_IDS = [
+export const FAULT_SCENARIO_IDS = [
   'slow-answers',
   'redis-primary-down',
   'system-down',
@@ -62,12 +68,12 @@ export const SCENARIO_IDS = [
   'mongo-election',
   'locked-out',
 ] as const;
-export type ScenarioId = (typeof SCENARIO_IDS)[number];
+export type FaultScenarioId = (typeof FAULT_SCENARIO_IDS)[number];
 
 /** What was hidden, told afterwards. */
 export interface RevealedFault {
   /** Null where hidden faults belonged to no scenario. */
-  readonly scenario: (ScenarioState & { readonly story: Wording }) | null;
+  readonly scenario: (FaultScenarioState & { readonly story: Wording }) | null;
   /** In the order of time. */
   readonly faults: readonly (ActiveFault & { readonly repair: Wording })[];
   /** Steps of the scenario that could not be made, each with its reason. */

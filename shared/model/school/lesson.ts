@@ -1,19 +1,19 @@
 // What stands between the paragraphs of a lesson: examples that run on the class lab, and pictures.
 
 import type { Wording } from '../../text.ts';
-import type { ShapeName } from './class-lab.ts';
+import type { LabTopologyName } from './class-lab.ts';
 
-export const EXAMPLE_KINDS = ['redis', 'mongosh', 'shell', 'nginx', 'js', 'file'] as const;
-export type ExampleKind = (typeof EXAMPLE_KINDS)[number];
+export const LESSON_EXAMPLE_KINDS = ['redis', 'mongosh', 'shell', 'nginx', 'js', 'file'] as const;
+export type LessonExampleKind = (typeof LESSON_EXAMPLE_KINDS)[number];
 
 /** `host:port` by the name of a server. */
 export type ServerAddresses = Readonly<Record<string, string>>;
 
-/** Its texts name servers as `{{redis-1}}` or `{{redis-1.port}}`: see {@link withAddresses}. */
-export interface Example {
+/** Its texts name servers as `{{redis-1}}` or `{{redis-1.port}}`: see {@link fillAddressPlaceholders}. */
+export interface LessonCodeExample {
   /** Unique in its session. */
   readonly id: string;
-  readonly kind: ExampleKind;
+  readonly kind: LessonExampleKind;
   /** The command that opens the program it is typed into, or the name of its file. */
   readonly heading: string;
   readonly code: string;
@@ -21,13 +21,13 @@ export interface Example {
   readonly commands: string | null;
   /** What a lab on the ports of the course answered. */
   readonly recorded: string | null;
-  readonly shape: ShapeName;
+  readonly shape: LabTopologyName;
   /** Those of the course, for a reader without a lab. */
   readonly addresses: ServerAddresses;
   readonly hasButton: boolean;
 }
 
-export interface ExampleRun {
+export interface LessonExampleResult {
   readonly heading: string;
   readonly answer: string;
   /** False where the lab is not as the lesson assumes, for example during a fault. */
@@ -37,53 +37,56 @@ export interface ExampleRun {
 }
 
 /** The answer of a prompt repeats what was typed, so it takes the place of the code. */
-export const isTranscript = ({ kind }: Example): boolean => kind === 'redis' || kind === 'mongosh';
+export const isReplTranscriptExample = ({ kind }: LessonCodeExample): boolean => kind === 'redis' || kind === 'mongosh';
 
-export const ADDRESS_PLACE = /\{\{([a-z]+(?:-\d+)?)(\.port)?\}\}/g;
+export const ADDRESS_PLACEHOLDER_PATTERN = /\{\{([a-z]+(?:-\d+)?)(\.port)?\}\}/g;
 
-export function withAddresses(text: string, addresses: ServerAddresses): string {
-  return text.replaceAll(ADDRESS_PLACE, (place, name: string, port?: string) => {
+export function fillAddressPlaceholders(text: string, addresses: ServerAddresses): string {
+  return text.replaceAll(ADDRESS_PLACEHOLDER_PATTERN, (place, name: string, port?: string) => {
     const address = addresses[name];
     return address === undefined ? place : port ? address.split(':').at(-1)! : address;
   });
 }
 
-export const TONES = ['good', 'bad', 'warn', 'muted'] as const;
-export type PictureTone = (typeof TONES)[number];
+export const LESSON_PICTURE_TONES = ['good', 'bad', 'warn', 'muted'] as const;
+export type LessonPictureTone = (typeof LESSON_PICTURE_TONES)[number];
 
-export interface PictureLabel {
+export interface LessonPictureLabel {
   readonly say?: Wording | undefined;
-  readonly tone?: PictureTone | undefined;
+  readonly tone?: LessonPictureTone | undefined;
 }
 
-export interface PictureArrow extends PictureLabel {
+export interface LessonPictureArrow extends LessonPictureLabel {
   readonly from: string;
   readonly to: string;
   readonly dashed?: boolean | undefined;
 }
 
-export interface PictureSequence {
+export interface LessonSequenceDiagram {
   readonly actors: Readonly<Record<string, Wording>>;
   /** Messages, and notes on one actor. */
-  readonly steps: readonly (PictureArrow | (PictureLabel & { readonly at: string }))[];
+  readonly steps: readonly (LessonPictureArrow | (LessonPictureLabel & { readonly at: string }))[];
 }
 
-export interface PictureBoxes {
-  readonly rows: readonly Readonly<Record<string, PictureLabel>>[];
-  readonly arrows: readonly PictureArrow[];
+export interface LessonBoxDiagram {
+  readonly rows: readonly Readonly<Record<string, LessonPictureLabel>>[];
+  readonly arrows: readonly LessonPictureArrow[];
 }
 
-export interface PictureBar {
+export interface LessonPictureBar {
   readonly label?: Wording | undefined;
   /** One without words and tone is a gap. */
-  readonly parts: readonly (PictureLabel & { readonly size: number })[];
+  readonly parts: readonly (LessonPictureLabel & { readonly size: number })[];
 }
 
-export type Picture = { readonly caption: Wording } & (
-  | { readonly sequence: PictureSequence }
-  | { readonly boxes: PictureBoxes }
-  | { readonly bars: readonly PictureBar[] }
+export type LessonPictureSpec = { readonly caption: Wording } & (
+  | { readonly sequence: LessonSequenceDiagram }
+  | { readonly boxes: LessonBoxDiagram }
+  | { readonly bars: readonly LessonPictureBar[] }
 );
 
 /** `text` is Markdown. */
-export type LessonPart = { readonly text: Wording } | { readonly example: Example } | { readonly picture: Picture };
+export type LessonPart =
+  | { readonly text: Wording }
+  | { readonly example: LessonCodeExample }
+  | { readonly picture: LessonPictureSpec };

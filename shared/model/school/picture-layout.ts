@@ -2,33 +2,33 @@
 // estimated, generously, and words are centred: so no font is needed here.
 
 import type {
-  PictureArrow,
-  PictureBar,
-  PictureBoxes,
-  PictureLabel,
-  Picture,
-  PictureSequence,
-  PictureTone,
+  LessonPictureArrow,
+  LessonPictureBar,
+  LessonBoxDiagram,
+  LessonPictureLabel,
+  LessonPictureSpec,
+  LessonSequenceDiagram,
+  LessonPictureTone,
 } from './lesson.ts';
 import type { Language } from '../../text.ts';
 
-export const PICTURE_WIDTH = 600;
+export const LESSON_PICTURE_WIDTH = 600;
 export const PICTURE_FONT_SIZE = 13;
 const LINE = 18;
 const PADDING = 7;
 const LETTER = { latin: 7.2, arabic: 6.4 };
 
-export type Point = readonly [x: number, y: number];
+export type PointXY = readonly [x: number, y: number];
 
 /** `x` is always the middle, so that a mirror only has to change that. Words that lie on a line are `backed`. */
-export type Mark = { readonly tone?: PictureTone | undefined } & (
+export type LessonPictureShape = { readonly tone?: LessonPictureTone | undefined } & (
   | { readonly type: 'box'; readonly x: number; readonly top: number; readonly width: number; readonly height: number }
   | {
       readonly type: 'line';
-      readonly from: Point;
-      readonly to: Point;
+      readonly from: PointXY;
+      readonly to: PointXY;
       readonly isDashed: boolean;
-      readonly head: readonly Point[];
+      readonly head: readonly PointXY[];
     }
   | {
       readonly type: 'words';
@@ -42,14 +42,14 @@ export type Mark = { readonly tone?: PictureTone | undefined } & (
 
 /** Each function below adds its marks from left to right, and returns the height. */
 interface Sheet {
-  readonly marks: Mark[];
-  wrap(label: PictureLabel, width: number): readonly string[];
+  readonly marks: LessonPictureShape[];
+  wrap(label: LessonPictureLabel, width: number): readonly string[];
 }
 
-export function layOut(
-  picture: Picture,
+export function layOutLessonPicture(
+  picture: LessonPictureSpec,
   language: Language,
-): { readonly height: number; readonly marks: readonly Mark[] } {
+): { readonly height: number; readonly marks: readonly LessonPictureShape[] } {
   const sheet: Sheet = { marks: [], wrap: ({ say }, width) => wrapped(say?.[language] ?? '', width) };
   const height =
     'bars' in picture
@@ -62,9 +62,9 @@ export function layOut(
   return { height: height + 2, marks: language === 'ar' ? marks.map(mirrored) : marks };
 }
 
-function mirrored(mark: Mark): Mark {
-  const flip = ([x, y]: Point): Point => [PICTURE_WIDTH - x, y];
-  if (mark.type !== 'line') return { ...mark, x: PICTURE_WIDTH - mark.x };
+function mirrored(mark: LessonPictureShape): LessonPictureShape {
+  const flip = ([x, y]: PointXY): PointXY => [LESSON_PICTURE_WIDTH - x, y];
+  if (mark.type !== 'line') return { ...mark, x: LESSON_PICTURE_WIDTH - mark.x };
   return { ...mark, from: flip(mark.from), to: flip(mark.to), head: mark.head.map(flip) };
 }
 
@@ -97,8 +97,8 @@ const heightOf = (...texts: readonly (readonly string[])[]): number =>
 function addWords(
   { marks }: Sheet,
   lines: readonly string[],
-  [x, y]: Point,
-  tone?: PictureTone,
+  [x, y]: PointXY,
+  tone?: LessonPictureTone,
   isBacked = false,
 ): void {
   const direction = /\p{Script=Arabic}/u.test(lines.join('')) ? 'rtl' : 'ltr';
@@ -106,7 +106,7 @@ function addWords(
     marks.push({ type: 'words', x, y: y + (index - (lines.length - 1) / 2) * LINE, text, tone, direction, isBacked });
 }
 
-type Box = Extract<Mark, { type: 'box' }>;
+type Box = Extract<LessonPictureShape, { type: 'box' }>;
 
 function addBox(sheet: Sheet, lines: readonly string[], place: Omit<Box, 'type'>): Box {
   const box = { ...place, type: 'box' } as const;
@@ -115,15 +115,15 @@ function addBox(sheet: Sheet, lines: readonly string[], place: Omit<Box, 'type'>
   return box;
 }
 
-function addArrow({ marks }: Sheet, { tone, dashed = false }: PictureArrow, from: Point, to: Point): void {
+function addArrow({ marks }: Sheet, { tone, dashed = false }: LessonPictureArrow, from: PointXY, to: PointXY): void {
   const angle = Math.atan2(to[1] - from[1], to[0] - from[0]);
-  const barb = (turn: number): Point => [to[0] - 9 * Math.cos(angle + turn), to[1] - 9 * Math.sin(angle + turn)];
+  const barb = (turn: number): PointXY => [to[0] - 9 * Math.cos(angle + turn), to[1] - 9 * Math.sin(angle + turn)];
   marks.push({ type: 'line', from, to, tone, isDashed: dashed, head: [to, barb(0.42), barb(-0.42)] });
 }
 
-function addSequence(sheet: Sheet, { actors, steps }: PictureSequence): number {
+function addSequence(sheet: Sheet, { actors, steps }: LessonSequenceDiagram): number {
   const names = Object.keys(actors);
-  const column = PICTURE_WIDTH / names.length;
+  const column = LESSON_PICTURE_WIDTH / names.length;
   const xOf = (name: string): number => (names.indexOf(name) + 0.5) * column;
   const width = Math.min(column - 8, 170);
   const titles = Object.values(actors).map((say) => sheet.wrap({ say }, width - PADDING));
@@ -151,19 +151,19 @@ function addSequence(sheet: Sheet, { actors, steps }: PictureSequence): number {
   return y;
 }
 
-function addBoxes(sheet: Sheet, { rows, arrows }: PictureBoxes): number {
+function addBoxes(sheet: Sheet, { rows, arrows }: LessonBoxDiagram): number {
   const placed = new Map<string, Box>();
   const rowOf = (name: string): number => rows.findIndex((row) => name in row);
-  const hasReturn = ({ from, to }: PictureArrow): boolean =>
+  const hasReturn = ({ from, to }: LessonPictureArrow): boolean =>
     arrows.some((other) => other.from === to && other.to === from);
   const columns = Math.max(...rows.map((row) => Object.keys(row).length));
   const across = arrows.filter(({ from, to }) => rowOf(from) === rowOf(to));
   const longestWord = widthOf(...across.flatMap((arrow) => sheet.wrap(arrow, 0)));
   const gap = across.length === 0 ? 16 : Math.max(columns > 3 ? 44 : 76, longestWord + 10);
-  const width = Math.min(200, (PICTURE_WIDTH - 2 - gap * (columns - 1)) / columns);
-  const column = columns === 1 ? 0 : (PICTURE_WIDTH - 2 - width) / (columns - 1);
+  const width = Math.min(200, (LESSON_PICTURE_WIDTH - 2 - gap * (columns - 1)) / columns);
+  const column = columns === 1 ? 0 : (LESSON_PICTURE_WIDTH - 2 - width) / (columns - 1);
   const step = Math.min(column, width + Math.max(gap, 130));
-  const wordsOf = (arrow: PictureArrow) =>
+  const wordsOf = (arrow: LessonPictureArrow) =>
     sheet.wrap(arrow, across.includes(arrow) ? step - width - 8 : Math.min(170, (step || 400) / 2));
 
   let top = 1;
@@ -174,7 +174,7 @@ function addBoxes(sheet: Sheet, { rows, arrows }: PictureBoxes): number {
     const overhang = Math.max(0, heightOf(...beside) + 10 - height / 2) * Number(beside.flat().length > 0);
     top += overhang;
     for (const [index, [name, { tone }]] of Object.entries(row).entries()) {
-      const x = PICTURE_WIDTH / 2 + (index - (texts.length - 1) / 2) * step;
+      const x = LESSON_PICTURE_WIDTH / 2 + (index - (texts.length - 1) / 2) * step;
       placed.set(name, addBox(sheet, texts[index]!, { x, top, width, height, tone }));
     }
     const down = arrows.filter(
@@ -196,8 +196,8 @@ function addBoxes(sheet: Sheet, { rows, arrows }: PictureBoxes): number {
     } else {
       // Arrows that share a box meet it at different places.
       const lean = Math.max(-width / 3, Math.min(width / 3, (to.x - from.x) / 6));
-      const start: Point = [from.x + lean + aside * 10, from.top + (way > 0 ? from.height : 0)];
-      const end: Point = [to.x - lean + aside * 10, to.top + (way > 0 ? 0 : to.height)];
+      const start: PointXY = [from.x + lean + aside * 10, from.top + (way > 0 ? from.height : 0)];
+      const end: PointXY = [to.x - lean + aside * 10, to.top + (way > 0 ? 0 : to.height)];
       addArrow(sheet, arrow, start, end);
       const x = (start[0] + end[0]) / 2 + aside * (widthOf(...lines) / 2 + 4);
       addWords(sheet, lines, [x, (start[1] + end[1]) / 2], arrow.tone, true);
@@ -206,12 +206,13 @@ function addBoxes(sheet: Sheet, { rows, arrows }: PictureBoxes): number {
   return top;
 }
 
-function addBars(sheet: Sheet, bars: readonly PictureBar[]): number {
+function addBars(sheet: Sheet, bars: readonly LessonPictureBar[]): number {
   const titles = bars.map(({ label }) => sheet.wrap({ say: label }, 130));
   const titleWidth = widthOf(...titles.flat());
   const start = titleWidth === 0 ? 1 : titleWidth + 12;
   const scale =
-    (PICTURE_WIDTH - 1 - start) / Math.max(...bars.map(({ parts }) => parts.reduce((sum, { size }) => sum + size, 0)));
+    (LESSON_PICTURE_WIDTH - 1 - start) /
+    Math.max(...bars.map(({ parts }) => parts.reduce((sum, { size }) => sum + size, 0)));
   let top = 1;
   for (const [at, { parts }] of bars.entries()) {
     let end = start;
@@ -231,11 +232,11 @@ function addBars(sheet: Sheet, bars: readonly PictureBar[]): number {
       if (fits || !part.say) continue;
       const text = sheet.wrap(part, Infinity);
       const half = widthOf(...text) / 2 + 4;
-      if (index === pieces.length - 1 && end + 2 * half <= PICTURE_WIDTH) {
+      if (index === pieces.length - 1 && end + 2 * half <= LESSON_PICTURE_WIDTH) {
         addWords(sheet, text, [end + half + 2, top + height / 2], part.tone);
         continue;
       }
-      const middle = Math.max(half, Math.min(PICTURE_WIDTH - half, x));
+      const middle = Math.max(half, Math.min(LESSON_PICTURE_WIDTH - half, x));
       const line = [...below, 0].findIndex((taken) => taken <= middle - half);
       below[line] = middle + half;
       const y = top + height + 7 + line * LINE;

@@ -3,7 +3,7 @@
 import type { Wording } from '../../text.ts';
 
 /** One try at an exercise. */
-export interface Attempt {
+export interface ExerciseAttempt {
   readonly exerciseId: string;
   readonly level: 'guided' | 'alone';
   readonly seed: number;

@@ -2,8 +2,8 @@
 
 import type { Wording } from '../../text.ts';
 
-export const TOPICS = ['redis', 'caching', 'database', 'cdn', 'monitoring'] as const;
-export type Topic = (typeof TOPICS)[number];
+export const EXAM_TOPICS = ['redis', 'caching', 'database', 'cdn', 'monitoring'] as const;
+export type ExamTopic = (typeof EXAM_TOPICS)[number];
 
 export interface QuestionOption {
   readonly words: Wording;
@@ -20,10 +20,10 @@ export interface QuestionSource {
   readonly checked: string | null;
 }
 
-export interface Question {
+export interface ExamQuestion {
   /** `redis-001`. Results name it, so it is never given to another question. */
   readonly id: string;
-  readonly topic: Topic;
+  readonly topic: ExamTopic;
   /** The session of the course that teaches it, 1 to 9. */
   readonly session: number;
   /** The id of the section of that session. */

@@ -24,7 +24,7 @@ export interface ShopSettings {
 }
 
 /** What is not named stays as it is. */
-export interface ShopChange {
+export interface ShopSettingsPatch {
   readonly switches?: Readonly<Partial<Record<ShopSwitch, boolean>>> | undefined;
   readonly ttlSeconds?: number | undefined;
   readonly busyAbove?: number | undefined;
@@ -32,7 +32,7 @@ export interface ShopChange {
 
 const OFF_AT_FIRST: readonly ShopSwitch[] = ['warming', 'dynamic-ttl', ...SHOP_SWITCH_GROUPS.mistakes];
 
-export const FIRST_SHOP_SETTINGS: ShopSettings = {
+export const INITIAL_SHOP_SETTINGS: ShopSettings = {
   switches: Object.fromEntries(SHOP_SWITCHES.map((name) => [name, !OFF_AT_FIRST.includes(name)])) as ShopSwitches,
   ttlSeconds: 120,
   busyAbove: 0.8,
@@ -90,7 +90,7 @@ export interface ShopFigures {
 }
 
 /** What visitors do: `main/school/shop/visits.ts`. `everyday` is a bit of all; each other one brings out a lesson. */
-export const SHOP_MIXES = [
+export const SHOP_TRAFFIC_MIXES = [
   'everyday',
   'browsing',
   'products',
@@ -103,7 +103,7 @@ export const SHOP_MIXES = [
   'searching',
   'checkout',
 ] as const;
-export type ShopMix = (typeof SHOP_MIXES)[number];
+export type ShopTrafficMix = (typeof SHOP_TRAFFIC_MIXES)[number];
 
 export interface ShopInstance {
   readonly name: string;
@@ -112,10 +112,10 @@ export interface ShopInstance {
   readonly health: 'ok' | 'failing' | 'silent';
 }
 
-export type ComparedFigure = keyof ShopFigures | 'p50Ms' | 'p95Ms';
-export type ComparedFigures = Readonly<Record<ComparedFigure, number | null>>;
+export type ShopComparisonMetric = keyof ShopFigures | 'p50Ms' | 'p95Ms';
+export type ShopComparisonMetrics = Readonly<Record<ShopComparisonMetric, number | null>>;
 
-export interface ComparisonOrder {
+export interface ShopComparisonRequest {
   readonly name: ShopSwitch;
   /** Of one turn. Default 5. */
   readonly seconds?: number | undefined;
@@ -125,28 +125,28 @@ export interface ComparisonOrder {
 }
 
 /** `seed`: the four rules of the course. `none`: only an example, in a comment. */
-export type CacheRulesOrder = { readonly rules: 'seed' | 'none' } | { readonly text: string };
+export type NginxCacheRulesRequest = { readonly rules: 'seed' | 'none' } | { readonly text: string };
 
 /** One switch, off and on in turns under the same requests. */
-export interface ShopComparison {
+export interface ShopSwitchComparison {
   readonly name: ShopSwitch;
   readonly status: 'running' | 'done' | 'stopped' | 'failed';
   readonly failure: Wording | null;
   readonly turnsDone: number;
   readonly turns: number;
-  readonly mix: ShopMix;
+  readonly mix: ShopTrafficMix;
   readonly perSecond: number;
   /** So many requests come at the same moment. */
   readonly together: number;
   /** In what the shop differs from its first settings meanwhile, so that seconds show the effect. */
-  readonly given: ShopChange;
+  readonly given: ShopSettingsPatch;
   /** Visits that are not measured fill the cache before a turn. */
   readonly isWarm: boolean;
   /** The figures that matter for this switch, the deciding one first. */
-  readonly figures: readonly ComparedFigure[];
+  readonly figures: readonly ShopComparisonMetric[];
   /** Null until a turn of that side has ended. */
-  readonly off: ComparedFigures | null;
-  readonly on: ComparedFigures | null;
+  readonly off: ShopComparisonMetrics | null;
+  readonly on: ShopComparisonMetrics | null;
   /** Requests of both sides that got no good answer. */
   readonly failed: number;
   /** For the chart, oldest first. */
@@ -163,7 +163,7 @@ export interface ShopState extends ShopSettings {
   readonly recent: ShopFigures;
   /** The last changes of switches, oldest first. */
   readonly marks: readonly { readonly atMs: number; readonly name: ShopSwitch; readonly on: boolean }[];
-  readonly comparison: ShopComparison | null;
+  readonly comparison: ShopSwitchComparison | null;
   /** The file of nginx that holds the cache rules. A trainee may edit it. */
   readonly cacheRulesFile: string | null;
   /** Why the lab has no nginx, and how to get it. `url` is that of the first instance then. */

@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../address.ts';
 import type { FleetState } from '../../model/fleet.ts';
-import { mongoFiguresOf, standingOf, type MongoMember, type MongoSummary } from '../../model/mongo.ts';
+import { mongoFiguresByName, memberReachability, type MongoMember, type MongoSummary } from '../../model/mongo.ts';
 import { MONGO_READINGS } from '../../readings/mongo.ts';
 import type { Text } from '../../text.ts';
 import { CONDITION, LAG, silentMsOf, type NoLag } from '../servers.ts';
@@ -20,14 +20,14 @@ export function mongoRows(fleet: Known): readonly MongoRow[] {
 
 function rowOf({ mongo, mongoMembers, mongoFigures, clock }: Known, member: MongoMember) {
   const source = member.syncSource === null ? undefined : mongoMembers[member.syncSource];
-  const figures = mongoFiguresOf(mongoFigures[member.key]);
+  const figures = mongoFiguresByName(mongoFigures[member.key]);
   return {
     ...member,
     ...figures,
     figures,
     server: formatAddress(member),
     role: member.arbiter ? 'arbiter' : member.state.toLowerCase(),
-    standing: standingOf(member),
+    standing: memberReachability(member),
     follows: source ? formatAddress(source) : null,
     noFigure: figures.lagMs === null ? whyNoLag(member, mongo?.primary ?? null) : null,
     silentMs: silentMsOf(member, clock),
@@ -35,7 +35,7 @@ function rowOf({ mongo, mongoMembers, mongoFigures, clock }: Known, member: Mong
 }
 
 function whyNoLag(member: MongoMember, primary: string | null): NoLag {
-  const standing = standingOf(member);
+  const standing = memberReachability(member);
   if (standing !== 'live') return standing;
   if (member.arbiter) return 'arbiter';
   if (member.state === 'PRIMARY') return 'primary';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { AREAS, type Area, type JudgedPoint } from '../../model/ready/scorecard.ts';
+import { SCORECARD_AREAS, type ScorecardArea, type ScorecardPointResult } from '../../model/ready/scorecard.ts';
 import {
   agedLook,
   answerOf,
@@ -15,7 +15,12 @@ import {
 
 const words = { en: '', ar: '' };
 
-function point(area: Area, worth: number, state: JudgedPoint['state'], more: Partial<JudgedPoint> = {}): JudgedPoint {
+function point(
+  area: ScorecardArea,
+  worth: number,
+  state: ScorecardPointResult['state'],
+  more: Partial<ScorecardPointResult> = {},
+): ScorecardPointResult {
   return {
     id: `${area}.${state}`,
     area,
@@ -33,7 +38,10 @@ function point(area: Area, worth: number, state: JudgedPoint['state'], more: Par
 }
 
 const cardOf = (scores: readonly number[]) => ({
-  points: AREAS.flatMap((area, at) => [point(area, scores[at]!, 'earned'), point(area, 10 - scores[at]!, 'missing')]),
+  points: SCORECARD_AREAS.flatMap((area, at) => [
+    point(area, scores[at]!, 'earned'),
+    point(area, 10 - scores[at]!, 'missing'),
+  ]),
 });
 
 test('the total is the average of all ten areas, and its sum is shown', () => {
@@ -88,7 +96,7 @@ test('the answer is yes only with 8 in all and 5 in every area, and never withou
   const hollow = scoreOf(cardOf([10, 10, 10, 10, 10, 10, 10, 10, 4, 10]));
   assert.equal(answerOf(hollow), 'partly');
   assert.match(needsWords(hollow).en, /Below 5: Data management\.$/);
-  assert.equal(answerOf(scoreOf(cardOf(AREAS.map(() => 8)))), 'yes');
-  assert.equal(answerOf(scoreOf(cardOf(AREAS.map(() => 4.9)))), 'no');
+  assert.equal(answerOf(scoreOf(cardOf(SCORECARD_AREAS.map(() => 8)))), 'yes');
+  assert.equal(answerOf(scoreOf(cardOf(SCORECARD_AREAS.map(() => 4.9)))), 'no');
   assert.equal(answerOf(scoreOf({ points: [point('security', 10, 'earned')] })), 'none');
 });

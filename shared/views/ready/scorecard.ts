@@ -2,12 +2,12 @@
 // cannot be computed from the points of a look.
 
 import {
-  AREAS,
-  EFFORTS,
-  type Area,
-  type JudgedPoint,
+  SCORECARD_AREAS,
+  REMEDY_EFFORT_LEVELS,
+  type ScorecardArea,
+  type ScorecardPointResult,
   type ScorecardReading,
-  type PastLook,
+  type ScorecardHistoryEntry,
 } from '../../model/ready/scorecard.ts';
 import { joinWordings, wordingsOf, type Wording } from '../../text.ts';
 import ar from './scorecard.ar.json' with { type: 'json' };
@@ -25,10 +25,10 @@ export interface Range {
 }
 
 export interface AreaScore extends Range {
-  readonly area: Area;
+  readonly area: ScorecardArea;
   /** False: none of its points applies to this connection, and it is left out of the total. */
   readonly isCounted: boolean;
-  readonly points: readonly JudgedPoint[];
+  readonly points: readonly ScorecardPointResult[];
 }
 
 export interface Score extends Range {
@@ -41,25 +41,26 @@ export interface Score extends Range {
 }
 
 /** A missing point, with what it would add to its area. */
-export interface NextPoint extends JudgedPoint {
+export interface NextPoint extends ScorecardPointResult {
   readonly gain: number;
 }
 
 export interface Change {
-  readonly point: JudgedPoint;
+  readonly point: ScorecardPointResult;
   /** Null: the earlier look had no such point. */
-  readonly before: JudgedPoint['state'] | null;
+  readonly before: ScorecardPointResult['state'] | null;
 }
 
 const tenths = (figure: number): number => Math.round(figure * 10) / 10;
-const worthOf = (points: readonly JudgedPoint[]): number => points.reduce((sum, { worth }) => sum + worth, 0);
-const applying = (points: readonly JudgedPoint[]) => points.filter(({ state }) => state !== 'not-used');
+const worthOf = (points: readonly ScorecardPointResult[]): number => points.reduce((sum, { worth }) => sum + worth, 0);
+const applying = (points: readonly ScorecardPointResult[]) => points.filter(({ state }) => state !== 'not-used');
 
-export const isLost = ({ state }: JudgedPoint): boolean => state === 'missing' || state === 'stale';
+export const isLost = ({ state }: ScorecardPointResult): boolean => state === 'missing' || state === 'stale';
 
 /** The look as it counts at that moment: what was read too long ago is lost. */
 export function agedLook(look: ScorecardReading, nowMs: number): ScorecardReading {
-  const isOld = ({ state, staleAtMs }: JudgedPoint) => state === 'earned' && staleAtMs !== null && staleAtMs <= nowMs;
+  const isOld = ({ state, staleAtMs }: ScorecardPointResult) =>
+    state === 'earned' && staleAtMs !== null && staleAtMs <= nowMs;
   // It may still be true, so the next step is to look, not to change anything.
   const old = {
     state: 'stale',
@@ -70,10 +71,10 @@ export function agedLook(look: ScorecardReading, nowMs: number): ScorecardReadin
 }
 
 export function scoreOf({ points: all }: Pick<ScorecardReading, 'points'>): Score {
-  const areas = AREAS.map((area): AreaScore => {
+  const areas = SCORECARD_AREAS.map((area): AreaScore => {
     const points = all.filter((point) => point.area === area);
     const possible = worthOf(applying(points));
-    const outOfFull = (...states: readonly JudgedPoint['state'][]): number =>
+    const outOfFull = (...states: readonly ScorecardPointResult['state'][]): number =>
       possible === 0 ? 0 : tenths((FULL * worthOf(points.filter(({ state }) => states.includes(state)))) / possible);
     return {
       area,
@@ -94,11 +95,11 @@ export function scoreOf({ points: all }: Pick<ScorecardReading, 'points'>): Scor
 
 /** All that are lost, the cheapest first: by effort, then by what they add. */
 export function nextPoints({ points }: Pick<ScorecardReading, 'points'>): readonly NextPoint[] {
-  const possibleIn = (area: Area): number => worthOf(applying(points).filter((point) => point.area === area));
+  const possibleIn = (area: ScorecardArea): number => worthOf(applying(points).filter((point) => point.area === area));
   return points
     .filter(isLost)
     .map((point) => ({ ...point, gain: tenths((FULL * point.worth) / possibleIn(point.area)) }))
-    .sort((a, b) => EFFORTS.indexOf(a.effort) - EFFORTS.indexOf(b.effort) || b.gain - a.gain);
+    .sort((a, b) => REMEDY_EFFORT_LEVELS.indexOf(a.effort) - REMEDY_EFFORT_LEVELS.indexOf(b.effort) || b.gain - a.gain);
 }
 
 export function changesBetween(before: ScorecardReading, after: ScorecardReading): readonly Change[] {
@@ -108,7 +109,7 @@ export function changesBetween(before: ScorecardReading, after: ScorecardReading
 }
 
 /** What a look is compared with: the last one before it with another score, else the one just before. `history`: oldest first. */
-export function baselineOf(history: readonly PastLook[], atMs: number): PastLook | undefined {
+export function baselineOf(history: readonly ScorecardHistoryEntry[], atMs: number): ScorecardHistoryEntry | undefined {
   const own = history.find((look) => look.atMs === atMs);
   const earlier = history.filter((look) => look.atMs < atMs).reverse();
   return earlier.find(({ score }) => score !== own?.score) ?? earlier[0];
@@ -160,7 +161,7 @@ export function gainWords({ effort, gain, area }: NextPoint): Wording {
   return cardWords('gain', { effort: cardWords(`effort.${effort}`), gain, area: cardWords(`area.${area}`) });
 }
 
-export function trendWords(before: Pick<PastLook, 'atMs' | 'score'>, score: number): Wording {
+export function trendWords(before: Pick<ScorecardHistoryEntry, 'atMs' | 'score'>, score: number): Wording {
   const trend = score > before.score ? 'up' : score < before.score ? 'down' : 'same';
   return cardWords(`trend.${trend}`, { atMs: before.atMs, before: before.score });
 }

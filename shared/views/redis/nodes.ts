@@ -2,7 +2,14 @@
 
 import { formatAddress } from '../../address.ts';
 import type { FleetState } from '../../model/fleet.ts';
-import { redisFigure, redisFiguresOf, shardsOf, straysOf, type FiguresRow, type RedisNode } from '../../model/redis.ts';
+import {
+  redisFigure,
+  redisFiguresByName,
+  shardsOf,
+  nodesWithoutShard,
+  type FiguresRow,
+  type RedisNode,
+} from '../../model/redis.ts';
 import { memoiseByObject } from '../../once-per.ts';
 import { isBehind } from '../../readings/reading.ts';
 import { REDIS_READINGS, REDIS_SHARES } from '../../readings/redis.ts';
@@ -30,11 +37,11 @@ function inOrder(nodes: View['redisNodes']): readonly { readonly node: RedisNode
     placed.push({ node: primary, shard });
     for (const node of replicas) placed.push({ node, shard });
   }
-  return [...placed, ...straysOf(nodes).map((node) => ({ node, shard: null }))];
+  return [...placed, ...nodesWithoutShard(nodes).map((node) => ({ node, shard: null }))];
 }
 
 function rowOf(fleet: View, node: RedisNode, shard: number | null) {
-  const figures = redisFiguresOf(fleet.redisFigures[node.id]);
+  const figures = redisFiguresByName(fleet.redisFigures[node.id]);
   return {
     ...node,
     ...figures,

@@ -6,17 +6,17 @@ import { formatAddress } from '../../address.ts';
 import type { FleetState } from '../../model/fleet.ts';
 import type { RunSummary } from '../../model/run.ts';
 import {
-  holdsKeys,
-  isFarBehind,
-  machineOf,
+  isDataBearingPrimary,
+  exceedsFailoverLag,
+  machineHostOfNode,
   redisFigure,
   shardsOf,
-  standbyBlock,
-  standbyOf,
-  successorOf,
+  replicaFailoverBlocker,
+  replicaFailoverReadiness,
+  bestFailoverReplica,
   type RedisNode,
   type Shard,
-  type StandbyBlock,
+  type ReplicaFailoverBlocker,
 } from '../../model/redis.ts';
 import { REDIS_READINGS } from '../../readings/redis.ts';
 import { sentinelMasterReports, sentinelPreferredReplicas } from '../../sentinel.ts';
@@ -38,7 +38,7 @@ export function readinessRows(fleet: Fleet, runs: readonly Run[] = []): readonly
   const failovers = runs
     .filter((run) => FAILOVERS.includes(shippedRunbookIdOfRun(run)) && run.profileId === fleet.profile.id)
     .filter(({ status, dryRun }) => status === 'done' && !dryRun);
-  const owners = presentIn(fleet.redisNodes).filter(holdsKeys);
+  const owners = presentIn(fleet.redisNodes).filter(isDataBearingPrimary);
   const voters = { all: owners.length, up: owners.filter(({ presence }) => presence !== 'down').length };
   return shardsOf(fleet.redisNodes)
     .filter(needsStandby)
@@ -53,12 +53,12 @@ export function needsStandby({ primary, replicas }: Shard): boolean {
 /** Where Sentinels choose, it is whom they would choose. */
 function chosenOf({ redis, redisFigures }: Fleet, replicas: readonly RedisNode[]): RedisNode | undefined {
   const chosen = redis?.sentinel && sentinelPreferredReplicas(redis.sentinel)[0]?.address;
-  return replicas.find(({ id }) => id === chosen) ?? successorOf(replicas, redisFigures);
+  return replicas.find(({ id }) => id === chosen) ?? bestFailoverReplica(replicas, redisFigures);
 }
 
 /** What keeps a shard from a successor: no replica at all, each replica's own reason, or too few primaries to elect one. */
 export interface Block {
-  readonly cause: StandbyBlock | 'none' | 'lag' | 'majority' | 'quorum' | 'passed-over';
+  readonly cause: ReplicaFailoverBlocker | 'none' | 'lag' | 'majority' | 'quorum' | 'passed-over';
   readonly server: string | null;
   /** Of an election: who would be left to vote. */
   readonly votes?: { readonly left: number; readonly voters: number; readonly needed: number };
@@ -78,12 +78,12 @@ function blocksOf({ redis, redisFigures }: Fleet, { primary, replicas }: Shard, 
   if (group !== undefined && sentinelPreferredReplicas(group).length === 0)
     return [{ cause: 'passed-over', server: null }];
   const own = replicas.flatMap((replica): readonly Block[] => {
-    const cause = standbyBlock(replica) ?? (isFarBehind(redisFigures[replica.id]) ? 'lag' : null);
+    const cause = replicaFailoverBlocker(replica) ?? (exceedsFailoverLag(redisFigures[replica.id]) ? 'lag' : null);
     return cause === null ? [] : [{ cause, server: formatAddress(replica) }];
   });
   const left = voters.up - (primary.presence === 'down' || primary.presence === 'gone' ? 0 : 1);
   const votes = { left, voters: voters.all, needed: Math.floor(voters.all / 2) + 1 };
-  const isElected = redis?.mode === 'cluster' && holdsKeys(primary);
+  const isElected = redis?.mode === 'cluster' && isDataBearingPrimary(primary);
   const election: Block = { cause: 'majority', server: null, votes };
   return [...(isElected && left < votes.needed ? [election] : []), ...(own.length < replicas.length ? [] : own)];
 }
@@ -101,13 +101,13 @@ function rowOf(fleet: Fleet, failovers: readonly Run[], shard: Shard, voters: Vo
   const practisedMs = lastFailover(failovers, [primary, ...replicas].map(formatAddress));
   const successor = chosenOf(fleet, replicas);
   const blocks = blocksOf(fleet, shard, voters);
-  const hosts = new Set([primary, ...replicas].map(machineOf));
+  const hosts = new Set([primary, ...replicas].map(machineHostOfNode));
   return {
     id: primary.id,
     shard: index,
     server: formatAddress(primary),
     successor: successor ? formatAddress(successor) : null,
-    standby: standbyIn(blocks) ?? (successor ? standbyOf(successor) : ('unready' as const)),
+    standby: standbyIn(blocks) ?? (successor ? replicaFailoverReadiness(successor) : ('unready' as const)),
     /** Empty where somebody is ready. */
     blocks,
     lagMs: redisFigure(successor && redisFigures[successor.id], 'lagMs'),

@@ -6,7 +6,7 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import type { RedisReading } from '../../../main/redis/redis-access.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import type { RedisTarget } from '../../../shared/model/profile.ts';
-import { redisFiguresOf, type RedisNode } from '../../../shared/model/redis.ts';
+import { redisFiguresByName, type RedisNode } from '../../../shared/model/redis.ts';
 import { memoiseByObject } from '../../../shared/once-per.ts';
 import { generateCluster } from '../../fixtures/generated-cluster.ts';
 
@@ -80,7 +80,7 @@ function clusterInfoOf({ summary }: RedisReading): string {
 }
 
 function infoOf({ id, role, replicationId }: RedisNode, cluster: RedisReading): string {
-  const figures = redisFiguresOf(cluster.figures[id]);
+  const figures = redisFiguresByName(cluster.figures[id]);
   const bytesPerMs = BACKLOG_BYTES / (figures.backlogMs ?? Infinity);
   const { opsPerSecond, hitsPerSecond, missesPerSecond, evictedPerSecond, expiredPerSecond } = figures;
   const rates = [opsPerSecond, hitsPerSecond, missesPerSecond, evictedPerSecond, expiredPerSecond, bytesPerMs * 1000];

@@ -2,7 +2,7 @@
 
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Timeline } from '../../../shared/model/timeline.ts';
+import type { BackupTimeline } from '../../../shared/model/timeline.ts';
 import { expect, test, type Demo } from '../demo.ts';
 import { violations } from '../page-checks.ts';
 import { expectDone, startButton, startPlan } from '../runbook-page.ts';
@@ -52,7 +52,7 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
     expect(await redis('GET', 'cart:42')).toBe('three books');
     expect(await orders.findOne({ _id: 42 })).toEqual({ _id: 42, total: 99 });
 
-    const timeline = JSON.parse((await demo.marsad('backups', 'timeline', '--json')).output) as Timeline;
+    const timeline = JSON.parse((await demo.marsad('backups', 'timeline', '--json')).output) as BackupTimeline;
     expect(timeline.marks.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['flushall', 'drop']));
 
     await page.goto(page.url().replace(/#.*/, '#/backups'));

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { appendFile, copyFile, readFile, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import type { UnfinishedSet } from '../../../shared/model/backup.ts';
+import type { UnfinishedBackupInfo } from '../../../shared/model/backup.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
@@ -83,7 +83,7 @@ function assertFailed({ run }: RunState, code: string, message: RegExp, hint: Re
 }
 
 /** What the only store of a console that is no folder of its own holds by half; it holds no set. */
-async function leftIn({ catalogue }: BackupBench, storeId: string): Promise<UnfinishedSet> {
+async function leftIn({ catalogue }: BackupBench, storeId: string): Promise<UnfinishedBackupInfo> {
   catalogue.expire();
   const { stores, sets } = await catalogue.read();
   assert.deepEqual(

@@ -9,7 +9,7 @@ import { Redis } from 'ioredis';
 import type { MongoClient } from 'mongodb';
 import { BACKUP_RESUME_JOURNAL_FILE } from '../../../main/backup/set/set-folder.ts';
 import { readBackupJournal } from '../../../main/backup/unfinished/journal.ts';
-import type { BackupSet, UnfinishedSet } from '../../../shared/model/backup.ts';
+import type { BackupSet, UnfinishedBackupInfo } from '../../../shared/model/backup.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
@@ -82,7 +82,7 @@ async function smallBench(context: TestContext, more: object = {}): Promise<Smal
   };
 }
 
-const unfinishedIn = async ({ catalogue }: BackupBench): Promise<readonly UnfinishedSet[]> =>
+const unfinishedIn = async ({ catalogue }: BackupBench): Promise<readonly UnfinishedBackupInfo[]> =>
   (await catalogue.read()).stores['here']?.unfinished ?? [];
 
 /** True if some collections of the one that is under way are finished. */
@@ -93,7 +93,7 @@ async function isInTheMiddle(storeFolder: string): Promise<boolean> {
 }
 
 /** Fills the disk once some collections are finished. What is left is told, and is no set. */
-async function failInTheMiddle({ bench, fill, free }: Small): Promise<UnfinishedSet> {
+async function failInTheMiddle({ bench, fill, free }: Small): Promise<UnfinishedBackupInfo> {
   const runId = await bench.start('backup.take', SLOW);
   await waitFor(() => isInTheMiddle(bench.storeFolder), { intervalMs: 5 });
   await bench.engine.pause(runId);

@@ -5,7 +5,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
-import { isOver } from '../../../shared/model/run.ts';
+import { isRunFinished } from '../../../shared/model/run.ts';
 import { nearConsole, PASSPHRASE, screenOf } from '../../fixtures/backup/near-console.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { startJumpHost } from '../../fixtures/network/jump-host.ts';
@@ -42,8 +42,14 @@ test('a worker finishes a backup after its console has left, restores it, and ke
   const screen = await screenOf(near, servers.lifetime);
   const limit = { late: 'late.servers', timeoutMs: 100_000, signal: context.signal } as const;
   const endOf = async (id: string) =>
-    (await waitForStreamState(screen, 'run.watch', { runId: id }, { ...limit, holds: ({ run }) => isOver(run.status) }))
-      .run;
+    (
+      await waitForStreamState(
+        screen,
+        'run.watch',
+        { runId: id },
+        { ...limit, holds: ({ run }) => isRunFinished(run.status) },
+      )
+    ).run;
   const { runs } = await waitForStreamState(screen, 'workers.watch', {}, { ...limit, holds: () => true });
   assert.deepEqual([runs[runId]?.status, (await endOf(runId)).on], ['done', 'jump-host']);
   const parameters = { set: taken.result.set, redisConflict: 'fail' };

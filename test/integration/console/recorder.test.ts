@@ -7,7 +7,7 @@ import { access, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import type { HistoryState } from '../../../shared/model/fleet.ts';
+import type { MetricHistoryState } from '../../../shared/model/fleet.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { openHistoryFile } from '../../../main/features/recorder/history-file.ts';
 import { readHistorySeries } from '../../../main/features/recorder/read-history.ts';
@@ -75,7 +75,7 @@ test('figures and events are on disk after the console ended, and the time witho
   for (const chart of ['redis-lag', 'cache-cluster'] as const) {
     let firstMs: number | null | undefined = null;
     const asked = { profileId, chart, window: '30m' } as const;
-    const onState = ({ points }: HistoryState) => void (firstMs = Object.values(points)[0]?.[0]);
+    const onState = ({ points }: MetricHistoryState) => void (firstMs = Object.values(points)[0]?.[0]);
     second.lifetime.add(second.console.app.watch('history.watch', asked, { onState }));
     await waitFor(() => firstMs != null && firstMs < againMs - 20_000, { what: `${chart} of the console before` });
   }

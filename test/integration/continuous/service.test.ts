@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import type { ContinuousStatus } from '../../../shared/model/continuous.ts';
+import type { ContinuousBackupStatus } from '../../../shared/model/continuous.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { environmentOf, storeProfiles } from '../../fixtures/processes/command-line.ts';
 import { commandRunner, runMarsad } from '../../fixtures/processes/command-runner.ts';
@@ -31,7 +31,7 @@ test('it takes its own first backup, saves the last write on SIGTERM, and tells 
   const marsad = commandRunner(env, after);
   const json = async (...words: string[]) => JSON.parse((await marsad([...words, '--json'])).stdout);
   const continuous = (...words: string[]) => marsad(['backups', 'continuous', ...words]);
-  const status = (): Promise<ContinuousStatus> => json('backups', 'continuous', 'status');
+  const status = (): Promise<ContinuousBackupStatus> => json('backups', 'continuous', 'status');
   const consent = ['--confirm', 'Shop', '--reason', 'a test'];
 
   assert.match((await continuous('run')).stderr, /not turned on/);

@@ -6,7 +6,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import type { Profile } from '../../../shared/model/profile.ts';
-import type { SiteTarget } from '../../../shared/model/ready/site.ts';
+import type { WebsiteConfig } from '../../../shared/model/ready/site.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { startNginxBefore, startPurgeApi, startWorkerBefore, TOKEN, ZONE } from '../../fixtures/edge/caches.ts';
 import { RULED_PATHS, startOrigin } from '../../fixtures/edge/origin.ts';
@@ -26,7 +26,7 @@ process.env['CLOUDFLARE_BASE_URL'] = api.url;
 after(() => delete process.env['CLOUDFLARE_BASE_URL']);
 
 let made = 0;
-async function withSite(site: SiteTarget, part: Partial<Profile> = {}, secrets = {}) {
+async function withSite(site: WebsiteConfig, part: Partial<Profile> = {}, secrets = {}) {
   const id = `site-${(made += 1)}`;
   const profile = { id, name: id, environment: 'staging' as const, colour: '#5aa9e6', stores: [], site, ...part };
   await app.call('profiles.save', { profile, secrets: {}, keepSecrets: false });
@@ -34,7 +34,7 @@ async function withSite(site: SiteTarget, part: Partial<Profile> = {}, secrets =
   return { app, profileId: id };
 }
 const at = (url: string, paths: readonly string[]) => ({ addresses: paths.map((path) => url + path) });
-const audit = async (site: SiteTarget) => app.call('cdn.audit', { profileId: (await withSite(site)).profileId });
+const audit = async (site: WebsiteConfig) => app.call('cdn.audit', { profileId: (await withSite(site)).profileId });
 async function get(url: string, headers: Record<string, string> = {}) {
   const answer = await fetch(url, { headers });
   const status = answer.headers.get('x-cache-status') ?? answer.headers.get('cf-cache-status');

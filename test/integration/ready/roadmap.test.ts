@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { readRoadmapAsset, parseAndLintRoadmapPlan } from '../../../main/features/roadmap/plan-file.ts';
 import type { RoadmapChange } from '../../../shared/contract/ready/roadmap.ts';
-import { tasksOf, type Roadmap } from '../../../shared/model/ready/roadmap.ts';
+import { allRoadmapTasks, type Roadmap } from '../../../shared/model/ready/roadmap.ts';
 import { PROFILE_ID as profileId, runRunbook, startConsole } from '../../fixtures/console.ts';
 import { withRedis } from '../../fixtures/processes/lab-consoles.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -37,7 +37,7 @@ weeks:
           - { id: hand, title: F }
 `;
 
-const statesOf = ({ weeks }: Roadmap) => Object.fromEntries(tasksOf(weeks).map(({ id, state }) => [id, state]));
+const statesOf = ({ weeks }: Roadmap) => Object.fromEntries(allRoadmapTasks(weeks).map(({ id, state }) => [id, state]));
 const check = async () => statesOf(await one.app.call('roadmap.check', { profileId }));
 const setPolicy = (policy: string) => withRedis(node.port, (redis) => redis.config('SET', 'maxmemory-policy', policy));
 
@@ -85,7 +85,7 @@ test('two consoles note things at once, and a new file keeps all of it', async (
   ]);
   await other.app.call('roadmap.import', { profileId, source: PLAN.replace('title: F', 'title: G') });
   const { weeks, obstacles } = await one.app.call('roadmap.get', { profileId });
-  const { title, state, owner, signed } = tasksOf(weeks).at(-1)!;
+  const { title, state, owner, signed } = allRoadmapTasks(weeks).at(-1)!;
   assert.deepEqual([title.en, state, owner, signed?.by], ['G', 'ticked', 'Operations', one.host.operator]);
   assert.deepEqual(obstacles.map(({ raised }) => raised.note).toSorted(), ['a', 'b', 'c', 'd']);
   await assert.rejects(one.app.call('roadmap.get', { profileId: '../x' }), { code: 'not_found' });

@@ -8,7 +8,7 @@ import { SCORECARD_POINTS } from '../../../main/features/scorecard/catalogue.ts'
 import { openScorecardHistoryStore } from '../../../main/features/scorecard/looks.ts';
 import { renderScorecardSummaryPdf } from '../../../main/features/scorecard/managers-page.ts';
 import { DAY_MS } from '../../../main/features/scorecard/point.ts';
-import { AREAS, type ScorecardReading } from '../../../shared/model/ready/scorecard.ts';
+import { SCORECARD_AREAS, type ScorecardReading } from '../../../shared/model/ready/scorecard.ts';
 import { changesBetween, scoreOf } from '../../../shared/views/ready/scorecard.ts';
 import { TRIALS } from '../../prove/readiness/all-trials.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
@@ -32,7 +32,7 @@ test('every area is worth 10, and every point has a trial that earns and loses i
   const worthOf = (area: string): number =>
     SCORECARD_POINTS.filter(({ id }) => id.startsWith(`${area}.`)).reduce((sum, { worth }) => sum + worth, 0);
   assert.deepEqual(
-    AREAS.filter((area) => worthOf(area) !== 10),
+    SCORECARD_AREAS.filter((area) => worthOf(area) !== 10),
     [],
   );
   const tried = new Set(TRIALS.flatMap(({ points }) => points));

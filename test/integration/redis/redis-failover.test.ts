@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import type { Redis } from 'ioredis';
 import type { RedisReading } from '../../../main/redis/redis-access.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { shardsOf, standbyBlock } from '../../../shared/model/redis.ts';
+import { shardsOf, replicaFailoverBlocker } from '../../../shared/model/redis.ts';
 import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -106,7 +106,7 @@ test('with the primary dead plain is blocked and offers FORCE, which works; with
     await redis.command(id, ['CONFIG', 'SET', 'cluster-replica-no-failover', 'yes']);
   // Each reading asks another node, and the news travels from node to node.
   await waitFor(async () => readingOf(await bench.plan('redis.failover', { replica }), 'wanted').key === 'wanted.not');
-  await waitFor(async () => standbyBlock((await redis.read()).nodes[replica]!) === 'excluded');
+  await waitFor(async () => replicaFailoverBlocker((await redis.read()).nodes[replica]!) === 'excluded');
   await cluster.byId.get(primary)!.kill();
   await waitFor(async () => (await redis.read()).nodes[primary]?.flags.includes('fail'), {
     what: 'the primary is marked',

@@ -14,7 +14,7 @@ import { systemClock } from '../../../main/kit/system-clock.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Problem } from '../../../shared/model/health.ts';
 import type { RedisTarget } from '../../../shared/model/profile.ts';
-import { redisFigure, shardsOf, STANDALONE_ID, type RedisNode } from '../../../shared/model/redis.ts';
+import { redisFigure, shardsOf, STANDALONE_NODE_ID, type RedisNode } from '../../../shared/model/redis.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { backupsView, stateAfter, TEST_PROFILE } from '../../fixtures/fleet-rows.ts';
 import { serversIn, testServers } from '../../fixtures/servers.ts';
@@ -200,11 +200,15 @@ test('a primary and its replicas outside a cluster are read from either end, thr
   }
 
   await tell(primary, 'EVAL', "for n = 1, 3000 do redis.call('SET', 'key:' .. n, n) end", '0');
-  const copied = await seen('the copy', reader, ({ figures }) => redisFigure(figures[STANDALONE_ID], 'keys') === 3000);
+  const copied = await seen(
+    'the copy',
+    reader,
+    ({ figures }) => redisFigure(figures[STANDALONE_NODE_ID], 'keys') === 3000,
+  );
   const { redis: lags } = lagView(stateAfter({ redis: { kind: 'read', reading: copied } }, LAB));
   assert.deepEqual(new Set(lags.map((row) => row.primary)), new Set([idOf(primary)]));
   await seen('no lag', reader, ({ figures }) =>
-    [STANDALONE_ID, idOf(second)].every((id) => redisFigure(figures[id], 'lagMs') === 0),
+    [STANDALONE_NODE_ID, idOf(second)].every((id) => redisFigure(figures[id], 'lagMs') === 0),
   );
 
   await primary.kill();
@@ -218,7 +222,7 @@ test('a primary and its replicas outside a cluster are read from either end, thr
   const after = await seen(
     'the new primary',
     reader,
-    (reading) => reading.nodes[STANDALONE_ID]?.replicationLink === 'up' && isTakenOver(reading),
+    (reading) => reading.nodes[STANDALONE_NODE_ID]?.replicationLink === 'up' && isTakenOver(reading),
   );
   assert.equal(after.summary.state, 'ok');
   await primary.restart();
@@ -229,7 +233,7 @@ test('a primary and its replicas outside a cluster are read from either end, thr
   await replica.kill();
   await replica.restart();
   const loading = await accessTo({ seeds: [idOf(replica)] }).read();
-  assert.notEqual(loading.nodes[STANDALONE_ID]!.loadingMs, null);
+  assert.notEqual(loading.nodes[STANDALONE_NODE_ID]!.loadingMs, null);
   assert.match(problemsOf(loading).get('redis.loading')!.words, /is loading its data. It rejects all requests/);
 });
 

@@ -8,7 +8,7 @@ import { previewMongoAtTime } from '../../../main/features/timeline/preview-mong
 import { previewRedisAtTime } from '../../../main/features/timeline/preview-redis.ts';
 import { createBackupTimelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import type { PointInTimePreviewRequest } from '../../../shared/contract/timeline.ts';
-import type { Timeline } from '../../../shared/model/timeline.ts';
+import type { BackupTimeline } from '../../../shared/model/timeline.ts';
 import { restoreBefore, timeBefore } from '../../../shared/timeline/marks.ts';
 import { restorePreviewed } from '../../../shared/timeline/previewed.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
@@ -28,7 +28,7 @@ function connect(port: number): Redis {
   return client;
 }
 
-function timelineOf({ context }: BackupBench): Promise<Timeline> {
+function timelineOf({ context }: BackupBench): Promise<BackupTimeline> {
   const asked = { profileId: 'bench', lengthMs: 3_600_000, patienceMs: 60_000 };
   return createBackupTimelineReader({ clock: context.clock, lifetime })(context.backups, asked);
 }

@@ -5,7 +5,11 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { test } from 'node:test';
-import { inOrder, type IncidentState, type TimelineEntry } from '../../../shared/model/alerting/incident.ts';
+import {
+  sortedIncidentTimeline,
+  type IncidentState,
+  type IncidentTimelineEntry,
+} from '../../../shared/model/alerting/incident.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -42,10 +46,10 @@ function whenIncident(
 }
 
 function lines({ timeline }: IncidentState): string[] {
-  return inOrder(timeline).map(said);
+  return sortedIncidentTimeline(timeline).map(said);
 }
 
-function said({ kind, title, detail, health }: TimelineEntry): string {
+function said({ kind, title, detail, health }: IncidentTimelineEntry): string {
   return kind === 'note' ? `note: ${detail}` : `${kind} ${health}: ${sayServer(title)}`;
 }
 

@@ -10,7 +10,7 @@ import { systemClock } from '../../../main/kit/system-clock.ts';
 import { readExamQuestions } from '../../../main/school/exam/questions.ts';
 import { createExamSittings } from '../../../main/school/exam/sittings.ts';
 import { openExerciseRecords } from '../../../main/school/exercises/record.ts';
-import type { Certificate } from '../../../shared/model/school/certificate.ts';
+import type { CourseCertificate } from '../../../shared/model/school/certificate.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
 import { commandRunner } from '../../fixtures/processes/command-runner.ts';
 
@@ -62,7 +62,7 @@ test('the certificate waits for the practical, and prints what it signs', async 
   assert.equal((await marsad([...grade, '31'])).code, 2);
   await json(...grade, '24');
 
-  const { certificate } = await json<{ certificate: Certificate }>(...issue);
+  const { certificate } = await json<{ certificate: CourseCertificate }>(...issue);
   assert.deepEqual(certificate.practical, { functional: 32, code: 24, documentation: 15, presentation: 7 });
   const task = getDocument({ data: new Uint8Array(await readFile(pdf)), verbosity: 0, stopAtErrors: true });
   const document = await task.promise;

@@ -7,7 +7,7 @@ import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
 import { httpClient, type LoadHttpResponse, type HttpRequest } from '../../../main/load/http-client.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import { FIRST_SHOP_SETTINGS, type ShopChange, type ShopCounters } from '../../../shared/model/school/shop.ts';
+import { INITIAL_SHOP_SETTINGS, type ShopSettingsPatch, type ShopCounters } from '../../../shared/model/school/shop.ts';
 import { shopCountersDelta } from '../../../shared/shop-figures.ts';
 import { faultBench, inRedis, TRIALS, tryFault } from '../../fixtures/fault-trials.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -30,8 +30,8 @@ async function ask(server: string, request: string | HttpRequest): Promise<LoadH
 }
 
 /** The first settings with these switches, and empty caches. An instance may still be connecting to Redis. */
-async function given(switches: ShopChange['switches'] = {}): Promise<void> {
-  await lab.call('tier', 'change', { switches: { ...FIRST_SHOP_SETTINGS.switches, ...switches } });
+async function given(switches: ShopSettingsPatch['switches'] = {}): Promise<void> {
+  await lab.call('tier', 'change', { switches: { ...INITIAL_SHOP_SETTINGS.switches, ...switches } });
   await waitFor(() =>
     lab.call('tier', 'emptyCaches').then(
       () => true,
@@ -111,8 +111,8 @@ test('batching and one pipeline give the same answer with fewer queries', async 
 
 test('projection, pagination, compression and ETag send fewer bytes; a small answer grows by compression', async () => {
   const list = { path: '/api/categories/books', headers: { 'accept-encoding': 'gzip' } };
-  const bytesWith = async (switches: ShopChange['switches'], request: HttpRequest = list): Promise<number> => {
-    await lab.call('tier', 'change', { switches: { ...FIRST_SHOP_SETTINGS.switches, ...switches } });
+  const bytesWith = async (switches: ShopSettingsPatch['switches'], request: HttpRequest = list): Promise<number> => {
+    await lab.call('tier', 'change', { switches: { ...INITIAL_SHOP_SETTINGS.switches, ...switches } });
     return (await counted(() => ask('app-1', request))).bytes;
   };
   const plain = await bytesWith({ compression: false });
@@ -163,7 +163,7 @@ test('a comparison measures both sides, and gives the switches back', async () =
   await given({ etag: false });
   const { status, off, on } = await lab.call('tier', 'compare', { name: 'pipeline', seconds: 0.2, rounds: 1 });
   assert.deepEqual([status, off?.queriesPerRequest, on?.queriesPerRequest], ['done', 3, 1]);
-  assert.deepEqual(shop().switches, { ...FIRST_SHOP_SETTINGS.switches, etag: false });
+  assert.deepEqual(shop().switches, { ...INITIAL_SHOP_SETTINGS.switches, etag: false });
 });
 
 test('a deployed instance comes back with its switches; the broken version fails its health', async () => {

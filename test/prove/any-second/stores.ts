@@ -3,7 +3,7 @@
 import { rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { StoreTarget } from '../../../shared/model/profile.ts';
+import type { BackupStoreConfig } from '../../../shared/model/profile.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
 import type { TestServers } from '../../fixtures/servers.ts';
@@ -12,7 +12,7 @@ import { available } from '../../fixtures/systems/needs.ts';
 export type StoreKind = 'folder' | 'bucket';
 
 export interface FailingStore {
-  readonly target: StoreTarget;
+  readonly target: BackupStoreConfig;
   readonly faults: Readonly<Record<string, () => Promise<void>>>;
   /** The faults that this machine cannot make, with the reason. */
   readonly lacking: Readonly<Record<string, string>>;

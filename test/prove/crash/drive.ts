@@ -3,7 +3,7 @@
 
 import type { App } from '../../../main/app.ts';
 import { AppError } from '../../../shared/errors.ts';
-import type { Plan, RunState, RunSummary, RecoveryOption } from '../../../shared/model/run.ts';
+import type { Plan, RunState, RunSummary, RunRecoveryOption } from '../../../shared/model/run.ts';
 import type { TestConsole } from '../../fixtures/console.ts';
 import { restartAskedBy } from '../../fixtures/mongo-machines.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -110,7 +110,7 @@ export async function takeWayOut(
   runId: string,
   wish: 'resume' | 'undo',
   person?: string,
-): Promise<{ readonly way: RecoveryOption['way']; readonly state: RunState }> {
+): Promise<{ readonly way: RunRecoveryOption['way']; readonly state: RunState }> {
   const { ways } = await waitFor(
     async () => {
       const found = await app.call('runs.ways', { runId });
@@ -118,7 +118,7 @@ export async function takeWayOut(
     },
     { ...LOOK, what: 'the servers are read' },
   );
-  const possible = (way: RecoveryOption['way']): RecoveryOption | undefined =>
+  const possible = (way: RunRecoveryOption['way']): RunRecoveryOption | undefined =>
     ways.find((each) => each.way === way && each.possible);
   const chosen = possible(wish) ?? possible('resume') ?? possible('undo');
   if (chosen === undefined) throw new Error(`neither resume nor undo is possible: ${JSON.stringify(ways)}`);

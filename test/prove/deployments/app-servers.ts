@@ -7,14 +7,14 @@ import { join } from 'node:path';
 import type { App } from '../../../main/app.ts';
 import { errorWordingWithHint } from '../../../main/kit/app-error.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import type { AppsTarget } from '../../../shared/model/app-tier.ts';
+import type { AppServersConfig } from '../../../shared/model/app-tier.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import type { Apps, HealthAnswer } from './deployment.ts';
 import type { Board } from './marsad.ts';
 
 const nameOf = (index: number): string => `web-${index + 1}`;
 
-export async function startApps(apps: Apps, folder: string, lifetime: Lifetime): Promise<AppsTarget> {
+export async function startApps(apps: Apps, folder: string, lifetime: Lifetime): Promise<AppServersConfig> {
   const addresses = await Promise.all(apps.answers.map((answer) => addressOf(answer, lifetime)));
   const nginx = { upstreamFile: join(folder, 'missing.conf'), command: ['nginx'] };
   return {
@@ -45,7 +45,7 @@ export function judgeApps({ apps }: Board, { shown }: Apps): string[] {
   });
 }
 
-export async function judgeTestOfApps(app: App, apps: AppsTarget, { shown }: Apps): Promise<string[]> {
+export async function judgeTestOfApps(app: App, apps: AppServersConfig, { shown }: Apps): Promise<string[]> {
   const profile = { id: 'tried', name: 'Tried', environment: 'staging' as const, colour: '#5aa9e6', stores: [], apps };
   const tested = await app.call('profiles.test', { profile, secrets: {} });
   return shown.flatMap(([, wanted], index) => {

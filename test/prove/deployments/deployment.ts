@@ -5,7 +5,7 @@ import type { Document } from 'mongodb';
 import type { MongoVersion, ServerVersion } from '../../fixtures/test-servers.ts';
 import type { Health } from '../../../shared/model/health.ts';
 import type { MongoTarget, RedisTarget } from '../../../shared/model/profile.ts';
-import type { JudgedPoint } from '../../../shared/model/ready/scorecard.ts';
+import type { ScorecardPointResult } from '../../../shared/model/ready/scorecard.ts';
 import type { MongoMemberOptions } from '../../../main/lab/servers/mongo-set.ts';
 import type { Shown } from './shown.ts';
 
@@ -117,7 +117,7 @@ export interface Deployment extends Words {
   readonly neverShows?: readonly Shown[];
   readonly asks?: readonly Asked[];
   /** Points of the scorecard by their ids: the state, and words of the evidence. */
-  readonly points?: Readonly<Record<string, readonly [state: JudgedPoint['state'], says?: RegExp]>>;
+  readonly points?: Readonly<Record<string, readonly [state: ScorecardPointResult['state'], says?: RegExp]>>;
   /** What a Prometheus is told of all its servers. */
   readonly metrics?: Omit<Asked, 'call'>;
   readonly plans?: readonly Plan[];

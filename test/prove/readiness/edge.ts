@@ -7,7 +7,12 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import { DEVICES, VITALS, vitalText, type Measurement } from '../../../shared/model/ready/vitals.ts';
+import {
+  WEB_VITALS_DEVICES,
+  WEB_VITALS,
+  formatWebVital,
+  type WebVitalsMeasurement,
+} from '../../../shared/model/ready/vitals.ts';
 import { CLASS_LAB_PROFILE } from '../../../shared/model/school/class-lab.ts';
 import { consoleBeside, testClassLab, TINY_SAMPLE } from '../../fixtures/class-lab.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
@@ -25,10 +30,12 @@ async function vitals(lifetime: Lifetime): Promise<readonly Row[]> {
   const { url, asked } = await startOrigin(lifetime);
   const { folder } = await serversIn(lifetime);
   const { app, profileId } = await startConsole({ lifetime, folder, profile: { site: { addresses: [url] } } });
-  const medians = ({ figures }: Measurement): string =>
-    VITALS.map((vital) => `${vital} ${figures[vital] ? vitalText(vital, figures[vital].median) : '-'}`).join(', ');
+  const medians = ({ figures }: WebVitalsMeasurement): string =>
+    WEB_VITALS.map((vital) => `${vital} ${figures[vital] ? formatWebVital(vital, figures[vital].median) : '-'}`).join(
+      ', ',
+    );
   const rows: Row[] = [];
-  for (const device of DEVICES) {
+  for (const device of WEB_VITALS_DEVICES) {
     const slow = await app.call('vitals.measure', { profileId, address: '/slow.html', device, loads: 3 });
     const names = { LCP: /#hero.*late\.svg/, CLS: /#story.*late\.svg/, INP: /busy\.js/ };
     const isNamed = Object.entries(names).every(([name, cause]) =>

@@ -10,14 +10,14 @@ import { join } from 'node:path';
 import sharp from 'sharp';
 import { ensurePackagesUnpacked } from '../../../main/lab/programs/unpacked.ts';
 import {
-  FORMAT_NAMES,
+  IMAGE_FORMAT_LABELS,
   IMAGE_FORMATS,
-  isMade,
-  sizeReport,
-  widestOf,
+  isImageOptimised,
+  imageSavingsReport,
+  widestImageVariants,
   type ImageResult,
-  type MadeImage,
-  type SizeRow,
+  type OptimisedImage,
+  type ImageSavingsRow,
 } from '../../../shared/model/ready/images.ts';
 import { formatBytes } from '../../../shared/text.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
@@ -53,7 +53,7 @@ export const prove: Prove = async () => {
     const survived = (await results()).length;
     const { code, stdout, stderr } = await runMarsad(words, { env });
     if (code !== 0) throw new Error(stderr + stdout);
-    const made = (JSON.parse(stdout) as { readonly images: readonly ImageResult[] }).images.filter(isMade);
+    const made = (JSON.parse(stdout) as { readonly images: readonly ImageResult[] }).images.filter(isImageOptimised);
     const files = made.flatMap((image) => image.files);
     const kept = made.reduce((sum, image) => sum + image.kept, 0);
     const strays = (await readdir(out)).length - files.length - 1; // and the markup
@@ -62,16 +62,18 @@ export const prove: Prove = async () => {
     broken += await unreadable(out, await results());
     const isUntouched = before === (await fingerprint(photographs));
 
-    const { widest, byWidth } = sizeReport(made)!;
-    const cells = ({ images, againstBytes, formats }: SizeRow): readonly string[] => [
+    const { widest, byWidth } = imageSavingsReport(made)!;
+    const cells = ({ images, againstBytes, formats }: ImageSavingsRow): readonly string[] => [
       ...[String(images), formatBytes(againstBytes)],
       ...formats.map(({ sizeBytes, saving }) => `${formatBytes(sizeBytes)}, saves ${percent(saving)}`),
     ];
     const ownSize = await atOwnSize(made);
-    const savings = widest.formats.map(({ format, saving }) => `${FORMAT_NAMES[format]} ${percent(saving)}`).join(', ');
+    const savings = widest.formats
+      .map(({ format, saving }) => `${IMAGE_FORMAT_LABELS[format]} ${percent(saving)}`)
+      .join(', ');
     return {
       rows: [
-        ['photographs', 'images', 'against', ...IMAGE_FORMATS.map((format) => FORMAT_NAMES[format])],
+        ['photographs', 'images', 'against', ...IMAGE_FORMATS.map((format) => IMAGE_FORMAT_LABELS[format])],
         ['widest file against the original', ...cells(widest)],
         ['the least and the most of these', '', '', ...IMAGE_FORMATS.map((_, index) => range(made, index))],
         ['against the original at the same width, JPEG 92', ...cells(ownSize)],
@@ -92,19 +94,21 @@ export const prove: Prove = async () => {
   }
 };
 
-function range(made: readonly MadeImage[], formatIndex: number): string {
-  const savings = made.map((image) => 1 - widestOf(image)[formatIndex]!.sizeBytes / image.sizeBytes);
+function range(made: readonly OptimisedImage[], formatIndex: number): string {
+  const savings = made.map((image) => 1 - widestImageVariants(image)[formatIndex]!.sizeBytes / image.sizeBytes);
   return `${percent(Math.min(...savings))} to ${percent(Math.max(...savings))}`;
 }
 
 /** The saving without that of fewer pixels: against what somebody gets who only scales the original and exports it at a high quality. */
-async function atOwnSize(made: readonly MadeImage[]): Promise<SizeRow> {
-  const scaled: MadeImage[] = [];
+async function atOwnSize(made: readonly OptimisedImage[]): Promise<ImageSavingsRow> {
+  const scaled: OptimisedImage[] = [];
   for (const image of made) {
-    const exported = sharp(image.source, { autoOrient: true }).resize(widestOf(image)[0]!.width).jpeg({ quality: 92 });
+    const exported = sharp(image.source, { autoOrient: true })
+      .resize(widestImageVariants(image)[0]!.width)
+      .jpeg({ quality: 92 });
     scaled.push({ ...image, sizeBytes: (await exported.toBuffer()).length });
   }
-  return sizeReport(scaled)!.widest;
+  return imageSavingsReport(scaled)!.widest;
 }
 
 async function unreadable(folder: string, names: readonly string[]): Promise<number> {

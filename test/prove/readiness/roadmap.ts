@@ -3,7 +3,7 @@
 
 import { join } from 'node:path';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import { tasksOf, type Roadmap } from '../../../shared/model/ready/roadmap.ts';
+import { allRoadmapTasks, type Roadmap } from '../../../shared/model/ready/roadmap.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { environmentOf, storeProfiles } from '../../fixtures/processes/command-line.ts';
 import { runMarsad } from '../../fixtures/processes/command-runner.ts';
@@ -24,7 +24,9 @@ export const prove: Prove = async () => {
     async function expect(after: string, taskId: string, wanted: string): Promise<void> {
       let found = '';
       const isSo = async (): Promise<boolean> => {
-        found = tasksOf((await app.call('roadmap.check', { profileId })).weeks).find(({ id }) => id === taskId)!.state;
+        found = allRoadmapTasks((await app.call('roadmap.check', { profileId })).weeks).find(
+          ({ id }) => id === taskId,
+        )!.state;
         return found === wanted;
       };
       await waitFor(isSo, { intervalMs: 1000 }).catch(() => undefined); // the row tells

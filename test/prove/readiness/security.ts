@@ -5,7 +5,7 @@ import { Unavailable } from '../../runner/unavailable.ts';
 import { verdictOf, type Prove } from '../proof.ts';
 import { SEEN } from './security/bench.ts';
 import { trials } from './trials/security.ts';
-import { PROBES } from '../../../shared/model/ready/security.ts';
+import { SECURITY_PROBE_IDS } from '../../../shared/model/ready/security.ts';
 
 export const prove: Prove = async (_count, { only } = {}) => {
   const chosen = trials.filter(({ name }) => new RegExp(only ?? '').test(name));
@@ -23,7 +23,8 @@ export const prove: Prove = async (_count, { only } = {}) => {
     ),
   ]);
   const both = rows.filter(([, failed, passed]) => failed !== '0' && passed !== '0');
-  const isWhole = both.length === rows.length && PROBES.every((id) => SEEN.some(({ probe }) => probe === id));
+  const isWhole =
+    both.length === rows.length && SECURITY_PROBE_IDS.every((id) => SEEN.some(({ probe }) => probe === id));
   const lacksProbes = only === undefined && notRun.length === 0 && !isWhole;
   return {
     rows: [['probe', 'failed', 'passed', 'not known'], ...rows.toSorted(), ...faults],

@@ -7,8 +7,8 @@ import { buildCourseCertificate } from '../../../main/school/exam/certificate/ce
 import { verifyPdfSignature, signCertificatePdf } from '../../../main/school/exam/certificate/seal.ts';
 import { pickExamQuestions } from '../../../main/school/exam/draw.ts';
 import { readExamQuestions } from '../../../main/school/exam/questions.ts';
-import { DRAWN } from '../../../shared/model/school/exam.ts';
-import { TOPICS } from '../../../shared/model/school/questions.ts';
+import { EXAM_QUESTIONS_PER_TOPIC } from '../../../shared/model/school/exam.ts';
+import { EXAM_TOPICS } from '../../../shared/model/school/questions.ts';
 import type { Prove } from '../proof.ts';
 
 const SEEDS = 200;
@@ -36,7 +36,12 @@ async function unfairSeeds(): Promise<number> {
     const asked: string[] = [];
     for (let sitting = 0; sitting < 3; sitting += 1) {
       const drawn = pickExamQuestions(all, seed, asked);
-      if (TOPICS.some((topic) => drawn.filter((each) => each.topic === topic).length !== DRAWN[topic])) return true;
+      if (
+        EXAM_TOPICS.some(
+          (topic) => drawn.filter((each) => each.topic === topic).length !== EXAM_QUESTIONS_PER_TOPIC[topic],
+        )
+      )
+        return true;
       asked.push(...drawn.map(({ id }) => id));
     }
     return new Set(asked).size !== asked.length;

@@ -5,7 +5,7 @@
 import { runShellExample } from '../../../main/school/course/examples/programs.ts';
 import { quoteShellArg } from '../../../main/kit/process/shell-words.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import { withAddresses, type ExampleRun } from '../../../shared/model/school/lesson.ts';
+import { fillAddressPlaceholders, type LessonExampleResult } from '../../../shared/model/school/lesson.ts';
 import { testClassLab } from '../../fixtures/class-lab.ts';
 import { lessonExamples, runOnItsLab, type NamedExample } from '../../fixtures/school/lesson-examples.ts';
 import type { Prove } from '../proof.ts';
@@ -58,7 +58,7 @@ const outline = (printed: string): string =>
 
 async function compareWithMongosh(
   { shown, file }: NamedExample,
-  { heading, answer, addresses }: ExampleRun,
+  { heading, answer, addresses }: LessonExampleResult,
 ): Promise<void> {
   const PROMPT = /\S+ \[[\w: ]+] \w+> /;
   const quiet = `mkdir -p .mongodb/mongosh; echo '{"enableTelemetry":false,"updateURL":""}' > .mongodb/mongosh/config`;
@@ -67,7 +67,7 @@ async function compareWithMongosh(
       `${quiet}; ${heading.replace('mongosh', quoteShellArg(MONGOSH!))} --quiet < typed`,
       AbortSignal.timeout(300_000),
       {
-        typed: `${withAddresses(code, addresses)}\n`,
+        typed: `${fillAddressPlaceholders(code, addresses)}\n`,
       },
     );
   const { text } = await real(shown.code);

@@ -4,8 +4,8 @@
 import assert from 'node:assert/strict';
 import { FAULT_SCENARIOS } from '../../../main/school/class-lab/faults/scenarios.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import type { ShapeName } from '../../../shared/model/school/class-lab.ts';
-import { FAULT_NAMES, SCENARIO_IDS, type ScenarioId } from '../../../shared/model/school/faults.ts';
+import type { LabTopologyName } from '../../../shared/model/school/class-lab.ts';
+import { LAB_FAULT_NAMES, FAULT_SCENARIO_IDS, type FaultScenarioId } from '../../../shared/model/school/faults.ts';
 import { TINY_SAMPLE } from '../../fixtures/class-lab.ts';
 import { faultBench, TRIALS, tryFault, type Bench } from '../../fixtures/fault-trials.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -13,11 +13,11 @@ import type { Prove } from '../proof.ts';
 
 interface Try {
   readonly name: string;
-  readonly shape: ShapeName;
+  readonly shape: LabTopologyName;
   readonly run: (bench: Bench) => Promise<string>;
 }
 
-const SCENARIO_SHAPES: Readonly<Record<ScenarioId, ShapeName>> = {
+const SCENARIO_SHAPES: Readonly<Record<FaultScenarioId, LabTopologyName>> = {
   'slow-answers': 'minimal',
   'redis-primary-down': 'cluster',
   'system-down': 'platform',
@@ -37,7 +37,7 @@ const TRIES: readonly Try[] = [
       return `seen and undone${repairs.length > 0 ? `, also after a repair (${repairs.join(', ')})` : ''}`;
     },
   })),
-  ...SCENARIO_IDS.flatMap((id) =>
+  ...FAULT_SCENARIO_IDS.flatMap((id) =>
     FAULT_SCENARIOS[id].variants.map((_, seed): Try => ({
       name: `scenario ${id} ${seed}`,
       shape: SCENARIO_SHAPES[id],
@@ -48,7 +48,7 @@ const TRIES: readonly Try[] = [
 
 export const prove: Prove = async (_, { only = '' } = {}) => {
   const chosen = TRIES.filter(({ name, shape }) => new RegExp(only).test(`${shape} ${name}`));
-  const untried = FAULT_NAMES.filter((fault) => !TRIALS.some((trial) => trial.fault === fault));
+  const untried = LAB_FAULT_NAMES.filter((fault) => !TRIALS.some((trial) => trial.fault === fault));
   const rows = untried.map((fault) => [fault, '', 'FAILED: it has no trial']);
   const lifetime = new Lifetime('faults');
   try {
@@ -73,7 +73,7 @@ export const prove: Prove = async (_, { only = '' } = {}) => {
   };
 };
 
-async function tryScenario({ lab, app }: Bench, id: ScenarioId, seed: number): Promise<string> {
+async function tryScenario({ lab, app }: Bench, id: FaultScenarioId, seed: number): Promise<string> {
   const { steps } = FAULT_SCENARIOS[id].variants[seed]!;
   const roles = ['redis-primary', 'redis-replica', 'mongo-primary', 'mongo-secondary'] as const;
   const counts = async () =>

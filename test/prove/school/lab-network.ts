@@ -10,7 +10,7 @@ import { startLabPlatform } from '../../../main/school/class-lab/servers/start-p
 import { CLASS_LAB_TOPOLOGIES } from '../../../main/school/class-lab/shapes.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import type { ShapeName } from '../../../shared/model/school/class-lab.ts';
+import type { LabTopologyName } from '../../../shared/model/school/class-lab.ts';
 import { TINY_SAMPLE } from '../../fixtures/class-lab.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
@@ -20,7 +20,7 @@ export type Trial = (lifetime: Lifetime, folder: string) => Promise<string>;
 export const secondsSince = (beganMs: number): string => `${((performance.now() - beganMs) / 1000).toFixed(1)} s`;
 
 /** In this process, without a supervisor: the trial holds the Platform itself. */
-async function platformOf(name: ShapeName, lifetime: Lifetime, folder: string): Promise<LabPlatform> {
+async function platformOf(name: LabTopologyName, lifetime: Lifetime, folder: string): Promise<LabPlatform> {
   const shape = { ...CLASS_LAB_TOPOLOGIES[name], size: TINY_SAMPLE };
   const pool = createLabServerPool({
     shape,

@@ -9,7 +9,7 @@ import { MongoClient } from 'mongodb';
 import { processCommandLine } from '../../../main/kit/platform/process-table.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { CLASS_LAB_PROFILE, SHAPE_NAMES, type ShapeName } from '../../../shared/model/school/class-lab.ts';
+import { CLASS_LAB_PROFILE, LAB_TOPOLOGY_NAMES, type LabTopologyName } from '../../../shared/model/school/class-lab.ts';
 import { readSupervisorRecord } from '../../../main/lab/supervisor/record.ts';
 import { runningLabFolder } from '../../../main/school/class-lab/class-folder.ts';
 import { LAB_REPLICA_SET_NAME } from '../../../main/school/class-lab/shapes.ts';
@@ -23,7 +23,7 @@ const CLUSTER = 'primary primary primary replica replica replica';
 const SET = 'PRIMARY SECONDARY SECONDARY';
 
 /** Roles of the nodes, then states of the members, each in the order of their ports. */
-const ROLES: Readonly<Record<Exclude<ShapeName, 'empty'>, string>> = {
+const ROLES: Readonly<Record<Exclude<LabTopologyName, 'empty'>, string>> = {
   platform: `${CLUSTER} ${SET}`,
   minimal: 'primary PRIMARY',
   cluster: CLUSTER,
@@ -92,7 +92,7 @@ async function onServers<T>(lab: TestClassLab, work: (redis: Redis, mongo: Mongo
 }
 
 const TRIALS: Readonly<Record<string, Trial>> = {
-  ...Object.fromEntries(SHAPE_NAMES.flatMap((shape) => (shape === 'empty' ? [] : [[shape, shapeTrial(shape)]]))),
+  ...Object.fromEntries(LAB_TOPOLOGY_NAMES.flatMap((shape) => (shape === 'empty' ? [] : [[shape, shapeTrial(shape)]]))),
 
   async empty(lifetime, folder) {
     const { lab, app, addresses, reads, run } = await open(lifetime, folder);

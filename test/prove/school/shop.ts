@@ -4,7 +4,7 @@
 import { httpClient } from '../../../main/load/http-client.ts';
 import { pollUntil } from '../../../main/lab/servers/until.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import { SHOP_SWITCHES, type ShopComparison, type ShopSwitch } from '../../../shared/model/school/shop.ts';
+import { SHOP_SWITCHES, type ShopSwitchComparison, type ShopSwitch } from '../../../shared/model/school/shop.ts';
 import { comparedRows } from '../../../shared/shop/shop-words.ts';
 import { shopCountersDelta } from '../../../shared/shop-figures.ts';
 import { testClassLab, type TestClassLab } from '../../fixtures/class-lab.ts';
@@ -46,7 +46,7 @@ const BY_THE_CLOCK: readonly ShopSwitch[] = [
   'priorities',
 ];
 
-function showsEffect({ name, status, failed, figures: [figure], off, on }: ShopComparison): boolean {
+function showsEffect({ name, status, failed, figures: [figure], off, on }: ShopSwitchComparison): boolean {
   const [before, after, factor] = [off?.[figure!] ?? null, on?.[figure!] ?? null, EFFECTS[name]];
   if (status !== 'done' || failed > 0 || before === null || after === null || before === after) return false;
   return factor <= 1 ? after <= before * factor : after >= before * factor;

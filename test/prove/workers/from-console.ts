@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { V1CronJob, V1Job } from '@kubernetes/client-node';
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { programsFolder } from '../../../main/lab/programs/programs.ts';
-import { isOver } from '../../../shared/model/run.ts';
+import { isRunFinished } from '../../../shared/model/run.ts';
 import { nearConsole, screenOf } from '../../fixtures/backup/near-console.ts';
 import { storeProfiles } from '../../fixtures/processes/command-line.ts';
 import { NAMESPACE, type Manifest, type Part, type Rig } from '../kubernetes/rig.ts';
@@ -98,7 +98,7 @@ export const proveFromConsole: Part = async (rig, held) => {
     screen,
     'run.watch',
     { runId },
-    { ...limit, holds: (now) => isOver(now.run.status) },
+    { ...limit, holds: (now) => isRunFinished(now.run.status) },
   );
   assert.deepEqual([run.status, run.on], ['done', 'kubernetes']);
   await screen.dispose();

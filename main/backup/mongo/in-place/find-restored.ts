@@ -2,7 +2,7 @@
 // servers tell names and identities; the records only say what belongs together.
 
 import type { MongoClient } from 'mongodb';
-import type { RestoreLeft } from '../../../../shared/model/backup.ts';
+import type { RestoreLeftover } from '../../../../shared/model/backup.ts';
 import { restoreIdOfDatabase, parseRestoreCollectionName } from '../../../mongo/own-names.ts';
 import { listDatabases } from '../collections/list-collections.ts';
 import { namespaceOf, type Namespace } from '../collections/names.ts';
@@ -133,13 +133,13 @@ export function canRenameCollection({
 }
 
 /** Newest first, with the figures that screens and the command line show. */
-export async function readRestoreLeftovers(client: MongoClient): Promise<readonly RestoreLeft[]> {
-  const left: RestoreLeft[] = [];
+export async function readRestoreLeftovers(client: MongoClient): Promise<readonly RestoreLeftover[]> {
+  const left: RestoreLeftover[] = [];
   for (const found of await findRestoresOnServer(client)) left.push(await withFigures(client, found));
   return left;
 }
 
-async function withFigures(client: MongoClient, found: RestoreOnServer): Promise<RestoreLeft> {
+async function withFigures(client: MongoClient, found: RestoreOnServer): Promise<RestoreLeftover> {
   const { id, record, collections, side, kept, sideDatabases } = found;
   const beside = await sumOf(client, side);
   for (const database of sideDatabases) {

@@ -1,7 +1,7 @@
 // Copies the oplog from one entry to another into one file, as far as a majority has confirmed it.
 
 import { MongoServerError } from 'mongodb';
-import type { GapReason } from '../../../../shared/model/coverage.ts';
+import type { OplogGapReason } from '../../../../shared/model/coverage.ts';
 import { compareClusterTimes } from '../../../../shared/backups/moment.ts';
 import { MongoWriteActivityRecorder } from '../../activity/mongo-activity.ts';
 import { damaged } from '../../set/errors.ts';
@@ -40,9 +40,9 @@ export type DumpedOplog = Pick<OplogSliceManifest, 'entries' | 'sizeBytes' | 'co
 
 /** The oplog does not have the entry that the slice must begin with. */
 export class OplogGap extends Error {
-  readonly reason: GapReason;
+  readonly reason: OplogGapReason;
 
-  constructor(reason: GapReason) {
+  constructor(reason: OplogGapReason) {
     super(`the oplog does not go on where the last slice ended: ${reason}`);
     this.reason = reason;
   }

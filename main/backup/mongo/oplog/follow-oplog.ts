@@ -3,7 +3,7 @@
 
 import { compareClusterTimes, maxClusterTime } from '../../../../shared/backups/moment.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import type { Slice } from '../../../../shared/model/coverage.ts';
+import type { OplogSlice } from '../../../../shared/model/coverage.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
 import type { MongoAccess } from '../../../mongo/mongo-access.ts';
@@ -107,7 +107,7 @@ async function save(
   { access, backups, profile, storeId, operator, clock }: BackupFollowerContext<MongoAccess>,
   { from, upTo, lineage, previous, gap }: OplogSliceRange,
   { pool, signal, activity }: { pool: WorkerPool; signal: AbortSignal; activity: MongoWriteActivityRecorder },
-): Promise<Slice> {
+): Promise<OplogSlice> {
   const admin = access.client().db('admin');
   const [hello, build] = await Promise.all([admin.command({ hello: 1 }), admin.command({ buildInfo: 1 })]);
   const server = { version: `${build['version']}`, replicaSet: `${hello['setName']}`, readFrom: `${hello['me']}` };

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { isClusterTime } from '../../../../shared/backups/moment.ts';
-import type { Lineage, SetLineage, CollectionSwap } from '../../../../shared/model/coverage.ts';
+import type { OplogLineage, BackupLineage, CollectionSwap } from '../../../../shared/model/coverage.ts';
 
 const Moment = z.string().refine(isClusterTime, 'seconds.increment');
 
@@ -12,9 +12,9 @@ const Place = z.strictObject({
   entry: z.strictObject({ term: z.number().int(), hash: z.string() }).nullable(),
 });
 
-export const OplogLineageSchema: z.ZodType<Lineage> = Place;
+export const OplogLineageSchema: z.ZodType<OplogLineage> = Place;
 
-export const BackupLineageSchema: z.ZodType<SetLineage> = Place.extend({
+export const BackupLineageSchema: z.ZodType<BackupLineage> = Place.extend({
   fork: z.strictObject({ parent: z.string(), shared: Moment.nullable(), lost: Moment }).optional(),
   omits: z.array(z.string()).optional(),
 });

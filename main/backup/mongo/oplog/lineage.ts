@@ -5,7 +5,13 @@ import { createHash } from 'node:crypto';
 import { type MongoClient, MongoServerError } from 'mongodb';
 import { INITIAL_HISTORY_BRANCH, oplogBranchTips, type OplogBranchTip } from '../../../../shared/backups/branches.ts';
 import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
-import type { BaseSet, Fork, Lineage, SetLineage, Slice } from '../../../../shared/model/coverage.ts';
+import type {
+  MongoBaseBackup,
+  OplogHistoryFork,
+  OplogLineage,
+  BackupLineage,
+  OplogSlice,
+} from '../../../../shared/model/coverage.ts';
 import { parseRestoreCollectionName } from '../../../mongo/own-names.ts';
 import { parseBsonFields, bsonNumberField, type RawBsonFields } from '../bson/bson.ts';
 import { readRawCursorDocuments } from '../bson/raw-batches.ts';
@@ -14,13 +20,13 @@ import { isTransientMongoError } from '../server-errors.ts';
 import { canReadOplog, lastOplogEntryUpTo, oldestOplogEntry, OPLOG_NAMESPACE, toBsonTimestamp } from './find-entry.ts';
 
 export interface SavedOplogHistory {
-  readonly sets: readonly BaseSet[];
-  readonly slices: readonly Slice[];
+  readonly sets: readonly MongoBaseBackup[];
+  readonly slices: readonly OplogSlice[];
 }
 
-export interface OplogBranchPosition extends Pick<Lineage, 'deployment' | 'branch'> {
+export interface OplogBranchPosition extends Pick<OplogLineage, 'deployment' | 'branch'> {
   /** The server is on none of the saved branches, and `branch` is new. */
-  readonly fork?: Fork;
+  readonly fork?: OplogHistoryFork;
 }
 
 /** `upTo`: the member's last write, if it is a secondary, which may lack later ones only because it lags. */
@@ -51,7 +57,7 @@ async function hasEntry(client: MongoClient, { at, term, hash }: OplogBranchTip)
 }
 
 /** Null if the oplog does not have it. */
-export async function readOplogFingerprintAt(client: MongoClient, at: ClusterTime): Promise<Lineage['entry']> {
+export async function readOplogFingerprintAt(client: MongoClient, at: ClusterTime): Promise<OplogLineage['entry']> {
   const command = {
     find: OPLOG_NAMESPACE.collection,
     filter: { ts: toBsonTimestamp(at) },
@@ -85,7 +91,7 @@ export async function readBackupLineage(
   client: MongoClient,
   saved: SavedOplogHistory,
   { moment, databases }: { readonly moment: ClusterTime; readonly databases: readonly string[] },
-): Promise<SetLineage | undefined> {
+): Promise<BackupLineage | undefined> {
   if (!(await canReadOplog(client))) return undefined;
   const hello = await client.db('admin').command({ hello: 1 });
   const upTo = hello['isWritablePrimary'] === true ? undefined : formatClusterTime(hello['lastWrite'].opTime.ts);

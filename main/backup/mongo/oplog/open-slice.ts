@@ -1,14 +1,14 @@
 // Opens a slice of the oplog for a restore, which may outlast it: housekeeping removes slices once a merged one has their writes.
 
-import type { Slice } from '../../../../shared/model/coverage.ts';
+import type { OplogSlice } from '../../../../shared/model/coverage.ts';
 import type { BackupSetCatalogue } from '../../catalogue.ts';
 import { readOplogSlices } from '../../read-coverage.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { buildOplogSliceChains, mergedSlicesCovering } from '../../../../shared/backups/branches.ts';
 
 /** Runs of earlier versions did not note what a slice holds. */
-export type PlannedOplogSlice = Pick<Slice, 'id' | 'link'> &
-  Partial<Pick<Slice, 'after' | 'upTo'> & { readonly branch: string }>;
+export type PlannedOplogSlice = Pick<OplogSlice, 'id' | 'link'> &
+  Partial<Pick<OplogSlice, 'after' | 'upTo'> & { readonly branch: string }>;
 
 export interface OpenOplogSlice extends OpenedBackup {
   /** Opens the merged slice that has its writes. Null unless this one is gone. */

@@ -4,7 +4,7 @@
 import { computeOplogCoverage } from '../../../../shared/backups/coverage.ts';
 import { compareClusterTimes, clusterTimeToMs } from '../../../../shared/backups/moment.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
-import type { Slice } from '../../../../shared/model/coverage.ts';
+import type { OplogSlice } from '../../../../shared/model/coverage.ts';
 import { mergeActivity } from '../../../../shared/timeline/activity.ts';
 import type { BackupSliceAdapter } from '../../continuous/slice-kind.ts';
 import { writeBackupSlice, type BackupSliceTarget } from '../../continuous/write-slice.ts';
@@ -38,7 +38,7 @@ export const OPLOG_SLICE_ADAPTER: BackupSliceAdapter = {
   merge,
 };
 
-function chainsIn(sets: readonly BackupSet[], slices: readonly BackupSet[]): readonly (readonly Slice[])[] {
+function chainsIn(sets: readonly BackupSet[], slices: readonly BackupSet[]): readonly (readonly OplogSlice[])[] {
   const profileId = slices[0]?.profileId ?? '';
   const { spans } = computeOplogCoverage(pitrBaseBackups(sets, profileId), oplogSlicesOf(slices, profileId));
   return [...new Set(spans.map((span) => span.slices))].filter((chain) => chain.length > 0);

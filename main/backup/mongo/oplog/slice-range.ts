@@ -5,7 +5,7 @@ import type { MongoClient } from 'mongodb';
 import { historyBranchOfBackup, buildOplogSliceChains } from '../../../../shared/backups/branches.ts';
 import { compareClusterTimes } from '../../../../shared/backups/moment.ts';
 import type { AppError } from '../../../../shared/errors.ts';
-import type { BaseSet, GapReason, Lineage, Slice } from '../../../../shared/model/coverage.ts';
+import type { MongoBaseBackup, OplogGapReason, OplogLineage, OplogSlice } from '../../../../shared/model/coverage.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { requireMajorityCommitTime, formatClusterTime } from '../copy/moment.ts';
 import { findTransactionBoundary, findOplogEntry, type OpTime } from './find-entry.ts';
@@ -14,12 +14,12 @@ import { readOplogFingerprintAt, locateOplogBranch, type SavedOplogHistory } fro
 export interface OplogSliceRange {
   readonly from: OpTime;
   readonly upTo: OpTime;
-  readonly lineage: Lineage;
-  readonly previous: Slice | null;
+  readonly lineage: OplogLineage;
+  readonly previous: OplogSlice | null;
   /** The set that the chain begins at; null if the chain continues. */
-  readonly set: BaseSet | null;
+  readonly set: MongoBaseBackup | null;
   /** Why the chain before it ended. */
-  readonly gap: GapReason | null;
+  readonly gap: OplogGapReason | null;
 }
 
 /** Throws `blocked` if there is no set to begin at, or if this member does not have all that was saved. */

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import type { RedisSettingsInSet } from '../../../../shared/model/backup.ts';
+import type { RedisSettingsInBackup } from '../../../../shared/model/backup.ts';
 import type { RedisAccess, RedisReply } from '../../../redis/redis-access.ts';
 import { isSecretSetting } from '../../../redis/typed/reply-text.ts';
 import type { BackupSetCatalogue } from '../../catalogue.ts';
@@ -93,7 +93,7 @@ function jsonOf(content: string): unknown {
 export async function readBackedUpRedisSettings(
   backups: BackupSetCatalogue,
   setId: string,
-): Promise<readonly RedisSettingsInSet[]> {
+): Promise<readonly RedisSettingsInBackup[]> {
   const set = await backups.open(setId);
   return Promise.all(
     (set.manifest.redis?.shards ?? []).map(async (shard) => ({

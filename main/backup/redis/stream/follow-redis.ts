@@ -5,7 +5,7 @@ import { hash } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { redisBaseBackups, computeRedisPitrCoverage } from '../../../../shared/backups/redis-coverage.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
-import type { StreamPiece } from '../../../../shared/model/redis-coverage.ts';
+import type { ReplStreamSegment } from '../../../../shared/model/redis-coverage.ts';
 import { readOnlySessionError } from '../../../connect/server-error.ts';
 import { unlessAborted } from '../../../kit/within-time.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
@@ -255,7 +255,7 @@ async function writePieces(
   renamedCommands: Readonly<Record<string, string>>,
 ): Promise<BackupSliceContent> {
   const files: ManifestFileEntry[] = [];
-  const pieces: StreamPiece[] = [];
+  const pieces: ReplStreamSegment[] = [];
   for (const [index, { piece, frames }] of unsaved.entries()) {
     if (piece.from === piece.to) {
       pieces.push({ ...piece, file: null });

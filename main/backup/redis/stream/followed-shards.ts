@@ -5,8 +5,8 @@ import type { Clock } from '../../../../shared/clock.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { branchOfStreamSegment } from '../../../../shared/backups/stream-runs.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { holdsKeys, type Shard } from '../../../../shared/model/redis.ts';
-import type { StreamBreak } from '../../../../shared/model/redis-coverage.ts';
+import { isDataBearingPrimary, type Shard } from '../../../../shared/model/redis.ts';
+import type { ReplStreamBreakReason } from '../../../../shared/model/redis-coverage.ts';
 import { SLOT_COUNT } from '../../../../shared/slots.ts';
 import { mergeActivity, type Activity } from '../../../../shared/timeline/activity.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -64,7 +64,7 @@ export class ShardFollowerPool {
   #version = '';
   /** Until then there was no shard that is not followed. */
   #readMs: number;
-  #newGap: StreamBreak | null;
+  #newGap: ReplStreamBreakReason | null;
 
   constructor(options: ShardFollowerPoolOptions, { savedMs, branch, tails }: SavedReplicationTails) {
     this.#options = options;
@@ -198,5 +198,5 @@ function signsOf({ record, follower }: Stream): ShardIdentityHints {
 
 /** A node that has joined the cluster and holds nothing yet. It does not matter that it cannot be followed. */
 function isIdleNewcomer({ record, shard: { primary } }: ShardFollower): boolean {
-  return record.position === null && !holdsKeys(primary) && primary.open.length === 0;
+  return record.position === null && !isDataBearingPrimary(primary) && primary.open.length === 0;
 }

@@ -3,11 +3,11 @@
 import { redisBaseBackups, computeRedisPitrCoverage } from '../../../../shared/backups/redis-coverage.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type {
-  RedisCoverage,
-  RedisSlice,
-  SavedPiece,
-  ShardReplay,
-  StreamPiece,
+  RedisPitrCoverage,
+  ReplStreamSlice,
+  SavedReplStreamSegment,
+  ShardReplayPlan,
+  ReplStreamSegment,
 } from '../../../../shared/model/redis-coverage.ts';
 import type { BackupCatalogue, BackupSetCatalogue, BackupReadOptions } from '../../catalogue.ts';
 import { damaged } from '../../set/errors.ts';
@@ -20,7 +20,7 @@ export async function readRedisSlices(
   stream: BackupSetCatalogue,
   profileId: string,
   storeId?: string,
-): Promise<readonly RedisSlice[]> {
+): Promise<readonly ReplStreamSlice[]> {
   return (await listBackupsInStore(stream, storeId))
     .flatMap(({ id, sizeBytes, stream: header, profileId: of }) =>
       header && of === profileId ? [{ id, sizeBytes, ...header }] : [],
@@ -41,7 +41,7 @@ export async function readRedisPitrCoverage(
   backups: BackupCatalogue,
   profileId: string,
   storeId?: string,
-): Promise<RedisCoverage> {
+): Promise<RedisPitrCoverage> {
   const [sets, slices] = await Promise.all([
     listBackupsInStore(backups, storeId),
     readRedisSlices(backups.stream, profileId, storeId),
@@ -55,7 +55,7 @@ export async function readRedisPitrCoverage(
  */
 export async function* readShardStream(
   stream: BackupSetCatalogue,
-  shard: Pick<ShardReplay, 'offset' | 'pieces'>,
+  shard: Pick<ShardReplayPlan, 'offset' | 'pieces'>,
   reading: BackupReadOptions = {},
 ): AsyncGenerator<ReplicationFrame> {
   const chunks = readChunks(stream, shard, reading);
@@ -74,7 +74,7 @@ export async function* readShardStream(
 
 async function* readChunks(
   stream: BackupSetCatalogue,
-  { offset, pieces }: Pick<ShardReplay, 'offset' | 'pieces'>,
+  { offset, pieces }: Pick<ShardReplayPlan, 'offset' | 'pieces'>,
   reading: BackupReadOptions,
 ): AsyncGenerator<readonly ReplicationFrame[]> {
   const { signal, storeId } = reading;
@@ -116,13 +116,13 @@ async function* readChunks(
 async function replacementOf(
   stream: BackupSetCatalogue,
   storeId: BackupReadOptions['storeId'],
-  gone: SavedPiece,
-  rest: readonly SavedPiece[],
-): Promise<SavedPiece | undefined> {
+  gone: SavedReplStreamSegment,
+  rest: readonly SavedReplStreamSegment[],
+): Promise<SavedReplStreamSegment | undefined> {
   stream.expire();
   const slices = await listBackupsInStore(stream, storeId);
   if (slices.some(({ id }) => id === gone.sliceId)) return undefined;
-  const isOwn = (piece: StreamPiece): boolean => isSameReplicationStream(piece, gone);
+  const isOwn = (piece: ReplStreamSegment): boolean => isSameReplicationStream(piece, gone);
   const end = rest.filter(isOwn).reduce((last, { to }) => Math.max(last, to), gone.to);
   return slices
     .flatMap(({ id, stream: header }) => header?.pieces.map((piece) => ({ ...piece, sliceId: id })) ?? [])

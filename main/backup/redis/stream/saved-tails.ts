@@ -3,7 +3,7 @@
 
 import { contiguousReplStreams, type ContiguousReplStream } from '../../../../shared/backups/stream-runs.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import type { RedisSlice, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
+import type { ReplStreamSlice, ReplStreamSegment } from '../../../../shared/model/redis-coverage.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import type { BackupSetCatalogue, BackupReadOptions } from '../../catalogue.ts';
 import { isBucketFailure } from '../../set/errors.ts';
@@ -36,7 +36,7 @@ export class StreamTailBuffer {
 export interface ReplicationTail {
   readonly run: ContiguousReplStream;
   /** The piece that leads furthest. */
-  readonly last: StreamPiece;
+  readonly last: ReplStreamSegment;
   /** They end at its `resumeAt`. */
   readonly bytes: StreamTailBuffer;
 }
@@ -45,13 +45,13 @@ export interface SavedReplicationTails {
   /** Every shard is saved up to then. Null if nothing is. */
   readonly savedMs: number | null;
   /** Of the branch that was followed last. */
-  readonly branch: StreamPiece['branch'];
+  readonly branch: ReplStreamSegment['branch'];
   readonly tails: readonly ReplicationTail[];
 }
 
 export async function readReplicationTails(
   stream: BackupSetCatalogue,
-  slices: readonly RedisSlice[],
+  slices: readonly ReplStreamSlice[],
   reading: BackupReadOptions,
 ): Promise<SavedReplicationTails> {
   const savedMs = slices.reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0);

@@ -1,10 +1,10 @@
 // What a server's INFO says about following it: whether that is possible and harmless, and where its stream could be continued.
 
-import type { StreamBreak, StreamPosition } from '../../../../shared/model/redis-coverage.ts';
+import type { ReplStreamBreakReason, ReplicationPosition } from '../../../../shared/model/redis-coverage.ts';
 import { LazyRedisInfo, totalKeyspaceCounts, numericInfoField } from '../../../redis/reading/parse-info.ts';
 import { rdbFormatFromInfo } from '../restore/target.ts';
 
-export interface ReplicationSourceState extends StreamPosition {
+export interface ReplicationSourceState extends ReplicationPosition {
   readonly isPrimary: boolean;
   /** It has loaded its data and, if it is a replica, has a link to its primary. */
   readonly isReady: boolean;
@@ -13,7 +13,7 @@ export interface ReplicationSourceState extends StreamPosition {
   /** It has `min-replicas-to-write`, and would count every follower, whatever that acknowledges. */
   readonly countsReplicas: boolean;
   /** Where its history branched off from the one before. */
-  readonly fork: StreamPosition | null;
+  readonly fork: ReplicationPosition | null;
   /** The oldest offset that it can continue from. Null without a backlog. */
   readonly oldest: number | null;
   readonly upMs: number;
@@ -54,10 +54,10 @@ export function parseReplicationSourceState(reply: string): ReplicationSourceSta
  */
 export function resumeOffsetOrBreak(
   server: ReplicationSourceState,
-  position: StreamPosition,
+  position: ReplicationPosition,
   absentMs: number,
   runId?: string,
-): number | StreamBreak {
+): number | ReplStreamBreakReason {
   const shared = [server, server.fork].find((each) => each?.replicationId === position.replicationId);
   const isRestarted = server.upMs <= absentMs + 1000;
   // A primary also changes its replication id when it frees an idle backlog.
@@ -72,7 +72,7 @@ export function resumeOffsetOrBreak(
 /** True if a primary left the stream before `settledOffset`, as a replica does that is promoted long after it lost its link. */
 export function hasReplicationRolledBack(
   { fork }: ReplicationSourceState,
-  { replicationId }: StreamPosition,
+  { replicationId }: ReplicationPosition,
   settledOffset: number,
 ): boolean {
   return fork?.replicationId === replicationId && fork.offset < settledOffset;

@@ -7,7 +7,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { RedisNode, Shard } from '../../../../shared/model/redis.ts';
-import type { StreamBreak } from '../../../../shared/model/redis-coverage.ts';
+import type { ReplStreamBreakReason } from '../../../../shared/model/redis-coverage.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { requireMemoryForBacklog } from '../copy/backlog-room.ts';
@@ -67,7 +67,7 @@ export class ShardFollower {
   trouble: unknown = null;
   #shard: Shard;
   readonly #around: ShardFollowerContext;
-  readonly #firstGap: StreamBreak | null;
+  readonly #firstGap: ReplStreamBreakReason | null;
   #attached: Attached | null = null;
   /** When each node was last seen as a replica. */
   readonly #replicaMs = new Map<string, number>();
@@ -87,7 +87,7 @@ export class ShardFollower {
     record: ShardReplicationBuffer,
     shard: Shard,
     around: ShardFollowerContext,
-    firstGap: StreamBreak | null,
+    firstGap: ReplStreamBreakReason | null,
   ) {
     this.record = record;
     this.#shard = shard;
@@ -233,7 +233,7 @@ export class ShardFollower {
     // Whatever the break is called: after the promoted replica has confirmed the stream, the restart looks like an overrun.
     const hasOtherHistory = typeof wayAtPrimary === 'string' && primary.state.replicationId !== position?.replicationId;
     if (hasOtherHistory && this.#replicaMs.size > 0 && primary.state.upMs < FAILOVER_MS) return;
-    let fresh: { readonly node: RedisNode; readonly gap: StreamBreak | null } | undefined;
+    let fresh: { readonly node: RedisNode; readonly gap: ReplStreamBreakReason | null } | undefined;
     // Replicas may still be on the history that their primary has left, under the same id.
     for (const node of [...(hasDiverged ? [primary.node] : []), ...this.#candidates()]) {
       const state = await this.#stateOf(node, signal).catch(() => null);
@@ -269,7 +269,12 @@ export class ShardFollower {
   }
 
   /** Begins at the server's newest offset, which a small backlog holds under any load. */
-  async #begin(node: RedisNode, gap: StreamBreak | null, sharedMs: number | null, signal: AbortSignal): Promise<void> {
+  async #begin(
+    node: RedisNode,
+    gap: ReplStreamBreakReason | null,
+    sharedMs: number | null,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { redis, clock } = this.#around;
     let state = await this.#stateOf(node, signal);
     if (!state.isReady || state.countsReplicas) return;

@@ -3,7 +3,12 @@
 // A stream carries no times, and a replica may lag. So the primary is asked for its offset several times a second. Once the stream has reached
 // that offset, every write before the question is here; and a write up to that offset is never noted later than the answer.
 
-import type { Period, StreamBreak, StreamPiece, StreamPosition } from '../../../../shared/model/redis-coverage.ts';
+import type {
+  TimePeriod,
+  ReplStreamBreakReason,
+  ReplStreamSegment,
+  ReplicationPosition,
+} from '../../../../shared/model/redis-coverage.ts';
 import { formatSlotRanges, type SlotRange } from '../../../../shared/slots.ts';
 import type { RedisWriteActivityRecorder } from '../../activity/redis-activity.ts';
 import { ReplicationCommandScanner } from './command-scanner.ts';
@@ -12,7 +17,7 @@ import { StreamTailBuffer, type ReplicationTail } from './saved-tails.ts';
 import { branchOfStreamSegment } from '../../../../shared/backups/stream-runs.ts';
 
 /** An answer of the primary. */
-export interface ReplicationOffsetProbe extends StreamPosition {
+export interface ReplicationOffsetProbe extends ReplicationPosition {
   readonly askedMs: number;
   readonly answeredMs: number;
   readonly runId: string;
@@ -22,14 +27,14 @@ export interface ReplicationOffsetProbe extends StreamPosition {
 }
 
 export interface UnsavedStreamPiece {
-  readonly piece: Omit<StreamPiece, 'file'>;
+  readonly piece: Omit<ReplStreamSegment, 'file'>;
   readonly frames: ReplicationFrameBuffer;
 }
 
 /** What all shards of a connection have in common. */
 export interface ReplicationLineage {
   readonly deployment: string;
-  branch: StreamPiece['branch'];
+  branch: ReplStreamSegment['branch'];
 }
 
 interface End {
@@ -48,9 +53,9 @@ const MOST_ENDS = 1000;
 
 const UNKNOWN = { writes: -1, isEmpty: false };
 
-interface OpenPiece extends Pick<StreamPiece, 'from' | 'fromMs' | 'gap'> {
+interface OpenPiece extends Pick<ReplStreamSegment, 'from' | 'fromMs' | 'gap'> {
   readonly frames: ReplicationFrameBuffer;
-  readonly blind: Period[];
+  readonly blind: TimePeriod[];
   /** The scanner's count when it began. */
   readonly writes: number;
   lagMs: number;
@@ -61,11 +66,11 @@ export class ShardReplicationBuffer {
   /** Every write that was acknowledged before this time was received. */
   confirmedMs: number;
   readonly #activity: RedisWriteActivityRecorder;
-  #history: Pick<StreamPiece, 'replicationId' | 'fork'> | null = null;
+  #history: Pick<ReplStreamSegment, 'replicationId' | 'fork'> | null = null;
   #scanner: ReplicationCommandScanner;
   #open: OpenPiece;
   #closed: UnsavedStreamPiece[] = [];
-  #slots: StreamPiece['slots'][number][];
+  #slots: ReplStreamSegment['slots'][number][];
   /** Those that the stream has not reached yet, all of one replication id. */
   #probes: ReplicationOffsetProbe[] = [];
   /** The scanner's count and the shard's state at the last probe that was reached. */
@@ -77,7 +82,7 @@ export class ShardReplicationBuffer {
   #ends: End[];
   readonly #lineage: ReplicationLineage;
   #lastBytes: StreamTailBuffer;
-  #source: StreamPiece['source'];
+  #source: ReplStreamSegment['source'];
   #savedBranch: string | null;
   /** It was found in the store, and no server has shown yet that it continues it. */
   #isUnchecked: boolean;
@@ -104,7 +109,7 @@ export class ShardReplicationBuffer {
   }
 
   /** Null until it has begun. */
-  get position(): StreamPosition | null {
+  get position(): ReplicationPosition | null {
     return this.#history && { replicationId: this.#history.replicationId, offset: this.#scanner.offset };
   }
 
@@ -160,7 +165,7 @@ export class ShardReplicationBuffer {
   }
 
   /** Begins without what came before. `isEmpty`: the shard has neither slots nor keys there. */
-  begin({ replicationId, offset }: StreamPosition, gap: StreamBreak | null, isEmpty: boolean): void {
+  begin({ replicationId, offset }: ReplicationPosition, gap: ReplStreamBreakReason | null, isEmpty: boolean): void {
     this.#close(false);
     if (gap === 'restarted') this.#probes = [];
     this.#switchTo({ replicationId, fork: null }, offset);
@@ -171,7 +176,7 @@ export class ShardReplicationBuffer {
   }
 
   /** Goes on in the history of a new primary, which may have taken writes since `sinceMs`. What lies beyond the fork was rolled back. */
-  failOver(replicationId: string, fork: StreamPosition, sinceMs: number): void {
+  failOver(replicationId: string, fork: ReplicationPosition, sinceMs: number): void {
     this.#close(false);
     this.#switchTo({ replicationId, fork }, fork.offset < this.#scanner.offset ? fork.offset : null);
     this.#ends = this.#ends.filter(({ offset }) => offset <= fork.offset);
@@ -222,7 +227,7 @@ export class ShardReplicationBuffer {
   }
 
   /** `offset`: null if the stream goes on with the next byte, perhaps inside a command. */
-  #switchTo(history: Pick<StreamPiece, 'replicationId' | 'fork'>, offset: number | null): void {
+  #switchTo(history: Pick<ReplStreamSegment, 'replicationId' | 'fork'>, offset: number | null): void {
     this.#history = history;
     this.#source = undefined;
     if (offset !== null) {
@@ -262,7 +267,7 @@ export class ShardReplicationBuffer {
     }
   }
 
-  #newPiece(gap: StreamBreak | null): OpenPiece {
+  #newPiece(gap: ReplStreamBreakReason | null): OpenPiece {
     const { offset: from, writes } = this.#scanner;
     const frames = new ReplicationFrameBuffer();
     return { from, fromMs: this.confirmedMs, gap, frames, blind: [], writes, lagMs: 0, emptyAt: null };

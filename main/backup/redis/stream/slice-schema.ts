@@ -1,7 +1,11 @@
 // A slice of Redis' replication stream as manifests and clear headers hold it. Parsing also puts the fields in the order that a seal covers.
 
 import { z } from 'zod';
-import { STREAM_BREAKS, type RedisPositions, type RedisSliceHeader } from '../../../../shared/model/redis-coverage.ts';
+import {
+  REPL_STREAM_BREAK_REASONS,
+  type RdbReplicationPositions,
+  type ReplStreamSliceHeader,
+} from '../../../../shared/model/redis-coverage.ts';
 import { WriteActivitySchema } from '../../activity/activity-schema.ts';
 
 const Count = z.number().int().nonnegative();
@@ -30,21 +34,21 @@ const Piece = z
     slots: z.array(z.strictObject({ fromMs: Count, ranges: Ranges })).min(1),
     emptyAt: Count.nullable(),
     migrations: z.array(z.strictObject({ atMs: Count, offset: Count })).optional(),
-    gap: z.enum(STREAM_BREAKS).nullable(),
+    gap: z.enum(REPL_STREAM_BREAK_REASONS).nullable(),
     isLast: z.boolean(),
     branch: ReplicationBranchSchema.optional(),
     source: z.strictObject({ deployment: z.string(), runId: z.string(), release: z.string() }).optional(),
   })
   .refine(({ from, to, file }) => (file === null ? from === to : from < to));
 
-export const RedisSliceHeaderSchema: z.ZodType<RedisSliceHeader> = z.strictObject({
+export const RedisSliceHeaderSchema: z.ZodType<ReplStreamSliceHeader> = z.strictObject({
   version: z.string(),
   upToMs: Count,
   pieces: z.array(Piece).min(1),
   activity: WriteActivitySchema,
 });
 
-export const ReplicationOffsetsSchema: z.ZodType<RedisPositions> = z.strictObject({
+export const ReplicationOffsetsSchema: z.ZodType<RdbReplicationPositions> = z.strictObject({
   atMs: Count,
   shards: z.array(Position),
 });

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { computeRedisPitrCoverage } from '../../../../shared/backups/redis-coverage.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import type { Profile } from '../../../../shared/model/profile.ts';
-import type { ShardReplay, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
+import type { ShardReplayPlan, ReplStreamSegment } from '../../../../shared/model/redis-coverage.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
 import { createBackupCatalogue } from '../../catalogue.ts';
 import { runSliceHousekeeping } from '../../continuous/housekeeping.ts';
@@ -32,7 +32,7 @@ test('merging keeps the bytes, their times and the coverage, also for a restore 
   const backups = createBackupCatalogue({ ...folders, profile, storeKeys: {}, passphrase: undefined, clock, lifetime });
   const target = { storeId: 'here', profileId: 'shop', operator: 'tester', clock, pool, signal: context.signal };
 
-  const save = (step: number, from: number, text: string, more: Partial<StreamPiece> = {}) =>
+  const save = (step: number, from: number, text: string, more: Partial<ReplStreamSegment> = {}) =>
     writeBackupSlice({ ...target, catalogue: backups.stream }, async (format) => {
       const [fromMs, toMs, to] = [MIDNIGHT_MS + step * 200_000, MIDNIGHT_MS + (step + 1) * 200_000, from + text.length];
       const frames = new ReplicationFrameBuffer();
@@ -58,7 +58,7 @@ test('merging keeps the bytes, their times and the coverage, also for a restore 
 
   const base = { id: 'base', atMs: MIDNIGHT_MS, shards: [{ replicationId: OLD, offset: 0 }] };
   const coverage = async () => computeRedisPitrCoverage([base], await readRedisSlices(backups.stream, 'shop'));
-  const read = (shard: ShardReplay) =>
+  const read = (shard: ShardReplayPlan) =>
     Array.fromAsync(
       readShardStream(backups.stream, shard),
       ({ atMs, bytes }) => `${(atMs - MIDNIGHT_MS) / 200_000}:${bytes}`,

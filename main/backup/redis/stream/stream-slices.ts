@@ -2,7 +2,7 @@
 
 import { createHash, type Hash } from 'node:crypto';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
-import type { RedisSliceHeader, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
+import type { ReplStreamSliceHeader, ReplStreamSegment } from '../../../../shared/model/redis-coverage.ts';
 import { mergeActivity } from '../../../../shared/timeline/activity.ts';
 import { isSame } from '../../../../shared/wire/same.ts';
 import type { ReplacedBackupSlice, BackupSliceAdapter } from '../../continuous/slice-kind.ts';
@@ -27,7 +27,7 @@ export const REDIS_SLICE_ADAPTER: BackupSliceAdapter = {
   merge,
 };
 
-interface Listed extends RedisSliceHeader {
+interface Listed extends ReplStreamSliceHeader {
   readonly id: string;
   readonly sizeBytes: number;
   readonly fromMs: number;
@@ -55,7 +55,7 @@ function sortOut(slices: readonly BackupSet[]): { used: readonly Listed[]; repla
   return { used, replaced };
 }
 
-function holds(long: StreamPiece, part: StreamPiece): boolean {
+function holds(long: ReplStreamSegment, part: ReplStreamSegment): boolean {
   const hasBytes = isSameReplicationStream(long, part) && long.from <= part.from && part.to <= long.to;
   const saysAsMuch =
     (part.fork === null || long.fork !== null) &&
@@ -72,7 +72,8 @@ async function provenIn(
   signal: AbortSignal,
 ): Promise<string[]> {
   const ids: string[] = [];
-  const ranges: (ByteRange & { readonly id: string; readonly piece: StreamPiece; readonly expected: string })[] = [];
+  const ranges: (ByteRange & { readonly id: string; readonly piece: ReplStreamSegment; readonly expected: string })[] =
+    [];
   for await (const part of parts) {
     const { id, stream } = part.manifest;
     ids.push(id);
@@ -89,11 +90,16 @@ async function provenIn(
   return ids.filter((id) => !different.has(id));
 }
 
-interface ByteRange extends Pick<StreamPiece, 'from' | 'to'> {
+interface ByteRange extends Pick<ReplStreamSegment, 'from' | 'to'> {
   readonly hash: Hash;
 }
 
-async function hashRanges(set: OpenedBackup, piece: StreamPiece, ranges: readonly ByteRange[], signal: AbortSignal) {
+async function hashRanges(
+  set: OpenedBackup,
+  piece: ReplStreamSegment,
+  ranges: readonly ByteRange[],
+  signal: AbortSignal,
+) {
   const frames = new ReplicationFrameReader();
   let at = piece.from;
   for await (const portion of readBackupFile(set, piece.file!)) {
@@ -107,7 +113,7 @@ async function hashRanges(set: OpenedBackup, piece: StreamPiece, ranges: readonl
 }
 
 interface Joined {
-  piece: StreamPiece;
+  piece: ReplStreamSegment;
   readonly parts: { readonly set: OpenedBackup; readonly file: string }[];
   /** The piece with which a shard became empty stays by itself: a replay may begin at its end. */
   readonly isClosed: boolean;
@@ -115,7 +121,7 @@ interface Joined {
 
 async function merge(target: BackupSliceTarget, ids: readonly string[]): Promise<void> {
   const { catalogue, storeId, signal } = target;
-  const headers: RedisSliceHeader[] = [];
+  const headers: ReplStreamSliceHeader[] = [];
   const all: Joined[] = [];
   const lastOf = new Map<string, Joined>();
   let renamedCommands: Manifest['renamedCommands'];
@@ -148,7 +154,7 @@ async function merge(target: BackupSliceTarget, ids: readonly string[]): Promise
   });
 }
 
-function continues(before: StreamPiece, next: StreamPiece): boolean {
+function continues(before: ReplStreamSegment, next: ReplStreamSegment): boolean {
   const isPlain = next.gap === null && !before.isLast && (next.fork === null || isSame(next.fork, before.fork));
   return (
     isPlain &&
@@ -158,7 +164,7 @@ function continues(before: StreamPiece, next: StreamPiece): boolean {
   );
 }
 
-function join(before: StreamPiece, next: StreamPiece): StreamPiece {
+function join(before: ReplStreamSegment, next: ReplStreamSegment): ReplStreamSegment {
   const slots = [...before.slots];
   for (const seen of next.slots) if (!isSame(seen.ranges, slots.at(-1)!.ranges)) slots.push(seen);
   const migrations = [...(before.migrations ?? []), ...(next.migrations ?? [])];

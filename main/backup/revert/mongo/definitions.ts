@@ -2,7 +2,7 @@
 // delete or refuse a newer document is left out and named.
 
 import type { Collection, Document, MongoClient } from 'mongodb';
-import type { SkippedDefinition } from '../../../../shared/model/revert.ts';
+import type { UnrevertedSchemaChange } from '../../../../shared/model/revert.ts';
 import { appError } from '../../../kit/app-error.ts';
 import {
   comparableIndexes,
@@ -25,10 +25,10 @@ export interface CollectionRecreatePlan {
   readonly indexes: readonly Document[];
   /** Set once the documents are back, because they may be older than the validator. */
   readonly modify: Document;
-  readonly skipped: readonly SkippedDefinition[];
+  readonly skipped: readonly UnrevertedSchemaChange[];
 }
 
-type Reason = SkippedDefinition['reason'];
+type Reason = UnrevertedSchemaChange['reason'];
 
 const VALIDATION = ['validator', 'validationLevel', 'validationAction'];
 const MODIFIABLE = new Set([...VALIDATION, 'changeStreamPreAndPostImages']);
@@ -62,7 +62,7 @@ export async function planCollectionRecreate(
   if (live.type !== collection.type) throw appError('unsupported', 'revert.replaced', { namespace });
 
   const documents = client.db(live.database).collection(live.name);
-  const [skipped, indexes, modify]: [SkippedDefinition[], Document[], Document] = [[], [], {}];
+  const [skipped, indexes, modify]: [UnrevertedSchemaChange[], Document[], Document] = [[], [], {}];
   const whyNotOption = async (name: string, value: Document): Promise<Reason | null> => {
     if (live.options[name] !== undefined) return 'redefined';
     if (!MODIFIABLE.has(name)) return 'fixed';
@@ -139,7 +139,7 @@ export async function beginCollectionRecreate(
   client: MongoClient,
   { collection, create, indexes }: CollectionRecreatePlan,
   signal: AbortSignal,
-): Promise<readonly SkippedDefinition[]> {
+): Promise<readonly UnrevertedSchemaChange[]> {
   const refused = create === null ? [] : await runDefinition(client, collection, 'create', create);
   const faults = await buildIndexes(client, collection, { indexes, options: collection.options }, signal);
   return [...refused, ...faults.refused.map((name) => refusal(collection, name))];
@@ -149,7 +149,7 @@ export async function beginCollectionRecreate(
 export async function finishCollectionRecreate(
   client: MongoClient,
   { collection, modify }: CollectionRecreatePlan,
-): Promise<readonly SkippedDefinition[]> {
+): Promise<readonly UnrevertedSchemaChange[]> {
   return Object.keys(modify).length === 0 ? [] : runDefinition(client, collection, 'collMod', modify);
 }
 
@@ -158,7 +158,7 @@ async function runDefinition(
   at: Namespace,
   command: string,
   options: Document,
-): Promise<readonly SkippedDefinition[]> {
+): Promise<readonly UnrevertedSchemaChange[]> {
   const running = client
     .db(at.database)
     .command({
@@ -169,7 +169,7 @@ async function runDefinition(
   return (await isAcceptedByServer(running)) ? [] : Object.keys(options).map((name) => refusal(at, name));
 }
 
-const refusal = (at: Namespace, name: string): SkippedDefinition => ({
+const refusal = (at: Namespace, name: string): UnrevertedSchemaChange => ({
   namespace: namespaceOf(at),
   name,
   reason: 'refused',

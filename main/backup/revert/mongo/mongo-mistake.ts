@@ -3,7 +3,7 @@
 
 import type { Document } from 'mongodb';
 import { compareClusterTimes, maxClusterTime, type ClusterTime } from '../../../../shared/backups/moment.ts';
-import type { SkippedDefinition, WriteKind } from '../../../../shared/model/revert.ts';
+import type { UnrevertedSchemaChange, WriteKind } from '../../../../shared/model/revert.ts';
 import { matchesWildcard } from '../../../../shared/name-patterns.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { isUserNamespace } from '../../activity/mongo-activity.ts';
@@ -56,7 +56,7 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer> {
   /** Dropped collections and views, as they were defined then. */
   readonly dropped: ReplayCollectionState[] = [];
   /** Schema changes in the window. */
-  readonly skipped: SkippedDefinition[] = [];
+  readonly skipped: UnrevertedSchemaChange[] = [];
   readonly #history: MongoRevertSource;
   readonly #selection: MongoRevertSelection;
   readonly #index: RevertWriteIndex;

@@ -1,7 +1,11 @@
 // Finds the keys that the selected commands changed, with their values before and after, and follows the saved stream for later writes.
 
 import type { Clock } from '../../../../shared/clock.ts';
-import type { RedisPoint, SavedPiece, ShardReplay } from '../../../../shared/model/redis-coverage.ts';
+import type {
+  RedisRestorePoint,
+  SavedReplStreamSegment,
+  ShardReplayPlan,
+} from '../../../../shared/model/redis-coverage.ts';
 import { slotOfKey, type SlotRange } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
@@ -31,11 +35,11 @@ export interface RedisRevertSource {
   readonly backups: BackupCatalogue;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  readonly point: RedisPoint;
+  readonly point: RedisRestorePoint;
   /** False if the saved stream ends before the revert began. */
   readonly isComplete: boolean;
   /** The same shards, with the pieces that are saved by now. */
-  shardsNow(): Promise<readonly ShardReplay[]>;
+  shardsNow(): Promise<readonly ShardReplayPlan[]>;
   /** Replays on a temporary server. The result exists while `use` runs. */
   replay(histories: readonly ShardHistory[], use: (set: OpenedBackup) => Promise<void>): Promise<void>;
 }
@@ -46,10 +50,10 @@ export interface KeyChange extends ChangeToRevert<RedisValueWithExpiry> {
 }
 
 interface FollowedShard {
-  readonly shard: RedisPoint['shards'][number];
+  readonly shard: RedisRestorePoint['shards'][number];
   readonly database: number;
   reader: ReplicatedCommandReader;
-  pieces: readonly SavedPiece[];
+  pieces: readonly SavedReplStreamSegment[];
 }
 
 const LOOK_EVERY_MS = 1000;

@@ -1,6 +1,6 @@
 // Reads the saved stream of one shard as commands on keys. A command that treats several keys alike becomes one command for each.
 
-import type { SavedPiece } from '../../../../shared/model/redis-coverage.ts';
+import type { SavedReplStreamSegment } from '../../../../shared/model/redis-coverage.ts';
 import type { BackupSetCatalogue } from '../../catalogue.ts';
 import { ReplicationCommandCursor } from '../../redis/replay/command-cursor.ts';
 import { readShardStream } from '../../redis/stream/read-stream.ts';
@@ -40,7 +40,7 @@ export class ReplicatedCommandReader {
   /** Yields the commands of each arrival. It can be called again with the pieces that were saved since. */
   async *read(
     stream: BackupSetCatalogue,
-    pieces: readonly SavedPiece[],
+    pieces: readonly SavedReplStreamSegment[],
     signal: AbortSignal,
   ): AsyncGenerator<readonly ReplicatedCommand[]> {
     const cursor = this.#cursor;

@@ -11,7 +11,7 @@ import {
 } from '@aws-sdk/client-s3';
 import { AppError } from '../../../../shared/errors.ts';
 import type { Clock } from '../../../../shared/clock.ts';
-import type { S3Store, StoreKeys } from '../../../../shared/model/profile.ts';
+import type { S3Store, S3AccessKeys } from '../../../../shared/model/profile.ts';
 import { createS3Client, proxyForS3Store } from './s3-client.ts';
 import { isConnectionReset, s3Error, s3ErrorHttpStatus } from './s3-errors.ts';
 
@@ -53,7 +53,7 @@ export interface S3Bucket {
 
 export function openS3Bucket(
   target: S3Store,
-  keys: StoreKeys | undefined,
+  keys: S3AccessKeys | undefined,
   clock: Clock,
   silenceMs = SILENCE_MS,
 ): S3Bucket {

@@ -4,7 +4,7 @@ import { pipeline, Readable, Transform } from 'node:stream';
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import { fromIni } from '@aws-sdk/credential-provider-ini';
 import { createHash } from 'node:crypto';
-import type { S3Store, StoreKeys } from '../../../../shared/model/profile.ts';
+import type { S3Store, S3AccessKeys } from '../../../../shared/model/profile.ts';
 import { proxyFor, type Proxy } from '../../../connect/proxy.ts';
 import { trustSystemAuthorities } from '../../../connect/tls-files.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -18,7 +18,7 @@ const MAX_ANSWER_BYTES = 32 * 1024 * 1024;
 
 export interface S3ClientOptions {
   readonly target: S3Store;
-  readonly keys: StoreKeys | undefined;
+  readonly keys: S3AccessKeys | undefined;
   readonly place: string;
   /** An attempt ends when no byte has moved for this long, before the headers or inside the body. A slow line is never cut. */
   readonly silenceMs: number;
@@ -126,7 +126,7 @@ function readAuthority(file: string, place: string): Promise<string> {
  */
 function signInOf(
   { credentials, awsProfile = process.env['AWS_PROFILE'] || undefined }: S3Store,
-  keys: StoreKeys | undefined,
+  keys: S3AccessKeys | undefined,
   place: string,
 ): Pick<S3ClientConfig, 'credentials' | 'profile'> {
   if (credentials !== 'keystore')

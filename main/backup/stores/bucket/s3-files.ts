@@ -13,7 +13,7 @@ import { backupNotInBucketError, S3_OBJECT_LIST_FILE } from './s3-set.ts';
 import { S3ObjectWriter } from './s3-sink.ts';
 import type { FileSink } from '../object-store.ts';
 import { s3ErrorHttpStatus } from './s3-errors.ts';
-import { isArchiveClass } from '../../../../shared/model/profile.ts';
+import { isArchiveStorageClass } from '../../../../shared/model/profile.ts';
 
 /**
  * A request that is cut off may still create its object a moment later, after the clean-up has looked. So writes that are under way get
@@ -169,5 +169,5 @@ async function hasChecksum(
   const { ChecksumSHA256, ETag = '' } = await (bucket.checksums.object === 'md5' ? head() : withChecksum());
   if (ETag.includes('-') || ChecksumSHA256?.includes('-')) return true;
   if (ChecksumSHA256) return ChecksumSHA256 === Buffer.from(sha256, 'hex').toString('base64');
-  return isArchiveClass(bucket.target.storageClass) ? true : null;
+  return isArchiveStorageClass(bucket.target.storageClass) ? true : null;
 }

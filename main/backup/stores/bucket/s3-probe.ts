@@ -11,7 +11,7 @@ import {
 import { randomUUID, createHash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { AppError } from '../../../../shared/errors.ts';
-import { isArchiveClass } from '../../../../shared/model/profile.ts';
+import { isArchiveStorageClass } from '../../../../shared/model/profile.ts';
 import { joinWordings, type Text } from '../../../../shared/text.ts';
 import { sharedText } from '../../../../shared/texts/texts.ts';
 import { errorPart } from '../../../kit/app-error.ts';
@@ -90,7 +90,9 @@ export async function probeBucket(bucket: S3Bucket, signal = new AbortController
     ...(isUnchecked ? [errorPart('s3.warning.unchecked')] : []),
     ...missing.map((right) => errorPart(OPTIONAL_RIGHTS[right], { right })),
     ...(keptVersions && target.objectLock === undefined ? [errorPart('s3.warning.versions')] : []),
-    ...(isArchiveClass(target.storageClass) ? [errorPart('s3.warning.archive', { name: target.storageClass! })] : []),
+    ...(isArchiveStorageClass(target.storageClass)
+      ? [errorPart('s3.warning.archive', { name: target.storageClass! })]
+      : []),
     ...(isLeft ? [errorPart('s3.warning.left', { path })] : []),
   ];
   if (warnings.length === 0) return sharedText('tested.store', { place, backups });

@@ -2,10 +2,10 @@
 
 import type { Command } from 'commander';
 import {
-  SHAPE_NAMES,
+  LAB_TOPOLOGY_NAMES,
   type ClassLabState,
-  type Readiness,
-  type ShapeName,
+  type ClassPreflightResult,
+  type LabTopologyName,
 } from '../../../../shared/model/school/class-lab.ts';
 import type { TerminalRenderer } from '../../../terminal/draw.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
@@ -36,9 +36,9 @@ export function registerClassLab(program: Command): void {
     .description(t('help'))
     .addHelpText('after', `\n${t('help.more')}`);
   const start = addChange(lab, 'start <shape>', t('help.start'), ({ app, signal }, shape) =>
-    app.call('classLab.build', { shape: shape as ShapeName }, { signal }),
+    app.call('classLab.build', { shape: shape as LabTopologyName }, { signal }),
   );
-  start.registeredArguments[0]!.choices(SHAPE_NAMES).description = t('help.shape');
+  start.registeredArguments[0]!.choices(LAB_TOPOLOGY_NAMES).description = t('help.shape');
   addChange(lab, 'status', t('help.status'), async () => null);
   addChange(lab, 'stop', t('help.stop'), ({ app }) => app.call('classLab.stop', {}));
   addChange(lab, 'start-server <name>', t('help.start-server'), ({ app }, name) =>
@@ -122,7 +122,7 @@ function registerSnapshots(snapshot: Command): void {
 
 function registerCheck(lab: Command): void {
   const colours = { ok: 'green', warning: 'yellow', failed: 'red', unknown: 'dim' } as const;
-  addView<Readiness>(lab, {
+  addView<ClassPreflightResult>(lab, {
     name: 'check',
     description: t('help.check'),
     json: { isReady: '', rows: [jsonOutputFields('id', 'verdict', 'words')] },

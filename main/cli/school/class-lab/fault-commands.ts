@@ -4,14 +4,14 @@ import { randomInt } from 'node:crypto';
 import type { Command } from 'commander';
 import type { FaultCatalogue } from '../../../../shared/model/school/fault-catalogue.ts';
 import {
-  FAULT_NAMES,
-  FAULT_ROLES,
-  SCENARIO_IDS,
+  LAB_FAULT_NAMES,
+  FAULT_TARGET_ROLES,
+  FAULT_SCENARIO_IDS,
   type ActiveFault,
-  type FaultName,
+  type LabFaultName,
   type RevealedFault,
-  type ScenarioId,
-  type ScenarioState,
+  type FaultScenarioId,
+  type FaultScenarioState,
 } from '../../../../shared/model/school/faults.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -41,13 +41,13 @@ export function registerFaults(lab: Command): void {
     description: t('help.fault'),
     json: LAB_FAULT_JSON_SHAPE,
     read: ({ app }, { on, seed, hidden }, [name]) =>
-      app.call('classLab.inject', { fault: name as FaultName, on, seed: seedOf(seed), hidden }),
+      app.call('classLab.inject', { fault: name as LabFaultName, on, seed: seedOf(seed), hidden }),
     lines: ({ id, words }, { language, command }) => [words[language], command(`class-lab undo ${id}`)],
   })
-    .option('--on <server>', t('help.fault.on', { roles: FAULT_ROLES.join(', ') }))
+    .option('--on <server>', t('help.fault.on', { roles: FAULT_TARGET_ROLES.join(', ') }))
     .option('--seed <number>', t('help.fault.seed'))
     .option('--hidden', t('help.fault.hidden'));
-  fault.registeredArguments[0]!.choices(FAULT_NAMES).description = t('help.fault.name');
+  fault.registeredArguments[0]!.choices(LAB_FAULT_NAMES).description = t('help.fault.name');
   addView<{ readonly undone: number }>(lab, {
     name: 'undo [id]',
     description: t('help.undo'),
@@ -95,13 +95,13 @@ function registerCatalogue(lab: Command): void {
 }
 
 function registerScenario(lab: Command): void {
-  const scenario = addView<ScenarioState & { readonly complaint: Wording }, FaultOptions>(lab, {
+  const scenario = addView<FaultScenarioState & { readonly complaint: Wording }, FaultOptions>(lab, {
     name: 'scenario <scenario>',
     description: t('help.scenario'),
     json: jsonOutputFields('id', 'seed', 'startedMs', 'complaint'),
     async read({ app }, { seed }, [name]) {
       const started = await app.call('classLab.scenario', {
-        id: name as ScenarioId,
+        id: name as FaultScenarioId,
         seed: seedOf(seed) ?? randomInt(1000),
       });
       const { scenarios } = await app.call('classLab.catalogue', {});
@@ -113,7 +113,7 @@ function registerScenario(lab: Command): void {
       command('class-lab reveal'),
     ],
   }).option('--seed <number>', t('help.scenario.seed'));
-  scenario.registeredArguments[0]!.choices(SCENARIO_IDS).description = t('help.scenario.name');
+  scenario.registeredArguments[0]!.choices(FAULT_SCENARIO_IDS).description = t('help.scenario.name');
 }
 
 function registerReveal(lab: Command): void {

@@ -1,6 +1,11 @@
 // A board, results and a seat as lines of a terminal. Whatever another console wrote is made printable first.
 
-import type { ClassBoard, ClassResults, SeatState, TraineeRow } from '../../../../shared/model/school/classroom.ts';
+import type {
+  ClassBoard,
+  ClassResults,
+  TraineeClassState,
+  TraineeRow,
+} from '../../../../shared/model/school/classroom.ts';
 import {
   formatDuration,
   bidiIsolate,
@@ -94,7 +99,7 @@ export function formatTraineeSeat({
   isFrozen,
   messages,
   report,
-}: SeatState): readonly string[] {
+}: TraineeClassState): readonly string[] {
   return [
     t(`seat.${status}`, { name, className, address }),
     ...(isFrozen ? [t('frozen')] : []),

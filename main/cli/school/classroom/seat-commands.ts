@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Argument, type Command } from 'commander';
-import { SIGNALS, type SeatState } from '../../../../shared/model/school/classroom.ts';
+import { TRAINEE_SIGNALS, type TraineeClassState } from '../../../../shared/model/school/classroom.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { jsonOutputFields } from '../../../terminal/json-shape.ts';
 import { writeExportedDocument } from '../../../terminal/printer.ts';
@@ -12,11 +12,11 @@ import { formatTraineeSeat, t } from './lines.ts';
 
 const STAY_EVERY_MS = 2_000;
 
-type Read = (session: AppSession, words: readonly string[]) => Promise<SeatState>;
+type Read = (session: AppSession, words: readonly string[]) => Promise<TraineeClassState>;
 
 export function registerSeat(group: Command): void {
   const onSeat = (name: string, description: string, read: Read): Command =>
-    addView<SeatState>(group, {
+    addView<TraineeClassState>(group, {
       name,
       description,
       json: {
@@ -36,8 +36,8 @@ export function registerSeat(group: Command): void {
   onSeat('status', t('help.status'), ({ app }) => app.call('classroom.sync', {}));
   onSeat('stay', t('help.stay'), stay);
   onSeat('raise', t('help.raise'), ({ app }, [word]) =>
-    app.call('classroom.raise', { signal: SIGNALS.find((signal) => signal === word) ?? null }),
-  ).addArgument(new Argument('<signal>').choices([...SIGNALS, 'none']));
+    app.call('classroom.raise', { signal: TRAINEE_SIGNALS.find((signal) => signal === word) ?? null }),
+  ).addArgument(new Argument('<signal>').choices([...TRAINEE_SIGNALS, 'none']));
   onSeat('leave', t('help.leave'), ({ app }) => app.call('classroom.leave', {}));
 
   addView<{ readonly file: string }, ViewCommandOptions & { readonly output?: string }>(group, {

@@ -3,13 +3,13 @@
 import type { Command } from 'commander';
 import type { ExportedDocument } from '../../../../shared/model/run.ts';
 import {
-  allSections,
-  SESSION_COUNT,
-  STAGES,
-  stagesDone,
-  type AskedQuestion,
+  allLessonSections,
+  COURSE_SESSION_COUNT,
+  COURSE_STAGES,
+  completedCourseStages,
+  type AskedQuizQuestion,
 } from '../../../../shared/model/school/course.ts';
-import { isTranscript, withAddresses } from '../../../../shared/model/school/lesson.ts';
+import { isReplTranscriptExample, fillAddressPlaceholders } from '../../../../shared/model/school/lesson.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { TerminalRenderer } from '../../../terminal/draw.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
@@ -47,7 +47,7 @@ export function registerCourse(program: Command): void {
 }
 
 function sessionOf(word = ''): number {
-  const session = parseInteger(word, 1, SESSION_COUNT);
+  const session = parseInteger(word, 1, COURSE_SESSION_COUNT);
   if (session !== undefined) return session;
   throw appError('bad_request', 'course.no-session', { word });
 }
@@ -56,7 +56,12 @@ function addReading(course: Command): void {
   addView(course, {
     name: 'list',
     description: t('help.list'),
-    json: [{ ...jsonOutputFields('session', 'day', 'minutes', 'title', 'goal', 'exercises'), done: STAGES.join(', ') }],
+    json: [
+      {
+        ...jsonOutputFields('session', 'day', 'minutes', 'title', 'goal', 'exercises'),
+        done: COURSE_STAGES.join(', '),
+      },
+    ],
     async read(session) {
       const { app } = session;
       const { exercises } = await app.call('school.exercises', {});
@@ -65,7 +70,7 @@ function addReading(course: Command): void {
       return (await app.call('course.sessions', {})).map((one) => ({
         ...one,
         exercises: exercises.filter((exercise) => exercise.session === one.session).map(({ id }) => id),
-        done: stagesDone(one.session, { progress, exercises, attempts }),
+        done: completedCourseStages(one.session, { progress, exercises, attempts }),
       }));
     },
     lines: (sessions, { language }) =>
@@ -75,7 +80,7 @@ function addReading(course: Command): void {
           String(day),
           String(session),
           title[language],
-          `${done.length}/${STAGES.length}`,
+          `${done.length}/${COURSE_STAGES.length}`,
           exercises.join(' '),
         ]),
       ),
@@ -118,10 +123,12 @@ function addRunning(course: Command): void {
     async read({ app }, _, [word, id = '']) {
       const session = sessionOf(word);
       const run = await app.call('course.run', { session, example: id });
-      const parts = allSections((await app.call('course.sessions', {}))[session - 1]!).flatMap((one) => one.parts);
+      const parts = allLessonSections((await app.call('course.sessions', {}))[session - 1]!).flatMap(
+        (one) => one.parts,
+      );
       const example = parts.flatMap((part) => ('example' in part ? [part.example] : [])).find((one) => one.id === id)!;
-      const code = withAddresses([example.code, example.commands ?? []].flat().join('\n\n'), run.addresses);
-      return { ...run, code, isTranscript: isTranscript(example) };
+      const code = fillAddressPlaceholders([example.code, example.commands ?? []].flat().join('\n\n'), run.addresses);
+      return { ...run, code, isTranscript: isReplTranscriptExample(example) };
     },
     lines: (run) =>
       [
@@ -134,7 +141,7 @@ function addRunning(course: Command): void {
 }
 
 /** Options count from 1 here, as they are typed. */
-function shownQuestion({ verdict, ...question }: AskedQuestion) {
+function shownQuestion({ verdict, ...question }: AskedQuizQuestion) {
   return {
     ...question,
     options: question.options.map((words, index) => ({

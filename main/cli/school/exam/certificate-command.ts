@@ -3,11 +3,11 @@
 import type { Command } from 'commander';
 import type { ApprovalKey } from '../../../../shared/contract/approvals.ts';
 import {
-  MAX_CERTIFICATE_BYTES,
-  type Certificate,
-  type CertificateCheck,
+  MAX_CERTIFICATE_PDF_BYTES,
+  type CourseCertificate,
+  type CourseCertificateCheck,
 } from '../../../../shared/model/school/certificate.ts';
-import { OWN } from '../../../../shared/model/school/exam.ts';
+import { LOCAL_EXAM_CANDIDATE_ID } from '../../../../shared/model/school/exam.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
 import { jsonOutputFields, type JsonOutputShape } from '../../../terminal/json-shape.ts';
@@ -35,7 +35,7 @@ interface IssueOptions extends KeyOptions {
   readonly practicalDecides?: boolean;
 }
 
-const CERTIFICATE: JsonOutputShape<Certificate> = {
+const CERTIFICATE: JsonOutputShape<CourseCertificate> = {
   ...jsonOutputFields('code', 'course', 'name', 'trainer', 'day', 'fingerprint'),
   exam: jsonOutputFields('right', 'asked', 'sittings'),
   practical: jsonOutputFields('functional', 'code', 'documentation', 'presentation'),
@@ -111,7 +111,11 @@ async function ownKey({ app, signal }: AppSession, { create, out, passphraseFile
   return key;
 }
 
-async function issue({ app, signal }: AppSession, options: IssueOptions, [candidate = OWN]: readonly string[]) {
+async function issue(
+  { app, signal }: AppSession,
+  options: IssueOptions,
+  [candidate = LOCAL_EXAM_CANDIDATE_ID]: readonly string[],
+) {
   const { trainer, practicalDecides = false, passphraseFile } = options;
   const known = (await app.call('exam.candidates', {})).find(({ id }) => id === candidate);
   const name = options.name ?? (known === undefined ? candidate : known.name);
@@ -140,7 +144,7 @@ async function check(
   { app }: AppSession,
   { key }: ViewCommandOptions & { readonly key?: string },
   [file = '']: readonly string[],
-): Promise<CertificateCheck> {
+): Promise<CourseCertificateCheck> {
   if (key?.startsWith('SHA256:')) throw appError('bad_request', 'exam.no-public-key');
   const publicKey = key === undefined ? null : IS_KEY.test(key) ? key : await readKey(key);
   return app.call('certificate.check', {
@@ -157,7 +161,7 @@ function readKey(file: string): Promise<string> {
 
 async function readPdf(file: string): Promise<Buffer> {
   const { readRegularFile } = await import('../../../kit/files/plain-file.ts');
-  return readRegularFile(file, { mostBytes: MAX_CERTIFICATE_BYTES, mayBeLink: true }).catch(
+  return readRegularFile(file, { mostBytes: MAX_CERTIFICATE_PDF_BYTES, mayBeLink: true }).catch(
     (cause: NodeJS.ErrnoException) => {
       if (cause.syscall === undefined) throw cause;
       throw appError('bad_request', 'approvals.cannot-read-2', { file, code: cause.code }, { cause });

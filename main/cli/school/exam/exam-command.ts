@@ -1,7 +1,13 @@
 // `marsad exam`: the exam in a terminal, and the marks of the practical. It is the same sitting as in the page.
 
 import { Argument, type Command } from 'commander';
-import { MARKED, OWN, WEIGHTS, type ExamCandidate, type ExamState } from '../../../../shared/model/school/exam.ts';
+import {
+  TRAINER_GRADED_PARTS,
+  LOCAL_EXAM_CANDIDATE_ID,
+  PRACTICAL_EXAM_WEIGHTS,
+  type ExamCandidate,
+  type ExamState,
+} from '../../../../shared/model/school/exam.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
 import { jsonOutputFields, type JsonOutputShape } from '../../../terminal/json-shape.ts';
@@ -23,7 +29,7 @@ const SCORE = jsonOutputFields('right', 'asked', 'percent', 'isPassed', 'error',
 const CANDIDATE: JsonOutputShape<ExamCandidate> = {
   ...jsonOutputFields('id', 'name', 'functional', 'practical', 'standing', 'why'),
   exam: { ...SCORE, sittings: '' },
-  marks: jsonOutputFields(...MARKED),
+  marks: jsonOutputFields(...TRAINER_GRADED_PARTS),
 };
 
 /** Options as English words, which is what programs get. */
@@ -120,21 +126,24 @@ function registerMarks(exam: Command): void {
     json: { candidates: [CANDIDATE] },
     lines: ({ candidates }) => formatExamCandidates(candidates),
   });
-  const grade = addView<ExamCandidate, ViewCommandOptions & Record<(typeof MARKED)[number], string>>(exam, {
-    name: 'grade [candidate]',
-    description: t('help.grade'),
-    read: ({ app }, options, [candidate = OWN]) =>
-      app.call('exam.grade', {
-        candidate,
-        code: wholeNumber(options.code),
-        documentation: wholeNumber(options.documentation),
-        presentation: wholeNumber(options.presentation),
-      }),
-    json: CANDIDATE,
-    lines: (candidate) => formatExamCandidates([candidate]),
-  });
-  for (const part of MARKED)
-    grade.requiredOption(`--${part} <points>`, t('help.grade.points', { most: WEIGHTS[part] }));
+  const grade = addView<ExamCandidate, ViewCommandOptions & Record<(typeof TRAINER_GRADED_PARTS)[number], string>>(
+    exam,
+    {
+      name: 'grade [candidate]',
+      description: t('help.grade'),
+      read: ({ app }, options, [candidate = LOCAL_EXAM_CANDIDATE_ID]) =>
+        app.call('exam.grade', {
+          candidate,
+          code: wholeNumber(options.code),
+          documentation: wholeNumber(options.documentation),
+          presentation: wholeNumber(options.presentation),
+        }),
+      json: CANDIDATE,
+      lines: (candidate) => formatExamCandidates([candidate]),
+    },
+  );
+  for (const part of TRAINER_GRADED_PARTS)
+    grade.requiredOption(`--${part} <points>`, t('help.grade.points', { most: PRACTICAL_EXAM_WEIGHTS[part] }));
 }
 
 function wholeNumber(word: string): number {

@@ -1,8 +1,8 @@
 // The exam as lines of a terminal.
 
 import {
-  scoreOf,
-  type AskedQuestion,
+  computeExamScore,
+  type AskedExamQuestion,
   type ExamCandidate,
   type ExamReview,
   type ExamState,
@@ -26,7 +26,7 @@ export function localiseExamText(words: Wording): string {
 
 export function formatExamState({ sitting, results }: ExamState): string[] {
   const ended = results.map((result, index) => {
-    const { right, asked, percent, low, high, isPassed } = scoreOf(result);
+    const { right, asked, percent, low, high, isPassed } = computeExamScore(result);
     const figures = {
       number: index + 1,
       at: result.endedMs,
@@ -51,7 +51,7 @@ export function formatExamState({ sitting, results }: ExamState): string[] {
   ];
 }
 
-export function formatExamQuestion({ number, topic, stem, options, chosen }: AskedQuestion): string[] {
+export function formatExamQuestion({ number, topic, stem, options, chosen }: AskedExamQuestion): string[] {
   return [
     styleTerminalText('bold', `${number}. (${localiseExamText(topic)}) ${localiseExamText(stem)}`),
     ...options.map(

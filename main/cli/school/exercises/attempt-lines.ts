@@ -2,11 +2,11 @@
 
 import { CLASS_LAB_PROFILE } from '../../../../shared/model/school/class-lab.ts';
 import type {
-  AttemptView,
+  ExerciseAttemptView,
   ExerciseFinding,
   ExerciseQuestion,
   SchoolState,
-  StepView,
+  ExerciseStepView,
 } from '../../../../shared/model/school/exercise.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { jsonOutputFields, type JsonOutputShape } from '../../../terminal/json-shape.ts';
@@ -77,7 +77,7 @@ export function formatExerciseAttempt({ current, isFrozen }: SchoolState): reado
   ];
 }
 
-function stepLines(step: StepView, { phase }: AttemptView): readonly string[] {
+function stepLines(step: ExerciseStepView, { phase }: ExerciseAttemptView): readonly string[] {
   const { status, title, how, link, question, findings, wrong, hints } = step;
   const head = `${MARKS[status]} ${localiseExerciseText(title)}`;
   if (status === 'given-up') return [`${head} ${styleTerminalText('dim', t('givenUp'))}`];

@@ -1,8 +1,13 @@
 // `marsad load`: load on the class lab in stages, and what its clients saw.
 
 import { Option, type Command } from 'commander';
-import { stageOfUsers, USER_STAGES, USUAL_GUARD_RAILS, type LoadState } from '../../../../shared/model/school/load.ts';
-import { SHOP_MIXES, type ShopMix } from '../../../../shared/model/school/shop.ts';
+import {
+  loadStageForUsers,
+  LOAD_STAGE_USER_COUNTS,
+  DEFAULT_LOAD_ABORT_LIMITS,
+  type LoadTestState,
+} from '../../../../shared/model/school/load.ts';
+import { SHOP_TRAFFIC_MIXES, type ShopTrafficMix } from '../../../../shared/model/school/shop.ts';
 import {
   HISTOGRAM_COLUMNS,
   histogramRows,
@@ -31,12 +36,12 @@ interface RunOptions extends ViewCommandOptions {
   readonly seconds: string;
   readonly guardRails: boolean;
   readonly direct?: boolean;
-  readonly mix?: ShopMix;
+  readonly mix?: ShopTrafficMix;
   readonly skew?: string;
   readonly seed?: string;
 }
 
-async function viewOf({ app }: AppSession, load: LoadState | null) {
+async function viewOf({ app }: AppSession, load: LoadTestState | null) {
   const clients = await app.call('load.tally', {});
   const { status = null, passed = null, lateSeconds = 0, failures = [] } = load ?? {};
   const [stages, histogram] = load === null ? [[], []] : [stageRows(load), histogramRows(load)];
@@ -89,14 +94,17 @@ export function registerLoad(program: Command): void {
     read: async (session, options) => viewOf(session, await run(session, options)),
     exitCode: ({ status }) => (status === 'done' ? EXIT.done : status === 'stopped' ? EXIT.cancelled : EXIT.failed),
   })
-    .option('--users <list>', t('help.users'), USER_STAGES.join(','))
+    .option('--users <list>', t('help.users'), LOAD_STAGE_USER_COUNTS.join(','))
     .option('--seconds <number>', t('help.seconds'), '20')
     .option('--no-guard-rails', t('help.no-guard-rails'))
     .option('--direct', t('help.direct'))
-    .addOption(new Option('--mix <name>', t('help.mix')).choices(SHOP_MIXES))
+    .addOption(new Option('--mix <name>', t('help.mix')).choices(SHOP_TRAFFIC_MIXES))
     .option('--skew <number>', t('help.skew'))
     .option('--seed <number>', t('help.seed'));
-  const report = (name: 'start' | 'show' | 'stop' | 'reset', act: (session: AppSession) => Promise<LoadState | null>) =>
+  const report = (
+    name: 'start' | 'show' | 'stop' | 'reset',
+    act: (session: AppSession) => Promise<LoadTestState | null>,
+  ) =>
     addView<View>(load, {
       ...REPORT,
       name,
@@ -112,7 +120,7 @@ export function registerLoad(program: Command): void {
 }
 
 /** Ctrl-C stops the load, and the report tells what it came to. */
-async function run(session: AppSession, options: RunOptions): Promise<LoadState | null> {
+async function run(session: AppSession, options: RunOptions): Promise<LoadTestState | null> {
   const { app, printer, signal } = session;
   const { guardRails, direct, mix, skew, seed } = options;
   const users = options.users.split(/[,،]/).map((count) => parseInteger(count) ?? 0);
@@ -124,14 +132,14 @@ async function run(session: AppSession, options: RunOptions): Promise<LoadState 
   )
     throw appError('bad_request', 'load.bad-stages');
   const { startedMs } = await app.call('load.start', {
-    stages: users.map((count) => stageOfUsers(count, seconds)),
-    guardRails: guardRails ? USUAL_GUARD_RAILS : null,
+    stages: users.map((count) => loadStageForUsers(count, seconds)),
+    guardRails: guardRails ? DEFAULT_LOAD_ABORT_LIMITS : null,
     ...(direct && { clients: 'direct' }),
     mix,
     skew: skew === undefined ? undefined : parseNumberOption('--skew', skew),
     seed: seed === undefined ? undefined : parseNumberOption('--seed', seed),
   });
-  const isOver = ({ load }: { readonly load: LoadState | null }): boolean => {
+  const isOver = ({ load }: { readonly load: LoadTestState | null }): boolean => {
     const last = load?.seconds.at(-1);
     if (last) printer.progress(t('progress', { reached: last.reachedPerSecond, wanted: last.wantedPerSecond }));
     return load?.startedMs !== startedMs || load.status !== 'running';

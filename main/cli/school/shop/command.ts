@@ -2,7 +2,7 @@
 
 import { Option, type Command } from 'commander';
 import { SHOP_SWITCH_GROUPS, SHOP_SWITCHES, type ShopSwitchGroup } from '../../../../shared/model/school/shop.ts';
-import type { ShopComparison, ShopState, ShopSwitch } from '../../../../shared/model/school/shop.ts';
+import type { ShopSwitchComparison, ShopState, ShopSwitch } from '../../../../shared/model/school/shop.ts';
 import { comparedRows, conditionsOf, figureText, LIVE_FIGURES, shopWords } from '../../../../shared/shop/shop-words.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { TerminalRenderer } from '../../../terminal/draw.ts';
@@ -124,7 +124,7 @@ function statusLines(shop: ShopState, { language, health, cell }: TerminalRender
 
 function registerCompare(shop: Command): void {
   type Options = ViewCommandOptions & Readonly<Record<'seconds' | 'rounds' | 'seed', string>>;
-  addView<ShopComparison, Options>(shop, {
+  addView<ShopSwitchComparison, Options>(shop, {
     name: 'compare <name>',
     description: t('help.compare'),
     help: names(),
@@ -150,7 +150,7 @@ function registerCompare(shop: Command): void {
         rounds: parseNumberOption('--rounds', rounds),
         seed: parseNumberOption('--seed', seed),
       };
-      const tell = ({ status, turnsDone, turns }: ShopComparison): void =>
+      const tell = ({ status, turnsDone, turns }: ShopSwitchComparison): void =>
         printer.progress(
           status === 'running'
             ? shopWords('trial.turn', { turn: Math.min(turns, turnsDone + 1), turns })[spokenLanguage()]

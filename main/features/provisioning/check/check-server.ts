@@ -3,7 +3,7 @@
 import { readFile, rm } from 'node:fs/promises';
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import type { ComparedLine, KitCheck } from '../../../../shared/model/ready/provisioning.ts';
+import type { ComparedConfigSetting, ProvisioningFileCheck } from '../../../../shared/model/ready/provisioning.ts';
 import { inBothLanguages } from '../../../../shared/text.ts';
 import { findProgram } from '../../../lab/programs/programs.ts';
 import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.ts';
@@ -23,7 +23,7 @@ import {
   startProvisionedServer,
 } from './trial.ts';
 
-export type ConfigCheckOutcome = Omit<KitCheck, 'file'>;
+export type ConfigCheckOutcome = Omit<ProvisioningFileCheck, 'file'>;
 
 const NO_REMEDY = manualRemedy(provisioningWording('hand.file'));
 
@@ -76,7 +76,10 @@ async function whyNotStarted(layout: DeploymentLayout, server: ProvisionedServer
   return lines.slice(-3).join(' ').slice(-600);
 }
 
-async function askRedis(layout: DeploymentLayout, server: ProvisionedServer): Promise<readonly ComparedLine[]> {
+async function askRedis(
+  layout: DeploymentLayout,
+  server: ProvisionedServer,
+): Promise<readonly ComparedConfigSetting[]> {
   const client = await connectProvisionedRedis(layout, server);
   try {
     const [wanted, reported] =
@@ -96,7 +99,7 @@ async function askMongod(
   layout: DeploymentLayout,
   server: ProvisionedServer,
   signal: AbortSignal,
-): Promise<readonly ComparedLine[]> {
+): Promise<readonly ComparedConfigSetting[]> {
   const login = { username: 'admin', password: await readProvisionedPassword(layout, 'mongo-admin') };
   const stranger = await connectProvisionedMongo(layout, server);
   try {

@@ -5,7 +5,7 @@ import { mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { Script } from 'node:vm';
-import type { KitCheck, KitFile } from '../../../../shared/model/ready/provisioning.ts';
+import type { ProvisioningFileCheck, ProvisioningFile } from '../../../../shared/model/ready/provisioning.ts';
 import { inBothLanguages } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
@@ -32,9 +32,9 @@ const AT_ONCE = 2;
 /** In the order of `files`. What no program reads, such as the README, is left out. */
 export async function checkProvisioningFiles(
   answers: ProvisioningAnswers,
-  files: readonly KitFile[],
+  files: readonly ProvisioningFile[],
   signal: AbortSignal,
-): Promise<readonly KitCheck[]> {
+): Promise<readonly ProvisioningFileCheck[]> {
   if (!currentOs.isPosix) throw appError('unsupported', 'provision.no-check-here');
   const root = await realpath(await mkdtemp(join(tmpdir(), 'marsad-kit-')));
   try {
@@ -116,7 +116,7 @@ const checkNginx: typeof checkServerConfig = async (layout, server, signal) => {
 /** The files that are read as they are. Null: no program reads it. */
 async function checkFile(
   kit: string,
-  { path, content }: KitFile,
+  { path, content }: ProvisioningFile,
   signal: AbortSignal,
 ): Promise<ConfigCheckOutcome | null> {
   const [top = '', ...rest] = path.split('/');

@@ -1,8 +1,12 @@
 // The kit beside what is running, server by server and line by line. It only reads, and runs no command on this machine.
 
 import { parseAddress } from '../../../../shared/address.ts';
-import type { AppsTarget } from '../../../../shared/model/app-tier.ts';
-import type { ComparedLine, ComparedServer, KitComparison } from '../../../../shared/model/ready/provisioning.ts';
+import type { AppServersConfig } from '../../../../shared/model/app-tier.ts';
+import type {
+  ComparedConfigSetting,
+  ServerConfigComparison,
+  ProvisioningComparison,
+} from '../../../../shared/model/ready/provisioning.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { readNginxUpstreamFile } from '../../../fleet/areas/apps/upstream-file.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
@@ -30,7 +34,7 @@ import { compareRedisConfig } from './redis.ts';
 export async function compareProvisionedConfig(
   context: RunbookContext,
   answers: ProvisioningAnswers,
-): Promise<KitComparison> {
+): Promise<ProvisioningComparison> {
   const layouts = buildDeploymentLayouts(answers);
   const parts = await Promise.all([
     answers.redis === 'none' ? [] : compareRedisConfig(context, layouts),
@@ -41,9 +45,9 @@ export async function compareProvisionedConfig(
 }
 
 async function compareNginx(
-  apps: AppsTarget | undefined,
+  apps: AppServersConfig | undefined,
   layouts: readonly [DeploymentLayout, ...DeploymentLayout[]],
-): Promise<readonly ComparedServer[]> {
+): Promise<readonly ServerConfigComparison[]> {
   const file = apps?.nginx?.upstreamFile;
   const content =
     file === undefined
@@ -60,8 +64,8 @@ async function compareNginx(
 export function compareNginxUpstreams(
   layout: DeploymentLayout,
   content: string | Wording,
-  instances: AppsTarget['instances'],
-): readonly ComparedLine[] {
+  instances: AppServersConfig['instances'],
+): readonly ComparedConfigSetting[] {
   const keyOf = ([name, address = '']: readonly string[]): string =>
     name === 'server' ? `server ${/:\d+$/.test(address) ? address : `${address}:80`}` : name!;
   const valueOf = (words: readonly string[]): string =>
@@ -110,7 +114,7 @@ function plainWords(words: string): string {
 }
 
 /** A console has no hands on the machines: it says so, where silence would read as "the same". */
-function unseenLimits(layout: DeploymentLayout): ComparedServer {
+function unseenLimits(layout: DeploymentLayout): ServerConfigComparison {
   const { logMb, logFiles } = layout.answers;
   const why = provisioningWording('unknown.machine');
   const limits = (['redis', 'mongod', 'app'] as const).flatMap((kind) =>

@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import type { ComparedLine, GapRemedy } from '../../../../shared/model/ready/provisioning.ts';
+import type { ComparedConfigSetting, ConfigDriftRemedy } from '../../../../shared/model/ready/provisioning.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { errorWordingWithHint } from '../../../kit/app-error.ts';
 import type { HostAndPort } from '../answers.ts';
@@ -21,7 +21,7 @@ export type SettingValueOrReason = string | Wording;
 export interface ConfigDriftRule {
   /** Default: letter by letter. */
   readonly isSame?: (running: string) => boolean;
-  readonly remedy: GapRemedy;
+  readonly remedy: ConfigDriftRemedy;
 }
 
 export function compareConfigSetting(
@@ -29,25 +29,25 @@ export function compareConfigSetting(
   wanted: string,
   running: SettingValueOrReason,
   { isSame, remedy }: ConfigDriftRule,
-): ComparedLine {
+): ComparedConfigSetting {
   if (typeof running !== 'string') return unknownSettingComparison(setting, wanted, running);
   const state = (isSame?.(running) ?? running === wanted) ? 'same' : 'differs';
   return { setting, wanted, running, state, why: null, remedy: state === 'same' ? null : remedy };
 }
 
-export function unknownSettingComparison(setting: string, wanted: string, why: Wording): ComparedLine {
+export function unknownSettingComparison(setting: string, wanted: string, why: Wording): ComparedConfigSetting {
   return { setting, wanted, running: null, state: 'unknown', why, remedy: null };
 }
 
 export function remedyByRunbook(
   runbookId: string,
-  parameters: GapRemedy['parameters'],
+  parameters: ConfigDriftRemedy['parameters'],
   words: Wording | null = null,
-): GapRemedy {
+): ConfigDriftRemedy {
   return { runbookId, parameters, byHand: words };
 }
 
-export function manualRemedy(words: Wording): GapRemedy {
+export function manualRemedy(words: Wording): ConfigDriftRemedy {
   return { runbookId: null, parameters: {}, byHand: words };
 }
 

@@ -1,6 +1,6 @@
 // Which runbook closes a gap in the file of a member of a replica set, where that takes a restart.
 
-import type { GapRemedy } from '../../../../shared/model/ready/provisioning.ts';
+import type { ConfigDriftRemedy } from '../../../../shared/model/ready/provisioning.ts';
 import type { ServerSetting } from '../files/layout.ts';
 import { provisioningWording } from '../words.ts';
 import { remedyByRunbook, type SettingValueOrReason } from './lines.ts';
@@ -18,8 +18,9 @@ const WITHOUT_CERTIFICATES = 'net.tls.allowConnectionsWithoutCertificates';
 export function mongoConfigDriftRemedy(
   { name, value }: Pick<ServerSetting, 'name' | 'value'>,
   { member, wantsTls, valueOf }: Running,
-): GapRemedy {
-  const restart = (words: GapRemedy['byHand']) => remedyByRunbook('mongo.restart-members', { members: member }, words);
+): ConfigDriftRemedy {
+  const restart = (words: ConfigDriftRemedy['byHand']) =>
+    remedyByRunbook('mongo.restart-members', { members: member }, words);
   const door = valueOf(LOGIN);
   const lacksTls = wantsTls && valueOf(TLS) === 'disabled';
   // mongo.require-login names this line only where it brings TLS. A member with TLS of its own keeps its rule for clients.

@@ -3,7 +3,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { MongoMember, MongoSummary } from '../../../../shared/model/mongo.ts';
-import type { ComparedServer, GapRemedy } from '../../../../shared/model/ready/provisioning.ts';
+import type { ServerConfigComparison, ConfigDriftRemedy } from '../../../../shared/model/ready/provisioning.ts';
 import { toMemberName } from '../../../mongo/member-name.ts';
 import { runMemberCommand } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
@@ -32,7 +32,7 @@ const OPLOG = 'replication.oplogSizeMB';
 export async function compareMongoConfig(
   context: RunbookContext,
   layouts: readonly [DeploymentLayout, ...DeploymentLayout[]],
-): Promise<readonly ComparedServer[]> {
+): Promise<readonly ServerConfigComparison[]> {
   const reading =
     context.mongo === null
       ? provisioningWording('unknown.absent')
@@ -82,13 +82,13 @@ async function compareMember(
   layout: DeploymentLayout,
   member: MongoMember,
   { mode }: MongoSummary,
-): Promise<ComparedServer> {
+): Promise<ServerConfigComparison> {
   const name = toMemberName(member);
   const { server, file, holds } = matchServerToConfig(layout, 'mongod', member);
   const valueOf = await readRunningMongodSettings((command, database = 'admin') =>
     runMemberCommand(context, name, command, { database, signal: context.signal, timeoutMs: ANSWER_MS }),
   );
-  const remedyOf = ({ name: setting, value }: ServerSetting): GapRemedy => {
+  const remedyOf = ({ name: setting, value }: ServerSetting): ConfigDriftRemedy => {
     if (setting === 'replication.replSetName')
       return manualRemedy(provisioningWording(mode === 'standalone' ? 'hand.shape' : 'hand.setName'));
     if (mode === 'standalone') return manualRemedy(provisioningWording('hand.file'));

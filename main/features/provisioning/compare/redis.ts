@@ -2,8 +2,12 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
-import type { ComparedLine, ComparedServer, GapRemedy } from '../../../../shared/model/ready/provisioning.ts';
-import { isInTouch, type RedisNode } from '../../../../shared/model/redis.ts';
+import type {
+  ComparedConfigSetting,
+  ServerConfigComparison,
+  ConfigDriftRemedy,
+} from '../../../../shared/model/ready/provisioning.ts';
+import { isReplicaLinkUp, type RedisNode } from '../../../../shared/model/redis.ts';
 import { distinctSentinels, SENTINEL_OPTIONS, type SentinelSetting } from '../../../../shared/sentinel.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
@@ -31,7 +35,7 @@ import {
 export async function compareRedisConfig(
   context: RunbookContext,
   layouts: readonly [DeploymentLayout, ...DeploymentLayout[]],
-): Promise<readonly ComparedServer[]> {
+): Promise<readonly ServerConfigComparison[]> {
   const reading =
     context.redis === null
       ? provisioningWording('unknown.absent')
@@ -61,7 +65,7 @@ function shapeLines(
   layout: DeploymentLayout,
   { summary }: RedisReading,
   nodes: readonly RedisNode[],
-): readonly ComparedLine[] {
+): readonly ComparedConfigSetting[] {
   const { redis, redisServers, sentinels } = layout.answers;
   const running = summary.mode === 'cluster' ? 'cluster' : summary.sentinel ? 'sentinel' : 'standalone';
   const [next] = missingProvisionedServers(layout, 'redis', nodes.map(announcedAddressOf));
@@ -101,8 +105,8 @@ export function replyPairsToMap(reply: unknown): ReadonlyMap<string, string> {
 export function compareRedisSetting(
   { name, value }: ServerSetting,
   settings: ReadonlyMap<string, string> | Wording,
-  remedy: GapRemedy,
-): ComparedLine {
+  remedy: ConfigDriftRemedy,
+): ComparedConfigSetting {
   const said = isUnavailableReason(settings)
     ? settings
     : (settings.get(name) ?? provisioningWording('unknown.setting'));
@@ -122,7 +126,7 @@ async function compareNode(
   layout: DeploymentLayout,
   node: RedisNode,
   nodes: readonly RedisNode[],
-): Promise<ComparedServer> {
+): Promise<ServerConfigComparison> {
   const { server, file, holds } = matchServerToConfig(layout, 'redis', announcedAddressOf(node));
   const ask = (...command: string[]) => redisOf(context).command(node.id, command, { signal: context.signal });
   const [settings, users] = await Promise.all([
@@ -130,13 +134,13 @@ async function compareNode(
     ask('ACL', 'LIST').then(defaultUserIn, toUnavailableReason),
   ]);
   const isCluster = !isUnavailableReason(settings) && settings.get('cluster-enabled') === 'yes';
-  const remedyOf = ({ name, value, own }: ServerSetting): GapRemedy => {
+  const remedyOf = ({ name, value, own }: ServerSetting): ConfigDriftRemedy => {
     if (name.startsWith('cluster-') && !isCluster) return manualRemedy(provisioningWording('hand.shape'));
     // One of these alone would cut clients or replicas off.
     if (name === 'port' || name.startsWith('tls-')) return manualRemedy(provisioningWording('hand.tls'));
     if (own !== undefined || classifyRedisSetting(name) !== 'common')
       return manualRemedy(provisioningWording('hand.file'));
-    if (name === 'min-replicas-to-write' && nodes.filter(isInTouch).length < 2)
+    if (name === 'min-replicas-to-write' && nodes.filter(isReplicaLinkUp).length < 2)
       return manualRemedy(provisioningWording('hand.replicas'));
     const warning = name === 'protected-mode' && users === 'nopass' ? provisioningWording('hand.passwordFirst') : null;
     return remedyByRunbook('redis.configure', { setting: name, value }, warning);
@@ -163,7 +167,7 @@ function defaultUserIn(list: unknown): SettingValueOrReason {
 function compareSentinels(
   layout: DeploymentLayout,
   { summary: { sentinel } }: RedisReading,
-): readonly ComparedServer[] {
+): readonly ServerConfigComparison[] {
   if (sentinel === undefined || provisionedServersOfKind(layout, 'sentinel').length === 0) return [];
   const fields = Object.keys(SENTINEL_OPTIONS) as SentinelSetting[];
   const all = distinctSentinels(sentinel);

@@ -1,6 +1,6 @@
 // What runs the servers on machines: units of systemd with their limits, and the rotation of their logs.
 
-import type { KitFile } from '../../../../shared/model/ready/provisioning.ts';
+import type { ProvisioningFile } from '../../../../shared/model/ready/provisioning.ts';
 import {
   serverConfigPath,
   provisionedServerFolders,
@@ -18,7 +18,7 @@ import {
 
 const RUN_BY_UNITS = ['redis', 'sentinel', 'mongod', 'nginx'] as const;
 
-export function systemdDeploymentFiles(layout: DeploymentLayout): readonly KitFile[] {
+export function systemdDeploymentFiles(layout: DeploymentLayout): readonly ProvisioningFile[] {
   const { name } = layout.answers;
   return [
     ...provisionedServersOfKind(layout, ...RUN_BY_UNITS).map((server) => ({

@@ -3,7 +3,7 @@
 import { Option, type Command } from 'commander';
 import type { ConsumerGroup, VersionedRedisValue } from '../../../../shared/contract/redis/browse.ts';
 import type { KeyList } from '../../../../shared/contract/redis/insight.ts';
-import { KEY_TYPES } from '../../../../shared/model/data/key-types.ts';
+import { REDIS_KEY_TYPES } from '../../../../shared/model/data/key-types.ts';
 import {
   CONSUMER_COLUMNS,
   GROUP_COLUMNS,
@@ -77,7 +77,7 @@ export function registerScan(program: Command): void {
     ],
     exitCode: ({ unread }) => (unread.length === 0 ? EXIT.done : EXIT.incomplete),
   })
-    .addOption(new Option('--type <type>', t('help.scan.type')).choices(KEY_TYPES))
+    .addOption(new Option('--type <type>', t('help.scan.type')).choices(REDIS_KEY_TYPES))
     .option('--slot <slot>', t('help.scan.slot'))
     .addOption(new Option('--limit <count>', t('help.scan.limit')).default('100'))
     .option('--from <position>', t('help.scan.from'))

@@ -2,8 +2,8 @@
 
 import type { ReadPreferenceRole } from '../../../../shared/contract/define.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { databaseOf } from '../../../../shared/model/profile.ts';
-import { isInTouch, shardsInUse, type RedisNode, type Shard } from '../../../../shared/model/redis.ts';
+import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
+import { isReplicaLinkUp, shardsInUse, type RedisNode, type Shard } from '../../../../shared/model/redis.ts';
 import { hasSlot, slotOfKey } from '../../../../shared/slots.ts';
 import { requireRedisWithState, type Session } from '../../../fleet/session.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -31,7 +31,7 @@ export async function createKeyBrowserContext(
   wanted: { readonly database?: number | undefined; readonly readFrom: ReadPreferenceRole },
   signal: AbortSignal,
 ): Promise<KeyBrowserContext> {
-  const database = databaseOf(session.profile, wanted.database);
+  const database = resolveRedisDatabase(session.profile, wanted.database);
   const { redis, fleet } = await requireRedisWithState(session);
   const shards = fleet.redis === null ? [] : shardsInUse({ summary: fleet.redis, nodes: fleet.redisNodes });
   if (shards.length === 0) throw appError('unreachable', 'redis.no-redis-node-profile-could');
@@ -45,7 +45,7 @@ export function nodesInReadOrder(
   { primary, replicas }: Shard,
   readFrom: ReadPreferenceRole = 'replica',
 ): readonly RedisNode[] {
-  const ready = readFrom === 'replica' ? replicas.filter(isInTouch) : [];
+  const ready = readFrom === 'replica' ? replicas.filter(isReplicaLinkUp) : [];
   return [...ready, ...(primary.presence === 'live' || ready.length === 0 ? [primary] : [])];
 }
 

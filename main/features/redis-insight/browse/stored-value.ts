@@ -1,7 +1,7 @@
 // One value of a key, whole and decoded.
 
 import type { VersionedRedisValue } from '../../../../shared/contract/redis/browse.ts';
-import { isSingleValue } from '../../../../shared/model/data/key-types.ts';
+import { isSingleValueKeyType } from '../../../../shared/model/data/key-types.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { unescapeKeyName } from '../../../redis/keys/key-name.ts';
 import { decodeValueAsHex, decodeRedisValue } from '../../../redis/values/formats.ts';
@@ -17,8 +17,8 @@ export function readStoredValue(
   return readFromKeyOwner(keyspace, key, async (ask) => {
     const askKey: SendKeyCommand = async (command) => (await ask([insertKeyArgument(key, command)]))[0]!;
     const type = String(await askKey(['TYPE']));
-    if (type === 'none' || (isSingleValue(type) && element !== '')) return null;
-    if (!isSingleValue(type) && element === '') throw appError('bad_request', 'redis.needs-element', { type });
+    if (type === 'none' || (isSingleValueKeyType(type) && element !== '')) return null;
+    if (!isSingleValueKeyType(type) && element === '') throw appError('bad_request', 'redis.needs-element', { type });
     const { bytes, version } = await readValueWithVersion(askKey, type, unescapeKeyName(element));
     if (bytes === null) return null;
     const value = hex ? decodeValueAsHex(bytes) : decodeRedisValue(bytes);

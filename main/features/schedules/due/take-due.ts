@@ -2,7 +2,7 @@
 // two of the same schedule at once.
 
 import type { Clock } from '../../../../shared/clock.ts';
-import { isGoingOn, type RunSummary } from '../../../../shared/model/run.ts';
+import { isRunActive, type RunSummary } from '../../../../shared/model/run.ts';
 import type { Schedule } from '../../../../shared/model/schedule.ts';
 import { mayProcessBeAlive, ownProcessIdentity } from '../../../kit/process/process-identity.ts';
 import { scheduleOutcomeId, type ScheduleClaim, type ScheduleClaims } from './claims.ts';
@@ -80,7 +80,7 @@ async function closeLeft(
       return closed(claim, run, clock.now());
     });
   for (const claim of over) await claims.write(claim);
-  const isRunning = open.length > over.length || ours.some(({ status }) => isGoingOn(status));
+  const isRunning = open.length > over.length || ours.some(({ status }) => isRunActive(status));
   return { over, known, isRunning };
 }
 

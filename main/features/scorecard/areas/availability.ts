@@ -4,8 +4,14 @@ import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { MongoMember } from '../../../../shared/model/mongo.ts';
-import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
-import { machineOf, shardsInUse, standbyOf, successorOf, type Shard } from '../../../../shared/model/redis.ts';
+import type { ScorecardRemedy, ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
+import {
+  machineHostOfNode,
+  shardsInUse,
+  replicaFailoverReadiness,
+  bestFailoverReplica,
+  type Shard,
+} from '../../../../shared/model/redis.ts';
 import { sentinelMasterReports, type SentinelGroup } from '../../../../shared/sentinel.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { shippedRunbookIdOfRun } from '../../../../shared/runbook-id.ts';
@@ -28,13 +34,13 @@ const w = wordingsOf(en, ar);
 
 /** So many must vote for two of them to be a majority. */
 const VOTERS = 3;
-const ADD_MEMBER: Remedy = { runbookId: 'mongo.add-member' };
+const ADD_MEMBER: ScorecardRemedy = { runbookId: 'mongo.add-member' };
 /** From one server it takes several runbooks, and their order matters. */
-const TO_SET: Remedy = { place: '#/readiness?tab=road', says: w('to-set') };
-const TO_CLUSTER: Remedy = { place: '#/readiness?tab=road', says: w('to-cluster') };
+const TO_SET: ScorecardRemedy = { place: '#/readiness?tab=road', says: w('to-set') };
+const TO_CLUSTER: ScorecardRemedy = { place: '#/readiness?tab=road', says: w('to-cluster') };
 
-const mongoAlone = (): Verdict => ({ ...pointMissing(w('mongo.alone')), remedy: TO_SET, effort: 'day' });
-const repair = (): Pick<Verdict, 'remedy' | 'effort'> => ({
+const mongoAlone = (): ScorecardVerdict => ({ ...pointMissing(w('mongo.alone')), remedy: TO_SET, effort: 'day' });
+const repair = (): Pick<ScorecardVerdict, 'remedy' | 'effort'> => ({
   remedy: { place: '#/fleet', says: w('repair') },
   effort: 'hour',
 });
@@ -54,7 +60,7 @@ function votersIn({ mongoMembers }: FleetState): readonly MongoMember[] | null {
   return members.some(({ votes }) => votes === null) ? null : members.filter(({ votes }) => votes !== 0);
 }
 
-function mongoCopiesOf(fleet: FleetState): Verdict {
+function mongoCopiesOf(fleet: FleetState): ScorecardVerdict {
   if (fleet.mongo!.mode === 'standalone') return mongoAlone();
   const voters = votersIn(fleet);
   if (voters === null) return pointUnknown(w('mongo.votes-unread'));
@@ -69,16 +75,16 @@ function mongoCopiesOf(fleet: FleetState): Verdict {
   return isUnheard ? pointUnknown(...lines) : { ...pointMissing(...lines), ...repair() };
 }
 
-function redisCopiesOf(fleet: FleetState): Verdict {
+function redisCopiesOf(fleet: FleetState): ScorecardVerdict {
   const { mode, sentinel, voters } = fleet.redis!;
   const shards = shardsIn(fleet);
   if (shards.length === 0) return pointUnknown(w('redis.no-primary'));
   const isCluster = mode === 'cluster';
   if (hidesReplicas(fleet))
     return pointUnknown(w('redis-copies.unread', { server: formatAddress(shards[0]!.primary) }));
-  const copies = shards.map(({ primary, replicas }): Verdict => {
+  const copies = shards.map(({ primary, replicas }): ScorecardVerdict => {
     const server = formatAddress(primary);
-    const standbys = replicas.map(standbyOf);
+    const standbys = replicas.map(replicaFailoverReadiness);
     if (standbys.includes('ready')) return pointEarned();
     if (standbys.includes('unknown')) return pointUnknown(w('redis-copies.unread', { server }));
     if (replicas.length > 0) return { ...pointMissing(w('redis-copies.unready', { server })), ...repair() };
@@ -88,13 +94,13 @@ function redisCopiesOf(fleet: FleetState): Verdict {
   return combineVerdicts([...copies, isCluster ? electors(voters, shards.length) : sentinels(sentinel)]);
 }
 
-function electors(voters: number, shards: number): Verdict {
+function electors(voters: number, shards: number): ScorecardVerdict {
   if (voters >= VOTERS) return pointEarned(w('redis-copies.cluster', { shards }));
   const remedy = { runbookId: 'redis.add-node', parameters: { role: 'primary' } };
   return { ...pointMissing(w('redis-copies.few-primaries', { voters })), remedy };
 }
 
-function sentinels(group: SentinelGroup | undefined): Verdict {
+function sentinels(group: SentinelGroup | undefined): ScorecardVerdict {
   if (group === undefined) return { ...pointMissing(w('redis-copies.nobody')), remedy: TO_CLUSTER };
   const opinions = sentinelMasterReports(group);
   const counted = w('redis-copies.sentinels', { sentinels: opinions.length });
@@ -134,7 +140,7 @@ const redisCopies: ScorecardPoint = {
 const hostOf = (host: string): string =>
   /^(?:localhost|::1|127(?:\.\d+){3})$/i.test(host) ? '127.0.0.1' : host.toLowerCase();
 
-function mongoHosts(fleet: FleetState): Verdict {
+function mongoHosts(fleet: FleetState): ScorecardVerdict {
   if (fleet.mongo!.mode === 'standalone') return mongoAlone();
   const voters = votersIn(fleet);
   if (voters === null) return pointUnknown(w('mongo.votes-unread'));
@@ -149,7 +155,7 @@ function mongoHosts(fleet: FleetState): Verdict {
   return pointEarned(w('hosts.mongo', { hosts: [...hosts.keys()].join(', ') }));
 }
 
-function redisHosts(fleet: FleetState): Verdict {
+function redisHosts(fleet: FleetState): ScorecardVerdict {
   const shards = shardsIn(fleet);
   const isCluster = fleet.redis!.mode === 'cluster';
   if (shards.length === 0) return pointUnknown(w('redis.no-primary'));
@@ -157,13 +163,13 @@ function redisHosts(fleet: FleetState): Verdict {
     return pointUnknown(w('redis-copies.unread', { server: formatAddress(shards[0]!.primary) }));
   const remedy = isCluster ? { runbookId: 'redis.add-node', parameters: { role: 'replica' } } : TO_CLUSTER;
   const together = shards.flatMap(({ primary, replicas }) => {
-    const host = hostOf(machineOf(primary));
-    const isApart = replicas.some((replica) => hostOf(machineOf(replica)) !== host);
+    const host = hostOf(machineHostOfNode(primary));
+    const isApart = replicas.some((replica) => hostOf(machineHostOfNode(replica)) !== host);
     return isApart ? [] : [w('hosts.together', { server: formatAddress(primary), host })];
   });
   if (together.length > 0) return { ...pointMissing(...together), remedy };
   // Only primaries elect: with half of them gone, no replica takes over.
-  const byHost = Map.groupBy(isCluster ? shards : [], ({ primary }) => hostOf(machineOf(primary)));
+  const byHost = Map.groupBy(isCluster ? shards : [], ({ primary }) => hostOf(machineHostOfNode(primary)));
   const crowded = [...byHost].find(([, there]) => there.length * 2 >= shards.length);
   if (crowded === undefined) return pointEarned(w('hosts.redis'));
   const [host, { length: there }] = crowded;
@@ -220,16 +226,16 @@ const safeWrites: ScorecardPoint = {
 const FAILOVERS = { redis: ['redis.failover', 'redis.sentinel-failover'], mongo: ['mongo.failover'] };
 
 /** Where nobody could take over, that comes first. */
-function wayToFailOver(kind: 'redis' | 'mongo', fleet: FleetState): Pick<Verdict, 'remedy' | 'effort'> {
+function wayToFailOver(kind: 'redis' | 'mongo', fleet: FleetState): Pick<ScorecardVerdict, 'remedy' | 'effort'> {
   const copies = kind === 'mongo' ? mongoCopiesOf(fleet) : redisCopiesOf(fleet);
   if (copies.state === 'missing') return { remedy: copies.remedy ?? ADD_MEMBER, effort: 'day' };
   if (kind === 'mongo') return { remedy: { runbookId: 'mongo.failover' } };
   if (fleet.redis!.sentinel !== undefined) return { remedy: { runbookId: 'redis.sentinel-failover' } };
-  const replica = successorOf(shardsIn(fleet)[0]?.replicas ?? [], fleet.redisFigures);
+  const replica = bestFailoverReplica(shardsIn(fleet)[0]?.replicas ?? [], fleet.redisFigures);
   return { remedy: { runbookId: 'redis.failover', ...(replica && { parameters: { replica: replica.id } }) } };
 }
 
-async function readFailovers({ state, profileId, fleet }: ScorecardContext): Promise<Verdict> {
+async function readFailovers({ state, profileId, fleet }: ScorecardContext): Promise<ScorecardVerdict> {
   const done = Object.values((await state('runs.watch', {})).runs)
     .filter((run) => run.profileId === profileId && run.status === 'done' && !run.dryRun)
     .toSorted((a, b) => b.startedMs - a.startedMs);

@@ -1,7 +1,7 @@
 // Caching: whether Redis saves the database work, and stays within its memory.
 
-import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
-import { holdsKeys } from '../../../../shared/model/redis.ts';
+import type { ScorecardRemedy, ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
+import { isDataBearingPrimary } from '../../../../shared/model/redis.ts';
 import type { RunSummary } from '../../../../shared/model/run.ts';
 import { CLUSTER } from '../../../../shared/readings/recorded-figures.ts';
 import { HIT_RATIO_GOAL } from '../../../../shared/readings/totals.ts';
@@ -108,16 +108,16 @@ const eviction: ScorecardPoint = {
   async read(context) {
     const { answered, gaps } = await context.once(readRedisNodeInfos);
     return combineServerVerdicts(
-      answered.filter(({ of }) => holdsKeys(of)).map(({ server, answer }) => evictionOf(server, answer)),
+      answered.filter(({ of }) => isDataBearingPrimary(of)).map(({ server, answer }) => evictionOf(server, answer)),
       gaps,
     );
   },
 };
 
-function evictionOf(server: string, info: RedisInfo): Verdict {
+function evictionOf(server: string, info: RedisInfo): ScorecardVerdict {
   const [limit, policy] = [numericInfoField(info, 'maxmemory'), info.get('maxmemory_policy')];
   if (limit === null || policy === undefined) return pointUnknown(w('eviction.untold', { server }));
-  const configure = (setting: string, value?: string): Remedy => ({
+  const configure = (setting: string, value?: string): ScorecardRemedy => ({
     runbookId: 'redis.configure',
     parameters: { setting, ...(value && { value }) },
   });
@@ -154,11 +154,12 @@ const expiry: ScorecardPoint = {
   remedy: { runbookId: 'redis.expire-keys' },
   async read(context) {
     const { answered, gaps } = await context.once(readRedisNodeInfos);
-    const primaries = answered.filter(({ of }) => holdsKeys(of));
+    const primaries = answered.filter(({ of }) => isDataBearingPrimary(of));
     // The keys of a replica are those of its primary, so only a silent primary leaves the share open.
     if (
       primaries.length <
-        Object.values(context.fleet.redisNodes).filter((node) => node.presence !== 'gone' && holdsKeys(node)).length ||
+        Object.values(context.fleet.redisNodes).filter((node) => node.presence !== 'gone' && isDataBearingPrimary(node))
+          .length ||
       primaries.length === 0
     )
       return combineServerVerdicts(gaps);
@@ -214,7 +215,10 @@ const largeKeys: ScorecardPoint = {
 const SCAN_HOLDS_MS = 7 * DAY_MS;
 
 /** One key among millions is in no sample. Only a scan of all keys can say that there is none, and a person starts that. */
-async function wholeScan({ state, profileId, nowMs }: ScorecardContext, otherwise: Verdict): Promise<Verdict> {
+async function wholeScan(
+  { state, profileId, nowMs }: ScorecardContext,
+  otherwise: ScorecardVerdict,
+): Promise<ScorecardVerdict> {
   const { scan, largest } = await state('redis.keyScan', { profileId });
   const bytes = highestBy(Object.values(largest), (key) => key.bytes)?.bytes;
   if (scan.endedMs === null || bytes === undefined || nowMs - scan.endedMs > SCAN_HOLDS_MS) return otherwise;

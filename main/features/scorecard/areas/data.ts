@@ -9,10 +9,15 @@ import {
 } from '../../../../shared/backups/marks.ts';
 import { isRpoLate } from '../../../../shared/backups/rpo.ts';
 import { unacceptedBackupShrinks } from '../../../../shared/backups/shrink.ts';
-import { holdsAll, newestFirst, type BackupSet, type BackupStoreState } from '../../../../shared/model/backup.ts';
-import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
+import {
+  hasCompleteMongoData,
+  sortBackupsNewestFirst,
+  type BackupSet,
+  type BackupStoreState,
+} from '../../../../shared/model/backup.ts';
+import type { ScorecardRemedy, ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
 import { restorability, restorableFacts } from '../../../../shared/backups/restorable.ts';
-import { MAX_NEXT_TIMES } from '../../../../shared/model/schedule.ts';
+import { MAX_UPCOMING_DUE_TIMES } from '../../../../shared/model/schedule.ts';
 import { wordingsOf, type Wording } from '../../../../shared/text.ts';
 import {
   combineVerdicts,
@@ -32,7 +37,7 @@ const w = wordingsOf(en, ar);
 
 /** A daily backup may take two hours longer than the day before. */
 const DAILY_MS = 26 * HOUR_MS;
-const TAKE: Remedy = { runbookId: 'backup.take' };
+const TAKE: ScorecardRemedy = { runbookId: 'backup.take' };
 
 interface Kept {
   readonly side: DatabaseKind;
@@ -50,18 +55,18 @@ const readStores = ({ session }: ScorecardContext) => session.backups.read();
 
 /** Judges the backups of each kind of server. A store that cannot be read may hold what seems to be missing. */
 const ofBackups =
-  (judge: (kept: Kept, context: ScorecardContext) => Verdict | Promise<Verdict>) =>
-  async (context: ScorecardContext): Promise<Verdict> => {
+  (judge: (kept: Kept, context: ScorecardContext) => ScorecardVerdict | Promise<ScorecardVerdict>) =>
+  async (context: ScorecardContext): Promise<ScorecardVerdict> => {
     const { profile, session, nowMs, engine } = context;
     if (profile.stores.length === 0 && SCORECARD_DATABASE_KINDS.some(({ id }) => session[id] !== null))
       return { ...pointMissing(w('no-store')), remedy: { place: '#/backups', says: w('add-store') }, effort: 'hour' };
     const { stores, sets: found } = await context.once(readStores);
     // Staging may write into the same store: its backups bring nothing back here.
-    const own = newestFirst(Object.values(found)).filter(({ profileId }) => profileId === profile.id);
+    const own = sortBackupsNewestFirst(Object.values(found)).filter(({ profileId }) => profileId === profile.id);
     const { proofDays } = engine.settings.get();
     const verdicts = SCORECARD_DATABASE_KINDS.filter(({ id }) => session[id] !== null).map(
       async ({ id, name: kind }) => {
-        const all = own.filter((set) => set[id] !== null && (id === 'redis' || holdsAll(set)));
+        const all = own.filter((set) => set[id] !== null && (id === 'redis' || hasCompleteMongoData(set)));
         const sets = all.filter((set) => restorability(restorableFacts(set), nowMs, proofDays) !== 'failed');
         const [newest] = sets;
         if (newest === undefined)
@@ -205,7 +210,7 @@ const scheduled: ScorecardPoint = {
 
 /** `dueTimes`: of each schedule, for the next seven days. A list that was cut off is judged as far as it goes. */
 function isDaily(dueTimes: readonly (readonly number[])[], nowMs: number): boolean {
-  const endMs = Math.min(nowMs + 7 * DAY_MS, ...dueTimes.flatMap((times) => times[MAX_NEXT_TIMES - 1] ?? []));
+  const endMs = Math.min(nowMs + 7 * DAY_MS, ...dueTimes.flatMap((times) => times[MAX_UPCOMING_DUE_TIMES - 1] ?? []));
   const times = [...dueTimes.flat().filter((atMs) => atMs < endMs), endMs].toSorted((a, b) => a - b);
   return times.every((atMs, index) => atMs - (times[index - 1] ?? nowMs) <= DAILY_MS);
 }

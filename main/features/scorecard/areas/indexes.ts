@@ -1,7 +1,7 @@
 // Indexes: whether MongoDB has those it needs, and none that only cost.
 
 import type { IndexList, IndexRow, SlowQuery } from '../../../../shared/contract/mongo/insight.ts';
-import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
+import type { ScorecardRemedy, ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { suggestedParameters } from '../../../../shared/views/mongo/insight.ts';
 import { UNUSED_INDEX_WINDOW_MS } from '../../../mongo/queries/live-index.ts';
@@ -38,9 +38,9 @@ const COMMON = { freshMs: DAY_MS, needs: 'mongo' } as const;
 
 interface Indexes {
   readonly list: IndexList;
-  readonly gaps: readonly Verdict[];
+  readonly gaps: readonly ScorecardVerdict[];
   /** Where a collection that was not looked at may have an index. */
-  readonly leftOut: readonly Verdict[];
+  readonly leftOut: readonly ScorecardVerdict[];
 }
 
 async function allIndexes({ session, nowMs, signal, once }: ScorecardContext): Promise<Indexes> {
@@ -67,7 +67,7 @@ const about = ({ namespace, name, keys, because, sizeBytes }: IndexRow) => ({
 });
 
 /** The runbook hides an index first, and drops it in a second run. */
-function dropping({ namespace, name, kinds }: IndexRow): Remedy {
+function dropping({ namespace, name, kinds }: IndexRow): ScorecardRemedy {
   return {
     runbookId: 'mongo.drop-index',
     parameters: { namespace, index: name, action: kinds.includes('hidden') ? 'drop' : 'hide' },
@@ -88,7 +88,7 @@ const declared: ScorecardPoint = {
     if (list.declaredFault !== null) return pointMissing(w('declared.fault', { fault: list.declaredFault }));
     const wanted = list.rows.filter(({ kinds }) => kinds.includes('declared'));
     if (wanted.length === 0) return gaps.length > 0 ? combineServerVerdicts(gaps) : pointMissing(w('declared.none'));
-    const faults = wanted.flatMap((row): Verdict[] => {
+    const faults = wanted.flatMap((row): ScorecardVerdict[] => {
       if (row.finding !== 'missing' && row.finding !== 'differs') return [];
       const remedy = row.build ? { runbookId: 'mongo.create-index', parameters: row.build } : dropping(row);
       return [{ ...pointMissing(w(`declared.${row.finding}`, about(row))), remedy }];
@@ -145,7 +145,7 @@ const noScans: ScorecardPoint = {
   },
 };
 
-function scanning({ namespace, shape, count, meanMs, index }: SlowQuery): Verdict {
+function scanning({ namespace, shape, count, meanMs, index }: SlowQuery): ScorecardVerdict {
   const verdict = pointMissing(w('no-scans.found', { namespace, shape, times: count, meanMs }));
   return index === null
     ? verdict
@@ -153,7 +153,10 @@ function scanning({ namespace, shape, count, meanMs, index }: SlowQuery): Verdic
 }
 
 /** The log of a busy member turns over within minutes. `inLog`: of these collections it still tells, and tells more. */
-async function recordedScans(context: ScorecardContext, inLog: ReadonlySet<string>): Promise<readonly Verdict[]> {
+async function recordedScans(
+  context: ScorecardContext,
+  inLog: ReadonlySet<string>,
+): Promise<readonly ScorecardVerdict[]> {
   const { call, profileId, nowMs } = context;
   const [{ events }, builds] = await Promise.all([
     call('recorder.events', { profileId, fromMs: nowMs - WEEK_MS, toMs: nowMs, search: 'COLLSCAN' }),
@@ -188,7 +191,7 @@ const noDuplicates: ScorecardPoint = {
   remedy: { runbookId: 'mongo.drop-index' },
   async read(context) {
     const { list, gaps, leftOut } = await context.once(allIndexes);
-    const faults = list.rows.flatMap((row): Verdict[] => {
+    const faults = list.rows.flatMap((row): ScorecardVerdict[] => {
       const key =
         row.finding === 'redundant' ? 'redundant' : onlyFinds(row) && row.kinds.includes('hidden') ? 'hidden' : null;
       return key === null ? [] : [{ ...pointMissing(w(`no-duplicates.${key}`, about(row))), remedy: dropping(row) }];
@@ -211,7 +214,7 @@ const used: ScorecardPoint = {
     const rows = list.rows.filter(onlyFinds);
     if (rows.length === 0) return combineServerVerdicts([pointNotApplicable(w('used.none'))], gaps, leftOut);
     if (list.unread.length > 0) return combineServerVerdicts(unreadServerVerdicts(list.unread));
-    const faults = rows.flatMap((row): Verdict[] => {
+    const faults = rows.flatMap((row): ScorecardVerdict[] => {
       if (row.uses === null || row.sinceMs === null) return [pointUnknown(w('used.uncounted', about(row)))];
       const values = { ...about(row), spanMs: Math.max(0, context.nowMs - row.sinceMs) };
       if (row.finding === 'unused') return [{ ...pointMissing(w('used.never', values)), remedy: dropping(row) }];
@@ -256,8 +259,8 @@ const expiry: ScorecardPoint = {
 async function expiryOf(
   { namespace, collection, indexes, documents }: MeasuredCollection,
   nowMs: number,
-): Promise<Verdict[]> {
-  const verdicts: Verdict[] = [];
+): Promise<ScorecardVerdict[]> {
+  const verdicts: ScorecardVerdict[] = [];
   for (const { name, key, ttlSeconds, isHidden, isPartial, isSparse } of indexes) {
     if (ttlSeconds === null || isHidden || documents === 0) continue;
     const field = key[0]![0];

@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
-import type { Remedy } from '../../../../shared/model/ready/scorecard.ts';
+import type { ScorecardRemedy } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { problemsInOrder } from '../../../../shared/texts/problem-order.ts';
 import { serverWording } from '../../../../shared/texts/say-server.ts';
@@ -25,7 +25,7 @@ const w = wordingsOf(en, ar);
 const WEEK_MS = 7 * DAY_MS;
 const STEP_MS = 10 * 60_000;
 const MIN_WATCHED = 0.99;
-const TEST_CHANNEL: Remedy = { place: '#/alerts', says: w('channel.test') };
+const TEST_CHANNEL: ScorecardRemedy = { place: '#/alerts', says: w('channel.test') };
 
 const watched: ScorecardPoint = {
   id: 'monitoring.watched',

@@ -3,7 +3,7 @@
 import type { Document } from 'mongodb';
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
-import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
+import type { ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { bsonToNumber, subdocumentOf } from '../../../mongo/reading/set-status.ts';
 import { isMarsadClientName } from '../../../redis/wire/work-mark.ts';
@@ -60,7 +60,7 @@ const mongoLatency: ScorecardPoint = {
         each.of.state !== 'SECONDARY' || lowTrafficVerdicts(mongoTraffic({ answered: [each], gaps: [] })).length === 0,
     );
     const verdicts = serving.flatMap(({ server, answer }) =>
-      (['reads', 'writes'] as const).flatMap((kind): Verdict[] => {
+      (['reads', 'writes'] as const).flatMap((kind): ScorecardVerdict[] => {
         const bars = subdocumentOf(subdocumentOf(answer, 'opLatencies'), kind)['histogram'] as
           | readonly Document[]
           | undefined;
@@ -156,7 +156,7 @@ async function slowLogLimits({ session, signal }: ScorecardContext) {
           : [];
     return { server, blind, reachesMs: Array.isArray(oldest) ? Number(oldest[1]) * 1000 : 0 };
   });
-  const blind = nodes.flatMap(({ server, blind: [setting, value] }): Verdict[] =>
+  const blind = nodes.flatMap(({ server, blind: [setting, value] }): ScorecardVerdict[] =>
     setting === undefined || value === undefined
       ? []
       : [
@@ -191,7 +191,7 @@ const noQueues: ScorecardPoint = {
     ]);
     if (statuses.answered.length === 0) return combineServerVerdicts(statuses.gaps);
     const members = presentIn(context.fleet.mongoMembers).filter(({ arbiter }) => !arbiter);
-    const verdicts = members.map((member): Verdict => {
+    const verdicts = members.map((member): ScorecardVerdict => {
       const [server, line] = [formatAddress(member), lines.get(member.key)];
       if (!hasEnoughHistory(line)) return historyTooShortVerdict(server, line);
       const share = line.samples.filter(({ value }) => value >= 1).length / line.samples.length;
@@ -221,7 +221,7 @@ const mongoCache: ScorecardPoint = {
     if (quiet.length > 0) return combineServerVerdicts(quiet, statuses.gaps);
     // On a secondary those threads are the ones that replicate, and no client has waited.
     const leading = statuses.answered.filter(({ of }) => of.state !== 'SECONDARY');
-    const verdicts = leading.map(({ server, answer }): Verdict => {
+    const verdicts = leading.map(({ server, answer }): ScorecardVerdict => {
       const engine = subdocumentOf(answer, 'wiredTiger');
       const times = Object.entries({
         ...subdocumentOf(engine, 'thread-yield'),

@@ -2,8 +2,8 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
-import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
-import { holdsKeys, redisFigure } from '../../../../shared/model/redis.ts';
+import type { ScorecardRemedy, ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
+import { isDataBearingPrimary, redisFigure } from '../../../../shared/model/redis.ts';
 import type { RunSummary } from '../../../../shared/model/run.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { bsonToNumber, subdocumentOf } from '../../../mongo/reading/set-status.ts';
@@ -49,7 +49,7 @@ const REMEDIES = {
   connections: { place: '#/mongo?tab=operations', says: w('headroom.pools') },
   memory: { runbookId: 'redis.configure', parameters: { setting: 'maxmemory' } },
   clients: { runbookId: 'redis.configure', parameters: { setting: 'maxclients' } },
-} as const satisfies Readonly<Record<string, Remedy>>;
+} as const satisfies Readonly<Record<string, ScorecardRemedy>>;
 
 interface Resource {
   readonly kind: keyof typeof REMEDIES;
@@ -78,7 +78,7 @@ const headroom: ScorecardPoint = {
     const verdicts = reported
       .toSorted((a, b) => b.share - a.share)
       .filter(({ share }, place) => place === 0 || share > MAX_USED)
-      .map(({ kind, ...figures }): Verdict => {
+      .map(({ kind, ...figures }): ScorecardVerdict => {
         const line = w(`headroom.${kind}`, figures);
         return figures.share > MAX_USED
           ? { ...pointMissing(line), remedy: REMEDIES[kind] }
@@ -151,7 +151,7 @@ const outlook: ScorecardPoint = {
       server: string,
       line: MonitoredSeries | undefined,
       end: number,
-    ): Verdict => {
+    ): ScorecardVerdict => {
       if (!hasEnoughHistory(line)) return historyTooShortVerdict(server, line);
       const leftMs = (predictLimitReachedMs(line.samples, end) ?? Infinity) - nowMs;
       const values = { server, what: w(`resource.${kind}`), watchedMs: line.watchedMs };
@@ -162,7 +162,7 @@ const outlook: ScorecardPoint = {
     const verdicts = [
       ...statuses.answered.map(({ of, server }) => judge('disk', server, disks.get(of.key), 0)),
       ...infos.answered
-        .filter(({ of }) => holdsKeys(of))
+        .filter(({ of }) => isDataBearingPrimary(of))
         .map(({ of, server, answer }) => {
           const end =
             figureIn(answer, 'maxmemory') === 0

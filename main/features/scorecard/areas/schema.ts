@@ -1,7 +1,7 @@
 // Schema design: whether the data have a shape that lasts.
 
 import type { Document } from 'mongodb';
-import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
+import type { ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { MONGO_INSPECT_READ_OPTIONS } from '../../ask-members.ts';
 import { DAY_MS, pointEarned, pointMissing, pointUnknown, type ScorecardPoint } from '../point.ts';
@@ -200,7 +200,10 @@ const growth: ScorecardPoint = {
 };
 
 /** Null: it grows slowly, or not at all. */
-function growthOf({ namespace, dataBytes }: MeasuredCollection, line: MonitoredSeries | undefined): Verdict | null {
+function growthOf(
+  { namespace, dataBytes }: MeasuredCollection,
+  line: MonitoredSeries | undefined,
+): ScorecardVerdict | null {
   if (!hasEnoughHistory(line)) return historyTooShortVerdict(namespace, line);
   const [first, last] = [line.samples[0]!, line.samples.at(-1)!];
   const [grown, spanMs] = [last.value - first.value, last.atMs - first.atMs];

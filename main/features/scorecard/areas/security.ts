@@ -1,7 +1,11 @@
 // Security: what the probes find now, and whether the audit log is whole. A look probes once, however many points ask.
 
-import { groupsOf, type Finding, type ProbeId } from '../../../../shared/model/ready/security.ts';
-import type { Effort, Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
+import {
+  groupSecurityFindings,
+  type SecurityFinding,
+  type SecurityProbeId,
+} from '../../../../shared/model/ready/security.ts';
+import type { RemedyEffort, ScorecardRemedy, ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { siteUrlsToProbe, runSecurityScan } from '../../security/probings.ts';
 import {
@@ -18,7 +22,7 @@ import en from './security.en.json' with { type: 'json' };
 
 const w = wordingsOf(en, ar);
 
-const TAB: Remedy = { place: '#/readiness?tab=security', says: w('open-tab') };
+const TAB: ScorecardRemedy = { place: '#/readiness?tab=security', says: w('open-tab') };
 const STATES = { passed: 'earned', failed: 'missing', unknown: 'unknown' } as const;
 
 const ofServers = ({ engine, profileId, signal }: ScorecardContext) =>
@@ -26,9 +30,9 @@ const ofServers = ({ engine, profileId, signal }: ScorecardContext) =>
 const ofSite = ({ engine, profileId, signal }: ScorecardContext) =>
   runSecurityScan(engine, { profileId, only: 'site' }, signal);
 
-function verdictOf(findings: readonly Finding[]): Verdict {
+function verdictOf(findings: readonly SecurityFinding[]): ScorecardVerdict {
   return combineVerdicts(
-    groupsOf(findings).map((group) => {
+    groupSecurityFindings(findings).map((group) => {
       const { state, says, fix } = group[0]!;
       const targets = group.map(({ target }) => target).join(', ');
       const runbook = state === 'failed' ? fix?.runbook : undefined;
@@ -52,7 +56,7 @@ type Name =
   | 'site'
   | 'audit-log';
 
-function point(name: Name, worth: number, effort: Effort, read: ScorecardPoint['read']): ScorecardPoint {
+function point(name: Name, worth: number, effort: RemedyEffort, read: ScorecardPoint['read']): ScorecardPoint {
   return {
     id: `security.${name}`,
     worth,
@@ -65,14 +69,19 @@ function point(name: Name, worth: number, effort: Effort, read: ScorecardPoint['
   };
 }
 
-function probed(name: Name, worth: number, effort: Effort, counts: (finding: Finding) => boolean): ScorecardPoint {
+function probed(
+  name: Name,
+  worth: number,
+  effort: RemedyEffort,
+  counts: (finding: SecurityFinding) => boolean,
+): ScorecardPoint {
   const read: ScorecardPoint['read'] = async ({ once }) => verdictOf((await once(ofServers)).findings.filter(counts));
   return { ...point(name, worth, effort, read), needs: 'servers' };
 }
 
 const of =
-  (...ids: readonly ProbeId[]) =>
-  (finding: Finding): boolean =>
+  (...ids: readonly SecurityProbeId[]) =>
+  (finding: SecurityFinding): boolean =>
     ids.includes(finding.probe);
 
 export const securityScorecardPoints: readonly ScorecardPoint[] = [
@@ -82,7 +91,7 @@ export const securityScorecardPoints: readonly ScorecardPoint[] = [
     ...point('certificates', 1, 'hour', async ({ once, profile }) => {
       const { findings } = await once(ofServers);
       // A server without TLS has no certificate, and does not earn the point by that.
-      const hasNone = ({ kind, probe: id }: Finding): boolean =>
+      const hasNone = ({ kind, probe: id }: SecurityFinding): boolean =>
         id === 'encryption' && kind !== 'site' && !profile[kind]?.tls;
       return verdictOf(findings.filter((finding) => finding.probe === 'certificate' || hasNone(finding)));
     }),
@@ -95,7 +104,7 @@ export const securityScorecardPoints: readonly ScorecardPoint[] = [
   point('site', 1, 'hour', async ({ once, profile }) => {
     if (siteUrlsToProbe(profile).length === 0) return pointNotApplicable(w('site.none'));
     // Many sites set no cookie before a login, which Marsad never has.
-    const counts = ({ probe: id, state, severity }: Finding): boolean =>
+    const counts = ({ probe: id, state, severity }: SecurityFinding): boolean =>
       severity !== 'low' && !(id === 'cookies' && state === 'unknown');
     return verdictOf((await once(ofSite)).findings.filter(counts));
   }),

@@ -2,8 +2,8 @@
 
 import type { Document } from 'mongodb';
 import { presentIn } from '../../../../shared/model/health.ts';
-import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
-import { machineOf } from '../../../../shared/model/redis.ts';
+import type { ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
+import { machineHostOfNode } from '../../../../shared/model/redis.ts';
 import { someOf, wordingsOf } from '../../../../shared/text.ts';
 import { bsonToNumber, subdocumentOf } from '../../../mongo/reading/set-status.ts';
 import { numericInfoField as figureIn } from '../../../redis/reading/parse-info.ts';
@@ -102,7 +102,7 @@ const mongoMemory: ScorecardPoint = {
     });
     // A container has a limit of its own. Members without one share their machine.
     const sharing = Map.groupBy(members, ({ server, machine }) => machine ?? server);
-    const verdicts = [...sharing.values()].map((same): Verdict => {
+    const verdicts = [...sharing.values()].map((same): ScorecardVerdict => {
       const servers = someOf(same.map(({ server }) => server));
       const [needed, limit] = [sum(same.map((each) => each.needed)), same[0]!.limit];
       if (!(needed > 0 && limit > 0)) return pointUnknown(w('untold', { servers }));
@@ -140,7 +140,7 @@ const redisMemory: ScorecardPoint = {
     const { answered, gaps } = await context.once(readRedisNodeInfos);
     const nodes = answered.map(({ of, server, answer }) => ({
       server,
-      machine: machineOf(of),
+      machine: machineHostOfNode(of),
       limit: figureIn(answer, 'maxmemory'),
       used: figureIn(answer, 'used_memory') ?? 0,
       whole: figureIn(answer, 'total_system_memory') ?? 0,
@@ -151,7 +151,7 @@ const redisMemory: ScorecardPoint = {
       machines.map((same) => same[0]!.whole / same.length),
     );
     const remedy = { runbookId: 'redis.configure', parameters: { setting: 'maxmemory', ...(value && { value }) } };
-    const verdicts = machines.map((same): Verdict => {
+    const verdicts = machines.map((same): ScorecardVerdict => {
       const names = (all: typeof same): string =>
         someOf(
           all.map(({ server }) => server),
@@ -216,7 +216,7 @@ interface Running {
   readonly version: string;
 }
 
-function versionOf(servers: readonly Running[], isAlone: boolean, nowMs: number): readonly Verdict[] {
+function versionOf(servers: readonly Running[], isAlone: boolean, nowMs: number): readonly ScorecardVerdict[] {
   const sorted = servers.toSorted((a, b) => compareVersions(a.version, b.version));
   const newest = sorted.at(-1);
   if (newest === undefined) return [];

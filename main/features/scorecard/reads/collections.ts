@@ -2,7 +2,7 @@
 
 import type { Collection, Document } from 'mongodb';
 import type { MongoCollection } from '../../../../shared/model/mongo.ts';
-import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
+import type { ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf, type Wording } from '../../../../shared/text.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { errorWordingWithHint, errorPart } from '../../../kit/app-error.ts';
@@ -40,9 +40,9 @@ export interface MeasuredCollections {
   /** Says how many were left out; empty where none was. */
   readonly limits: readonly Wording[];
   /** One for each that could not be measured, or one where there is none at all. */
-  readonly gaps: readonly Verdict[];
+  readonly gaps: readonly ScorecardVerdict[];
   /** One where a collection that was left out matters, by the figures of the board, or has no figures there. */
-  gapsAmong(matters: (collection: MongoCollection) => boolean): readonly Verdict[];
+  gapsAmong(matters: (collection: MongoCollection) => boolean): readonly ScorecardVerdict[];
 }
 
 type Listed = Pick<MeasuredCollection, 'namespace' | 'collection' | 'options'>;
@@ -78,9 +78,9 @@ export async function queryEachCollection<Each extends Listed, Answer>(
   { signal }: ScorecardContext,
   collections: readonly Each[],
   ask: (each: Each) => Promise<Answer>,
-): Promise<{ readonly found: readonly Answer[]; readonly gaps: readonly Verdict[] }> {
+): Promise<{ readonly found: readonly Answer[]; readonly gaps: readonly ScorecardVerdict[] }> {
   const found: Answer[] = [];
-  let gap: Verdict | undefined;
+  let gap: ScorecardVerdict | undefined;
   const askOne = async (each: Each): Promise<void> => {
     try {
       if (gap === undefined) found.push(await withMongoErrors(each.namespace, () => ask(each)));

@@ -1,7 +1,7 @@
 // The sample of keys that the advice for a cache takes, as points need it.
 
 import type { CacheReport } from '../../../../shared/contract/redis/cache-advice.ts';
-import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
+import type { ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
 import { someOf, wordingsOf, type Wording } from '../../../../shared/text.ts';
 import { otherDatabases } from '../../../../shared/views/redis/databases.ts';
 import { pointUnknown, type ScorecardContext } from '../point.ts';
@@ -16,9 +16,9 @@ export interface KeySample {
   /** Says how many keys were looked at. */
   readonly extent: Wording;
   /** Of nodes that did not tell. */
-  readonly gaps: readonly Verdict[];
+  readonly gaps: readonly ScorecardVerdict[];
   /** The same, and one where no key was seen, or where other numbered databases hold keys, too. */
-  readonly keyGaps: readonly Verdict[];
+  readonly keyGaps: readonly ScorecardVerdict[];
 }
 
 export async function keySample({ call, profileId }: ScorecardContext): Promise<KeySample> {

@@ -2,7 +2,7 @@
 // it may lack the busiest hour.
 
 import type { RecordedSeriesSet } from '../../../../shared/contract/recorder.ts';
-import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
+import type { ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
 import type { RunSummary } from '../../../../shared/model/run.ts';
 import type { RecordedFigure } from '../../../../shared/readings/recorded.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
@@ -47,7 +47,7 @@ export function hasEnoughHistory(line: MonitoredSeries | undefined): line is Mon
 }
 
 /** `name`: a server, a collection, or all of Redis. */
-export function historyTooShortVerdict(name: string, line: MonitoredSeries | undefined): Verdict {
+export function historyTooShortVerdict(name: string, line: MonitoredSeries | undefined): ScorecardVerdict {
   const watchedMs = line?.watchedMs ?? 0;
   return {
     ...pointUnknown(watchedMs === 0 ? w('not-watched', { name }) : w('watched-briefly', { name, watchedMs })),

@@ -6,7 +6,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import type { NodeReadFailure } from '../../../../shared/contract/redis/insight.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { MongoMember } from '../../../../shared/model/mongo.ts';
-import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
+import type { ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { errorWordingWithHint } from '../../../kit/app-error.ts';
@@ -26,15 +26,18 @@ const w = wordingsOf(en, ar);
 export interface ScorecardServerReplies<Server, Answer> {
   readonly answered: readonly { readonly of: Server; readonly server: string; readonly answer: Answer }[];
   /** One for each server that did not tell. */
-  readonly gaps: readonly Verdict[];
+  readonly gaps: readonly ScorecardVerdict[];
 }
 
-export function unreadServerVerdicts(unread: readonly NodeReadFailure[]): readonly Verdict[] {
+export function unreadServerVerdicts(unread: readonly NodeReadFailure[]): readonly ScorecardVerdict[] {
   return unread.map(({ server, error }) => pointUnknown(w('unread', { server, why: errorWordingWithHint(error) })));
 }
 
 /** The verdict of all servers: one is enough to lose the point, and it takes all to earn it. */
-export function combineServerVerdicts(verdicts: readonly Verdict[], ...gaps: readonly (readonly Verdict[])[]): Verdict {
+export function combineServerVerdicts(
+  verdicts: readonly ScorecardVerdict[],
+  ...gaps: readonly (readonly ScorecardVerdict[])[]
+): ScorecardVerdict {
   const all = [...verdicts, ...gaps.flat()];
   return all.length === 0 ? pointUnknown(w('nobody')) : combineVerdicts(all);
 }
@@ -56,7 +59,7 @@ export async function queryMembersForScorecard<Answer>(
   return { answered, gaps: [...unreadServerVerdicts(unread), ...down.map(silent)] };
 }
 
-const silent = (server: MongoMember): Verdict => pointUnknown(w('silent', { server: formatAddress(server) }));
+const silent = (server: MongoMember): ScorecardVerdict => pointUnknown(w('silent', { server: formatAddress(server) }));
 
 /** With `totals` of the command `top`, where the user may run it. */
 export const memberStatuses = (context: ScorecardContext): Promise<ScorecardServerReplies<MongoMember, Document>> =>
@@ -153,7 +156,7 @@ export function redisTraffic({ answered }: ScorecardServerReplies<RedisNode, Red
 const MIN_OPERATIONS = 1000;
 
 /** Servers that nobody uses are never slow. Empty where there was enough to judge by, or where nobody answered. */
-export function lowTrafficVerdicts({ operations, spanMs }: ApplicationTraffic): readonly Verdict[] {
+export function lowTrafficVerdicts({ operations, spanMs }: ApplicationTraffic): readonly ScorecardVerdict[] {
   const needed = Math.max(MIN_OPERATIONS, Math.round(spanMs / 1000));
   if (!Number.isFinite(spanMs) || operations >= needed) return [];
   return [pointUnknown(w('quiet', { operations, spanMs, least: MIN_OPERATIONS }))];
@@ -162,7 +165,7 @@ export function lowTrafficVerdicts({ operations, spanMs }: ApplicationTraffic): 
 const MIN_LOG_MS = 10 * 60_000;
 
 /** A log that has turned over within minutes does not show that something never happens. */
-export function logTooShortVerdicts(reachesMs: number, { spanMs }: ApplicationTraffic): readonly Verdict[] {
+export function logTooShortVerdicts(reachesMs: number, { spanMs }: ApplicationTraffic): readonly ScorecardVerdict[] {
   return Number.isFinite(spanMs) && reachesMs < Math.min(MIN_LOG_MS, spanMs / 2)
     ? [pointUnknown(w('short-log', { reachesMs }))]
     : [];

@@ -1,7 +1,7 @@
 // What Redis and MongoDB are probed for alike: who gets in, whether it is encrypted, and where they listen.
 
 import { isIP } from 'node:net';
-import type { Exchange, Fix } from '../../../../shared/model/ready/security.ts';
+import type { ProbeRequestResponse, SecurityFix } from '../../../../shared/model/ready/security.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import type { ProbeEndpoint } from '../../../connect/endpoint.ts';
 import { probeFailed, probePassed, probeInconclusive, type ProbeOutcome } from '../finding.ts';
@@ -22,7 +22,7 @@ export const toProbeEvidence = <Answer>(
   { sent, told: reported }: DatabaseProbeRequest<Answer>,
   probed: ProbeResult<Answer>,
   how = '',
-): Exchange => ({
+): ProbeRequestResponse => ({
   sent: `${sent}${how}`,
   got: probed.how === 'answered' ? reported(probed.answer) : probed.code,
 });
@@ -39,7 +39,7 @@ export function sendUnauthenticatedProbe<Answer>(
 export async function probeLogin<Answer>(
   endpoint: ProbeEndpoint,
   asking: DatabaseProbeRequest<Answer>,
-  judge: (answer: Answer, evidence: readonly Exchange[]) => Promise<ProbeOutcome> | ProbeOutcome,
+  judge: (answer: Answer, evidence: readonly ProbeRequestResponse[]) => Promise<ProbeOutcome> | ProbeOutcome,
   signal: AbortSignal,
 ): Promise<ProbeOutcome> {
   const unauthenticated = await sendUnauthenticatedProbe(endpoint, asking, signal);
@@ -60,7 +60,7 @@ export async function probeLogin<Answer>(
 export async function probePlainText<Answer>(
   endpoint: ProbeEndpoint,
   asking: DatabaseProbeRequest<Answer>,
-  fix: Fix,
+  fix: SecurityFix,
   signal: AbortSignal,
 ) {
   const plain = await sendProbe(endpoint, null, asking, signal);
@@ -76,7 +76,11 @@ export async function probePlainText<Answer>(
     : probeInconclusive(databaseProbeWording('silent'), both);
 }
 
-export function evaluateBindAddresses(addresses: readonly string[], reported: Exchange, fix: Fix): ProbeOutcome {
+export function evaluateBindAddresses(
+  addresses: readonly string[],
+  reported: ProbeRequestResponse,
+  fix: SecurityFix,
+): ProbeOutcome {
   const isAll = (address: string): boolean => /^(?:\*|0\.0\.0\.0|::|::\*|::0)$/.test(address);
   if (addresses.length === 0 || addresses.some(isAll))
     return probeFailed(databaseProbeWording('bind.all'), [reported], fix);

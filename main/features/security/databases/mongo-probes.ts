@@ -2,7 +2,7 @@
 
 import type { Document } from 'mongodb';
 import type { MongoMember } from '../../../../shared/model/mongo.ts';
-import type { Exchange, Fix } from '../../../../shared/model/ready/security.ts';
+import type { ProbeRequestResponse, SecurityFix } from '../../../../shared/model/ready/security.ts';
 import type { Session } from '../../../fleet/session.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
 import { toMemberName } from '../../../mongo/member-name.ts';
@@ -48,7 +48,7 @@ const STATUS = asking({ replSetGetStatus: 1 });
 const FIRST_USERS = { id: 'mongo.create-users', parameters: {} };
 
 /** The server lists only the options that it was given. */
-function optionEvidence(name: string, given: unknown, byDefault: unknown): Exchange {
+function optionEvidence(name: string, given: unknown, byDefault: unknown): ProbeRequestResponse {
   const got = given === undefined ? `${name}: – (default: ${String(byDefault)})` : `${name}: ${String(given)}`;
   return { sent: 'getCmdLineOpts', got };
 }
@@ -70,11 +70,11 @@ export function mongoMemberSecurityProbes(
   };
   const started = memoiseAsync(async (): Promise<Document> => (await send({ getCmdLineOpts: 1 }))['parsed'] ?? {});
   /** The runbooks restart members one by one, which a single server cannot do. */
-  const rolling = (id: string, parameters = {}): Pick<Fix, 'runbook'> =>
+  const rolling = (id: string, parameters = {}): Pick<SecurityFix, 'runbook'> =>
     isInSet ? { runbook: { id, parameters } } : {};
   const restart = rolling('mongo.restart-members');
 
-  async function judgeReply({ ok, code }: Document, evidence: readonly Exchange[]): Promise<ProbeOutcome> {
+  async function judgeReply({ ok, code }: Document, evidence: readonly ProbeRequestResponse[]): Promise<ProbeOutcome> {
     const lines = isInSet ? 'security:\n  keyFile: /etc/mongodb.key' : 'security:\n  authorization: enabled';
     if (ok === 1)
       return probeFailed(databaseProbeWording('login.open'), evidence, {
@@ -106,7 +106,7 @@ export function mongoMemberSecurityProbes(
   }
 
   const tls = (line: string): string => `net:\n  tls:\n    ${line}`;
-  const encrypt: Fix = {
+  const encrypt: SecurityFix = {
     says: databaseProbeWording('fix.mongo.encrypt'),
     lines: tls(
       'mode: requireTLS\n    certificateKeyFile: /etc/mongodb.pem\n    CAFile: /etc/mongodb-ca.pem\n    allowConnectionsWithoutCertificates: true',
@@ -170,7 +170,7 @@ export function mongoMemberSecurityProbes(
 /** MongoDB comes with no user, so what is left as it came is having none. */
 export function mongoUserSecurityProbes(session: Session, { signal, now }: ProbeContext): SecurityProbes {
   const read = memoiseAsync(() => readMongoUserList(session, now(), signal));
-  const create: Fix = { says: databaseProbeWording('fix.mongo.users'), runbook: FIRST_USERS };
+  const create: SecurityFix = { says: databaseProbeWording('fix.mongo.users'), runbook: FIRST_USERS };
   return {
     async 'default-users'() {
       const { rows } = await read();

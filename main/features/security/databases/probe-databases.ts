@@ -1,9 +1,9 @@
 // Probes every database server of a profile, a few at a time. A server that cannot be read is named, and holds up nobody.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { troubleError, type FleetState } from '../../../../shared/model/fleet.ts';
+import { fleetReadErrorToAppError, type FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
-import type { Finding, ProbeId } from '../../../../shared/model/ready/security.ts';
+import type { SecurityFinding, SecurityProbeId } from '../../../../shared/model/ready/security.ts';
 import { distinctSentinels } from '../../../../shared/sentinel.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import type { Session } from '../../../fleet/session.ts';
@@ -16,12 +16,12 @@ import { redisSecurityProbes } from './redis-probes.ts';
 
 const AT_ONCE = 8;
 
-const OF_SENTINELS: readonly ProbeId[] = ['login', 'encryption', 'holes', 'support'];
-const OF_MEMBERS: readonly ProbeId[] = [...OF_SENTINELS, 'bind'];
-const OF_NODES: readonly ProbeId[] = [...OF_MEMBERS, 'default-users', 'dangerous-commands'];
-const OF_TLS: readonly ProbeId[] = ['certificate', 'old-protocols', 'weak-ciphers'];
+const OF_SENTINELS: readonly SecurityProbeId[] = ['login', 'encryption', 'holes', 'support'];
+const OF_MEMBERS: readonly SecurityProbeId[] = [...OF_SENTINELS, 'bind'];
+const OF_NODES: readonly SecurityProbeId[] = [...OF_MEMBERS, 'default-users', 'dangerous-commands'];
+const OF_TLS: readonly SecurityProbeId[] = ['certificate', 'old-protocols', 'weak-ciphers'];
 
-interface Job extends Pick<Finding, 'kind' | 'target'> {
+interface Job extends Pick<SecurityFinding, 'kind' | 'target'> {
   readonly probes: SecurityProbes;
 }
 
@@ -29,14 +29,14 @@ export async function probeDatabases(
   session: Session,
   fleet: FleetState,
   probing: ProbeContext,
-): Promise<readonly Finding[]> {
+): Promise<readonly SecurityFinding[]> {
   const jobs = [...redisJobs(session, fleet, probing), ...mongoJobs(session, fleet, probing)];
   const run = ({ probes, ...about }: Job) => runSecurityProbes(about, probes, probing);
   return (await mapConcurrently(jobs, AT_ONCE, run, probing.signal)).flat();
 }
 
 /** Asking a server that is known to be silent would cost each probe its whole patience. */
-function unreadable(ids: readonly ProbeId[], hasTls: boolean, why: Wording | null): SecurityProbes {
+function unreadable(ids: readonly SecurityProbeId[], hasTls: boolean, why: Wording | null): SecurityProbes {
   return Object.fromEntries(
     [...ids, ...(hasTls ? OF_TLS : [])].map((id) => [
       id,
@@ -47,7 +47,7 @@ function unreadable(ids: readonly ProbeId[], hasTls: boolean, why: Wording | nul
 
 function whyNot({ trouble }: FleetState, kind: 'redis' | 'mongo'): Wording | null {
   const found = trouble[kind];
-  return found ? errorWordingWithHint(troubleError(found)) : null;
+  return found ? errorWordingWithHint(fleetReadErrorToAppError(found)) : null;
 }
 
 function redisJobs({ redis, profile }: Session, fleet: FleetState, probing: ProbeContext): readonly Job[] {

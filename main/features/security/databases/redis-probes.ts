@@ -1,6 +1,6 @@
 // The probes of one Redis node or Sentinel. Strangers only send PING; the rest is read with the profile's login.
 
-import type { Exchange, Fix } from '../../../../shared/model/ready/security.ts';
+import type { ProbeRequestResponse, SecurityFix } from '../../../../shared/model/ready/security.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { parseAclList, type AclUser } from '../../../redis/acl/acl-user.ts';
 import { parseCommandInfo } from '../../../redis/guard.ts';
@@ -50,7 +50,7 @@ const changeUser = (user: string, rules?: string) => ({
 
 function tlsFixes(isSentinel: boolean): TlsFixes {
   // The runbook changes the nodes, and not their Sentinels.
-  const configure = (setting: string, value: string): Pick<Fix, 'lines' | 'runbook'> => ({
+  const configure = (setting: string, value: string): Pick<SecurityFix, 'lines' | 'runbook'> => ({
     lines: `${setting} "${value}"`,
     ...(!isSentinel && { runbook: { id: 'redis.configure', parameters: { setting, value } } }),
   });
@@ -61,7 +61,7 @@ function tlsFixes(isSentinel: boolean): TlsFixes {
   };
 }
 
-const ENCRYPT: Fix = {
+const ENCRYPT: SecurityFix = {
   says: databaseProbeWording('fix.redis.encrypt'),
   lines: [
     ...['port 0', 'tls-port 6379', 'tls-cert-file /etc/redis/server.crt', 'tls-key-file /etc/redis/server.key'],
@@ -105,7 +105,7 @@ export function redisSecurityProbes(
   const node = readingsOf(redis, nodeId, signal);
   const isSentinel = sentinelAddressFromId(nodeId) !== undefined;
   const upgrade = canRoll && !isSentinel ? { id: 'redis.restart-nodes', parameters: {} } : undefined;
-  const password: Fix = isSentinel
+  const password: SecurityFix = isSentinel
     ? { says: databaseProbeWording('fix.sentinel.login'), lines: 'requirepass <password>' }
     : {
         says: databaseProbeWording('fix.redis.login'),
@@ -113,7 +113,7 @@ export function redisSecurityProbes(
         runbook: changeUser('default'),
       };
 
-  async function judgeReply(line: string, evidence: readonly Exchange[]): Promise<ProbeOutcome> {
+  async function judgeReply(line: string, evidence: readonly ProbeRequestResponse[]): Promise<ProbeOutcome> {
     if (line.startsWith('-NOAUTH')) return probePassed(databaseProbeWording('login.refused'), evidence);
     if (line.startsWith('-DENIED'))
       return probeFailed(databaseProbeWording('login.protected'), evidence, password, 'high');
@@ -162,7 +162,7 @@ export function redisSecurityProbes(
 const grantsAny = ({ words }: AclUser): boolean => words.some((word) => /(?:^|[( ])\+/.test(word));
 
 /** Never the hashes of its passwords. */
-function userLine({ name, isOn, isOpen, rules }: AclUser): Exchange {
+function userLine({ name, isOn, isOpen, rules }: AclUser): ProbeRequestResponse {
   return { sent: 'ACL LIST', got: `user ${name} ${isOn ? 'on' : 'off'} ${isOpen ? 'nopass' : '#…'} ${rules}` };
 }
 
@@ -218,7 +218,7 @@ async function probeCommands(node: Readings): Promise<ProbeOutcome> {
     }),
   );
   // Replicas and Marsad itself may depend on `default`: they need users of their own first.
-  const fix: Fix =
+  const fix: SecurityFix =
     first.name === 'default'
       ? { says: databaseProbeWording('fix.redis.default'), runbook: { id: 'redis.acl-user', parameters: {} } }
       : {

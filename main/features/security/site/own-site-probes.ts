@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { AppError } from '../../../../shared/errors.ts';
-import { BURST_REQUESTS, type Exchange } from '../../../../shared/model/ready/security.ts';
+import { MAX_BURST_PROBE_REQUESTS, type ProbeRequestResponse } from '../../../../shared/model/ready/security.ts';
 import { probeFailed, probePassed, probeInconclusive, type ProbeOutcome } from '../finding.ts';
 import { formatResponseHeaders, responseHeaderValue, siteProbeWording } from './page-probes.ts';
 import { pageProbeEvidence, redactUrlQuery, type VisitedPage, type SiteProbeClient } from './visitor.ts';
@@ -19,7 +19,7 @@ export const fetchNonexistentPage = (visitor: SiteProbeClient, { origin }: URL):
 
 export async function probeCors(visitor: SiteProbeClient, pages: readonly VisitedPage[]): Promise<ProbeOutcome> {
   const tries: {
-    readonly told: Exchange;
+    readonly told: ProbeRequestResponse;
     readonly status: number;
     readonly isTrusted: boolean;
     readonly withLogin: boolean;
@@ -118,7 +118,8 @@ export async function probeProtectedPaths(
   missing: VisitedPage,
   own: readonly string[],
 ): Promise<ProbeOutcome> {
-  const tries: { readonly path: string; readonly state: ProbeOutcome['state']; readonly told: Exchange }[] = [];
+  const tries: { readonly path: string; readonly state: ProbeOutcome['state']; readonly told: ProbeRequestResponse }[] =
+    [];
   for (const path of new Set([...own, ...Object.keys(USUAL_PATHS)])) {
     const way = await visitor.follow(new URL(missing.url.origin + path));
     const page = way.at(-1)!;
@@ -165,7 +166,7 @@ export async function probeRateLimit(visitor: SiteProbeClient, url: URL): Promis
     throw error;
   };
   const lane = async (): Promise<void> => {
-    while (sent < BURST_REQUESTS && performance.now() - beganMs < BURST_MS && !isHalted()) {
+    while (sent < MAX_BURST_PROBE_REQUESTS && performance.now() - beganMs < BURST_MS && !isHalted()) {
       sent += 1;
       answers.push(await visitor.get(url).then(({ status }) => String(status), noAnswer));
     }
@@ -186,6 +187,6 @@ export async function probeRateLimit(visitor: SiteProbeClient, url: URL): Promis
     });
   if (answers.includes('403') && new Set(answers).size > 1)
     return probePassed(siteProbeWording('rate.blocked'), evidence);
-  if (sent < BURST_REQUESTS) return probeInconclusive(siteProbeWording('rate.slow'), evidence);
+  if (sent < MAX_BURST_PROBE_REQUESTS) return probeInconclusive(siteProbeWording('rate.slow'), evidence);
   return probeFailed(siteProbeWording('rate.none', { sent }), evidence, { says: siteProbeWording('fix.rate'), lines });
 }

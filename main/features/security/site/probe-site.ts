@@ -2,7 +2,11 @@
 // people's systems.
 
 import { AppError } from '../../../../shared/errors.ts';
-import { PROOF_PATH, type Finding, type ProbeId } from '../../../../shared/model/ready/security.ts';
+import {
+  SITE_OWNERSHIP_PROOF_PATH,
+  type SecurityFinding,
+  type SecurityProbeId,
+} from '../../../../shared/model/ready/security.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { errorWordingWithHint } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
@@ -65,11 +69,11 @@ const TO_HTTPS = {
 export async function probeSite(
   addresses: readonly string[],
   probing: SiteProbeContext,
-): Promise<{ readonly findings: readonly Finding[]; readonly limits: readonly Wording[] }> {
+): Promise<{ readonly findings: readonly SecurityFinding[]; readonly limits: readonly Wording[] }> {
   const urls = [...new Set(addresses.map((address) => new URL(address).href))].map((href) => new URL(href));
   const origins = Map.groupBy(urls, ({ origin }) => origin);
   const chosen = [...origins.values()].slice(0, MAX_ORIGINS).map((all) => all.slice(0, MAX_ADDRESSES));
-  const probeOne = async (some: readonly URL[]): Promise<readonly Finding[]> => {
+  const probeOne = async (some: readonly URL[]): Promise<readonly SecurityFinding[]> => {
     const own = { ...probing, burstPath: some === chosen[0] ? probing.burstPath : undefined };
     const probes = await probesOf(some, [...origins.keys()], own).catch((error: unknown): SecurityProbes => {
       if (!(error instanceof AppError)) throw error;
@@ -95,7 +99,7 @@ function allUnknown(
   why: Wording,
   evidence: ProbeOutcome['evidence'] = [],
 ): SecurityProbes {
-  const ids: readonly ProbeId[] = ['https', 'headers', 'cookies', 'cors', 'error-pages', 'needs-login'];
+  const ids: readonly SecurityProbeId[] = ['https', 'headers', 'cookies', 'cors', 'error-pages', 'needs-login'];
   const asked = burstPath === undefined ? ids : [...ids, 'rate-limit'];
   return Object.fromEntries(asked.map((id) => [id, () => probeInconclusive(why, evidence)]));
 }
@@ -163,11 +167,11 @@ async function lacksProof(
 ): Promise<ProbeOutcome | null> {
   const { proofToken, isOwn = isPrivateAddress } = probing;
   if (visitor.addresses.every(isOwn)) return null;
-  const page = await visitor.get(new URL(origin + PROOF_PATH));
+  const page = await visitor.get(new URL(origin + SITE_OWNERSHIP_PROOF_PATH));
   if (page.status === 200 && page.body.match(/\S+/g)?.includes(proofToken)) return null;
-  const lines = `location = ${PROOF_PATH} { return 200 "${proofToken}"; }`;
+  const lines = `location = ${SITE_OWNERSHIP_PROOF_PATH} { return 200 "${proofToken}"; }`;
   return probeInconclusive(siteProbeWording('proof.missing'), [pageProbeEvidence(page)], {
-    says: siteProbeWording('fix.proof', { address: origin + PROOF_PATH }),
+    says: siteProbeWording('fix.proof', { address: origin + SITE_OWNERSHIP_PROOF_PATH }),
     lines,
   });
 }

@@ -4,7 +4,7 @@ import { lookup } from 'node:dns/promises';
 import type { IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
 import { AppError } from '../../../../shared/errors.ts';
-import type { Exchange } from '../../../../shared/model/ready/security.ts';
+import type { ProbeRequestResponse } from '../../../../shared/model/ready/security.ts';
 import { sendHttp } from '../../../connect/http.ts';
 import { isLinkLocal, linkLocalError } from '../../../connect/link-local.ts';
 import { openRawSocket, type ProbeEndpoint } from '../../../connect/endpoint.ts';
@@ -42,7 +42,10 @@ export function redactUrlQuery({ origin, pathname, search }: URL): string {
   return `${origin}${pathname.replace(/;.*/, ';…')}${search === '' ? '' : '?…'}`;
 }
 
-export function pageProbeEvidence({ url, status, next }: VisitedPage, ...more: readonly string[]): Exchange {
+export function pageProbeEvidence(
+  { url, status, next }: VisitedPage,
+  ...more: readonly string[]
+): ProbeRequestResponse {
   const location = next === null ? [] : [`location: ${redactUrlQuery(next)}`];
   return { sent: `GET ${redactUrlQuery(url)}`, got: [String(status), ...location, ...more].join('; ') };
 }

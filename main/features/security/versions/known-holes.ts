@@ -1,6 +1,6 @@
 // What a dated list knows of a version: its serious holes, and the end of its support. The list comes with Marsad, and nothing is fetched.
 
-import type { Severity } from '../../../../shared/model/ready/security.ts';
+import type { SecuritySeverity } from '../../../../shared/model/ready/security.ts';
 import list from './known-holes.json' with { type: 'json' };
 
 export type DatabaseProduct = 'redis' | 'valkey' | 'mongodb';
@@ -19,7 +19,7 @@ export type VulnerabilityCondition = 'commands' | 'tls' | 'cluster' | 'zlib' | '
 
 export interface Vulnerability {
   readonly id: string;
-  readonly severity: Severity;
+  readonly severity: SecuritySeverity;
   readonly harm: 'code' | 'memory' | 'crash';
   readonly needsLogin: boolean;
   readonly when?: VulnerabilityCondition;

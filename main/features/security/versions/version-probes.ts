@@ -1,7 +1,11 @@
 // Holds a server's version against the list. No hole is ever tried: only its condition is read from the server.
 
 import { AppError } from '../../../../shared/errors.ts';
-import { SEVERITIES, type Exchange, type Fix } from '../../../../shared/model/ready/security.ts';
+import {
+  SECURITY_SEVERITIES,
+  type ProbeRequestResponse,
+  type SecurityFix,
+} from '../../../../shared/model/ready/security.ts';
 import { wordingsOf, type Wording } from '../../../../shared/text.ts';
 import { probeFailed, probePassed, probeInconclusive, type ProbeOutcome, type SecurityProbes } from '../finding.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -21,18 +25,18 @@ const w = wordingsOf(en, ar);
 export interface RunningVersion {
   readonly product: DatabaseProduct;
   readonly version: string;
-  readonly told: Exchange;
+  readonly told: ProbeRequestResponse;
 }
 
 export interface VersionProbeSource {
   running(): Promise<RunningVersion>;
   /** Whether the condition of a hole holds. Throws an AppError where that cannot be read. */
   holds(hole: Vulnerability): Promise<boolean>;
-  readonly upgrade: Fix['runbook'];
+  readonly upgrade: SecurityFix['runbook'];
 }
 
 export function versionProbes(source: VersionProbeSource, nowMs: number): SecurityProbes {
-  const fix = (says: Wording): Fix => ({ says, ...(source.upgrade && { runbook: source.upgrade }) });
+  const fix = (says: Wording): SecurityFix => ({ says, ...(source.upgrade && { runbook: source.upgrade }) });
   const date = VULNERABILITY_LIST_DATE;
   return {
     async holes(): Promise<ProbeOutcome> {
@@ -56,7 +60,7 @@ export function versionProbes(source: VersionProbeSource, nowMs: number): Securi
           .toSorted(compareVersions)
           .at(-1)!;
         const says = [w('holes.found', { name, count: open.length }), ...lines(true), ...lines(null)];
-        const severity = SEVERITIES.find((each) => open.some((hole) => hole.severity === each));
+        const severity = SECURITY_SEVERITIES.find((each) => open.some((hole) => hole.severity === each));
         return probeFailed(says, evidence, fix(w('holes.fix', { fixedIn })), severity);
       }
       if (lines(null).length > 0) return probeInconclusive([w('holes.maybe', { name }), ...lines(null)], evidence);

@@ -2,7 +2,7 @@
 // what cannot be read is unknown, with the reason.
 
 import type { AppError } from '../../../../shared/errors.ts';
-import type { AppHealth, AppInstance, AppServer, AppsTarget } from '../../../../shared/model/app-tier.ts';
+import type { AppServerHealth, AppInstance, AppServer, AppServersConfig } from '../../../../shared/model/app-tier.ts';
 import { inBothLanguages, type Wording } from '../../../../shared/text.ts';
 import { httpFailureReason, sendHttp } from '../../../connect/http.ts';
 import { errorPart, errorWording } from '../../../kit/app-error.ts';
@@ -13,7 +13,7 @@ const TIMEOUT_MS = 3000;
 export const APP_VERSION_PATTERN = /^\w[\w.+-]{0,63}$/;
 
 export async function readAppServers(
-  { instances, nginx }: AppsTarget,
+  { instances, nginx }: AppServersConfig,
   signal: AbortSignal,
 ): Promise<readonly AppServer[]> {
   const file =
@@ -34,7 +34,7 @@ export async function readAppServers(
 export async function readAppServerHealth(
   { health: url }: Pick<AppInstance, 'health'>,
   signal: AbortSignal,
-): Promise<AppHealth> {
+): Promise<AppServerHealth> {
   try {
     const { status, body, tookMs } = await sendHttp({ url, timeoutMs: TIMEOUT_MS, signal, direct: true });
     const state = stateOf(status);
@@ -48,7 +48,7 @@ export async function readAppServerHealth(
 }
 
 /** A redirect, a login or a wrong path says nothing of the server's health. */
-function stateOf(status: number): AppHealth['state'] {
+function stateOf(status: number): AppServerHealth['state'] {
   if (status >= 200 && status < 300) return 'healthy';
   return status >= 500 ? 'failing' : 'unknown';
 }
@@ -56,7 +56,7 @@ function stateOf(status: number): AppHealth['state'] {
 const wordingOf = (reason: string | Wording): Wording =>
   typeof reason === 'string' ? inBothLanguages(() => reason) : reason;
 
-function toldIn(body: string): Pick<AppHealth, 'version' | 'open' | 'served'> {
+function toldIn(body: string): Pick<AppServerHealth, 'version' | 'open' | 'served'> {
   let reported: Readonly<Record<string, unknown>>;
   try {
     reported = Object(JSON.parse(body));

@@ -2,7 +2,7 @@
 
 import { findBackupInconsistency, DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
 import { findRetentionHolds } from '../../../../shared/backups/shrink.ts';
-import { holdsAll, newestFirst, type BackupsState } from '../../../../shared/model/backup.ts';
+import { hasCompleteMongoData, sortBackupsNewestFirst, type BackupsState } from '../../../../shared/model/backup.ts';
 import type { BackupSummary, FleetState } from '../../../../shared/model/fleet.ts';
 import type { FleetEvent } from '../../../../shared/model/health.ts';
 import type { FleetArea } from '../area.ts';
@@ -46,12 +46,12 @@ function summaryOf(backups: BackupsState, state: DeploymentServers): BackupSumma
   const profileId = state.profile.id;
   const all = backupsOfDeployment(backups, state);
   const verified = all.filter((set) => set.verified?.ok === true);
-  const own = newestFirst(all.filter((set) => set.profileId === profileId));
+  const own = sortBackupsNewestFirst(all.filter((set) => set.profileId === profileId));
   return {
     health: 'healthy',
     sets: all.length,
     verifiedSets: verified.length,
-    lastSetMs: latest(all.filter(holdsAll).map((set) => set.finishedMs)),
+    lastSetMs: latest(all.filter(hasCompleteMongoData).map((set) => set.finishedMs)),
     lastVerifiedMs: latest(verified.map((set) => set.verified?.atMs ?? 0)),
     totalBytes: all.reduce((sum, set) => sum + set.sizeBytes, 0),
     shrunk: findRetentionHolds(own, profileId).map(({ side: database }) => database),

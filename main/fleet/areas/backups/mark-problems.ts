@@ -7,7 +7,7 @@ import {
   DATABASE_KIND_LABELS,
 } from '../../../../shared/backups/marks.ts';
 import { findRetentionHolds } from '../../../../shared/backups/shrink.ts';
-import { newestFirst, type BackupSet } from '../../../../shared/model/backup.ts';
+import { sortBackupsNewestFirst, type BackupSet } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { problemFinding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
@@ -34,7 +34,7 @@ function shrinkProblems(sets: readonly BackupSet[], profileId: string): ProblemF
 
 /** Where no backup could be better, the mark stays on the backups' card and raises no alarm. Redis has no other kind of mark. */
 function consistencyProblems(sets: readonly BackupSet[], { mongo }: FleetState): ProblemFinding[] {
-  const newest = newestFirst(sets).find((set) => set.mongo !== null);
+  const newest = sortBackupsNewestFirst(sets).find((set) => set.mongo !== null);
   const reason = newest && findBackupInconsistency(newest, 'mongo');
   if (newest === undefined || reason === undefined || mongo === null) return [];
   // The servers decide: a standalone server may have become a replica set since, and an older set may not say what it was taken from.

@@ -3,7 +3,7 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import { computeOplogCoverage } from '../../../../shared/backups/coverage.ts';
-import type { BaseSet, Slice } from '../../../../shared/model/coverage.ts';
+import type { MongoBaseBackup, OplogSlice } from '../../../../shared/model/coverage.ts';
 import type { Problem } from '../../../../shared/model/health.ts';
 import { sayServer } from '../../../../shared/texts/say-server.ts';
 import {
@@ -26,7 +26,7 @@ const MINUTE_MS = 60_000;
 const ago = (minutes: number): string => `${Math.floor((START_MS - minutes * MINUTE_MS) / 1000)}.1`;
 
 /** Every slice is finished right after its last write. */
-function readingOf(sets: readonly BaseSet[], slices: readonly Slice[]): OplogBackupStatus {
+function readingOf(sets: readonly MongoBaseBackup[], slices: readonly OplogSlice[]): OplogBackupStatus {
   const saved = slices.map((slice) => ({ ...slice, finishedMs: Number.parseInt(slice.upTo) * 1000 }));
   return { coverage: computeOplogCoverage(sets, slices), saved, troubled: [] };
 }
@@ -103,7 +103,7 @@ test('slices that lead back to no set: one is missing in between, or the set is 
 });
 
 test('a gap that is behind is told for a day; the time between sets before there were slices is none', () => {
-  const anew = (gap: Slice['gap'], ...minutes: number[]): Slice[] =>
+  const anew = (gap: OplogSlice['gap'], ...minutes: number[]): OplogSlice[] =>
     sliceChain('t', ...minutes.map(ago)).map((slice, index) => ({ ...slice, gap: index === 0 ? gap : null }));
   const [gap] = find(readingOf([set, baseSet('b', ago(18))], [...everyFive.slice(0, 2), ...anew('outrun', 18, 12, 6)]));
   assert.deepEqual([gap?.id, gap?.health, gap?.runbook], [`backup.oplog-gap/${ago(20)}`, 'attention', undefined]);

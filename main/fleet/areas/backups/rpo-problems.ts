@@ -5,8 +5,8 @@ import { roundUpEstimateMs } from '../../../../shared/backups/rto/restore-time.t
 import { DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
 import { problemFinding, floorToStepMs, type ProblemFinding, type ProblemRule } from '../finding.ts';
 import { PITR_GAP_REPORT_WINDOW_MS } from './oplog-problems.ts';
-import { newestFirst } from '../../../../shared/model/backup.ts';
-import type { RedisFork } from '../../../../shared/model/redis-coverage.ts';
+import { sortBackupsNewestFirst } from '../../../../shared/model/backup.ts';
+import type { RedisHistoryFork } from '../../../../shared/model/redis-coverage.ts';
 
 export const rpoProblems: ProblemRule = ({ heartbeat, nowMs }) => {
   if (!heartbeat?.on) return [];
@@ -58,7 +58,7 @@ export const redisPitrGapProblems: ProblemRule = ({ heartbeat, nowMs }) => {
   ];
 };
 
-function forkProblem({ name, parent, sharedMs, lostMs }: RedisFork): ProblemFinding {
+function forkProblem({ name, parent, sharedMs, lostMs }: RedisHistoryFork): ProblemFinding {
   const parameters = { what: 'redis', until: new Date(lostMs).toISOString(), branch: parent };
   return problemFinding('attention', 'backup.stream-fork', {
     subject: name,
@@ -70,7 +70,9 @@ function forkProblem({ name, parent, sharedMs, lostMs }: RedisFork): ProblemFind
 
 /** The verdict of the newest backup that has one. A failure is told for as long as a gap is, even if a later proof holds. */
 export const replayCheckProblems: ProblemRule = ({ backups, state, nowMs }) => {
-  const own = newestFirst(Object.values(backups?.sets ?? {})).filter(({ profileId }) => profileId === state.profile.id);
+  const own = sortBackupsNewestFirst(Object.values(backups?.sets ?? {})).filter(
+    ({ profileId }) => profileId === state.profile.id,
+  );
   return DATABASE_KINDS.flatMap((subject): ProblemFinding[] => {
     const verdicts = own.flatMap(({ id, replayed }) =>
       replayed?.[subject] ? [{ ...replayed[subject], set: id }] : [],

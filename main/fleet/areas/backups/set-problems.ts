@@ -1,6 +1,11 @@
 // Says whether the data could be brought back: is there a set, is it recent, has it been checked, is its store there.
 
-import { holdsAll, newestFirst, type BackupSet, type BackupStoreState } from '../../../../shared/model/backup.ts';
+import {
+  hasCompleteMongoData,
+  sortBackupsNewestFirst,
+  type BackupSet,
+  type BackupStoreState,
+} from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { restorability, restorableFacts } from '../../../../shared/backups/restorable.ts';
 import { BACKUP_READINGS } from '../../../../shared/readings/totals.ts';
@@ -26,7 +31,7 @@ export const backupSetProblems: ProblemRule = (view) => {
   const { running } = state.backups;
   const sets = backupsOfDeployment(backups, state);
   const stores = Object.values(backups.stores);
-  const [newest] = newestFirst(sets);
+  const [newest] = sortBackupsNewestFirst(sets);
   const problems = storeProblems(stores, running);
   // A store that cannot be read may hold what the others lack.
   const mayMiss = !view.mayLackBackups && stores.every(({ trouble }) => trouble === null);
@@ -58,7 +63,7 @@ function partsOf({ mongo, redis, redisNodes, trouble }: FleetState, all: readonl
   const wanted = { mongo: hasMongo, redis: redis !== null && (!hasMongo || keepsKeys) };
   return (['mongo', 'redis'] as const)
     .filter((what) => wanted[what])
-    .map((what) => ({ what, sets: newestFirst(all.filter((set) => set[what] !== null)) }));
+    .map((what) => ({ what, sets: sortBackupsNewestFirst(all.filter((set) => set[what] !== null)) }));
 }
 
 function leftOutProblem({ what, sets }: Part, view: ProblemRuleContext): ProblemFinding[] {
@@ -107,7 +112,7 @@ function proofProblem(
 /** A newer set that is known to be bad does not make the backups young. */
 function ageProblem(sets: readonly BackupSet[], view: ProblemRuleContext): ProblemFinding[] {
   const { nowMs, proofDays } = view;
-  const newest = newestFirst(sets.filter(holdsAll)).find(
+  const newest = sortBackupsNewestFirst(sets.filter(hasCompleteMongoData)).find(
     (set) => restorability(restorableFacts(set), nowMs, proofDays) !== 'failed',
   );
   if (newest === undefined) return []; // that each is bad is said of the newest one

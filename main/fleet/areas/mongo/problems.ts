@@ -3,7 +3,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
-import { mongoFiguresOf, type MongoMember, type MongoSummary } from '../../../../shared/model/mongo.ts';
+import { mongoFiguresByName, type MongoMember, type MongoSummary } from '../../../../shared/model/mongo.ts';
 import { MONGO_READINGS, MONGO_SHARES } from '../../../../shared/readings/mongo.ts';
 import { MONGO_TOTALS } from '../../../../shared/readings/totals.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
@@ -33,7 +33,7 @@ export const mongoProblems: ProblemRule = (view) => {
       const found = memberProblem(member, summary);
       if (found !== null || member.presence !== 'live') return found ?? [];
       const { key: subject } = member;
-      const figures = mongoFiguresOf(state.mongoFigures[subject]);
+      const figures = mongoFiguresByName(state.mongoFigures[subject]);
       const judged = { server: member, subject, figures, values: { server: formatAddress(member) } };
       return [
         ...outrunProblem(member, figures.lagMs, summary, view),

@@ -2,14 +2,14 @@
 // could take over.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import type { AreaTrouble } from '../../../../shared/model/fleet.ts';
+import type { FleetReadError } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import {
-  acknowledgersOf,
+  membersWithWriteAckState,
   mongoFigure,
-  standbyObstacle,
+  memberFailoverBlocker,
   type MongoMember,
-  type MongoRefusal,
+  type MongoClientRejection,
   type MongoSummary,
 } from '../../../../shared/model/mongo.ts';
 import { shortfallOf, writeConcernText } from '../../../../shared/readings/write-concern.ts';
@@ -38,7 +38,7 @@ export const mongoServiceProblems: ProblemRule = ({ state }) => {
 function writeConcernProblem(summary: MongoSummary, members: readonly MongoMember[], lagOf: LagOf): ProblemFinding[] {
   const { name: set, defaultW = null, writeConcernModes = null } = summary;
   if (defaultW === null || defaultW === 'majority' || writeConcernModes === null) return [];
-  const shortfall = shortfallOf(defaultW, writeConcernModes, acknowledgersOf(members, lagOf));
+  const shortfall = shortfallOf(defaultW, writeConcernModes, membersWithWriteAckState(members, lagOf));
   if (shortfall === null) return [];
   const values = { set, w: writeConcernText(defaultW), shortfall: shortfallWording(defaultW, shortfall) };
   return [problemFinding('critical', 'mongo.write-concern', { cause: shortfall.kind, values })];
@@ -51,7 +51,7 @@ function standbyProblem(
   lagOf: LagOf,
 ): ProblemFinding[] {
   const others = members.filter(({ key }) => key !== primary);
-  const obstacles = others.map((member) => standbyObstacle(member, lagOf(member)));
+  const obstacles = others.map((member) => memberFailoverBlocker(member, lagOf(member)));
   if (others.length === 0 || obstacles.includes(null)) return [];
   const reasons = others.map((member, place) =>
     serverWording({
@@ -63,7 +63,7 @@ function standbyProblem(
 }
 
 /** Failed logins may be those of a stranger, so they are never critical. */
-const REFUSALS: Readonly<Record<MongoRefusal['kind'], readonly [ProblemKind, ProblemFinding['health']]>> = {
+const REFUSALS: Readonly<Record<MongoClientRejection['kind'], readonly [ProblemKind, ProblemFinding['health']]>> = {
   logins: ['mongo.sign-ins', 'attention'],
   writes: ['mongo.writes-refused', 'critical'],
   wtimeouts: ['mongo.wtimeouts', 'critical'],
@@ -93,7 +93,7 @@ function memberProblems(member: MongoMember, { mode, primary }: MongoSummary): P
 }
 
 /** Null where MongoDB cannot be read for another reason. */
-export function replSetNotInitiatedProblem({ text }: AreaTrouble): ProblemFinding | null {
+export function replSetNotInitiatedProblem({ text }: FleetReadError): ProblemFinding | null {
   if (text?.key !== 'mongo.set-not-initiated') return null;
   return notInitiated({ name: String(text.values?.['name']), servers: String(text.values?.['servers']) });
 }

@@ -2,12 +2,12 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import { isPresent, presentIn, type FleetEvent, type Health } from '../../../../shared/model/health.ts';
+import { isStillInTopology, presentIn, type FleetEvent, type Health } from '../../../../shared/model/health.ts';
 import {
-  holdsKeys,
-  isBeingMet,
+  isDataBearingPrimary,
+  isInClusterHandshake,
   redisFigure,
-  serviceOf,
+  slotServingStatus,
   shardsOf,
   type RedisNode,
   type RedisSummary,
@@ -23,7 +23,9 @@ export function redisEvents(before: FleetState, after: FleetState): FleetEvent[]
   const atMs = after.clock.atMs;
   const [was, is] = [before.redisNodes, after.redisNodes];
   const promoted = promotions(was, is);
-  const known = presentIn(is).some(isBeingMet) ? byId(Object.values(is).filter((node) => !isBeingMet(node))) : is;
+  const known = presentIn(is).some(isInClusterHandshake)
+    ? byId(Object.values(is).filter((node) => !isInClusterHandshake(node)))
+    : is;
   return [
     ...(before.trouble.redis === null ? [] : [createFleetEvent(atMs, 'healthy', 'redis.reachable', 'all')]),
     ...serverPresenceEvents(
@@ -51,7 +53,7 @@ function downKind({ flags, troubleCode }: RedisNode): 'redis.node-failed' | 'red
 function renewed(nodes: Nodes, others: Nodes): RedisNode[] {
   return renewedIn(nodes, others)
     .map((id) => nodes[id]!)
-    .filter(isPresent);
+    .filter(isStillInTopology);
 }
 
 interface Promotion {
@@ -62,7 +64,7 @@ interface Promotion {
 
 function promotions(before: Nodes, after: Nodes): Promotion[] {
   return renewed(after, before)
-    .filter((node) => holdsKeys(node) && before[node.id]?.role === 'replica')
+    .filter((node) => isDataBearingPrimary(node) && before[node.id]?.role === 'replica')
     .flatMap((node) => {
       const from = before[node.id]!.primary;
       return from === null ? [] : [{ node, from }];
@@ -110,7 +112,7 @@ const FEWEST_KEYS_LOST = 100;
 /** A primary lost most of its keys between two consecutive readings, and not by a migration: a flush or a mass expiry. */
 function keyEvents(before: FleetState, after: FleetState, atMs: number): FleetEvent[] {
   return presentIn(after.redisNodes)
-    .filter(holdsKeys)
+    .filter(isDataBearingPrimary)
     .flatMap((node) => {
       const was = before.redisNodes[node.id];
       const from = redisFigure(before.redisFigures[node.id], 'keys');
@@ -181,7 +183,9 @@ function serviceEvents({ events }: FleetState, { redis, redisNodes }: FleetState
   const isLost = toldMs('event.redis.slots-lost') > toldMs('event.redis.slots-back');
   if (isLost && redis.slotsCovered === redis.slotsAssigned)
     return [createFleetEvent(atMs, 'healthy', 'redis.slots-back', 'served')];
-  const unserved = presentIn(redisNodes).filter((node) => node.role === 'primary' && serviceOf(node) === 'unserved');
+  const unserved = presentIn(redisNodes).filter(
+    (node) => node.role === 'primary' && slotServingStatus(node) === 'unserved',
+  );
   const count = unserved.reduce((sum, { ranges }) => sum + countSlots(ranges), 0);
   return isLost || count === 0 ? [] : [createFleetEvent(atMs, 'critical', 'redis.slots-lost', 'served', { count })];
 }

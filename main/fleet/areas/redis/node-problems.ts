@@ -5,15 +5,15 @@ import { formatAddress, isLoopback } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import {
-  columnOf,
-  holdsKeys,
+  redisFigureColumnIndex,
+  isDataBearingPrimary,
   REDIS_FIGURES,
   redisFigure,
-  redisFiguresOf,
-  refusesEverybody,
-  machineOf,
+  redisFiguresByName,
+  rejectsAllClients,
+  machineHostOfNode,
   shardsOf,
-  successorOf,
+  bestFailoverReplica,
   type FiguresRow,
   type RedisNode,
 } from '../../../../shared/model/redis.ts';
@@ -51,7 +51,12 @@ function movedProblem(moved: readonly RedisNode[]): ProblemFinding[] {
   if (moved.length === 0) return [];
   const values = { servers: someOf(moved.map(formatAddress).sort(), MAX_NAMED) };
   const runbook = { id: 'redis.meet-nodes', parameters: {} };
-  return [problemFinding(moved.some(holdsKeys) ? 'critical' : 'attention', 'redis.nodes-moved', { values, runbook })];
+  return [
+    problemFinding(moved.some(isDataBearingPrimary) ? 'critical' : 'attention', 'redis.nodes-moved', {
+      values,
+      runbook,
+    }),
+  ];
 }
 
 function nodeProblem(node: RedisNode, state: FleetState): ProblemFinding | null {
@@ -71,15 +76,15 @@ function nodeProblem(node: RedisNode, state: FleetState): ProblemFinding | null 
     });
 
   // Such a node runs, and has a problem of its own.
-  if (node.hasMoved || refusesEverybody(node)) return null;
+  if (node.hasMoved || rejectsAllClients(node)) return null;
   if (node.presence === 'down') {
     if (node.ranges.length > 0) return null; // a primary that serves slots is told with its shard
-    if (!holdsKeys(node))
+    if (!isDataBearingPrimary(node))
       return node.port === 0
         ? found('attention', 'redis.node-without-address')
         : found('attention', 'redis.node-down', { trouble });
     const replicas = presentIn(state.redisNodes).filter(({ primary }) => primary === node.id);
-    const replica = successorOf(replicas, state.redisFigures);
+    const replica = bestFailoverReplica(replicas, state.redisFigures);
     if (replica === undefined) return found('critical', 'redis.primary-lost', { trouble }, 'no-copy');
     return found('critical', 'redis.primary-lost', { trouble, replica: formatAddress(replica) });
   }
@@ -114,7 +119,7 @@ export const redisFigureProblems: ProblemRule = (view) => {
     ...figureProblems(REDIS_TOTALS, { server: state, figures: state }, view),
     ...unlimitedProblem(judgedNodes, state),
     ...judgedNodes.flatMap((node) => {
-      const figures = redisFiguresOf(state.redisFigures[node.id]);
+      const figures = redisFiguresByName(state.redisFigures[node.id]);
       const { maxMemoryBytes } = figures;
       const server = formatAddress(node);
       const values = { server, policy: node.maxMemoryPolicy, maxBytes: maxMemoryBytes ?? 0 };
@@ -142,7 +147,7 @@ const LIMITED = [REDIS_SHARES, REDIS_READINGS].flatMap((readings) =>
     if (limit === undefined) return [];
     const { above, below, goal } = limit;
     const [least, most] = below === undefined ? [-Infinity, goal ?? above!] : [goal ?? below, Infinity];
-    return [{ column: of ? -1 : columnOf(name as RedisFigure), of, least, most }];
+    return [{ column: of ? -1 : redisFigureColumnIndex(name as RedisFigure), of, least, most }];
   }),
 );
 
@@ -167,7 +172,7 @@ function mayHaveProblem({ role }: RedisNode, row: FiguresRow | undefined = []): 
 export const redisHostProblems: ProblemRule = ({ state }) => {
   if (state.redis?.mode !== 'cluster') return [];
   const shards = shardsOf(state.redisNodes).filter(({ primary }) => primary.ranges.length > 0 && primary.port !== 0);
-  const primaries = Map.groupBy(shards, ({ primary }) => machineOf(primary));
+  const primaries = Map.groupBy(shards, ({ primary }) => machineHostOfNode(primary));
   // On one's own machine all have the same address by intention.
   if ([...primaries.keys()].some(isLoopback)) return [];
   for (const [host, { length: count }] of primaries) {
@@ -178,10 +183,10 @@ export const redisHostProblems: ProblemRule = ({ state }) => {
   return shards
     .filter(
       ({ primary, replicas }) =>
-        replicas.length > 0 && replicas.every((replica) => machineOf(replica) === machineOf(primary)),
+        replicas.length > 0 && replicas.every((replica) => machineHostOfNode(replica) === machineHostOfNode(primary)),
     )
     .map(({ index, primary }) => {
-      const values = { shard: index + 1, host: machineOf(primary) };
+      const values = { shard: index + 1, host: machineHostOfNode(primary) };
       return problemFinding('attention', 'redis.shard-on-one-host', { subject: primary.id, values });
     });
 };

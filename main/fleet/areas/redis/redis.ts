@@ -3,7 +3,7 @@
 import { wholeSum } from '../../../../shared/readings/cache-totals.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import { isBeingMet, redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
+import { isInClusterHandshake, redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
 import { REDIS_READINGS } from '../../../../shared/readings/redis.ts';
 import { REDIS_TOTALS } from '../../../../shared/readings/totals.ts';
 import { chartedFiguresIn, type FleetArea, type ChartSample, type PollTick } from '../area.ts';
@@ -66,7 +66,7 @@ function joinRedis(
       const slots = slotsAssigned === 0 ? 'none' : slotsAssigned < SLOT_COUNT ? 'some' : 'all';
       const times = { beforeMs: clock.atMs, nowMs: endedMs };
       // A node that is being met has a made-up id for a moment. Nobody has left when that goes.
-      const isForgotten = (node: RedisNode): boolean => isBeingMet(node) || removed.includes(node.id);
+      const isForgotten = (node: RedisNode): boolean => isInClusterHandshake(node) || removed.includes(node.id);
       const present = updateServerPresence(redisNodes, nodes, times, GONE, isForgotten);
       return {
         redis: redis.reading.summary,

@@ -3,7 +3,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
-import { redisFigure, standbyOf, type RedisNode } from '../../../../shared/model/redis.ts';
+import { redisFigure, replicaFailoverReadiness, type RedisNode } from '../../../../shared/model/redis.ts';
 import { text } from '../../../../shared/text.ts';
 import { problemFinding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
@@ -38,7 +38,9 @@ function causeOf(node: RedisNode, { redis, redisNodes }: FleetState): string | n
   // A full sync and a priority of 0 are normal while another replica is ready. In a cluster the problem of the shard says when none is.
   const cause = replicationLink === 'syncing' ? 'syncing' : replicaFault;
   if (cause === null || redis?.mode === 'cluster') return null;
-  const isCovered = presentIn(redisNodes).some((other) => other.role === 'replica' && standbyOf(other) !== 'unready');
+  const isCovered = presentIn(redisNodes).some(
+    (other) => other.role === 'replica' && replicaFailoverReadiness(other) !== 'unready',
+  );
   return isCovered ? null : cause;
 }
 

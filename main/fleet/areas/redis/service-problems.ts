@@ -3,7 +3,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
-import type { RedisNode, Refusal, UnevenUser } from '../../../../shared/model/redis.ts';
+import type { RedisNode, RedisClientRejection, AclUserMismatch } from '../../../../shared/model/redis.ts';
 import { someOf } from '../../../../shared/text.ts';
 import { problemFinding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
@@ -17,7 +17,7 @@ const EXPLAINED: ReadonlySet<string> = new Set([
 
 export const redisServiceProblems: ProblemRule = ({ state }) => {
   // When the whole cluster is down, one problem says so for all nodes.
-  const isNews = ({ code }: Refusal): boolean => code !== 'CLUSTERDOWN' || state.redis?.state !== 'fail';
+  const isNews = ({ code }: RedisClientRejection): boolean => code !== 'CLUSTERDOWN' || state.redis?.state !== 'fail';
   return [
     ...presentIn(state.redisNodes).flatMap(
       (node) => node.refusals?.filter(isNews).map((refusal) => refusalProblem(node, refusal)) ?? [],
@@ -26,7 +26,7 @@ export const redisServiceProblems: ProblemRule = ({ state }) => {
   ];
 };
 
-function refusalProblem(node: RedisNode, refusal: Refusal): ProblemFinding {
+function refusalProblem(node: RedisNode, refusal: RedisClientRejection): ProblemFinding {
   const { code, evidence, commands = [], users = [], replicas } = refusal;
   const server = formatAddress(node);
   if (code === 'maxclients')
@@ -41,7 +41,7 @@ function refusalProblem(node: RedisNode, refusal: Refusal): ProblemFinding {
   });
 }
 
-function causeOf({ code, evidence, users = [], replicas }: Refusal): string {
+function causeOf({ code, evidence, users = [], replicas }: RedisClientRejection): string {
   if (!EXPLAINED.has(code)) return evidence;
   if (replicas !== undefined) return `${code}-counted`;
   return users.length > 0 ? `${code}-users` : code;
@@ -70,7 +70,7 @@ function wayOut(code: string, node: string, [user = '']: readonly string[]): Pro
   }
 }
 
-function userProblem({ user, kind, from, servers }: UnevenUser, { redisNodes }: FleetState): ProblemFinding {
+function userProblem({ user, kind, from, servers }: AclUserMismatch, { redisNodes }: FleetState): ProblemFinding {
   const addressOf = (id: string): string => (redisNodes[id] ? formatAddress(redisNodes[id]) : id);
   return problemFinding('attention', 'redis.user-differs', {
     subject: user,

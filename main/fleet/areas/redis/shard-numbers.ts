@@ -2,7 +2,7 @@
 // numbers in the order of slots, half a map would change its colour with the first slot that moves.
 
 import { shardsOf, type RedisNode } from '../../../../shared/model/redis.ts';
-import { isPresent, presentIn } from '../../../../shared/model/health.ts';
+import { isStillInTopology, presentIn } from '../../../../shared/model/health.ts';
 import { changeEach, putRow, renewedIn, type Rows } from '../../../../shared/wire/table.ts';
 
 /** Node id of a primary → the number of its shard, from 0. */
@@ -62,7 +62,7 @@ function isNumberedRightly({ role, shardNumber }: RedisNode): boolean {
 function withNumbers(nodes: Rows<RedisNode>, numberOf: (id: string) => number | undefined): Rows<RedisNode> {
   const numbered = changeEach(nodes, (node, id) => {
     const number = numberOf(id);
-    if (number === node.shardNumber || !isPresent(node)) return node;
+    if (number === node.shardNumber || !isStillInTopology(node)) return node;
     const { shardNumber: _former, ...unnumbered } = node;
     return number === undefined ? unnumbered : { ...unnumbered, shardNumber: number };
   });

@@ -6,14 +6,14 @@ import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import {
-  FEWEST_VOTERS,
-  isInTouch,
+  MIN_PRIMARIES_FOR_FAILOVER,
+  isReplicaLinkUp,
   redisFigure,
-  refusesEverybody,
+  rejectsAllClients,
   shardsOf,
-  standbyBlock,
-  standbyOf,
-  successorOf,
+  replicaFailoverBlocker,
+  replicaFailoverReadiness,
+  bestFailoverReplica,
   type RedisSummary,
   type Shard,
 } from '../../../../shared/model/redis.ts';
@@ -29,13 +29,14 @@ export const redisShardProblems: ProblemRule = ({ state, slotWork = [] }) => {
   const shards = shardsOf(state.redisNodes).filter(({ primary }) => primary.ranges.length > 0);
   const lost = shards.filter(({ primary }) => primary.presence === 'down');
   const unready = shards.filter(
-    ({ primary, replicas }) => primary.presence !== 'down' && !replicas.some((one) => standbyOf(one) === 'ready'),
+    ({ primary, replicas }) =>
+      primary.presence !== 'down' && !replicas.some((one) => replicaFailoverReadiness(one) === 'ready'),
   );
   return [
     // What helps comes first; what follows from it comes after.
     ...lost
       // A busy primary needs no restart, and its data are not lost.
-      .filter(({ primary }) => !refusesEverybody(primary))
+      .filter(({ primary }) => !rejectsAllClients(primary))
       .map((shard) => primaryDown(shard, summary, state, lost.length)),
     ...slotProblems(summary, state, slotWork),
     ...slotWork.map(({ runId, runbookId }) =>
@@ -88,14 +89,14 @@ function primaryDown(
   state: FleetState,
   lost: number,
 ): ProblemFinding {
-  const successor = successorOf(replicas, state.redisFigures);
+  const successor = bestFailoverReplica(replicas, state.redisFigures);
   const needed = Math.floor(voters / 2) + 1;
   const isFailed = primary.flags.includes('fail');
   const isSuspected = isFailed || primary.flags.includes('fail?');
   const canElect = votersUp >= needed;
   const isMajorityLost = voters - lost < needed;
   const lacksBytes = successor?.lacksBytes ?? 0;
-  const isExcluded = successor !== undefined && standbyBlock(successor) === 'excluded';
+  const isExcluded = successor !== undefined && replicaFailoverBlocker(successor) === 'excluded';
   const outlook = isMajorityLost
     ? 'no-majority'
     : isExcluded
@@ -132,9 +133,9 @@ function primaryDown(
 }
 
 function replicaProblem({ index, primary, replicas }: Shard): ProblemFinding[] {
-  if (replicas.some((replica) => standbyOf(replica) === 'unknown')) return [];
-  const excluded = replicas.filter((replica) => standbyBlock(replica) === 'excluded');
-  const other = replicas.some(isInTouch) ? 'unfit' : 'unhealthy';
+  if (replicas.some((replica) => replicaFailoverReadiness(replica) === 'unknown')) return [];
+  const excluded = replicas.filter((replica) => replicaFailoverBlocker(replica) === 'excluded');
+  const other = replicas.some(isReplicaLinkUp) ? 'unfit' : 'unhealthy';
   const cause = replicas.length === 0 ? 'none' : excluded.length === 0 ? other : 'excluded';
   const values = {
     shard: index + 1,
@@ -147,7 +148,7 @@ function replicaProblem({ index, primary, replicas }: Shard): ProblemFinding[] {
 
 /** A majority of all primaries elects a replica, and the one that failed has no vote. Where there is no replica at all, another problem says so. */
 function electionProblem(shards: readonly Shard[], all: readonly Shard[]): ProblemFinding[] {
-  if (shards.length >= FEWEST_VOTERS || shards.every(({ replicas }) => replicas.length === 0)) return [];
+  if (shards.length >= MIN_PRIMARIES_FOR_FAILOVER || shards.every(({ replicas }) => replicas.length === 0)) return [];
   const hasSpare = all.some(({ primary }) => primary.ranges.length === 0 && primary.presence === 'live');
   const runbook = hasSpare
     ? { id: 'redis.rebalance', parameters: {} }
@@ -160,7 +161,7 @@ function untoldReplicas(shards: readonly Shard[]): ProblemFinding[] {
   const untold = shards.filter(
     ({ replicas }) =>
       replicas.every((replica) => replica.presence !== 'late') &&
-      replicas.some((replica) => standbyOf(replica) === 'unknown'),
+      replicas.some((replica) => replicaFailoverReadiness(replica) === 'unknown'),
   );
   const values = { shards: untold.map(({ index }) => index + 1).join(', ') };
   return untold.length === 0 ? [] : [problemFinding('unknown', 'redis.replicas-unknown', { values })];

@@ -4,7 +4,7 @@
 import { isIPv6 } from 'node:net';
 import { isSocketPath } from '../../../../shared/address.ts';
 import type { AppError } from '../../../../shared/errors.ts';
-import { Seed, type Tls } from '../../../../shared/model/profile.ts';
+import { SeedAddress, type TlsSettings } from '../../../../shared/model/profile.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 const TLS_SWITCHES = ['tls', 'ssl', 'useTls', 'useSsl', 'enableTls', 'enableSsl', 'secure'];
@@ -72,7 +72,7 @@ export class ConnectionStringOptions {
    * The TLS settings, or undefined for clear text. If one part of the address asks for TLS and another declines it, TLS wins. An option
    * about TLS, such as a CA file, asks for it unless TLS is switched off by name.
    */
-  takeTls(scheme: 'tls' | 'tls-by-default' | 'plain'): Tls | undefined {
+  takeTls(scheme: 'tls' | 'tls-by-default' | 'plain'): TlsSettings | undefined {
     const isAsked = this.takeAll(TLS_SWITCHES, isTruthyOptionValue).length > 0 || scheme === 'tls';
     const isDeclined = !isAsked && this.takeAll(TLS_SWITCHES, (value) => OFF.test(value)).length > 0;
     if (this.takeAll(TLS_SWITCHES, (value) => !OFF.test(value)).length > 0)
@@ -143,6 +143,6 @@ export function toSeedAddress(typed: string, usualPort: number): string {
   const host = isIPv6(typed) ? `[${typed}]` : typed;
   const seed = !isSocketPath(host) && /^(\[[^\]]*\]|[^:]*)$/.test(host) ? `${host}:${usualPort}` : host;
   const port = isSocketPath(seed) ? 1 : Number(seed.split(':').at(-1));
-  if (!Seed.safeParse(seed).success || port < 1 || port > 65_535) throw invalidAddressError();
+  if (!SeedAddress.safeParse(seed).success || port < 1 || port > 65_535) throw invalidAddressError();
   return seed;
 }

@@ -2,7 +2,7 @@
 // of the profile alone, with a second person's approval, within limits, and with guard rails that cannot be switched off.
 
 import { z } from 'zod';
-import { stageOfUsers, type GuardRails } from '../../../../shared/model/school/load.ts';
+import { loadStageForUsers, type LoadAbortLimits } from '../../../../shared/model/school/load.ts';
 import { someOf, text, wordingToText } from '../../../../shared/text.ts';
 import { readAppServerHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -21,7 +21,7 @@ interface LoadData {
   readonly paths: readonly string[];
   readonly users: readonly number[];
   readonly seconds: number;
-  readonly guardRails: GuardRails;
+  readonly guardRails: LoadAbortLimits;
 }
 
 const MAX_IN_FLIGHT = 500;
@@ -63,7 +63,7 @@ export const appsLoadTestRunbook = defineRunbook({
     if (balancer === undefined) throw appError('bad_request', 'apps.no-balancer');
     const { origin } = new URL(balancer);
     const guardRails = { errorShare: errorPercent / 100, p95Ms, forSeconds: BAD_SECONDS };
-    const { perSecond } = stageOfUsers(Math.max(...users), 0);
+    const { perSecond } = loadStageForUsers(Math.max(...users), 0);
     return {
       title: text('plan.title', { balancer: origin }),
       changes: [{ where: origin, now: text('now'), after: text('after', { perSecond, forMs: users.length * eachMs }) }],
@@ -96,7 +96,7 @@ async function allHealthy(context: RunbookContext): Promise<Reading> {
 }
 
 function stageAct({ origin, paths, seconds, guardRails }: LoadData, users: number, number: number): ActStep {
-  const stage = stageOfUsers(users, seconds);
+  const stage = loadStageForUsers(users, seconds);
   return journalledAct(`stage-${number}`, {
     id: `stage-${number}`,
     title: text('act.stage', { users, perSecond: stage.perSecond }),

@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
-import type { DrillVerdict } from '../../../../shared/model/backup.ts';
+import type { RestoreDrillVerdict } from '../../../../shared/model/backup.ts';
 import { restorableFacts } from '../../../../shared/backups/restorable.ts';
 import { joinWordings, text, type Wording } from '../../../../shared/text.ts';
 import { canReadBackupVersion } from '../../../backup/mongo/collections/needed-version.ts';
@@ -198,7 +198,7 @@ const drill = (data: RestoreDrillPlanData): ActStep =>
       const { momentMs } = restorableFacts((await context.backups.list()).find(({ id }) => id === data.set)!);
       context.measure('age', { label: text('drill.measure.age'), value: startedMs - momentMs, unit: 'ms' });
       const { restoredMs, compared, differences, isWhole } = await restoreAndCompare(context, data, startedMs);
-      const verdict: DrillVerdict = {
+      const verdict: RestoreDrillVerdict = {
         startedMs,
         endedMs: context.clock.now(),
         ok: differences.length === 0,

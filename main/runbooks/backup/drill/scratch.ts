@@ -1,7 +1,7 @@
 // The restore inside a drill: the steps of backup.restore itself, on the drill's servers, and the comparison of everything with the
 // set. What the steps record stays in memory, because an interrupted drill begins again.
 
-import type { DrillVerdict } from '../../../../shared/model/backup.ts';
+import type { RestoreDrillVerdict } from '../../../../shared/model/backup.ts';
 import { inBothLanguages, say, text, type Wording } from '../../../../shared/text.ts';
 import { accountCollections, isInAdminDatabase } from '../../../backup/mongo/collections/names.ts';
 import { shortRestoreId, sideBySideNamespace } from '../../../backup/mongo/in-place/restore-names.ts';
@@ -131,7 +131,7 @@ function withAccounts(data: RestorePlanData, { mongo }: Manifest): RestorePlanDa
 }
 
 export interface DrillComparison {
-  readonly compared: DrillVerdict['compared'];
+  readonly compared: RestoreDrillVerdict['compared'];
   /** One sentence each, with the names of what differs. */
   readonly differences: readonly Wording[];
 }

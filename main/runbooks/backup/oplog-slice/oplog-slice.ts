@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
-import { encryptsSets } from '../../../../shared/model/profile.ts';
+import { encryptsBackups } from '../../../../shared/model/profile.ts';
 import { compareClusterTimes, formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
 import { dumpOplog, OPLOG_FOLDER, OplogGap } from '../../../backup/mongo/oplog/dump-oplog.ts';
@@ -80,7 +80,7 @@ export const backupOplogSliceRunbook = defineRunbook({
       copies: copies.map(({ id }) => id),
       mongoFrom,
       compression,
-      encrypts: encryptsSets(context.profile),
+      encrypts: encryptsBackups(context.profile),
       parameters: { store: [...new Set([made, ...copies].map(({ id }) => id))].join(','), mongoFrom, compression },
     };
     return {

@@ -1,7 +1,7 @@
 // Replays the saved writes of one database on scratch servers, up to the position of a full backup, and compares the result with it.
 
-import type { RestorePoint } from '../../../../shared/model/coverage.ts';
-import type { ShardReplay } from '../../../../shared/model/redis-coverage.ts';
+import type { MongoRestorePoint } from '../../../../shared/model/coverage.ts';
+import type { ShardReplayPlan } from '../../../../shared/model/redis-coverage.ts';
 import { inBothLanguages, bidiIsolate, type Wording } from '../../../../shared/text.ts';
 import { isInAdminDatabase, namespaceOf } from '../../../backup/mongo/collections/names.ts';
 import { canReadBackupVersion } from '../../../backup/mongo/collections/needed-version.ts';
@@ -33,7 +33,7 @@ export async function compareRedisReplay(
   context: StepContext,
   set: OpenedBackup,
   from: string,
-  shards: readonly ShardReplay[],
+  shards: readonly ShardReplayPlan[],
   replayOn?: string,
 ): Promise<ReplayComparison> {
   const { backups, signal, runId } = context;
@@ -60,7 +60,7 @@ export async function compareRedisReplay(
 export async function compareMongoReplay(
   context: StepContext,
   set: OpenedBackup,
-  point: RestorePoint,
+  point: MongoRestorePoint,
 ): Promise<ReplayComparison> {
   await requireFit(context, set);
   const { mongo } = set.manifest;

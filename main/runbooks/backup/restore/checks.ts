@@ -2,7 +2,7 @@
 // what is to be known: what the servers have no form for, and whether keys survive a restart.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { STANDALONE_ID } from '../../../../shared/model/redis.ts';
+import { STANDALONE_NODE_ID } from '../../../../shared/model/redis.ts';
 import { SLOT_COUNT } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
 import {
@@ -101,7 +101,7 @@ export const redisRestoreTargetCheck = (): CheckStep =>
 
 /** A profile of a replica alone was not made to write to its primary, which may be of another environment. */
 function whyNotThere({ nodes }: RedisReading, seeds: readonly string[]): AppError | null {
-  const own = nodes[STANDALONE_ID];
+  const own = nodes[STANDALONE_NODE_ID];
   const primary = own?.primary == null ? undefined : nodes[own.primary];
   if (own === undefined || primary === undefined || seeds.includes(formatAddress(primary))) return null;
   return isReplica(formatAddress(own), formatAddress(primary));

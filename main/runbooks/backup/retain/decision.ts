@@ -1,8 +1,8 @@
 // What goes from which store now: the rules over what the stores hold, less what an object lock keeps, and what was left
 // unfinished for long. Reads only.
 
-import type { Slice } from '../../../../shared/model/coverage.ts';
-import type { Retention } from '../../../../shared/model/profile.ts';
+import type { OplogSlice } from '../../../../shared/model/coverage.ts';
+import type { RetentionPolicy } from '../../../../shared/model/profile.ts';
 import {
   isBackupExpired,
   isKeptPastRetention,
@@ -12,7 +12,7 @@ import {
   type BackupRetentionDecision,
 } from '../../../../shared/backups/retention.ts';
 import type { RetentionHold } from '../../../../shared/backups/shrink.ts';
-import type { RedisSlice } from '../../../../shared/model/redis-coverage.ts';
+import type { ReplStreamSlice } from '../../../../shared/model/redis-coverage.ts';
 import type { BackupSetCatalogue } from '../../../backup/catalogue.ts';
 import { readRedisSlices } from '../../../backup/redis/stream/read-stream.ts';
 import { readOplogSlices } from '../../../backup/read-coverage.ts';
@@ -23,7 +23,7 @@ const DAY_MS = 86_400_000;
 
 export interface StoreRetentionDecision {
   readonly store: BackupSetStore;
-  readonly rule: Retention;
+  readonly rule: RetentionPolicy;
   /** Sets of this profile in the store. */
   readonly held: number;
   /** Oldest first. */
@@ -33,9 +33,9 @@ export interface StoreRetentionDecision {
   readonly holds: readonly RetentionHold[];
   readonly locked: readonly { readonly set: BackupRetentionDecision['set']; readonly untilMs: number }[];
   /** Slices of the oplog that no kept moment needs, oldest first. */
-  readonly slices: readonly Slice[];
+  readonly slices: readonly OplogSlice[];
   /** The same of Redis' replication stream. */
-  readonly redisSlices: readonly RedisSlice[];
+  readonly redisSlices: readonly ReplStreamSlice[];
   readonly unfinished: readonly { readonly name: string; readonly lastWriteMs: number }[];
 }
 

@@ -2,7 +2,7 @@
 // shared/backups/retention.ts; it is decided again right before removing, and nothing goes that was not in the confirmed plan.
 
 import { z } from 'zod';
-import type { Retention } from '../../../../shared/model/profile.ts';
+import type { RetentionPolicy } from '../../../../shared/model/profile.ts';
 import type { Plan } from '../../../../shared/model/run.ts';
 import { describeBackupShrink } from '../../../../shared/backups/mark-words.ts';
 import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
@@ -144,7 +144,7 @@ function nowText({ set, elsewhere }: BackupRetentionDecision): Text {
 }
 
 /** Which parts of the rule there are, and that none of them keeps it. */
-function goesText({ days, count, ...calendar }: Retention): Text {
+function goesText({ days, count, ...calendar }: RetentionPolicy): Text {
   const parts = [
     ...(days === undefined ? [] : ['days']),
     ...(count === undefined ? [] : ['count']),

@@ -12,8 +12,8 @@ import {
   type ClusterTime,
 } from '../../../../shared/backups/moment.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import type { Period, RedisCoverage, RedisReach } from '../../../../shared/model/redis-coverage.ts';
-import type { Database } from '../../../../shared/model/timeline.ts';
+import type { TimePeriod, RedisPitrCoverage, RedisRestorableRange } from '../../../../shared/model/redis-coverage.ts';
+import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import { covers } from '../../../../shared/timeline/marks.ts';
 import { readBackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 import { canReadOplog, oldestOplogEntry } from '../../../backup/mongo/oplog/find-entry.ts';
@@ -37,7 +37,11 @@ import { parseRevertTime } from './selections.ts';
 /** Continuous backup saves more often than this. */
 const SAVED_WITHIN_MS = 12_000;
 
-function notCovered(database: Database, field: 'from' | 'to', spans: readonly (readonly string[])[]): AppError {
+function notCovered(
+  database: TimelineDatabaseKind,
+  field: 'from' | 'to',
+  spans: readonly (readonly string[])[],
+): AppError {
   const values = {
     database: DATABASE_KIND_LABELS[database],
     covered: spans
@@ -127,7 +131,7 @@ export function mongoRevertWindow(
   ];
 }
 
-export function redisRevertWindow({ rules }: RedisRevertSelection): Period & { readonly isFlush: boolean } {
+export function redisRevertWindow({ rules }: RedisRevertSelection): TimePeriod & { readonly isFlush: boolean } {
   const isFlush = rules.every(({ kinds }) => kinds.join() === 'drop');
   return {
     fromMs: Math.min(...rules.map(({ fromMs }) => fromMs)),
@@ -143,7 +147,7 @@ export async function planRedisRevertHistory(
   seenUpToMs = toMs,
 ): Promise<RedisRevertSource> {
   const { backups, profile, clock, signal } = context;
-  const coverageNow = (): Promise<RedisCoverage> => readRedisPitrCoverage(backups, profile.id);
+  const coverageNow = (): Promise<RedisPitrCoverage> => readRedisPitrCoverage(backups, profile.id);
   await waitForContinuousBackup(
     context,
     seenUpToMs,
@@ -163,7 +167,7 @@ export async function planRedisRevertHistory(
     );
   if (!answer.possible) throw refusal('from');
   const { point } = answer;
-  const isOwn = (reach: RedisReach): boolean => reach.base.id === point.setId && reach.branch === branch;
+  const isOwn = (reach: RedisRestorableRange): boolean => reach.base.id === point.setId && reach.branch === branch;
   const reach = reaches.findLast(isOwn);
   if (reach === undefined || reach.toMs < toMs || !(isFlush || covers(spans, toMs))) throw refusal('to');
   return {

@@ -1,7 +1,7 @@
 // Puts the parts of a revert together for one database. The run and the preview both begin here, so they cannot disagree.
 
-import type { RevertPreview, SkippedDefinition } from '../../../../shared/model/revert.ts';
-import type { Database } from '../../../../shared/model/timeline.ts';
+import type { RevertPreview, UnrevertedSchemaChange } from '../../../../shared/model/revert.ts';
+import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { splitCommaList } from '../../../../shared/name-patterns.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
@@ -31,12 +31,12 @@ export interface RevertSession<Value> {
   readonly mistake: RevertChangeSet<Value>;
   readonly live: LiveValueAccess<Value>;
   readonly definitions: readonly CollectionRecreatePlan[];
-  readonly skipped: readonly SkippedDefinition[];
+  readonly skipped: readonly UnrevertedSchemaChange[];
 }
 
 export interface RevertSessionOptions {
   readonly asked: RevertRequest;
-  readonly database: Database;
+  readonly database: TimelineDatabaseKind;
   /** It waits until the writes up to now are saved. */
   readonly isRun: boolean;
   onWaiting(): void;

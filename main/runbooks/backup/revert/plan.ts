@@ -3,7 +3,7 @@
 
 import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import { formatExactUtcTime, msToClusterTime, formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
-import type { Database } from '../../../../shared/model/timeline.ts';
+import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import { splitCommaList } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { isBurst, type MarkName } from '../../../../shared/timeline/marks.ts';
@@ -27,14 +27,14 @@ import {
 
 export interface RevertPlanData {
   readonly asked: RevertRequest;
-  readonly databases: readonly Database[];
+  readonly databases: readonly TimelineDatabaseKind[];
   readonly redisDatabase?: number | undefined;
   /** The databases of MongoDB that are known to be written to. */
   readonly mongoDatabases: readonly string[];
 }
 
 interface PlannedPart {
-  readonly database: Database;
+  readonly database: TimelineDatabaseKind;
   readonly targets: readonly string[];
   readonly fields: readonly string[];
   readonly isComplete: boolean;

@@ -7,8 +7,8 @@ import { inBothLanguages, say, text, wordingToText, type Text } from '../../../.
 import { check, journalledAct, wordsIn } from '../../parts.ts';
 import { writablePrimaryCheck, mongoPrivilegesCheck } from '../../mongo/primary.ts';
 import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
-import type { SkippedDefinition } from '../../../../shared/model/revert.ts';
-import type { Database } from '../../../../shared/model/timeline.ts';
+import type { UnrevertedSchemaChange } from '../../../../shared/model/revert.ts';
+import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import { skippedText } from '../../../../shared/timeline/revert-view.ts';
 import { beginCollectionRecreate, finishCollectionRecreate } from '../../../backup/revert/mongo/definitions.ts';
 import { retryReadAfterElection } from '../../../backup/revert/mongo/oplog-reader.ts';
@@ -85,7 +85,7 @@ function checksOf({ asked, databases, mongoDatabases }: RevertPlanData): readonl
   ];
 }
 
-function revertIn(database: Database, asked: RevertRequest): ActStep {
+function revertIn(database: TimelineDatabaseKind, asked: RevertRequest): ActStep {
   const request = (context: StepContext) => ({ asked, database, onWaiting: () => context.note(text('waiting')) });
   return journalledAct(`${database}-reverted`, {
     id: `revert-${database}`,
@@ -108,7 +108,7 @@ function revertIn(database: Database, asked: RevertRequest): ActStep {
 
 async function apply<Value>(
   context: StepContext,
-  database: Database,
+  database: TimelineDatabaseKind,
   { rate, conflict }: RevertRequest,
   open: RevertSession<Value>,
 ): Promise<Text> {
@@ -116,7 +116,7 @@ async function apply<Value>(
   const { mistake, live, definitions } = open;
   const log = await beginUndoLog(backups, { profileId: profile.id, runId, database });
   await context.output('revert', runId);
-  const skip = async (skipped: readonly SkippedDefinition[]): Promise<void> => {
+  const skip = async (skipped: readonly UnrevertedSchemaChange[]): Promise<void> => {
     for (const each of skipped)
       await context.missing(
         `${each.namespace} ${each.name}`,

@@ -11,7 +11,7 @@ import {
 } from '../../../../shared/backups/moment.ts';
 import { parseDateTime } from '../../../../shared/input/date-time.ts';
 import { WRITE_KINDS } from '../../../../shared/model/revert.ts';
-import type { Database } from '../../../../shared/model/timeline.ts';
+import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import { matchesWildcard, splitCommaList } from '../../../../shared/name-patterns.ts';
 import type { TextPlaceholderValue } from '../../../../shared/text.ts';
 import { parseMarkId, type MarkName } from '../../../../shared/timeline/marks.ts';
@@ -63,7 +63,10 @@ export function parseRevertTime(asked: RevertRequest, field: 'from' | 'to'): Typ
 
 const OF_DATABASE = { mongo: ['collections', 'filter', 'id'], redis: ['redisKeys', 'redisDatabase'] } as const;
 
-export async function databasesToRevert(context: RunbookContext, asked: RevertRequest): Promise<readonly Database[]> {
+export async function databasesToRevert(
+  context: RunbookContext,
+  asked: RevertRequest,
+): Promise<readonly TimelineDatabaseKind[]> {
   const { backups, profile } = context;
   const { what, undo, mark } = asked;
   const given = (names: readonly (keyof RevertRequest)[]): string | undefined =>
@@ -81,7 +84,7 @@ export async function databasesToRevert(context: RunbookContext, asked: RevertRe
     if ((compareClusterTimes(from.moment, to.moment) || from.atMs - to.atMs) >= 0) refuse('revert.empty-window', 'to');
   }
 
-  let databases: readonly Database[] = DATABASE_KINDS.filter(
+  let databases: readonly TimelineDatabaseKind[] = DATABASE_KINDS.filter(
     (side) => context[side] !== null && (what === 'usual' || what === 'all' || what === side),
   );
   if (undo) {

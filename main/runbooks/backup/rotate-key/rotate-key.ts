@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
-import { encryptsSets } from '../../../../shared/model/profile.ts';
+import { encryptsBackups } from '../../../../shared/model/profile.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import type { BackupCatalogue, BackupSetCatalogue } from '../../../backup/catalogue.ts';
 import type { StoredWrappedKey } from '../../../backup/keys/wrapped-key.ts';
@@ -39,7 +39,7 @@ export const backupRotateKeyRunbook = defineRunbook({
   fields: [],
   parameters: z.strictObject({}),
   async plan({ backups, profile }) {
-    if (!encryptsSets(profile)) throw notEncrypting();
+    if (!encryptsBackups(profile)) throw notEncrypting();
     const copies = await copiesToRotate(backups, profile);
     const key = await backups.keys.keyName();
     const after = key === null ? text('change.passphrase') : text('change.key', { key });

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { encryptsSets } from '../../../../shared/model/profile.ts';
+import { encryptsBackups } from '../../../../shared/model/profile.ts';
 import type { ParameterField, PlannedCommand } from '../../../../shared/model/run.ts';
 import { splitCommaList } from '../../../../shared/name-patterns.ts';
 import type { UsersAndRolesScope } from '../../../backup/mongo/collections/accounts.ts';
@@ -132,7 +132,7 @@ export async function prepareBackupPlan(
     redisFrom,
     redisBy: parameters.redisBy,
     compression,
-    encrypts: encryptsSets(context.profile),
+    encrypts: encryptsBackups(context.profile),
     verifies: parameters.verify === 'true',
     mongoFrom: sourceChoice(parameters),
     mongoAccounts: parameters.mongoAccounts,

@@ -31,7 +31,7 @@ import {
 } from './plan.ts';
 import { backUpMongoStep, backUpRedisStep } from './read-servers.ts';
 import { earlierFailedBackups, finaliseBackupStep } from './unfinished.ts';
-import type { Measure } from '../../../../shared/model/run.ts';
+import type { RunMeasure } from '../../../../shared/model/run.ts';
 
 export const takeBackupRunbook = defineRunbook({
   id: 'backup.take',
@@ -89,7 +89,7 @@ export const takeBackupRunbook = defineRunbook({
 });
 
 /** A size that cannot be read is left out: the checks say why. */
-async function sizesOf(context: RunbookContext, { mongo, redis }: TakeBackupPlanData): Promise<readonly Measure[]> {
+async function sizesOf(context: RunbookContext, { mongo, redis }: TakeBackupPlanData): Promise<readonly RunMeasure[]> {
   const sizes = await Promise.allSettled([
     mongo ? estimateMongoBackupBytes(context) : 0,
     redis ? estimateRedisBackupBytes(context) : 0,

@@ -1,7 +1,7 @@
 // What is asked of Cloudflare, request by request. Pure. It never asks to purge everything: a zone may hold other sites, too.
 
-import { fitsPath } from '../../../../shared/model/ready/cdn.ts';
-import type { SiteTarget } from '../../../../shared/model/ready/site.ts';
+import { matchesPathPattern } from '../../../../shared/model/ready/cdn.ts';
+import type { WebsiteConfig } from '../../../../shared/model/ready/site.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { CachePurgeTarget } from '../purged.ts';
 
@@ -19,7 +19,7 @@ export const isUnsupportedPurgeWildcard = ({ path }: CachePurgeTarget): boolean 
   path.includes('*') && !/^[^?]*\/\*$/.test(path);
 
 export function cloudflarePurgeBatches(
-  { addresses }: SiteTarget,
+  { addresses }: WebsiteConfig,
   purged: readonly CachePurgeTarget[],
 ): readonly CloudflarePurgeBatch[] {
   const listed = addresses.map((address) => new URL(address));
@@ -28,7 +28,7 @@ export function cloudflarePurgeBatches(
     const { path } = one;
     const origins = one.origin === null ? listed.map(({ origin }) => origin) : [one.origin];
     if (isUnsupportedPurgeWildcard(one)) {
-      const fitting = listed.filter((url) => origins.includes(url.origin) && fitsPath(path, url.pathname));
+      const fitting = listed.filter((url) => origins.includes(url.origin) && matchesPathPattern(path, url.pathname));
       if (fitting.length === 0) throw appError('bad_request', 'edge.fits-none', { path });
       for (const { origin, pathname, search } of fitting) names.files.add(origin + pathname + search);
       continue;

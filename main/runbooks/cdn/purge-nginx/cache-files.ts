@@ -3,7 +3,7 @@
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fitsPath } from '../../../../shared/model/ready/cdn.ts';
+import { matchesPathPattern } from '../../../../shared/model/ready/cdn.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { openRegularFile } from '../../../kit/files/plain-file.ts';
@@ -23,7 +23,7 @@ const MAX_LEVELS = 3;
 
 /** A pattern without a query stands for the path with any query. */
 export function matchesPurgePattern(pattern: string, { path }: NginxCacheFile): boolean {
-  return fitsPath(pattern, pattern.includes('?') ? path : path.split('?')[0]!);
+  return matchesPathPattern(pattern, pattern.includes('?') ? path : path.split('?')[0]!);
 }
 
 /** Throws `denied` where the folder cannot be read. */

@@ -3,7 +3,11 @@
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import { parseInteger } from '../../../../shared/input/numbers.ts';
-import { COLUMN_TYPES, IMPORT_ENCODINGS, type ColumnType } from '../../../../shared/model/data/column-types.ts';
+import {
+  IMPORT_COLUMN_TYPES,
+  IMPORT_ENCODINGS,
+  type ImportColumnType,
+} from '../../../../shared/model/data/column-types.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { DataImportFileStore } from '../../../kit/files/import-files.ts';
@@ -136,15 +140,15 @@ async function stateOf(path: string): Promise<FileState> {
   return { sizeBytes: size, modified: mtime.toISOString() };
 }
 
-function typesOf(typed: string): ReadonlyMap<string, ColumnType> {
+function typesOf(typed: string): ReadonlyMap<string, ImportColumnType> {
   return new Map(
     parseDocumentFields(typed, 'types').map(({ name, value }) => {
-      const type = COLUMN_TYPES.find((each) => each === value);
+      const type = IMPORT_COLUMN_TYPES.find((each) => each === value);
       if (type === undefined)
         throw appError(
           'bad_request',
           'import.no-type',
-          { name, types: COLUMN_TYPES.join(', ') },
+          { name, types: IMPORT_COLUMN_TYPES.join(', ') },
           { details: { field: 'types' } },
         );
       return [name, type];

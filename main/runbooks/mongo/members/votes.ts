@@ -2,7 +2,7 @@
 // hold no data, so they help the first and not the second.
 
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
-import { mongoFigure, standbyObstacle } from '../../../../shared/model/mongo.ts';
+import { mongoFigure, memberFailoverBlocker } from '../../../../shared/model/mongo.ts';
 import { majorityRequirement, type Requirement } from '../../../../shared/readings/write-concern.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -92,7 +92,8 @@ export function evenVoterCountWarning(members: readonly ConfiguredMember[]): rea
 /** For a plan after which this member can no longer be elected. */
 export function lastElectableWarning({ members, figures, summary }: MongoReading, key: string): readonly Text[] {
   const standbys = Object.values(members).filter(
-    (each) => each.key !== summary.primary && standbyObstacle(each, mongoFigure(figures[each.key], 'lagMs')) === null,
+    (each) =>
+      each.key !== summary.primary && memberFailoverBlocker(each, mongoFigure(figures[each.key], 'lagMs')) === null,
   );
   return standbys.length === 1 && standbys[0]!.key === key ? [text('warning.lastStandby')] : [];
 }

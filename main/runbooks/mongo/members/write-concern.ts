@@ -1,7 +1,7 @@
 // What it does to the writes of applications when a member is removed, changed or stopped.
 
 import type { Document } from 'mongodb';
-import { acknowledgersOf, mongoFigure } from '../../../../shared/model/mongo.ts';
+import { membersWithWriteAckState, mongoFigure } from '../../../../shared/model/mongo.ts';
 import {
   isWorse,
   shortfallOf,
@@ -40,7 +40,7 @@ function harmTo(w: W, { modes, before, after }: Transition): Wording | null {
 }
 
 function presentMembers({ members, figures }: MongoReading) {
-  return acknowledgersOf(Object.values(members), ({ key }) => mongoFigure(figures[key], 'lagMs'));
+  return membersWithWriteAckState(Object.values(members), ({ key }) => mongoFigure(figures[key], 'lagMs'));
 }
 
 export function toWriteConcernMember(member: ConfiguredMember, isUp: boolean): Acknowledger {

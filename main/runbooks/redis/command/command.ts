@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
-import { databaseOf } from '../../../../shared/model/profile.ts';
+import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
@@ -63,7 +63,7 @@ export const redisCommandRunbook = defineRunbook({
       database,
       title,
       isServerWide = false,
-    } = commandDatabaseScope(words, label, databaseOf(context.profile, chosen));
+    } = commandDatabaseScope(words, label, resolveRedisDatabase(context.profile, chosen));
     await requireDatabase(redisOf(context), node.id, database);
     return {
       title,

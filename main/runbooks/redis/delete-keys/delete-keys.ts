@@ -1,7 +1,7 @@
 // Deletes every key that a pattern matches, in batches. UNLINK frees the memory beside the server's other work, so that nobody waits.
 
 import { z } from 'zod';
-import { databaseOf } from '../../../../shared/model/profile.ts';
+import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
 import { text } from '../../../../shared/text.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { journalledAct, wordsIn } from '../../parts.ts';
@@ -32,7 +32,7 @@ export const redisDeleteKeysRunbook = defineRunbook({
   fields: [keyPatternField, redisDatabaseField],
   parameters: z.strictObject({ pattern: KeyPatternParameter, database: RedisDatabaseParameter }),
   async plan(context, { pattern, database: wanted }) {
-    const database = databaseOf(context.profile, wanted);
+    const database = resolveRedisDatabase(context.profile, wanted);
     const { keys, shards } = await previewMatchingKeys(context, { database, pattern });
     const data: DeleteData = { database, pattern, expected: keys.value, nodes: shards.map(({ label }) => label) };
     return {

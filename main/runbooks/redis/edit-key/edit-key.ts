@@ -2,8 +2,8 @@
 // was shown.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { KEY_TYPES } from '../../../../shared/model/data/key-types.ts';
-import { databaseOf } from '../../../../shared/model/profile.ts';
+import { REDIS_KEY_TYPES } from '../../../../shared/model/data/key-types.ts';
+import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
 import type { ParameterField } from '../../../../shared/model/run.ts';
 import { text } from '../../../../shared/text.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
@@ -51,7 +51,7 @@ export const redisEditKeyRunbook = defineRunbook({
   fields: [
     { ...field('key', 'text'), required: true },
     choiceField('action', 'set', KEY_EDIT_ACTIONS, { hasHelp: false }),
-    { ...choiceField('type', 'string', KEY_TYPES, { hasHelp: false }), ...forActions(['create']) },
+    { ...choiceField('type', 'string', REDIS_KEY_TYPES, { hasHelp: false }), ...forActions(['create']) },
     { ...field('element', 'text'), ...forActions(KEY_EDIT_ACTIONS_BY_FIELD.element) },
     { ...field('value', 'text'), ...forActions(KEY_EDIT_ACTIONS_BY_FIELD.value) },
     { ...field('ttl', 'text'), ...forActions(KEY_EDIT_ACTIONS_BY_FIELD.ttl) },
@@ -65,7 +65,7 @@ export const redisEditKeyRunbook = defineRunbook({
   about: ({ database }: EditData) => ({ database, value: null }),
   async plan(context, edit) {
     const { action } = edit;
-    const database = databaseOf(context.profile, edit.database);
+    const database = resolveRedisDatabase(context.profile, edit.database);
     const key = unescapeKeyName(edit.key);
     const { send, server } = await connectionFor(context, database, key);
     const ask: SendKeyCommand = (command) => send(insertKeyArgument(key, command));

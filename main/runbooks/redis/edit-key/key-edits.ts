@@ -1,6 +1,6 @@
 // What each edit reads and writes, for each type of key. Nothing is written here.
 
-import { isSingleValue, JSON_TYPE } from '../../../../shared/model/data/key-types.ts';
+import { isSingleValueKeyType, REDIS_JSON_KEY_TYPE } from '../../../../shared/model/data/key-types.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -88,7 +88,7 @@ const REMOVE: Readonly<Record<string, string>> = {
 };
 
 export async function planRemoveKeyElement(target: KeyEditTarget): Promise<RedisValueEdit> {
-  if (isSingleValue(target.type)) throw notForType('remove', target.type);
+  if (isSingleValueKeyType(target.type)) throw notForType('remove', target.type);
   const { name, present, before } = await presentValue(target);
   // Redis cannot remove by index, and LREM of the value itself could take an equal element elsewhere.
   const marker = `marsad:removed:${present.version}`;
@@ -106,7 +106,7 @@ const SCORE = /^[-+]?(?:inf|(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)$/i;
 
 function writeCommand(type: string, name: Buffer, value: Buffer): RedisCommand {
   if (type === 'string') return ['SET', value, 'KEEPTTL'];
-  if (type === JSON_TYPE) return ['JSON.SET', '.', value];
+  if (type === REDIS_JSON_KEY_TYPE) return ['JSON.SET', '.', value];
   if (type === 'set') return ['SADD', name];
   if (type !== 'zset') return [type === 'hash' ? 'HSET' : type === 'list' ? 'LSET' : 'ARSET', name, value];
   const score = normaliseTypedInput(value.toString());
@@ -115,8 +115,8 @@ function writeCommand(type: string, name: Buffer, value: Buffer): RedisCommand {
 }
 
 function elementOf({ type, element }: KeyEditTarget): Buffer {
-  if (isSingleValue(type) && element !== '') throw notForType('element', type);
-  if (!isSingleValue(type) && element === '')
+  if (isSingleValueKeyType(type) && element !== '') throw notForType('element', type);
+  if (!isSingleValueKeyType(type) && element === '')
     throw appError('bad_request', 'redis.needs-element', { type }, { details: { field: 'element' } });
   return unescapeKeyName(element);
 }
@@ -134,7 +134,7 @@ async function presentValue(
 async function absent({ ask, type }: KeyEditTarget, name: Buffer): Promise<RedisValueVersion> {
   const { bytes, ...observed } = await readValueWithVersion(ask, type, name);
   if (bytes === null) return observed;
-  const key = isSingleValue(type) ? 'redis.key-exists' : 'redis.element-exists';
+  const key = isSingleValueKeyType(type) ? 'redis.key-exists' : 'redis.element-exists';
   throw appError('bad_request', key, { element: keyName(name).text });
 }
 

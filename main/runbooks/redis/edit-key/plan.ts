@@ -1,7 +1,7 @@
 // Plans one edit of one key: what it compares, what it writes, and the difference to show.
 
 import { z } from 'zod';
-import { isSingleValue, JSON_TYPE, KEY_TYPES } from '../../../../shared/model/data/key-types.ts';
+import { isSingleValueKeyType, REDIS_JSON_KEY_TYPE, REDIS_KEY_TYPES } from '../../../../shared/model/data/key-types.ts';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -39,7 +39,7 @@ export const VALUE_COMPRESSION_CHOICES = ['auto', 'none', 'gzip', 'zstd'] as con
 export const EditKeyParameters = z.strictObject({
   key: z.string().min(1).max(20_000),
   action: z.enum(KEY_EDIT_ACTIONS).default('set'),
-  type: z.enum(KEY_TYPES).default('string'),
+  type: z.enum(REDIS_KEY_TYPES).default('string'),
   element: z.string().max(20_000).default(''),
   value: z.string().max(MAX_VALUE_TEXT_LENGTH).default(''),
   format: z.enum(KEY_VALUE_FORMAT_CHOICES).default('auto'),
@@ -100,7 +100,7 @@ function editValue(target: KeyEditTarget, { action, value, format, compression }
   /** A new value is stored like the one that it replaces, which is what the application expects. */
   const encode = (before: Buffer): Buffer => {
     const stored = decodeRedisValue(before);
-    const usual = target.type === JSON_TYPE ? 'json' : stored.format;
+    const usual = target.type === REDIS_JSON_KEY_TYPE ? 'json' : stored.format;
     const bytes = encodeRedisValue(
       value,
       format === 'auto' ? usual : format,
@@ -154,7 +154,7 @@ async function planDeletion(target: KeyEditTarget, key: string): Promise<Planned
   const { ask, type } = target;
   const observed = await readKeyVersion(ask, type);
   target.requireSeen(observed);
-  const isShown = isSingleValue(type) && String(observed.command[0]).endsWith('GET');
+  const isShown = isSingleValueKeyType(type) && String(observed.command[0]).endsWith('GET');
   const bytes = isShown ? (await readValueWithVersion(ask, type, Buffer.alloc(0))).bytes : null;
   const length = LENGTH_COMMAND_BY_TYPE[type];
   const summary = length === undefined ? type : `${type}, ${length} ${String(await ask([length]))}`;

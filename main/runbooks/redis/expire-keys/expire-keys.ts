@@ -1,7 +1,7 @@
 // Changes when the keys of a pattern expire: gives an expiry to those that have none, gives a new one to all, or takes it away.
 
 import { z } from 'zod';
-import { databaseOf } from '../../../../shared/model/profile.ts';
+import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import type { SampledEstimate } from '../../../../shared/contract/redis/insight.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -62,7 +62,7 @@ export const redisExpireKeysRunbook = defineRunbook({
   async plan(context, { pattern, change, after: wanted, database: chosen }) {
     if (wanted === undefined && change !== 'remove') throw appError('bad_request', 'redis.expiry-unsaid');
     const after = change === 'remove' ? 0 : wanted!;
-    const database = databaseOf(context.profile, chosen);
+    const database = resolveRedisDatabase(context.profile, chosen);
     const preview = await previewMatchingKeys(context, { database, pattern });
     const data: ExpireData = {
       database,

@@ -1,7 +1,7 @@
 // The preconditions of a Redis failover, each a live reading and the reason it blocks.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { isFarBehind, redisFigure, surestLagMs, type RedisNode } from '../../../../shared/model/redis.ts';
+import { exceedsFailoverLag, redisFigure, lagLowerBoundMs, type RedisNode } from '../../../../shared/model/redis.ts';
 import { text } from '../../../../shared/text.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
@@ -83,9 +83,9 @@ async function lag(reading: RedisReading, data: RedisFailoverPlanData, context: 
   const lagBytes = redisFigure(row, 'lagBytes');
   const lagMs = redisFigure(row, 'lagMs');
   if (lagBytes === null) return { ok: false, text: text('lag.unknown') };
-  const ok = !isFarBehind(row);
+  const ok = !exceedsFailoverLag(row);
   if (lagMs !== null) return { ok, text: text(ok ? 'lag.ok' : 'lag.high', { lagBytes, lagMs }) };
-  return { ok, text: text(ok ? 'lag.okAtLeast' : 'lag.highAtLeast', { lagBytes, lagMs: surestLagMs(row) ?? 0 }) };
+  return { ok, text: text(ok ? 'lag.okAtLeast' : 'lag.highAtLeast', { lagBytes, lagMs: lagLowerBoundMs(row) ?? 0 }) };
 }
 
 /** Without the primary nobody can say what is missing; but no other replica may have more. */

@@ -2,7 +2,7 @@
 // again; then they forget its servers. In this order, because a node that owns no slots can be forgotten at any later time.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { refusesEverybody } from '../../../../shared/model/redis.ts';
+import { rejectsAllClients } from '../../../../shared/model/redis.ts';
 import { slotsInRanges, SLOT_COUNT } from '../../../../shared/slots.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -89,7 +89,7 @@ async function isGone(context: RunbookContext, { primary, lost }: GiveUpShardPla
   );
   if (living.length > 0) return { ok: false, text: text('lost.replica', { nodes: someOf(living.map(formatAddress)) }) };
   // The cluster also misses a node that is busy with a script, or one that refuses Marsad while it is cut off.
-  const running = known.find((each) => refusesEverybody(each) || each.troubleCode === 'denied');
+  const running = known.find((each) => rejectsAllClients(each) || each.troubleCode === 'denied');
   if (running !== undefined) return { ok: false, text: text('lost.answers', { reason: running.trouble ?? '' }) };
   return { ok: true, text: text('lost.ok', { node: primary.label }) };
 }

@@ -2,7 +2,7 @@
 // other. The servers do it by themselves; the console need not stay open.
 
 import { z } from 'zod';
-import { databaseOf } from '../../../../shared/model/profile.ts';
+import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
 import { text } from '../../../../shared/text.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
@@ -41,7 +41,7 @@ export const redisInvalidateKeysRunbook = defineRunbook({
     database: RedisDatabaseParameter,
   }),
   async plan(context, { pattern, within, database: wanted }) {
-    const database = databaseOf(context.profile, wanted);
+    const database = resolveRedisDatabase(context.profile, wanted);
     const { keys, shards } = await previewMatchingKeys(context, { database, pattern });
     const nodes = shards.map(({ label }) => label);
     const data: InvalidateData = { database, pattern, withinMs: within, expected: keys.value, nodes };

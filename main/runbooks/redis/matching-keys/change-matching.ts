@@ -3,7 +3,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { isInTouch, type RedisNode } from '../../../../shared/model/redis.ts';
+import { isReplicaLinkUp, type RedisNode } from '../../../../shared/model/redis.ts';
 import { formatSlotRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -179,7 +179,7 @@ async function passOver(
     ask,
     putOff,
     replicasOf: (owner) =>
-      all.filter((each) => each.role === 'replica' && each.primary === owner.id && isInTouch(each)).length,
+      all.filter((each) => each.role === 'replica' && each.primary === owner.id && isReplicaLinkUp(each)).length,
     async send(commands) {
       const replies = await ask(commands);
       for (const [index, each] of replies.entries())

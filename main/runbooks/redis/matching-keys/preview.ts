@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import type { SampledEstimate } from '../../../../shared/contract/redis/insight.ts';
-import { holdsKeys, type RedisNode } from '../../../../shared/model/redis.ts';
+import { isDataBearingPrimary, type RedisNode } from '../../../../shared/model/redis.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
@@ -69,7 +69,7 @@ export async function keyOwningPrimaries(context: RunbookContext): Promise<reado
   const { nodes } = await clusterReading(context);
   // A node that takes its first slot has keys of it before it owns any.
   const owners = Object.values(nodes).filter(
-    (node) => holdsKeys(node) || (node.role === 'primary' && node.open.length > 0),
+    (node) => isDataBearingPrimary(node) || (node.role === 'primary' && node.open.length > 0),
   );
   const lost = owners.find(({ presence }) => presence !== 'live');
   if (lost) throw appError('unreachable', 'redis.shard-does-not-answer', { node: formatAddress(lost) });

@@ -2,7 +2,7 @@
 // after ASKING.
 
 import { AppError } from '../../../../shared/errors.ts';
-import { isOutsideCluster, type RedisNode } from '../../../../shared/model/redis.ts';
+import { isNonClusterNodeId, type RedisNode } from '../../../../shared/model/redis.ts';
 import { hasSlot, slotOfKey } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisCommandOptions, RedisAccess, RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
@@ -11,7 +11,7 @@ export type KeyCommandSender = (commands: readonly RedisCommand[]) => Promise<re
 
 /** The owner of its slot first, then the node that is taking the slot: a key that left the one is found on the other. */
 export function nodesOfKey(owners: readonly RedisNode[], key: Buffer): readonly RedisNode[] {
-  if (owners.every(({ id }) => isOutsideCluster(id))) return owners;
+  if (owners.every(({ id }) => isNonClusterNodeId(id))) return owners;
   const slot = slotOfKey(key);
   const owner = owners.find(({ ranges }) => hasSlot(ranges, slot));
   if (owner === undefined) throw appError('not_found', 'fleet.no-node-owns-slot-now', { slot });

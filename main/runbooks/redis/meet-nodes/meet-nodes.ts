@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { formatAddress, parseAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
-import { isBeingMet } from '../../../../shared/model/redis.ts';
+import { isInClusterHandshake } from '../../../../shared/model/redis.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
@@ -130,7 +130,7 @@ async function plan(context: RunbookContext, { servers }: z.output<typeof Parame
   const byId = new Map([...nodesAtKnownAddresses(reading), ...moved].map((node) => [node.nodeId, node]));
   const nodes = [...byId.values()].toSorted((a, b) => (a.nodeId < b.nodeId ? -1 : 1));
   const movedIds = [...new Set(moved.map(({ nodeId }) => nodeId))].toSorted();
-  const lost = presentIn(reading.nodes).filter((node) => !byId.has(node.id) && !isBeingMet(node));
+  const lost = presentIn(reading.nodes).filter((node) => !byId.has(node.id) && !isInClusterHandshake(node));
   if (nodes.length < 2) throw appError('not_found', 'redis.no-moved-node');
   return {
     title: text('plan.title', { count: movedIds.length }),

@@ -2,7 +2,7 @@
 // lose their keys blocks the plan, unless the operator passes `impact=accept`. Every other finding is a warning.
 
 import { z } from 'zod';
-import type { ParameterField, RunbookOffer } from '../../../../shared/model/run.ts';
+import type { ParameterField, SuggestedRunbook } from '../../../../shared/model/run.ts';
 import { inBothLanguages, say, text, type Text } from '../../../../shared/text.ts';
 import type { Reading } from '../../../runbook/runbook.ts';
 import { choiceField, wordsIn } from '../../parts.ts';
@@ -12,7 +12,7 @@ export interface ClientImpactFinding {
   /** Warnings are part of the plan's hash, so this holds no figure that changes by itself. */
   readonly text: Text;
   readonly isHarmful: boolean;
-  readonly offer?: RunbookOffer;
+  readonly offer?: SuggestedRunbook;
 }
 
 const IMPACTS = ['block', 'accept'] as const;
@@ -32,7 +32,7 @@ export function acceptedSideEffects({ impact }: WithClientImpactPolicy): readonl
 const WORDS = wordsIn(import.meta.dirname);
 const MAX_LISTED = 8;
 
-export const harmfulFinding = (key: string, values: Text['values'], offer?: RunbookOffer): ClientImpactFinding => ({
+export const harmfulFinding = (key: string, values: Text['values'], offer?: SuggestedRunbook): ClientImpactFinding => ({
   text: text(`finding.${key}`, values),
   isHarmful: true,
   ...(offer && { offer }),

@@ -2,8 +2,8 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { successorOf } from '../../../../shared/model/redis.ts';
-import type { RunbookOffer } from '../../../../shared/model/run.ts';
+import { bestFailoverReplica } from '../../../../shared/model/redis.ts';
+import type { SuggestedRunbook } from '../../../../shared/model/run.ts';
 import { countSlots } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -76,7 +76,7 @@ async function ownsNothing(context: RunbookContext, { id, label }: ServerName): 
  * A takeover without a majority is not offered here: the board says when it is due.
  */
 function ownerReading({ nodes, figures, summary }: RedisReading, { id, label }: ServerName, slots: number): Reading {
-  const blocks = (key: string, way: RunbookOffer | false = false): Reading => ({
+  const blocks = (key: string, way: SuggestedRunbook | false = false): Reading => ({
     ok: false,
     text: text(`slots.${key}`, { slots }),
     offers: way ? [way] : [],
@@ -90,7 +90,7 @@ function ownerReading({ nodes, figures, summary }: RedisReading, { id, label }: 
   const replicas = all.filter(({ primary }) => primary === id);
   if (replicas.every(isNodeConfirmedDown))
     return blocks('alone', runbookOffer('giveUp', 'redis.give-up-shard', { node: label, consent: '' }));
-  const heir = successorOf(replicas, figures);
+  const heir = bestFailoverReplica(replicas, figures);
   const canElect = node.flags.includes('fail') && summary.votersUp >= majorityOf(summary.voters);
   if (!canElect || heir?.presence !== 'live') return blocks('lost');
   return blocks('lost', runbookOffer('failover', 'redis.failover', { replica: formatAddress(heir), mode: 'force' }));

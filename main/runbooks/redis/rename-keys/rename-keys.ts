@@ -1,7 +1,7 @@
 // Gives another name to every key of a pattern. A name that is taken is never written over: such a key keeps the old one, and is named.
 
 import { z } from 'zod';
-import { databaseOf } from '../../../../shared/model/profile.ts';
+import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
 import { slotOfKey } from '../../../../shared/slots.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -52,7 +52,7 @@ export const redisRenameKeysRunbook = defineRunbook({
   ],
   parameters: z.strictObject({ from: KeyPatternParameter, to: KeyPatternParameter, database: RedisDatabaseParameter }),
   async plan(context, { from, to, database: wanted }) {
-    const database = databaseOf(context.profile, wanted);
+    const database = resolveRedisDatabase(context.profile, wanted);
     const names = namesOf({ from, to });
     const { summary } = await clusterReading(context);
     const { keys, shards } = await previewMatchingKeys(context, { database, pattern: from }, names.isOld);

@@ -1,7 +1,7 @@
 // The preconditions of a failover by Sentinel, each a live reading and the reason why it blocks.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { isFarBehind, redisFigure } from '../../../../shared/model/redis.ts';
+import { exceedsFailoverLag, redisFigure } from '../../../../shared/model/redis.ts';
 import { sentinelMasterReports, sentinelPreferredReplicas } from '../../../../shared/sentinel.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { redisReading } from '../../../readings/shared-reading.ts';
@@ -52,7 +52,9 @@ async function lag(context: RunbookContext, data: SentinelFailoverPlanData): Pro
   if (data.mode === 'force') return { ok: true, text: text('lag.skipped') };
   const { nodes, figures } = await redisReading(context);
   const replicas = Object.values(nodes).filter(({ role, presence }) => role === 'replica' && presence === 'live');
-  const late = replicas.filter(({ id }) => redisFigure(figures[id], 'lagBytes') === null || isFarBehind(figures[id]));
+  const late = replicas.filter(
+    ({ id }) => redisFigure(figures[id], 'lagBytes') === null || exceedsFailoverLag(figures[id]),
+  );
   const worst = Math.max(0, ...replicas.map(({ id }) => redisFigure(figures[id], 'lagBytes') ?? 0));
   if (late.length > 0) return { ok: false, text: text('lag.far', { nodes: someOf(late.map(formatAddress)) }) };
   return { ok: true, text: text('lag.most', { lagBytes: worst }) };

@@ -1,7 +1,7 @@
 // What a move of slots is about: which slots leave which primary for which, and how many keys go with them. Kept in the journal.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { FEWEST_VOTERS, redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
+import { MIN_PRIMARIES_FOR_FAILOVER, redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
 import { countSlots, formatSlotRanges, type SlotRange, slotsInRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -86,7 +86,7 @@ export function slotMovePlanDraft(reading: RedisReading, data: SlotMovePlanData)
     title: text('plan.title', { slots: total }),
     changes,
     warnings: [
-      ...(emptied.length > 0 && owners < FEWEST_VOTERS ? [text('warning.noMajority', { owners })] : []),
+      ...(emptied.length > 0 && owners < MIN_PRIMARIES_FOR_FAILOVER ? [text('warning.noMajority', { owners })] : []),
       ...emptied.map((node) => text('warning.emptied', { node: formatAddress(node) })),
     ],
     wayBack: text('wayBack'),

@@ -2,7 +2,7 @@
 // happens: this run has it told for a while, and puts the setting back.
 
 import { z } from 'zod';
-import { databaseOf } from '../../../../shared/model/profile.ts';
+import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
@@ -46,7 +46,7 @@ export const redisWatchMissesRunbook = defineRunbook({
     database: RedisDatabaseParameter,
   }),
   async plan(context, { for: forMs, database: wanted }) {
-    const database = databaseOf(context.profile, wanted);
+    const database = resolveRedisDatabase(context.profile, wanted);
     const { nodes } = await clusterReading(context);
     // Replicas answer reads, too.
     const live = Object.values(nodes)

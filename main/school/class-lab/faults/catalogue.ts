@@ -1,17 +1,21 @@
 // Every fault as data: its group, the shapes that it needs, and whom it can hit. A console reads this without a supervisor, so it loads no driver.
 
-import { SHAPE_NAMES, type ClassServerKind, type ShapeName } from '../../../../shared/model/school/class-lab.ts';
-import type { FaultCatalogue, FaultGroup } from '../../../../shared/model/school/fault-catalogue.ts';
-import { FAULT_NAMES, SCENARIO_IDS, type FaultName } from '../../../../shared/model/school/faults.ts';
+import {
+  LAB_TOPOLOGY_NAMES,
+  type ClassLabServerKind,
+  type LabTopologyName,
+} from '../../../../shared/model/school/class-lab.ts';
+import type { FaultCatalogue, LabFaultGroup } from '../../../../shared/model/school/fault-catalogue.ts';
+import { LAB_FAULT_NAMES, FAULT_SCENARIO_IDS, type LabFaultName } from '../../../../shared/model/school/faults.ts';
 import type { ServerRole } from '../platform.ts';
 import { faultWords } from './fault-words.ts';
 import { FAULT_SCENARIOS } from './scenarios.ts';
 
 export interface FaultInjectionRule {
-  readonly group: FaultGroup;
-  readonly shapes: readonly ShapeName[];
+  readonly group: LabFaultGroup;
+  readonly shapes: readonly LabTopologyName[];
   /** None: it hits no server in particular. */
-  readonly kinds: readonly ClassServerKind[];
+  readonly kinds: readonly ClassLabServerKind[];
   /** Where an order names nobody: the first of these that somebody has. */
   readonly roles: readonly ServerRole[];
   /** It hits only servers that have one of `roles`. */
@@ -20,18 +24,18 @@ export interface FaultInjectionRule {
 
 const WITH_REDIS = ['platform', 'minimal', 'cluster', 'sentinel', 'secure'] as const;
 const WITH_MONGO = ['platform', 'minimal', 'set', 'arbiter', 'secure'] as const;
-const WITH_DATA = SHAPE_NAMES.filter((shape) => shape !== 'empty');
+const WITH_DATA = LAB_TOPOLOGY_NAMES.filter((shape) => shape !== 'empty');
 
 const PRIMARIES = ['redis-primary', 'mongo-primary'] as const;
 const ANYBODY = {
-  shapes: SHAPE_NAMES,
+  shapes: LAB_TOPOLOGY_NAMES,
   kinds: ['redis', 'sentinel', 'mongod', 'app', 'nginx'],
   roles: PRIMARIES,
 } as const;
 const REDIS_PRIMARY = { shapes: WITH_REDIS, kinds: ['redis'], roles: ['redis-primary'], needsRole: true } as const;
 const SECURE_REDIS = { group: 'access', shapes: ['secure'], kinds: ['redis'], roles: [] } as const;
 
-export const FAULT_INJECTION_RULES: Readonly<Record<FaultName, FaultInjectionRule>> = {
+export const FAULT_INJECTION_RULES: Readonly<Record<LabFaultName, FaultInjectionRule>> = {
   kill: { ...ANYBODY, group: 'process' },
   pause: { ...ANYBODY, group: 'process' },
   'slow-network': { ...ANYBODY, group: 'network' },
@@ -65,7 +69,7 @@ export const FAULT_INJECTION_RULES: Readonly<Record<FaultName, FaultInjectionRul
 
 export function faultCatalogue(): FaultCatalogue {
   return {
-    faults: FAULT_NAMES.map((fault) => {
+    faults: LAB_FAULT_NAMES.map((fault) => {
       const { group, shapes, kinds } = FAULT_INJECTION_RULES[fault];
       return {
         fault,
@@ -78,7 +82,7 @@ export function faultCatalogue(): FaultCatalogue {
         repair: faultWords(`${fault}.repair`),
       };
     }),
-    scenarios: SCENARIO_IDS.map((id) => ({
+    scenarios: FAULT_SCENARIO_IDS.map((id) => ({
       id,
       title: faultWords(`scenario.${id}.title`),
       complaint: faultWords(`scenario.${id}.complaint`),

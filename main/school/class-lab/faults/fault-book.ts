@@ -2,7 +2,7 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import type { Lifetime } from '../../../../shared/lifetime.ts';
-import type { ActiveFault, FaultName, FaultOrder } from '../../../../shared/model/school/faults.ts';
+import type { ActiveFault, LabFaultName, FaultInjectionRequest } from '../../../../shared/model/school/faults.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import type { LabPlatform } from '../platform.ts';
@@ -31,7 +31,7 @@ const ON_NOBODY = {
   'new-addresses': injectNodeAddressChange,
 } satisfies Record<string, FaultInjector>;
 
-const ON_A_SERVER: Readonly<Record<Exclude<FaultName, keyof typeof ON_NOBODY>, ServerFaultInjector>> = {
+const ON_A_SERVER: Readonly<Record<Exclude<LabFaultName, keyof typeof ON_NOBODY>, ServerFaultInjector>> = {
   kill: injectProcessKill,
   pause: injectProcessPause,
   partition: injectNetworkPartition,
@@ -49,7 +49,7 @@ const ON_A_SERVER: Readonly<Record<Exclude<FaultName, keyof typeof ON_NOBODY>, S
   'expired-certificate': injectExpiredCertificate,
 };
 
-const hitsNobody = (fault: FaultName): fault is keyof typeof ON_NOBODY => fault in ON_NOBODY;
+const hitsNobody = (fault: LabFaultName): fault is keyof typeof ON_NOBODY => fault in ON_NOBODY;
 
 interface Undoing {
   readonly lifetime: Lifetime;
@@ -88,7 +88,7 @@ export class ActiveFaultRegistry {
     for (const entry of this.#entries.values()) entry.isHidden = false;
   }
 
-  async make(order: FaultOrder): Promise<ActiveFault> {
+  async make(order: FaultInjectionRequest): Promise<ActiveFault> {
     const { fault, hidden = false } = order;
     const platform = this.#platform;
     const { server, make } = await this.#aim(order);
@@ -130,7 +130,7 @@ export class ActiveFaultRegistry {
     return faults.length;
   }
 
-  async #aim(order: FaultOrder): Promise<{ readonly server: string | null; readonly make: FaultInjector }> {
+  async #aim(order: FaultInjectionRequest): Promise<{ readonly server: string | null; readonly make: FaultInjector }> {
     const { fault, on } = order;
     const { shapes } = FAULT_INJECTION_RULES[fault];
     const shape = this.#platform.shape.name;

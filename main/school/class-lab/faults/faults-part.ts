@@ -2,10 +2,10 @@
 
 import type {
   ActiveFault,
-  FaultOrder,
+  FaultInjectionRequest,
   RevealedFault,
-  ScenarioId,
-  ScenarioState,
+  FaultScenarioId,
+  FaultScenarioState,
 } from '../../../../shared/model/school/faults.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -16,14 +16,14 @@ import { FAULT_SCENARIOS, pickScenarioVariant, type FaultScenarioStep } from './
 
 /** What was hidden since the last scenario began. It outlives the undo, so that it can be told afterwards. */
 interface Secret {
-  readonly scenario: ScenarioState | null;
+  readonly scenario: FaultScenarioState | null;
   readonly faults: ActiveFault[];
   readonly missed: Wording[];
 }
 
 export function labFaultsModule(platform: LabPlatform) {
   const book = new ActiveFaultRegistry(platform);
-  let running: ScenarioState | null = null;
+  let running: FaultScenarioState | null = null;
   let secret: Secret = { scenario: null, faults: [], missed: [] };
   const coming = new Map<FaultScenarioStep, NodeJS.Timeout>();
   let last: Promise<unknown> = Promise.resolve();
@@ -38,7 +38,7 @@ export function labFaultsModule(platform: LabPlatform) {
     return result;
   }
 
-  async function inject(order: FaultOrder): Promise<ActiveFault> {
+  async function inject(order: FaultInjectionRequest): Promise<ActiveFault> {
     const made = await book.make(order);
     if (order.hidden !== true) return made;
     if (secret.scenario !== running) secret = { scenario: null, faults: [], missed: [] };
@@ -60,7 +60,7 @@ export function labFaultsModule(platform: LabPlatform) {
     return book.undoAll();
   }
 
-  async function start(id: ScenarioId, seed: number): Promise<ScenarioState> {
+  async function start(id: FaultScenarioId, seed: number): Promise<FaultScenarioState> {
     const { shapes } = FAULT_SCENARIOS[id];
     const shape = platform.shape.name;
     if (!shapes.includes(shape)) {
@@ -104,7 +104,7 @@ export function labFaultsModule(platform: LabPlatform) {
     return {
       scenario: scenario && {
         ...scenario,
-        story: faultWords(pickScenarioVariant(scenario.id as ScenarioId, scenario.seed).story),
+        story: faultWords(pickScenarioVariant(scenario.id as FaultScenarioId, scenario.seed).story),
       },
       faults: faults.map((made) => ({ ...made, repair: faultWords(`${made.fault}.repair`) })),
       missed,
@@ -113,11 +113,12 @@ export function labFaultsModule(platform: LabPlatform) {
 
   return {
     methods: {
-      inject: (order: FaultOrder) => inTurn(() => inject(order)),
+      inject: (order: FaultInjectionRequest) => inTurn(() => inject(order)),
       /** Without `id`: all, and the scenario ends. */
       undo: ({ id }: { readonly id?: string | undefined } = {}) =>
         inTurn(async () => ({ undone: await (id === undefined ? undoAll() : book.undo(id).then(() => 1)) })),
-      scenario: ({ id, seed }: { readonly id: ScenarioId; readonly seed: number }) => inTurn(() => start(id, seed)),
+      scenario: ({ id, seed }: { readonly id: FaultScenarioId; readonly seed: number }) =>
+        inTurn(() => start(id, seed)),
       reveal: () => inTurn(async () => reveal()),
       /** Hidden and repaired ones too: for checks that must know which server was hit. No call of a page leads here. */
       all: async () => book.all(),

@@ -1,7 +1,7 @@
 // Faults over time, as data. The seed chooses the variant, and what is left of it chooses the servers.
 
-import type { ShapeName } from '../../../../shared/model/school/class-lab.ts';
-import type { FaultName, FaultRole, ScenarioId } from '../../../../shared/model/school/faults.ts';
+import type { LabTopologyName } from '../../../../shared/model/school/class-lab.ts';
+import type { LabFaultName, FaultTargetRole, FaultScenarioId } from '../../../../shared/model/school/faults.ts';
 import type en from './en.json';
 
 /** A role that only scenarios know: a Redis primary that has lost its replicas, or else any. */
@@ -10,8 +10,8 @@ export const UNREPLICATED_PRIMARY_ROLE = 'redis-bare-primary';
 export interface FaultScenarioStep {
   /** Counted from the start of the scenario; 0 without it. */
   readonly afterMs?: number;
-  readonly fault: FaultName;
-  readonly on?: FaultRole | typeof UNREPLICATED_PRIMARY_ROLE;
+  readonly fault: LabFaultName;
+  readonly on?: FaultTargetRole | typeof UNREPLICATED_PRIMARY_ROLE;
 }
 
 export interface FaultScenarioVariant {
@@ -20,11 +20,11 @@ export interface FaultScenarioVariant {
 }
 
 interface Scenario {
-  readonly shapes: readonly ShapeName[];
+  readonly shapes: readonly LabTopologyName[];
   readonly variants: readonly FaultScenarioVariant[];
 }
 
-export const FAULT_SCENARIOS: Readonly<Record<ScenarioId, Scenario>> = {
+export const FAULT_SCENARIOS: Readonly<Record<FaultScenarioId, Scenario>> = {
   'slow-answers': {
     shapes: ['platform', 'minimal'],
     variants: [
@@ -89,7 +89,7 @@ export const FAULT_SCENARIOS: Readonly<Record<ScenarioId, Scenario>> = {
 };
 
 export function pickScenarioVariant(
-  id: ScenarioId,
+  id: FaultScenarioId,
   seed: number,
 ): FaultScenarioVariant & { readonly serverSeed: number } {
   const { variants } = FAULT_SCENARIOS[id];

@@ -1,6 +1,6 @@
 // Whom a fault hits: the server that the order names, or one of a role, picked by the seed.
 
-import { FAULT_ROLES, type FaultOrder } from '../../../../shared/model/school/faults.ts';
+import { FAULT_TARGET_ROLES, type FaultInjectionRequest } from '../../../../shared/model/school/faults.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { pollUntil } from '../../../lab/servers/until.ts';
 import type { LabServer, LabPlatform, ServerRole } from '../platform.ts';
@@ -12,7 +12,10 @@ import { UNREPLICATED_PRIMARY_ROLE } from './scenarios.ts';
 
 const REJOIN_MS = 10_000;
 
-export async function pickFaultTarget(platform: LabPlatform, { fault, on, seed = 0 }: FaultOrder): Promise<LabServer> {
+export async function pickFaultTarget(
+  platform: LabPlatform,
+  { fault, on, seed = 0 }: FaultInjectionRequest,
+): Promise<LabServer> {
   const { kinds, roles, needsRole = false } = FAULT_INJECTION_RULES[fault];
   if (needsRole && platform.shape.redis?.mode === 'cluster') await clusterIsWhole(platform);
   const named = on === undefined ? await usualOnes(platform, roles) : await serversCalled(platform, on);
@@ -52,7 +55,7 @@ async function usualOnes(
 
 async function serversCalled(platform: LabPlatform, on: string): Promise<readonly LabServer[]> {
   if (on === UNREPLICATED_PRIMARY_ROLE) return barePrimaries(platform);
-  const role = FAULT_ROLES.find((each) => each === on);
+  const role = FAULT_TARGET_ROLES.find((each) => each === on);
   if (role === undefined) return [platform.server(on)];
   return role === 'app' ? platform.servers('app') : platform.withRole(role);
 }

@@ -2,7 +2,12 @@
 // until somebody resets it: failed requests, and acknowledged writes that are missing.
 
 import { ObjectId, type MongoClient } from 'mongodb';
-import { LIGHT_LOAD, type ClientTally, type LoadOrder, type LoadState } from '../../../../shared/model/school/load.ts';
+import {
+  LIGHT_LOAD,
+  type LabClientCounters,
+  type LoadTestRequest,
+  type LoadTestState,
+} from '../../../../shared/model/school/load.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
 import { withTimeout } from '../../../kit/within-time.ts';
@@ -27,7 +32,7 @@ export function labLoadModule(platform: LabPlatform) {
   let mongoClient: MongoClient | undefined;
   let direct: ReturnType<typeof createDatabaseLoadClients> | undefined;
   let run: LoadGenerator | undefined;
-  let shown: LoadState | null = null;
+  let shown: LoadTestState | null = null;
   let isStarting = false;
   let looking: Promise<number | null> | undefined;
   /** A request belongs to the counts that were current when it left. */
@@ -39,7 +44,7 @@ export function labLoadModule(platform: LabPlatform) {
   );
   const ledgers = () => [orders, ...(direct?.ledgers ?? [])];
 
-  function shopSender({ mix = 'everyday', seed = 1, skew }: LoadOrder): Sender {
+  function shopSender({ mix = 'everyday', seed = 1, skew }: LoadTestRequest): Sender {
     const url = platform.profile.apps?.balancer;
     if (url === undefined) throw appError('not_found', 'shop.not-in-shape', { shape: platform.shape.name });
     const next = createShopVisitGenerator({ mix, seed, skew, documents: platform.shape.size.documents });
@@ -53,7 +58,7 @@ export function labLoadModule(platform: LabPlatform) {
     };
   }
 
-  async function directSender({ seed = 1, skew = 1 }: LoadOrder): Promise<Sender> {
+  async function directSender({ seed = 1, skew = 1 }: LoadTestRequest): Promise<Sender> {
     if (platform.shape.redis?.mode === 'loose') throw appError('blocked', 'load.empty-shape');
     direct ??= createDatabaseLoadClients(platform, mongo);
     await direct.connect();
@@ -82,7 +87,7 @@ export function labLoadModule(platform: LabPlatform) {
 
   const methods = {
     /** Resolves when it has begun. Without stages it is a light load that goes on through every fault. */
-    async start(order: LoadOrder = {}): Promise<LoadState> {
+    async start(order: LoadTestRequest = {}): Promise<LoadTestState> {
       if (isStarting || shown?.status === 'running') throw appError('conflict', 'load.running');
       const { clients = platform.shape.apps > 0 ? 'shop' : 'direct', stages = [LIGHT_LOAD], guardRails = null } = order;
       isStarting = true;
@@ -102,13 +107,13 @@ export function labLoadModule(platform: LabPlatform) {
       }
     },
     /** Waits for the requests that are under way. Null: there has been no load. */
-    stop: async (): Promise<LoadState | null> => (await run?.stop()) ?? null,
+    stop: async (): Promise<LoadTestState | null> => (await run?.stop()) ?? null,
     async reset(): Promise<void> {
       counts = { requests: 0, errors: 0 };
       looking = undefined;
       for (const ledger of ledgers()) ledger.forget();
     },
-    async tally(): Promise<ClientTally> {
+    async tally(): Promise<LabClientCounters> {
       const lost = await (looking ??= lostWrites().finally(() => (looking = undefined)));
       const acknowledgedWrites = ledgers().reduce((sum, ledger) => sum + ledger.acknowledged(), 0);
       return { ...counts, acknowledgedWrites, lostWrites: lost };

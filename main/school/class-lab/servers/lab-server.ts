@@ -1,6 +1,6 @@
 // One server of the class lab: its process, and the relay before it. The relay takes connections only while the process lives.
 
-import type { ClassServer, ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
+import type { ClassLabServer, ClassLabServerKind } from '../../../../shared/model/school/class-lab.ts';
 import type { ServerHandle } from '../../../lab/servers/server-process.ts';
 import type { LabTcpRelays } from '../network/relays.ts';
 import type { LabServer, LabServerLocation } from '../platform.ts';
@@ -9,7 +9,7 @@ export type AnyServerHandle = ServerHandle<string>;
 
 export class RelayedLabServer implements LabServer {
   readonly name: string;
-  readonly kind: ClassServerKind;
+  readonly kind: ClassLabServerKind;
   readonly address: string;
   readonly port: number;
   readonly directPort: number;
@@ -33,7 +33,7 @@ export class RelayedLabServer implements LabServer {
     return this.#handle?.pid ?? 0;
   }
 
-  get process(): ClassServer['process'] {
+  get process(): ClassLabServer['process'] {
     return !this.#handle?.running ? 'down' : this.#isPaused ? 'paused' : 'running';
   }
 

@@ -1,7 +1,7 @@
 // Which ports the servers of a shape are known by: those of the course where they are free.
 
 import { parseInteger } from '../../../../shared/input/numbers.ts';
-import type { ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
+import type { ClassLabServerKind } from '../../../../shared/model/school/class-lab.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { freePorts, isPortFree } from '../../../lab/servers/free-ports.ts';
 import { hasClusterBus, labServerNames, CLASS_LAB_TOPOLOGIES, type ClassLabTopology } from '../shapes.ts';
@@ -12,7 +12,7 @@ export const LAB_SERVER_KINDS = [
   'mongod',
   'app',
   'nginx',
-] as const satisfies readonly ClassServerKind[];
+] as const satisfies readonly ClassLabServerKind[];
 
 /** By the name of the server; that of its cluster bus by {@link clusterBusPortKey}. */
 export type PortsByServerName = Readonly<Record<string, number>>;

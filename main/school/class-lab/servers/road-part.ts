@@ -2,7 +2,7 @@
 // profile names what the servers themselves say, so it is right after a restored snapshot, too.
 
 import { readFile, writeFile } from 'node:fs/promises';
-import type { ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
+import type { ClassLabServerKind } from '../../../../shared/model/school/class-lab.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { LabServer, ClassLabModule, LabPlatform } from '../platform.ts';
 import { isSingleMachineLab, labServerNames } from '../shapes.ts';
@@ -18,7 +18,7 @@ export function labRoadToClusterModule(platform: LabPlatform) {
   }
 
   /** What the first server of that kind says which can be asked. */
-  async function askAny<T>(kind: ClassServerKind, ask: (server: LabServer) => Promise<T | null>): Promise<T | null> {
+  async function askAny<T>(kind: ClassLabServerKind, ask: (server: LabServer) => Promise<T | null>): Promise<T | null> {
     for (const server of platform.servers(kind).filter(({ process }) => process === 'running')) {
       const said = await ask(server).catch(() => null); // a spare member lets nobody sign in
       if (said !== null) return said;

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { Lifetime } from '../../../../shared/lifetime.ts';
-import type { ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
+import type { ClassLabServerKind } from '../../../../shared/model/school/class-lab.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { startLabTcpRelays, type LabTcpRelays } from '../network/relays.ts';
 import type { LabServer, LabServerLocation } from '../platform.ts';
@@ -22,8 +22,8 @@ export interface LabServerPoolOptions {
 export interface LabServerPool extends LabServerPoolOptions {
   readonly relays: LabTcpRelays;
   place(name: string): LabServerLocation;
-  places(kind: ClassServerKind): readonly LabServerLocation[];
-  servers(kind?: ClassServerKind): readonly LabServer[];
+  places(kind: ClassLabServerKind): readonly LabServerLocation[];
+  servers(kind?: ClassLabServerKind): readonly LabServer[];
   server(name: string): LabServer;
   /** Runs a program in that place, instead of the one that is there. `start` has to hand `onSpawn` on. */
   run<Handle>(name: string, start: (onSpawn: (handle: AnyServerHandle) => void) => Promise<Handle>): Promise<Handle>;

@@ -6,10 +6,10 @@ import { copyFile, mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import {
-  SHAPE_NAMES,
-  SNAPSHOT_NAME,
-  type ShapeName,
-  type Snapshot,
+  LAB_TOPOLOGY_NAMES,
+  LAB_SNAPSHOT_NAME_PATTERN,
+  type LabTopologyName,
+  type ClassLabSnapshot,
 } from '../../../../shared/model/school/class-lab.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { renamePath } from '../../../kit/platform/files.ts';
@@ -22,7 +22,7 @@ const LEFT_OUT = /\.log$|^diagnostic\.data$|^WiredTiger(?:Prep|Tmp)log|^temp-|^_
 
 const LabSnapshotMetadata = z.object({
   name: z.string(),
-  shape: z.enum(SHAPE_NAMES),
+  shape: z.enum(LAB_TOPOLOGY_NAMES),
   takenMs: z.number(),
   sizeBytes: z.number(),
   /** Of the sample data that it began with. */
@@ -45,12 +45,13 @@ const storeOf = (folder: string): string => join(folder, 'snapshots');
 
 /** Throws `bad_request` for a name that could be a path. Names that differ only in case are one, as on some disks. */
 export function namedSnapshotFolder(folder: string, name: string): string {
-  if (typeof name !== 'string' || !SNAPSHOT_NAME.test(name)) throw appError('bad_request', 'class-lab.snapshot-name');
+  if (typeof name !== 'string' || !LAB_SNAPSHOT_NAME_PATTERN.test(name))
+    throw appError('bad_request', 'class-lab.snapshot-name');
   return join(storeOf(folder), `named-${name.normalize().toLowerCase()}`);
 }
 
 /** Of the shape as it is when nobody has touched it. */
-export const pristineSnapshotFolder = (folder: string, shape: ShapeName): string =>
+export const pristineSnapshotFolder = (folder: string, shape: LabTopologyName): string =>
   join(storeOf(folder), `pristine-${shape}`);
 
 export async function readLabSnapshot(place: string): Promise<StoredLabSnapshot | undefined> {
@@ -65,13 +66,13 @@ export async function requireLabSnapshot(folder: string, name: string): Promise<
 }
 
 /** The named ones, newest first. */
-export async function listLabSnapshots(folder: string): Promise<Snapshot[]> {
+export async function listLabSnapshots(folder: string): Promise<ClassLabSnapshot[]> {
   const named = (await entriesOf(folder)).filter((entry) => entry.startsWith('named-'));
   const read = await Promise.all(named.map((entry) => readLabSnapshot(join(storeOf(folder), entry))));
   return read.flatMap((one) => (one ? [toLabSnapshotRow(one)] : [])).sort((a, b) => b.takenMs - a.takenMs);
 }
 
-export const toLabSnapshotRow = ({ name, shape, takenMs, sizeBytes }: Snapshot): Snapshot => ({
+export const toLabSnapshotRow = ({ name, shape, takenMs, sizeBytes }: ClassLabSnapshot): ClassLabSnapshot => ({
   name,
   shape,
   takenMs,

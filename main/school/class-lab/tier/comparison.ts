@@ -2,10 +2,14 @@
 // rate. The second round turns the order round, so that a machine that grows faster or slower favours neither side.
 
 import { AppError } from '../../../../shared/errors.ts';
-import { FIRST_SHOP_SETTINGS, type ComparedFigures, type ShopChange } from '../../../../shared/model/school/shop.ts';
+import {
+  INITIAL_SHOP_SETTINGS,
+  type ShopComparisonMetrics,
+  type ShopSettingsPatch,
+} from '../../../../shared/model/school/shop.ts';
 import type {
-  ComparisonOrder,
-  ShopComparison,
+  ShopComparisonRequest,
+  ShopSwitchComparison,
   ShopCounters,
   ShopSettings,
 } from '../../../../shared/model/school/shop.ts';
@@ -34,7 +38,7 @@ export interface ShopComparisonContext {
 }
 
 export interface ShopComparisonRun {
-  state(): ShopComparison;
+  state(): ShopSwitchComparison;
   /** Resolves when the switches are as they were. */
   stop(): Promise<void>;
   /** Never rejects. */
@@ -47,7 +51,7 @@ const FIRST_VISITS = 100;
 
 export function applyShopSettingsChange(
   settings: ShopSettings,
-  { switches, ttlSeconds, busyAbove }: ShopChange,
+  { switches, ttlSeconds, busyAbove }: ShopSettingsPatch,
 ): ShopSettings {
   return {
     switches: { ...settings.switches, ...switches },
@@ -58,7 +62,7 @@ export function applyShopSettingsChange(
 
 export function startShopComparison(
   { url, documents, instances, onTurn }: ShopComparisonContext,
-  order: ComparisonOrder,
+  order: ShopComparisonRequest,
 ): ShopComparisonRun {
   const { name, seconds = 5, rounds = 2, seed = 1 } = order;
   const { mix, perSecond, figures, given = {}, warmUp = 0, together = 1 } = SHOP_SWITCH_BENCHMARKS[name];
@@ -67,7 +71,7 @@ export function startShopComparison(
   let client: SimulatedBrowser | undefined;
   const newSide = () => ({ counters: ZERO_SHOP_COUNTERS as ShopCounters, latencies: new LoadRequestStats(0) });
   const sides = { off: newSide(), on: newSide() };
-  let state: ShopComparison = {
+  let state: ShopSwitchComparison = {
     name,
     status: 'running',
     failure: null,
@@ -104,7 +108,7 @@ export function startShopComparison(
 
   async function prepare(isOn: boolean): Promise<void> {
     await instances.apply(
-      applyShopSettingsChange(applyShopSettingsChange(FIRST_SHOP_SETTINGS, given), { switches: { [name]: isOn } }),
+      applyShopSettingsChange(applyShopSettingsChange(INITIAL_SHOP_SETTINGS, given), { switches: { [name]: isOn } }),
     );
     if (state.turnsDone === 0) await visitUnmeasured(FIRST_VISITS);
     await instances.askAll('empty');
@@ -155,7 +159,7 @@ export function startShopComparison(
     if (counted.requests > 1.05 * perSecond * seconds) throw appError('conflict', 'shop.other-load');
     side.counters = sumShopCounters([side.counters, counted]);
     const { p50Ms, p95Ms } = side.latencies.figures(0);
-    const result: ComparedFigures = { ...shopFigures(side.counters), p50Ms, p95Ms };
+    const result: ShopComparisonMetrics = { ...shopFigures(side.counters), p50Ms, p95Ms };
     const failed = state.failed + total.failed + total.unsent;
     state = { ...state, [isOn ? 'on' : 'off']: result, failed, turnsDone: state.turnsDone + 1 };
   }

@@ -3,7 +3,7 @@
 
 import { readFile, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { FIRST_SHOP_SETTINGS, SHOP_VERSIONS } from '../../../../shared/model/school/shop.ts';
+import { INITIAL_SHOP_SETTINGS, SHOP_VERSIONS } from '../../../../shared/model/school/shop.ts';
 import type { ShopCounters, ShopHealth, ShopInstance } from '../../../../shared/model/school/shop.ts';
 import type { ShopSettings, ShopVersion } from '../../../../shared/model/school/shop.ts';
 import { shopCountersDelta, ZERO_SHOP_COUNTERS, sumShopCounters } from '../../../../shared/shop-figures.ts';
@@ -51,7 +51,7 @@ export async function startShopInstances(platform: LabPlatform) {
   const all = possible.filter(
     (_, index) => !isSingleMachineLab(platform.shape) || index === 0 || restored[index] !== null,
   );
-  let settings = restored[0]?.settings ?? FIRST_SHOP_SETTINGS;
+  let settings = restored[0]?.settings ?? INITIAL_SHOP_SETTINGS;
   let total = ZERO_SHOP_COUNTERS;
 
   async function writeConfig({ place, version, uses }: Instance): Promise<void> {

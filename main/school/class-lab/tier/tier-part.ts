@@ -3,10 +3,14 @@
 
 import { readFile } from 'node:fs/promises';
 import { AppError } from '../../../../shared/errors.ts';
-import { SHOP_SWITCHES, type ComparisonOrder, type ShopChange } from '../../../../shared/model/school/shop.ts';
+import {
+  SHOP_SWITCHES,
+  type ShopComparisonRequest,
+  type ShopSettingsPatch,
+} from '../../../../shared/model/school/shop.ts';
 import type {
-  CacheRulesOrder,
-  ShopComparison,
+  NginxCacheRulesRequest,
+  ShopSwitchComparison,
   ShopCounters,
   ShopHealth,
   ShopState,
@@ -57,7 +61,7 @@ export function labAppTierModule(platform: LabPlatform) {
     return found;
   }
 
-  function mark(name: ComparisonOrder['name'], on: boolean): void {
+  function mark(name: ShopComparisonRequest['name'], on: boolean): void {
     marks = [...marks.slice(1 - KEPT_MARKS), { atMs: Date.now(), name, on }];
   }
 
@@ -101,7 +105,7 @@ export function labAppTierModule(platform: LabPlatform) {
   }
 
   const methods = {
-    async change(change: ShopChange): Promise<void> {
+    async change(change: ShopSettingsPatch): Promise<void> {
       const instances = free();
       const before = instances.settings();
       const now = applyShopSettingsChange(before, change);
@@ -127,14 +131,14 @@ export function labAppTierModule(platform: LabPlatform) {
     /** The profile names the instances that were added. */
     follow: async (): Promise<void> => nameInProfile(),
     cacheRules: async (): Promise<string> => readFile(nginx().rulesFile, 'utf8'),
-    async setCacheRules(order: CacheRulesOrder): Promise<void> {
+    async setCacheRules(order: NginxCacheRulesRequest): Promise<void> {
       if ('text' in order) requireOnlyCacheDirectives(order.text);
       await nginx().reload('text' in order ? order.text : NGINX_CACHE_RULES[order.rules]);
     },
     /** For rules that were edited in their file. */
     reloadNginx: async (): Promise<void> => nginx().reload(),
     /** Resolves at its end; the state tells the progress. */
-    async compare(order: ComparisonOrder): Promise<ShopComparison> {
+    async compare(order: ShopComparisonRequest): Promise<ShopSwitchComparison> {
       const { documents } = platform.shape.size;
       const stage = { url: running().url, documents, instances: free(), onTurn: (on: boolean) => mark(order.name, on) };
       const run = (comparison = startShopComparison(stage, order));

@@ -1,26 +1,31 @@
 // How each switch is compared: under which visits, and by which figures. Some effects take hours in a real shop. `given` says what is
 // changed so that seconds show them, and every report of a comparison repeats it.
 
-import type { ComparedFigure, ShopChange, ShopMix, ShopSwitch } from '../../../../shared/model/school/shop.ts';
+import type {
+  ShopComparisonMetric,
+  ShopSettingsPatch,
+  ShopTrafficMix,
+  ShopSwitch,
+} from '../../../../shared/model/school/shop.ts';
 
 export interface ShopSwitchBenchmark {
-  readonly mix: ShopMix;
+  readonly mix: ShopTrafficMix;
   readonly perSecond: number;
   /** So many requests come at the same moment. */
   readonly together?: number;
   /** The deciding one first. */
-  readonly figures: readonly ComparedFigure[];
-  readonly given?: ShopChange;
+  readonly figures: readonly ShopComparisonMetric[];
+  readonly given?: ShopSettingsPatch;
   /** Visits of another seed that fill the cache before a turn. They are not measured. */
   readonly warmUp?: number;
 }
 
 /** Nothing but time removes an answer. */
-const BY_TIME_ALONE: ShopChange = { ttlSeconds: 1, switches: { 'by-event': false, 'by-dependency': false } };
+const BY_TIME_ALONE: ShopSettingsPatch = { ttlSeconds: 1, switches: { 'by-event': false, 'by-dependency': false } };
 const STALENESS = { mix: 'repricing', perSecond: 100, figures: ['staleShare', 'hitRate'] } as const;
 /** Every answer is sent, and in its true size. */
-const PLAIN: ShopChange = { switches: { etag: false, compression: false } };
-const WITHOUT_TAGS: ShopChange = { switches: { etag: false } };
+const PLAIN: ShopSettingsPatch = { switches: { etag: false, compression: false } };
+const WITHOUT_TAGS: ShopSettingsPatch = { switches: { etag: false } };
 const SIZE = { mix: 'lists', perSecond: 40, figures: ['bytesPerRequest', 'p50Ms'] } as const;
 const QUERIES = { perSecond: 30, figures: ['queriesPerRequest', 'p50Ms', 'p95Ms'] } as const;
 

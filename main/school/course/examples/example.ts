@@ -1,14 +1,18 @@
 // An example as the reader gets it, and what its answer must be like.
 
-import type { ShapeName } from '../../../../shared/model/school/class-lab.ts';
-import { EXAMPLE_KINDS, type ServerAddresses, type Example } from '../../../../shared/model/school/lesson.ts';
+import type { LabTopologyName } from '../../../../shared/model/school/class-lab.ts';
+import {
+  LESSON_EXAMPLE_KINDS,
+  type ServerAddresses,
+  type LessonCodeExample,
+} from '../../../../shared/model/school/lesson.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
 import { defaultClassLabPorts } from '../../class-lab/servers/ports.ts';
 import { labServerNames, LAB_REPLICA_SET_NAME, CLASS_LAB_TOPOLOGIES } from '../../class-lab/shapes.ts';
 import type { LessonExampleFile } from '../format.ts';
 
 export interface LoadedLessonExample {
-  readonly shown: Example;
+  readonly shown: LessonCodeExample;
   readonly file: LessonExampleFile;
 }
 
@@ -23,10 +27,10 @@ const FIRST_IN_ROLE: Readonly<Record<string, string>> = {
 export function buildLessonExample(
   id: string,
   file: LessonExampleFile,
-  usual: ShapeName,
+  usual: LabTopologyName,
   recorded?: string,
 ): LoadedLessonExample {
-  const kind = EXAMPLE_KINDS.find((one) => file[one] !== undefined)!;
+  const kind = LESSON_EXAMPLE_KINDS.find((one) => file[one] !== undefined)!;
   const shape = file.lab ?? usual;
   const shown = {
     id,
@@ -42,20 +46,24 @@ export function buildLessonExample(
   return { shown, file };
 }
 
-export function lessonExampleHeading(file: LessonExampleFile, shape: ShapeName, server: string | undefined): string {
+export function lessonExampleHeading(
+  file: LessonExampleFile,
+  shape: LabTopologyName,
+  server: string | undefined,
+): string {
   if (file.redis) return `redis-cli ${file.follow ? '-c ' : ''}-p {{${server ?? 'redis-1'}.port}}`;
   if (file.mongosh) return `mongosh "${exampleMongoUrlTemplate(shape, server)}"`;
   return file.name ?? (file.nginx ? 'nginx.conf' : file.js ? 'Node.js' : 'sh');
 }
 
 /** Of one member, or else of the replica set. */
-export function exampleMongoUrlTemplate(shape: ShapeName, server?: string): string {
+export function exampleMongoUrlTemplate(shape: LabTopologyName, server?: string): string {
   if (server) return `mongodb://{{${server}}}/${SAMPLE_DATABASE}?directConnection=true`;
   const [seed] = labServerNames(CLASS_LAB_TOPOLOGIES[shape], 'mongod');
   return `mongodb://{{${seed}}}/${SAMPLE_DATABASE}?replicaSet=${LAB_REPLICA_SET_NAME}`;
 }
 
-function courseAddresses(shape: ShapeName): ServerAddresses {
+function courseAddresses(shape: LabTopologyName): ServerAddresses {
   const servers = defaultClassLabPorts(CLASS_LAB_TOPOLOGIES[shape]).flatMap((kind) =>
     kind.filter(({ isBus }) => !isBus),
   );

@@ -4,14 +4,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { format } from 'node:util';
 import { constants, runInThisContext } from 'node:vm';
 import { parentPort, workerData } from 'node:worker_threads';
-import type { ShapeName } from '../../../../shared/model/school/class-lab.ts';
+import type { LabTopologyName } from '../../../../shared/model/school/class-lab.ts';
 import type { ServerAddresses } from '../../../../shared/model/school/lesson.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
 import { labServerNames, LAB_REPLICA_SET_NAME, CLASS_LAB_TOPOLOGIES } from '../../class-lab/shapes.ts';
 
 export interface JsExampleWorkerData {
   readonly code: string;
-  readonly shape: ShapeName;
+  readonly shape: LabTopologyName;
   readonly addresses: ServerAddresses;
 }
 

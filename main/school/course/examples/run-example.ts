@@ -3,10 +3,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts';
 import {
-  ADDRESS_PLACE,
-  withAddresses,
+  ADDRESS_PLACEHOLDER_PATTERN,
+  fillAddressPlaceholders,
   type ServerAddresses,
-  type ExampleRun,
+  type LessonExampleResult,
 } from '../../../../shared/model/school/lesson.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { freePorts } from '../../../lab/servers/free-ports.ts';
@@ -23,7 +23,7 @@ import { runMongoshExample, runJsExample } from './threads.ts';
 const LIMIT_MS = 90_000;
 const AGAIN_MS = 250;
 
-export interface CheckedExampleRun extends ExampleRun {
+export interface CheckedExampleRun extends LessonExampleResult {
   readonly unmet: readonly string[];
 }
 
@@ -40,8 +40,8 @@ export async function runLessonExample(
     listen: `127.0.0.1:${(await freePorts(1))[0]}`,
   };
   const fill = (text: string): string => {
-    const filled = withAddresses(text, addresses);
-    const [place] = filled.match(ADDRESS_PLACE) ?? [];
+    const filled = fillAddressPlaceholders(text, addresses);
+    const [place] = filled.match(ADDRESS_PLACEHOLDER_PATTERN) ?? [];
     if (place) throw appError('not_found', 'course.no-server', { place });
     return filled;
   };

@@ -1,7 +1,7 @@
 // The certificate on paper: one page in each language, A4 across. Every fact on it comes from what is signed.
 
 import { buffer } from 'node:stream/consumers';
-import type { Certificate } from '../../../../shared/model/school/certificate.ts';
+import type { CourseCertificate } from '../../../../shared/model/school/certificate.ts';
 import type { Language, Wording } from '../../../../shared/text.ts';
 import { fontFaceForCodePoint, loadFontFaces, type FontFace } from '../../../evidence/fonts.ts';
 import {
@@ -19,7 +19,11 @@ const BLUE = '#1c6fb8';
 const GREEN = '#1f8a63';
 
 /** Throws `bad_request` where the fonts lack a letter of a name: nobody wants a code point on a certificate. */
-export async function certificatePdf(certificate: Certificate, first: Language, createdMs: number): Promise<Buffer> {
+export async function certificatePdf(
+  certificate: CourseCertificate,
+  first: Language,
+  createdMs: number,
+): Promise<Buffer> {
   const faces = await loadFontFaces();
   const { name, trainer } = namesOnCourseCertificate(certificate);
   for (const letter of name.en + name.ar + trainer.en + trainer.ar) {
@@ -48,7 +52,7 @@ interface Look {
   readonly isOneLine?: boolean;
 }
 
-function drawPage(page: PdfPage, certificate: Certificate, language: Language): void {
+function drawPage(page: PdfPage, certificate: CourseCertificate, language: Language): void {
   const { document, faces } = page;
   const middle = document.page.width / 2;
   const reading: TextDirection = language === 'ar' ? 'rtl' : 'ltr';

@@ -1,14 +1,14 @@
 // Makes the certificate of somebody who has passed, and says what a file that claims to be one is worth.
 
 import { randomInt } from 'node:crypto';
-import type { Certificate, CertificateCheck } from '../../../../shared/model/school/certificate.ts';
+import type { CourseCertificate, CourseCertificateCheck } from '../../../../shared/model/school/certificate.ts';
 import type { ExamCandidate } from '../../../../shared/model/school/exam.ts';
 import { inBothLanguages, say, type Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { verifyPdfSignature } from './seal.ts';
 import { courseCertificateWords, namesOnCourseCertificate, certificateScoreWording } from './words.ts';
 
-interface Order extends Pick<Certificate, 'name' | 'trainer' | 'arabicName' | 'arabicTrainer'> {
+interface Order extends Pick<CourseCertificate, 'name' | 'trainer' | 'arabicName' | 'arabicTrainer'> {
   readonly practicalDecides: boolean;
   readonly fingerprint: string;
   readonly nowMs: number;
@@ -18,7 +18,7 @@ interface Order extends Pick<Certificate, 'name' | 'trainer' | 'arabicName' | 'a
 export function buildCourseCertificate(
   { standing, why, exam, functional, marks }: ExamCandidate,
   order: Order,
-): Certificate {
+): CourseCertificate {
   const isEarned = standing === 'passed' || (standing === 'close' && order.practicalDecides);
   if (!isEarned || exam === null || functional === null || marks === null) {
     throw appError('blocked', 'exam.not-earned', { why }, standing === 'close' ? { advice: 'exam.close.hint' } : {});
@@ -56,12 +56,12 @@ function newCode(): string {
   return [group(), group(), group()].join('-');
 }
 
-export function checkCourseCertificate(file: Buffer, trusted: readonly string[]): CertificateCheck {
+export function checkCourseCertificate(file: Buffer, trusted: readonly string[]): CourseCertificateCheck {
   const { verdict, signed } = verifyPdfSignature(file, trusted);
   return { verdict, words: courseCertificateWords(`verdict.${verdict}`), signed, facts: signed ? factsOf(signed) : [] };
 }
 
-function factsOf(certificate: Certificate): CertificateCheck['facts'] {
+function factsOf(certificate: CourseCertificate): CourseCertificateCheck['facts'] {
   // A check shows both spellings: the reader may hold either page.
   const both = ({ en, ar }: Wording): string => (en === ar ? en : `${en} / ${ar}`);
   const { name, trainer } = namesOnCourseCertificate(certificate);

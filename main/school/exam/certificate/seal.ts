@@ -3,7 +3,7 @@
 
 import { createPublicKey, hash, verify, type KeyObject } from 'node:crypto';
 import { z } from 'zod';
-import type { Certificate, CertificateCheck } from '../../../../shared/model/school/certificate.ts';
+import type { CourseCertificate, CourseCertificateCheck } from '../../../../shared/model/school/certificate.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 export const courseCertificateSchema = z.object({
@@ -17,7 +17,7 @@ export const courseCertificateSchema = z.object({
   exam: z.object({ right: z.int(), asked: z.int().min(1), sittings: z.int() }),
   practical: z.object({ functional: z.int(), code: z.int(), documentation: z.int(), presentation: z.int() }),
   fingerprint: z.string(),
-}) satisfies z.ZodType<Certificate>;
+}) satisfies z.ZodType<CourseCertificate>;
 
 const signedSchema = z.object({ certificate: courseCertificateSchema, sha256: z.string(), sealAt: z.int() });
 
@@ -29,7 +29,11 @@ const bytesToSign = (signed: string): Buffer => Buffer.from(`${MARK} ${signed}`)
 
 export type SignBytes = (bytes: Buffer) => Promise<{ readonly publicKey: string; readonly signature: string }>;
 
-export async function signCertificatePdf(pdf: Buffer, certificate: Certificate, sign: SignBytes): Promise<Buffer> {
+export async function signCertificatePdf(
+  pdf: Buffer,
+  certificate: CourseCertificate,
+  sign: SignBytes,
+): Promise<Buffer> {
   const sealAt = pdf.lastIndexOf('startxref');
   const signed = Buffer.from(JSON.stringify({ certificate, sha256: hash('sha256', pdf), sealAt })).toString('base64');
   const { publicKey, signature } = await sign(bytesToSign(signed));
@@ -41,7 +45,7 @@ export async function signCertificatePdf(pdf: Buffer, certificate: Certificate, 
 export function verifyPdfSignature(
   file: Buffer,
   trusted: readonly string[],
-): Pick<CertificateCheck, 'verdict' | 'signed'> {
+): Pick<CourseCertificateCheck, 'verdict' | 'signed'> {
   const keys = trusted.map((text) => keyOf(text) ?? refuseKey());
   const found = SEAL.exec(file.toString('latin1'));
   if (found === null) return { verdict: 'unsigned', signed: null };

@@ -1,7 +1,7 @@
 // The words of a certificate. Its page and its check say the results alike, so that a reader can compare them.
 
-import type { Certificate } from '../../../../shared/model/school/certificate.ts';
-import { scoreOf } from '../../../../shared/model/school/exam.ts';
+import type { CourseCertificate } from '../../../../shared/model/school/certificate.ts';
+import { computeExamScore } from '../../../../shared/model/school/exam.ts';
 import { wordingsOf, type Wording } from '../../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -14,12 +14,12 @@ export function namesOnCourseCertificate({
   trainer,
   arabicName,
   arabicTrainer,
-}: Certificate): Record<'name' | 'trainer', Wording> {
+}: CourseCertificate): Record<'name' | 'trainer', Wording> {
   return { name: { en: name, ar: arabicName ?? name }, trainer: { en: trainer, ar: arabicTrainer ?? trainer } };
 }
 
-export function certificateScoreWording({ exam, practical }: Certificate) {
-  const { percent, isPassed } = scoreOf(exam);
+export function certificateScoreWording({ exam, practical }: CourseCertificate) {
+  const { percent, isPassed } = computeExamScore(exam);
   const total = practical.functional + practical.code + practical.documentation + practical.presentation;
   return {
     exam: {

@@ -3,7 +3,7 @@
 
 import { existsSync } from 'node:fs';
 import type { classroomContract } from '../../../../shared/contract/school/classroom.ts';
-import { candidateId, type SeatState } from '../../../../shared/model/school/classroom.ts';
+import { examCandidateId, type TraineeClassState } from '../../../../shared/model/school/classroom.ts';
 import type { Handlers } from '../../../kit/handlers.ts';
 import type { SchoolEngine } from '../school-engine.ts';
 import type { Classroom } from './classroom-of.ts';
@@ -24,7 +24,7 @@ export function classroomHandlers(
     return result;
   }
 
-  const withClient = (work: (client: Classroom['client']) => Promise<void>): Promise<SeatState> =>
+  const withClient = (work: (client: Classroom['client']) => Promise<void>): Promise<TraineeClassState> =>
     change(({ client }) => work(client).then(client.state));
 
   async function noted<Result>(action: string, subject: string, work: (classroom: Classroom) => Promise<Result>) {
@@ -42,7 +42,7 @@ export function classroomHandlers(
 
   async function deleteMarks(classId: string, traineeId = ''): Promise<void> {
     if (!existsSync(marks)) return;
-    const gone = candidateId(classId, traineeId);
+    const gone = examCandidateId(classId, traineeId);
     await (
       await register()
     ).change((value) => ({ ...value, marks: value.marks.filter(({ candidate }) => !candidate.startsWith(gone)) }));

@@ -1,6 +1,6 @@
 // What the machine has graded: of whoever works at this console, and of the trainees who report to its board.
 
-import { OWN } from '../../../../shared/model/school/exam.ts';
+import { LOCAL_EXAM_CANDIDATE_ID } from '../../../../shared/model/school/exam.ts';
 import type { ExamCandidateResults } from '../../exam/candidate.ts';
 import { traineesOf } from '../trainees-of.ts';
 import type { SchoolEngine } from '../school-engine.ts';
@@ -10,7 +10,7 @@ import { examSittingsOf } from './sittings-of.ts';
 export async function allExamCandidateResults(engine: SchoolEngine): Promise<readonly ExamCandidateResults[]> {
   const { attempts } = await exerciseServiceOf(engine).refresh();
   return [
-    { id: OWN, name: null, exams: await examSittingsOf(engine).results(), attempts },
+    { id: LOCAL_EXAM_CANDIDATE_ID, name: null, exams: await examSittingsOf(engine).results(), attempts },
     ...(await traineesOf(engine)),
   ];
 }

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { ValueHistory } from './ValueHistory.tsx';
 import en from './en.json';
 import type { ValueHistoryTarget } from '../../../../shared/contract/timeline.ts';
-import type { Database } from '../../../../shared/model/timeline.ts';
+import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import { Button } from '../../../components/Button.tsx';
 import { SegmentedControl, TextField } from '../../../components/Field.tsx';
 import { Disclosure } from '../../../components/Screen.tsx';
@@ -12,7 +12,7 @@ import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 
 /** `databases`: at least one. */
-export function ValueHistoryLookup({ databases }: { readonly databases: readonly Database[] }) {
+export function ValueHistoryLookup({ databases }: { readonly databases: readonly TimelineDatabaseKind[] }) {
   const t = useWords(en);
   const say = useViewWords();
   const [database, setDatabase] = useState(databases.at(-1)!);

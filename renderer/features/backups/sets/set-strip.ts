@@ -1,6 +1,6 @@
 // The strip of sets over time: one bar per set, its height the size, its colour what is known of it. Pure.
 
-import { newestFirst, type BackupSet } from '../../../../shared/model/backup.ts';
+import { sortBackupsNewestFirst, type BackupSet } from '../../../../shared/model/backup.ts';
 import { standingOf, trustOf, type Trust } from '../../../../shared/views/backups.ts';
 
 export interface BackupChartBar {
@@ -16,7 +16,7 @@ const LOWEST = 0.08;
 
 /** The newest `limit` sets, oldest first, as time runs. */
 export function backupChartBars(sets: readonly BackupSet[], limit = 60): BackupChartBar[] {
-  const shown = newestFirst(sets).slice(0, limit).reverse();
+  const shown = sortBackupsNewestFirst(sets).slice(0, limit).reverse();
   const largest = Math.max(1, ...shown.map((set) => set.sizeBytes));
   return shown.map((set) => ({
     id: set.id,

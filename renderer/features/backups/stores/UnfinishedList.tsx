@@ -1,6 +1,6 @@
 // What a store holds that is no set: when it was begun, how far it came, why it stopped, and the ways out of it.
 
-import type { BackupStoreState, UnfinishedSet } from '../../../../shared/model/backup.ts';
+import type { BackupStoreState, UnfinishedBackupInfo } from '../../../../shared/model/backup.ts';
 import { unfinishedWords } from '../../../../shared/views/backups.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
@@ -51,7 +51,7 @@ export function UnfinishedBackupList({ store, onRemove }: UnfinishedBackupListPr
   );
 }
 
-function Facts({ unfinished }: { readonly unfinished: UnfinishedSet }) {
+function Facts({ unfinished }: { readonly unfinished: UnfinishedBackupInfo }) {
   const say = useViewWords();
   const { facts, stopped, reason } = unfinishedWords(unfinished);
   return (
@@ -67,7 +67,7 @@ function Facts({ unfinished }: { readonly unfinished: UnfinishedSet }) {
   );
 }
 
-function wayOn({ setId, goesOnBy }: UnfinishedSet, storeId: string): string {
+function wayOn({ setId, goesOnBy }: UnfinishedBackupInfo, storeId: string): string {
   return goesOnBy === 'backup.copy'
     ? href('runbooks', 'backup.copy', { set: setId, to: storeId })
     : href('runbooks', 'backup.resume', { set: setId });

@@ -9,8 +9,8 @@ import {
 } from '../../../../shared/backups/moment.ts';
 import { parseDateTime } from '../../../../shared/input/date-time.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
-import type { Coverage, RestorePoint } from '../../../../shared/model/coverage.ts';
-import type { TimelineLane, TimelineMark } from '../../../../shared/model/timeline.ts';
+import type { OplogCoverage, MongoRestorePoint } from '../../../../shared/model/coverage.ts';
+import type { TimelineLane, DataLossEvent } from '../../../../shared/model/timeline.ts';
 import { covers } from '../../../../shared/timeline/marks.ts';
 import { answerWords } from '../../../../shared/views/coverage.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
@@ -30,7 +30,7 @@ const REPLACING = { redisConflict: 'replace' };
 export interface SelectedRestoreTime {
   readonly atMs: number;
   /** Where it is just before a mark: that mark, and the time as exactly as it is known. */
-  readonly mark?: TimelineMark;
+  readonly mark?: DataLossEvent;
   readonly until?: string;
   /** Where it was typed. */
   readonly typed?: string;
@@ -124,7 +124,7 @@ function Answers({
   );
 }
 
-function MongoAnswer({ coverage, moment }: { readonly coverage: Coverage; readonly moment: ClusterTime }) {
+function MongoAnswer({ coverage, moment }: { readonly coverage: OplogCoverage; readonly moment: ClusterTime }) {
   const t = useWords(en);
   const say = useViewWords();
   const { words, point, near, isLater } = answerWords(coverage, moment);
@@ -144,7 +144,7 @@ function MongoAnswer({ coverage, moment }: { readonly coverage: Coverage; readon
   );
 }
 
-function PlanLink({ point, children }: { readonly point: RestorePoint; readonly children: string }) {
+function PlanLink({ point, children }: { readonly point: MongoRestorePoint; readonly children: string }) {
   const { moment, set } = point;
   const isSecond = moment === msToClusterTime(clusterTimeToMs(moment));
   const until = isSecond ? new Date(clusterTimeToMs(moment)).toISOString() : moment;

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { isRpoLate } from '../../../../shared/backups/rpo.ts';
-import type { DatabaseStatus } from '../../../../shared/model/continuous.ts';
+import type { ContinuousBackupDbStatus } from '../../../../shared/model/continuous.ts';
 import { CheckboxField } from '../../../components/Field.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
@@ -55,7 +55,7 @@ export function ContinuousBackupSwitch() {
   );
 }
 
-function Rpo({ status: { side, phase, rpoMs, error } }: { readonly status: DatabaseStatus }) {
+function Rpo({ status: { side, phase, rpoMs, error } }: { readonly status: ContinuousBackupDbStatus }) {
   const t = useWords(en);
   const name = useViewWords()(`timeline.${side}`);
   if (rpoMs === null || phase === 'base')

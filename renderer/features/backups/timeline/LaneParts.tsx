@@ -1,11 +1,11 @@
 // What the bars of the timeline draw, in words.
 
-import type { LaneCoverage } from '../../../../shared/model/timeline.ts';
+import type { TimelineCoverage } from '../../../../shared/model/timeline.ts';
 import { laneParts } from '../../../../shared/timeline/parts.ts';
 import { HealthLabel } from '../../../components/Health.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 
-export function TimelineCoverageText({ lanes }: { readonly lanes: readonly LaneCoverage[] }) {
+export function TimelineCoverageText({ lanes }: { readonly lanes: readonly TimelineCoverage[] }) {
   const say = useViewWords();
   return (
     <div className="flex flex-wrap gap-x-32 gap-y-8">

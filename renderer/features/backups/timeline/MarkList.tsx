@@ -1,6 +1,6 @@
 // What destroyed data, newest first, each with the revert and the restore that undo it.
 
-import type { TimelineMark, Timeline } from '../../../../shared/model/timeline.ts';
+import type { DataLossEvent, BackupTimeline } from '../../../../shared/model/timeline.ts';
 import { canRevert, foremost, isBurst, markWords, restoreBefore, revertOf } from '../../../../shared/timeline/marks.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
@@ -14,11 +14,11 @@ import en from './en.json';
 const AT_FIRST = 4;
 
 interface MarkListProps {
-  readonly timeline: Timeline;
-  readonly onLook: (mark: TimelineMark) => void;
+  readonly timeline: BackupTimeline;
+  readonly onLook: (mark: DataLossEvent) => void;
 }
 
-function dataHref(mark: TimelineMark): string | undefined {
+function dataHref(mark: DataLossEvent): string | undefined {
   const [collection, pattern] = [mark.collections?.[0], mark.families?.[0]];
   if (isBurst(mark) && collection) return href('mongo', undefined, { tab: 'data', collection });
   return pattern && href('redis', undefined, { tab: 'keys', pattern });
@@ -27,7 +27,7 @@ function dataHref(mark: TimelineMark): string | undefined {
 export function DataLossEventList({ timeline: { marks, moreMarks }, onLook }: MarkListProps) {
   const t = useWords(en);
   const say = useViewWords();
-  const list = (shown: readonly TimelineMark[]) => (
+  const list = (shown: readonly DataLossEvent[]) => (
     <ul className="stack gap-6" aria-label={say('timeline.marks')}>
       {shown.map((mark) => (
         <li key={`${mark.database} ${mark.kind} ${mark.atMs}`} className="row flex-wrap gap-x-12 gap-y-4">

@@ -2,7 +2,12 @@
 
 import { useState } from 'react';
 import type { PointInTimePreviewRequest } from '../../../../shared/contract/timeline.ts';
-import type { Database, TimelineMark, PreviewedValue, PreviewResult } from '../../../../shared/model/timeline.ts';
+import type {
+  TimelineDatabaseKind,
+  DataLossEvent,
+  PreviewedValue,
+  PointInTimePreviewResult,
+} from '../../../../shared/model/timeline.ts';
 import { changeWords } from '../../../../shared/timeline/parts.ts';
 import { restorePreviewed } from '../../../../shared/timeline/previewed.ts';
 import { viewText } from '../../../../shared/views/view.ts';
@@ -19,9 +24,9 @@ import { BackupPreviewProgress, useBackupPreview } from './PreviewProgress.tsx';
 
 interface PreviewProps {
   /** Those that can be restored to the time; at least one. */
-  readonly databases: readonly Database[];
-  readonly until: Readonly<Record<Database, string>>;
-  readonly mark: TimelineMark | undefined;
+  readonly databases: readonly TimelineDatabaseKind[];
+  readonly until: Readonly<Record<TimelineDatabaseKind, string>>;
+  readonly mark: DataLossEvent | undefined;
 }
 
 export function PointInTimePreview({ databases, until, mark }: PreviewProps) {
@@ -95,7 +100,13 @@ export function PointInTimePreview({ databases, until, mark }: PreviewProps) {
 }
 
 /** Plans the restore of what was looked at, and of nothing else. */
-function RestoreLink({ asked, result }: { readonly asked: PointInTimePreviewRequest; readonly result: PreviewResult }) {
+function RestoreLink({
+  asked,
+  result,
+}: {
+  readonly asked: PointInTimePreviewRequest;
+  readonly result: PointInTimePreviewResult;
+}) {
   const t = useWords(en);
   const isOne = asked.key !== undefined;
   if (isOne && !result.value?.past) return null;
@@ -108,7 +119,11 @@ function RestoreLink({ asked, result }: { readonly asked: PointInTimePreviewRequ
   );
 }
 
-function Result({ result: { value, changes, expired = 0, collections = [] } }: { readonly result: PreviewResult }) {
+function Result({
+  result: { value, changes, expired = 0, collections = [] },
+}: {
+  readonly result: PointInTimePreviewResult;
+}) {
   const say = useViewWords();
   return (
     <>

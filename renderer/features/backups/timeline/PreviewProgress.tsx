@@ -3,7 +3,7 @@
 import { useEffect, useState } from 'react';
 import type { RpcRequestOf, StreamStateOf } from '../../../../shared/contract/index.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import type { PreviewState } from '../../../../shared/model/timeline.ts';
+import type { BackupPreviewState } from '../../../../shared/model/timeline.ts';
 import { ProgressBar } from '../../../components/Progress.tsx';
 import { watchEngineStream } from '../../../rpc/connection.ts';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -20,11 +20,11 @@ export function useBackupPreview<Name extends PreviewName>(
   name: Name,
   request: RpcRequestOf<Name> | null,
 ): Previewed<StreamStateOf<Name>> {
-  const [seen, setSeen] = useState<Previewed<PreviewState<unknown>> & { readonly of: unknown }>();
+  const [seen, setSeen] = useState<Previewed<BackupPreviewState<unknown>> & { readonly of: unknown }>();
   useEffect(() => {
     if (request === null) return undefined;
     return watchEngineStream(name, request, {
-      onState: (state) => setSeen({ of: request, state: state as PreviewState<unknown> }),
+      onState: (state) => setSeen({ of: request, state: state as BackupPreviewState<unknown> }),
       onEnd: (error) =>
         setSeen((last) =>
           last?.of === request && last.state?.result ? last : { of: request, ...(error && { error }) },
@@ -37,7 +37,7 @@ export function useBackupPreview<Name extends PreviewName>(
   >;
 }
 
-export function BackupPreviewProgress({ state }: { readonly state: PreviewState<unknown> | undefined }) {
+export function BackupPreviewProgress({ state }: { readonly state: BackupPreviewState<unknown> | undefined }) {
   const say = useViewWords();
   if (state === undefined || state.result !== null) return null;
   const label = say(`timeline.stage.${state.stage}`);

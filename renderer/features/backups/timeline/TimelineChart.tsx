@@ -2,7 +2,7 @@
 // slider lies over it, so that pointer, keyboard and screen reader choose a time in the same way.
 
 import type { CSSProperties } from 'react';
-import type { TimelineLane, Period, Timeline } from '../../../../shared/model/timeline.ts';
+import type { TimelineLane, TimePeriod, BackupTimeline } from '../../../../shared/model/timeline.ts';
 import { isBurst, markWords, restoreBefore, canRevert, revertOf } from '../../../../shared/timeline/marks.ts';
 import { abandonedWords, gapWords, proofWords } from '../../../../shared/timeline/parts.ts';
 import { LegendSwatch } from '../../../components/Health.tsx';
@@ -19,7 +19,7 @@ const SAVED = 'color-mix(in srgb, var(--healthy) 55%, var(--panel))';
 const TICK_MINUTES = [1, 10, 60, 240, 1440];
 
 interface TimelineChartProps {
-  readonly timeline: Timeline;
+  readonly timeline: BackupTimeline;
   /** It does not end now. */
   readonly isOfPast: boolean;
   readonly chosenMs: number | undefined;
@@ -92,12 +92,12 @@ export function BackupTimelineChart({ timeline, isOfPast, chosenMs, onChoose }: 
   );
 }
 
-function LaneRow({ lane, timeline }: { readonly lane: TimelineLane; readonly timeline: Timeline }) {
+function LaneRow({ lane, timeline }: { readonly lane: TimelineLane; readonly timeline: BackupTimeline }) {
   const t = useWords(en);
   const say = useViewWords();
   const most = Math.max(...lane.writes);
-  const isInSight = ({ fromMs, toMs }: Period): boolean => toMs >= timeline.fromMs && fromMs <= timeline.toMs;
-  const stretch = ({ fromMs, toMs }: Period): CSSProperties => ({
+  const isInSight = ({ fromMs, toMs }: TimePeriod): boolean => toMs >= timeline.fromMs && fromMs <= timeline.toMs;
+  const stretch = ({ fromMs, toMs }: TimePeriod): CSSProperties => ({
     ...placeOf(fromMs, timeline),
     inlineSize: `${(shareOf(toMs, timeline) - shareOf(fromMs, timeline)) * 100}%`,
   });
@@ -168,7 +168,7 @@ function LaneRow({ lane, timeline }: { readonly lane: TimelineLane; readonly tim
 }
 
 /** At round times of this machine's clock, and not so near an end that the label would be cut. */
-function ticksOf({ fromMs, toMs }: Period): readonly number[] {
+function ticksOf({ fromMs, toMs }: TimePeriod): readonly number[] {
   const lengthMs = toMs - fromMs;
   const stepMs = (TICK_MINUTES.find((minutes) => minutes * 60_000 * MOST_TICKS >= lengthMs) ?? 7200) * 60_000;
   const zoneMs = new Date(toMs).getTimezoneOffset() * 60_000;
@@ -184,11 +184,11 @@ function tickText(atMs: number, lengthMs: number, withDate: boolean): string {
   return withDate || lengthMs === DAY_MS ? formatDateTime(atMs) : formatMinute(atMs);
 }
 
-function shareOf(atMs: number, { fromMs, toMs }: Period): number {
+function shareOf(atMs: number, { fromMs, toMs }: TimePeriod): number {
   return Math.min(1, Math.max(0, (atMs - fromMs) / (toMs - fromMs)));
 }
 
-function placeOf(atMs: number, period: Period): CSSProperties {
+function placeOf(atMs: number, period: TimePeriod): CSSProperties {
   return { insetInlineStart: `${shareOf(atMs, period) * 100}%` };
 }
 

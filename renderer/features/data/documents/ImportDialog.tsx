@@ -3,7 +3,7 @@
 import { useEffect, useState } from 'react';
 import { FileTrigger } from 'react-aria-components';
 import type { AppError } from '../../../../shared/errors.ts';
-import { COLUMN_TYPES } from '../../../../shared/model/data/column-types.ts';
+import { IMPORT_COLUMN_TYPES } from '../../../../shared/model/data/column-types.ts';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { findRunbook } from '../../../../shared/runbook-id.ts';
 import { Button } from '../../../components/Button.tsx';
@@ -55,7 +55,7 @@ export function ImportDocumentsDialog({
             value={Object.hasOwn(types, where) ? types[where] : type}
             onChange={({ target }) => setTypes({ ...types, [where]: target.value })}
           >
-            {COLUMN_TYPES.map((each) => (
+            {IMPORT_COLUMN_TYPES.map((each) => (
               <option key={each} value={each}>
                 {`type.${each}` in en ? t(`type.${each}` as keyof typeof en) : each}
               </option>

@@ -4,7 +4,7 @@ import { useMemo, useState, type ReactNode } from 'react';
 import { PanelLeft, Search, X } from 'lucide-react';
 import type { RpcRequestOf } from '../../../../shared/contract/index.ts';
 import type { ListedKey } from '../../../../shared/contract/redis/insight.ts';
-import { KEY_TYPES, typeLabel } from '../../../../shared/model/data/key-types.ts';
+import { REDIS_KEY_TYPES, redisKeyTypeLabel } from '../../../../shared/model/data/key-types.ts';
 import { someOf } from '../../../../shared/text.ts';
 import { Button } from '../../../components/Button.tsx';
 import { SelectField, TextField } from '../../../components/Field.tsx';
@@ -72,7 +72,7 @@ export function KeyBrowser({ profileId, database, analysis }: KeyBrowserProps) {
             onChange={(next) => searchFor({ pattern: draft.text || undefined, type: next === ANY ? undefined : next })}
             choices={[
               { value: ANY, label: t('search.anyType') },
-              ...KEY_TYPES.map((value) => ({ value, label: typeLabel(value) })),
+              ...REDIS_KEY_TYPES.map((value) => ({ value, label: redisKeyTypeLabel(value) })),
             ]}
           />
         </div>
@@ -214,7 +214,9 @@ function FoundKeys({ typed, search, separator, current, deleted }: FoundKeysProp
                 </span>
               )}
               <bdi className="small flex-none">
-                {children ? `${formatNumber(inside.length)}${state === 'all' ? '' : '+'}` : typeLabel(inside[0]!.type)}
+                {children
+                  ? `${formatNumber(inside.length)}${state === 'all' ? '' : '+'}`
+                  : redisKeyTypeLabel(inside[0]!.type)}
               </bdi>
             </>
           )}

@@ -5,7 +5,7 @@ import { Eye, Pencil, Trash2 } from 'lucide-react';
 import type { ReadPreferenceRole } from '../../../../shared/contract/define.ts';
 import type { DecodedValue } from '../../../../shared/contract/redis/browse.ts';
 import type { KeyDetails, KeyElement } from '../../../../shared/contract/redis/insight.ts';
-import { MAX_VALUE_BYTES } from '../../../../shared/model/data/key-types.ts';
+import { MAX_EDITABLE_VALUE_BYTES } from '../../../../shared/model/data/key-types.ts';
 import {
   CONSUMER_COLUMNS,
   GROUP_COLUMNS,
@@ -64,7 +64,7 @@ export function ValueEditor({ label, value: { format, compression, text, isOverL
         isPlain={format === 'text' || format === 'hex'}
         autoFocus={onChange !== undefined}
       />
-      {isOverLimit && <p className="small">{t('value.overLimit', { maxBytes: MAX_VALUE_BYTES })}</p>}
+      {isOverLimit && <p className="small">{t('value.overLimit', { maxBytes: MAX_EDITABLE_VALUE_BYTES })}</p>}
     </>
   );
 }

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { KeyDetails } from '../../../../shared/contract/redis/insight.ts';
-import { JSON_TYPE, KEY_TYPES, typeLabel } from '../../../../shared/model/data/key-types.ts';
+import { REDIS_JSON_KEY_TYPE, REDIS_KEY_TYPES, redisKeyTypeLabel } from '../../../../shared/model/data/key-types.ts';
 import { CheckboxField, SegmentedControl, SelectField, TextField } from '../../../components/Field.tsx';
 import { ErrorNote, Skeleton } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
@@ -117,7 +117,7 @@ function ValueDialog({ address, details, action, element, onClose }: OfKey & Ele
             onChange={data.isEditable ? (typed) => setText(typed === data.text ? undefined : typed) : undefined}
           />
           {!data.isEditable && <p className="small">{t(type === 'stream' ? 'value.immutable' : 'value.onlyHex')}</p>}
-          {!['stream', 'zset', JSON_TYPE].includes(type) && (
+          {!['stream', 'zset', REDIS_JSON_KEY_TYPE].includes(type) && (
             <CheckboxField label={t('value.hex')} isSelected={hex} isDisabled={isEdited} onChange={setHex} />
           )}
         </>
@@ -183,7 +183,7 @@ export function AddKeyOrElementDialog({ database, details, onClose }: AddDialogP
       : type === 'hash' || type === 'array'
         ? KEY_ELEMENT_COLUMN_LABELS[type]!.name
         : undefined;
-  const takesBytes = !['stream', 'zset', JSON_TYPE].includes(type);
+  const takesBytes = !['stream', 'zset', REDIS_JSON_KEY_TYPE].includes(type);
   const isReady =
     key !== '' && (elementWord ? element !== '' && (takesBytes || value !== '') : value !== '' || type === 'string');
   const parameters = {
@@ -207,7 +207,7 @@ export function AddKeyOrElementDialog({ database, details, onClose }: AddDialogP
           <SelectField
             label={t('type')}
             {...bound('type')}
-            choices={KEY_TYPES.map((each) => ({ value: each, label: typeLabel(each) }))}
+            choices={REDIS_KEY_TYPES.map((each) => ({ value: each, label: redisKeyTypeLabel(each) }))}
           />
           <TextField label={t('ttl')} {...bound('ttl')} placeholder="30 min" code />
         </div>
@@ -217,7 +217,7 @@ export function AddKeyOrElementDialog({ database, details, onClose }: AddDialogP
         key={type}
         label={t(type === 'zset' ? 'score' : (KEY_ELEMENT_COLUMN_LABELS[type]?.value ?? 'value'))}
         {...bound('value')}
-        isPlain={type !== JSON_TYPE}
+        isPlain={type !== REDIS_JSON_KEY_TYPE}
         minLines={type === 'zset' ? 1 : 3}
         autoFocus={details !== undefined && !elementWord}
         placeholder={type === 'stream' ? 'status "paid" total 120' : ''}

@@ -3,7 +3,7 @@
 import { useEffect, useEffectEvent, useState } from 'react';
 import { RefreshCw, X } from 'lucide-react';
 import type { ReadPreferenceRole } from '../../../../shared/contract/define.ts';
-import { isSingleValue, MAX_VALUE_BYTES } from '../../../../shared/model/data/key-types.ts';
+import { isSingleValueKeyType, MAX_EDITABLE_VALUE_BYTES } from '../../../../shared/model/data/key-types.ts';
 import { keyFacts } from '../../../../shared/views/redis/keys.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import { Button, ButtonLink, CopyButton } from '../../../components/Button.tsx';
@@ -58,7 +58,7 @@ export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress;
   }, [details]);
   const name = details?.key.text ?? nameOf(address.key);
   const tabs = ['value', ...(details?.type === 'stream' ? (['groups'] as const) : []), 'history'] as const;
-  const isWhole = details && isSingleValue(details.type) && (details.length ?? 0) <= MAX_VALUE_BYTES;
+  const isWhole = details && isSingleValueKeyType(details.type) && (details.length ?? 0) <= MAX_EDITABLE_VALUE_BYTES;
   return (
     <Panel
       className="gap-12 [&>header]:mb-0"
@@ -155,7 +155,7 @@ export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress;
               />
             )}
             {details.type === 'string' ? (
-              <p className="small">{t('key.large', { maxBytes: MAX_VALUE_BYTES })}</p>
+              <p className="small">{t('key.large', { maxBytes: MAX_EDITABLE_VALUE_BYTES })}</p>
             ) : (
               <Button onPress={() => setEdit({ action: 'add' })}>{t('key.add')}</Button>
             )}

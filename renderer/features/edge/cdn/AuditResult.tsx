@@ -1,12 +1,12 @@
 // One audit: what is wrong first, then the two hit rates, kept apart because only one of them is that of visitors.
 
 import {
-  ADDRESS_HEALTH,
-  countsLine,
-  HIT_RATE_AIM,
-  type AuditedAddress,
+  CDN_VERDICT_HEALTH,
+  formatCacheStatusCounts,
+  CDN_HIT_RATE_TARGET,
+  type CdnAuditedUrl,
   type CdnAudit,
-  type Tally,
+  type CacheStatusTally,
 } from '../../../../shared/model/ready/cdn.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { Code } from '../../../components/Code.tsx';
@@ -21,9 +21,9 @@ import { ExportJsonButton } from '../ExportButton.tsx';
 import en from './en.json';
 
 /** The worst first. */
-const STATES = Object.keys(ADDRESS_HEALTH);
+const STATES = Object.keys(CDN_VERDICT_HEALTH);
 
-const partsOf = (tally: Tally | null) =>
+const partsOf = (tally: CacheStatusTally | null) =>
   tally?.hitRate == null ? null : { value: formatNumber(tally.hitRate * 100), unit: '%' };
 
 export function CdnAuditResult({ audit }: { readonly audit: CdnAudit }) {
@@ -32,7 +32,7 @@ export function CdnAuditResult({ audit }: { readonly audit: CdnAudit }) {
   const rows = [...audit.addresses].sort((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state));
   const worst = rows[0]!.state;
   const count = rows.filter(({ state }) => state === worst).length;
-  const health = ADDRESS_HEALTH[worst];
+  const health = CDN_VERDICT_HEALTH[worst];
   return (
     <>
       <Notice
@@ -59,8 +59,8 @@ export function CdnAuditResult({ audit }: { readonly audit: CdnAudit }) {
         <Panel title={t('visitors')}>
           <MetricTile
             parts={partsOf(log)}
-            tone={(log?.hitRate ?? 1) < HIT_RATE_AIM ? 'attention' : 'plain'}
-            label={t('visitors.aim', { aim: HIT_RATE_AIM })}
+            tone={(log?.hitRate ?? 1) < CDN_HIT_RATE_TARGET ? 'attention' : 'plain'}
+            label={t('visitors.aim', { aim: CDN_HIT_RATE_TARGET })}
           />
           {log && <Counts tally={log} />}
           <p className="small mt-8 wrap-anywhere">
@@ -81,15 +81,15 @@ export function CdnAuditResult({ audit }: { readonly audit: CdnAudit }) {
   );
 }
 
-function Counts({ tally }: { readonly tally: Tally }) {
+function Counts({ tally }: { readonly tally: CacheStatusTally }) {
   return (
     <p className="mt-8">
-      <code dir="ltr">{countsLine(tally)}</code>
+      <code dir="ltr">{formatCacheStatusCounts(tally)}</code>
     </p>
   );
 }
 
-function addressCell({ address, leadsTo }: AuditedAddress) {
+function addressCell({ address, leadsTo }: CdnAuditedUrl) {
   return (
     <div className="stack items-start">
       <Code>{address}</Code>
@@ -98,7 +98,7 @@ function addressCell({ address, leadsTo }: AuditedAddress) {
   );
 }
 
-function answerCell({ cacheControl, statuses }: AuditedAddress) {
+function answerCell({ cacheControl, statuses }: CdnAuditedUrl) {
   return (
     <div className="stack items-start">
       <Code>{cacheControl ?? '–'}</Code>
@@ -116,9 +116,9 @@ function unbroken(sentence: string) {
   ));
 }
 
-function State({ state, why }: AuditedAddress) {
+function State({ state, why }: CdnAuditedUrl) {
   const t = useWords(en);
-  const health = ADDRESS_HEALTH[state];
+  const health = CDN_VERDICT_HEALTH[state];
   return (
     <div className="min-w-180 whitespace-normal">
       {health === null ? t(`state.${state}`) : <HealthLabel health={health}>{t(`state.${state}`)}</HealthLabel>}

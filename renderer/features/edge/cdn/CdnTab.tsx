@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
 import { CDN_RULES, type CdnAudit } from '../../../../shared/model/ready/cdn.ts';
-import type { SiteTarget } from '../../../../shared/model/ready/site.ts';
+import type { WebsiteConfig } from '../../../../shared/model/ready/site.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Code, TextFileViewer } from '../../../components/Code.tsx';
 import { NameValueList } from '../../../components/Figure.tsx';
@@ -32,7 +32,7 @@ export function CdnTab() {
 
 interface SiteProps {
   readonly profileId: string;
-  readonly site: SiteTarget;
+  readonly site: WebsiteConfig;
 }
 
 function Audited({ profileId, site }: SiteProps) {

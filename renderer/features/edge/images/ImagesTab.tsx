@@ -4,12 +4,12 @@ import { useRef, useState } from 'react';
 import { DropZone, FileTrigger } from 'react-aria-components';
 import { Download, ImagePlus } from 'lucide-react';
 import {
-  allMarkup,
-  DROP_LIMITS,
+  allPictureMarkup,
+  IMAGE_UPLOAD_LIMITS,
   IMAGE_QUALITY,
-  isMade,
-  sizeReport,
-  type DropState,
+  isImageOptimised,
+  imageSavingsReport,
+  type ImageUploadState,
 } from '../../../../shared/model/ready/images.ts';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { SelectField, TextField } from '../../../components/Field.tsx';
@@ -38,7 +38,7 @@ export function ImagesTab() {
   );
 }
 
-function DropArea({ images, progress }: DropState) {
+function DropArea({ images, progress }: ImageUploadState) {
   const t = useWords(en);
   const [base, setBase] = useState('/images/');
   const [quality, setQuality] = useState(String(IMAGE_QUALITY));
@@ -47,16 +47,16 @@ function DropArea({ images, progress }: DropState) {
   const [isPacking, setIsPacking] = useState(false);
   const stop = useRef(new AbortController());
   const rows = Object.values(images);
-  const made = rows.flatMap(({ result }) => (result !== null && isMade(result) ? [result] : []));
-  const report = sizeReport(made);
+  const made = rows.flatMap(({ result }) => (result !== null && isImageOptimised(result) ? [result] : []));
+  const report = imageSavingsReport(made);
 
   async function send(files: readonly File[]): Promise<void> {
     const { signal } = stop.current;
     const refuse = (line: string): void => setRefused((before) => [...before, line]);
     setRefused([]);
     for (const file of files) {
-      if (file.size > DROP_LIMITS.fileBytes) {
-        refuse(t('tooLarge', { name: file.name, size: file.size, most: DROP_LIMITS.fileBytes }));
+      if (file.size > IMAGE_UPLOAD_LIMITS.fileBytes) {
+        refuse(t('tooLarge', { name: file.name, size: file.size, most: IMAGE_UPLOAD_LIMITS.fileBytes }));
         continue;
       }
       setSending(file.name);
@@ -107,7 +107,9 @@ function DropArea({ images, progress }: DropState) {
             <Button kind={rows.length === 0 ? 'primary' : 'plain'}>{t('choose')}</Button>
           </FileTrigger>
         </div>
-        <p className="small">{t('limits', { files: DROP_LIMITS.files, size: DROP_LIMITS.fileBytes })}</p>
+        <p className="small">
+          {t('limits', { files: IMAGE_UPLOAD_LIMITS.files, size: IMAGE_UPLOAD_LIMITS.fileBytes })}
+        </p>
         <p className="small" role="status">
           {sending === null ? t('promise') : t('sending', { name: sending })}
         </p>
@@ -133,7 +135,7 @@ function DropArea({ images, progress }: DropState) {
               </Button>
               {report !== null && (
                 <>
-                  <CopyButton text={allMarkup(made, base)} label={t('copyAll')} />
+                  <CopyButton text={allPictureMarkup(made, base)} label={t('copyAll')} />
                   <Button kind="primary" isPending={isPacking} onPress={() => download()}>
                     <Download size={14} aria-hidden /> {t('downloadAll', report.all)}
                   </Button>

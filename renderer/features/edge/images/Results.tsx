@@ -3,16 +3,16 @@
 import { useState } from 'react';
 import { Download } from 'lucide-react';
 import {
-  FORMAT_NAMES,
+  IMAGE_FORMAT_LABELS,
   IMAGE_FORMATS,
-  isMade,
+  isImageOptimised,
   pictureMarkup,
-  widestOf,
-  type DroppedImage,
+  widestImageVariants,
+  type UploadedImage,
   type ImageFormat,
-  type MadeImage,
-  type SizeReport,
-  type SizeRow,
+  type OptimisedImage,
+  type ImageSavingsReport,
+  type ImageSavingsRow,
 } from '../../../../shared/model/ready/images.ts';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
@@ -38,11 +38,11 @@ function Size({ sizeBytes, againstBytes }: { readonly sizeBytes: number; readonl
   );
 }
 
-const sizeIn = ({ formats, againstBytes }: SizeRow, format: ImageFormat) => (
+const sizeIn = ({ formats, againstBytes }: ImageSavingsRow, format: ImageFormat) => (
   <Size sizeBytes={formats.find((each) => each.format === format)!.sizeBytes} againstBytes={againstBytes} />
 );
 
-export function ImageSavingsPanels({ report: { widest, byWidth } }: { readonly report: SizeReport }) {
+export function ImageSavingsPanels({ report: { widest, byWidth } }: { readonly report: ImageSavingsReport }) {
   const t = useWords(en);
   return (
     <div className="grid gap-14 shrink-0 grid-cols-[minmax(0,2fr)_minmax(0,3fr)]">
@@ -52,7 +52,7 @@ export function ImageSavingsPanels({ report: { widest, byWidth } }: { readonly r
           <dd className="m-0 text-end">{formatSize(widest.againstBytes)}</dd>
           {IMAGE_FORMATS.map((format) => (
             <div key={format} className="contents">
-              <dt className="text-muted">{FORMAT_NAMES[format]}</dt>
+              <dt className="text-muted">{IMAGE_FORMAT_LABELS[format]}</dt>
               <dd className="m-0 text-end font-semibold">{sizeIn(widest, format)}</dd>
             </div>
           ))}
@@ -71,9 +71,9 @@ export function ImageSavingsPanels({ report: { widest, byWidth } }: { readonly r
               { id: 'width', header: t('width'), isRowHeader: true, cell: ({ width }) => width },
               ...IMAGE_FORMATS.map((format) => ({
                 id: format,
-                header: FORMAT_NAMES[format],
+                header: IMAGE_FORMAT_LABELS[format],
                 numeric: true,
-                cell: (row: SizeRow) => sizeIn(row, format),
+                cell: (row: ImageSavingsRow) => sizeIn(row, format),
               })),
             ]}
           />
@@ -85,28 +85,28 @@ export function ImageSavingsPanels({ report: { widest, byWidth } }: { readonly r
 }
 
 interface ImageListProps {
-  readonly rows: readonly DroppedImage[];
+  readonly rows: readonly UploadedImage[];
   readonly base: string;
   readonly onDownload: (imageId: string) => void;
 }
 
 export function ImageList({ rows, base, onDownload }: ImageListProps) {
   const t = useWords(en);
-  const [shown, setShown] = useState<MadeImage | null>(null);
+  const [shown, setShown] = useState<OptimisedImage | null>(null);
   const ifMade =
-    (cell: (image: MadeImage, id: string) => ReturnType<DataTableColumn<DroppedImage>['cell']>) =>
-    ({ id, result }: DroppedImage) =>
-      result !== null && isMade(result) ? cell(result, id) : null;
-  const columns: readonly DataTableColumn<DroppedImage>[] = [
+    (cell: (image: OptimisedImage, id: string) => ReturnType<DataTableColumn<UploadedImage>['cell']>) =>
+    ({ id, result }: UploadedImage) =>
+      result !== null && isImageOptimised(result) ? cell(result, id) : null;
+  const columns: readonly DataTableColumn<UploadedImage>[] = [
     { id: 'image', header: t('image'), isRowHeader: true, cell: (row) => <Original {...row} /> },
     { id: 'original', header: t('original'), numeric: true, cell: ifMade(({ sizeBytes }) => formatSize(sizeBytes)) },
     ...IMAGE_FORMATS.map((format) => ({
       id: format,
-      header: FORMAT_NAMES[format],
+      header: IMAGE_FORMAT_LABELS[format],
       numeric: true,
       cell: ifMade((image) => (
         <Size
-          sizeBytes={widestOf(image).find((file) => file.format === format)!.sizeBytes}
+          sizeBytes={widestImageVariants(image).find((file) => file.format === format)!.sizeBytes}
           againstBytes={image.sizeBytes}
         />
       )),
@@ -146,7 +146,7 @@ export function ImageList({ rows, base, onDownload }: ImageListProps) {
   );
 }
 
-function Original({ name, result, preview }: DroppedImage) {
+function Original({ name, result, preview }: UploadedImage) {
   const t = useWords(en);
   return (
     <div className="row gap-10 whitespace-normal font-normal">
@@ -158,9 +158,9 @@ function Original({ name, result, preview }: DroppedImage) {
         <span className="small">
           {result === null ? (
             t('waiting')
-          ) : isMade(result) ? (
+          ) : isImageOptimised(result) ? (
             <>
-              <bdi dir="ltr">{`${result.width}×${result.height} → ${widestOf(result)[0]!.width}×${widestOf(result)[0]!.height}`}</bdi>
+              <bdi dir="ltr">{`${result.width}×${result.height} → ${widestImageVariants(result)[0]!.width}×${widestImageVariants(result)[0]!.height}`}</bdi>
               {result.isTransparent && ` · ${t('transparent')}`}
             </>
           ) : (

@@ -1,7 +1,7 @@
 // Files travel between the page and the engine in pieces, since one message may hold only a few megabytes. They go to the machine
 // of the console, and no further.
 
-import { DROP_LIMITS } from '../../../../shared/model/ready/images.ts';
+import { IMAGE_UPLOAD_LIMITS } from '../../../../shared/model/ready/images.ts';
 import type { DropItem } from 'react-aria-components';
 import { call } from '../../../rpc/connection.ts';
 import { base64ToBytes, downloadBlob } from '../../run/save-document.ts';
@@ -11,9 +11,9 @@ export async function uploadImageFile(file: File, quality: number, signal: Abort
   let begun = {};
   let offset = 0;
   do {
-    const base64 = await base64Of(file.slice(offset, offset + DROP_LIMITS.pieceBytes));
+    const base64 = await base64Of(file.slice(offset, offset + IMAGE_UPLOAD_LIMITS.pieceBytes));
     begun = await call('images.send', { ...about, ...begun, base64 }, { signal });
-    offset += DROP_LIMITS.pieceBytes;
+    offset += IMAGE_UPLOAD_LIMITS.pieceBytes;
   } while (offset < file.size);
 }
 
@@ -30,7 +30,7 @@ function base64Of(piece: Blob): Promise<string> {
 export async function collectDroppedFiles(items: readonly DropItem[]): Promise<readonly File[]> {
   const files: File[] = [];
   async function take(item: DropItem, isInFolder: boolean): Promise<void> {
-    if (files.length > DROP_LIMITS.files || item.kind === 'text') return;
+    if (files.length > IMAGE_UPLOAD_LIMITS.files || item.kind === 'text') return;
     if (item.kind === 'directory') for await (const inside of item.getEntries()) await take(inside, true);
     else if (!isInFolder || item.type.startsWith('image/')) files.push(await item.getFile());
   }
@@ -42,7 +42,7 @@ export async function collectDroppedFiles(items: readonly DropItem[]): Promise<r
 export async function downloadOptimisedImages(base: string, imageId?: string): Promise<void> {
   const { archiveId, sizeBytes } = await call('images.pack', { base, ...(imageId !== undefined && { imageId }) });
   const pieces: Blob[] = [];
-  for (let offset = 0; offset < sizeBytes; offset += DROP_LIMITS.pieceBytes) {
+  for (let offset = 0; offset < sizeBytes; offset += IMAGE_UPLOAD_LIMITS.pieceBytes) {
     pieces.push(new Blob([base64ToBytes((await call('images.fetch', { archiveId, offset })).base64)]));
   }
   downloadBlob(new Blob(pieces, { type: 'application/zip' }), 'web-images.zip');

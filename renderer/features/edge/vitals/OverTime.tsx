@@ -2,11 +2,11 @@
 
 import { useState } from 'react';
 import {
-  VITAL_LIMITS,
-  VITALS,
-  vitalText,
-  type Measurement,
-  type Vital,
+  WEB_VITAL_THRESHOLDS,
+  WEB_VITALS,
+  formatWebVital,
+  type WebVitalsMeasurement,
+  type WebVital,
 } from '../../../../shared/model/ready/vitals.ts';
 import { axisTicks, seriesSvgPath, CHART_VIEWBOX_SIZE, type ChartRow } from '../../../charts/chart-series.ts';
 import { ChartFrame } from '../../../charts/ChartFrame.tsx';
@@ -21,11 +21,11 @@ import en from './en.json';
 const MIN_MARGIN_MS = 120_000;
 const DAY_MS = 86_400_000;
 
-export function WebVitalsTrendChart({ measurements }: { readonly measurements: readonly Measurement[] }) {
+export function WebVitalsTrendChart({ measurements }: { readonly measurements: readonly WebVitalsMeasurement[] }) {
   const t = useWords(en);
-  const [vital, setVital] = useState<Vital>('LCP');
+  const [vital, setVital] = useState<WebVital>('LCP');
   const points = measurements.flatMap(({ atMs, figures }) => (figures[vital] ? { atMs, ...figures[vital] } : []));
-  const [good] = VITAL_LIMITS[vital];
+  const [good] = WEB_VITAL_THRESHOLDS[vital];
   const levels = axisTicks(Math.max(good * 1.1, ...points.map(({ most }) => most)));
   const [firstMs, lastMs] = [measurements[0]!.atMs, measurements.at(-1)!.atMs];
   const marginMs = Math.max(MIN_MARGIN_MS, (lastMs - firstMs) / 30);
@@ -47,7 +47,7 @@ export function WebVitalsTrendChart({ measurements }: { readonly measurements: r
             label={t('figure')}
             value={vital}
             onChange={setVital}
-            choices={VITALS.map((value) => ({ value, label: value }))}
+            choices={WEB_VITALS.map((value) => ({ value, label: value }))}
           />
           <ExportJsonButton name="web-vitals" data={measurements} />
         </div>
@@ -59,7 +59,7 @@ export function WebVitalsTrendChart({ measurements }: { readonly measurements: r
           endMs={scale.endMs}
           unseenToMs={null}
           levels={levels}
-          labels={levels.map((level) => vitalText(vital, level))}
+          labels={levels.map((level) => formatWebVital(vital, level))}
           mark={{ value: good, label: t('rating.good'), colour: 'var(--healthy)' }}
           formatAt={formatAt}
         />
@@ -88,11 +88,11 @@ export function WebVitalsTrendChart({ measurements }: { readonly measurements: r
           rowKey={({ atMs }) => String(atMs)}
           columns={[
             { id: 'when', header: t('when'), isRowHeader: true, cell: ({ atMs }) => formatDateTime(atMs) },
-            ...VITALS.map((id) => ({
+            ...WEB_VITALS.map((id) => ({
               id,
               header: id,
               numeric: true,
-              cell: ({ figures }: Measurement) => (figures[id] ? vitalText(id, figures[id].median) : '–'),
+              cell: ({ figures }: WebVitalsMeasurement) => (figures[id] ? formatWebVital(id, figures[id].median) : '–'),
             })),
           ]}
         />

@@ -2,16 +2,16 @@
 
 import { useState } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
-import type { SiteTarget } from '../../../../shared/model/ready/site.ts';
+import type { WebsiteConfig } from '../../../../shared/model/ready/site.ts';
 import {
-  DEVICES,
-  RATING_HEALTH,
-  USUAL_LOADS,
-  VITALS,
-  vitalText,
-  type Device,
-  type Measurement,
-  type Vital,
+  WEB_VITALS_DEVICES,
+  WEB_VITAL_RATING_HEALTH,
+  DEFAULT_PAGE_LOADS,
+  WEB_VITALS,
+  formatWebVital,
+  type WebVitalsDevice,
+  type WebVitalsMeasurement,
+  type WebVital,
 } from '../../../../shared/model/ready/vitals.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { Button } from '../../../components/Button.tsx';
@@ -43,7 +43,7 @@ export function VitalsTab() {
   );
 }
 
-function Measuring({ profileId, site }: { readonly profileId: string; readonly site: SiteTarget }) {
+function Measuring({ profileId, site }: { readonly profileId: string; readonly site: WebsiteConfig }) {
   const t = useWords(en);
   const running = useStream('vitals.progress', {}, ({ data }) => data?.running ?? null);
   const history = useAnswer(profileId, (signal) => call('vitals.history', { profileId }, { signal }), `${!running}`);
@@ -51,7 +51,7 @@ function Measuring({ profileId, site }: { readonly profileId: string; readonly s
   const listed = site.addresses.map((address) => new URL(address).href);
   const addresses = [...new Set([...listed, ...all.map(({ address }) => address)])];
   // Until somebody chooses, it shows what was measured last.
-  const [chosen, setChosen] = useState<{ readonly address: string; readonly device: Device }>();
+  const [chosen, setChosen] = useState<{ readonly address: string; readonly device: WebVitalsDevice }>();
   const { address, device } = chosen ?? all.at(-1) ?? { address: addresses[0]!, device: 'desktop' };
   const [failure, setFailure] = useState<AppError>();
   const measure = (): void => {
@@ -77,7 +77,7 @@ function Measuring({ profileId, site }: { readonly profileId: string; readonly s
           label={t('device')}
           value={device}
           onChange={(next) => setChosen({ address, device: next })}
-          choices={DEVICES.map((value) => ({ value, label: t(`device.${value}`) }))}
+          choices={WEB_VITALS_DEVICES.map((value) => ({ value, label: t(`device.${value}`) }))}
         />
         <Button kind="primary" onPress={measure} isPending={running !== null}>
           {t(running ? 'measuring' : 'measure')}
@@ -101,7 +101,7 @@ function Measuring({ profileId, site }: { readonly profileId: string; readonly s
       {history.data === undefined && !error && <Skeleton lines={4} height={22} />}
       {history.data !== undefined && shown.length === 0 && (
         <Panel>
-          <EmptyState title={t('none')} text={t('none.text', { loads: USUAL_LOADS })} />
+          <EmptyState title={t('none')} text={t('none.text', { loads: DEFAULT_PAGE_LOADS })} />
         </Panel>
       )}
       {shown.length > 0 && (
@@ -118,7 +118,7 @@ function Measuring({ profileId, site }: { readonly profileId: string; readonly s
   );
 }
 
-function Latest({ atMs, loads, browser, figures, advice }: Measurement) {
+function Latest({ atMs, loads, browser, figures, advice }: WebVitalsMeasurement) {
   const t = useWords(en);
   return (
     <>
@@ -131,7 +131,7 @@ function Latest({ atMs, loads, browser, figures, advice }: Measurement) {
         }
       >
         <div className="grid grid-cols-5 gap-14">
-          {VITALS.map((vital) => (
+          {WEB_VITALS.map((vital) => (
             <OneVital key={vital} vital={vital} spread={figures[vital]} />
           ))}
         </div>
@@ -151,18 +151,24 @@ function Latest({ atMs, loads, browser, figures, advice }: Measurement) {
   );
 }
 
-function OneVital({ vital, spread }: { readonly vital: Vital; readonly spread: Measurement['figures'][Vital] }) {
+function OneVital({
+  vital,
+  spread,
+}: {
+  readonly vital: WebVital;
+  readonly spread: WebVitalsMeasurement['figures'][WebVital];
+}) {
   const t = useWords(en);
-  const [value = '', unit = ''] = spread === null ? [] : vitalText(vital, spread.median).split(' ');
+  const [value = '', unit = ''] = spread === null ? [] : formatWebVital(vital, spread.median).split(' ');
   return (
     <div role="group" aria-label={vital} className="stack items-start gap-4">
       <h3 className="text-body font-semibold">{vital}</h3>
       <MetricTile parts={spread && { value, unit }} label={t(`vital.${vital}`)} />
       {spread !== null && (
         <>
-          <HealthLabel health={RATING_HEALTH[spread.rating]}>{t(`rating.${spread.rating}`)}</HealthLabel>
+          <HealthLabel health={WEB_VITAL_RATING_HEALTH[spread.rating]}>{t(`rating.${spread.rating}`)}</HealthLabel>
           <span dir="ltr" className="small">
-            {vitalText(vital, spread.least)} – {vitalText(vital, spread.most)}
+            {formatWebVital(vital, spread.least)} – {formatWebVital(vital, spread.most)}
           </span>
         </>
       )}

@@ -2,7 +2,7 @@
 
 import type { ReactNode } from 'react';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import type { Area } from '../../../../shared/model/health.ts';
+import type { FleetSubsystem } from '../../../../shared/model/health.ts';
 import { areaView } from '../../../../shared/views/fleet.ts';
 import { HealthIcon } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
@@ -13,7 +13,7 @@ import en from '../en.json';
 
 export interface OverviewAreaPanelProps {
   readonly fleet: FleetState;
-  readonly area: Area;
+  readonly area: FleetSubsystem;
   readonly aside: ReactNode;
   readonly children: ReactNode;
 }

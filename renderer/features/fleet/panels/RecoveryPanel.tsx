@@ -1,7 +1,7 @@
 // What can be restored: the timeline of both databases, the RPO, the restore time, and whether the newest backup is proven.
 
 import { memo, useState } from 'react';
-import { newestFirst, type BackupsState } from '../../../../shared/model/backup.ts';
+import { sortBackupsNewestFirst, type BackupsState } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { backupFacts, rpoFacts } from '../../../../shared/views/backups.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
@@ -53,7 +53,7 @@ export function BackupOverviewPanel({ fleet }: { readonly fleet: FleetState }) {
 const Recovery = memo(function Recovery({ state }: { readonly state: BackupsState }) {
   const t = useWords(en);
   const nowMs = useNow();
-  const sets = newestFirst(useConnectionBackups(state));
+  const sets = sortBackupsNewestFirst(useConnectionBackups(state));
   const ageMs = nowMs - (sets.at(-1)?.startedMs ?? nowMs);
   const timeline = useBackupTimeline(SHORTER_MS.find((lengthMs) => ageMs < lengthMs * 0.9) ?? DAY_MS);
   const [chosenMs, setChosenMs] = useState<number>();

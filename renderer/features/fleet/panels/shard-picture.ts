@@ -1,6 +1,6 @@
 // Which shards the Overview draws, and how their slots are shaded. Pure.
 
-import { worse, type Health } from '../../../../shared/model/health.ts';
+import { worseHealth, type Health } from '../../../../shared/model/health.ts';
 import type { Shard } from '../../../../shared/model/redis.ts';
 import { slotsInRanges } from '../../../../shared/slots.ts';
 
@@ -9,7 +9,7 @@ const PARTS = 48;
 const WORST_FIRST: readonly Health[] = ['critical', 'attention', 'unknown'];
 
 export function healthOfShard({ primary, replicas }: Shard): Health {
-  return replicas.reduce((worst, { health }) => worse(worst, health), primary.health);
+  return replicas.reduce((worst, { health }) => worseHealth(worst, health), primary.health);
 }
 
 /** Those that are not healthy: the worst first, and a dead primary before all else of its rank. */

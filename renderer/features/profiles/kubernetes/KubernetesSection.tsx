@@ -4,8 +4,8 @@
 import { useRef, useState } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
 import {
-  secretKeysIn,
-  type FoundServers,
+  kubeSecretKeyPaths,
+  type DiscoveredKubeDeployment,
   type KubernetesContext,
 } from '../../../../shared/model/places/found-servers.ts';
 import type { KubernetesTarget } from '../../../../shared/model/places/kubernetes.ts';
@@ -23,7 +23,7 @@ export function KubernetesSection({ draft, change, problems }: ProfileSectionPro
   const t = useWords(en);
   const place = draft.kubernetes;
   const [contexts, setContexts] = useState<readonly KubernetesContext[]>([]);
-  const [found, setFound] = useState<readonly FoundServers[]>();
+  const [found, setFound] = useState<readonly DiscoveredKubeDeployment[]>();
   const [readsSecrets, setReadsSecrets] = useState(place?.passwords !== undefined);
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState<AppError>();
@@ -60,7 +60,7 @@ export function KubernetesSection({ draft, change, problems }: ProfileSectionPro
       if (!all.some(({ name }) => name === context))
         choose(kubeconfig, all.find(({ isCurrent }) => isCurrent) ?? all[0]);
     });
-  const take = (from: KubernetesTarget, { redis, mongo, passwords: keys }: FoundServers): void => {
+  const take = (from: KubernetesTarget, { redis, mongo, passwords: keys }: DiscoveredKubeDeployment): void => {
     const ofOthers = Object.entries(from.passwords ?? {}).filter(
       ([name]) => (name === 'mongoPassword') === (mongo === undefined),
     );
@@ -137,8 +137,10 @@ export function KubernetesSection({ draft, change, problems }: ProfileSectionPro
               <span className="small">{t('editor.kubernetes.ready', { ready: each.readyPods, all: each.pods })}</span>
             </div>
           ))}
-          {place.passwords && secretKeysIn(place.passwords).length > 0 && (
-            <p className="small">{t('editor.kubernetes.reads', { keys: secretKeysIn(place.passwords).join(', ') })}</p>
+          {place.passwords && kubeSecretKeyPaths(place.passwords).length > 0 && (
+            <p className="small">
+              {t('editor.kubernetes.reads', { keys: kubeSecretKeyPaths(place.passwords).join(', ') })}
+            </p>
           )}
         </>
       )}

@@ -1,6 +1,6 @@
 // The TLS settings of a connection as the form holds them, and back.
 
-import type { Tls } from '../../../../shared/model/profile.ts';
+import type { TlsSettings } from '../../../../shared/model/profile.ts';
 
 export interface TlsDraft {
   readonly isOn: boolean;
@@ -10,7 +10,7 @@ export interface TlsDraft {
   readonly serverName: string;
 }
 
-export function tlsToDraft(tls: Tls | undefined): TlsDraft {
+export function tlsToDraft(tls: TlsSettings | undefined): TlsDraft {
   return {
     isOn: tls !== undefined,
     caFile: tls?.caFile ?? '',
@@ -20,7 +20,7 @@ export function tlsToDraft(tls: Tls | undefined): TlsDraft {
   };
 }
 
-export function parseTlsDraft({ isOn, caFile, certFile, keyFile, serverName }: TlsDraft): { tls?: Tls } {
+export function parseTlsDraft({ isOn, caFile, certFile, keyFile, serverName }: TlsDraft): { tls?: TlsSettings } {
   if (!isOn) return {};
   return {
     tls: {

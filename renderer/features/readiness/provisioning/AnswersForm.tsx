@@ -1,10 +1,10 @@
 // The answers of a kit, filled in from what is running. The engine says what is wrong with one, so the form knows no rules.
 
 import {
-  ANSWER_CHOICES,
-  type AnswerName,
-  type KitPreview,
-  type TypedAnswers,
+  PROVISIONING_INPUT_CHOICES,
+  type ProvisioningInputName,
+  type ProvisioningPreview,
+  type ProvisioningInputs,
 } from '../../../../shared/model/ready/provisioning.ts';
 import { CheckboxField, SelectField, TextField } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
@@ -12,9 +12,9 @@ import { sayWording, useWords } from '../../../words/words.ts';
 import en from './en.json';
 
 interface AnswersFormProps {
-  readonly answers: TypedAnswers;
-  readonly problems: KitPreview['problems'];
-  readonly onChange: (part: Partial<TypedAnswers>) => void;
+  readonly answers: ProvisioningInputs;
+  readonly problems: ProvisioningPreview['problems'];
+  readonly onChange: (part: Partial<ProvisioningInputs>) => void;
 }
 
 const PARTS = {
@@ -28,13 +28,13 @@ const PARTS = {
     ...['mongoCpus', 'mongoMemoryMb', 'cacheMb', 'database', 'oplogMb', 'arbiter'],
   ],
   nginx: ['nginx', 'site', 'healthPath', 'rateLimit', 'appImage', 'appServers', 'appCpus', 'appMemoryMb'],
-} as const satisfies Record<string, readonly AnswerName[]>;
+} as const satisfies Record<string, readonly ProvisioningInputName[]>;
 type Part = keyof typeof PARTS;
 
-const LISTS: readonly AnswerName[] = ['redisServers', 'sentinels', 'mongoServers', 'appServers'];
+const LISTS: readonly ProvisioningInputName[] = ['redisServers', 'sentinels', 'mongoServers', 'appServers'];
 
 /** False for an answer that the others leave without effect. */
-function matters(part: Part, name: AnswerName, answers: TypedAnswers): boolean {
+function matters(part: Part, name: ProvisioningInputName, answers: ProvisioningInputs): boolean {
   if (part !== 'kit' && name !== part && ['none', 'no'].includes(answers[part])) return false;
   if (name === 'network' || name.endsWith('Image')) return answers.platform !== 'machines';
   if (name === 'master' || name === 'sentinels') return answers.redis === 'sentinel';
@@ -46,9 +46,9 @@ export function ProvisioningForm({ answers, problems, onChange }: AnswersFormPro
   const t = useWords(en);
   const say = t as (key: string) => string;
 
-  const fieldOf = (name: AnswerName) => {
+  const fieldOf = (name: ProvisioningInputName) => {
     const problem = problems[name];
-    const choices = (ANSWER_CHOICES as Partial<Record<AnswerName, readonly string[]>>)[name];
+    const choices = (PROVISIONING_INPUT_CHOICES as Partial<Record<ProvisioningInputName, readonly string[]>>)[name];
     const field = {
       label: say(`answer.${name}`),
       help: `answer.${name}Help` in en ? say(`answer.${name}Help`) : undefined,

@@ -2,10 +2,10 @@
 
 import { useState } from 'react';
 import {
-  countLines,
-  type ComparedLine,
-  type ComparedServer,
-  type TypedAnswers,
+  countComparedSettings,
+  type ComparedConfigSetting,
+  type ServerConfigComparison,
+  type ProvisioningInputs,
 } from '../../../../shared/model/ready/provisioning.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { Button, CopyButton } from '../../../components/Button.tsx';
@@ -29,7 +29,7 @@ export function ProvisioningDriftPanel({
   answers,
 }: {
   readonly profileId: string;
-  readonly answers: TypedAnswers;
+  readonly answers: ProvisioningInputs;
 }) {
   const t = useWords(en);
   const [showsAll, setShowsAll] = useState(false);
@@ -38,7 +38,7 @@ export function ProvisioningDriftPanel({
   );
   if (error) return <ErrorState error={error} onRetry={ask} />;
   if (data === undefined) return <Skeleton lines={6} height={22} />;
-  const counts = countLines(data.servers);
+  const counts = countComparedSettings(data.servers);
   const asText = data.servers.flatMap(({ kind, server, lines }) =>
     lines.map((line) =>
       [kind, server, t(`state.${line.state}`), line.setting, line.wanted, line.running, line.remedy?.runbookId].join(
@@ -73,8 +73,8 @@ export function ProvisioningDriftPanel({
   );
 }
 
-function alike(servers: readonly ComparedServer[]): readonly (readonly ComparedServer[])[] {
-  const groups = new Map<string, readonly ComparedServer[]>();
+function alike(servers: readonly ServerConfigComparison[]): readonly (readonly ServerConfigComparison[])[] {
+  const groups = new Map<string, readonly ServerConfigComparison[]>();
   for (const server of servers) {
     const key = JSON.stringify([server.kind, server.lines]);
     groups.set(key, [...(groups.get(key) ?? []), server]);
@@ -82,7 +82,7 @@ function alike(servers: readonly ComparedServer[]): readonly (readonly ComparedS
   return [...groups.values()];
 }
 
-function ServerLines({ servers }: { readonly servers: readonly ComparedServer[] }) {
+function ServerLines({ servers }: { readonly servers: readonly ServerConfigComparison[] }) {
   const t = useWords(en);
   const { kind, file, lines } = servers[0]!;
   const names = servers.map(({ server }) => server).filter((name) => name !== '');
@@ -136,9 +136,15 @@ function ServerLines({ servers }: { readonly servers: readonly ComparedServer[] 
   );
 }
 
-const wordsOf = (line?: ComparedLine) => line?.why ?? line?.remedy?.byHand;
+const wordsOf = (line?: ComparedConfigSetting) => line?.why ?? line?.remedy?.byHand;
 
-function WhatToDo({ line, above }: { readonly line: ComparedLine; readonly above: ComparedLine | undefined }) {
+function WhatToDo({
+  line,
+  above,
+}: {
+  readonly line: ComparedConfigSetting;
+  readonly above: ComparedConfigSetting | undefined;
+}) {
   const t = useWords(en);
   const { remedy } = line;
   const runbook = useRunbook(remedy?.runbookId ?? '');

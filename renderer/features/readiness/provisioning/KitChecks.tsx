@@ -2,7 +2,7 @@
 
 import { useEffect, useRef, useState } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
-import type { KitCheck, TypedAnswers } from '../../../../shared/model/ready/provisioning.ts';
+import type { ProvisioningFileCheck, ProvisioningInputs } from '../../../../shared/model/ready/provisioning.ts';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { DataTable } from '../../../components/DataTable.tsx';
@@ -15,11 +15,11 @@ import en from './en.json';
 
 interface Progress {
   readonly isRunning?: true;
-  readonly checks?: readonly KitCheck[];
+  readonly checks?: readonly ProvisioningFileCheck[];
   readonly error?: AppError;
 }
 
-export function useProvisioningFileCheck(wanted: { readonly answers: TypedAnswers; readonly profileId: string }) {
+export function useProvisioningFileCheck(wanted: { readonly answers: ProvisioningInputs; readonly profileId: string }) {
   const about = JSON.stringify(wanted);
   const [progress, setProgress] = useState<Progress>({});
   const underWay = useRef<AbortController>(null);

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { Header, ListBox, ListBoxItem, ListBoxSection } from 'react-aria-components';
-import type { KitFile } from '../../../../shared/model/ready/provisioning.ts';
+import type { ProvisioningFile } from '../../../../shared/model/ready/provisioning.ts';
 import { CopyButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { Panel, Scrollable } from '../../../components/Screen.tsx';
@@ -11,9 +11,9 @@ import en from './en.json';
 
 const HEIGHT = 'max-h-[max(320px,calc(100vh-330px))] overflow-auto';
 
-const folderOf = ({ path }: KitFile): string => path.slice(0, path.indexOf('/') + 1);
+const folderOf = ({ path }: ProvisioningFile): string => path.slice(0, path.indexOf('/') + 1);
 
-export function ProvisioningFiles({ files }: { readonly files: readonly KitFile[] }) {
+export function ProvisioningFiles({ files }: { readonly files: readonly ProvisioningFile[] }) {
   const t = useWords(en);
   const [chosen, setChosen] = useState<string>();
   const file = files.find(({ path }) => path === chosen) ?? files[0]!;

@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import { Download } from 'lucide-react';
 import { createStore, useStore } from 'zustand';
-import type { KitAnswers, TypedAnswers } from '../../../../shared/model/ready/provisioning.ts';
+import type { SuggestedProvisioningInputs, ProvisioningInputs } from '../../../../shared/model/ready/provisioning.ts';
 import { Button } from '../../../components/Button.tsx';
 import { SegmentedControl } from '../../../components/Field.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
@@ -25,7 +25,7 @@ import { ProvisioningFiles } from './KitFiles.tsx';
 const VIEWS = ['answers', 'files', 'check', 'compare'] as const;
 
 /** What was typed, by connection. It is still there after a visit to a runbook. */
-const typedStore = createStore<Readonly<Record<string, Partial<TypedAnswers> | undefined>>>(() => ({}));
+const typedStore = createStore<Readonly<Record<string, Partial<ProvisioningInputs> | undefined>>>(() => ({}));
 
 export function ProvisioningTab() {
   const t = useWords(en);
@@ -40,7 +40,7 @@ export function ProvisioningTab() {
   );
 }
 
-function Kit({ profileId, running }: { readonly profileId: string; readonly running: KitAnswers }) {
+function Kit({ profileId, running }: { readonly profileId: string; readonly running: SuggestedProvisioningInputs }) {
   const t = useWords(en);
   const { parameters } = useRoute();
   const view = VIEWS.find((name) => name === parameters['view']) ?? 'answers';
@@ -66,7 +66,8 @@ function Kit({ profileId, running }: { readonly profileId: string; readonly runn
 
   const shown = () => {
     if (view === 'answers') {
-      const change = (part: Partial<TypedAnswers>): void => typedStore.setState({ [profileId]: { ...typed, ...part } });
+      const change = (part: Partial<ProvisioningInputs>): void =>
+        typedStore.setState({ [profileId]: { ...typed, ...part } });
       return <ProvisioningForm answers={answers} problems={kit.data?.problems ?? {}} onChange={change} />;
     }
     if (kit.error) return <ErrorState error={kit.error} onRetry={kit.ask} />;

@@ -2,7 +2,7 @@
 // opened and when somebody asks: the road changes by runs, and whoever comes back from one opens it anew.
 
 import { useReducer } from 'react';
-import type { Road, Station } from '../../../../shared/model/ready/road.ts';
+import type { RoadToClusterProgress, RoadMilestone } from '../../../../shared/model/ready/road.ts';
 import { CLASS_LAB_PROFILE } from '../../../../shared/model/school/class-lab.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { Button, ButtonLink, CopyButton } from '../../../components/Button.tsx';
@@ -19,7 +19,7 @@ import { openProfileEditor } from '../../profiles/use-chosen-profile.ts';
 import { RoadScoreComparison, ShopVisitorImpact } from './Witnesses.tsx';
 import en from './en.json';
 
-const SIGNS: Readonly<Record<Station['state'], StepDisplayStatus>> = {
+const SIGNS: Readonly<Record<RoadMilestone['state'], StepDisplayStatus>> = {
   done: 'done',
   open: 'pending',
   unknown: 'unknown',
@@ -35,7 +35,7 @@ export function RoadTab() {
   const [presses, press] = useReducer((count: number) => count + 1, 0);
   const read = (signal: AbortSignal) => call('road.read', { profileId }, { signal });
   const { data: road, error, isAsking } = useAnswer(profileId, read, String(presses));
-  const asText = ({ stations }: Road): string =>
+  const asText = ({ stations }: RoadToClusterProgress): string =>
     stations
       .map(({ title, state, seen }) => `${sayWording(title)} (${t(`state.${state}`)}): ${sayWording(seen)}`)
       .join('\n');
@@ -80,7 +80,7 @@ export function RoadTab() {
   );
 }
 
-function Next({ road: { stations, next, unfinishedRunId } }: { readonly road: Road }) {
+function Next({ road: { stations, next, unfinishedRunId } }: { readonly road: RoadToClusterProgress }) {
   const t = useWords(en);
   const row = useSelectedProfileRow();
   const station = stations.find(({ id }) => id === next);
@@ -124,7 +124,7 @@ function Next({ road: { stations, next, unfinishedRunId } }: { readonly road: Ro
 }
 
 /** The databases can go on without the stations of the application, at the price of an outage. */
-function WithoutNginx({ road: { stations, next, unfinishedRunId } }: { readonly road: Road }) {
+function WithoutNginx({ road: { stations, next, unfinishedRunId } }: { readonly road: RoadToClusterProgress }) {
   const t = useWords(en);
   const station = stations.find(({ id, offer }) => offer !== null && id !== 'apps' && id !== 'clients');
   if (next !== 'nginx' || unfinishedRunId !== null || !station?.offer) return null;
@@ -140,7 +140,7 @@ function WithoutNginx({ road: { stations, next, unfinishedRunId } }: { readonly 
   );
 }
 
-function Stations({ road: { stations, next, atMs } }: { readonly road: Road }) {
+function Stations({ road: { stations, next, atMs } }: { readonly road: RoadToClusterProgress }) {
   const t = useWords(en);
   const counted = stations.filter(({ state }) => state !== 'not-used');
   const done = counted.filter(({ state }) => state === 'done').length;

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
-import { looksAround, type Road } from '../../../../shared/model/ready/road.ts';
+import { scoresBeforeAndAfterRoad, type RoadToClusterProgress } from '../../../../shared/model/ready/road.ts';
 import { rangeWords } from '../../../../shared/views/ready/scorecard.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
@@ -29,11 +29,17 @@ function usePress(work: () => Promise<unknown>) {
   return { button: { isPending, onPress }, error };
 }
 
-export function RoadScoreComparison({ profileId, road }: { readonly profileId: string; readonly road: Road }) {
+export function RoadScoreComparison({
+  profileId,
+  road,
+}: {
+  readonly profileId: string;
+  readonly road: RoadToClusterProgress;
+}) {
   const t = useWords(en);
   const history = useAnswer(profileId, (signal) => call('scorecard.history', { profileId }, { signal }));
   const read = usePress(() => call('scorecard.read', { profileId }).then(history.ask));
-  const looks = looksAround(history.data ?? [], road);
+  const looks = scoresBeforeAndAfterRoad(history.data ?? [], road);
   const error = read.error ?? history.error;
   return (
     <Panel title={t('score')}>

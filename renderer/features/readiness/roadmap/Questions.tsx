@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import { FileTrigger } from 'react-aria-components';
 import type { RoadmapChange } from '../../../../shared/contract/ready/roadmap.ts';
-import { WEEKENDS, workingDay, type Roadmap, type Weekend } from '../../../../shared/model/ready/roadmap.ts';
+import { WEEKENDS, nthWorkingDay, type Roadmap, type Weekend } from '../../../../shared/model/ready/roadmap.ts';
 import type { RunbookFileProblem } from '../../../../shared/model/runbook-file.ts';
 import { Button } from '../../../components/Button.tsx';
 import { ConfirmActionDialog, Dialog } from '../../../components/Dialog.tsx';
@@ -30,7 +30,7 @@ export function RoadmapStartDateDialog({ roadmap, onChange, onClose }: Asking & 
   const [weekend, setWeekend] = useState<Weekend>(roadmap.calendar?.weekend ?? 'fri-sat');
   const isDay = /^2\d{3}-\d\d-\d\d$/.test(startDay);
   const days = roadmap.weeks.at(-1)?.stages.at(-1)?.lastDay ?? 1;
-  const dateOf = (number: number): string => formatDate(workingDay({ startDay, weekend }, number));
+  const dateOf = (number: number): string => formatDate(nthWorkingDay({ startDay, weekend }, number));
   return (
     <ConfirmActionDialog
       title={t('start.title')}

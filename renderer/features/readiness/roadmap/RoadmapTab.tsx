@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { RoadmapChange } from '../../../../shared/contract/ready/roadmap.ts';
-import { SHIPPED_PLAN, tasksOf, type Roadmap } from '../../../../shared/model/ready/roadmap.ts';
+import { BUILT_IN_ROADMAP_ID, allRoadmapTasks, type Roadmap } from '../../../../shared/model/ready/roadmap.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
@@ -75,7 +75,9 @@ function Plan(props: UseRoadmapResult & { readonly roadmap: Roadmap; readonly pr
         onAction: () => onChange({ do: 'choose' }, id),
       })),
     { id: 'import', label: t('import.open'), onAction: () => setAsked('import') },
-    ...(planId === SHIPPED_PLAN ? [] : [{ id: 'remove', label: t('remove.open'), onAction: () => setAsked('remove') }]),
+    ...(planId === BUILT_IN_ROADMAP_ID
+      ? []
+      : [{ id: 'remove', label: t('remove.open'), onAction: () => setAsked('remove') }]),
   ];
   const exported = (format: 'csv' | 'markdown') => call('roadmap.export', { profileId, format, language });
   const copy = async (): Promise<void> => {
@@ -165,7 +167,7 @@ function Obstacles({
       {obstacles
         .filter(({ solved }) => (solved !== null) === isSolved)
         .map(({ number, taskId, raised, solved }) => {
-          const task = tasksOf(weeks).find(({ id }) => id === taskId);
+          const task = allRoadmapTasks(weeks).find(({ id }) => id === taskId);
           const ask = (): void =>
             onAsk({ kind: 'solve', about: raised.note, changeOf: (note) => ({ do: 'solve', number, note }) });
           return (

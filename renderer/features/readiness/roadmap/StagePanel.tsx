@@ -4,12 +4,12 @@ import { Activity, Ellipsis } from 'lucide-react';
 import type { RoadmapChange } from '../../../../shared/contract/ready/roadmap.ts';
 import type { Health } from '../../../../shared/model/health.ts';
 import {
-  isSettled,
-  type Evidence,
-  type Obstacle,
+  isRoadmapTaskClosed,
+  type RoadmapTaskEvidence,
+  type RoadmapObstacle,
   type RoadmapStage,
   type RoadmapTask,
-  type TaskState,
+  type RoadmapTaskState,
 } from '../../../../shared/model/ready/roadmap.ts';
 import { Button } from '../../../components/Button.tsx';
 import { CheckboxField } from '../../../components/Field.tsx';
@@ -23,12 +23,12 @@ import type { RoadmapPrompt } from './Questions.tsx';
 import { formatDate } from './Weeks.tsx';
 
 export interface RoadmapTaskActions {
-  readonly obstacles: readonly Obstacle[];
+  readonly obstacles: readonly RoadmapObstacle[];
   readonly onChange: (change: RoadmapChange) => void;
   readonly onAsk: (question: RoadmapPrompt) => void;
 }
 
-const STATE_TONES: Readonly<Record<TaskState, ColourTone>> = {
+const STATE_TONES: Readonly<Record<RoadmapTaskState, ColourTone>> = {
   proven: 'healthy',
   ticked: 'information',
   lost: 'critical',
@@ -37,7 +37,7 @@ const STATE_TONES: Readonly<Record<TaskState, ColourTone>> = {
   aside: 'plain',
   'not-used': 'plain',
 };
-const EVIDENCE_HEALTH: Readonly<Record<Evidence['state'], Health>> = {
+const EVIDENCE_HEALTH: Readonly<Record<RoadmapTaskEvidence['state'], Health>> = {
   holds: 'healthy',
   missing: 'attention',
   unknown: 'unknown',
@@ -122,10 +122,10 @@ function TaskRow({ task, obstacles, onChange, onAsk }: RoadmapTaskActions & { re
                 {t('inTheWay', { note: raised.note })}
               </span>
             ))}
-          {(task.evidence.length > 0 || (runbookId !== null && !isSettled(state))) && (
+          {(task.evidence.length > 0 || (runbookId !== null && !isRoadmapTaskClosed(state))) && (
             <div className="flex items-start gap-x-14 gap-y-2 has-[[open]]:flex-col">
               {task.evidence.length > 0 && <EvidenceLines task={task} />}
-              {runbookId !== null && !isSettled(state) && (
+              {runbookId !== null && !isRoadmapTaskClosed(state) && (
                 <a className={`flex-none ${LINK}`} href={href('runbooks', runbookId)}>
                   {t('runbook')}
                 </a>

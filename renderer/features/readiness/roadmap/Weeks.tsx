@@ -1,19 +1,19 @@
 // Progress by week. What is proven and what is ticked by hand have different colours and patterns, here as in every row.
 
 import { useId } from 'react';
-import type { Day, Roadmap, Tally } from '../../../../shared/model/ready/roadmap.ts';
+import type { IsoDate, Roadmap, RoadmapTaskCounts } from '../../../../shared/model/ready/roadmap.ts';
 import { href } from '../../../route.ts';
 import { formatDay } from '../../../words/format.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import en from './en.json';
 
 /** Noon is that day in every time zone. */
-export const formatDate = (day: Day): string => formatDay(new Date(`${day}T12:00:00`).getTime());
+export const formatDate = (day: IsoDate): string => formatDay(new Date(`${day}T12:00:00`).getTime());
 
 const PROVEN = 'bg-healthy';
 const TICKED = 'bg-[repeating-linear-gradient(135deg,currentColor_0_3px,transparent_3px_5px)] text-information';
 
-function TallyBar({ tally: { total, proven, ticked } }: { readonly tally: Tally }) {
+function TallyBar({ tally: { total, proven, ticked } }: { readonly tally: RoadmapTaskCounts }) {
   const share = (count: number) => ({ inlineSize: `${(100 * count) / Math.max(1, total)}%` });
   return (
     <div className="flex h-8 overflow-hidden rounded-[3px] bg-line-strong" aria-hidden>
@@ -23,7 +23,7 @@ function TallyBar({ tally: { total, proven, ticked } }: { readonly tally: Tally 
   );
 }
 
-export function RoadmapLegend({ tally }: { readonly tally: Tally }) {
+export function RoadmapLegend({ tally }: { readonly tally: RoadmapTaskCounts }) {
   const t = useWords(en);
   const mark = (look: string) => <span className={`inline-block size-10 me-6 rounded-[2px] ${look}`} aria-hidden />;
   return (

@@ -1,7 +1,7 @@
 // The ten areas as bars, and the points of one of them: what was read, when, and what earns what is missing.
 
 import type { Health } from '../../../../shared/model/health.ts';
-import type { Area, JudgedPoint, Remedy } from '../../../../shared/model/ready/scorecard.ts';
+import type { ScorecardArea, ScorecardPointResult, ScorecardRemedy } from '../../../../shared/model/ready/scorecard.ts';
 import {
   CARD_PLACE,
   cardWords,
@@ -24,7 +24,7 @@ import screenEn from '../en.json';
 import { READINESS_TABS } from '../tabs.ts';
 import en from './en.json';
 
-export const SCORECARD_POINT_HEALTH: Readonly<Record<JudgedPoint['state'], Health>> = {
+export const SCORECARD_POINT_HEALTH: Readonly<Record<ScorecardPointResult['state'], Health>> = {
   earned: 'healthy',
   missing: 'critical',
   stale: 'attention',
@@ -34,9 +34,15 @@ export const SCORECARD_POINT_HEALTH: Readonly<Record<JudgedPoint['state'], Healt
 
 export const SCORE_BAR_CLASSES = { good: 'bg-healthy', fair: 'bg-attention', poor: 'bg-critical' };
 /** What is wrong comes first. */
-const ORDER: readonly JudgedPoint['state'][] = ['missing', 'stale', 'unknown', 'earned', 'not-used'];
+const ORDER: readonly ScorecardPointResult['state'][] = ['missing', 'stale', 'unknown', 'earned', 'not-used'];
 
-export function ScorecardAreaList({ areas, chosen }: { readonly areas: readonly AreaScore[]; readonly chosen: Area }) {
+export function ScorecardAreaList({
+  areas,
+  chosen,
+}: {
+  readonly areas: readonly AreaScore[];
+  readonly chosen: ScorecardArea;
+}) {
   const t = useWords(en);
   const share = (figure: number) => ({ inlineSize: `${(100 * figure) / FULL}%` });
   return (
@@ -87,7 +93,7 @@ export function ScorecardAreaPoints({ score: { area, points, isCounted } }: { re
   );
 }
 
-function PointRow({ point }: { readonly point: JudgedPoint }) {
+function PointRow({ point }: { readonly point: ScorecardPointResult }) {
   const t = useWords(en);
   const { state, title, risk, worth, evidence, remedy, readAtMs, staleAtMs } = point;
   return (
@@ -117,7 +123,7 @@ function PointRow({ point }: { readonly point: JudgedPoint }) {
 }
 
 /** A runbook opens with its plan: nothing runs from here. */
-export function RemedyLink({ remedy }: { readonly remedy: Remedy }) {
+export function RemedyLink({ remedy }: { readonly remedy: ScorecardRemedy }) {
   const t = useWords(en);
   const tabWords = useWords(screenEn);
   const runbook = useRunbook('runbookId' in remedy ? remedy.runbookId : '');

@@ -2,7 +2,7 @@
 
 import { ChevronDown } from 'lucide-react';
 import type { Health } from '../../../../shared/model/health.ts';
-import { isAtLeast, type Finding } from '../../../../shared/model/ready/security.ts';
+import { isSeverityAtLeast, type SecurityFinding } from '../../../../shared/model/ready/security.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { Code, CodeBlock, TextFileViewer } from '../../../components/Code.tsx';
 import { HealthIcon, Tag } from '../../../components/Health.tsx';
@@ -13,18 +13,18 @@ import en from './en.json';
 
 const FILES = { redis: 'redis.conf', mongo: 'mongod.conf', site: 'nginx.conf' } as const;
 
-export function securityFindingHealth({ state, severity }: Finding): Health {
+export function securityFindingHealth({ state, severity }: SecurityFinding): Health {
   if (state !== 'failed') return state === 'passed' ? 'healthy' : 'unknown';
-  return isAtLeast(severity, 'high') ? 'critical' : 'attention';
+  return isSeverityAtLeast(severity, 'high') ? 'critical' : 'attention';
 }
 
 /** Servers that gave the same answers stand above one block. */
-function byEvidence(group: readonly Finding[]): readonly (readonly [string, readonly Finding[]])[] {
+function byEvidence(group: readonly SecurityFinding[]): readonly (readonly [string, readonly SecurityFinding[]])[] {
   const texts = group.map(({ evidence }) => evidence.map(({ sent, got }) => `→ ${sent}\n← ${got}`).join('\n'));
   return [...new Set(texts)].map((lines) => [lines, group.filter((_, index) => texts[index] === lines)]);
 }
 
-export function SecurityFindingRow({ group }: { readonly group: readonly Finding[] }) {
+export function SecurityFindingRow({ group }: { readonly group: readonly SecurityFinding[] }) {
   const t = useWords(en);
   const first = group[0]!;
   const { kind, title, state, severity, target, says, fix } = first;

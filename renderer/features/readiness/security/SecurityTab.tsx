@@ -4,7 +4,11 @@ import { ShieldCheck } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
 import type { RpcRequestOf } from '../../../../shared/contract/index.ts';
 import type { AppError } from '../../../../shared/errors.ts';
-import { countsOf, groupsOf, type SecurityReport } from '../../../../shared/model/ready/security.ts';
+import {
+  countFindingsByState,
+  groupSecurityFindings,
+  type SecurityReport,
+} from '../../../../shared/model/ready/security.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
@@ -108,7 +112,7 @@ function Probes({ profileId }: { readonly profileId: string }) {
 function Report({ report, text }: { readonly report: SecurityReport; readonly text: () => Promise<string> }) {
   const t = useWords(en);
   const { findings, limits, atMs } = report;
-  const counts = countsOf(findings);
+  const counts = countFindingsByState(findings);
   const [worst] = findings;
   const headline =
     worst?.state === 'failed'
@@ -128,7 +132,7 @@ function Report({ report, text }: { readonly report: SecurityReport; readonly te
         .map((state) => (
           <Panel key={state} title={t(`state.${state}`)} className="flex-none">
             <ul>
-              {groupsOf(findings.filter((finding) => finding.state === state)).map((group) => (
+              {groupSecurityFindings(findings.filter((finding) => finding.state === state)).map((group) => (
                 <SecurityFindingRow key={`${group[0]!.kind} ${group[0]!.probe} ${group[0]!.target}`} group={group} />
               ))}
             </ul>

@@ -2,7 +2,11 @@
 
 import { useState } from 'react';
 import type { SecurityState } from '../../../../shared/contract/ready/security.ts';
-import { BURST_REQUESTS, PROOF_PATH, SitePath } from '../../../../shared/model/ready/security.ts';
+import {
+  MAX_BURST_PROBE_REQUESTS,
+  SITE_OWNERSHIP_PROOF_PATH,
+  SitePath,
+} from '../../../../shared/model/ready/security.ts';
 import { Button } from '../../../components/Button.tsx';
 import { TextFileViewer } from '../../../components/Code.tsx';
 import { Dialog } from '../../../components/Dialog.tsx';
@@ -69,7 +73,7 @@ export function SiteProbeDialog({ state, onClose, onRun }: SiteProbeDialogProps)
         {isBurst && (
           <TextField
             label={t('site.burst.path')}
-            help={t('site.burst.help', { most: BURST_REQUESTS, origin: state.origins[0] ?? '' })}
+            help={t('site.burst.help', { most: MAX_BURST_PROBE_REQUESTS, origin: state.origins[0] ?? '' })}
             error={isTried ? burstError : undefined}
             value={burstPath}
             onChange={setBurstPath}
@@ -77,7 +81,7 @@ export function SiteProbeDialog({ state, onClose, onRun }: SiteProbeDialogProps)
           />
         )}
         <p className="text-muted">{t('site.proof')}</p>
-        <TextFileViewer name={PROOF_PATH} content={state.proofToken} />
+        <TextFileViewer name={SITE_OWNERSHIP_PROOF_PATH} content={state.proofToken} />
       </div>
     </Dialog>
   );

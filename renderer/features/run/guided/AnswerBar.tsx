@@ -3,7 +3,7 @@
 
 import { useEffect, useEffectEvent, useState } from 'react';
 import { CornerDownLeft } from 'lucide-react';
-import type { ManualAnswer, RunbookInfo, RunState } from '../../../../shared/model/run.ts';
+import type { ManualStepAnswer, RunbookInfo, RunState } from '../../../../shared/model/run.ts';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { Button } from '../../../components/Button.tsx';
 import { TextField } from '../../../components/Field.tsx';
@@ -24,12 +24,12 @@ export interface ManualStepAnswerBarProps {
 export function ManualStepAnswerBar({ state: { run }, row, texts, drafts }: ManualStepAnswerBarProps) {
   const t = useWords(en);
   const [isSending, setIsSending] = useState(false);
-  const [ending, setEnding] = useState<ManualAnswer | null>(null);
+  const [ending, setEnding] = useState<ManualStepAnswer | null>(null);
   const answers = row.planned.answers ?? [];
   const note = drafts.of(row.id);
 
   /** The buttons stay pressed until the run goes on: two presses are one answer. */
-  const send = ({ value }: ManualAnswer): void => {
+  const send = ({ value }: ManualStepAnswer): void => {
     setIsSending(true);
     call('runs.answer', { profileId: run.profileId, runId: run.id, stepId: row.id, answer: value, note: note.trim() })
       .then(() => drafts.write(row.id, ''))
@@ -38,7 +38,7 @@ export function ManualStepAnswerBar({ state: { run }, row, texts, drafts }: Manu
         showErrorToast(error);
       });
   };
-  const choose = (answer: ManualAnswer): void => (answer.outcome === 'stop' ? setEnding(answer) : send(answer));
+  const choose = (answer: ManualStepAnswer): void => (answer.outcome === 'stop' ? setEnding(answer) : send(answer));
   useAnswerKeys(isSending ? [] : answers, choose);
 
   return (
@@ -95,7 +95,7 @@ export function ManualStepAnswerBar({ state: { run }, row, texts, drafts }: Manu
  * Answers by keyboard: Enter gives the first, numbers give theirs; from inside a field Ctrl+Enter gives the first. A key that is
  * held down answers once: the next step is never answered by the same press.
  */
-function useAnswerKeys(answers: readonly ManualAnswer[], choose: (answer: ManualAnswer) => void): void {
+function useAnswerKeys(answers: readonly ManualStepAnswer[], choose: (answer: ManualStepAnswer) => void): void {
   const onKey = useEffectEvent((event: KeyboardEvent): void => {
     const index = indexOf(event);
     const answer = index === null ? undefined : answers[index];

@@ -2,7 +2,7 @@
 // not, and the answers.
 
 import type { ReactNode } from 'react';
-import { isOver, type PlannedCommand, type RunbookInfo, type RunState } from '../../../../shared/model/run.ts';
+import { isRunFinished, type PlannedCommand, type RunbookInfo, type RunState } from '../../../../shared/model/run.ts';
 import { ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { ProgressBar, useProgressFormatter } from '../../../components/Progress.tsx';
@@ -66,7 +66,7 @@ export function GuidedStep({ state, row, rows, texts, drafts, nowMs }: GuidedSte
       <OfferedRunbooks state={state} offers={planned.offers ?? []} />
       <Answer row={row} texts={texts} />
       <RunNoteList notes={Object.values(state.notes).filter((note) => note.stepId === row.id)} />
-      {isOver(state.run.status) && (
+      {isRunFinished(state.run.status) && (
         <div>
           <ButtonLink href={rerunFromStepHref(state, row.id)}>{run('steps.runFrom')}</ButtonLink>
         </div>

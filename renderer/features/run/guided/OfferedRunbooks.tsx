@@ -1,6 +1,6 @@
 // The runbooks a step offers, as ways to their plans, with how the runs they led to stand.
 
-import type { RunbookOffer, RunState } from '../../../../shared/model/run.ts';
+import type { SuggestedRunbook, RunState } from '../../../../shared/model/run.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { sayText, useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
@@ -13,7 +13,7 @@ import en from './en.json';
 
 export interface OfferedRunbooksProps {
   readonly state: RunState;
-  readonly offers: readonly RunbookOffer[];
+  readonly offers: readonly SuggestedRunbook[];
 }
 
 export function OfferedRunbooks({ state: { run }, offers }: OfferedRunbooksProps) {

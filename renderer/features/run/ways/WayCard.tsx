@@ -1,7 +1,7 @@
 // One way out of an interrupted run: what it does, step by step, and the button that takes it.
 
 import { Ban, Check, CircleHelp, CircleMinus, Eraser, Play, Undo2, type LucideIcon } from 'lucide-react';
-import type { RunbookInfo, RecoveryOption } from '../../../../shared/model/run.ts';
+import type { RunbookInfo, RunRecoveryOption } from '../../../../shared/model/run.ts';
 import type { Text } from '../../../../shared/text.ts';
 import { Button } from '../../../components/Button.tsx';
 import { HealthIcon, COLOUR_TONE_CLASSES, type ColourTone } from '../../../components/Health.tsx';
@@ -9,16 +9,16 @@ import { sayText, useWords } from '../../../words/words.ts';
 import en from './en.json';
 
 export interface RecoveryOptionCardProps {
-  readonly way: RecoveryOption;
+  readonly way: RunRecoveryOption;
   readonly texts: RunbookInfo['texts'] | undefined;
   readonly isDisabled: boolean;
   readonly isTaking: boolean;
   readonly onTake: () => void;
 }
 
-const ICON_OF_WAY: Readonly<Record<RecoveryOption['way'], LucideIcon>> = { resume: Play, undo: Undo2, stop: Ban };
+const ICON_OF_WAY: Readonly<Record<RunRecoveryOption['way'], LucideIcon>> = { resume: Play, undo: Undo2, stop: Ban };
 const DOINGS: Readonly<
-  Record<RecoveryOption['steps'][number]['does'], { readonly Icon: LucideIcon; readonly tone?: ColourTone }>
+  Record<RunRecoveryOption['steps'][number]['does'], { readonly Icon: LucideIcon; readonly tone?: ColourTone }>
 > = {
   run: { Icon: Play },
   'is-done': { Icon: Check, tone: 'healthy' },

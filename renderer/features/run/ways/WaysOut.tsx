@@ -3,7 +3,12 @@
 
 import { useState } from 'react';
 import type { Profile } from '../../../../shared/model/profile.ts';
-import { isOver, type RunState, type RunbookInfo, type RecoveryOption } from '../../../../shared/model/run.ts';
+import {
+  isRunFinished,
+  type RunState,
+  type RunbookInfo,
+  type RunRecoveryOption,
+} from '../../../../shared/model/run.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { Button } from '../../../components/Button.tsx';
@@ -31,7 +36,7 @@ export function RunRecoveryPanel({ state, texts }: RunRecoveryPanelProps) {
   const { status, profileId } = state.run;
   const shownId = useProfileId();
   const own = useStream('profiles.watch', {}, ({ data }) => data?.profiles[profileId]?.profile);
-  const leftSomething = state.canCancel && isOver(status);
+  const leftSomething = state.canCancel && isRunFinished(status);
   if (status !== 'interrupted' && !leftSomething) return null;
   if (own !== undefined && own.id !== shownId) return <Elsewhere profile={own} />;
   return <Ways key={status} state={state} texts={texts} />;
@@ -90,7 +95,7 @@ function Ways({ state, texts }: RunRecoveryPanelProps) {
 
 interface ChoiceProps extends RunRecoveryPanelProps {
   readonly desk: RunRecoveryState;
-  readonly ways: readonly RecoveryOption[];
+  readonly ways: readonly RunRecoveryOption[];
 }
 
 function Choice({ state, desk, ways, texts }: ChoiceProps) {

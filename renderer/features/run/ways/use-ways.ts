@@ -3,28 +3,28 @@
 
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { isCancelled, type AppError } from '../../../../shared/errors.ts';
-import type { RunSummary, RecoveryOption, RecoveryOptions } from '../../../../shared/model/run.ts';
+import type { RunSummary, RunRecoveryOption, RunRecoveryOptions } from '../../../../shared/model/run.ts';
 import { call, toAppError } from '../../../rpc/connection.ts';
 
 export interface RunRecoveryState {
-  readonly ways: RecoveryOptions | null;
+  readonly ways: RunRecoveryOptions | null;
   readonly isReading: boolean;
   /** Why they could not be read, or why the last one was refused. */
   readonly error: AppError | null;
   readonly readAgain: () => void;
   /** The way that is being taken now. */
-  readonly taking: RecoveryOption['way'] | null;
-  readonly take: (way: RecoveryOption, reason: string) => void;
+  readonly taking: RunRecoveryOption['way'] | null;
+  readonly take: (way: RunRecoveryOption, reason: string) => void;
   /** The way that was refused last, once more: as the servers say now, or with the target taken from a silent owner. */
   readonly takeAgain: (reason: string, takeOver: { readonly reason: string } | null) => void;
 }
 
 export function useRunRecovery({ id: runId, profileId }: Pick<RunSummary, 'id' | 'profileId'>): RunRecoveryState {
-  const [ways, setWays] = useState<RecoveryOptions | null>(null);
+  const [ways, setWays] = useState<RunRecoveryOptions | null>(null);
   const [error, setError] = useState<AppError | null>(null);
   const [isReading, setIsReading] = useState(true);
-  const [taking, setTaking] = useState<RecoveryOption['way'] | null>(null);
-  const [refused, setRefused] = useState<RecoveryOption['way'] | null>(null);
+  const [taking, setTaking] = useState<RunRecoveryOption['way'] | null>(null);
+  const [refused, setRefused] = useState<RunRecoveryOption['way'] | null>(null);
   const isUnderWay = useRef(false);
   const reading = useRef<AbortController>(undefined);
 
@@ -48,7 +48,7 @@ export function useRunRecovery({ id: runId, profileId }: Pick<RunSummary, 'id' |
     setIsReading(true);
     read();
   };
-  function take({ way, hash }: RecoveryOption, reason: string, takeOver: { readonly reason: string } | null): void {
+  function take({ way, hash }: RunRecoveryOption, reason: string, takeOver: { readonly reason: string } | null): void {
     if (isUnderWay.current) return;
     isUnderWay.current = true;
     setTaking(way);

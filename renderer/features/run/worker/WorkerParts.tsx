@@ -1,7 +1,7 @@
 // Runs on a jump host or in Kubernetes: the choice in a plan, their mark in lists, and the state of the way to them.
 
 import { useState } from 'react';
-import type { WorkerContact } from '../../../../shared/model/places/worker-runs.ts';
+import type { WorkerConnectionStatus } from '../../../../shared/model/places/worker-runs.ts';
 import { workerLocationOf, type WorkerLocation } from '../../../../shared/model/places/worker.ts';
 import type { Profile } from '../../../../shared/model/profile.ts';
 import type { RunSummary } from '../../../../shared/model/run.ts';
@@ -63,7 +63,7 @@ export function RefreshWorkerRunsButton({ profile }: { readonly profile: Profile
   );
 }
 
-export function WorkerConnectionNotice({ contact }: { readonly contact: WorkerContact | undefined }) {
+export function WorkerConnectionNotice({ contact }: { readonly contact: WorkerConnectionStatus | undefined }) {
   return contact?.status === 'failed' ? <WorkerUnreachableNotice error={contact.error} /> : null;
 }
 

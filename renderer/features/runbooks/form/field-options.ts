@@ -5,11 +5,11 @@ import { clusterTimeToMs, parseClusterTime } from '../../../../shared/backups/mo
 import type { Text } from '../../../../shared/text.ts';
 import { markWords } from '../../../../shared/views/backups.ts';
 import { formatAddress } from '../../../../shared/address.ts';
-import { newestFirst, type BackupSet, type BackupStoreState } from '../../../../shared/model/backup.ts';
+import { sortBackupsNewestFirst, type BackupSet, type BackupStoreState } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import { isPresent, presentIn, type Health } from '../../../../shared/model/health.ts';
+import { isStillInTopology, presentIn, type Health } from '../../../../shared/model/health.ts';
 import { isElectable, mongoFigure, type MongoMember } from '../../../../shared/model/mongo.ts';
-import { isBeingMet, redisFigure, shardsOf, type RedisNode } from '../../../../shared/model/redis.ts';
+import { isInClusterHandshake, redisFigure, shardsOf, type RedisNode } from '../../../../shared/model/redis.ts';
 import { countSlots } from '../../../../shared/slots.ts';
 
 export interface ReplicaOption {
@@ -63,7 +63,7 @@ export function redisNodeSelectOptions(
 ): RedisNodeSelectOption[] {
   return shardsOf(fleet.redisNodes)
     .flatMap(({ primary, replicas }) => [primary, ...replicas])
-    .filter((node) => isPresent(node) && !isBeingMet(node)) // in a handshake its id is made up, and soon names nobody
+    .filter((node) => isStillInTopology(node) && !isInClusterHandshake(node)) // in a handshake its id is made up, and soon names nobody
     .map((node) => ({
       value: node.id,
       address: formatAddress(node),
@@ -168,7 +168,7 @@ export interface BackupSelectOption {
 
 /** Newest first. */
 export function backupSelectOptions(sets: Readonly<Record<string, BackupSet>>): BackupSelectOption[] {
-  return newestFirst(Object.values(sets)).map((set) => ({
+  return sortBackupsNewestFirst(Object.values(sets)).map((set) => ({
     value: set.id,
     finishedMs: set.finishedMs,
     sizeBytes: set.sizeBytes,

@@ -1,6 +1,6 @@
 // What a plan comes to, before all detail: one sentence, a few figures, and the way back.
 
-import type { Measure, Plan, RunbookInfo } from '../../../../shared/model/run.ts';
+import type { RunMeasure, Plan, RunbookInfo } from '../../../../shared/model/run.ts';
 import { reportsFailedCheck } from '../../../../shared/unmet.ts';
 import { MetricTile } from '../../../components/Figure.tsx';
 import { RunbookEffectLabel } from '../../../components/Health.tsx';
@@ -82,7 +82,7 @@ export function countPlanChecks({ steps }: Plan): { readonly passed: number; rea
 
 const count = (value: number): ValueAndUnit => ({ value: formatNumber(value), unit: '' });
 
-function partsOf({ value, unit }: Measure): ValueAndUnit {
+function partsOf({ value, unit }: RunMeasure): ValueAndUnit {
   return { ms: durationValueAndUnit, bytes: sizeValueAndUnit, count }[unit](value);
 }
 

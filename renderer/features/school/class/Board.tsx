@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { Users } from 'lucide-react';
-import type { BoardState, ClassBoard } from '../../../../shared/model/school/classroom.ts';
+import type { TrainerBoardState, ClassBoard } from '../../../../shared/model/school/classroom.ts';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { Tag } from '../../../components/Health.tsx';
 import { MenuButton } from '../../../components/Menu.tsx';
@@ -20,7 +20,7 @@ import { TraineeTable } from './Trainees.tsx';
 import en from './en.json';
 
 interface BoardProps {
-  readonly state: BoardState;
+  readonly state: TrainerBoardState;
   readonly board: ClassBoard;
   readonly onChoose: (classId: string) => void;
 }

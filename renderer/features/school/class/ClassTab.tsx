@@ -1,7 +1,7 @@
 // The class, for both its sides: a trainee sees the seat, a trainer the board. Who is neither yet is offered both.
 
 import { useState } from 'react';
-import type { BoardState, SeatState } from '../../../../shared/model/school/classroom.ts';
+import type { TrainerBoardState, TraineeClassState } from '../../../../shared/model/school/classroom.ts';
 import { ScreenHeader } from '../../../components/Screen.tsx';
 import { StreamLoader } from '../../../components/States.tsx';
 import { useStream } from '../../../stores/use-stream.ts';
@@ -27,8 +27,8 @@ export function ClassTab() {
 }
 
 interface SidesProps {
-  readonly state: BoardState;
-  readonly seat: SeatState;
+  readonly state: TrainerBoardState;
+  readonly seat: TraineeClassState;
   readonly onChoose: (classId: string) => void;
 }
 

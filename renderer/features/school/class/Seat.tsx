@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
-import type { SeatState } from '../../../../shared/model/school/classroom.ts';
+import type { TraineeClassState } from '../../../../shared/model/school/classroom.ts';
 import { Button } from '../../../components/Button.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
 import { TextField } from '../../../components/Field.tsx';
@@ -17,7 +17,7 @@ import en from './en.json';
 
 const handIn = (name: string): void => void call('classroom.handIn', { name }).then(downloadDocument, showErrorToast);
 
-export function JoinClassPanel({ seat }: { readonly seat: SeatState }) {
+export function JoinClassPanel({ seat }: { readonly seat: TraineeClassState }) {
   const t = useWords(en);
   const [token, setToken] = useState('');
   const [name, setName] = useState(seat.name);
@@ -57,7 +57,7 @@ export function JoinClassPanel({ seat }: { readonly seat: SeatState }) {
   );
 }
 
-export function TraineeClassPanel({ seat }: { readonly seat: SeatState }) {
+export function TraineeClassPanel({ seat }: { readonly seat: TraineeClassState }) {
   const t = useWords(en);
   return (
     <div className="stack gap-14">
@@ -83,7 +83,7 @@ export function TraineeClassPanel({ seat }: { readonly seat: SeatState }) {
   );
 }
 
-function Sent({ seat }: { readonly seat: SeatState }) {
+function Sent({ seat }: { readonly seat: TraineeClassState }) {
   const t = useWords(en);
   return (
     <div className="stack gap-6">

@@ -1,7 +1,7 @@
 // The class as a trainee needs it beside the work: the two signals, and the trainer's newest message.
 
 import { Check, Hand } from 'lucide-react';
-import { SIGNALS, type SeatState } from '../../../../shared/model/school/classroom.ts';
+import { TRAINEE_SIGNALS, type TraineeClassState } from '../../../../shared/model/school/classroom.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { Button } from '../../../components/Button.tsx';
 import { Notice } from '../../../components/States.tsx';
@@ -27,13 +27,13 @@ export function useIsClassFrozen(): boolean {
 }
 
 interface SeatLineProps {
-  readonly seat: SeatState;
-  readonly message?: SeatState['messages'][number] | undefined;
+  readonly seat: TraineeClassState;
+  readonly message?: TraineeClassState['messages'][number] | undefined;
 }
 
 export function TraineeStatusBar({ seat: { status, className, name, isFrozen, report }, message }: SeatLineProps) {
   const t = useWords(en);
-  const signals = SIGNALS.map((signal) => {
+  const signals = TRAINEE_SIGNALS.map((signal) => {
     const isRaised = report.signal === signal;
     const Icon = ICONS[signal];
     const raise = (): void => void call('classroom.raise', { signal: isRaised ? null : signal }).catch(showErrorToast);
@@ -54,7 +54,7 @@ export function TraineeStatusBar({ seat: { status, className, name, isFrozen, re
   );
 }
 
-export function TrainerMessage({ atMs, text }: SeatState['messages'][number]) {
+export function TrainerMessage({ atMs, text }: TraineeClassState['messages'][number]) {
   const t = useWords(en);
   return (
     <p className="text-text wrap-anywhere">

@@ -2,7 +2,7 @@
 
 import { Ellipsis } from 'lucide-react';
 import type { Health } from '../../../../shared/model/health.ts';
-import { candidateId, type ClassBoard, type TraineeRow } from '../../../../shared/model/school/classroom.ts';
+import { examCandidateId, type ClassBoard, type TraineeRow } from '../../../../shared/model/school/classroom.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { DataTable, type DataTableColumn } from '../../../components/DataTable.tsx';
 import { HealthLabel, Tag } from '../../../components/Health.tsx';
@@ -38,7 +38,7 @@ export function TraineeTable({ board, onAsk }: TraineesProps) {
       onAction: () => onAsk({ kind, trainee }),
     });
     const hint = (): void => void sendTrainerCommand(board.id, trainee.id, { kind: 'hint' }).catch(showErrorToast);
-    const grade = (): void => location.assign(traineeGradingHref(candidateId(board.id, trainee.id)));
+    const grade = (): void => location.assign(traineeGradingHref(examCandidateId(board.id, trainee.id)));
     return [
       ...(outcome === 'working' ? [{ id: 'hint', label: t('one.hint'), onAction: hint }] : []),
       ...(isReached ? [ask('message')] : []),

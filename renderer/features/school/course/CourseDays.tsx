@@ -1,7 +1,12 @@
 // Three days, nine sessions, and the one thing to do next.
 
 import type { ExerciseList } from '../../../../shared/model/school/exercise.ts';
-import { STAGES, stagesDone, type CourseSession, type Learning } from '../../../../shared/model/school/course.ts';
+import {
+  COURSE_STAGES,
+  completedCourseStages,
+  type CourseSession,
+  type TraineeLearningState,
+} from '../../../../shared/model/school/course.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { Tag } from '../../../components/Health.tsx';
@@ -19,14 +24,16 @@ const DAYS = [1, 2, 3] as const;
 
 export interface CourseDaysProps {
   readonly sessions: readonly CourseSession[];
-  readonly learning: Learning;
+  readonly learning: TraineeLearningState;
   readonly broken: ExerciseList['broken'];
 }
 
 export function CourseDays({ sessions, learning, broken }: CourseDaysProps) {
   const t = useWords(en);
   const { missed } = learning.progress;
-  const done = sessions.filter(({ session }) => stagesDone(session, learning).length === STAGES.length).length;
+  const done = sessions.filter(
+    ({ session }) => completedCourseStages(session, learning).length === COURSE_STAGES.length,
+  ).length;
   return (
     <>
       <ScreenHeader
@@ -104,12 +111,18 @@ function NextStep({ sessions, learning, isOver }: Omit<CourseDaysProps, 'broken'
   );
 }
 
-function SessionCard({ session, learning }: { readonly session: CourseSession; readonly learning: Learning }) {
+function SessionCard({
+  session,
+  learning,
+}: {
+  readonly session: CourseSession;
+  readonly learning: TraineeLearningState;
+}) {
   const t = useWords(en);
-  const done = stagesDone(session.session, learning);
-  const next = STAGES.find((stage) => !done.includes(stage));
+  const done = completedCourseStages(session.session, learning);
+  const next = COURSE_STAGES.find((stage) => !done.includes(stage));
   const count = learning.exercises.filter((exercise) => exercise.session === session.session).length;
-  const far = t('stagesDone', { done: done.length, all: STAGES.length });
+  const far = t('stagesDone', { done: done.length, all: COURSE_STAGES.length });
   return (
     <li className="stack relative gap-6 px-16 py-14 border-t border-line transition-colors hover:bg-raised last:rounded-b-panel">
       <div className="flex items-baseline gap-8">
@@ -129,7 +142,7 @@ function SessionCard({ session, learning }: { readonly session: CourseSession; r
         </span>
         <span aria-hidden>{far}</span>
       </div>
-      <ProgressBar share={done.length / STAGES.length} label={sayWording(session.title)} words={far} />
+      <ProgressBar share={done.length / COURSE_STAGES.length} label={sayWording(session.title)} words={far} />
     </li>
   );
 }

@@ -1,6 +1,6 @@
 // The course: its three days, one session, or one exercise. The address says which.
 
-import { allSections, STAGES } from '../../../../shared/model/school/course.ts';
+import { allLessonSections, COURSE_STAGES } from '../../../../shared/model/school/course.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { EmptyState, ErrorState, Skeleton, StreamLoader } from '../../../components/States.tsx';
 import { useRoute } from '../../../route.ts';
@@ -49,10 +49,10 @@ export function CourseTab() {
           return <ExercisePage key={`${exercise.id} ${level}`} exercise={exercise} level={level} school={state} />;
         }
         if (!session) return <CourseDays sessions={sessions} learning={learning} broken={list.broken} />;
-        const stage = STAGES.find((name) => name === parameters['stage']) ?? 'recall';
+        const stage = COURSE_STAGES.find((name) => name === parameters['stage']) ?? 'recall';
         const asked = parameters['section'];
         const section =
-          allSections(session).findIndex(({ id }, index) => asked === id || asked === String(index + 1)) + 1 || 1;
+          allLessonSections(session).findIndex(({ id }, index) => asked === id || asked === String(index + 1)) + 1 || 1;
         return (
           <CourseSessionPage
             key={session.session}

@@ -3,7 +3,12 @@
 import { useState } from 'react';
 import { Play } from 'lucide-react';
 import type { AppError } from '../../../../shared/errors.ts';
-import { isTranscript, withAddresses, type Example, type ExampleRun } from '../../../../shared/model/school/lesson.ts';
+import {
+  isReplTranscriptExample,
+  fillAddressPlaceholders,
+  type LessonCodeExample,
+  type LessonExampleResult,
+} from '../../../../shared/model/school/lesson.ts';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
 import { call, toAppError } from '../../../rpc/connection.ts';
@@ -14,7 +19,7 @@ import en from './en.json';
 
 export interface LessonExampleProps {
   readonly session: number;
-  readonly example: Example;
+  readonly example: LessonCodeExample;
   /** Before a class, which may be asked to guess the answer. */
   readonly isPresented: boolean;
 }
@@ -23,7 +28,7 @@ export function LessonExample({ session, example, isPresented }: LessonExamplePr
   const t = useWords(en);
   const { id, shape, heading, code, commands, recorded, hasButton } = example;
   const lab = useStream('classLab.watch', {}).data;
-  const [run, setRun] = useState<ExampleRun>();
+  const [run, setRun] = useState<LessonExampleResult>();
   const [error, setError] = useState<AppError>();
   const [isPending, setPending] = useState(false);
   const [wasPressed, setPressed] = useState(false);
@@ -39,9 +44,10 @@ export function LessonExample({ session, example, isPresented }: LessonExamplePr
   };
 
   const own = Object.fromEntries(hasLab ? lab.servers.map(({ name, address }) => [name, address]) : []);
-  const fill = (text: string): string => withAddresses(text, run?.addresses ?? { ...example.addresses, ...own });
+  const fill = (text: string): string =>
+    fillAddressPlaceholders(text, run?.addresses ?? { ...example.addresses, ...own });
   const answer = run?.answer ?? (isPresented && hasButton && (hasLab || !wasPressed) ? null : recorded);
-  const isMerged = answer !== null && isTranscript(example);
+  const isMerged = answer !== null && isReplTranscriptExample(example);
   const standing = run ? (run.isExpected ? 'live' : 'differs') : hasButton ? 'recorded' : 'shown';
   return (
     <div className="stack border border-line rounded-small bg-raised" role="group" aria-label={t('example', { id })}>

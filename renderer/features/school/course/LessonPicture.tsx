@@ -1,23 +1,28 @@
 // A picture of a lesson, as the shared layout has placed it. It scales with the text around it.
 
-import type { Picture, PictureTone } from '../../../../shared/model/school/lesson.ts';
-import { layOut, PICTURE_FONT_SIZE, PICTURE_WIDTH, type Mark } from '../../../../shared/model/school/picture-layout.ts';
+import type { LessonPictureSpec, LessonPictureTone } from '../../../../shared/model/school/lesson.ts';
+import {
+  layOutLessonPicture,
+  PICTURE_FONT_SIZE,
+  LESSON_PICTURE_WIDTH,
+  type LessonPictureShape,
+} from '../../../../shared/model/school/picture-layout.ts';
 import { Markdown } from '../../../components/Markdown.tsx';
 import { useUi } from '../../../stores/ui-store.ts';
 
-const COLOURS: Readonly<Record<PictureTone, string>> = {
+const COLOURS: Readonly<Record<LessonPictureTone, string>> = {
   good: 'var(--healthy)',
   bad: 'var(--critical)',
   warn: 'var(--attention)',
   muted: 'var(--line-strong)',
 };
 
-export function LessonPicture({ picture }: { readonly picture: Picture }) {
+export function LessonPicture({ picture }: { readonly picture: LessonPictureSpec }) {
   const language = useUi((state) => state.language);
-  const { height, marks } = layOut(picture, language);
+  const { height, marks } = layOutLessonPicture(picture, language);
   return (
     <figure className="stack items-center gap-[0.6em] m-0 p-[0.9em] border border-line rounded-small bg-background">
-      <svg className="w-full max-w-[44em] h-auto overflow-visible" viewBox={`0 0 ${PICTURE_WIDTH} ${height}`}>
+      <svg className="w-full max-w-[44em] h-auto overflow-visible" viewBox={`0 0 ${LESSON_PICTURE_WIDTH} ${height}`}>
         {marks.map((mark, index) => (
           <Drawn key={index} mark={mark} />
         ))}
@@ -29,7 +34,7 @@ export function LessonPicture({ picture }: { readonly picture: Picture }) {
   );
 }
 
-function Drawn({ mark }: { readonly mark: Mark }) {
+function Drawn({ mark }: { readonly mark: LessonPictureShape }) {
   const colour = mark.tone && COLOURS[mark.tone];
   if (mark.type === 'box') {
     const { x, top, width, height } = mark;

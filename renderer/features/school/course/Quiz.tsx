@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
-import type { AskedQuestion, Round } from '../../../../shared/model/school/course.ts';
+import type { AskedQuizQuestion, QuizRound } from '../../../../shared/model/school/course.ts';
 import { Button } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { HealthLabel, Tag } from '../../../components/Health.tsx';
@@ -18,7 +18,7 @@ import { applyCourseProgress } from './use-progress.ts';
 
 interface QuizProps {
   readonly session: number;
-  readonly round: Round;
+  readonly round: QuizRound;
 }
 
 export function Quiz(on: QuizProps) {
@@ -43,7 +43,7 @@ export function Quiz(on: QuizProps) {
   );
 }
 
-function OneQuestion({ asked, on }: { readonly asked: AskedQuestion; readonly on: QuizProps }) {
+function OneQuestion({ asked, on }: { readonly asked: AskedQuizQuestion; readonly on: QuizProps }) {
   const t = useWords(en);
   const [{ id, session, stem, options, returns, verdict }, setQuestion] = useState(asked);
   const [chosen, setChosen] = useState<string | null>(null);

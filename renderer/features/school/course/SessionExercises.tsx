@@ -1,7 +1,7 @@
 // The exercises of a session at one level, and how each has gone.
 
-import { bestAttempt, type Learning } from '../../../../shared/model/school/course.ts';
-import type { Attempt } from '../../../../shared/model/school/progress.ts';
+import { bestExerciseAttempt, type TraineeLearningState } from '../../../../shared/model/school/course.ts';
+import type { ExerciseAttempt } from '../../../../shared/model/school/progress.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { EmptyState } from '../../../components/States.tsx';
@@ -14,21 +14,21 @@ export interface SessionExercisesProps {
   readonly session: number;
   /** Those that are left for after class. */
   readonly later: readonly string[];
-  readonly level: Attempt['level'];
-  readonly learning: Learning;
+  readonly level: ExerciseAttempt['level'];
+  readonly learning: TraineeLearningState;
 }
 
 export function SessionExercises({ session, later, level, learning: { exercises, attempts } }: SessionExercisesProps) {
   const t = useWords(en);
   const own = exercises.filter((exercise) => exercise.session === session);
-  const next = own.find(({ id }) => !bestAttempt(attempts, id, level));
+  const next = own.find(({ id }) => !bestExerciseAttempt(attempts, id, level));
   return (
     <Panel title={t(`stage.${level}`)}>
       <p className="mb-8 text-muted">{t(`about.${level}`)}</p>
       {own.length === 0 && <EmptyState title={t('noExercises')} />}
       <ol>
         {own.map(({ id, title, minutes, steps }) => {
-          const best = bestAttempt(attempts, id, level);
+          const best = bestExerciseAttempt(attempts, id, level);
           const isWorking = attempts.some(
             (attempt) => attempt.exerciseId === id && attempt.level === level && attempt.outcome === 'working',
           );

@@ -3,14 +3,14 @@
 import { useEffect, useState } from 'react';
 import { Presentation } from 'lucide-react';
 import {
-  allSections,
-  SESSION_COUNT,
-  STAGES,
-  stagesDone,
-  timetableOf,
+  allLessonSections,
+  COURSE_SESSION_COUNT,
+  COURSE_STAGES,
+  completedCourseStages,
+  courseSessionTimetable,
   type CourseSession,
-  type Learning,
-  type Stage,
+  type TraineeLearningState,
+  type CourseStage,
 } from '../../../../shared/model/school/course.ts';
 import { Button } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
@@ -31,9 +31,9 @@ import { applyCourseProgress, saveCoursePosition } from './use-progress.ts';
 
 export interface CourseSessionPageProps {
   readonly session: CourseSession;
-  readonly stage: Stage;
+  readonly stage: CourseStage;
   readonly section: number;
-  readonly learning: Learning;
+  readonly learning: TraineeLearningState;
 }
 
 export function CourseSessionPage({ session: shown, stage, section, learning }: CourseSessionPageProps) {
@@ -43,20 +43,20 @@ export function CourseSessionPage({ session: shown, stage, section, learning }: 
   useEffect(() => saveCoursePosition({ session, stage, section }), [session, stage, section]);
   useEffect(() => void document.getElementById('screen')?.scrollTo(0, 0), [stage, section]);
   // The sections for study may be left for later, so the main text has a last page of its own.
-  const isRead = stage === 'text' && [sections.length, allSections(shown).length].includes(section);
+  const isRead = stage === 'text' && [sections.length, allLessonSections(shown).length].includes(section);
   useEffect(
     () => void (isRead && applyCourseProgress(call('course.finish', { session, stage: 'text' }))),
     [session, isRead],
   );
 
-  const next = STAGES[STAGES.indexOf(stage) + 1];
+  const next = COURSE_STAGES[COURSE_STAGES.indexOf(stage) + 1];
   const goOn = (): void => {
     if (stage !== 'text') applyCourseProgress(call('course.finish', { session, stage }));
-    const after = session < SESSION_COUNT ? courseSessionHref(session + 1) : COURSE_HREF;
+    const after = session < COURSE_SESSION_COUNT ? courseSessionHref(session + 1) : COURSE_HREF;
     window.location.hash = next ? courseSessionHref(session, next) : after;
   };
   const isPractice = stage === 'guided' || stage === 'alone';
-  const done = stagesDone(session, learning);
+  const done = completedCourseStages(session, learning);
   const onward = (
     <Button kind={isPractice && !done.includes(stage) ? 'plain' : 'primary'} onPress={goOn}>
       {next ? t('next', { stage: t(`stage.${next}`) }) : t('finish')}
@@ -101,7 +101,7 @@ export function CourseSessionPage({ session: shown, stage, section, learning }: 
           )}
         </LayoutColumn>
         <LayoutColumn className="sticky top-0">
-          <LabDiagram session={shown} lights={stage === 'text' ? allSections(shown)[section - 1]!.lights : []} />
+          <LabDiagram session={shown} lights={stage === 'text' ? allLessonSections(shown)[section - 1]!.lights : []} />
           {stage !== 'text' && <Timetable session={shown} learning={learning} />}
         </LayoutColumn>
       </div>
@@ -116,13 +116,17 @@ export function CourseSessionPage({ session: shown, stage, section, learning }: 
   );
 }
 
-function Stages(props: { readonly session: number; readonly here: Stage; readonly done: readonly Stage[] }) {
+function Stages(props: {
+  readonly session: number;
+  readonly here: CourseStage;
+  readonly done: readonly CourseStage[];
+}) {
   const t = useWords(en);
   const { session, here, done } = props;
   return (
     <nav aria-label={t('stages')}>
       <ol className="grid grid-cols-5 gap-4 p-4 border border-line rounded-panel bg-panel">
-        {STAGES.map((stage) => (
+        {COURSE_STAGES.map((stage) => (
           <li key={stage}>
             <a
               className="row justify-center gap-8 h-full px-8 py-6 rounded-small font-medium text-muted transition-colors hover:text-text aria-[current]:bg-hover aria-[current]:font-semibold aria-[current]:text-text"
@@ -145,7 +149,7 @@ function Timetable({ session, learning }: Pick<CourseSessionPageProps, 'session'
   return (
     <Panel title={t('timetable')} aside={t('hours', { count: session.minutes / 60 })}>
       <dl className="stack gap-4">
-        {timetableOf(session, learning.exercises).map(({ part, minutes }) => (
+        {courseSessionTimetable(session, learning.exercises).map(({ part, minutes }) => (
           <div key={part} className="row justify-between gap-12">
             <dt>{t(`timetable.${part}`)}</dt>
             <dd className="text-muted">{t('minutes', { count: minutes })}</dd>
@@ -163,7 +167,7 @@ function HowItGoes() {
     <Panel title={t('how')}>
       <p className="mb-12 text-[14px]">{t('how.text')}</p>
       <dl className="grid grid-cols-[auto_minmax(0,1fr)] gap-x-20 gap-y-10 text-[14px]">
-        {STAGES.map((stage) => (
+        {COURSE_STAGES.map((stage) => (
           <div key={stage} className="contents">
             <dt className="font-semibold">{t(`stage.${stage}`)}</dt>
             <dd className="text-muted">{t(`about.${stage}`)}</dd>

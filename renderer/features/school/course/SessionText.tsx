@@ -1,7 +1,7 @@
 // The text of a session, one section at a time, beside the diagram that it speaks of.
 
 import type { ReactNode } from 'react';
-import { allSections, type CourseSession } from '../../../../shared/model/school/course.ts';
+import { allLessonSections, type CourseSession } from '../../../../shared/model/school/course.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { Tag } from '../../../components/Health.tsx';
 import { sayWording, useWords } from '../../../words/words.ts';
@@ -19,7 +19,7 @@ export interface CourseSessionTextProps {
 
 export function CourseSessionText({ session, section, onward }: CourseSessionTextProps) {
   const t = useWords(en);
-  const sections = allSections(session);
+  const sections = allLessonSections(session);
   const mainCount = session.sections.length;
   const shown = sections[section - 1]!;
   const to = (number: number): string => courseSessionHref(session.session, 'text', number);

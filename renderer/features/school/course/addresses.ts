@@ -1,7 +1,7 @@
 // The addresses inside the tab Course.
 
 import type { CoursePosition } from '../../../../shared/model/school/course.ts';
-import type { Attempt } from '../../../../shared/model/school/progress.ts';
+import type { ExerciseAttempt } from '../../../../shared/model/school/progress.ts';
 import { href } from '../../../route.ts';
 
 export const COURSE_HREF = href('school', undefined, { tab: 'course' });
@@ -20,6 +20,6 @@ export function courseSessionHref(
   });
 }
 
-export function exerciseHref(exercise: string, level: Attempt['level']): string {
+export function exerciseHref(exercise: string, level: ExerciseAttempt['level']): string {
   return href('school', undefined, { tab: 'course', exercise, level });
 }

@@ -5,8 +5,8 @@ import type { AppError } from '../../../../shared/errors.ts';
 import {
   CLASS_LAB_PROFILE,
   type ClassLabState,
-  type ClassServer,
-  type ShapeName,
+  type ClassLabServer,
+  type LabTopologyName,
 } from '../../../../shared/model/school/class-lab.ts';
 import type { CourseSession, DiagramPart } from '../../../../shared/model/school/course.ts';
 import { Button } from '../../../components/Button.tsx';
@@ -62,7 +62,7 @@ export function LabDiagram({ session, lights = [] }: LabDiagramProps) {
 export interface StartLabPromptProps {
   readonly lab: ClassLabState;
   /** What its button builds. */
-  readonly shape: ShapeName | undefined;
+  readonly shape: LabTopologyName | undefined;
   readonly why: string;
 }
 
@@ -124,7 +124,7 @@ function StartLab({ shape, replaces }: Pick<CourseSession, 'shape'> & { readonly
 }
 
 interface LiveProps {
-  readonly servers: readonly ClassServer[];
+  readonly servers: readonly ClassLabServer[];
   readonly lights: readonly DiagramPart[];
 }
 

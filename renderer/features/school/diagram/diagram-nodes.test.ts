@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
-import type { ClassServer } from '../../../../shared/model/school/class-lab.ts';
+import type { ClassLabServer } from '../../../../shared/model/school/class-lab.ts';
 import { liveDiagramNodes, diagramNodesByShard } from './diagram-nodes.ts';
 
-const server = (number: number, process: ClassServer['process'] = 'running'): ClassServer => ({
+const server = (number: number, process: ClassLabServer['process'] = 'running'): ClassLabServer => ({
   name: `redis-${number}`,
   kind: 'redis',
   address: `127.0.0.1:700${number}`,

@@ -2,15 +2,15 @@
 
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
-import { holdsKeys } from '../../../../shared/model/redis.ts';
-import type { ClassServer } from '../../../../shared/model/school/class-lab.ts';
-import type { DiagramPart, PlannedServer } from '../../../../shared/model/school/course.ts';
+import { isDataBearingPrimary } from '../../../../shared/model/redis.ts';
+import type { ClassLabServer } from '../../../../shared/model/school/class-lab.ts';
+import type { DiagramPart, PlannedLabServer } from '../../../../shared/model/school/course.ts';
 
-export interface DiagramNode extends Omit<PlannedServer, 'role'> {
+export interface DiagramNode extends Omit<PlannedLabServer, 'role'> {
   /** Null: its kind has no roles. `outside`: it belongs to no cluster or set. `empty`: a primary without slots. */
-  readonly role: PlannedServer['role'] | 'arbiter' | 'empty' | 'changing' | 'unknown';
+  readonly role: PlannedLabServer['role'] | 'arbiter' | 'empty' | 'changing' | 'unknown';
   /** `planned`: it is only drawn. `silent`: its process runs, and Marsad gets no answer. */
-  readonly state: ClassServer['process'] | 'silent' | 'planned';
+  readonly state: ClassLabServer['process'] | 'silent' | 'planned';
 }
 
 export type FleetServerRoles = Pick<FleetState, 'redisNodes' | 'mongoMembers'>;
@@ -21,18 +21,18 @@ const MEMBER_ROLES: Readonly<Record<string, DiagramNode['role']>> = {
   ARBITER: 'arbiter',
 };
 
-export function plannedDiagramNodes(servers: readonly PlannedServer[]): readonly DiagramNode[] {
+export function plannedDiagramNodes(servers: readonly PlannedLabServer[]): readonly DiagramNode[] {
   return servers.map((server) => ({ ...server, state: 'planned' }));
 }
 
 /** `roles` is undefined while the servers are not read. */
 export function liveDiagramNodes(
-  servers: readonly ClassServer[],
+  servers: readonly ClassLabServer[],
   roles: FleetServerRoles | undefined,
 ): readonly DiagramNode[] {
   const nodes = presentIn(roles?.redisNodes ?? {});
   const members = presentIn(roles?.mongoMembers ?? {});
-  const isAt = (server: ClassServer, { port }: { readonly port: number }): boolean =>
+  const isAt = (server: ClassLabServer, { port }: { readonly port: number }): boolean =>
     server.address.endsWith(`:${port}`);
 
   return servers.map((server): DiagramNode => {
@@ -46,7 +46,7 @@ export function liveDiagramNodes(
     const state = process === 'running' && !isHeard ? 'silent' : process;
     if ('memberId' in seen)
       return { ...drawn, state, role: MEMBER_ROLES[seen.state] ?? (isHeard ? 'changing' : 'unknown') };
-    if (seen.role === 'primary') return { ...drawn, state, role: holdsKeys(seen) ? 'primary' : 'empty' };
+    if (seen.role === 'primary') return { ...drawn, state, role: isDataBearingPrimary(seen) ? 'primary' : 'empty' };
     const primary = nodes.find(({ id }) => id === seen.primary);
     const follows = (primary && servers.find((other) => isAt(other, primary))?.name) ?? null;
     return { ...drawn, state, role: 'replica', follows };

@@ -1,9 +1,14 @@
 // The trainer's side: what the machine has graded of one person, the three marks of the practical, and the certificate.
 
 import { useState } from 'react';
-import type { Certificate } from '../../../../shared/model/school/certificate.ts';
-import { MARKED, OWN, WEIGHTS, type ExamCandidate } from '../../../../shared/model/school/exam.ts';
-import { PRACTICAL } from '../../../../shared/model/school/exercise.ts';
+import type { CourseCertificate } from '../../../../shared/model/school/certificate.ts';
+import {
+  TRAINER_GRADED_PARTS,
+  LOCAL_EXAM_CANDIDATE_ID,
+  PRACTICAL_EXAM_WEIGHTS,
+  type ExamCandidate,
+} from '../../../../shared/model/school/exam.ts';
+import { PRACTICAL_EXERCISE_ID } from '../../../../shared/model/school/exercise.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { DataTable } from '../../../components/DataTable.tsx';
@@ -23,7 +28,7 @@ import { parseInteger } from '../../../../shared/input/numbers.ts';
 
 const HEALTH = { passed: 'healthy', close: 'attention', failed: 'attention', incomplete: 'unknown' } as const;
 
-export function CertificateGradingView({ wanted = OWN }: { readonly wanted: string | undefined }) {
+export function CertificateGradingView({ wanted = LOCAL_EXAM_CANDIDATE_ID }: { readonly wanted: string | undefined }) {
   const t = useWords(en);
   const [isIssuing, setIsIssuing] = useState(false);
   const { data, error, ask } = useAnswer('candidates', (signal) =>
@@ -87,13 +92,15 @@ export function CertificateGradingView({ wanted = OWN }: { readonly wanted: stri
 function Grades({ candidate, onGraded }: { readonly candidate: ExamCandidate; onGraded(): void }) {
   const t = useWords(en);
   const { id, exam, functional, marks, practical } = candidate;
-  const [typed, setTyped] = useState<Partial<Record<(typeof MARKED)[number], string>>>({});
-  const textOf = (part: (typeof MARKED)[number]): string => typed[part] ?? String(marks?.[part] ?? '');
-  const markOf = (part: (typeof MARKED)[number]): number | undefined => parseInteger(textOf(part), 0, WEIGHTS[part]);
-  const fits = (part: (typeof MARKED)[number]): boolean => markOf(part) !== undefined;
-  const canSave = MARKED.every(fits) && MARKED.some((part) => markOf(part) !== marks?.[part]);
+  const [typed, setTyped] = useState<Partial<Record<(typeof TRAINER_GRADED_PARTS)[number], string>>>({});
+  const textOf = (part: (typeof TRAINER_GRADED_PARTS)[number]): string => typed[part] ?? String(marks?.[part] ?? '');
+  const markOf = (part: (typeof TRAINER_GRADED_PARTS)[number]): number | undefined =>
+    parseInteger(textOf(part), 0, PRACTICAL_EXAM_WEIGHTS[part]);
+  const fits = (part: (typeof TRAINER_GRADED_PARTS)[number]): boolean => markOf(part) !== undefined;
+  const canSave =
+    TRAINER_GRADED_PARTS.every(fits) && TRAINER_GRADED_PARTS.some((part) => markOf(part) !== marks?.[part]);
   const save = (): void => {
-    const [code = 0, documentation = 0, presentation = 0] = MARKED.map(markOf);
+    const [code = 0, documentation = 0, presentation = 0] = TRAINER_GRADED_PARTS.map(markOf);
     if (canSave)
       call('exam.grade', { candidate: id, code, documentation, presentation }).then(onGraded, showErrorToast);
   };
@@ -115,7 +122,7 @@ function Grades({ candidate, onGraded }: { readonly candidate: ExamCandidate; on
             reason={t('notYet')}
           />
           <MetricTile
-            parts={outOf(functional, WEIGHTS.functional)}
+            parts={outOf(functional, PRACTICAL_EXAM_WEIGHTS.functional)}
             label={t('grades.functional')}
             reason={t('notYet')}
           />
@@ -123,13 +130,15 @@ function Grades({ candidate, onGraded }: { readonly candidate: ExamCandidate; on
         </div>
         <p className="text-muted">{t('practical')}</p>
         <div className="grid grid-cols-3 gap-16 items-start">
-          {MARKED.map((part) => (
+          {TRAINER_GRADED_PARTS.map((part) => (
             <TextField
               key={part}
               type="number"
-              label={t(`marks.${part}`, { most: WEIGHTS[part] })}
+              label={t(`marks.${part}`, { most: PRACTICAL_EXAM_WEIGHTS[part] })}
               help={t(`marks.${part}.help`)}
-              error={textOf(part) === '' || fits(part) ? undefined : t('marks.range', { most: WEIGHTS[part] })}
+              error={
+                textOf(part) === '' || fits(part) ? undefined : t('marks.range', { most: PRACTICAL_EXAM_WEIGHTS[part] })
+              }
               value={textOf(part)}
               onChange={(text) => setTyped({ ...typed, [part]: text })}
             />
@@ -139,10 +148,10 @@ function Grades({ candidate, onGraded }: { readonly candidate: ExamCandidate; on
           <Button type="submit" isDisabled={!canSave}>
             {t('marks.save')}
           </Button>
-          {id === OWN && (
+          {id === LOCAL_EXAM_CANDIDATE_ID && (
             <ButtonLink
               kind="quiet"
-              href={href('school', undefined, { tab: 'course', exercise: PRACTICAL, level: 'alone' })}
+              href={href('school', undefined, { tab: 'course', exercise: PRACTICAL_EXERCISE_ID, level: 'alone' })}
             >
               {t('practical.open')}
             </ButtonLink>
@@ -153,7 +162,7 @@ function Grades({ candidate, onGraded }: { readonly candidate: ExamCandidate; on
   );
 }
 
-function Register({ certificates }: { readonly certificates: readonly Certificate[] }) {
+function Register({ certificates }: { readonly certificates: readonly CourseCertificate[] }) {
   const t = useWords(en);
   return (
     <Panel title={t('register')}>

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { FileTrigger } from 'react-aria-components';
-import { MAX_CERTIFICATE_BYTES } from '../../../../shared/model/school/certificate.ts';
+import { MAX_CERTIFICATE_PDF_BYTES } from '../../../../shared/model/school/certificate.ts';
 import { Button } from '../../../components/Button.tsx';
 import { TextField } from '../../../components/Field.tsx';
 import { NameValueList } from '../../../components/Figure.tsx';
@@ -34,7 +34,7 @@ export function VerifyCertificateView() {
         </div>
       </Panel>
       {chosen &&
-        (chosen.file.size > MAX_CERTIFICATE_BYTES ? (
+        (chosen.file.size > MAX_CERTIFICATE_PDF_BYTES ? (
           <Notice health="critical" isUrgent title={t('check.tooLarge')} />
         ) : (
           <Checked key={chosen.turn} file={chosen.file} publicKey={key.trim()} />

@@ -1,8 +1,8 @@
 // The exam before, during and after a sitting. The engine knows which it is, so a reload comes back to the same place.
 
 import { useState } from 'react';
-import { DRAWN, EXAM_MS, PASS_MARK } from '../../../../shared/model/school/exam.ts';
-import { TOPICS } from '../../../../shared/model/school/questions.ts';
+import { EXAM_QUESTIONS_PER_TOPIC, EXAM_DURATION_MS, PASS_MARK } from '../../../../shared/model/school/exam.ts';
+import { EXAM_TOPICS } from '../../../../shared/model/school/questions.ts';
 import { Button } from '../../../components/Button.tsx';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { SegmentedControl } from '../../../components/Field.tsx';
@@ -80,14 +80,14 @@ export function TakeExamView() {
 
 function Rules({ onStart }: { readonly onStart: () => void }) {
   const t = useWords(en);
-  const questions = TOPICS.reduce((sum, topic) => sum + DRAWN[topic], 0);
+  const questions = EXAM_TOPICS.reduce((sum, topic) => sum + EXAM_QUESTIONS_PER_TOPIC[topic], 0);
   return (
     <LayoutColumns className="grid-cols-[minmax(0,2fr)_minmax(0,1fr)] items-start content-start">
       <Panel title={t('rules')}>
         <div className="stack gap-16 items-start">
           <div className="flex gap-48">
             <MetricTile parts={{ value: String(questions), unit: '' }} label={t('rules.questions')} />
-            <MetricTile parts={{ value: String(EXAM_MS / 60_000), unit: '' }} label={t('rules.minutes')} />
+            <MetricTile parts={{ value: String(EXAM_DURATION_MS / 60_000), unit: '' }} label={t('rules.minutes')} />
             <MetricTile parts={{ value: String(PASS_MARK), unit: '%' }} label={t('rules.mark')} />
           </div>
           <ul className="stack gap-6 ps-18 list-disc">
@@ -101,7 +101,7 @@ function Rules({ onStart }: { readonly onStart: () => void }) {
         </div>
       </Panel>
       <Panel title={t('rules.topics')}>
-        <NameValueList facts={TOPICS.map((topic) => [t(`topic.${topic}`), DRAWN[topic]])} />
+        <NameValueList facts={EXAM_TOPICS.map((topic) => [t(`topic.${topic}`), EXAM_QUESTIONS_PER_TOPIC[topic]])} />
       </Panel>
     </LayoutColumns>
   );

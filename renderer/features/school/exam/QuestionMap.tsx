@@ -1,7 +1,7 @@
 // Beside the question: the time that is left, and every question as a small square.
 
 import { useEffect } from 'react';
-import type { AskedQuestion } from '../../../../shared/model/school/exam.ts';
+import type { AskedExamQuestion } from '../../../../shared/model/school/exam.ts';
 import { MetricTile } from '../../../components/Figure.tsx';
 import { useNow } from '../../../stores/now-store.ts';
 import { useWords } from '../../../words/words.ts';
@@ -32,7 +32,7 @@ export function ExamCountdown({ endsMs, onOver }: { readonly endsMs: number; onO
 }
 
 interface QuestionMapProps {
-  readonly questions: readonly AskedQuestion[];
+  readonly questions: readonly AskedExamQuestion[];
   readonly here: number;
   onGo(number: number): void;
 }

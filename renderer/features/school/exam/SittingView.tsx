@@ -2,7 +2,7 @@
 
 import { useEffect, useRef, useState } from 'react';
 import { Radio, RadioGroup } from 'react-aria-components';
-import type { AskedQuestion, ExamSitting } from '../../../../shared/model/school/exam.ts';
+import type { AskedExamQuestion, ExamSitting } from '../../../../shared/model/school/exam.ts';
 import { Button } from '../../../components/Button.tsx';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { CheckboxField } from '../../../components/Field.tsx';
@@ -14,7 +14,7 @@ import en from './en.json';
 import { ExamQuestionNavigator, ExamCountdown } from './QuestionMap.tsx';
 import { TextWithInlineCode } from './Said.tsx';
 
-type Change = Partial<Pick<AskedQuestion, 'chosen' | 'isMarked'>>;
+type Change = Partial<Pick<AskedExamQuestion, 'chosen' | 'isMarked'>>;
 
 interface SittingViewProps {
   readonly sitting: ExamSitting;
@@ -94,7 +94,7 @@ export function ExamInProgressView({ sitting, endsMs, onStale }: SittingViewProp
   );
 }
 
-function Asked({ question, onChoose }: { readonly question: AskedQuestion; onChoose(place: number): void }) {
+function Asked({ question, onChoose }: { readonly question: AskedExamQuestion; onChoose(place: number): void }) {
   const stem = useRef<HTMLParagraphElement>(null);
   // A screen reader reads the new question, and Tab leads on to its options.
   useEffect(() => stem.current?.focus({ preventScroll: true }), []);

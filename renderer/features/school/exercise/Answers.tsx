@@ -4,10 +4,10 @@
 import { useState, type DragEvent } from 'react';
 import { ArrowDown, ArrowUp, GripVertical } from 'lucide-react';
 import {
-  WRONG_ANSWER_COSTS,
-  type ExercisePart,
+  WRONG_ANSWER_PENALTY,
+  type ExerciseAnswerOption,
   type ExerciseQuestion,
-  type StepAnswer,
+  type ExerciseStepAnswer,
 } from '../../../../shared/model/school/exercise.ts';
 import { Button } from '../../../components/Button.tsx';
 import { SelectField } from '../../../components/Field.tsx';
@@ -20,14 +20,15 @@ import { useAnswerDraft } from './use-draft.ts';
 export interface ExerciseAnswerProps {
   readonly label: string;
   /** The last answer that the engine got. */
-  readonly given: StepAnswer | null;
+  readonly given: ExerciseStepAnswer | null;
   readonly draftName: string;
   readonly isLocked: boolean;
   readonly isPending: boolean;
-  readonly onAnswer: (answer: StepAnswer) => void;
+  readonly onAnswer: (answer: ExerciseStepAnswer) => void;
 }
 
-const idsOf = (given: StepAnswer | null): readonly string[] | null => (typeof given === 'string' ? null : given);
+const idsOf = (given: ExerciseStepAnswer | null): readonly string[] | null =>
+  typeof given === 'string' ? null : given;
 
 /** `answer` is null until it is whole. */
 function Send({
@@ -42,7 +43,7 @@ function Send({
       <Button kind="primary" isDisabled={isLocked || !answer} isPending={isPending} onPress={() => onAnswer(answer!)}>
         {t('answer')}
       </Button>
-      <p className="small">{t('answer.costs', { points: WRONG_ANSWER_COSTS })}</p>
+      <p className="small">{t('answer.costs', { points: WRONG_ANSWER_PENALTY })}</p>
     </div>
   );
 }
@@ -50,7 +51,7 @@ function Send({
 export function OrderingAnswerInput({
   parts,
   ...props
-}: ExerciseAnswerProps & { readonly parts: readonly ExercisePart[] }) {
+}: ExerciseAnswerProps & { readonly parts: readonly ExerciseAnswerOption[] }) {
   const t = useWords(en);
   const [order, setOrder] = useAnswerDraft(props.draftName, idsOf(props.given) ?? parts.map(({ id }) => id));
   const [moved, setMoved] = useState<string>();
@@ -147,7 +148,7 @@ export function MatchingAnswerInput({
 export function SingleChoiceAnswerInput({
   options,
   ...props
-}: ExerciseAnswerProps & { readonly options: readonly ExercisePart[] }) {
+}: ExerciseAnswerProps & { readonly options: readonly ExerciseAnswerOption[] }) {
   const [chosen, setChosen] = useAnswerDraft(props.draftName, idsOf(props.given)?.[0] ?? null);
   return (
     <>

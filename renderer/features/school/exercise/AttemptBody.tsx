@@ -1,6 +1,6 @@
 // An attempt: its steps, and beside them its goal, what must hold throughout, and the lab.
 
-import type { AlwaysView, AttemptView } from '../../../../shared/model/school/exercise.ts';
+import type { ExerciseInvariantView, ExerciseAttemptView } from '../../../../shared/model/school/exercise.ts';
 import { Button } from '../../../components/Button.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
 import { Markdown } from '../../../components/Markdown.tsx';
@@ -14,7 +14,7 @@ import en from './en.json';
 import { ExerciseStep, ExerciseFindingList } from './ExerciseStep.tsx';
 
 export interface ExerciseAttemptBodyProps {
-  readonly view: AttemptView;
+  readonly view: ExerciseAttemptView;
   readonly isFrozen: boolean;
   readonly onRebuild: () => void;
 }
@@ -69,7 +69,7 @@ export function ExerciseAttemptBody({ view, isFrozen, onRebuild }: ExerciseAttem
   );
 }
 
-function Preparing({ view }: { readonly view: AttemptView }) {
+function Preparing({ view }: { readonly view: ExerciseAttemptView }) {
   const t = useWords(en);
   const building = useStream('classLab.watch', {}, ({ data }) => (data?.status === 'building' ? data.doing : null));
   const doing = building ?? view.doing;
@@ -83,7 +83,7 @@ function Preparing({ view }: { readonly view: AttemptView }) {
 
 const HEALTH = { holds: 'healthy', broken: 'critical', 'cannot-tell': 'unknown' } as const;
 
-function Always({ conditions }: { readonly conditions: readonly AlwaysView[] }) {
+function Always({ conditions }: { readonly conditions: readonly ExerciseInvariantView[] }) {
   const t = useWords(en);
   return (
     <Panel title={t('always')}>

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { ExerciseSummary, SchoolState } from '../../../../shared/model/school/exercise.ts';
-import type { Attempt } from '../../../../shared/model/school/progress.ts';
+import type { ExerciseAttempt } from '../../../../shared/model/school/progress.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { Markdown } from '../../../components/Markdown.tsx';
@@ -23,7 +23,7 @@ import { clearAnswerDraft } from './use-draft.ts';
 
 export interface ExercisePageProps {
   readonly exercise: ExerciseSummary;
-  readonly level: Attempt['level'];
+  readonly level: ExerciseAttempt['level'];
   readonly school: SchoolState;
 }
 

@@ -1,8 +1,12 @@
 // One step of an exercise. The one that is to be done is open: what to do, what is seen, the sentence for a known mistake, and hints.
 
 import { Lightbulb } from 'lucide-react';
-import type { ExerciseFinding, StepAnswer, StepView } from '../../../../shared/model/school/exercise.ts';
-import type { Attempt } from '../../../../shared/model/school/progress.ts';
+import type {
+  ExerciseFinding,
+  ExerciseStepAnswer,
+  ExerciseStepView,
+} from '../../../../shared/model/school/exercise.ts';
+import type { ExerciseAttempt } from '../../../../shared/model/school/progress.ts';
 import { Button } from '../../../components/Button.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
 import { HealthIcon } from '../../../components/Health.tsx';
@@ -19,15 +23,15 @@ import { NextStepButton, OpenStepScreenButton } from './StepButtons.tsx';
 import { useAsyncAction } from './use-act.ts';
 
 export interface ExerciseStepProps {
-  readonly step: StepView;
-  readonly attempt: Attempt;
+  readonly step: ExerciseStepView;
+  readonly attempt: ExerciseAttempt;
   readonly isOpen: boolean;
   /** Nothing can be answered now. */
   readonly isLocked: boolean;
   readonly hasLab: boolean;
 }
 
-const SIGNS: Readonly<Record<StepView['status'], StepDisplayStatus>> = {
+const SIGNS: Readonly<Record<ExerciseStepView['status'], StepDisplayStatus>> = {
   holds: 'done',
   'given-up': 'skipped',
   'not-yet': 'running',
@@ -71,7 +75,7 @@ function OpenStep({ step, attempt, isLocked, hasLab }: ExerciseStepProps) {
     draftName: `${attempt.startedMs} ${stepId}`,
     isLocked,
     isPending: act.isPending,
-    onAnswer: (given: StepAnswer) =>
+    onAnswer: (given: ExerciseStepAnswer) =>
       act.run(call('school.answer', { stepId, answer: typeof given === 'string' ? given : [...given] })),
   };
   return (

@@ -1,7 +1,7 @@
 // Giving up a step of a timed exercise. It asks first: only a reset brings the step back.
 
 import { useState } from 'react';
-import type { StepView } from '../../../../shared/model/school/exercise.ts';
+import type { ExerciseStepView } from '../../../../shared/model/school/exercise.ts';
 import { Button } from '../../../components/Button.tsx';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
@@ -10,7 +10,7 @@ import { useWords } from '../../../words/words.ts';
 import en from './en.json';
 import { useAsyncAction } from './use-act.ts';
 
-export function GiveUpStepButton({ step: { id: stepId, title } }: { readonly step: StepView }) {
+export function GiveUpStepButton({ step: { id: stepId, title } }: { readonly step: ExerciseStepView }) {
   const t = useWords(en);
   const act = useAsyncAction();
   const [isAsking, setAsking] = useState(false);

@@ -1,7 +1,7 @@
 // The buttons that a step has on its page and in the strip: to its screen, on to the next step, and back to the start of a demo.
 
 import { CLASS_LAB_PROFILE } from '../../../../shared/model/school/class-lab.ts';
-import { DEMO, type SchoolState, type StepView } from '../../../../shared/model/school/exercise.ts';
+import { DEMO_EXERCISE_ID, type SchoolState, type ExerciseStepView } from '../../../../shared/model/school/exercise.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { goTo, SCREENS } from '../../../route.ts';
@@ -13,7 +13,7 @@ import { exerciseHref } from '../course/addresses.ts';
 import en from './en.json';
 import { useAsyncAction } from './use-act.ts';
 
-type Link = NonNullable<StepView['link']>;
+type Link = NonNullable<ExerciseStepView['link']>;
 
 const screenOf = (link: Link) => SCREENS.find((name) => name === link.screen);
 
@@ -53,7 +53,7 @@ export function OpenStepScreenButton(props: {
 }
 
 /** For a step with a single option. Nothing for any other. */
-export function NextStepButton({ step: { id: stepId, question } }: { readonly step: StepView }) {
+export function NextStepButton({ step: { id: stepId, question } }: { readonly step: ExerciseStepView }) {
   const act = useAsyncAction();
   if (question?.kind !== 'choose' || question.options.length > 1) return null;
   const { id, label } = question.options[0]!;
@@ -67,7 +67,7 @@ export function NextStepButton({ step: { id: stepId, question } }: { readonly st
 
 export function DemoLink() {
   const t = useWords(en);
-  return <ButtonLink href={exerciseHref(DEMO, 'guided')}>{t('demo')}</ButtonLink>;
+  return <ButtonLink href={exerciseHref(DEMO_EXERCISE_ID, 'guided')}>{t('demo')}</ButtonLink>;
 }
 
 /** It asks nothing: a demo holds no work, and a class is waiting. */

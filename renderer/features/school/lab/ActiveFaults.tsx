@@ -1,7 +1,7 @@
 // The faults that were made and not undone. Hidden ones are not here, and nothing on this panel tells whether there are any.
 
 import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts';
-import type { FaultInfo } from '../../../../shared/model/school/fault-catalogue.ts';
+import type { LabFaultInfo } from '../../../../shared/model/school/fault-catalogue.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { HealthIcon } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
@@ -11,7 +11,13 @@ import { sayWording, useWords } from '../../../words/words.ts';
 import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from './ActButton.tsx';
 import en from './en.json';
 
-export function ActiveFaults({ lab, faults }: { readonly lab: ClassLabState; readonly faults: readonly FaultInfo[] }) {
+export function ActiveFaults({
+  lab,
+  faults,
+}: {
+  readonly lab: ClassLabState;
+  readonly faults: readonly LabFaultInfo[];
+}) {
   const t = useWords(en);
   const undoAll = async (): Promise<void> => {
     const { undone } = await call('classLab.undo', {});

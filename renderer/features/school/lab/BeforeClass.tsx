@@ -2,7 +2,7 @@
 
 import { useEffect, useRef, useState } from 'react';
 import type { Health } from '../../../../shared/model/health.ts';
-import type { ReadinessRow } from '../../../../shared/model/school/class-lab.ts';
+import type { ClassPreflightCheck } from '../../../../shared/model/school/class-lab.ts';
 import { HealthIcon } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
@@ -12,7 +12,7 @@ import { sayWording, useWords } from '../../../words/words.ts';
 import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from './ActButton.tsx';
 import en from './en.json';
 
-const HEALTH: Readonly<Record<ReadinessRow['verdict'], Health>> = {
+const HEALTH: Readonly<Record<ClassPreflightCheck['verdict'], Health>> = {
   ok: 'healthy',
   warning: 'attention',
   failed: 'critical',
@@ -21,7 +21,7 @@ const HEALTH: Readonly<Record<ReadinessRow['verdict'], Health>> = {
 
 export function ClassPreflightPanel() {
   const t = useWords(en);
-  const [lines, setLines] = useState<readonly ReadinessRow[]>([]);
+  const [lines, setLines] = useState<readonly ClassPreflightCheck[]>([]);
   const list = useRef<HTMLUListElement>(null);
   const isAsked = useRoute().parameters['check'] === 'now';
   useEffect(() => {

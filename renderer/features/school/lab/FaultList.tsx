@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts';
-import { FAULT_GROUPS, type FaultInfo } from '../../../../shared/model/school/fault-catalogue.ts';
+import { LAB_FAULT_GROUPS, type LabFaultInfo } from '../../../../shared/model/school/fault-catalogue.ts';
 import { SelectField } from '../../../components/Field.tsx';
 import { Disclosure, Panel } from '../../../components/Screen.tsx';
 import { showToast } from '../../../components/toasts.ts';
@@ -15,12 +15,18 @@ import en from './en.json';
 /** No server has this name: the lab picks one. */
 const ANY = '*';
 
-export function LabFaultList({ lab, faults }: { readonly lab: ClassLabState; readonly faults: readonly FaultInfo[] }) {
+export function LabFaultList({
+  lab,
+  faults,
+}: {
+  readonly lab: ClassLabState;
+  readonly faults: readonly LabFaultInfo[];
+}) {
   const t = useWords(en);
   return (
     <Panel title={t('faults')} aside={t('faults.only')}>
       <div className="stack gap-16">
-        {FAULT_GROUPS.map((group) => (
+        {LAB_FAULT_GROUPS.map((group) => (
           <section key={group} className="stack gap-8">
             <h3 className="small font-semibold">{t(`group.${group}`)}</h3>
             <ul className="grid grid-cols-2 min-[1800px]:grid-cols-4 gap-10">
@@ -37,7 +43,7 @@ export function LabFaultList({ lab, faults }: { readonly lab: ClassLabState; rea
   );
 }
 
-function FaultCard({ lab, info }: { readonly lab: ClassLabState; readonly info: FaultInfo }) {
+function FaultCard({ lab, info }: { readonly lab: ClassLabState; readonly info: LabFaultInfo }) {
   const t = useWords(en);
   const [chosen, setChosen] = useState(ANY);
   const { fault, kinds, shapes } = info;

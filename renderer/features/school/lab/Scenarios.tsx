@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts';
-import type { ScenarioInfo } from '../../../../shared/model/school/fault-catalogue.ts';
+import type { FaultScenarioInfo } from '../../../../shared/model/school/fault-catalogue.ts';
 import type { RevealedFault } from '../../../../shared/model/school/faults.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { Dialog } from '../../../components/Dialog.tsx';
@@ -17,7 +17,7 @@ import en from './en.json';
 
 interface ScenariosProps {
   readonly lab: ClassLabState;
-  readonly scenarios: readonly ScenarioInfo[];
+  readonly scenarios: readonly FaultScenarioInfo[];
 }
 
 export function FaultScenariosPanel({ lab, scenarios }: ScenariosProps) {

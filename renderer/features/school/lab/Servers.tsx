@@ -1,7 +1,7 @@
 // The processes of the lab. It tells what the system knows of them; whether they are well, the console's own screens tell.
 
 import type { Health } from '../../../../shared/model/health.ts';
-import type { ClassLabState, ClassServer } from '../../../../shared/model/school/class-lab.ts';
+import type { ClassLabState, ClassLabServer } from '../../../../shared/model/school/class-lab.ts';
 import { Code } from '../../../components/Code.tsx';
 import { DataTable } from '../../../components/DataTable.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
@@ -11,7 +11,7 @@ import { useWords } from '../../../words/words.ts';
 import { AsyncActionButton } from './ActButton.tsx';
 import en from './en.json';
 
-const HEALTH: Readonly<Record<ClassServer['process'], Health>> = {
+const HEALTH: Readonly<Record<ClassLabServer['process'], Health>> = {
   running: 'healthy',
   paused: 'attention',
   down: 'critical',
@@ -45,7 +45,7 @@ export function LabServersPanel({ lab }: { readonly lab: ClassLabState }) {
 }
 
 /** The first button stays in its place when its meaning changes, so that it keeps the focus. */
-function ServerActions({ server: { name, process } }: { readonly server: ClassServer }) {
+function ServerActions({ server: { name, process } }: { readonly server: ClassLabServer }) {
   const t = useWords(en);
   const first = ({ running: 'pause', paused: 'wake', down: 'start' } as const)[process];
   return (

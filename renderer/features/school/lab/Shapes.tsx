@@ -1,7 +1,11 @@
 // The shapes that the lab can take. Building one takes the place of the lab that runs, so that is asked first.
 
 import { useState } from 'react';
-import { SHAPE_NAMES, type ClassLabState, type ShapeName } from '../../../../shared/model/school/class-lab.ts';
+import {
+  LAB_TOPOLOGY_NAMES,
+  type ClassLabState,
+  type LabTopologyName,
+} from '../../../../shared/model/school/class-lab.ts';
 import { Button } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
@@ -14,12 +18,12 @@ import en from './en.json';
 
 export function LabTopologyPicker({ lab }: { readonly lab: ClassLabState }) {
   const t = useWords(en);
-  const [asked, setAsked] = useState<ShapeName>();
+  const [asked, setAsked] = useState<LabTopologyName>();
   const isRunning = lab.status === 'ready';
   return (
     <Panel title={t(isRunning ? 'shapes.other' : 'shapes')} aside={<Code>marsad class-lab start</Code>}>
       <ul className="grid grid-cols-[repeat(auto-fill,minmax(240px,1fr))] gap-10">
-        {SHAPE_NAMES.map((shape) => {
+        {LAB_TOPOLOGY_NAMES.map((shape) => {
           const label = t('build.named', { shape: t(`shape.${shape}`) });
           return (
             <li key={shape} className="stack gap-6 p-12 border border-line rounded-small">

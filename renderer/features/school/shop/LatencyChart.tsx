@@ -1,6 +1,6 @@
 // The latency of the last two minutes with load, and a numbered line where a switch was turned. It stands still while no load runs.
 
-import type { ShopComparison, ShopState } from '../../../../shared/model/school/shop.ts';
+import type { ShopSwitchComparison, ShopState } from '../../../../shared/model/school/shop.ts';
 import { shopWords } from '../../../../shared/shop/shop-words.ts';
 import { axisTicks, seriesSvgPath, CHART_VIEWBOX_SIZE, type ChartRow } from '../../../charts/chart-series.ts';
 import { ChartFrame } from '../../../charts/ChartFrame.tsx';
@@ -20,7 +20,7 @@ const LINES = [
 const PLOT = 'absolute top-14 left-68 w-[calc(100%-82px)] h-[calc(100%-44px)] pointer-events-none';
 
 interface LatencyChartProps {
-  readonly seconds: ShopComparison['seconds'];
+  readonly seconds: ShopSwitchComparison['seconds'];
   readonly marks: ShopState['marks'];
 }
 

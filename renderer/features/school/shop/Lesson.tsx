@@ -1,6 +1,6 @@
 // What one switch teaches, and what it measured off and on. A comparison that runs stays in sight, whichever lesson is open.
 
-import type { ShopComparison, ShopSwitch } from '../../../../shared/model/school/shop.ts';
+import type { ShopSwitchComparison, ShopSwitch } from '../../../../shared/model/school/shop.ts';
 import { comparedRows, conditionsOf, shopWords, type ComparedRow } from '../../../../shared/shop/shop-words.ts';
 import { Button } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
@@ -19,7 +19,7 @@ export function ShopSwitchLesson({
   comparison,
 }: {
   readonly name: ShopSwitch;
-  readonly comparison: ShopComparison | null;
+  readonly comparison: ShopSwitchComparison | null;
 }) {
   const t = useWords(en);
   const isRunning = comparison?.status === 'running';
@@ -41,7 +41,7 @@ export function ShopSwitchLesson({
   );
 }
 
-function Comparison({ comparison }: { readonly comparison: ShopComparison }) {
+function Comparison({ comparison }: { readonly comparison: ShopSwitchComparison }) {
   const t = useWords(en);
   const language = useUi((ui) => ui.language);
   const { name, status, failure, turnsDone, turns } = comparison;

@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import { isElectable, mongoFigure, type MongoMember, standingOf } from '../../../../shared/model/mongo.ts';
+import { isElectable, mongoFigure, type MongoMember, memberReachability } from '../../../../shared/model/mongo.ts';
 import { MONGO_READINGS, type MongoFigure } from '../../../../shared/readings/mongo.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { ButtonLink } from '../../../components/Button.tsx';
@@ -56,7 +56,7 @@ function useStateFacts(member: MongoMember, fleet: FleetState): InspectorPropert
   const t = useWords(en);
   const source = member.syncSource === null ? undefined : fleet.mongoMembers[member.syncSource];
   return [
-    [t('inspector.field.presence'), t(`inspector.presence.${standingOf(member)}`)],
+    [t('inspector.field.presence'), t(`inspector.presence.${memberReachability(member)}`)],
     [
       t('inspector.field.lastSeen'),
       member.presence === 'live' ? null : <RelativeTime key="age" atMs={member.lastSeenMs} />,

@@ -1,9 +1,9 @@
 // All of one Redis node.
 
-import { isPresent, presentIn } from '../../../../shared/model/health.ts';
+import { isStillInTopology, presentIn } from '../../../../shared/model/health.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import { redisFigure, successorOf, type RedisNode } from '../../../../shared/model/redis.ts';
+import { redisFigure, bestFailoverReplica, type RedisNode } from '../../../../shared/model/redis.ts';
 import { REDIS_READINGS, type RedisFigure } from '../../../../shared/readings/redis.ts';
 import { countSlots, formatSlotRanges } from '../../../../shared/slots.ts';
 import { lagOf } from '../../../../shared/views/redis/nodes.ts';
@@ -43,9 +43,9 @@ export function NodeInspector({ node, fleet }: { readonly node: RedisNode; reado
 
 function Actions({ node, fleet }: { readonly node: RedisNode; readonly fleet: FleetState }) {
   const t = useWords(en);
-  const isCluster = fleet.redis?.mode === 'cluster' && isPresent(node);
+  const isCluster = fleet.redis?.mode === 'cluster' && isStillInTopology(node);
   const replicas = presentIn(fleet.redisNodes).filter(({ primary }) => primary === node.id);
-  const successor = successorOf(replicas, fleet.redisFigures);
+  const successor = bestFailoverReplica(replicas, fleet.redisFigures);
   return (
     <>
       {isCluster && node.role === 'replica' && (

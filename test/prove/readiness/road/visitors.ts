@@ -13,7 +13,7 @@ import { startLoadGenerator } from '../../../../main/load/generator.ts';
 import { createShopVisitGenerator } from '../../../../main/school/shop/visits.ts';
 import { parseAddress } from '../../../../shared/address.ts';
 import type { Lifetime } from '../../../../shared/lifetime.ts';
-import type { LoadState } from '../../../../shared/model/school/load.ts';
+import type { LoadTestState } from '../../../../shared/model/school/load.ts';
 import { waitFor } from '../../../fixtures/wait-for.ts';
 
 /** As long as nginx waits for an answer by default. The slowest answer is reported, so nothing hides behind it. */
@@ -64,7 +64,7 @@ export function startVisitors(lifetime: Lifetime, url: string, documents: number
 }
 
 /** Why requests failed, with the last words of nginx and the shop: the lab is gone when somebody reads the table. */
-export async function failureRows(lab: ClassLab, { failures }: LoadState): Promise<string[][]> {
+export async function failureRows(lab: ClassLab, { failures }: LoadTestState): Promise<string[][]> {
   if (failures.length === 0) return [];
   const places = (await lab.call('servers', 'places')).filter(({ kind }) => kind === 'app' || kind === 'nginx');
   const logs = await Promise.all(

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { VULNERABILITY_LIST_DATE } from '../../../../main/features/security/versions/known-holes.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { RpcRequestOf } from '../../../../shared/contract/index.ts';
-import type { Finding, ProbeId, SecurityReport } from '../../../../shared/model/ready/security.ts';
+import type { SecurityFinding, SecurityProbeId, SecurityReport } from '../../../../shared/model/ready/security.ts';
 import type { TestConsole } from '../../../fixtures/console.ts';
 import { clockAhead } from '../../../fixtures/clocks/clock-ahead.ts';
 
@@ -12,7 +12,7 @@ import { clockAhead } from '../../../fixtures/clocks/clock-ahead.ts';
 export const SECRET = 'never-to-be-shown-7391';
 
 /** Every finding that a trial expected and got, for the table of the proof. */
-export const SEEN: Finding[] = [];
+export const SEEN: SecurityFinding[] = [];
 
 /** What is said of a version depends on the day. */
 export function clockOfList(): Clock {
@@ -21,13 +21,15 @@ export function clockOfList(): Clock {
   return clock;
 }
 
-type Wanted = { readonly [Id in ProbeId]?: Finding['state'] | readonly [Finding['state'], RegExp] };
+type Wanted = {
+  readonly [Id in SecurityProbeId]?: SecurityFinding['state'] | readonly [SecurityFinding['state'], RegExp];
+};
 
-export const wordsOf = ({ says, evidence }: Finding): string =>
+export const wordsOf = ({ says, evidence }: SecurityFinding): string =>
   [...says.map(({ en }) => en), ...evidence.map(({ sent, got }) => `${sent} → ${got}`)].join(' ');
 
 /** Each probe that is named must have that state on every target. */
-export function assertFindings(findings: readonly Finding[], wanted: Wanted): void {
+export function assertFindings(findings: readonly SecurityFinding[], wanted: Wanted): void {
   assert.doesNotMatch(JSON.stringify(findings), new RegExp(`${SECRET}|#[0-9a-f]{64}|undefined|NaN|\\{\\w+(:\\w+)?\\}`));
   for (const [id, each] of Object.entries(wanted)) {
     const [state, says] = typeof each === 'string' ? [each, /./] : each;
@@ -48,7 +50,7 @@ export async function finds(
   wanted: Wanted,
   more: Omit<RpcRequestOf<'security.probe'>, 'profileId'> = {},
 ): Promise<SecurityReport> {
-  const isOpen = ({ probe, state }: Finding): boolean =>
+  const isOpen = ({ probe, state }: SecurityFinding): boolean =>
     state === 'unknown' && probe in wanted && [wanted[probe]].flat()[0] !== 'unknown';
   let report = await app.call('security.probe', { profileId, ...more });
   // A starved machine may answer too late. Then the probes say that they do not know, and a person would run them again.
@@ -63,7 +65,7 @@ export async function finds(
   return report;
 }
 
-export function fixOf({ findings }: SecurityReport, id: ProbeId): NonNullable<Finding['fix']> {
+export function fixOf({ findings }: SecurityReport, id: SecurityProbeId): NonNullable<SecurityFinding['fix']> {
   const fix = findings.find(({ probe }) => probe === id)?.fix;
   assert.ok(fix, `${id} has no fix`);
   return fix;

@@ -10,7 +10,7 @@ import { findProgram } from '../../../../main/lab/programs/programs.ts';
 import { makeCertificates } from '../../../../main/lab/servers/certificates.ts';
 import { freePorts } from '../../../../main/lab/servers/free-ports.ts';
 import { startServerProcess } from '../../../../main/lab/servers/server-process.ts';
-import { PROOF_PATH, type ProbeId } from '../../../../shared/model/ready/security.ts';
+import { SITE_OWNERSHIP_PROOF_PATH, type SecurityProbeId } from '../../../../shared/model/ready/security.ts';
 import type { Trial } from '../../../fixtures/point-trials.ts';
 import type { TestServers } from '../../../fixtures/servers.ts';
 import { waitFor } from '../../../fixtures/wait-for.ts';
@@ -61,7 +61,7 @@ const CARELESS = `
 
 const OF_PAGES = ['headers', 'content-policy', 'cookies', 'banner', 'cors', 'error-pages', 'needs-login'] as const;
 const OF_TLS = ['old-protocols', 'weak-ciphers', 'certificate'] as const;
-const all = (state: 'passed' | 'failed' | 'unknown', ...ids: readonly ProbeId[]) =>
+const all = (state: 'passed' | 'failed' | 'unknown', ...ids: readonly SecurityProbeId[]) =>
   Object.fromEntries(ids.map((id) => [id, state]));
 
 export const trials: readonly Trial[] = [
@@ -137,7 +137,10 @@ export const trials: readonly Trial[] = [
     async run({ servers }) {
       const tls = await makeCertificates(await servers.newFolder('tls'));
       const lines = `ssl_certificate ${tls.certFile}; ssl_certificate_key ${tls.keyFile}; ${CARELESS}`;
-      const site = await startSite(servers, () => `${lines} location = ${PROOF_PATH} { return 200 "marsad-ours\\n"; }`);
+      const site = await startSite(
+        servers,
+        () => `${lines} location = ${SITE_OWNERSHIP_PROOF_PATH} { return 200 "marsad-ours\\n"; }`,
+      );
       // Tests have no public address, so this machine counts as one.
       const probing = {
         signal: new AbortController().signal,
@@ -150,7 +153,7 @@ export const trials: readonly Trial[] = [
       const strangers = await probeSite([site.https], { ...probing, proofToken: 'marsad-theirs' });
       assertFindings(strangers.findings, { ...all('unknown', ...beyond), headers: 'failed' });
       await waitFor(async () => (await site.requests()).length >= 2);
-      assert.deepEqual(await site.requests(), ['127.0.0.1 / -', `127.0.0.1 ${PROOF_PATH} -`]);
+      assert.deepEqual(await site.requests(), ['127.0.0.1 / -', `127.0.0.1 ${SITE_OWNERSHIP_PROOF_PATH} -`]);
       const owners = await probeSite([site.https], { ...probing, proofToken: 'marsad-ours' });
       assertFindings(owners.findings, all('failed', ...beyond));
     },

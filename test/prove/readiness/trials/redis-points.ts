@@ -3,7 +3,7 @@
 import type { Redis } from 'ioredis';
 import { createRunbookLibrary } from '../../../../main/runbook/runbook.ts';
 import { builtInRunbooks } from '../../../../main/runbooks/index.ts';
-import { STANDALONE_ID } from '../../../../shared/model/redis.ts';
+import { STANDALONE_NODE_ID } from '../../../../shared/model/redis.ts';
 import type { Figures } from '../../../../shared/readings/recorded-figures.ts';
 import { runRunbook } from '../../../fixtures/console.ts';
 import { ownApps } from '../../../fixtures/network/own-apps.ts';
@@ -78,7 +78,10 @@ export const trials: readonly Trial[] = [
 
       await redis.config('SET', 'maxmemory-policy', 'noeviction');
       const memory = async (): Promise<Figures> => [
-        ['redis.usedMemoryBytes', [[STANDALONE_ID, Number(/used_memory:(\d+)/.exec(await redis.info('memory'))![1])]]],
+        [
+          'redis.usedMemoryBytes',
+          [[STANDALONE_NODE_ID, Number(/used_memory:(\d+)/.exec(await redis.info('memory'))![1])]],
+        ],
       ];
       recordPast(on, 60, forHours(25, await memory()));
       await expect(on, 'scalability.outlook', 'earned', /did not fill up/);

@@ -3,10 +3,10 @@
 
 import { join } from 'node:path';
 import { CLASS_LAB_PROFILE } from '../../../../shared/model/school/class-lab.ts';
-import type { ClientTally } from '../../../../shared/model/school/load.ts';
+import type { LabClientCounters } from '../../../../shared/model/school/load.ts';
 import { BROKEN_SHOP_VERSION } from '../../../../shared/model/school/shop.ts';
 import type { Lifetime } from '../../../../shared/lifetime.ts';
-import type { ShapeName } from '../../../../shared/model/school/class-lab.ts';
+import type { LabTopologyName } from '../../../../shared/model/school/class-lab.ts';
 import { testClassLab, TINY_SAMPLE } from '../../../fixtures/class-lab.ts';
 import { startConsole } from '../../../fixtures/console.ts';
 import { waitFor } from '../../../fixtures/wait-for.ts';
@@ -18,12 +18,12 @@ export interface Row {
   readonly holds: boolean;
 }
 
-const told = ({ requests, errors, acknowledgedWrites, lostWrites }: ClientTally): string =>
+const told = ({ requests, errors, acknowledgedWrites, lostWrites }: LabClientCounters): string =>
   `${errors} of ${requests} requests failed, ${lostWrites} of ${acknowledgedWrites} writes lost`;
-const isClean = ({ requests, errors, acknowledgedWrites, lostWrites }: ClientTally): boolean =>
+const isClean = ({ requests, errors, acknowledgedWrites, lostWrites }: LabClientCounters): boolean =>
   requests > 0 && errors === 0 && acknowledgedWrites > 0 && lostWrites === 0;
 
-async function underLoad(lifetime: Lifetime, shape: ShapeName, perSecond: number) {
+async function underLoad(lifetime: Lifetime, shape: LabTopologyName, perSecond: number) {
   const lab = await testClassLab(lifetime, shape, { size: TINY_SAMPLE });
   const own = await startConsole({ lifetime, folder: join(lab.paths.cache, 'console'), cacheFolder: lab.paths.cache });
   const desk = { ...own, profileId: CLASS_LAB_PROFILE };
@@ -31,16 +31,16 @@ async function underLoad(lifetime: Lifetime, shape: ShapeName, perSecond: number
   await lab.call('load', 'start', { stages: [{ perSecond, seconds: 3600 }] });
   const tally = () => lab.call('load', 'tally');
   /** Until so many more writes are acknowledged, and the servers can tell what has become of them. */
-  async function writes(more: number): Promise<ClientTally> {
+  async function writes(more: number): Promise<LabClientCounters> {
     const wanted = (await tally()).acknowledgedWrites + more;
-    const isThere = (now: ClientTally) => now.acknowledgedWrites >= wanted && now.lostWrites !== null && now;
+    const isThere = (now: LabClientCounters) => now.acknowledgedWrites >= wanted && now.lostWrites !== null && now;
     return waitFor(async () => isThere(await tally()), { intervalMs: 500, what: 'the clients write' });
   }
   return {
     lab,
     run: async (id: string, parameters = {}) =>
       (await untilEnded(desk.app, await beginRun(desk, id, parameters))).run.status,
-    async during<T>(work: () => Promise<T>): Promise<readonly [T, ClientTally]> {
+    async during<T>(work: () => Promise<T>): Promise<readonly [T, LabClientCounters]> {
       await lab.call('load', 'reset');
       await writes(3);
       return [await work(), await writes(10)];

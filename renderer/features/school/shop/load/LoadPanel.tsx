@@ -3,14 +3,14 @@
 import { useState } from 'react';
 import type { AppError } from '../../../../../shared/errors.ts';
 import {
-  stageOfUsers,
-  THINK_SECONDS,
-  USER_STAGES,
-  USUAL_GUARD_RAILS,
-  type ClientTally,
-  type LoadOrder,
+  loadStageForUsers,
+  USER_THINK_TIME_SECONDS,
+  LOAD_STAGE_USER_COUNTS,
+  DEFAULT_LOAD_ABORT_LIMITS,
+  type LabClientCounters,
+  type LoadTestRequest,
 } from '../../../../../shared/model/school/load.ts';
-import { SHOP_MIXES, type ShopMix } from '../../../../../shared/model/school/shop.ts';
+import { SHOP_TRAFFIC_MIXES, type ShopTrafficMix } from '../../../../../shared/model/school/shop.ts';
 import { tallyFacts } from '../../../../../shared/views/load.ts';
 import { Button } from '../../../../components/Button.tsx';
 import { CheckboxField, SelectField } from '../../../../components/Field.tsx';
@@ -26,7 +26,7 @@ import en from './en.json';
 
 const SECONDS = [10, 20, 60, 300];
 const SKEWS = { even: 0, mild: 0.8, usual: 1.2, steep: 2 } as const;
-const PLANS = ['light', ...USER_STAGES.map(String), 'all'];
+const PLANS = ['light', ...LOAD_STAGE_USER_COUNTS.map(String), 'all'];
 
 /** Nothing while no lab is ready. */
 export function LoadTestPanel() {
@@ -50,11 +50,11 @@ export function LoadTestPanel() {
       choices={choices.map(([value, label]) => ({ value, label }))}
     />
   );
-  const orderOf = (): LoadOrder => {
-    const users = form.plan === 'all' ? USER_STAGES : [Number(form.plan)];
-    const stages = users.map((count) => stageOfUsers(count, Number(form.seconds)));
-    const visits = { mix: form.mix as ShopMix, skew: SKEWS[form.skew as keyof typeof SKEWS] };
-    return isLight ? visits : { ...visits, stages, guardRails: form.isGuarded ? USUAL_GUARD_RAILS : null };
+  const orderOf = (): LoadTestRequest => {
+    const users = form.plan === 'all' ? LOAD_STAGE_USER_COUNTS : [Number(form.plan)];
+    const stages = users.map((count) => loadStageForUsers(count, Number(form.seconds)));
+    const visits = { mix: form.mix as ShopTrafficMix, skew: SKEWS[form.skew as keyof typeof SKEWS] };
+    return isLight ? visits : { ...visits, stages, guardRails: form.isGuarded ? DEFAULT_LOAD_ABORT_LIMITS : null };
   };
   const press = (): void => {
     setBusy(true);
@@ -70,7 +70,7 @@ export function LoadTestPanel() {
     <Panel title={t('title')}>
       <div className="stack gap-14">
         <p className="small max-w-[90ch]">
-          {t(shop ? 'about.shop' : 'about.direct', { thinkMs: THINK_SECONDS * 1000 })}
+          {t(shop ? 'about.shop' : 'about.direct', { thinkMs: USER_THINK_TIME_SECONDS * 1000 })}
         </p>
         {/* The load that runs may be that of an exercise or a command, so the form would tell of another one. */}
         {!isRunning && (
@@ -87,7 +87,7 @@ export function LoadTestPanel() {
             {shop &&
               select(
                 'mix',
-                SHOP_MIXES.map((mix) => [mix, t(`mix.${mix}`)]),
+                SHOP_TRAFFIC_MIXES.map((mix) => [mix, t(`mix.${mix}`)]),
               )}
             {select(
               'skew',
@@ -124,7 +124,7 @@ export function LoadTestPanel() {
 /** Counted when somebody asks: it reads every acknowledged write back from the servers. */
 function Clients() {
   const t = useWords(en);
-  const [tally, setTally] = useState<ClientTally>();
+  const [tally, setTally] = useState<LabClientCounters>();
   const [isBusy, setBusy] = useState(false);
   const [error, setError] = useState<AppError>();
   const count = (first: Promise<unknown>): void => {

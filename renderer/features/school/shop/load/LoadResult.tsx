@@ -1,7 +1,7 @@
 // What a load came to: second by second, stage by stage, and as a histogram.
 
-import type { HistoryState } from '../../../../../shared/model/fleet.ts';
-import type { LoadState } from '../../../../../shared/model/school/load.ts';
+import type { MetricHistoryState } from '../../../../../shared/model/fleet.ts';
+import type { LoadTestState } from '../../../../../shared/model/school/load.ts';
 import {
   histogramRows,
   LOAD_GOAL,
@@ -29,7 +29,7 @@ const LINES = {
 } as const;
 type Line = keyof typeof LINES;
 
-export function LoadTestResultView({ load }: { readonly load: LoadState }) {
+export function LoadTestResultView({ load }: { readonly load: LoadTestState }) {
   const t = useWords(en);
   const say = useViewWords();
   const health = load.total.failed > 0 || load.passed !== null ? 'attention' : 'healthy';
@@ -62,7 +62,7 @@ export function LoadTestResultView({ load }: { readonly load: LoadState }) {
 }
 
 interface ChartProps {
-  readonly load: LoadState;
+  readonly load: LoadTestState;
   readonly title: string;
   readonly lines: readonly Line[];
   readonly isLatency?: boolean;
@@ -71,7 +71,7 @@ interface ChartProps {
 function Chart({ load, title, lines, isLatency = false }: ChartProps) {
   const t = useWords(en);
   const series = lines.map((figure) => ({ subject: 'load', figure, label: t(`line.${figure}`), ...LINES[figure] }));
-  const history: HistoryState = {
+  const history: MetricHistoryState = {
     columns: series,
     points: Object.fromEntries(
       load.seconds.map((second) => [second.atMs, [second.atMs, ...lines.map((line) => second[line])]]),
@@ -104,12 +104,12 @@ function Chart({ load, title, lines, isLatency = false }: ChartProps) {
 const STEP_MS = 20_000;
 
 /** From the oldest second that is kept, in steps, so that the frame is not drawn anew with every second. */
-function spanOf({ startedMs, seconds }: LoadState) {
+function spanOf({ startedMs, seconds }: LoadTestState) {
   const stepOf = (atMs = startedMs): number => startedMs + STEP_MS * Math.floor((atMs - startedMs) / STEP_MS);
   return { startMs: stepOf(seconds[0]?.atMs), endMs: stepOf(seconds.at(-1)?.atMs) + STEP_MS };
 }
 
-function Histogram({ load }: { readonly load: LoadState }) {
+function Histogram({ load }: { readonly load: LoadTestState }) {
   const say = useViewWords();
   const bars = histogramRows(load);
   const most = Math.max(1, ...bars.map(({ count }) => count));
