@@ -12,7 +12,7 @@ import {
 import type { Live } from '../kit/live.ts';
 import { createHistoryRing, type RecordedHistoryColumn, type HistorySample } from './history-ring.ts';
 import { FLEET_AREAS } from './state.ts';
-import { type Chart, CHARTS } from '../../shared/readings/reading.ts';
+import { type LiveChartId, LIVE_CHART_IDS } from '../../shared/readings/reading.ts';
 
 /** Points of a whole window. */
 const CAPACITY: Readonly<Record<HistoryWindow, number>> = { '5m': 300, '30m': 360, '2h': 360 };
@@ -20,13 +20,13 @@ const WINDOWS = Object.keys(HISTORY_WINDOWS) as HistoryWindow[];
 
 export interface ChartHistory {
   add(state: FleetState): void;
-  of(chart: Chart, window: HistoryWindow): Live<MetricHistoryState>;
+  of(chart: LiveChartId, window: HistoryWindow): Live<MetricHistoryState>;
 }
 
 /** What was recorded of these figures since then, in about so many points. */
 export type LoadRecordedFigures = (
   columns: readonly MetricHistoryColumn[],
-  asked: { readonly chart: Chart; readonly fromMs: number; readonly toMs: number; readonly points: number },
+  asked: { readonly chart: LiveChartId; readonly fromMs: number; readonly toMs: number; readonly points: number },
 ) => readonly RecordedHistoryColumn[];
 
 export type ChartHistoryLoader = (
@@ -39,13 +39,13 @@ export function createChartHistory(
   watched: (chart: Live<MetricHistoryState>) => Live<MetricHistoryState> = (chart) => chart,
   recall: LoadRecordedFigures = () => [],
 ): ChartHistory {
-  const rings = CHARTS.flatMap((chart) =>
+  const rings = LIVE_CHART_IDS.flatMap((chart) =>
     WINDOWS.map((window) => {
       const ring = createHistoryRing({ secondsPerPoint: HISTORY_WINDOWS[window], capacity: CAPACITY[window] });
       return { chart, window, ring, live: watched(ring.live) };
     }),
   );
-  const samples = new Map<Chart, HistorySample>();
+  const samples = new Map<LiveChartId, HistorySample>();
   /** Charts that somebody looked at, until they have what was there before this session. */
   const wanted = new Set<(typeof rings)[number]>();
   /** Charts that nobody has looked at yet. */
@@ -68,7 +68,7 @@ export function createChartHistory(
 
   return {
     add(state) {
-      for (const chart of CHARTS) samples.set(chart, sampleOf(chart, state, samples.get(chart)));
+      for (const chart of LIVE_CHART_IDS) samples.set(chart, sampleOf(chart, state, samples.get(chart)));
       for (const { chart, ring } of rings) ring.add(state.clock.atMs, state.clock.intervalMs, samples.get(chart)!);
       recallWanted();
     },
@@ -82,7 +82,7 @@ export function createChartHistory(
 }
 
 /** Mostly the servers are the same as in the sample before: then so are its columns, and nobody has to compare them. */
-function sampleOf(chart: Chart, state: FleetState, before?: HistorySample): HistorySample {
+function sampleOf(chart: LiveChartId, state: FleetState, before?: HistorySample): HistorySample {
   const plotted = FLEET_AREAS.flatMap(({ charts }) => charts[chart]?.(state) ?? []);
   const isAsBefore =
     before?.columns.length === plotted.length &&

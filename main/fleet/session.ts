@@ -40,7 +40,7 @@ import { createPoller } from './poller.ts';
 import { appError } from '../kit/app-error.ts';
 import type { ShardNumbers } from './areas/redis/shard-numbers.ts';
 import { NO_RUN_TOPOLOGY_CHANGES, type RunTopologyChanges } from './run-work.ts';
-import type { Chart } from '../../shared/readings/reading.ts';
+import type { LiveChartId } from '../../shared/readings/reading.ts';
 
 const COLLECTIONS_PERIOD_MS = 30_000;
 /** Asked every second, day and night, a MongoDB primary would spend more than a thousandth of a core on it. */
@@ -73,7 +73,7 @@ export interface Session extends Pick<DatabaseAccesses, 'podOperatorOf'> {
    */
   unattended(hear: (state: FleetState) => void): () => void;
   readonly backupSets: Live<BackupsState>;
-  history(chart: Chart, window: HistoryWindow): Live<MetricHistoryState>;
+  history(chart: LiveChartId, window: HistoryWindow): Live<MetricHistoryState>;
   /** One fresh reading, whether or not somebody watches: for the command line and for reports. */
   reading(): Promise<FleetState>;
   /** Something the console itself did: a run began, ended, failed. */

@@ -1,6 +1,6 @@
 // The readings that follow from the catalogue in `shared/readings`: of each figure that has a `check`, the highest of all servers or that of one.
 
-import type { Check, Reading } from '../../shared/readings/reading.ts';
+import type { ReadingRunbookCheck, ServerMetricDefinition } from '../../shared/readings/reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
 import { maxOrNull, readingWords, type ReadingUnit, type ReadingDefinition, type ReadingValue } from './reading.ts';
 
@@ -13,7 +13,7 @@ export interface ServerFigures<Server, Figures> {
 
 /** `read`: all servers, or the one that is meant. */
 export function figureCheckReadings<Server, Figures extends object>(
-  readings: Readonly<Record<string, Reading<Server, Figures>>>,
+  readings: Readonly<Record<string, ServerMetricDefinition<Server, Figures>>>,
   read: (context: RunbookContext, of: string | null) => Promise<readonly ServerFigures<Server, Figures>[]>,
 ): readonly ReadingDefinition[] {
   return Object.entries(readings).flatMap(([figure, { as, of: compute, check }]) => {
@@ -31,12 +31,12 @@ export function figureCheckReadings<Server, Figures extends object>(
   });
 }
 
-function unitOf(as: Reading['as']): ReadingUnit {
+function unitOf(as: ServerMetricDefinition['as']): ReadingUnit {
   return as === 'rate' || as === 'ratio' ? 'number' : as;
 }
 
 function highest<Server, Figures>(
-  { among }: Check<Server>,
+  { among }: ReadingRunbookCheck<Server>,
   servers: readonly ServerFigures<Server, Figures>[],
   valueOf: (figures: Figures) => number | null,
 ): ReadingValue {

@@ -2,7 +2,7 @@
 
 import type { Document } from 'mongodb';
 import { mongoFiguresByName, type MongoMember } from '../../shared/model/mongo.ts';
-import { MONGO_READINGS, MONGO_SHARES } from '../../shared/readings/mongo.ts';
+import { MONGO_READINGS, MONGO_RATIO_READINGS } from '../../shared/readings/mongo.ts';
 import type { MongoReading } from '../mongo/mongo-access.ts';
 import { runMemberCommand } from './mongo-command.ts';
 import { findMember, toMemberName } from '../mongo/member-name.ts';
@@ -91,7 +91,7 @@ async function slowQueries(context: RunbookContext): Promise<ReadingValue> {
 
 export const mongoReadings: readonly ReadingDefinition[] = [
   ...figureCheckReadings(MONGO_READINGS, figuresOf),
-  ...figureCheckReadings(MONGO_SHARES, figuresOf),
+  ...figureCheckReadings(MONGO_RATIO_READINGS, figuresOf),
   {
     name: 'mongo.primary',
     as: 'text',

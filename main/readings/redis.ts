@@ -2,8 +2,8 @@
 
 import { formatAddress } from '../../shared/address.ts';
 import { redisFiguresByName, type RedisNode } from '../../shared/model/redis.ts';
-import { sumOf } from '../../shared/readings/cache-totals.ts';
-import { REDIS_READINGS, REDIS_SHARES } from '../../shared/readings/redis.ts';
+import { sumIgnoringNulls } from '../../shared/readings/cache-totals.ts';
+import { REDIS_READINGS, REDIS_RATIO_READINGS } from '../../shared/readings/redis.ts';
 import { hitsAndMissesBetween } from '../redis/traffic/own-traffic.ts';
 import { numericInfoField, parseInfo, type RedisInfo } from '../redis/reading/parse-info.ts';
 import type { RedisReading } from '../redis/redis-access.ts';
@@ -93,12 +93,14 @@ async function hitRate(context: RunbookContext): Promise<ReadingValue> {
 
 async function evictedKeys(context: RunbookContext): Promise<ReadingValue> {
   const evicted = (info: RedisInfo): number => numericInfoField(info, 'evicted_keys') ?? 0;
-  return { value: sumOf((await twoLooks(context)).map(([before, after]) => evicted(after) - evicted(before))) };
+  return {
+    value: sumIgnoringNulls((await twoLooks(context)).map(([before, after]) => evicted(after) - evicted(before))),
+  };
 }
 
 export const redisReadings: readonly ReadingDefinition[] = [
   ...figureCheckReadings(REDIS_READINGS, figuresOf),
-  ...figureCheckReadings(REDIS_SHARES, figuresOf),
+  ...figureCheckReadings(REDIS_RATIO_READINGS, figuresOf),
   {
     name: 'redis.state',
     as: 'text',

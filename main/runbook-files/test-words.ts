@@ -1,6 +1,6 @@
 // What a test of a reading says, in both languages: the reading, its value, and what it should have been.
 
-import { RECORDED } from '../../shared/readings/recorded.ts';
+import { RECORDED_FIGURE_DEFINITIONS } from '../../shared/readings/recorded.ts';
 import {
   bidiIsolate,
   say,
@@ -35,7 +35,8 @@ export function describeAssertionResult(
     const name = say(READING_NAMES[language], { key: definition.name }, language);
     const value = found.value === null ? tell('unknown') : valueOf(found.value);
     const { operator, value: wanted } = test;
-    const server = test.of !== null && Object.hasOwn(RECORDED, test.of) ? figureName(test.of, language) : test.of;
+    const server =
+      test.of !== null && Object.hasOwn(RECORDED_FIGURE_DEFINITIONS, test.of) ? figureName(test.of, language) : test.of;
     return [
       server === null ? tell('reading', { name, value }) : tell('reading.of', { name, server, value }),
       found.why === undefined ? '' : tell('why', { why: lineWords(found.why, language) }),

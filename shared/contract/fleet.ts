@@ -7,7 +7,7 @@ import { KubernetesTarget, type SignInPrompts } from '../model/places/kubernetes
 import type { ExportedDocument } from '../model/run.ts';
 import type { Text } from '../text.ts';
 import type { ErrorData } from '../errors.ts';
-import { CHARTS } from '../readings/reading.ts';
+import { LIVE_CHART_IDS } from '../readings/reading.ts';
 import { SLOT_WEIGHT_METRICS } from '../slots.ts';
 
 export interface ProfileRow {
@@ -165,7 +165,7 @@ export const fleetContract = {
   'history.watch': defineRpcStream<MetricHistoryState>()(
     z.strictObject({
       profileId: z.string(),
-      chart: z.enum(CHARTS),
+      chart: z.enum(LIVE_CHART_IDS),
       window: z.enum(['5m', '30m', '2h']),
     }),
     METRIC_HISTORY_TABLES,

@@ -2,7 +2,7 @@
 
 import { MONGO_READINGS, type MongoFigure, type MongoFigures } from '../readings/mongo.ts';
 import { LAG_ALERT_MS } from '../readings/reading.ts';
-import type { Acknowledger, W, WriteConcernModes } from '../readings/write-concern.ts';
+import type { WriteConcernMember, WriteConcernW, WriteConcernModes } from '../readings/write-concern.ts';
 import type { Health } from './health.ts';
 import type { FiguresRow } from './redis.ts';
 import type { Wording } from '../text.ts';
@@ -22,7 +22,7 @@ export interface MongoSummary {
   /** Voting members with data that answer a write with `w: majority`, and how many have to. Null: not known, or no set. */
   readonly writeMajority: { readonly up: number; readonly needed: number } | null;
   /** The write concern of writes that name none. Absent or null: not known. */
-  readonly defaultW?: W | null;
+  readonly defaultW?: WriteConcernW | null;
   /** Absent or null: the configuration cannot be read. */
   readonly writeConcernModes?: WriteConcernModes | null;
   /** A login, write or connection has failed since a member started. Two readings close together could miss that it goes on. */
@@ -115,7 +115,7 @@ export function acknowledgesWrites({ state, delaySeconds, isFsyncLocked }: Repli
 export function membersWithWriteAckState(
   members: readonly MongoMember[],
   lagOf: (member: MongoMember) => number | null,
-): readonly (MongoMember & Acknowledger)[] {
+): readonly (MongoMember & WriteConcernMember)[] {
   return members.map((member) => ({
     ...member,
     votes: member.votes ?? 1,

@@ -2,7 +2,7 @@
 
 import type { ErrorCode } from '../errors.ts';
 import { memoiseByObject } from '../once-per.ts';
-import { FAILOVER_LAG_BYTES, FAILOVER_LAG_MS } from '../readings/reading.ts';
+import { MAX_FAILOVER_LAG_BYTES, MAX_FAILOVER_LAG_MS } from '../readings/reading.ts';
 import { REDIS_READINGS, type RedisFigure, type RedisFigures } from '../readings/redis.ts';
 import type { SlotRange } from '../slots.ts';
 import { isStillInTopology, type Health } from './health.ts';
@@ -252,7 +252,9 @@ export function isReplicaLinkUp({ presence, loadingMs, replicationLink }: RedisN
 
 /** A replica this far behind would make clients wait too long if it took over. */
 export function exceedsFailoverLag(row: FiguresRow | undefined): boolean {
-  return (redisFigure(row, 'lagBytes') ?? 0) > FAILOVER_LAG_BYTES || (lagLowerBoundMs(row) ?? 0) > FAILOVER_LAG_MS;
+  return (
+    (redisFigure(row, 'lagBytes') ?? 0) > MAX_FAILOVER_LAG_BYTES || (lagLowerBoundMs(row) ?? 0) > MAX_FAILOVER_LAG_MS
+  );
 }
 
 /** The lag, or else the least that it is. This can prove that a replica is behind, never that it is close. */

@@ -1,7 +1,7 @@
 import { deepEqual, equal } from 'node:assert/strict';
 import { test } from 'node:test';
 import { primaryRow, replicaRow } from '../../test/fixtures/redis-rows.ts';
-import { cacheTotals, wholeHitRatio, wholeSum } from './cache-totals.ts';
+import { cacheTotals, clusterHitRatioIfComplete, clusterSumIfComplete } from './cache-totals.ts';
 import { REDIS_FIGURES, type FiguresRow } from '../model/redis.ts';
 import type { RedisFigure } from './redis.ts';
 
@@ -28,14 +28,14 @@ test('only nodes that hold data are added up', () => {
   const whole = view({ opsPerSecond: 5, keys: 10, usedMemoryBytes: 3, maxMemoryBytes: 100 });
   const { read, all, opsPerSecond, keys, maxMemoryBytes, evictedPerSecond } = cacheTotals(whole);
   deepEqual([read, all, opsPerSecond, keys, maxMemoryBytes, evictedPerSecond], [2, 2, 15, 40, 200, null]);
-  deepEqual([wholeSum(whole, 'keys'), wholeHitRatio(whole)], [40, 0.9]);
+  deepEqual([clusterSumIfComplete(whole, 'keys'), clusterHitRatioIfComplete(whole)], [40, 0.9]);
 });
 
 test('with one node missing totals say so, and charts have a gap', () => {
   const part = view({});
   const { read, all, keys, hitRatio } = cacheTotals(part);
   deepEqual([read, all, keys, hitRatio], [1, 2, 30, 0.9]);
-  deepEqual([wholeSum(part, 'keys'), wholeHitRatio(part)], [null, null]);
+  deepEqual([clusterSumIfComplete(part, 'keys'), clusterHitRatioIfComplete(part)], [null, null]);
 });
 
 test('one node without maxmemory means no limit at all', () => {

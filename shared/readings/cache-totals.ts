@@ -12,7 +12,7 @@ import {
 } from '../model/redis.ts';
 import { memoiseByObject } from '../once-per.ts';
 import { rowsIn } from '../wire/table.ts';
-import { shareOf } from './reading.ts';
+import { ratioOrNull } from './reading.ts';
 import type { RedisFigure } from './redis.ts';
 
 type View = Pick<FleetState, 'redisNodes' | 'redisFigures'>;
@@ -46,7 +46,7 @@ export function cacheTotals(view: View): CacheTotals {
     read: totalOf(holders, 'usedMemoryBytes').known,
     all: holders.length,
     hitRatio: hitRatioOf(view),
-    isHitRatioTelling: hasEnoughLookups(view),
+    isHitRatioTelling: hasEnoughCacheLookups(view),
     leftOutMs: lookupsIn(view.redisFigures).leftOutMs,
     opsPerSecond: sum('opsPerSecond'),
     usedMemoryBytes: sum('usedMemoryBytes'),
@@ -59,22 +59,22 @@ export function cacheTotals(view: View): CacheTotals {
 }
 
 /** For charts: null as soon as one node is missing, so that they show a gap and not a dip. */
-export function wholeSum(view: View, figure: RedisFigure): number | null {
+export function clusterSumIfComplete(view: View, figure: RedisFigure): number | null {
   const holders = rowsOfHolders(view);
   const { sum, known } = totalOf(holders, figure);
   return known < holders.length ? null : sum;
 }
 
-/** As {@link wholeSum}. */
-export function wholeHitRatio(view: View): number | null {
-  return wholeSum(view, 'usedMemoryBytes') === null ? null : hitRatioOf(view);
+/** As {@link clusterSumIfComplete}. */
+export function clusterHitRatioIfComplete(view: View): number | null {
+  return clusterSumIfComplete(view, 'usedMemoryBytes') === null ? null : hitRatioOf(view);
 }
 
 /** With less traffic than this in the whole cluster a hit ratio says nothing. */
 const MIN_LOOKUPS_PER_SECOND = 5;
 
 /** Lookups of every server count: replicas answer reads, too. */
-export function hasEnoughLookups({ redisFigures }: View): boolean {
+export function hasEnoughCacheLookups({ redisFigures }: View): boolean {
   return lookupsIn(redisFigures).perSecond >= MIN_LOOKUPS_PER_SECOND;
 }
 
@@ -102,7 +102,7 @@ const lookupsIn = memoiseByObject((figures: View['redisFigures']) => {
     ratios += ratio;
     servers += 1;
   }
-  return { perSecond, leftOutMs, hitRatio: weight > 0 ? weighed / weight : shareOf(ratios, servers) };
+  return { perSecond, leftOutMs, hitRatio: weight > 0 ? weighed / weight : ratioOrNull(ratios, servers) };
 });
 
 /** Outside a cluster a replica has all keys, too: it stands in for a primary that cannot be read. */
@@ -134,7 +134,7 @@ function totalOf(rows: readonly (FiguresRow | undefined)[], figure: RedisFigure)
 }
 
 /** Of those that are known. Null where none is: that is not 0. */
-export function sumOf(values: readonly (number | null)[]): number | null {
+export function sumIgnoringNulls(values: readonly (number | null)[]): number | null {
   const known = values.filter((value) => value !== null);
   return known.length === 0 ? null : known.reduce((sum, value) => sum + value, 0);
 }

@@ -1,24 +1,32 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { expiredWithin, marginOfPart, outlookOf, SPANS, spanOf, unusedBytes, type UseCell } from './expiry-outlook.ts';
+import {
+  ttlQuantileMs,
+  samplingMarginOfError,
+  forecastTtlEffect,
+  TTL_BUCKETS_MS,
+  ttlBucketIndex,
+  idleKeyBytes,
+  type IdleTtlHistogramCell,
+} from './expiry-outlook.ts';
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
 
-function cell(idleMs: number | null, expiryMs: number | null, keys: number): UseCell {
+function cell(idleMs: number | null, expiryMs: number | null, keys: number): IdleTtlHistogramCell {
   return {
-    idle: idleMs === null ? null : spanOf(idleMs),
-    expiry: expiryMs === null ? null : spanOf(expiryMs),
+    idle: idleMs === null ? null : ttlBucketIndex(idleMs),
+    expiry: expiryMs === null ? null : ttlBucketIndex(expiryMs),
     keys,
     bytes: keys * 100,
   };
 }
 
 test('a time lies before the first span that is longer', () => {
-  assert.equal(spanOf(0), 0);
-  const spans = Object.values(SPANS);
-  assert.equal(spans[spanOf(MINUTE)], 5 * MINUTE);
-  assert.equal(spans[spanOf(MINUTE - 1)], MINUTE);
-  assert.equal(spanOf(400 * DAY), spans.length);
+  assert.equal(ttlBucketIndex(0), 0);
+  const spans = Object.values(TTL_BUCKETS_MS);
+  assert.equal(spans[ttlBucketIndex(MINUTE)], 5 * MINUTE);
+  assert.equal(spans[ttlBucketIndex(MINUTE - 1)], MINUTE);
+  assert.equal(ttlBucketIndex(400 * DAY), spans.length);
 });
 
 const CELLS = [
@@ -29,14 +37,14 @@ const CELLS = [
 ];
 
 test('only keys without an expiry go, and only once their time is over', () => {
-  assert.deepEqual(outlookOf(CELLS, { expiryMs: HOUR, afterMs: 30 * MINUTE }), {
+  assert.deepEqual(forecastTtlEffect(CELLS, { expiryMs: HOUR, afterMs: 30 * MINUTE }), {
     bytesNow: 3000,
     bytesAsIs: 2700,
     bytesThen: 2700,
     keysGone: 0,
     keysInUse: 0,
   });
-  assert.deepEqual(outlookOf(CELLS, { expiryMs: HOUR, afterMs: DAY }), {
+  assert.deepEqual(forecastTtlEffect(CELLS, { expiryMs: HOUR, afterMs: DAY }), {
     bytesNow: 3000,
     bytesAsIs: 2700,
     bytesThen: 200,
@@ -44,30 +52,33 @@ test('only keys without an expiry go, and only once their time is over', () => {
     keysInUse: 5,
   });
   // Who was used two days ago is in use, for somebody who asks about a week.
-  assert.equal(outlookOf(CELLS, { expiryMs: 7 * DAY, afterMs: 7 * DAY }).keysInUse, 25);
+  assert.equal(forecastTtlEffect(CELLS, { expiryMs: 7 * DAY, afterMs: 7 * DAY }).keysInUse, 25);
 });
 
 test('what nobody knows is not guessed', () => {
   const unknown = [cell(null, null, 5), cell(null, HOUR, 5)];
-  assert.equal(outlookOf(unknown, { expiryMs: HOUR, afterMs: DAY }).keysInUse, null);
-  assert.equal(outlookOf([cell(null, HOUR, 5)], { expiryMs: HOUR, afterMs: DAY }).keysInUse, 0);
-  assert.equal(unusedBytes(unknown, DAY), null);
-  assert.equal(unusedBytes(CELLS, DAY), 2000);
-  assert.throws(() => outlookOf([], { expiryMs: 1234, afterMs: DAY }), RangeError);
+  assert.equal(forecastTtlEffect(unknown, { expiryMs: HOUR, afterMs: DAY }).keysInUse, null);
+  assert.equal(forecastTtlEffect([cell(null, HOUR, 5)], { expiryMs: HOUR, afterMs: DAY }).keysInUse, 0);
+  assert.equal(idleKeyBytes(unknown, DAY), null);
+  assert.equal(idleKeyBytes(CELLS, DAY), 2000);
+  assert.throws(() => forecastTtlEffect([], { expiryMs: 1234, afterMs: DAY }), RangeError);
 });
 
 test('the margin shrinks with the keys seen, and is 0 where all were', () => {
-  assert.equal(marginOfPart(50, 100, 100), 0);
-  assert.equal(marginOfPart(0, 0, 0), 0);
-  assert.ok(marginOfPart(0, 1_000_000, 10) > 150_000, 'none among ten says little');
-  const [few, many] = [marginOfPart(500_000, 1_000_000, 100), marginOfPart(500_000, 1_000_000, 10_000)];
+  assert.equal(samplingMarginOfError(50, 100, 100), 0);
+  assert.equal(samplingMarginOfError(0, 0, 0), 0);
+  assert.ok(samplingMarginOfError(0, 1_000_000, 10) > 150_000, 'none among ten says little');
+  const [few, many] = [
+    samplingMarginOfError(500_000, 1_000_000, 100),
+    samplingMarginOfError(500_000, 1_000_000, 10_000),
+  ];
   assert.ok(Math.abs(few - 98_058) < 10 && Math.abs(many - 9_998) < 10, `${few} ${many}`);
 });
 
 test('half of the keys and most of them expire within a span', () => {
   const counts = [0, 0, 6, 0, 3, 0, 0, 0, 0, 0, 0, 0, 1];
-  assert.equal(expiredWithin(counts, 0.5), SPANS['15 min']);
-  assert.equal(expiredWithin(counts, 0.9), SPANS['1 h']);
-  assert.equal(expiredWithin(counts, 1), Infinity);
-  assert.equal(expiredWithin([0, 0], 0.5), null);
+  assert.equal(ttlQuantileMs(counts, 0.5), TTL_BUCKETS_MS['15 min']);
+  assert.equal(ttlQuantileMs(counts, 0.9), TTL_BUCKETS_MS['1 h']);
+  assert.equal(ttlQuantileMs(counts, 1), Infinity);
+  assert.equal(ttlQuantileMs([0, 0], 0.5), null);
 });

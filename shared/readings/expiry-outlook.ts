@@ -6,7 +6,7 @@ const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 
 /** The spans that can be asked for, shortest first, as people write them. */
-export const SPANS = {
+export const TTL_BUCKETS_MS = {
   '1 min': MINUTE_MS,
   '5 min': 5 * MINUTE_MS,
   '15 min': 15 * MINUTE_MS,
@@ -20,19 +20,19 @@ export const SPANS = {
   '7 d': 7 * DAY_MS,
   '30 d': 30 * DAY_MS,
 } as const;
-export type SpanName = keyof typeof SPANS;
-export const SPAN_NAMES = Object.keys(SPANS) as readonly SpanName[];
+export type TtlBucketName = keyof typeof TTL_BUCKETS_MS;
+export const TTL_BUCKET_NAMES = Object.keys(TTL_BUCKETS_MS) as readonly TtlBucketName[];
 
-const SPANS_MS: readonly number[] = Object.values(SPANS);
+const SPANS_MS: readonly number[] = Object.values(TTL_BUCKETS_MS);
 
 /** Where a time lies among the spans: the first one that is longer. */
-export function spanOf(ms: number): number {
+export function ttlBucketIndex(ms: number): number {
   const index = SPANS_MS.findIndex((span) => ms < span);
   return index < 0 ? SPANS_MS.length : index;
 }
 
 /** The shortest span within which this share of them expires; Infinity where it is longer than all. `counts`: by span. Null: there are none. */
-export function expiredWithin(counts: readonly number[], share: number): number | null {
+export function ttlQuantileMs(counts: readonly number[], share: number): number | null {
   const all = counts.reduce((sum, count) => sum + count, 0);
   if (all === 0) return null;
   let passed = 0;
@@ -41,7 +41,7 @@ export function expiredWithin(counts: readonly number[], share: number): number 
 }
 
 /** Keys that were last used, and that expire, within the same spans. */
-export interface UseCell {
+export interface IdleTtlHistogramCell {
   /** Null: not known. */
   readonly idle: number | null;
   /** Null: they never expire. */
@@ -50,7 +50,7 @@ export interface UseCell {
   readonly bytes: number;
 }
 
-export interface ExpiryOutlook {
+export interface TtlForecast {
   readonly bytesNow: number;
   /** After that time, if nothing is changed. */
   readonly bytesAsIs: number;
@@ -62,16 +62,19 @@ export interface ExpiryOutlook {
   readonly keysInUse: number | null;
 }
 
-export interface ExpiryQuestion {
+export interface TtlForecastInput {
   /** What keys without an expiry are given. */
   readonly expiryMs: number;
   readonly afterMs: number;
 }
 
 /** Both times must be among the spans. Nothing is written meanwhile: what applications write anew, or refresh, stays. */
-export function outlookOf(cells: readonly UseCell[], { expiryMs, afterMs }: ExpiryQuestion): ExpiryOutlook {
+export function forecastTtlEffect(
+  cells: readonly IdleTtlHistogramCell[],
+  { expiryMs, afterMs }: TtlForecastInput,
+): TtlForecast {
   const [given, then] = [spanIndex(expiryMs), spanIndex(afterMs)];
-  const sum = (of: readonly UseCell[], figure: 'keys' | 'bytes'): number =>
+  const sum = (of: readonly IdleTtlHistogramCell[], figure: 'keys' | 'bytes'): number =>
     of.reduce((total, cell) => total + cell[figure], 0);
   const left = cells.filter(({ expiry }) => expiry === null || expiry > then);
   const going = then >= given ? left.filter(({ expiry }) => expiry === null) : [];
@@ -91,7 +94,7 @@ export function outlookOf(cells: readonly UseCell[], { expiryMs, afterMs }: Expi
 }
 
 /** Bytes of keys that nobody has used for that long. Null where nobody knows. */
-export function unusedBytes(cells: readonly UseCell[], forMs: number): number | null {
+export function idleKeyBytes(cells: readonly IdleTtlHistogramCell[], forMs: number): number | null {
   const span = spanIndex(forMs);
   if (cells.some(({ idle }) => idle === null)) return null;
   return cells.reduce((sum, { idle, bytes }) => sum + (idle! > span ? bytes : 0), 0);
@@ -101,7 +104,7 @@ export function unusedBytes(cells: readonly UseCell[], forMs: number): number | 
  * How far a share of a family may be from the truth, in keys, where `seen` keys of it were looked at. Twice the standard error, with two
  * more keys on either side: none among ten is not none among a million.
  */
-export function marginOfPart(part: number, whole: number, seen: number): number {
+export function samplingMarginOfError(part: number, whole: number, seen: number): number {
   if (whole <= seen || whole === 0) return 0;
   const share = ((part / whole) * seen + 2) / (seen + 4);
   return Math.ceil(2 * Math.sqrt((share * (1 - share)) / (seen + 4)) * whole);

@@ -1,6 +1,13 @@
 // The readings of a MongoDB member. The first table is also the order in which a member's figures travel.
 
-import { certificateLimit, LAG_ALERT_MS, LAG_GRAVE_MS, LAG_WELL_MS, shareOf, type Reading } from './reading.ts';
+import {
+  certificateExpiryThreshold,
+  LAG_ALERT_MS,
+  LAG_SEVERE_MS,
+  LAG_CAUGHT_UP_MS,
+  ratioOrNull,
+  type ServerMetricDefinition,
+} from './reading.ts';
 
 /** What a limit of a member may depend on. */
 interface Member {
@@ -18,10 +25,10 @@ export const MONGO_READINGS = {
     charts: ['mongo-lag'],
     limit: {
       above: LAG_ALERT_MS,
-      goal: LAG_WELL_MS,
+      goal: LAG_CAUGHT_UP_MS,
       problem: 'mongo.lag',
       step: 100,
-      judge: ({ delaySeconds }, lagMs) => ({ grave: lagMs > LAG_GRAVE_MS + delaySeconds * 1000 }),
+      judge: ({ delaySeconds }, lagMs) => ({ grave: lagMs > LAG_SEVERE_MS + delaySeconds * 1000 }),
       extra: ({ delaySeconds }) => delaySeconds * 1000,
     },
     check: {
@@ -71,31 +78,35 @@ export const MONGO_READINGS = {
   /** Sign-ins that failed, over the last minute. */
   failedSignInsPerSecond: { as: 'rate', limit: { above: 1, goal: 0.5, problem: 'mongo.sign-ins' } },
   /** How long its certificate is still valid. Below 0: it has expired. Null while its end is far, and without TLS. */
-  certificateMs: { as: 'ms', grain: 60_000, limit: certificateLimit('mongo.certificate', 'mongo.certificate-expired') },
-} as const satisfies Readonly<Record<string, Reading<Member>>>;
+  certificateMs: {
+    as: 'ms',
+    grain: 60_000,
+    limit: certificateExpiryThreshold('mongo.certificate', 'mongo.certificate-expired'),
+  },
+} as const satisfies Readonly<Record<string, ServerMetricDefinition<Member>>>;
 
 export type MongoFigure = keyof typeof MONGO_READINGS;
 export type MongoFigures = Readonly<Record<MongoFigure, number | null>>;
 
-export const MONGO_SHARES = {
+export const MONGO_RATIO_READINGS = {
   usedConnections: {
     as: 'percent',
     of: ({ connections: used, connectionsAvailable: free }) =>
-      used === null || free === null ? null : shareOf(used, used + free),
+      used === null || free === null ? null : ratioOrNull(used, used + free),
     limit: { above: 0.8, goal: 0.78, problem: 'mongo.connections' },
     check: { name: 'mongo.connections.share' },
   },
   usedCache: {
     as: 'percent',
     title: 'wiredTigerCache',
-    of: ({ cacheUsedBytes, cacheMaxBytes }) => shareOf(cacheUsedBytes, cacheMaxBytes),
+    of: ({ cacheUsedBytes, cacheMaxBytes }) => ratioOrNull(cacheUsedBytes, cacheMaxBytes),
     limit: { above: 0.95, goal: 0.94, problem: 'mongo.cache-full' },
     check: { name: 'mongo.cache.share' },
   },
   /** Where the engine itself makes its clients write to disk. */
   dirtyCache: {
     as: 'percent',
-    of: ({ cacheDirtyBytes, cacheMaxBytes }) => shareOf(cacheDirtyBytes, cacheMaxBytes),
+    of: ({ cacheDirtyBytes, cacheMaxBytes }) => ratioOrNull(cacheDirtyBytes, cacheMaxBytes),
     limit: { above: 0.2, goal: 0.18, problem: 'mongo.cache-dirty' },
   },
-} as const satisfies Readonly<Record<string, Reading<Member, MongoFigures>>>;
+} as const satisfies Readonly<Record<string, ServerMetricDefinition<Member, MongoFigures>>>;

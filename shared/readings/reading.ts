@@ -6,26 +6,26 @@ import type { DisplayFormat, TranslationKeyOf } from '../text.ts';
 import type { ProblemKind } from '../texts/texts.ts';
 import type words from '../views/en.json';
 
-export const CHARTS = ['redis-lag', 'mongo-lag', 'cache-cluster', 'cache-nodes', 'mongo-ops'] as const;
-export type Chart = (typeof CHARTS)[number];
+export const LIVE_CHART_IDS = ['redis-lag', 'mongo-lag', 'cache-cluster', 'cache-nodes', 'mongo-ops'] as const;
+export type LiveChartId = (typeof LIVE_CHART_IDS)[number];
 
 /** `Server`: whose figure it is, as far as its limit depends on that. `Figures`: what it is made of, where it is not read itself. */
-export interface Reading<Server = never, Figures = never> {
+export interface ServerMetricDefinition<Server = never, Figures = never> {
   /** How it is written. Says as well how precisely it is told to the page. */
   readonly as: Extract<DisplayFormat, 'ms' | 'bytes' | 'percent' | 'number' | 'rate' | 'ratio'>;
   /** The heading of its column, from `shared/views/en.json`. Absent: no table shows it. */
   readonly title?: TranslationKeyOf<typeof words>;
   /** Only changes of this size are told to the page. */
   readonly grain?: number;
-  readonly charts?: readonly Chart[];
+  readonly charts?: readonly LiveChartId[];
   /** A share of other figures: it does not travel. */
   readonly of?: (figures: Figures) => number | null;
-  readonly limit?: Limit<Server>;
-  readonly check?: Check<Server>;
+  readonly limit?: ReadingThreshold<Server>;
+  readonly check?: ReadingRunbookCheck<Server>;
 }
 
 /** A figure past its limit is a problem. Its texts know {server}, {value}, {limit} and {goal}. */
-export interface Limit<Server> {
+export interface ReadingThreshold<Server> {
   readonly above?: number;
   readonly below?: number;
   /** Where it is well again; where not given, at the limit. Without it a figure near its limit would blink. */
@@ -40,10 +40,10 @@ export interface Limit<Server> {
   /** How bad it is; where not given, `attention`. */
   readonly health?: Problem['health'];
   /** Where one kind has several causes or is not always equally bad. */
-  readonly judge?: (server: Server, value: number) => Judgement;
+  readonly judge?: (server: Server, value: number) => ThresholdVerdict;
 }
 
-export interface Judgement {
+export interface ThresholdVerdict {
   readonly cause?: string;
   readonly health?: Problem['health'];
   /** Past a second limit. */
@@ -54,7 +54,7 @@ export interface Judgement {
 }
 
 /** What a runbook file can ask for: the highest figure of all servers, or that of one. */
-export interface Check<Server> {
+export interface ReadingRunbookCheck<Server> {
   /** What it is called in words stands under this name in `main/readings/en.json`. */
   readonly name: string;
   /** Those it is asked of; all of them where not given. Whoever of them does not tell may be the worst: then nothing is known. */
@@ -64,24 +64,24 @@ export interface Check<Server> {
 /** How far a replica may be behind, in Redis and in MongoDB. */
 export const LAG_ALERT_MS = 1000;
 /** One that came so close has caught up. */
-export const LAG_WELL_MS = 500;
+export const LAG_CAUGHT_UP_MS = 500;
 /** A short peak is no reason to call anybody. From here on an archive waits, and a backup prefers another member. */
-export const LAG_GRAVE_MS = 10_000;
+export const LAG_SEVERE_MS = 10_000;
 /**
  * With more than this still to copy, a failover would hold the clients too long: a plain one of Redis gives up after 5 s.
  * A run that adds or restarts a member waits until it is this close, so that it could take over.
  */
-export const FAILOVER_LAG_MS = 10_000;
-export const FAILOVER_LAG_BYTES = 32_000_000;
+export const MAX_FAILOVER_LAG_MS = 10_000;
+export const MAX_FAILOVER_LAG_BYTES = 32_000_000;
 
 /** How much longer than it may; a member can be configured to follow late. Null: no lag is known. */
-export function lateBy({ lagMs, delaySeconds = 0 }: Follower): number | null {
+export function lagBeyondDelayMs({ lagMs, delaySeconds = 0 }: Follower): number | null {
   return lagMs === null ? null : Math.max(0, lagMs - delaySeconds * 1000);
 }
 
 /** What is not known is not behind. */
 export function isBehind(follower: Follower): boolean {
-  return (lateBy(follower) ?? 0) > LAG_ALERT_MS;
+  return (lagBeyondDelayMs(follower) ?? 0) > LAG_ALERT_MS;
 }
 
 interface Follower {
@@ -94,8 +94,8 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 86_400_000;
 
 /** Time enough to order another one; in the last week, to put it in place. Of those that are renewed by themselves only the late ones have a figure. */
-export function certificateLimit<Kind extends ProblemKind>(problem: Kind, expired: ProblemKind) {
-  const judge = (_: unknown, leftMs: number): Judgement => {
+export function certificateExpiryThreshold<Kind extends ProblemKind>(problem: Kind, expired: ProblemKind) {
+  const judge = (_: unknown, leftMs: number): ThresholdVerdict => {
     if (leftMs <= 0) return { health: 'critical', problem: expired };
     if (leftMs >= 7 * DAY_MS) return { health: 'attention' };
     return { health: 'critical', grave: true, step: [DAY_MS, HOUR_MS].find((step) => step <= leftMs) ?? MINUTE_MS };
@@ -103,26 +103,34 @@ export function certificateLimit<Kind extends ProblemKind>(problem: Kind, expire
   return { below: 30 * DAY_MS, problem, step: DAY_MS, judge } as const;
 }
 
-export interface Line {
+export interface ResolvedThreshold {
   readonly limit: number;
   readonly goal: number;
 }
 
-export function lineFor<Server>({ above, below, goal, extra }: Limit<Server>, server: Server): Line {
+export function thresholdForServer<Server>(
+  { above, below, goal, extra }: ReadingThreshold<Server>,
+  server: Server,
+): ResolvedThreshold {
   const more = extra?.(server) ?? 0;
   const limit = (above ?? below ?? 0) + more;
   return { limit, goal: goal === undefined ? limit : goal + more };
 }
 
 /** `was`: it was a problem a moment ago. What is not known is past no limit. */
-export function isPast<Server>(limit: Limit<Server>, value: number | null, server: Server, was = false): boolean {
+export function breachesThreshold<Server>(
+  limit: ReadingThreshold<Server>,
+  value: number | null,
+  server: Server,
+  was = false,
+): boolean {
   if (value === null || limit.counts?.(server) === false) return false;
-  const line = lineFor(limit, server);
+  const line = thresholdForServer(limit, server);
   const end = was ? line.goal : line.limit;
   return limit.below === undefined ? value > end : value < end;
 }
 
 /** Null where one of the two is not known, or the whole is nothing. */
-export function shareOf(part: number | null, whole: number | null): number | null {
+export function ratioOrNull(part: number | null, whole: number | null): number | null {
   return part === null || whole === null || whole === 0 ? null : part / whole;
 }

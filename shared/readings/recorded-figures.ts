@@ -4,29 +4,32 @@ import type { AlertRule } from '../model/alerting/alert.ts';
 import type { FleetState } from '../model/fleet.ts';
 import { MONGO_FIGURES, type MongoMember } from '../model/mongo.ts';
 import { REDIS_FIGURES, type FiguresRow } from '../model/redis.ts';
-import { hasEnoughLookups, wholeHitRatio, wholeSum } from './cache-totals.ts';
+import { hasEnoughCacheLookups, clusterHitRatioIfComplete, clusterSumIfComplete } from './cache-totals.ts';
 import { MONGO_READINGS, type MongoFigure } from './mongo.ts';
-import type { Reading } from './reading.ts';
-import { CLUSTER_TOTALS, RECORDED, type RecordedFigure } from './recorded.ts';
+import type { ServerMetricDefinition } from './reading.ts';
+import { CLUSTER_TOTAL_FIGURES, RECORDED_FIGURE_DEFINITIONS, type RecordedFigure } from './recorded.ts';
 
-export type Values = readonly (readonly [subject: string, value: number | null])[];
-export type Figures = readonly (readonly [figure: RecordedFigure, values: Values])[];
+export type FigureValuesBySubject = readonly (readonly [subject: string, value: number | null])[];
+export type RecordedFigureValues = readonly (readonly [figure: RecordedFigure, values: FigureValuesBySubject])[];
 
 /** The subject of what is a sum over all nodes that hold data. */
-export const CLUSTER = 'cluster';
+export const CLUSTER_METRIC_SUBJECT = 'cluster';
 /** The subject of what the console tells of itself. */
-export const CONSOLE = 'console';
+export const CONSOLE_METRIC_SUBJECT = 'console';
 
-export function figuresOf(state: FleetState): Figures {
+export function figuresToRecord(state: FleetState): RecordedFigureValues {
   const { clock, redis, mongo, backups, redisFigures, mongoFigures, mongoCollections } = state;
   const collections = Object.values(mongoCollections);
-  const ofCluster = (name: (typeof CLUSTER_TOTALS)[number]) =>
-    [`cluster.${name}`, [[CLUSTER, wholeSum(state, name)]]] as const;
-  const figures: Figures = [
+  const ofCluster = (name: (typeof CLUSTER_TOTAL_FIGURES)[number]) =>
+    [`cluster.${name}`, [[CLUSTER_METRIC_SUBJECT, clusterSumIfComplete(state, name)]]] as const;
+  const figures: RecordedFigureValues = [
     ...ofServers('redis', REDIS_FIGURES, redisFigures),
     ...(redis === null
       ? []
-      : ([...CLUSTER_TOTALS.map(ofCluster), ['cluster.hitRatio', [[CLUSTER, wholeHitRatio(state)]]]] as const)),
+      : ([
+          ...CLUSTER_TOTAL_FIGURES.map(ofCluster),
+          ['cluster.hitRatio', [[CLUSTER_METRIC_SUBJECT, clusterHitRatioIfComplete(state)]]],
+        ] as const)),
     ...ofServers('mongo', MONGO_FIGURES, mongoFigures),
     ...(mongo === null ? [] : ([['mongo.oplogWindowMs', [['mongo', mongo.oplogWindowMs]]]] as const)),
     ...(backups?.lastSetMs == null
@@ -34,9 +37,9 @@ export function figuresOf(state: FleetState): Figures {
       : ([['backup.ageMs', [['backup', Math.max(0, clock.atMs - backups.lastSetMs)]]]] as const)),
     ['data.bytes', collections.map(({ namespace, dataBytes }) => [namespace, dataBytes] as const)],
     ['data.documents', collections.map(({ namespace, documents }) => [namespace, documents] as const)],
-    ['console.tookMs', [[CONSOLE, clock.tookMs]]],
+    ['console.tookMs', [[CONSOLE_METRIC_SUBJECT, clock.tookMs]]],
   ];
-  if (hasEnoughLookups(state)) return figures;
+  if (hasEnoughCacheLookups(state)) return figures;
   // The ratio of a handful of lookups must neither raise an alert nor stand in a report.
   return figures.map(([figure, values]) => [
     figure,
@@ -44,30 +47,39 @@ export function figuresOf(state: FleetState): Figures {
   ]);
 }
 
-function ofServers(area: string, names: readonly string[], rows: Readonly<Record<string, FiguresRow>>): Figures {
+function ofServers(
+  area: string,
+  names: readonly string[],
+  rows: Readonly<Record<string, FiguresRow>>,
+): RecordedFigureValues {
   const servers = Object.entries(rows);
   if (servers.length === 0) return [];
   return names.flatMap((name, place) => {
     const figure = `${area}.${name}` as RecordedFigure;
-    return figure in RECORDED ? [[figure, servers.map(([id, row]) => [id, row[place] ?? null] as const)] as const] : [];
+    return figure in RECORDED_FIGURE_DEFINITIONS
+      ? [[figure, servers.map(([id, row]) => [id, row[place] ?? null] as const)] as const]
+      : [];
   });
 }
 
 /** A rule is about the same servers as a check of a runbook: a member that is to follow late is not late. */
-export function isAsked(
+export function alertRuleAppliesTo(
   { figure }: Pick<AlertRule, 'figure'>,
   subject: string,
   { mongoMembers }: Pick<FleetState, 'mongoMembers'>,
 ): boolean {
   const member = mongoMembers[subject];
-  const reading: Reading<MongoMember> | undefined = MONGO_READINGS[figure.replace('mongo.', '') as MongoFigure];
+  const reading: ServerMetricDefinition<MongoMember> | undefined =
+    MONGO_READINGS[figure.replace('mongo.', '') as MongoFigure];
   return member === undefined || (reading?.check?.among?.(member) ?? true);
 }
 
 /** The value that a rule would judge first: of all its servers the highest, or the lowest. Null: none tells it. */
-export function valueForRule(rule: Pick<AlertRule, 'figure' | 'side'>, state: FleetState): number | null {
-  const [, rows = []] = figuresOf(state).find(([figure]) => figure === rule.figure) ?? [];
-  const values = rows.flatMap(([subject, value]) => (value !== null && isAsked(rule, subject, state) ? [value] : []));
+export function worstValueForAlertRule(rule: Pick<AlertRule, 'figure' | 'side'>, state: FleetState): number | null {
+  const [, rows = []] = figuresToRecord(state).find(([figure]) => figure === rule.figure) ?? [];
+  const values = rows.flatMap(([subject, value]) =>
+    value !== null && alertRuleAppliesTo(rule, subject, state) ? [value] : [],
+  );
   if (values.length === 0) return null;
   return values.reduce((a, b) => (rule.side === 'above' ? Math.max(a, b) : Math.min(a, b)));
 }

@@ -3,22 +3,22 @@
 import type { Profile } from '../model/profile.ts';
 import type { MongoFigure } from './mongo.ts';
 import { MONGO_READINGS } from './mongo.ts';
-import type { Reading } from './reading.ts';
+import type { ServerMetricDefinition } from './reading.ts';
 import { REDIS_READINGS, type RedisFigure } from './redis.ts';
-import { BACKUP_READINGS, MONGO_TOTALS, REDIS_TOTALS } from './totals.ts';
+import { BACKUP_READINGS, REPLICA_SET_READINGS, REDIS_CLUSTER_READINGS } from './totals.ts';
 
 /** It only grows with the clock. */
 type Timeless = Exclude<MongoFigure, 'appliedAtMs'>;
 
 /** Of the whole Redis as one cache. */
-export const CLUSTER_TOTALS = [
+export const CLUSTER_TOTAL_FIGURES = [
   ...['hitsPerSecond', 'missesPerSecond', 'opsPerSecond', 'usedMemoryBytes', 'maxMemoryBytes'],
   ...['keys', 'keysWithTtl', 'evictedPerSecond', 'expiredPerSecond'],
 ] as const satisfies readonly RedisFigure[];
 
 export type RecordedFigure =
   | `redis.${RedisFigure}`
-  | `cluster.${(typeof CLUSTER_TOTALS)[number] | 'hitRatio'}`
+  | `cluster.${(typeof CLUSTER_TOTAL_FIGURES)[number] | 'hitRatio'}`
   | `mongo.${Timeless}`
   | 'mongo.oplogWindowMs'
   | 'backup.ageMs'
@@ -26,7 +26,7 @@ export type RecordedFigure =
   | 'data.documents'
   | 'console.tookMs';
 
-type Kept = Pick<Reading, 'as'>;
+type Kept = Pick<ServerMetricDefinition, 'as'>;
 
 const { appliedAtMs: _, ...members } = MONGO_READINGS;
 
@@ -38,10 +38,10 @@ function pick(readings: typeof REDIS_READINGS, names: readonly RedisFigure[]): R
   return Object.fromEntries(names.map((name) => [name, readings[name]]));
 }
 
-export const RECORDED = Object.fromEntries([
+export const RECORDED_FIGURE_DEFINITIONS = Object.fromEntries([
   ...named('redis', REDIS_READINGS),
-  ...named('cluster', { ...REDIS_TOTALS, ...pick(REDIS_READINGS, CLUSTER_TOTALS) }),
-  ...named('mongo', { ...members, ...MONGO_TOTALS }),
+  ...named('cluster', { ...REDIS_CLUSTER_READINGS, ...pick(REDIS_READINGS, CLUSTER_TOTAL_FIGURES) }),
+  ...named('mongo', { ...members, ...REPLICA_SET_READINGS }),
   ...named('backup', BACKUP_READINGS),
   /** Of a collection, which is the subject. */
   ['data.bytes', { as: 'bytes' }],
@@ -50,10 +50,10 @@ export const RECORDED = Object.fromEntries([
   ['console.tookMs', { as: 'ms' }],
 ]) as Readonly<Record<RecordedFigure, Kept>>;
 
-export const RECORDED_FIGURES = Object.keys(RECORDED) as readonly RecordedFigure[];
+export const RECORDED_FIGURES = Object.keys(RECORDED_FIGURE_DEFINITIONS) as readonly RecordedFigure[];
 
 /** Whether a connection has the servers or stores that this figure is of. */
-export function hasFigure(profile: Profile | undefined, figure: RecordedFigure): boolean {
+export function profileHasFigure(profile: Profile | undefined, figure: RecordedFigure): boolean {
   if (/^(redis|cluster)\./.test(figure)) return profile?.redis !== undefined;
   if (/^(mongo|data)\./.test(figure)) return profile?.mongo !== undefined;
   return !figure.startsWith('backup.') || Boolean(profile?.stores.length);

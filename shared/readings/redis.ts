@@ -1,6 +1,13 @@
 // The readings of a Redis node. The first table is also the order in which a node's figures travel.
 
-import { certificateLimit, LAG_ALERT_MS, LAG_GRAVE_MS, LAG_WELL_MS, shareOf, type Reading } from './reading.ts';
+import {
+  certificateExpiryThreshold,
+  LAG_ALERT_MS,
+  LAG_SEVERE_MS,
+  LAG_CAUGHT_UP_MS,
+  ratioOrNull,
+  type ServerMetricDefinition,
+} from './reading.ts';
 
 /** What a limit of a node may depend on. */
 interface Node {
@@ -55,10 +62,10 @@ export const REDIS_READINGS = {
     // A broken link is a problem of its own, which says more.
     limit: {
       above: LAG_ALERT_MS,
-      goal: LAG_WELL_MS,
+      goal: LAG_CAUGHT_UP_MS,
       problem: 'redis.lag',
       step: 100,
-      judge: (_, lagMs) => ({ grave: lagMs > LAG_GRAVE_MS }),
+      judge: (_, lagMs) => ({ grave: lagMs > LAG_SEVERE_MS }),
       counts: ({ replicationLink }) => replicationLink !== 'down',
     },
   },
@@ -80,7 +87,11 @@ export const REDIS_READINGS = {
   /** Of its two ways to save, the dump and the log, those that failed the last time. */
   failedSaves: { as: 'number', limit: { above: 0, problem: 'redis.save-failed', health: 'critical' } },
   /** How long its certificate is still valid. Below 0: it has expired. Null while its end is far, and without TLS. */
-  certificateMs: { as: 'ms', grain: 60_000, limit: certificateLimit('redis.certificate', 'redis.certificate-expired') },
+  certificateMs: {
+    as: 'ms',
+    grain: 60_000,
+    limit: certificateExpiryThreshold('redis.certificate', 'redis.certificate-expired'),
+  },
   /** Replica that is further behind than the readings of its primary reach back: how far back that is. It has no `lagMs`, and no check takes this for one. */
   leastLagMs: {
     as: 'ms',
@@ -89,30 +100,30 @@ export const REDIS_READINGS = {
       above: LAG_ALERT_MS,
       problem: 'redis.lag-at-least',
       step: 1000,
-      judge: (_, lagMs) => ({ grave: lagMs > LAG_GRAVE_MS }),
+      judge: (_, lagMs) => ({ grave: lagMs > LAG_SEVERE_MS }),
     },
   },
   /** The mean over the seconds that the hit ratio is of. */
   lookupsPerSecond: { as: 'rate' },
   /** So much of the last 60 s is not in the hit ratio, because Marsad itself looked up keys. */
   leftOutMs: { as: 'ms', grain: 1000 },
-} as const satisfies Readonly<Record<string, Reading<Node>>>;
+} as const satisfies Readonly<Record<string, ServerMetricDefinition<Node>>>;
 
 export type RedisFigure = keyof typeof REDIS_READINGS;
 export type RedisFigures = Readonly<Record<RedisFigure, number | null>>;
 
-export const REDIS_SHARES = {
+export const REDIS_RATIO_READINGS = {
   keysWithTtl: {
     as: 'percent',
     title: 'ttlShare',
-    of: ({ keysWithTtl, keys }: Pick<RedisFigures, 'keysWithTtl' | 'keys'>) => shareOf(keysWithTtl, keys),
+    of: ({ keysWithTtl, keys }: Pick<RedisFigures, 'keysWithTtl' | 'keys'>) => ratioOrNull(keysWithTtl, keys),
   },
   /** Past the limit the next peak evicts. */
   usedMemory: {
     as: 'percent',
     // Without maxmemory no share of it is used.
     of: ({ usedMemoryBytes, maxMemoryBytes }: Pick<RedisFigures, 'usedMemoryBytes' | 'maxMemoryBytes'>) =>
-      maxMemoryBytes === 0 ? 0 : shareOf(usedMemoryBytes, maxMemoryBytes),
+      maxMemoryBytes === 0 ? 0 : ratioOrNull(usedMemoryBytes, maxMemoryBytes),
     limit: {
       above: 0.9,
       goal: 0.88,
@@ -127,7 +138,7 @@ export const REDIS_SHARES = {
   },
   usedClients: {
     as: 'percent',
-    of: ({ clients, maxClients }: Pick<RedisFigures, 'clients' | 'maxClients'>) => shareOf(clients, maxClients),
+    of: ({ clients, maxClients }: Pick<RedisFigures, 'clients' | 'maxClients'>) => ratioOrNull(clients, maxClients),
     limit: { above: 0.9, goal: 0.88, problem: 'redis.clients' },
   },
-} as const satisfies Readonly<Record<string, Reading<Node, RedisFigures>>>;
+} as const satisfies Readonly<Record<string, ServerMetricDefinition<Node, RedisFigures>>>;

@@ -1,27 +1,27 @@
 // The readings of a cluster, a replica set and the backups as a whole.
 
-import { hasEnoughLookups, wholeHitRatio } from './cache-totals.ts';
+import { hasEnoughCacheLookups, clusterHitRatioIfComplete } from './cache-totals.ts';
 import type { BackupSet } from '../model/backup.ts';
 import type { FleetState } from '../model/fleet.ts';
-import type { Reading } from './reading.ts';
+import type { ServerMetricDefinition } from './reading.ts';
 
-export const REDIS_TOTALS = {
+export const REDIS_CLUSTER_READINGS = {
   hitRatio: {
     as: 'percent',
     charts: ['cache-cluster'],
-    of: wholeHitRatio,
+    of: clusterHitRatioIfComplete,
     limit: {
       below: 0.84,
       goal: 0.85,
       problem: 'redis.hit-ratio',
-      counts: hasEnoughLookups,
+      counts: hasEnoughCacheLookups,
     },
   },
-} as const satisfies Readonly<Record<string, Reading<FleetState, FleetState>>>;
+} as const satisfies Readonly<Record<string, ServerMetricDefinition<FleetState, FleetState>>>;
 
-export const HIT_RATIO_GOAL = REDIS_TOTALS.hitRatio.limit.goal;
+export const HIT_RATIO_GOAL = REDIS_CLUSTER_READINGS.hitRatio.limit.goal;
 
-export const MONGO_TOTALS = {
+export const REPLICA_SET_READINGS = {
   /** A young set has a short window because little was written yet: only an oplog that drops entries is too short. */
   oplogWindowMs: {
     as: 'ms',
@@ -34,9 +34,9 @@ export const MONGO_TOTALS = {
       counts: ({ mongo }) => mongo?.oplogFull === true,
     },
   },
-} as const satisfies Readonly<Record<string, Reading<FleetState, FleetState>>>;
+} as const satisfies Readonly<Record<string, ServerMetricDefinition<FleetState, FleetState>>>;
 
 export const BACKUP_READINGS = {
   /** Of the newest one. A daily backup may be two hours late. */
   ageMs: { as: 'ms', limit: { above: 26 * 3_600_000, problem: 'backup.old', step: 360_000 } },
-} as const satisfies Readonly<Record<string, Reading<BackupSet>>>;
+} as const satisfies Readonly<Record<string, ServerMetricDefinition<BackupSet>>>;

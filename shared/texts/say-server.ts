@@ -3,7 +3,7 @@
 import { say, type Catalogue, type Language, type TextFormatOptions, type Text, type Wording } from '../text.ts';
 import arabic from './ar.json' with { type: 'json' };
 import { ENGLISH, withSpokenValues } from './texts.ts';
-import { writeConcernText, type Shortfall, type W } from '../readings/write-concern.ts';
+import { writeConcernText, type WriteConcernShortfall, type WriteConcernW } from '../readings/write-concern.ts';
 import type { KeystoreUnavailableReason } from '../contract/app.ts';
 
 export const SERVER_TEXTS: Readonly<Record<Language, Catalogue>> = { en: ENGLISH, ar: arabic };
@@ -20,7 +20,7 @@ export function serverWording(text: Text): Wording {
 }
 
 /** What a write concern lacks, as a clause for the board and for plans. */
-export function shortfallWording(w: W, shortfall: Shortfall): Wording {
+export function shortfallWording(w: WriteConcernW, shortfall: WriteConcernShortfall): Wording {
   if (shortfall.kind === 'unknown-mode')
     return serverWording({ key: 'shortfall.mode', values: { w: writeConcernText(w) } });
   const { kind, tag, needed, configured, available } = shortfall;

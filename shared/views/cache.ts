@@ -3,7 +3,7 @@
 import { isStillInTopology } from '../model/health.ts';
 import { cacheTotals, type CacheTotals } from '../readings/cache-totals.ts';
 import type { FleetState } from '../model/fleet.ts';
-import { REDIS_READINGS, REDIS_SHARES } from '../readings/redis.ts';
+import { REDIS_READINGS, REDIS_RATIO_READINGS } from '../readings/redis.ts';
 import { HIT_RATIO_GOAL } from '../readings/totals.ts';
 import type { Text } from '../text.ts';
 import { REDIS_COLUMNS, redisRows } from './redis/nodes.ts';
@@ -52,7 +52,7 @@ export function cacheSummary({ hitRatio, isHitRatioTelling, leftOutMs, read, all
 /** The figures a decision hangs on. */
 export function cacheFacts(totals: CacheTotals): readonly Fact[] {
   const { read, hitRatio, isHitRatioTelling, leftOutMs, usedMemoryBytes, maxMemoryBytes } = totals;
-  const share = REDIS_SHARES.usedMemory.of(totals);
+  const share = REDIS_RATIO_READINGS.usedMemory.of(totals);
   return [
     {
       title: viewText('cache.hitRate', { goal: HIT_RATIO_GOAL }),
@@ -66,11 +66,11 @@ export function cacheFacts(totals: CacheTotals): readonly Fact[] {
       title: limitText(maxMemoryBytes),
       value: usedMemoryBytes,
       as: 'bytes',
-      tone: (share ?? 0) > REDIS_SHARES.usedMemory.limit.above ? 'attention' : undefined,
+      tone: (share ?? 0) > REDIS_RATIO_READINGS.usedMemory.limit.above ? 'attention' : undefined,
     },
     factOf(REDIS_READINGS.evictedPerSecond, totals.evictedPerSecond),
     factOf(REDIS_READINGS.expiredPerSecond, totals.expiredPerSecond),
-    factOf(REDIS_SHARES.keysWithTtl, REDIS_SHARES.keysWithTtl.of(totals)),
+    factOf(REDIS_RATIO_READINGS.keysWithTtl, REDIS_RATIO_READINGS.keysWithTtl.of(totals)),
     factOf(REDIS_READINGS.keys, totals.keys),
   ];
 }

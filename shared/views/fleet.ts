@@ -1,6 +1,6 @@
 // The board: what is wrong first, then Redis and MongoDB in a few figures each, as cards on a screen and as lines in a terminal.
 
-import { cacheTotals, sumOf } from '../readings/cache-totals.ts';
+import { cacheTotals, sumIgnoringNulls } from '../readings/cache-totals.ts';
 import { isAnyServerRead, isMongosRouterError, type FleetState } from '../model/fleet.ts';
 import { isStillInTopology, type FleetSubsystem, type Health, presentIn } from '../model/health.ts';
 import { isElectable, memberFailoverBlocker } from '../model/mongo.ts';
@@ -89,7 +89,7 @@ export function redisFacts(fleet: FleetState) {
           evicted,
           {
             title: viewText('clients'),
-            value: sumOf(nodes.map((node) => redisFigure(figuresOf(node), 'clients'))),
+            value: sumIgnoringNulls(nodes.map((node) => redisFigure(figuresOf(node), 'clients'))),
             as: 'number',
           } as const,
         ]
@@ -198,11 +198,15 @@ export function mongoFacts(fleet: FleetState): ServerFacts & Readonly<Record<'la
   const part = read > 0 && read < ops.length ? [viewText('area.partOfSet', { read, all: ops.length })] : [];
   const figures: readonly [Fact, Fact] = [
     lagFact(rows),
-    { title: viewText('ops'), value: part.length === 0 ? sumOf(ops) : [sumOf(ops), ...part], as: 'rate' },
+    {
+      title: viewText('ops'),
+      value: part.length === 0 ? sumIgnoringNulls(ops) : [sumIgnoringNulls(ops), ...part],
+      as: 'rate',
+    },
   ];
   const named = {
     lag: figures[0],
-    ops: { ...figures[1], value: read < ops.length ? null : sumOf(ops) },
+    ops: { ...figures[1], value: read < ops.length ? null : sumIgnoringNulls(ops) },
     cache: load[1],
   };
   const { mode, term = 0, version = '' } = fleet.mongo ?? {};

@@ -2,7 +2,7 @@
 
 import type { RecordedEvents, RecordedSeriesSet } from '../contract/recorder.ts';
 import type { Health } from '../model/health.ts';
-import { RECORDED, type RecordedFigure } from '../readings/recorded.ts';
+import { RECORDED_FIGURE_DEFINITIONS, type RecordedFigure } from '../readings/recorded.ts';
 import { text, wordingToText, type Text, type Wording } from '../text.ts';
 import { sharedText } from '../texts/texts.ts';
 import { serverWording } from '../texts/say-server.ts';
@@ -99,7 +99,7 @@ export const EVENT_COLUMNS: readonly NamedColumn<EventRow>[] = [
 
 /** Of a figure, written as that figure is. */
 export function figureColumns(figure: RecordedFigure): readonly NamedColumn<FigureRow>[] {
-  const { as } = RECORDED[figure];
+  const { as } = RECORDED_FIGURE_DEFINITIONS[figure];
   return [
     { id: 'server', title: 'history.server' },
     { id: 'lowest', title: 'history.lowest', as },

@@ -3,7 +3,7 @@
 import type { FleetPollTick } from '../model/fleet.ts';
 import type { Health } from '../model/health.ts';
 import type { RedisNode } from '../model/redis.ts';
-import { isBehind, lateBy } from '../readings/reading.ts';
+import { isBehind, lagBeyondDelayMs } from '../readings/reading.ts';
 import { roundedAge } from '../text.ts';
 import { toneOf, viewText, type Column } from './view.ts';
 
@@ -79,7 +79,7 @@ export function surely(row: Follower): Follower {
 export function largestLag<Row extends Follower>(rows: readonly Row[]): Row | null {
   let worst: { readonly row: Row | null; readonly lateMs: number } = { row: null, lateMs: -1 };
   for (const row of rows) {
-    const lateMs = lateBy(surely(row)) ?? -1;
+    const lateMs = lagBeyondDelayMs(surely(row)) ?? -1;
     if (lateMs > worst.lateMs) worst = { row, lateMs };
   }
   return worst.row;

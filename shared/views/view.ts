@@ -2,7 +2,7 @@
 // figure is called and written. `renderer/views` draws them on a screen, `main/terminal/draw.ts` in a terminal.
 
 import type { Health } from '../model/health.ts';
-import { isPast, type Reading } from '../readings/reading.ts';
+import { breachesThreshold, type ServerMetricDefinition } from '../readings/reading.ts';
 import type { DisplayFormat, TranslationKeyOf, CountableNoun, Text } from '../text.ts';
 import en from './en.json' with { type: 'json' };
 
@@ -63,18 +63,21 @@ export function pick<Row>(
 }
 
 /** The columns of a catalogue of readings. A figure past its limit stands out. */
-export function columnsOf<Row>(readings: Readonly<Record<string, Reading<Row>>>): Columns<Row> {
+export function columnsOf<Row>(readings: Readonly<Record<string, ServerMetricDefinition<Row>>>): Columns<Row> {
   const columns = Object.entries(readings).flatMap(([field, { as, title, limit }]) => {
     if (title === undefined) return [];
     const tone = (row: Row): Tone | undefined =>
-      limit && isPast(limit, row[field as keyof Row] as number | null, row) ? 'attention' : undefined;
+      limit && breachesThreshold(limit, row[field as keyof Row] as number | null, row) ? 'attention' : undefined;
     return [[field, { title, as, tone }]];
   });
   return Object.fromEntries(columns) as Columns<Row>;
 }
 
 /** A figure of many servers together, by the reading that it is the sum of. */
-export function factOf({ as, title, limit }: Reading & { readonly title: ViewKey }, value: number | null): Fact {
+export function factOf(
+  { as, title, limit }: ServerMetricDefinition & { readonly title: ViewKey },
+  value: number | null,
+): Fact {
   const isOver = value !== null && value > (limit?.above ?? Infinity);
   return { title: viewText(title), value, as, tone: isOver ? 'attention' : undefined };
 }

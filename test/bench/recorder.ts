@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { REDIS_FIGURES } from '../../shared/model/redis.ts';
 import type { RecordedFigure } from '../../shared/readings/recorded.ts';
-import type { Figures } from '../../shared/readings/recorded-figures.ts';
+import type { RecordedFigureValues } from '../../shared/readings/recorded-figures.ts';
 import { openHistoryFile } from '../../main/features/recorder/history-file.ts';
 import { readHistorySeries } from '../../main/features/recorder/read-history.ts';
 import { createHistoryBatchWriter } from '../../main/features/recorder/recording.ts';
@@ -62,7 +62,7 @@ interface Measured {
 }
 
 /** Each figure wanders, as real ones do. */
-function* readings(): Generator<Figures> {
+function* readings(): Generator<RecordedFigureValues> {
   const random = seededRandom(5);
   const ids = Array.from({ length: NODES }, (_, node) => node.toString(16).padStart(40, '0'));
   const values = REDIS_FIGURES.map(() => ids.map(() => 1000 * random()));
@@ -80,7 +80,7 @@ async function record(path: string): Promise<Measured> {
   const source = readings();
   let writeMs = 0;
   for (let second = 0; second < SECONDS; second += 1) {
-    const { value } = source.next() as { readonly value: Figures };
+    const { value } = source.next() as { readonly value: RecordedFigureValues };
     writeMs += await timed(async () => {
       recording.add(START_MS + second * 1000, 1000, value);
       if (second % FLUSH_EVERY === 0) recording.flush();
@@ -109,7 +109,7 @@ async function recordRows(path: string): Promise<Measured> {
   const source = readings();
   let writeMs = 0;
   for (let second = 0; second < SECONDS / SHARE; second += 1) {
-    const { value } = source.next() as { readonly value: Figures };
+    const { value } = source.next() as { readonly value: RecordedFigureValues };
     writeMs += await timed(async () => {
       if (second % FLUSH_EVERY === 0) database.exec(second === 0 ? 'BEGIN' : 'COMMIT; BEGIN');
       for (const [figure, [, nodes]] of value.entries())

@@ -1,7 +1,7 @@
 // `marsad cache-advice`: what could be better in a cache, and what an expiry would do to each family of keys.
 
 import { Option, type Command } from 'commander';
-import { SPAN_NAMES, SPANS, type SpanName } from '../../../shared/readings/expiry-outlook.ts';
+import { TTL_BUCKET_NAMES, TTL_BUCKETS_MS, type TtlBucketName } from '../../../shared/readings/expiry-outlook.ts';
 import {
   adviceInDatabase,
   CACHE_SERVER_COLUMNS,
@@ -26,8 +26,8 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 interface AdviceOptions extends ViewCommandOptions, DatabaseOption {
-  readonly expiry: SpanName;
-  readonly after: SpanName;
+  readonly expiry: TtlBucketName;
+  readonly after: TtlBucketName;
 }
 
 const estimateShape = () => ({ value: '', margin: t('json.margin') });
@@ -75,7 +75,7 @@ export function registerCacheAdvice(program: Command): void {
       const { profile } = await connectProfile(session);
       const { app, signal } = session;
       const report = await app.call('redis.cacheReport', { profileId: profile.id, database }, { signal });
-      const question = { expiryMs: SPANS[expiry], afterMs: SPANS[after] };
+      const question = { expiryMs: TTL_BUCKETS_MS[expiry], afterMs: TTL_BUCKETS_MS[after] };
       return { ...report, ...question, advice: adviceInDatabase(report), families: expiryOutlooks(report, question) };
     },
     lines: (view, draw) => [
@@ -110,8 +110,9 @@ export function advisedRunbookCommandLine({ id, parameters }: AdvisedRunbook): s
 
 /** One of the spans, however it is written: `24h` is `1 d`. */
 function spanOption(flags: string, help: string): Option {
-  const option = new Option(flags, help).choices(SPAN_NAMES).default('1 d');
+  const option = new Option(flags, help).choices(TTL_BUCKET_NAMES).default('1 d');
   const requireChoice = option.parseArg!;
-  const nameOf = (typed: string): string => SPAN_NAMES.find((name) => SPANS[name] === parseDuration(typed)) ?? typed;
+  const nameOf = (typed: string): string =>
+    TTL_BUCKET_NAMES.find((name) => TTL_BUCKETS_MS[name] === parseDuration(typed)) ?? typed;
   return option.argParser((typed, previous: string) => requireChoice(nameOf(typed), previous));
 }

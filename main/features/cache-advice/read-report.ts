@@ -3,7 +3,7 @@
 
 import type { Clock } from '../../../shared/clock.ts';
 import type { CacheReport, CacheServerStats, KeyFamilyUsage } from '../../../shared/contract/redis/cache-advice.ts';
-import { spanOf, type UseCell } from '../../../shared/readings/expiry-outlook.ts';
+import { ttlBucketIndex, type IdleTtlHistogramCell } from '../../../shared/readings/expiry-outlook.ts';
 import { resolveRedisDatabase } from '../../../shared/model/profile.ts';
 import { isDataBearingPrimary, type RedisNode } from '../../../shared/model/redis.ts';
 import { requireRedisWithState, type Session } from '../../fleet/session.ts';
@@ -184,16 +184,16 @@ async function sampleNode({
 }
 
 /** Adds up each family. A key counts as often as it stands for others that were not looked at. */
-function cellsOf(parts: readonly SampledPart[]): ReadonlyMap<string, readonly UseCell[]> {
-  const families = new Map<string, Map<string, UseCell>>();
+function cellsOf(parts: readonly SampledPart[]): ReadonlyMap<string, readonly IdleTtlHistogramCell[]> {
+  const families = new Map<string, Map<string, IdleTtlHistogramCell>>();
   for (const { tally, keys } of parts) {
     const weight = Math.max(1, tally.total / Math.max(1, tally.groups.seen));
     for (const { family, bytes, ttlMs, idleMs } of keys) {
       const name = [family, topLevelKeyFamily(family)].find((each) => tally.families.has(each)) ?? '*';
-      const cells = families.get(name) ?? new Map<string, UseCell>();
+      const cells = families.get(name) ?? new Map<string, IdleTtlHistogramCell>();
       families.set(name, cells);
-      const idle = idleMs === null ? null : spanOf(idleMs);
-      const expiry = ttlMs === null ? null : spanOf(ttlMs);
+      const idle = idleMs === null ? null : ttlBucketIndex(idleMs);
+      const expiry = ttlMs === null ? null : ttlBucketIndex(ttlMs);
       const place = `${idle} ${expiry}`;
       const before = cells.get(place) ?? { idle, expiry, keys: 0, bytes: 0 };
       cells.set(place, { ...before, keys: before.keys + weight, bytes: before.bytes + bytes * weight });

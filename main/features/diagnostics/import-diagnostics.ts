@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { BSON, type Document } from 'mongodb';
 import { MONGO_FIGURES } from '../../../shared/model/mongo.ts';
-import { RECORDED, type RecordedFigure } from '../../../shared/readings/recorded.ts';
+import { RECORDED_FIGURE_DEFINITIONS, type RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { appError } from '../../kit/app-error.ts';
 import { tryAcquireWriterLock } from '../../kit/files/file-lock.ts';
 import { readRegularFile } from '../../kit/files/plain-file.ts';
@@ -130,6 +130,6 @@ function figuresOf(subject: string, row: readonly (number | null)[]) {
   return MONGO_FIGURES.flatMap((name, place) => {
     const figure = `mongo.${name}` as RecordedFigure;
     const value = row[place] ?? null;
-    return figure in RECORDED && value !== null ? [[figure, [[subject, value]]] as const] : [];
+    return figure in RECORDED_FIGURE_DEFINITIONS && value !== null ? [[figure, [[subject, value]]] as const] : [];
   });
 }

@@ -2,7 +2,7 @@
 // primaries of all clusters together, or take a planned failover for a loss. So each rule here brings two situations along, one in which it
 // has to be silent and one in which it has to speak, and `promtool test rules` tries both.
 
-import { LAG_GRAVE_MS } from '../../../shared/readings/reading.ts';
+import { LAG_SEVERE_MS } from '../../../shared/readings/reading.ts';
 
 /** Series by name with labels → what they say all the time, or in PromQL's own short form for series. */
 type Situation = Readonly<Record<string, number | string>>;
@@ -220,7 +220,7 @@ export const PROMETHEUS_RULES: readonly PrometheusRule[] = [
   {
     alert: 'MongoLag',
     // A member that is late on purpose is always equally late.
-    expr: `max by (connection, set, name) (mongodb_mongod_replset_member_replication_lag) > ${LAG_GRAVE_MS / 1000} and max by (connection, set, name) (delta(mongodb_mongod_replset_member_replication_lag[5m])) > 5`,
+    expr: `max by (connection, set, name) (mongodb_mongod_replset_member_replication_lag) > ${LAG_SEVERE_MS / 1000} and max by (connection, set, name) (delta(mongodb_mongod_replset_member_replication_lag[5m])) > 5`,
     for: '1m',
     severity: 'warning',
     summary: '{{ $labels.name }} is {{ $value }} s behind, and falls further behind',

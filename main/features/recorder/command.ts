@@ -1,7 +1,11 @@
 // `marsad history`: what happened lately, also while nobody looked, and how one figure moved.
 
 import { Option, type Command } from 'commander';
-import { RECORDED, RECORDED_FIGURES, type RecordedFigure } from '../../../shared/readings/recorded.ts';
+import {
+  RECORDED_FIGURE_DEFINITIONS,
+  RECORDED_FIGURES,
+  type RecordedFigure,
+} from '../../../shared/readings/recorded.ts';
 import { EVENT_COLUMNS, figureColumns, historyView } from '../../../shared/views/history.ts';
 import { appError } from '../../kit/app-error.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
@@ -32,7 +36,7 @@ export function registerHistory(program: Command): void {
       events: [{ ...jsonOutputFields('atMs', 'health', 'event'), untilMs: t('json.until') }],
     },
     async read(session, { last, figure }: HistoryOptions) {
-      if (figure !== undefined && !(figure in RECORDED))
+      if (figure !== undefined && !(figure in RECORDED_FIGURE_DEFINITIONS))
         throw appError('bad_request', 'recorder.no-figure', { figure, figures: RECORDED_FIGURES.join(', ') });
       const { app } = session;
       const { profile } = await findProfile(session);

@@ -2,7 +2,7 @@
 
 import { isCooldownOver } from '../../../shared/clock.ts';
 import type { RecordedSeriesSet, recorderContract } from '../../../shared/contract/recorder.ts';
-import { isAsked } from '../../../shared/readings/recorded-figures.ts';
+import { alertRuleAppliesTo } from '../../../shared/readings/recorded-figures.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import { createPrometheusHistory, type PrometheusHistory } from '../monitoring/figures-there.ts';
@@ -47,7 +47,8 @@ export function recorderHandlers(engine: Engine): Handlers<typeof recorderContra
       readRecordedSlowOperations(recorder.file(), profileId, fromMs, toMs),
     'recorder.lookBack': ({ profileId, ...condition }) => {
       const state = engine.fleet.sessionOf(profileId)?.fleet.get().state;
-      const isOfRule = (subject: string): boolean => state === undefined || isAsked(condition, subject, state);
+      const isOfRule = (subject: string): boolean =>
+        state === undefined || alertRuleAppliesTo(condition, subject, state);
       return backtestAlertRule(recorder.file(), profileId, condition, engine.clock.now(), isOfRule);
     },
     'recorder.events': ({ profileId, fromMs, toMs, search }) =>

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import type { Figures } from '../../../shared/readings/recorded-figures.ts';
+import type { RecordedFigureValues } from '../../../shared/readings/recorded-figures.ts';
 import { openHistoryFile, readCompleteHistorySpan } from './history-file.ts';
 import { readHistoryEvents, readHistorySeries } from './read-history.ts';
 import { createHistoryBatchWriter, completeRollups } from './recording.ts';
@@ -18,7 +18,7 @@ const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 const series = { profileId: 'p', figure: 'redis.opsPerSecond' };
-const clients = (value: number | null): Figures => [
+const clients = (value: number | null): RecordedFigureValues => [
   ['redis.opsPerSecond', [['a', value]]],
   ['console.tookMs', [['console', 5]]],
 ];

@@ -3,7 +3,7 @@
 import type { RecordedEvents, RecordedSeriesSet, RecordedSeriesRequest } from '../../../shared/contract/recorder.ts';
 import type { FleetEvent } from '../../../shared/model/health.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
-import { CONSOLE } from '../../../shared/readings/recorded-figures.ts';
+import { CONSOLE_METRIC_SUBJECT } from '../../../shared/readings/recorded-figures.ts';
 import {
   readCompleteHistorySpan,
   HISTORY_RESOLUTIONS,
@@ -137,7 +137,7 @@ function firstReadingMs(file: HistoryFile, profileId: string): number | null {
     if (reach === null) return Number.POSITIVE_INFINITY;
     const { stepMs, steps } = HISTORY_RESOLUTIONS[scale]!;
     const span = readCompleteHistorySpan(file, series, scale, reach.fromMs, reach.fromMs + stepMs * steps);
-    const step = span.lines.get(CONSOLE)?.mean.findIndex((value) => !Number.isNaN(value)) ?? -1;
+    const step = span.lines.get(CONSOLE_METRIC_SUBJECT)?.mean.findIndex((value) => !Number.isNaN(value)) ?? -1;
     return step < 0 ? Number.POSITIVE_INFINITY : span.fromMs + step * stepMs;
   });
   // The coarser a scale, the earlier its step begins, and by no more than that step.

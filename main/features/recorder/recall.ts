@@ -1,7 +1,7 @@
 // What the charts of a new session begin with: the same figures, as they were recorded before it.
 
 import type { ChartHistoryLoader } from '../../fleet/history.ts';
-import { RECORDED, type RecordedFigure } from '../../../shared/readings/recorded.ts';
+import { RECORDED_FIGURE_DEFINITIONS, type RecordedFigure } from '../../../shared/readings/recorded.ts';
 import type { HistoryFile } from './history-file.ts';
 import { readHistorySeries } from './read-history.ts';
 
@@ -23,7 +23,7 @@ function recalled(
   ...[profileId, columns, { chart, ...span }]: Parameters<ChartHistoryLoader>
 ): ReturnType<ChartHistoryLoader> {
   const named = columns.map((column) => ({ ...column, name: nameOf(chart, column) as RecordedFigure }));
-  const figures = new Set(named.map(({ name }) => name).filter((name) => name in RECORDED));
+  const figures = new Set(named.map(({ name }) => name).filter((name) => name in RECORDED_FIGURE_DEFINITIONS));
   return [...figures].flatMap((figure) => {
     const { fromMs, stepMs, lines } = readHistorySeries(file, { profileId, figure, ...span, most: EVERYBODY });
     return named

@@ -10,7 +10,7 @@ import { createLiveState, type Live } from '../../kit/live.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import { isLargeFleet } from '../../fleet/state.ts';
 import type { Engine } from '../feature.ts';
-import { figuresOf } from '../../../shared/readings/recorded-figures.ts';
+import { figuresToRecord } from '../../../shared/readings/recorded-figures.ts';
 import { openHistoryFile, type HistoryFile } from './history-file.ts';
 import { forecastCapacity } from './outlook-of.ts';
 import { createHistoryBatchWriter, completeRollups, type HistoryBatchWriter } from './recording.ts';
@@ -135,7 +135,7 @@ export function createRecorder(engine: Engine): Recorder {
       if (opened === undefined) return;
       const recording = recordings.get(profileId) ?? createHistoryBatchWriter(opened, profileId);
       recordings.set(profileId, recording);
-      recording.add(reading.clock.atMs, reading.clock.intervalMs, figuresOf(reading));
+      recording.add(reading.clock.atMs, reading.clock.intervalMs, figuresToRecord(reading));
     },
   });
 

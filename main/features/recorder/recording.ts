@@ -9,11 +9,11 @@ import {
   type HistoryFile,
   type HistorySeriesKey,
 } from './history-file.ts';
-import type { Figures } from '../../../shared/readings/recorded-figures.ts';
+import type { RecordedFigureValues } from '../../../shared/readings/recorded-figures.ts';
 import { downsampleIntoSpan, getOrCreateSpanSeries, type RecordedSpan } from './span.ts';
 
 export interface HistoryBatchWriter {
-  add(atMs: number, intervalMs: number, figures: Figures): void;
+  add(atMs: number, intervalMs: number, figures: RecordedFigureValues): void;
   /** Throws what the file throws: then the rows are kept, and written the next time. */
   flush(): void;
   /** The same with everything that is under way. */

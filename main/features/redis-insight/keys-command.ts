@@ -15,7 +15,7 @@ import {
 } from '../../../shared/views/redis/keys.ts';
 import { databaseNotes, otherDatabases } from '../../../shared/views/redis/databases.ts';
 import { someOf } from '../../../shared/text.ts';
-import { SPAN_NAMES } from '../../../shared/readings/expiry-outlook.ts';
+import { TTL_BUCKET_NAMES } from '../../../shared/readings/expiry-outlook.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
@@ -64,7 +64,7 @@ export function registerKeys(program: Command): void {
           keys: estimateShape(),
           bytes: estimateShape(),
           withoutExpiry: estimateShape(),
-          expiries: `${t('json.expiries')} ${SPAN_NAMES.join(', ')}, later`,
+          expiries: `${t('json.expiries')} ${TTL_BUCKET_NAMES.join(', ')}, later`,
         },
       ],
       largest: [{ key: keyShape(), ...jsonOutputFields('type', 'bytes', 'isExact', 'ttlMs', 'server') }],

@@ -5,7 +5,7 @@ import type { BackupHeartbeat } from '../../backup/continuous/heartbeat.ts';
 import type { AppServer } from '../../../shared/model/app-tier.ts';
 import type { BackupsState } from '../../../shared/model/backup.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import type { Chart, Reading } from '../../../shared/readings/reading.ts';
+import type { LiveChartId, ServerMetricDefinition } from '../../../shared/readings/reading.ts';
 import type { FleetSubsystem, FleetEvent } from '../../../shared/model/health.ts';
 import type { MongoCollection } from '../../../shared/model/mongo.ts';
 import type { MongoReading } from '../../mongo/mongo-access.ts';
@@ -45,13 +45,13 @@ export interface FleetArea {
   /** Asked only while the area can be read. */
   readonly problems: readonly ProblemRule[];
   events(before: FleetState, after: FleetState): readonly FleetEvent[];
-  readonly charts: Readonly<Partial<Record<Chart, (state: FleetState) => readonly ChartSample[]>>>;
+  readonly charts: Readonly<Partial<Record<LiveChartId, (state: FleetState) => readonly ChartSample[]>>>;
 }
 
 /** The figures of a catalogue that a chart has, in its order. */
 export function chartedFiguresIn<Name extends string>(
-  readings: Readonly<Record<Name, Pick<Reading, 'as' | 'charts'>>>,
-  chart: Chart,
+  readings: Readonly<Record<Name, Pick<ServerMetricDefinition, 'as' | 'charts'>>>,
+  chart: LiveChartId,
 ): Name[] {
   return (Object.keys(readings) as Name[]).filter((name) => readings[name].charts?.includes(chart));
 }

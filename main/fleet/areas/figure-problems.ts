@@ -1,6 +1,11 @@
 // Problems that follow from the catalogue of readings: a figure is past the limit that its row names.
 
-import { isPast, lineFor, type Line, type Reading } from '../../../shared/readings/reading.ts';
+import {
+  breachesThreshold,
+  thresholdForServer,
+  type ResolvedThreshold,
+  type ServerMetricDefinition,
+} from '../../../shared/readings/reading.ts';
 import type { TextPlaceholderValue } from '../../../shared/text.ts';
 import {
   problemFinding,
@@ -23,7 +28,7 @@ export interface FigureSubject<Server, Figures> {
 }
 
 export function figureProblems<Server, Figures extends object>(
-  readings: Readonly<Record<string, Reading<Server, Figures>>>,
+  readings: Readonly<Record<string, ServerMetricDefinition<Server, Figures>>>,
   { server, figures, subject, values, runbook }: FigureSubject<Server, Figures>,
   { wasProblem }: ProblemRuleContext,
 ): ProblemFinding[] {
@@ -33,10 +38,10 @@ export function figureProblems<Server, Figures extends object>(
     if (limit === undefined) continue;
     const value = of === undefined ? (figures as Readonly<Record<string, number | null>>)[name]! : of(figures);
     // Nearly all are far from their limits: then it does not matter what was a problem before.
-    if (value === null || !isPast(limit, value, server, true)) continue;
+    if (value === null || !breachesThreshold(limit, value, server, true)) continue;
     const id = subject === undefined ? limit.problem : `${limit.problem}/${subject}`;
-    if (!isPast(limit, value, server, wasProblem(id))) continue;
-    const line = lineFor(limit, server);
+    if (!breachesThreshold(limit, value, server, wasProblem(id))) continue;
+    const line = thresholdForServer(limit, server);
     const judged = { ...limit, ...limit.judge?.(server, value) };
     const { health = 'attention', problem, cause, grave } = judged;
     found.push(
@@ -55,8 +60,8 @@ export function figureProblems<Server, Figures extends object>(
 /** Beside its limit, and never rounded up to it. */
 function reported(
   value: number,
-  as: Reading['as'],
-  line: Line,
+  as: ServerMetricDefinition['as'],
+  line: ResolvedThreshold,
   { below, step }: { readonly below?: number; readonly step?: number },
 ): number {
   if (as === 'percent') return floorToWholePercent(value);

@@ -3,8 +3,12 @@
 import { formatAddress } from '../../../shared/address.ts';
 import { breachesAlertThreshold, type AlertRule } from '../../../shared/model/alerting/alert.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { figuresOf, isAsked, type Figures } from '../../../shared/readings/recorded-figures.ts';
-import { RECORDED } from '../../../shared/readings/recorded.ts';
+import {
+  figuresToRecord,
+  alertRuleAppliesTo,
+  type RecordedFigureValues,
+} from '../../../shared/readings/recorded-figures.ts';
+import { RECORDED_FIGURE_DEFINITIONS } from '../../../shared/readings/recorded.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import { problemFinding, type ProblemFinding, type ProblemRule } from './finding.ts';
@@ -15,7 +19,7 @@ const WELL_SHARE = 0.05;
 
 export const customAlertRuleProblems: ProblemRule = ({ state, rules = [], wasProblem }) => {
   if (rules.length === 0) return [];
-  const figures: ReadonlyMap<string, Figures[number][1]> = new Map(figuresOf(state));
+  const figures: ReadonlyMap<string, RecordedFigureValues[number][1]> = new Map(figuresToRecord(state));
   return rules.flatMap((rule): ProblemFinding[] => {
     const kind = /^(redis|cluster)\./.test(rule.figure) ? 'redis.own-rule' : 'mongo.own-rule';
     const limit = wasProblem(`${kind}/${rule.id}`) ? wellAt(rule) : rule.limit;
@@ -23,7 +27,7 @@ export const customAlertRuleProblems: ProblemRule = ({ state, rules = [], wasPro
     const least = rule.figure === 'redis.lagMs' && rule.side === 'above' ? figures.get('redis.leastLagMs') : undefined;
     const past = [...(figures.get(rule.figure) ?? []), ...(least ?? [])]
       .flatMap(([subject, value]) =>
-        value !== null && isAsked(rule, subject, state) && breachesAlertThreshold({ ...rule, limit }, value)
+        value !== null && alertRuleAppliesTo(rule, subject, state) && breachesAlertThreshold({ ...rule, limit }, value)
           ? [{ subject, value }]
           : [],
       )
@@ -49,12 +53,14 @@ export const customAlertRuleProblems: ProblemRule = ({ state, rules = [], wasPro
 function wellAt({ side, limit, figure }: AlertRule): number {
   const margin = Math.abs(limit) * WELL_SHARE;
   if (side === 'above') return limit - margin;
-  return RECORDED[figure].as === 'percent' ? Math.min(limit + margin, (limit + 1) / 2) : limit + margin; // no share is above 1
+  return RECORDED_FIGURE_DEFINITIONS[figure].as === 'percent'
+    ? Math.min(limit + margin, (limit + 1) / 2)
+    : limit + margin; // no share is above 1
 }
 
 /** Writes a value as people know that figure. */
 function worded({ figure }: AlertRule, value: number): Wording {
-  return serverWording({ key: `value.${RECORDED[figure].as}`, values: { value } });
+  return serverWording({ key: `value.${RECORDED_FIGURE_DEFINITIONS[figure].as}`, values: { value } });
 }
 
 function nameOf(subject: string, { redisNodes, mongoMembers }: FleetState): string {

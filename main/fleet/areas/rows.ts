@@ -3,7 +3,7 @@
 
 import type { Health } from '../../../shared/model/health.ts';
 import type { FiguresRow } from '../../../shared/model/redis.ts';
-import type { Reading } from '../../../shared/readings/reading.ts';
+import type { ServerMetricDefinition } from '../../../shared/readings/reading.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { changeEach, isInOrderOf, listed, rowsBeside, tableOf, type Rows } from '../../../shared/wire/table.ts';
@@ -102,7 +102,7 @@ export function markServersUnresponsive<Row extends ObservedServer>(
 }
 
 /** `readings`: in the order of the columns. Only what is shown is rounded; runbooks read the servers themselves. */
-export function roundFigureRows(rows: Rows<FiguresRow>, readings: readonly Reading[]): Rows<FiguresRow> {
+export function roundFigureRows(rows: Rows<FiguresRow>, readings: readonly ServerMetricDefinition[]): Rows<FiguresRow> {
   const [small, large] = [0, SMALL].map((size) => Float64Array.from(readings, (reading) => grainOf(reading, size)));
   return changeEach(rows, (row) => roundedRow(row, small!, large!));
 }
@@ -110,7 +110,7 @@ export function roundFigureRows(rows: Rows<FiguresRow>, readings: readonly Readi
 const SMALL = 10;
 
 /** Says how finely anybody can read a figure, by how it is written. Of a small rate a tenth matters, of a large one it does not. */
-function grainOf({ as, grain }: Reading, size: number): number {
+function grainOf({ as, grain }: ServerMetricDefinition, size: number): number {
   if (grain !== undefined) return grain;
   if (as === 'percent') return 0.001;
   if (as === 'ratio') return 0.01;

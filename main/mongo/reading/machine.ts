@@ -3,7 +3,7 @@
 
 import type { Document } from 'mongodb';
 import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
-import { shareOf } from '../../../shared/readings/reading.ts';
+import { ratioOrNull } from '../../../shared/readings/reading.ts';
 import { toMongoError } from '../errors.ts';
 import { bsonToNumber, subdocumentOf } from './set-status.ts';
 
@@ -74,7 +74,7 @@ export class HostMetricsPoller {
     this.#known = {
       processorShare: this.#processor.share(metrics),
       machineMemoryShare: hostMemoryUsageRatio(metrics),
-      diskShare: shareOf(diskUsed, diskTotal),
+      diskShare: ratioOrNull(diskUsed, diskTotal),
       diskBusyShare: this.#disks.share(metrics, this.#clock.now()),
       diskFreeBytes: diskTotal === null || diskUsed === null ? null : diskTotal - diskUsed,
     };
@@ -85,7 +85,7 @@ export class HostMetricsPoller {
 export function hostMemoryUsageRatio(metrics: Document): number | null {
   const memory = subdocumentOf(metrics, 'memory');
   const [total, available] = [bsonToNumber(memory['MemTotal_kb']), bsonToNumber(memory['MemAvailable_kb'])];
-  return available === null || total === null ? null : shareOf(total - available, total);
+  return available === null || total === null ? null : ratioOrNull(total - available, total);
 }
 
 /** How much of the time the busiest disk was at work: one that is full of work is no less slow because others rest. */

@@ -2,7 +2,7 @@
 
 import { worseHealth, type Health } from '../../../shared/model/health.ts';
 import type { MongoMember, MongoSummary } from '../../../shared/model/mongo.ts';
-import { majorityRequirement } from '../../../shared/readings/write-concern.ts';
+import { majorityWriteRequirement } from '../../../shared/readings/write-concern.ts';
 import { isBehind } from '../../../shared/readings/reading.ts';
 import type { ReplicaSetConfig, ReplicaSetStatus } from './set-status.ts';
 
@@ -56,7 +56,7 @@ export function countVotes(
 ): ReplicaSetVotes {
   const voting = votingIds(status, config);
   if (voting === null) return { voters: status.votingMembers, votersUp: null, writeMajority: null };
-  const { available, needed } = majorityRequirement(
+  const { available, needed } = majorityWriteRequirement(
     status.members.map(({ memberId, state }) => ({
       arbiter: config?.members.find((member) => member.memberId === memberId)?.arbiter ?? state === 'ARBITER',
       votes: Number(voting.has(memberId)),

@@ -2,7 +2,11 @@
 // reads as absent, and nothing here throws.
 
 import { Double, Int32, Long, ObjectId, MongoServerError, type Document, type MongoClient } from 'mongodb';
-import type { TagCounts, W, WriteConcernModes } from '../../../shared/readings/write-concern.ts';
+import type {
+  WriteConcernTagCounts,
+  WriteConcernW,
+  WriteConcernModes,
+} from '../../../shared/readings/write-concern.ts';
 
 /** One member as the asked member sees it. */
 export interface MemberStatus {
@@ -127,12 +131,12 @@ export function parseWriteConcernModes(config: Document): WriteConcernModes {
   return Object.fromEntries(Object.keys(modes).map((name) => [name, tagCountsIn(subdocumentOf(modes, name))]));
 }
 
-function tagCountsIn(counts: Document): TagCounts {
+function tagCountsIn(counts: Document): WriteConcernTagCounts {
   return Object.fromEntries(Object.entries(counts).map(([tag, count]) => [tag, bsonToNumber(count) ?? 0]));
 }
 
 /** The `w` that applies to writes that name none, from serverStatus. Before MongoDB 5 it is 1 unless somebody set another. */
-export function parseDefaultWriteConcern(serverStatus: Document): W | null {
+export function parseDefaultWriteConcern(serverStatus: Document): WriteConcernW | null {
   if (serverStatus['defaultRWConcern'] === undefined) return null;
   const w: unknown = subdocumentOf(subdocumentOf(serverStatus, 'defaultRWConcern'), 'defaultWriteConcern')['w'] ?? 1;
   return textOf(w) ?? bsonToNumber(w) ?? tagCountsIn(w as Document);

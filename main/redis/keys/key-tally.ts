@@ -1,7 +1,7 @@
 // Counts keys by family, and reckons from those seen what all of them are. Keys come in groups: some neighbours in a hash table, or a slot.
 // How much the groups differ tells how sure a figure is, which single keys would not: keys of one hash tag all lie in one slot.
 
-import { SPAN_NAMES, spanOf } from '../../../shared/readings/expiry-outlook.ts';
+import { TTL_BUCKET_NAMES, ttlBucketIndex } from '../../../shared/readings/expiry-outlook.ts';
 import { topLevelKeyFamily, keyFamilyPattern, KEY_FAMILY_BUFFER, writeKeyFamilyFastPath } from './key-family.ts';
 import type { PackedKeyNames } from './key-names.ts';
 import { TopKeys, type KeyUsageStats, type KeyWithUsageStats } from './top-keys.ts';
@@ -53,7 +53,7 @@ export class KeyFamilyTally {
   readonly withoutExpiry = new Figure();
   readonly types = new Map<string, number>();
   /** Keys that expire, by the span within which they do. */
-  readonly expiries = new Array<number>(SPAN_NAMES.length + 1).fill(0);
+  readonly expiries = new Array<number>(TTL_BUCKET_NAMES.length + 1).fill(0);
   /** How many keys those stand for that were asked for their expiry. By chance that is more or fewer than were seen. */
   asked = 0;
   /** The sum of w·(w − 1) over them, where each stands for w. It is 0 if all were asked. */
@@ -134,7 +134,7 @@ export class KeyTally {
       family.asked += every;
       family.askedSpread += every * (every - 1);
       if (facts.ttlMs === null) withoutExpiry.add(every);
-      else expiries[spanOf(facts.ttlMs)]! += every;
+      else expiries[ttlBucketIndex(facts.ttlMs)]! += every;
       types.set(facts.type, (types.get(facts.type) ?? 0) + 1);
     }
     this.#largest.add(names, index, facts);

@@ -1,7 +1,7 @@
 // What all tallies say together: families, the largest keys, and totals with their margins.
 
 import type { SampledEstimate, KeyFamily } from '../../../shared/contract/redis/insight.ts';
-import { SPAN_NAMES } from '../../../shared/readings/expiry-outlook.ts';
+import { TTL_BUCKET_NAMES } from '../../../shared/readings/expiry-outlook.ts';
 import type { KeyFamilyTally, KeyTally } from './key-tally.ts';
 
 /** Two standard errors: 19 of 20 times the true figure is no further away. */
@@ -73,7 +73,7 @@ function expiriesOf(
   tallies: readonly KeyTally[],
   of: (tally: KeyTally) => KeyFamilyTally | undefined,
 ): readonly number[] {
-  const sums = new Array<number>(SPAN_NAMES.length + 1).fill(0);
+  const sums = new Array<number>(TTL_BUCKET_NAMES.length + 1).fill(0);
   for (const tally of tallies) {
     const scale = tally.groups.seen === 0 ? 1 : Math.max(1, tally.total / tally.groups.seen);
     const family = of(tally);

@@ -1,7 +1,7 @@
 // Which member of a replica set a backup reads: the primary, or a secondary by choice, and another one when that goes away.
 
 import type { MongoClient } from 'mongodb';
-import { LAG_GRAVE_MS } from '../../../shared/readings/reading.ts';
+import { LAG_SEVERE_MS } from '../../../shared/readings/reading.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { mongoFigure, type MongoMember } from '../../../shared/model/mongo.ts';
@@ -32,7 +32,7 @@ export interface BackupReadPreference {
 }
 
 /** Who is further behind would make a backup of long ago. */
-const PREFERRED_LAG_SECONDS = LAG_GRAVE_MS / 1000;
+const PREFERRED_LAG_SECONDS = LAG_SEVERE_MS / 1000;
 
 /** The primary; without one, the secondary that is least behind. */
 const ANY: BackupReadPreference = { from: 'primary', mostLagSeconds: null, tags: {} };

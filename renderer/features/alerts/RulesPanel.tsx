@@ -10,8 +10,12 @@ import {
   type AlertCondition,
   type AlertRule,
 } from '../../../shared/model/alerting/alert.ts';
-import { valueForRule } from '../../../shared/readings/recorded-figures.ts';
-import { hasFigure, RECORDED, type RecordedFigure } from '../../../shared/readings/recorded.ts';
+import { worstValueForAlertRule } from '../../../shared/readings/recorded-figures.ts';
+import {
+  profileHasFigure,
+  RECORDED_FIGURE_DEFINITIONS,
+  type RecordedFigure,
+} from '../../../shared/readings/recorded.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { Button } from '../../components/Button.tsx';
@@ -61,13 +65,13 @@ function figureName(figure: RecordedFigure): string {
 }
 
 function valueText(figure: RecordedFigure, value: number): string {
-  return sayText({ key: `value.${RECORDED[figure].as}`, values: { value } });
+  return sayText({ key: `value.${RECORDED_FIGURE_DEFINITIONS[figure].as}`, values: { value } });
 }
 
 /** Nobody can choose a limit, or see why a rule is quiet, without the value that it is compared with. */
 function ValueNow({ figure, side, limit }: Pick<AlertCondition, 'figure' | 'side'> & { readonly limit?: number }) {
   const t = useWords(en);
-  const now = useFleet(({ data }) => (data ? valueForRule({ figure, side }, data) : null));
+  const now = useFleet(({ data }) => (data ? worstValueForAlertRule({ figure, side }, data) : null));
   if (now === null) return <>{t('now.unknown')}</>;
   const value = valueText(figure, now);
   if (limit === undefined || !breachesAlertThreshold({ side, limit }, now)) return <>{t('now', { value })}</>;
@@ -133,7 +137,7 @@ function RuleForm() {
   const profileId = useShownProfileId();
   const profile = useSelectedProfileRow()?.profile;
   const sentence = useSentence();
-  const has = (figure: RecordedFigure): boolean => hasFigure(profile, figure);
+  const has = (figure: RecordedFigure): boolean => profileHasFigure(profile, figure);
   const presets = ALERT_PRESETS.filter(({ figure }) => has(figure));
   const [typed, setTyped] = useState<Partial<AlertRuleDraft>>({});
   const draft: AlertRuleDraft = { ...alertConditionToDraft(presets[0] ?? ALERT_PRESETS[0]!), ...typed };

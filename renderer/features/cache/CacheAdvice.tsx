@@ -3,7 +3,7 @@
 
 import { useState } from 'react';
 import type { CacheReport } from '../../../shared/contract/redis/cache-advice.ts';
-import { SPAN_NAMES, SPANS, type SpanName } from '../../../shared/readings/expiry-outlook.ts';
+import { TTL_BUCKET_NAMES, TTL_BUCKETS_MS, type TtlBucketName } from '../../../shared/readings/expiry-outlook.ts';
 import {
   adviceInDatabase,
   CACHE_SERVER_COLUMNS,
@@ -128,24 +128,24 @@ function AdviceRow({ advice: { says, reading, tone, runbooks } }: { readonly adv
 function ExpiryPanel({ report }: { readonly report: CacheReport }) {
   const t = useWords(en);
   const say = useViewWords();
-  const [expiry, setExpiry] = useState<SpanName>('1 d');
-  const [after, setAfter] = useState<SpanName>('1 d');
-  const choices = SPAN_NAMES.map((value) => ({ value, label: formatLocalisedDuration(SPANS[value]) }));
+  const [expiry, setExpiry] = useState<TtlBucketName>('1 d');
+  const [after, setAfter] = useState<TtlBucketName>('1 d');
+  const choices = TTL_BUCKET_NAMES.map((value) => ({ value, label: formatLocalisedDuration(TTL_BUCKETS_MS[value]) }));
   const database = String(report.database);
-  const outlooks = expiryOutlooks(report, { expiryMs: SPANS[expiry], afterMs: SPANS[after] });
+  const outlooks = expiryOutlooks(report, { expiryMs: TTL_BUCKETS_MS[expiry], afterMs: TTL_BUCKETS_MS[after] });
   return (
     <Panel title={t('outlook')}>
       <div className="flex flex-wrap items-end gap-16 mb-16">
         <SelectField
           label={t('expiry')}
           value={expiry}
-          onChange={(next) => setExpiry(next as SpanName)}
+          onChange={(next) => setExpiry(next as TtlBucketName)}
           choices={choices}
         />
         <SelectField
           label={t('after')}
           value={after}
-          onChange={(next) => setAfter(next as SpanName)}
+          onChange={(next) => setAfter(next as TtlBucketName)}
           choices={choices}
         />
       </div>

@@ -1,7 +1,7 @@
 // The charts that somebody chose for this connection, in their order. Each change is saved at once.
 
 import { ChevronLeft, ChevronRight, Trash2 } from 'lucide-react';
-import { hasFigure, RECORDED_FIGURES, type RecordedFigure } from '../../../shared/readings/recorded.ts';
+import { profileHasFigure, RECORDED_FIGURES, type RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { Button } from '../../components/Button.tsx';
 import { SelectField } from '../../components/Field.tsx';
@@ -34,7 +34,7 @@ export function RecorderDashboard(props: Omit<RecordedChartsProps, 'figures' | '
 
   const put = (figure: RecordedFigure, place: number | null): void =>
     void call('recorder.placeChart', { chart: { profileId, figure }, place }).then(ask, showErrorToast);
-  const others = RECORDED_FIGURES.filter((figure) => hasFigure(profile, figure) && !data.includes(figure));
+  const others = RECORDED_FIGURES.filter((figure) => profileHasFigure(profile, figure) && !data.includes(figure));
   // They stay enabled at the ends: a disabled button would lose the focus.
   const toolsOf = (figure: RecordedFigure, place: number) => {
     const chart = nameOf(figure);

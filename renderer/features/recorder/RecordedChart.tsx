@@ -4,7 +4,7 @@
 import { useState, type PointerEvent, type ReactNode } from 'react';
 import type { RecordedTimeSeries, RecordedSeriesSet } from '../../../shared/contract/recorder.ts';
 import type { FleetEvent } from '../../../shared/model/health.ts';
-import { RECORDED, type RecordedFigure } from '../../../shared/readings/recorded.ts';
+import { RECORDED_FIGURE_DEFINITIONS, type RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { axisTicks, CHART_VIEWBOX_SIZE } from '../../charts/chart-series.ts';
 import { ChartFrame } from '../../charts/ChartFrame.tsx';
@@ -134,7 +134,7 @@ function Drawing({
   onZoom,
 }: DrawingProps) {
   const t = useWords(en);
-  const format = FORMATS[RECORDED[figure].as]!;
+  const format = FORMATS[RECORDED_FIGURE_DEFINITIONS[figure].as]!;
   const levels = axisTicks(highestOf([data, ...(earlier ? [earlier] : [])]));
   const top = levels.at(-1) ?? 1;
   const { fromMs, toMs } = span;

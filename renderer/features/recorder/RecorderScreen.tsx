@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { ChevronLeft, ChevronRight, FileText, ZoomIn, ZoomOut } from 'lucide-react';
-import { hasFigure, RECORDED_FIGURES, type RecordedFigure } from '../../../shared/readings/recorded.ts';
+import { profileHasFigure, RECORDED_FIGURES, type RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { Button } from '../../components/Button.tsx';
 import { DateTimeInput, SegmentedControl, type SegmentedControlProps } from '../../components/Field.tsx';
 import { LegendSwatch } from '../../components/Health.tsx';
@@ -171,7 +171,9 @@ export function RecorderScreen() {
       ) : (
         <RecordedCharts
           {...charts}
-          figures={(choice === 'usual' ? USUAL : RECORDED_FIGURES).filter((figure) => hasFigure(profile, figure))}
+          figures={(choice === 'usual' ? USUAL : RECORDED_FIGURES).filter((figure) =>
+            profileHasFigure(profile, figure),
+          )}
         />
       )}
       {list === 'events' ? (

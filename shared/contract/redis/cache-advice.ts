@@ -1,7 +1,7 @@
 // How the memory of a cache is used: what each server says of itself, and what a sample of the keys tells. All of it only reads.
 
 import { z } from 'zod';
-import type { UseCell } from '../../readings/expiry-outlook.ts';
+import type { IdleTtlHistogramCell } from '../../readings/expiry-outlook.ts';
 import { defineRpcCall } from '../define.ts';
 import { RedisDatabaseInput, type RedisDatabaseScope, type KeyFamily, type NodeReadFailure } from './insight.ts';
 
@@ -27,7 +27,7 @@ export interface CacheServerStats {
 
 export interface KeyFamilyUsage extends KeyFamily {
   /** Reckoned up to all of its keys. */
-  readonly cells: readonly UseCell[];
+  readonly cells: readonly IdleTtlHistogramCell[];
 }
 
 export interface CacheReport extends RedisDatabaseScope {

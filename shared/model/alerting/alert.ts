@@ -1,7 +1,7 @@
 // Alerts: rules that people write themselves, on any figure that is recorded, and what people were told of and is not over.
 
 import { z } from 'zod';
-import { RECORDED, RECORDED_FIGURES, type RecordedFigure } from '../../readings/recorded.ts';
+import { RECORDED_FIGURE_DEFINITIONS, RECORDED_FIGURES, type RecordedFigure } from '../../readings/recorded.ts';
 import type { Problem } from '../health.ts';
 
 /** What the console tells of itself is no matter of the servers. */
@@ -42,7 +42,7 @@ export function breachesAlertThreshold({ side, limit }: Pick<AlertRule, 'side' |
 
 /** How people type a limit: in percent, milliseconds, megabytes, or as it is. */
 export function thresholdInputUnit(figure: RecordedFigure): { readonly sign: string; readonly size: number } {
-  switch (RECORDED[figure].as) {
+  switch (RECORDED_FIGURE_DEFINITIONS[figure].as) {
     case 'percent':
       return { sign: '%', size: 0.01 };
     case 'ms':

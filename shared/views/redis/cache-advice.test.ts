@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CacheReport, CacheServerStats, KeyFamilyUsage } from '../../contract/redis/cache-advice.ts';
-import { SPANS, spanOf } from '../../readings/expiry-outlook.ts';
+import { TTL_BUCKETS_MS, ttlBucketIndex } from '../../readings/expiry-outlook.ts';
 import { adviceOf, expiryOutlooks } from './cache-advice.ts';
 
 const SERVER: CacheServerStats = {
   server: 'redis-1:6379',
   role: 'primary',
-  upMs: SPANS['30 d'],
+  upMs: TTL_BUCKETS_MS['30 d'],
   policy: 'allkeys-lru',
   maxMemoryBytes: 1000,
   usedBytes: 500,
@@ -32,7 +32,7 @@ function report(servers: readonly Partial<CacheServerStats>[], families: readonl
     database: 0,
     databases: [],
     largestKey: null,
-    idleKnownMs: SPANS['30 d'],
+    idleKnownMs: TTL_BUCKETS_MS['30 d'],
   };
 }
 
@@ -67,7 +67,7 @@ test('a low hit rate is blamed on the memory only where keys were evicted', () =
   assert.deepEqual(adviceFor({ hits: 50, misses: 50, evicted: 9 }), ['tooSmall attention']);
 });
 
-const DAY = spanOf(SPANS['3 d']);
+const DAY = ttlBucketIndex(TTL_BUCKETS_MS['3 d']);
 const FAMILY: KeyFamilyUsage = {
   pattern: 'page:*',
   seen: 100,
@@ -87,19 +87,22 @@ test('memory that nobody uses leads to an expiry, unless the server is too young
   const [advice] = adviceOf(old);
   assert.deepEqual(advice!.runbooks, [{ id: 'redis.expire-keys', parameters: { pattern: 'page:*', after: '1 d' } }]);
   assert.equal(advice!.reading.values!['unused'], 270);
-  assert.deepEqual(adviceOf({ ...old, idleKnownMs: SPANS['1 h'] }), []);
+  assert.deepEqual(adviceOf({ ...old, idleKnownMs: TTL_BUCKETS_MS['1 h'] }), []);
   assert.deepEqual(adviceOf({ ...old, idleKnownMs: null }), []);
 });
 
 test('keys in use carry a margin, and are not known beyond the age of the server', () => {
-  const question = { expiryMs: SPANS['1 d'], afterMs: SPANS['1 d'] };
+  const question = { expiryMs: TTL_BUCKETS_MS['1 d'], afterMs: TTL_BUCKETS_MS['1 d'] };
   const [outlook] = expiryOutlooks(report([{}], [FAMILY]), question);
   assert.equal(outlook!.keysGone, 1000);
   assert.equal(outlook!.inUse!.value, 100);
   assert.ok(outlook!.inUse!.margin! > 0);
   assert.equal(outlook!.bytesThen, 0);
-  const [young] = expiryOutlooks({ families: [FAMILY], idleKnownMs: SPANS['1 h'] }, question);
+  const [young] = expiryOutlooks({ families: [FAMILY], idleKnownMs: TTL_BUCKETS_MS['1 h'] }, question);
   assert.equal(young!.inUse, null);
-  const [none] = expiryOutlooks({ families: [FAMILY], idleKnownMs: null }, { ...question, afterMs: SPANS['1 h'] });
+  const [none] = expiryOutlooks(
+    { families: [FAMILY], idleKnownMs: null },
+    { ...question, afterMs: TTL_BUCKETS_MS['1 h'] },
+  );
   assert.deepEqual(none!.inUse, { value: 0, margin: 0 });
 });

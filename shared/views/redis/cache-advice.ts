@@ -4,12 +4,12 @@
 import type { CacheReport, CacheServerStats, KeyFamilyUsage } from '../../contract/redis/cache-advice.ts';
 import type { SampledEstimate } from '../../contract/redis/insight.ts';
 import {
-  marginOfPart,
-  outlookOf,
-  SPANS,
-  unusedBytes,
-  type ExpiryOutlook,
-  type ExpiryQuestion,
+  samplingMarginOfError,
+  forecastTtlEffect,
+  TTL_BUCKETS_MS,
+  idleKeyBytes,
+  type TtlForecast,
+  type TtlForecastInput,
 } from '../../readings/expiry-outlook.ts';
 import { HIT_RATIO_GOAL } from '../../readings/totals.ts';
 import type { Text } from '../../text.ts';
@@ -30,7 +30,7 @@ export interface AdvisedRunbook {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-const DAY_MS = SPANS['1 d'];
+const DAY_MS = TTL_BUCKETS_MS['1 d'];
 /** From here on the next peak may fill the memory. */
 const NEARLY_FULL = 0.8;
 const FULL = 0.95;
@@ -188,7 +188,7 @@ function aboutUnused({ families, servers, idleKnownMs }: CacheReport): readonly 
     'usedBytes',
   );
   return families.flatMap((family): readonly Advice[] => {
-    const unused = unusedBytes(
+    const unused = idleKeyBytes(
       family.cells.filter(({ expiry }) => expiry === null),
       DAY_MS,
     );
@@ -224,7 +224,7 @@ export function sampleText({ seen, total: all, unread }: Pick<CacheReport, 'seen
   return viewText(unread.length === 0 ? 'advice.sample.all' : 'advice.sample.answering', { seen });
 }
 
-export interface FamilyOutlook extends ExpiryOutlook {
+export interface FamilyOutlook extends TtlForecast {
   readonly pattern: string;
   readonly seen: number;
   readonly keys: SampledEstimate;
@@ -235,14 +235,18 @@ export interface FamilyOutlook extends ExpiryOutlook {
 /** What it would do to each family. A last use beyond `idleKnownMs` cannot be known. */
 export function expiryOutlooks(
   { families, idleKnownMs }: Pick<CacheReport, 'families' | 'idleKnownMs'>,
-  question: ExpiryQuestion,
+  question: TtlForecastInput,
 ): readonly FamilyOutlook[] {
   return families.map((family) => outlookOfFamily(family, question, idleKnownMs));
 }
 
-function outlookOfFamily(family: KeyFamilyUsage, question: ExpiryQuestion, idleKnownMs: number | null): FamilyOutlook {
+function outlookOfFamily(
+  family: KeyFamilyUsage,
+  question: TtlForecastInput,
+  idleKnownMs: number | null,
+): FamilyOutlook {
   const { pattern, seen, keys, withoutExpiry, cells } = family;
-  const outlook = outlookOf(cells, question);
+  const outlook = forecastTtlEffect(cells, question);
   const isKnown = outlook.keysGone === 0 || (idleKnownMs !== null && idleKnownMs >= question.expiryMs);
   const value = isKnown ? outlook.keysInUse : null;
   return {
@@ -254,7 +258,10 @@ function outlookOfFamily(family: KeyFamilyUsage, question: ExpiryQuestion, idleK
     inUse:
       value === null
         ? null
-        : { value: Math.round(value), margin: outlook.keysGone === 0 ? 0 : marginOfPart(value, keys.value, seen) },
+        : {
+            value: Math.round(value),
+            margin: outlook.keysGone === 0 ? 0 : samplingMarginOfError(value, keys.value, seen),
+          },
   };
 }
 

@@ -10,7 +10,7 @@ import type {
   LargeKey,
   ScannedShard,
 } from '../../contract/redis/insight.ts';
-import { expiredWithin, SPANS } from '../../readings/expiry-outlook.ts';
+import { ttlQuantileMs, TTL_BUCKETS_MS } from '../../readings/expiry-outlook.ts';
 import { text, type Text } from '../../text.ts';
 import { viewText, type Fact, type NamedColumn, type Shown } from '../view.ts';
 
@@ -103,10 +103,10 @@ export const FAMILY_COLUMNS: readonly NamedColumn<KeyFamily>[] = [
 
 /** Says when half of those that expire are gone, and when nine of ten are. */
 function expirySpans(expiries: readonly number[]): Text | null {
-  const [half, most] = [expiredWithin(expiries, 0.5), expiredWithin(expiries, 0.9)];
+  const [half, most] = [ttlQuantileMs(expiries, 0.5), ttlQuantileMs(expiries, 0.9)];
   if (half === null || most === null) return null;
-  if (half === Infinity) return viewText('keys.expiries.later', { longest: SPANS['30 d'] });
-  if (most === Infinity) return viewText('keys.expiries.open', { half, longest: SPANS['30 d'] });
+  if (half === Infinity) return viewText('keys.expiries.later', { longest: TTL_BUCKETS_MS['30 d'] });
+  if (most === Infinity) return viewText('keys.expiries.open', { half, longest: TTL_BUCKETS_MS['30 d'] });
   return half === most ? viewText('keys.expiries.alike', { most }) : viewText('keys.expiries.spread', { half, most });
 }
 

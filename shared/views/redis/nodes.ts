@@ -12,7 +12,7 @@ import {
 } from '../../model/redis.ts';
 import { memoiseByObject } from '../../once-per.ts';
 import { isBehind } from '../../readings/reading.ts';
-import { REDIS_READINGS, REDIS_SHARES } from '../../readings/redis.ts';
+import { REDIS_READINGS, REDIS_RATIO_READINGS } from '../../readings/redis.ts';
 import { countSlots } from '../../slots.ts';
 import { CONDITION, LAG, silentMsOf, type NoLag } from '../servers.ts';
 import { columnsOf, viewText, type Columns, type Shown } from '../view.ts';
@@ -112,6 +112,6 @@ export const REDIS_COLUMNS: Columns<RedisRow> = {
   health: CONDITION,
   slots: { title: 'slots', as: 'number', value: ({ role, slots }) => (role === 'primary' ? slots : null) },
   usedMemoryBytes: { title: 'memory', as: 'bytes', value: memoryOf },
-  keysWithTtl: { ...REDIS_SHARES.keysWithTtl, value: REDIS_SHARES.keysWithTtl.of },
+  keysWithTtl: { ...REDIS_RATIO_READINGS.keysWithTtl, value: REDIS_RATIO_READINGS.keysWithTtl.of },
   maxMemoryPolicy: { title: 'policy' },
 };

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Cluster } from 'ioredis';
-import { SPANS } from '../../../shared/readings/expiry-outlook.ts';
+import { TTL_BUCKETS_MS } from '../../../shared/readings/expiry-outlook.ts';
 import { adviceOf, expiryOutlooks } from '../../../shared/views/redis/cache-advice.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
@@ -47,9 +47,9 @@ for (const version of [undefined, 'valkey-9.1'] satisfies (ServerVersion | undef
     assert.ok(Math.max(...before.map(Number)) > 500);
     // All keys were used a moment ago, and the servers are too young to know of a minute.
     assert.ok(pages.cells.every(({ idle, expiry }) => idle === 0 && expiry === null));
-    assert.ok(idleKnownMs !== null && idleKnownMs < SPANS['1 d']);
-    const question = { expiryMs: SPANS['1 d'], afterMs: SPANS['1 d'] };
-    const outlook = expiryOutlooks({ families, idleKnownMs: SPANS['30 d'] }, question);
+    assert.ok(idleKnownMs !== null && idleKnownMs < TTL_BUCKETS_MS['1 d']);
+    const question = { expiryMs: TTL_BUCKETS_MS['1 d'], afterMs: TTL_BUCKETS_MS['1 d'] };
+    const outlook = expiryOutlooks({ families, idleKnownMs: TTL_BUCKETS_MS['30 d'] }, question);
     const [first] = outlook.filter(({ pattern }) => pattern === 'page:*');
     assert.deepEqual([first!.keysGone, first!.inUse!.value, first!.bytesThen], [900, 900, 0]);
     const session = outlook.find(({ pattern }) => pattern === 'session:*')!;
@@ -98,7 +98,7 @@ test('where an LFU policy counts, nobody claims to know when a key was used', as
     seen.families[0]!.cells.map(({ idle }) => idle),
     [null],
   );
-  const [outlook] = expiryOutlooks(seen, { expiryMs: SPANS['1 h'], afterMs: SPANS['1 d'] });
+  const [outlook] = expiryOutlooks(seen, { expiryMs: TTL_BUCKETS_MS['1 h'], afterMs: TTL_BUCKETS_MS['1 d'] });
   assert.deepEqual([outlook!.keysGone, outlook!.inUse], [1, null]);
 });
 

@@ -3,7 +3,7 @@
 import type { ScorecardRemedy, ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
 import { isDataBearingPrimary } from '../../../../shared/model/redis.ts';
 import type { RunSummary } from '../../../../shared/model/run.ts';
-import { CLUSTER } from '../../../../shared/readings/recorded-figures.ts';
+import { CLUSTER_METRIC_SUBJECT } from '../../../../shared/readings/recorded-figures.ts';
 import { HIT_RATIO_GOAL } from '../../../../shared/readings/totals.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { otherDatabases } from '../../../../shared/views/redis/databases.ts';
@@ -83,7 +83,7 @@ const hitRate: ScorecardPoint = {
 /** The counters of a server that has run for a year would hide this week. Null: too little of it was recorded. */
 async function recordedHits(context: ScorecardContext, loads: readonly RunSummary[]) {
   const lineOf = async (name: 'hitsPerSecond' | 'missesPerSecond') =>
-    (await readLastWeekSeries(context, `cluster.${name}`)).get(CLUSTER);
+    (await readLastWeekSeries(context, `cluster.${name}`)).get(CLUSTER_METRIC_SUBJECT);
   const [hits, misses] = await Promise.all([lineOf('hitsPerSecond'), lineOf('missesPerSecond')]);
   if (!hasEnoughHistory(hits) || !hasEnoughHistory(misses)) return null;
   const usual = ({ samples }: MonitoredSeries): number =>

@@ -3,7 +3,7 @@
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import { mongoFigure } from '../../../../shared/model/mongo.ts';
-import { sumOf } from '../../../../shared/readings/cache-totals.ts';
+import { sumIgnoringNulls } from '../../../../shared/readings/cache-totals.ts';
 import { MONGO_READINGS, type MongoFigure } from '../../../../shared/readings/mongo.ts';
 import { chartedFiguresIn, type FleetArea, type ChartSample, type PollTick } from '../area.ts';
 import { floorToStepMs } from '../finding.ts';
@@ -83,5 +83,5 @@ function plotted({ mongoMembers, mongoFigures }: FleetState, figure: MongoFigure
 /** Null as soon as one member is missing, so that a chart shows a gap and not a dip. */
 function wholeSum(figures: readonly ChartSample[]): number | null {
   const values = figures.map(([, , value]) => value);
-  return values.includes(null) ? null : sumOf(values);
+  return values.includes(null) ? null : sumIgnoringNulls(values);
 }

@@ -4,8 +4,8 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import { mongoFiguresByName, type MongoMember, type MongoSummary } from '../../../../shared/model/mongo.ts';
-import { MONGO_READINGS, MONGO_SHARES } from '../../../../shared/readings/mongo.ts';
-import { MONGO_TOTALS } from '../../../../shared/readings/totals.ts';
+import { MONGO_READINGS, MONGO_RATIO_READINGS } from '../../../../shared/readings/mongo.ts';
+import { REPLICA_SET_READINGS } from '../../../../shared/readings/totals.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
 import { figureProblems } from '../figure-problems.ts';
 import {
@@ -28,7 +28,7 @@ export const mongoProblems: ProblemRule = (view) => {
   const members = presentIn(state.mongoMembers);
   return [
     ...(summary.mode === 'replica-set' ? [...voteProblems(summary), ...priorityProblem(summary, members)] : []),
-    ...figureProblems(MONGO_TOTALS, { server: state, figures: state }, view),
+    ...figureProblems(REPLICA_SET_READINGS, { server: state, figures: state }, view),
     ...members.flatMap((member) => {
       const found = memberProblem(member, summary);
       if (found !== null || member.presence !== 'live') return found ?? [];
@@ -38,7 +38,7 @@ export const mongoProblems: ProblemRule = (view) => {
       return [
         ...outrunProblem(member, figures.lagMs, summary, view),
         ...figureProblems(MONGO_READINGS, judged, view),
-        ...figureProblems(MONGO_SHARES, judged, view),
+        ...figureProblems(MONGO_RATIO_READINGS, judged, view),
       ];
     }),
     ...versionMismatchProblem('mongo.versions-differ', members),

@@ -12,7 +12,7 @@ import {
   type MongoClientRejection,
   type MongoSummary,
 } from '../../../../shared/model/mongo.ts';
-import { shortfallOf, writeConcernText } from '../../../../shared/readings/write-concern.ts';
+import { writeConcernShortfall, writeConcernText } from '../../../../shared/readings/write-concern.ts';
 import { joinWordings } from '../../../../shared/text.ts';
 import { serverWording, shortfallWording } from '../../../../shared/texts/say-server.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
@@ -38,7 +38,7 @@ export const mongoServiceProblems: ProblemRule = ({ state }) => {
 function writeConcernProblem(summary: MongoSummary, members: readonly MongoMember[], lagOf: LagOf): ProblemFinding[] {
   const { name: set, defaultW = null, writeConcernModes = null } = summary;
   if (defaultW === null || defaultW === 'majority' || writeConcernModes === null) return [];
-  const shortfall = shortfallOf(defaultW, writeConcernModes, membersWithWriteAckState(members, lagOf));
+  const shortfall = writeConcernShortfall(defaultW, writeConcernModes, membersWithWriteAckState(members, lagOf));
   if (shortfall === null) return [];
   const values = { set, w: writeConcernText(defaultW), shortfall: shortfallWording(defaultW, shortfall) };
   return [problemFinding('critical', 'mongo.write-concern', { cause: shortfall.kind, values })];

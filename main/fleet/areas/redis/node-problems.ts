@@ -20,14 +20,14 @@ import {
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
 import { problemFinding, versionMismatchProblem, type ProblemFinding, type ProblemRule } from '../finding.ts';
 import { someOf, type TextPlaceholderValue } from '../../../../shared/text.ts';
-import type { Reading } from '../../../../shared/readings/reading.ts';
+import type { ServerMetricDefinition } from '../../../../shared/readings/reading.ts';
 import {
   REDIS_READINGS,
-  REDIS_SHARES,
+  REDIS_RATIO_READINGS,
   type RedisFigure,
   type RedisFigures,
 } from '../../../../shared/readings/redis.ts';
-import { REDIS_TOTALS } from '../../../../shared/readings/totals.ts';
+import { REDIS_CLUSTER_READINGS } from '../../../../shared/readings/totals.ts';
 import { rowsBeside, rowsIn } from '../../../../shared/wire/table.ts';
 import { figureProblems } from '../figure-problems.ts';
 
@@ -116,7 +116,7 @@ export const redisFigureProblems: ProblemRule = (view) => {
     (node, place) => node.presence === 'live' && mayHaveProblem(node, rows[place]),
   );
   return [
-    ...figureProblems(REDIS_TOTALS, { server: state, figures: state }, view),
+    ...figureProblems(REDIS_CLUSTER_READINGS, { server: state, figures: state }, view),
     ...unlimitedProblem(judgedNodes, state),
     ...judgedNodes.flatMap((node) => {
       const figures = redisFiguresByName(state.redisFigures[node.id]);
@@ -124,7 +124,7 @@ export const redisFigureProblems: ProblemRule = (view) => {
       const server = formatAddress(node);
       const values = { server, policy: node.maxMemoryPolicy, maxBytes: maxMemoryBytes ?? 0 };
       const judged = { server: node, subject: node.id, figures, values };
-      return [...figureProblems(REDIS_SHARES, judged, view), ...figureProblems(REDIS_READINGS, judged, view)];
+      return [...figureProblems(REDIS_RATIO_READINGS, judged, view), ...figureProblems(REDIS_READINGS, judged, view)];
     }),
   ];
 };
@@ -142,8 +142,8 @@ function unlimitedProblem(nodes: readonly RedisNode[], { redisFigures, profile }
 }
 
 /** Between `least` and `most` a figure is well, whatever was before and whoever has it. */
-const LIMITED = [REDIS_SHARES, REDIS_READINGS].flatMap((readings) =>
-  Object.entries<Reading<RedisNode, RedisFigures>>(readings).flatMap(([name, { of, limit }]) => {
+const LIMITED = [REDIS_RATIO_READINGS, REDIS_READINGS].flatMap((readings) =>
+  Object.entries<ServerMetricDefinition<RedisNode, RedisFigures>>(readings).flatMap(([name, { of, limit }]) => {
     if (limit === undefined) return [];
     const { above, below, goal } = limit;
     const [least, most] = below === undefined ? [-Infinity, goal ?? above!] : [goal ?? below, Infinity];

@@ -1,11 +1,11 @@
 // Redis in the fleet.
 
-import { wholeSum } from '../../../../shared/readings/cache-totals.ts';
+import { clusterSumIfComplete } from '../../../../shared/readings/cache-totals.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { isInClusterHandshake, redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
 import { REDIS_READINGS } from '../../../../shared/readings/redis.ts';
-import { REDIS_TOTALS } from '../../../../shared/readings/totals.ts';
+import { REDIS_CLUSTER_READINGS } from '../../../../shared/readings/totals.ts';
 import { chartedFiguresIn, type FleetArea, type ChartSample, type PollTick } from '../area.ts';
 import { LATE_SERVER_PRESENCE, roundFigureRows, markServersUnresponsive, updateServerPresence } from '../rows.ts';
 import { redisEvents } from './events.ts';
@@ -41,15 +41,15 @@ export const REDIS_FLEET_AREA: FleetArea = {
       state.redis === null
         ? []
         : [
-            ...chartedFiguresIn(REDIS_TOTALS, 'cache-cluster').map((figure): ChartSample => [
+            ...chartedFiguresIn(REDIS_CLUSTER_READINGS, 'cache-cluster').map((figure): ChartSample => [
               'cluster',
               figure,
-              REDIS_TOTALS[figure].of(state),
+              REDIS_CLUSTER_READINGS[figure].of(state),
             ]),
             ...chartedFiguresIn(REDIS_READINGS, 'cache-cluster').map((figure): ChartSample => [
               'cluster',
               figure,
-              wholeSum(state, figure),
+              clusterSumIfComplete(state, figure),
             ]),
           ],
   },

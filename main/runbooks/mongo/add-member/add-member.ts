@@ -3,7 +3,7 @@
 
 import type { Document } from 'mongodb';
 import { z } from 'zod';
-import { FAILOVER_LAG_MS } from '../../../../shared/readings/reading.ts';
+import { MAX_FAILOVER_LAG_MS } from '../../../../shared/readings/reading.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { mongoFigure } from '../../../../shared/model/mongo.ts';
 import { text, type Text } from '../../../../shared/text.ts';
@@ -228,7 +228,7 @@ function hasCaughtUp({ address }: AddData): VerifyStep {
       const reading = await mongoReading(context);
       const lagMs = mongoFigure(reading.figures[member.key], 'lagMs');
       if (lagMs === null) return { ok: false, text: text('copied.state', { state: member.state }) };
-      return { ok: lagMs < FAILOVER_LAG_MS, text: text('copied.lag', { lagMs }) };
+      return { ok: lagMs < MAX_FAILOVER_LAG_MS, text: text('copied.lag', { lagMs }) };
     },
   };
 }

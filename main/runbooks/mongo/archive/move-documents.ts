@@ -3,7 +3,7 @@
 // again, or the other way round, may find there what people have changed since.
 
 import { MongoServerError, type Document, type MongoClient } from 'mongodb';
-import { LAG_GRAVE_MS } from '../../../../shared/readings/reading.ts';
+import { LAG_SEVERE_MS } from '../../../../shared/readings/reading.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { mongoFigure } from '../../../../shared/model/mongo.ts';
 import { text } from '../../../../shared/text.ts';
@@ -309,7 +309,7 @@ function pacer(context: StepContext, into: Namespace | null): () => Promise<void
         .filter(({ state, delaySeconds }) => state === 'SECONDARY' && delaySeconds === 0)
         .map(({ key }) => mongoFigure(reading.figures[key], 'lagMs') ?? 0);
       const lagMs = Math.max(0, ...lags);
-      if (lagMs < LAG_GRAVE_MS) return;
+      if (lagMs < LAG_SEVERE_MS) return;
       context.note(text('move.slower', { lagMs }));
       await context.clock.sleep(LOOK_EVERY_MS, context.signal);
     }

@@ -1,6 +1,6 @@
 // The preconditions of a step-down, each a live reading and the reason it blocks.
 
-import { FAILOVER_LAG_MS } from '../../../../shared/readings/reading.ts';
+import { MAX_FAILOVER_LAG_MS } from '../../../../shared/readings/reading.ts';
 import { text } from '../../../../shared/text.ts';
 import { findMember, toMemberName } from '../../../mongo/member-name.ts';
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
@@ -62,10 +62,10 @@ function lag(reading: MongoReading, data: StepDownPlanData): Reading {
   const member = data.successor === null ? electableSecondaries(reading)[0] : findMember(reading, data.successor.key);
   const lagMs = member ? memberLagMs(reading, member) : Number.POSITIVE_INFINITY;
   if (!member || !Number.isFinite(lagMs)) return { ok: false, text: text('lag.unknown') };
-  const ok = lagMs < FAILOVER_LAG_MS;
+  const ok = lagMs < MAX_FAILOVER_LAG_MS;
   return {
     ok,
-    text: text(ok ? 'lag.ok' : 'lag.high', { node: toMemberName(member).label, lagMs, limitMs: FAILOVER_LAG_MS }),
+    text: text(ok ? 'lag.ok' : 'lag.high', { node: toMemberName(member).label, lagMs, limitMs: MAX_FAILOVER_LAG_MS }),
   };
 }
 

@@ -2,7 +2,7 @@
 // what the member then says of itself decides whether the run may go on.
 
 import type { Document } from 'mongodb';
-import { FAILOVER_LAG_MS } from '../../../../shared/readings/reading.ts';
+import { MAX_FAILOVER_LAG_MS } from '../../../../shared/readings/reading.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { mongoFigure, type MongoMember } from '../../../../shared/model/mongo.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
@@ -142,7 +142,7 @@ export function checkMemberSafeToStop(reading: MongoReading, member: Pick<Member
     return (
       !SERVING.includes(each.state) ||
       each.isFsyncLocked === true ||
-      (hidden !== true && delaySeconds === 0 && lagOf(reading, each) > FAILOVER_LAG_MS)
+      (hidden !== true && delaySeconds === 0 && lagOf(reading, each) > MAX_FAILOVER_LAG_MS)
     );
   });
   const isIdle = !SERVING.includes(reading.members[member.key]?.state ?? '');
@@ -174,7 +174,7 @@ function isInStep(reading: MongoReading, { key }: MemberName): Reading {
   const state = member?.state ?? '–';
   if (member === undefined || !SERVING.includes(state)) return { ok: false, text: text('back.state', { state }) };
   const lagMs = lagOf(reading, member);
-  if (lagMs > FAILOVER_LAG_MS && member.delaySeconds === 0)
+  if (lagMs > MAX_FAILOVER_LAG_MS && member.delaySeconds === 0)
     return Number.isFinite(lagMs)
       ? { ok: false, text: text('back.lag', { lagMs }) }
       : { ok: false, text: text('back.state', { state }) };

@@ -3,7 +3,7 @@
 
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
 import { mongoFigure, memberFailoverBlocker } from '../../../../shared/model/mongo.ts';
-import { majorityRequirement, type Requirement } from '../../../../shared/readings/write-concern.ts';
+import { majorityWriteRequirement, type WriteConcernRequirement } from '../../../../shared/readings/write-concern.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
@@ -32,7 +32,7 @@ export const MAX_VOTING_MEMBERS = 7;
 
 export function replicaSetQuorum(members: readonly ConfiguredMember[]): ReplicaSetQuorum {
   const voting = members.filter(({ votes = 1 }) => votes > 0);
-  const writes = majorityRequirement(members.map((member) => toWriteConcernMember(member, true)));
+  const writes = majorityWriteRequirement(members.map((member) => toWriteConcernMember(member, true)));
   const needed = majorityOf(voting.length);
   return { voters: voting.length, needed, writers: writes.configured, writersNeeded: writes.needed };
 }
@@ -77,8 +77,8 @@ export function unsafeReconfigReason(
   const up = members.filter(({ _id, votes = 1 }) => votes > 0 && isUp(_id));
   if (up.length < needed) return text('votes.few', { up: up.length, needed });
   const [before, after] = [now, members].map((some) =>
-    majorityRequirement(some.map((member) => toWriteConcernMember(member, isUp(member._id)))),
-  ) as [Requirement, Requirement];
+    majorityWriteRequirement(some.map((member) => toWriteConcernMember(member, isUp(member._id)))),
+  ) as [WriteConcernRequirement, WriteConcernRequirement];
   const isWorse = after.needed - after.available > Math.max(0, before.needed - before.available);
   return isWorse ? text('votes.fewWriters', { up: after.available, needed: after.needed }) : null;
 }

@@ -3,11 +3,11 @@
 import type { Document } from 'mongodb';
 import { membersWithWriteAckState, mongoFigure } from '../../../../shared/model/mongo.ts';
 import {
-  isWorse,
-  shortfallOf,
+  isWriteShortfallWorse,
+  writeConcernShortfall,
   writeConcernText,
-  type Acknowledger,
-  type W,
+  type WriteConcernMember,
+  type WriteConcernW,
   type WriteConcernModes,
 } from '../../../../shared/readings/write-concern.ts';
 import { text, type Text, type Wording } from '../../../../shared/text.ts';
@@ -29,21 +29,23 @@ import {
 /** The members of the set before and after what is planned. */
 interface Transition {
   readonly modes: WriteConcernModes;
-  readonly before: readonly Acknowledger[];
-  readonly after: readonly Acknowledger[];
+  readonly before: readonly WriteConcernMember[];
+  readonly after: readonly WriteConcernMember[];
 }
 
 /** What this write concern would lack afterwards. Null: it is no worse off. */
-function harmTo(w: W, { modes, before, after }: Transition): Wording | null {
-  const shortfall = shortfallOf(w, modes, after);
-  return isWorse(shortfall, shortfallOf(w, modes, before)) ? shortfallWording(w, shortfall!) : null;
+function harmTo(w: WriteConcernW, { modes, before, after }: Transition): Wording | null {
+  const shortfall = writeConcernShortfall(w, modes, after);
+  return isWriteShortfallWorse(shortfall, writeConcernShortfall(w, modes, before))
+    ? shortfallWording(w, shortfall!)
+    : null;
 }
 
 function presentMembers({ members, figures }: MongoReading) {
   return membersWithWriteAckState(Object.values(members), ({ key }) => mongoFigure(figures[key], 'lagMs'));
 }
 
-export function toWriteConcernMember(member: ConfiguredMember, isUp: boolean): Acknowledger {
+export function toWriteConcernMember(member: ConfiguredMember, isUp: boolean): WriteConcernMember {
   const { arbiterOnly: arbiter = false, votes = 1 } = member;
   return {
     arbiter,
@@ -111,7 +113,7 @@ export function reconfigureWarnings(
 export function forcedReconfigWarnings(reading: MongoReading, next: ReplicaSetConfiguration): readonly Text[] {
   const { defaultW = null } = reading.summary;
   const members = next.members.map((member) => toWriteConcernMember(member, true));
-  const shortfall = defaultW === null ? null : shortfallOf(defaultW, parseWriteConcernModes(next), members);
+  const shortfall = defaultW === null ? null : writeConcernShortfall(defaultW, parseWriteConcernModes(next), members);
   return shortfall === null
     ? []
     : [text('warning.forcedConcern', { shortfall: shortfallWording(defaultW!, shortfall) })];
@@ -139,7 +141,7 @@ function verdictOn({ summary }: MongoReading, transitions: readonly Transition[]
   if (defaultW === null) return { ok: true, text: text('writeConcern.unknown') };
   const [shortfall] = transitions.flatMap((transition) => harmTo(defaultW, transition) ?? []);
   if (shortfall !== undefined) return { ok: false, text: text('writeConcern.not', { shortfall }) };
-  const isMet = transitions.every(({ modes, after }) => shortfallOf(defaultW, modes, after) === null);
+  const isMet = transitions.every(({ modes, after }) => writeConcernShortfall(defaultW, modes, after) === null);
   return {
     ok: true,
     text: text(isMet ? 'writeConcern.ok' : 'writeConcern.noWorse', { w: writeConcernText(defaultW) }),

@@ -1,7 +1,7 @@
 // A large figure above what it did lately.
 
 import { useMemo } from 'react';
-import type { Chart } from '../../../../shared/readings/reading.ts';
+import type { LiveChartId } from '../../../../shared/readings/reading.ts';
 import type { Fact } from '../../../../shared/views/view.ts';
 import { Sparkline } from '../../../components/Figure.tsx';
 import { href, type Screen } from '../../../route.ts';
@@ -20,7 +20,7 @@ export const TREND_GRID_CLASSES =
 export const LAG_CHART_MIN_SCALE_MS = 200;
 
 interface LineProps {
-  readonly chart: Chart;
+  readonly chart: LiveChartId;
   readonly figure: string;
   /** The scale runs from zero to at least this. */
   readonly scale?: number;

@@ -6,7 +6,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Collection, MongoClient } from 'mongodb';
 import type { MongodOptions } from '../../../../main/lab/servers/mongod.ts';
-import type { Figures } from '../../../../shared/readings/recorded-figures.ts';
+import type { RecordedFigureValues } from '../../../../shared/readings/recorded-figures.ts';
 import { runRunbook, type TestConsole } from '../../../fixtures/console.ts';
 import { clockAhead } from '../../../fixtures/clocks/clock-ahead.ts';
 import { followRemedy, type Trial, type TrialBench } from '../../../fixtures/point-trials.ts';
@@ -33,7 +33,7 @@ async function work(orders: Collection): Promise<void> {
 
 const admin = (client: MongoClient, command: object) => client.db('admin').command(command);
 
-async function sizes({ app, profileId }: TestConsole): Promise<Figures> {
+async function sizes({ app, profileId }: TestConsole): Promise<RecordedFigureValues> {
   const { rows } = await app.call('mongo.collections', { profileId });
   return [['data.bytes', rows.map(({ namespace, dataBytes }) => [namespace, dataBytes])]];
 }

@@ -5,7 +5,7 @@ import { openHistoryFile } from '../../../../main/features/recorder/history-file
 import { createHistoryBatchWriter } from '../../../../main/features/recorder/recording.ts';
 import { waitForStreamState } from '../../../../main/kit/within-time.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import { figuresOf, type Figures } from '../../../../shared/readings/recorded-figures.ts';
+import { figuresToRecord, type RecordedFigureValues } from '../../../../shared/readings/recorded-figures.ts';
 import type { RecordedFigure } from '../../../../shared/readings/recorded.ts';
 import type { TestConsole } from '../../../fixtures/console.ts';
 import { PATIENCE_MS } from '../../../fixtures/wait-for.ts';
@@ -13,7 +13,11 @@ import { PATIENCE_MS } from '../../../fixtures/wait-for.ts';
 const QUARTER_MS = 900_000;
 
 /** Writes one reading for each quarter of an hour, from so many hours ago on. */
-export function recordPast({ host, profileId }: TestConsole, hoursAgo: number, readings: readonly Figures[]): void {
+export function recordPast(
+  { host, profileId }: TestConsole,
+  hoursAgo: number,
+  readings: readonly RecordedFigureValues[],
+): void {
   const file = openHistoryFile(join(host.paths.data, 'history', 'history.db'));
   const recording = createHistoryBatchWriter(file, profileId);
   const fromMs = Date.now() - hoursAgo * 4 * QUARTER_MS;
@@ -22,7 +26,7 @@ export function recordPast({ host, profileId }: TestConsole, hoursAgo: number, r
   file.close();
 }
 
-export const forHours = (hours: number, figures: Figures): Figures[] =>
+export const forHours = (hours: number, figures: RecordedFigureValues): RecordedFigureValues[] =>
   Array.from({ length: hours * 4 }, () => figures);
 
 /** These figures as the board has them, once all their values are there and `holds` is true of each. */
@@ -30,8 +34,9 @@ export async function readFigures(
   { app, profileId }: TestConsole,
   names: readonly RecordedFigure[],
   holds: (value: number) => boolean = () => true,
-): Promise<Figures> {
-  const chosen = (state: FleetState): Figures => figuresOf(state).filter(([name]) => names.includes(name));
+): Promise<RecordedFigureValues> {
+  const chosen = (state: FleetState): RecordedFigureValues =>
+    figuresToRecord(state).filter(([name]) => names.includes(name));
   const isThere = (state: FleetState): boolean =>
     chosen(state).length === names.length &&
     chosen(state).every(([, values]) => values.every(([, value]) => value !== null && holds(value)));

@@ -4,7 +4,7 @@ import type { Redis } from 'ioredis';
 import { createRunbookLibrary } from '../../../../main/runbook/runbook.ts';
 import { builtInRunbooks } from '../../../../main/runbooks/index.ts';
 import { STANDALONE_NODE_ID } from '../../../../shared/model/redis.ts';
-import type { Figures } from '../../../../shared/readings/recorded-figures.ts';
+import type { RecordedFigureValues } from '../../../../shared/readings/recorded-figures.ts';
 import { runRunbook } from '../../../fixtures/console.ts';
 import { ownApps } from '../../../fixtures/network/own-apps.ts';
 import { followRemedy, type Trial, type TrialBench } from '../../../fixtures/point-trials.ts';
@@ -77,7 +77,7 @@ export const trials: readonly Trial[] = [
       await expect(on, 'performance.redis-commands', 'missing', /EVAL blocked Redis 3 times/);
 
       await redis.config('SET', 'maxmemory-policy', 'noeviction');
-      const memory = async (): Promise<Figures> => [
+      const memory = async (): Promise<RecordedFigureValues> => [
         [
           'redis.usedMemoryBytes',
           [[STANDALONE_NODE_ID, Number(/used_memory:(\d+)/.exec(await redis.info('memory'))![1])]],
@@ -85,7 +85,7 @@ export const trials: readonly Trial[] = [
       ];
       recordPast(on, 60, forHours(25, await memory()));
       await expect(on, 'scalability.outlook', 'earned', /did not fill up/);
-      const growing: Figures[] = [];
+      const growing: RecordedFigureValues[] = [];
       for (let quarter = 0; quarter < 136; quarter += 1) {
         await redis.rpush('log:all', 'x'.repeat(100_000));
         growing.push(await memory());
