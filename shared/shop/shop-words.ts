@@ -8,7 +8,7 @@ import en from './en.json' with { type: 'json' };
 export const shopWords = wordingsOf(en, ar);
 
 /** What the shop shows of itself at any time. */
-export const LIVE_FIGURES = [
+export const LIVE_SHOP_FIGURES = [
   'hitRate',
   'l1HitRate',
   'l2HitRate',
@@ -21,14 +21,18 @@ const NONE = '–';
 const isShare = (figure: ShopComparisonMetric): boolean => /(?:Rate|Share)$/.test(figure);
 
 /** `91.3 %`, `2.4 ms`, `1.2 kB`, `0.25`. */
-export function figureText(figure: ShopComparisonMetric, value: number | null | undefined, language: Language): string {
+export function formatShopFigure(
+  figure: ShopComparisonMetric,
+  value: number | null | undefined,
+  language: Language,
+): string {
   if (value === null || value === undefined) return NONE;
   if (isShare(figure)) return `${formatNumber(value * 100, language)} %`;
   if (figure.endsWith('Ms')) return `${formatNumber(value, language, value < 100 ? 1 : 0)} ms`;
   return figure === 'bytesPerRequest' ? formatBytes(Math.round(value), language) : formatNumber(value, language, 2);
 }
 
-export interface ComparedRow {
+export interface ShopComparisonRow {
   readonly figure: ShopComparisonMetric;
   readonly off: string;
   readonly on: string;
@@ -36,7 +40,10 @@ export interface ComparedRow {
   readonly change: string;
 }
 
-export function comparedRows({ figures, off, on }: ShopSwitchComparison, language: Language): ComparedRow[] {
+export function shopComparisonRows(
+  { figures, off, on }: ShopSwitchComparison,
+  language: Language,
+): ShopComparisonRow[] {
   return figures.map((figure) => {
     const [before, after] = [off?.[figure] ?? null, on?.[figure] ?? null];
     // Only what is gone has fallen by 100 %.
@@ -44,12 +51,17 @@ export function comparedRows({ figures, off, on }: ShopSwitchComparison, languag
       before && after !== null ? Math.max(after > 0 ? -99 : -100, Math.round((after / before - 1) * 100)) : null;
     const sign = percent === null || percent === 0 ? '' : percent > 0 ? '+' : '−';
     const change = percent === null ? NONE : `${sign}${formatNumber(Math.abs(percent), language)} %`;
-    return { figure, off: figureText(figure, before, language), on: figureText(figure, after, language), change };
+    return {
+      figure,
+      off: formatShopFigure(figure, before, language),
+      on: formatShopFigure(figure, after, language),
+      change,
+    };
   });
 }
 
 /** Under what it was measured, and what speaks against its figures. */
-export function conditionsOf(comparison: ShopSwitchComparison): Wording[] {
+export function shopComparisonNotes(comparison: ShopSwitchComparison): Wording[] {
   const { mix, perSecond, together, given, isWarm, failed, status } = comparison;
   const { ttlSeconds, busyAbove, switches = {} } = given;
   const turnedOff = SHOP_SWITCHES.filter((name) => switches[name] === false);

@@ -5,7 +5,7 @@ import { httpClient } from '../../../main/load/http-client.ts';
 import { pollUntil } from '../../../main/lab/servers/until.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { SHOP_SWITCHES, type ShopSwitchComparison, type ShopSwitch } from '../../../shared/model/school/shop.ts';
-import { comparedRows } from '../../../shared/shop/shop-words.ts';
+import { shopComparisonRows } from '../../../shared/shop/shop-words.ts';
 import { shopCountersDelta } from '../../../shared/shop-figures.ts';
 import { testClassLab, type TestClassLab } from '../../fixtures/class-lab.ts';
 import type { Prove } from '../proof.ts';
@@ -68,7 +68,7 @@ export const prove: Prove = async (_, { only = '', seed = 1 } = {}) => {
       const comparison = await lab.call('tier', 'compare', { name, seed, ...order });
       verdicts.push(showsEffect(comparison));
       const verdict = verdicts.at(-1) ? 'yes' : `NO ${comparison.failure?.en ?? `(${comparison.failed} failed)`}`;
-      const compared = comparedRows(comparison, 'en');
+      const compared = shopComparisonRows(comparison, 'en');
       for (const [index, { figure, off, on, change }] of compared.entries())
         rows.push([index === 0 ? name : '', figure, off, on, change, index === 0 ? verdict : '']);
       if (name === 'cache')

@@ -3,7 +3,13 @@
 import { Option, type Command } from 'commander';
 import { SHOP_SWITCH_GROUPS, SHOP_SWITCHES, type ShopSwitchGroup } from '../../../../shared/model/school/shop.ts';
 import type { ShopSwitchComparison, ShopState, ShopSwitch } from '../../../../shared/model/school/shop.ts';
-import { comparedRows, conditionsOf, figureText, LIVE_FIGURES, shopWords } from '../../../../shared/shop/shop-words.ts';
+import {
+  shopComparisonRows,
+  shopComparisonNotes,
+  formatShopFigure,
+  LIVE_SHOP_FIGURES,
+  shopWords,
+} from '../../../../shared/shop/shop-words.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { TerminalRenderer } from '../../../terminal/draw.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
@@ -107,9 +113,9 @@ function statusLines(shop: ShopState, { language, health, cell }: TerminalRender
     ...formatSection(
       t('recent'),
       plain(
-        LIVE_FIGURES.map((name) => [
+        LIVE_SHOP_FIGURES.map((name) => [
           say(`figure.${name}`),
-          cell({ value: figureText(name, shop.recent[name], language) }),
+          cell({ value: formatShopFigure(name, shop.recent[name], language) }),
         ]),
       ),
     ),
@@ -170,12 +176,12 @@ function registerCompare(shop: Command): void {
           title: cell({ value: shopWords(key)[language].toUpperCase() }),
           ...(key !== 'figure' && { align: 'right' as const }),
         })),
-        comparedRows(comparison, language).map(({ figure, off, on, change }) =>
+        shopComparisonRows(comparison, language).map(({ figure, off, on, change }) =>
           [shopWords(`figure.${figure}`)[language], off, on, change].map((value) => cell({ value })),
         ),
       ),
       '',
-      ...conditionsOf(comparison).map((words) => words[language]),
+      ...shopComparisonNotes(comparison).map((words) => words[language]),
       '',
       (comparison.failure ?? shopWords(`lesson.${comparison.name}`))[language],
     ],

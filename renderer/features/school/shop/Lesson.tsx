@@ -1,7 +1,12 @@
 // What one switch teaches, and what it measured off and on. A comparison that runs stays in sight, whichever lesson is open.
 
 import type { ShopSwitchComparison, ShopSwitch } from '../../../../shared/model/school/shop.ts';
-import { comparedRows, conditionsOf, shopWords, type ComparedRow } from '../../../../shared/shop/shop-words.ts';
+import {
+  shopComparisonRows,
+  shopComparisonNotes,
+  shopWords,
+  type ShopComparisonRow,
+} from '../../../../shared/shop/shop-words.ts';
 import { Button } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { DataTable, type DataTableColumn as TableColumn } from '../../../components/DataTable.tsx';
@@ -47,7 +52,7 @@ function Comparison({ comparison }: { readonly comparison: ShopSwitchComparison 
   const { name, status, failure, turnsDone, turns } = comparison;
   const title = t('compare.of', { name: shopWords(`switch.${name}`) });
   const turn = sayWording(shopWords('trial.turn', { turn: Math.min(turns, turnsDone + 1), turns }));
-  const columns: readonly TableColumn<ComparedRow>[] = [
+  const columns: readonly TableColumn<ShopComparisonRow>[] = [
     {
       id: 'figure',
       header: sayWording(shopWords('figure')),
@@ -58,7 +63,7 @@ function Comparison({ comparison }: { readonly comparison: ShopSwitchComparison 
       id,
       header: sayWording(shopWords(id)),
       numeric: true,
-      cell: (row: ComparedRow) => <span dir="ltr">{row[id]}</span>,
+      cell: (row: ShopComparisonRow) => <span dir="ltr">{row[id]}</span>,
     })),
   ];
   return (
@@ -73,10 +78,10 @@ function Comparison({ comparison }: { readonly comparison: ShopSwitchComparison 
         <DataTable
           caption={title}
           columns={columns}
-          rows={comparedRows(comparison, language)}
+          rows={shopComparisonRows(comparison, language)}
           rowKey={({ figure }) => figure}
         />
-        <p className="small">{conditionsOf(comparison).map(sayWording).join(' ')}</p>
+        <p className="small">{shopComparisonNotes(comparison).map(sayWording).join(' ')}</p>
       </div>
     </Panel>
   );

@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts';
 import type { ShopState, ShopSwitch } from '../../../../shared/model/school/shop.ts';
-import { figureText, LIVE_FIGURES, shopWords } from '../../../../shared/shop/shop-words.ts';
+import { formatShopFigure, LIVE_SHOP_FIGURES, shopWords } from '../../../../shared/shop/shop-words.ts';
 import { ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { MetricTile } from '../../../components/Figure.tsx';
@@ -93,8 +93,8 @@ function RunningShop({ shop, load }: { readonly shop: ShopState; readonly load: 
       )}
       <Panel title={t('now')} aside={instances}>
         <div className="grid grid-cols-6 gap-16 mb-12">
-          {LIVE_FIGURES.map((name) => {
-            const [value = '', unit = ''] = figureText(name, shop.recent[name], language).split(' ');
+          {LIVE_SHOP_FIGURES.map((name) => {
+            const [value = '', unit = ''] = formatShopFigure(name, shop.recent[name], language).split(' ');
             const parts = shop.recent[name] === null ? null : { value, unit };
             return (
               <MetricTile
