@@ -3,8 +3,8 @@
 
 import { hash } from 'node:crypto';
 import type { AuditDetail, AuditEntry, AuditEvent, AuditFault } from '../../shared/model/audit.ts';
-import { sharedText, type TextKey } from '../../shared/texts/texts.ts';
-import { sayServer } from '../../shared/texts/say-server.ts';
+import { engineText, type EngineTextKey } from '../../shared/texts/texts.ts';
+import { translateEngineText } from '../../shared/texts/say-server.ts';
 import type { Text } from '../../shared/text.ts';
 
 /** Where a chain stands: its last entry, or (number 0) the random value it begins with. */
@@ -113,9 +113,9 @@ export function createAuditChainVerifier(afterNumber = 0): AuditChainVerifier {
 export function auditFault(
   kind: AuditFault['kind'],
   number: number,
-  why: Extract<TextKey, `audit.fault.${string}`> = `audit.fault.${kind}`,
+  why: Extract<EngineTextKey, `audit.fault.${string}`> = `audit.fault.${kind}`,
   values: Text['values'] = {},
 ): AuditFault {
-  const said = sharedText(why, values);
-  return { kind, number, reason: sayServer(said), text: said };
+  const said = engineText(why, values);
+  return { kind, number, reason: translateEngineText(said), text: said };
 }

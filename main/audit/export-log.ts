@@ -13,7 +13,7 @@ import { pdfOfMarkdown } from '../evidence/pdf-of-markdown.ts';
 import ar from './ar.json' with { type: 'json' };
 import type { AuditLog } from './audit-log.ts';
 import en from './en.json' with { type: 'json' };
-import { serverWording } from '../../shared/texts/say-server.ts';
+import { engineTextToWording } from '../../shared/texts/say-server.ts';
 import { csvFile } from '../../shared/writers/csv.ts';
 import * as md from '../../shared/writers/markdown.ts';
 
@@ -152,7 +152,7 @@ function markdownOf(
     md.list([
       fault === null
         ? words('whole')
-        : md.strong(words('damaged', { number: fault.number, reason: serverWording(fault.text) })),
+        : md.strong(words('damaged', { number: fault.number, reason: engineTextToWording(fault.text) })),
       `${words('exported')}: ${new Date(nowMs).toISOString()}`,
       `${words('entries')}: ${entries.length} / ${verdict.entries}`,
       ...(head === null ? [] : [[`${words('head')}: ${head.number}, `, md.code(head.hash)]]),

@@ -1,7 +1,7 @@
 // What an exercise can ask of the lab's dashboard. It judges by the questions that the charts answer, so any fitting figure is right.
 
 import type { RecordedFigure } from '../../shared/readings/recorded.ts';
-import { serverWording } from '../../shared/texts/say-server.ts';
+import { engineTextToWording } from '../../shared/texts/say-server.ts';
 import { lineCountReading, readingWords, type ReadingDetailLine, type ReadingValue } from './reading.ts';
 
 type Figures = readonly RecordedFigure[];
@@ -27,7 +27,7 @@ type Question = keyof typeof ANSWERS;
 /** What a visitor feels. */
 const SYMPTOMS: Figures = [...ANSWERS.latency, ...ANSWERS.errors];
 
-const nameOf = (figure: RecordedFigure): ReadingDetailLine => serverWording({ key: `figure.${figure}` });
+const nameOf = (figure: RecordedFigure): ReadingDetailLine => engineTextToWording({ key: `figure.${figure}` });
 
 export const DASHBOARD_READINGS: Readonly<Record<string, (figures: Figures) => ReadingValue>> = {
   'dashboard.charts': (figures) => ({ value: figures.length }),

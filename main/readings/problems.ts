@@ -1,6 +1,6 @@
 // What the console itself finds wrong now, by the same rules as its screens, from one fresh reading.
 
-import { problemsInOrder } from '../../shared/texts/problem-order.ts';
+import { sortProblemsBySeverity } from '../../shared/texts/problem-order.ts';
 import type { Problem } from '../../shared/model/health.ts';
 import { readBackupHeartbeat } from '../backup/continuous/heartbeat.ts';
 import { readOplogBackupStatus } from '../backup/read-coverage.ts';
@@ -9,7 +9,7 @@ import { initialFleetState, applyPollToFleetState, withFleetProblems } from '../
 import { appsReading, redisReading, mongoReading } from './shared-reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
 import { truncateDetailLines, readingWords, type ReadingDefinition, type ReadingValue } from './reading.ts';
-import { sayServer } from '../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../shared/texts/say-server.ts';
 
 async function findNow(context: RunbookContext): Promise<readonly Problem[]> {
   const { profile, clock } = context;
@@ -49,13 +49,13 @@ async function findNow(context: RunbookContext): Promise<readonly Problem[]> {
     hasStore: context.profile.stores.length > 0,
     proofDays: context.proofDays,
   }).problems;
-  return problemsInOrder(found);
+  return sortProblemsBySeverity(found);
 }
 
 function reported(problems: readonly Problem[]): ReadingValue {
   const lines = problems.map(({ health, title }) => ({
-    en: readingWords(health, { problem: sayServer(title) }).en,
-    ar: readingWords(health, { problem: sayServer(title, 'ar') }).ar,
+    en: readingWords(health, { problem: translateEngineText(title) }).en,
+    ar: readingWords(health, { problem: translateEngineText(title, 'ar') }).ar,
   }));
   return { value: problems.length, lines: truncateDetailLines(lines) };
 }

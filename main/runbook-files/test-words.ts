@@ -9,7 +9,7 @@ import {
   type TextPlaceholderValue,
   type Wording,
 } from '../../shared/text.ts';
-import { sayServer } from '../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../shared/texts/say-server.ts';
 import type { ReadingDetailLine, ReadingDefinition, ReadingValue } from '../readings/reading.ts';
 import readingsAr from '../readings/ar.json' with { type: 'json' };
 import readingsEn from '../readings/en.json' with { type: 'json' };
@@ -54,7 +54,7 @@ function ownWord(reading: string, value: AssertionValue, language: Language): st
 }
 
 function figureName(figure: string, language: Language): string {
-  return sayServer({ key: `figure.${figure}` }, language);
+  return translateEngineText({ key: `figure.${figure}` }, language);
 }
 
 function lineWords(line: ReadingDetailLine, language: Language): string {

@@ -2,7 +2,7 @@
 
 import type { Plan, PlannedStep } from '../../shared/model/run.ts';
 import type { Text } from '../../shared/text.ts';
-import { sharedText } from '../../shared/texts/texts.ts';
+import { engineText } from '../../shared/texts/texts.ts';
 import { runbookIdOfRun } from '../../shared/runbook-id.ts';
 import type { RunbookEngineOptions } from './engine-options.ts';
 import { databaseOfPlan, directShardWriteCheck } from './harm/plan-scope.ts';
@@ -179,5 +179,5 @@ function interruptedRunWarnings(
       return other === undefined || runbookTargetAreas(other, record.data).some((area) => areas.includes(area));
     })
     .sort((a, b) => a.startedMs - b.startedMs)
-    .map(({ id: runId, runbookId: runbook }) => sharedText('engine.interrupted', { runId, runbook }));
+    .map(({ id: runId, runbookId: runbook }) => engineText('engine.interrupted', { runId, runbook }));
 }

@@ -20,7 +20,7 @@ import { createStepContext, NEVER_ABORTED_SIGNAL, rejectJournalWrite } from './s
 import { pollStepCompletion } from './steps.ts';
 import { runbookTargetAreas } from './target-locks.ts';
 import { appError } from '../kit/app-error.ts';
-import { serverWording } from '../../shared/texts/say-server.ts';
+import { engineTextToWording } from '../../shared/texts/say-server.ts';
 import { runbookIdOfRun } from '../../shared/runbook-id.ts';
 
 /** Confirms one of the ways out. */
@@ -63,7 +63,9 @@ export async function resumeOrUndo(
   const { profileId, dryRun } = run;
   const runbook = library.find(runbookIdOfRun(run));
   if (!runbook)
-    throw appError('blocked', 'runbook.way-not-possible', { reason: serverWording(unknownRunbook(run.runbookId)) });
+    throw appError('blocked', 'runbook.way-not-possible', {
+      reason: engineTextToWording(unknownRunbook(run.runbookId)),
+    });
   const operator = options.operator();
   const undo = way === 'undo';
   await runner.begin({
@@ -152,7 +154,9 @@ function requireWay({ ways }: RunRecoveryOptions, wanted: RunRecoveryOption['way
     throw appError('conflict', 'runbook.what-servers-say-run-not', {}, { retryable: false });
   }
   if (!way.possible)
-    throw appError('blocked', 'runbook.way-not-possible', { reason: way.reason ? serverWording(way.reason) : wanted });
+    throw appError('blocked', 'runbook.way-not-possible', {
+      reason: way.reason ? engineTextToWording(way.reason) : wanted,
+    });
   return way;
 }
 

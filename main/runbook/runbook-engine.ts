@@ -31,7 +31,7 @@ import type {
   RunRecoveryOptions,
 } from '../../shared/model/run.ts';
 import type { Language } from '../../shared/text.ts';
-import { withRunTexts } from '../../shared/texts/say-server.ts';
+import { withEngineRunTexts } from '../../shared/texts/say-server.ts';
 import { runbookIdOfRun } from '../../shared/runbook-id.ts';
 import { wasCancelled } from '../../shared/wire/wire.ts';
 import type { Live } from '../kit/live.ts';
@@ -149,5 +149,5 @@ export async function createRunbookEngine(options: RunbookEngineOptions): Promis
 
 /** Screens find the engine's own words among the texts of a runbook. */
 function withEngineTexts(info: RunbookInfo): RunbookInfo {
-  return { ...info, texts: withRunTexts(info.texts) };
+  return { ...info, texts: withEngineRunTexts(info.texts) };
 }

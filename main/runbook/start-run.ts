@@ -17,7 +17,7 @@ import type { RunbookRunner } from './runner.ts';
 import { NEVER_ABORTED_SIGNAL } from './step-context.ts';
 import type { TargetLocks } from './target-locks.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
-import { sayServer } from '../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../shared/texts/say-server.ts';
 
 /** The parts of the engine that work together when a run starts, ends or goes on. */
 export interface RunbookEngineParts {
@@ -140,7 +140,7 @@ function requireSamePlan(confirmedHash: string, plan: Plan, before: Plan | undef
   const wordsIn = (language: Language) => (said: Text) => say(texts[language] ?? texts.en, said, language);
   const linesIn = (language: Language): string =>
     differences
-      .map((each) => describePlanDifference(each, wordsIn(language), (said) => sayServer(said, language)))
+      .map((each) => describePlanDifference(each, wordsIn(language), (said) => translateEngineText(said, language)))
       .join('\n');
   const details =
     differences.length === 0

@@ -8,7 +8,7 @@ import { awaitStreamState, type AppSession } from './session.ts';
 import { appError, errorWording } from '../kit/app-error.ts';
 import { fleetReadErrorToAppError, type FleetState } from '../../shared/model/fleet.ts';
 import { redisFigure } from '../../shared/model/redis.ts';
-import { kindOf } from '../../shared/texts/problem-order.ts';
+import { problemKindOf } from '../../shared/texts/problem-order.ts';
 import { terminalWords } from './words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -122,7 +122,7 @@ export function readConnectedFleet(
 export const areLagsMeasured: FleetStatePredicate = ({ clock, redisFigures, problems }) =>
   clock.tick >= 2 &&
   Object.values(redisFigures).every((row) => redisFigure(row, 'leastLagMs') === null) &&
-  Object.values(problems).every((problem) => problem.sinceMs < clock.atMs && kindOf(problem) !== 'mongo.lag');
+  Object.values(problems).every((problem) => problem.sinceMs < clock.atMs && problemKindOf(problem) !== 'mongo.lag');
 
 /** Also, no refusal or eviction can have fallen outside that short time. */
 export const isProblemListComplete: FleetStatePredicate = (state) =>

@@ -15,15 +15,15 @@ import {
   type Tone,
   type ViewKey,
 } from '../../shared/views/view.ts';
-import { SERVER_TEXTS } from '../../shared/texts/say-server.ts';
+import { ENGINE_TEXT_CATALOGUES } from '../../shared/texts/say-server.ts';
 import type { Health } from '../../shared/model/health.ts';
 import { escapeForTerminal, escapeMessageForTerminal } from './printable.ts';
 import { styleTerminalText, type TerminalStyle } from './printer.ts';
 import { formatSection, formatTable } from './table.ts';
 
 const WORDS = {
-  en: { ...PASSTHROUGH_TEXT_TEMPLATES.en, ...SERVER_TEXTS.en, ...english },
-  ar: { ...PASSTHROUGH_TEXT_TEMPLATES.ar, ...SERVER_TEXTS.ar, ...arabic },
+  en: { ...PASSTHROUGH_TEXT_TEMPLATES.en, ...ENGINE_TEXT_CATALOGUES.en, ...english },
+  ar: { ...PASSTHROUGH_TEXT_TEMPLATES.ar, ...ENGINE_TEXT_CATALOGUES.ar, ...arabic },
 };
 
 const STYLES: Readonly<Record<Tone, TerminalStyle>> = {

@@ -19,7 +19,7 @@ import { appError } from '../kit/app-error.ts';
 import { readLanguageSetting, setTerminalLanguage, terminalWords } from './words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { serverWording } from '../../shared/texts/say-server.ts';
+import { engineTextToWording } from '../../shared/texts/say-server.ts';
 
 const t = terminalWords(en, ar);
 
@@ -118,7 +118,7 @@ async function warnOfDamage(session: AppSession): Promise<void> {
     }
     const { log } = await awaitStreamState(session, 'audit.watch', {}, ({ log: { status } }) => status !== 'checking');
     if (log.fault === null) return;
-    session.printer.note(t('damagedLog', { number: log.fault.number, reason: serverWording(log.fault.text) }));
+    session.printer.note(t('damagedLog', { number: log.fault.number, reason: engineTextToWording(log.fault.text) }));
   } catch (error) {
     if (!isCancelled(error)) session.log.warn('damage.not-checked', { error });
   }

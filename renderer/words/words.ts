@@ -11,7 +11,7 @@ import {
   type Text,
   type Wording,
 } from '../../shared/text.ts';
-import { ENGLISH as ENGINE_ENGLISH } from '../../shared/texts/texts.ts';
+import { ENGLISH_ENGINE_TEXTS as ENGINE_ENGLISH } from '../../shared/texts/texts.ts';
 import { rememberLanguage, rememberedLanguage, uiStore, useUi } from '../stores/ui-store.ts';
 import { SCREEN_FORMAT_OPTIONS } from './format.ts';
 

@@ -2,12 +2,12 @@
 
 import type { Problem } from '../model/health.ts';
 import type { ProblemKind } from './texts.ts';
-import { kindOf } from './problem-order.ts';
+import { problemKindOf } from './problem-order.ts';
 
 type Tell = NonNullable<Problem['tell']>;
 
 /** `page`: requests fail or data are lost now. `notify`: it can wait until morning. */
-export type Level = Tell['level'];
+export type AlertLevel = Tell['level'];
 
 const page = (seconds: number): Tell => ({ level: 'page', lastsMs: seconds * 1000 });
 const notify = (minutes: number): Tell => ({ level: 'notify', lastsMs: minutes * 60_000 });
@@ -160,13 +160,13 @@ const ROWS: Readonly<Record<ProblemKind, Row>> = {
 };
 
 /** Null: nobody is told of it. */
-export function levelOf({ id, tell, grave }: Pick<Problem, 'id' | 'tell' | 'grave'>): Tell | null {
-  const row = ROWS[kindOf({ id })] as Row | undefined; // an earlier version may have told of what is no problem any more
+export function alertPolicyForProblem({ id, tell, grave }: Pick<Problem, 'id' | 'tell' | 'grave'>): Tell | null {
+  const row = ROWS[problemKindOf({ id })] as Row | undefined; // an earlier version may have told of what is no problem any more
   return tell ?? (grave ? row?.grave : undefined) ?? row?.usual ?? null;
 }
 
 /** For a list of all that is told: what, from which limit, and when. */
-export const NOTIFIED_KINDS = Object.entries(ROWS).flatMap(([kind, { usual, grave }]) => [
+export const ALERTING_PROBLEM_KINDS = Object.entries(ROWS).flatMap(([kind, { usual, grave }]) => [
   ...(usual === null ? [] : [{ kind: kind as ProblemKind, isGrave: false, ...usual }]),
   ...(grave === undefined ? [] : [{ kind: kind as ProblemKind, isGrave: true, ...grave }]),
 ]);

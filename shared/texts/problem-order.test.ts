@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Problem } from '../model/health.ts';
-import { problemsInOrder } from './problem-order.ts';
+import { sortProblemsBySeverity } from './problem-order.ts';
 
 function inOrder(
   ...problems: readonly (readonly [id: string, health: Problem['health'], sinceMs: number])[]
 ): string[] {
   const rest = { area: 'redis', title: { key: 'a' }, cause: { key: 'b' } } as const;
-  return problemsInOrder(
+  return sortProblemsBySeverity(
     Object.fromEntries(problems.map(([id, health, sinceMs]) => [id, { ...rest, id, health, sinceMs }])),
   ).map(({ id }) => id);
 }

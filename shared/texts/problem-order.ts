@@ -140,11 +140,11 @@ const HARM: Readonly<Record<ProblemKind, number>> = {
 const HEALTHS: readonly Health[] = ['critical', 'attention', 'unknown'];
 
 /** The worst first; of the same harm the oldest. */
-export function problemsInOrder(problems: Readonly<Record<string, Problem>>): Problem[] {
+export function sortProblemsBySeverity(problems: Readonly<Record<string, Problem>>): Problem[] {
   return Object.values(problems).sort(
     (a, b) =>
       HEALTHS.indexOf(a.health) - HEALTHS.indexOf(b.health) ||
-      harmOf(a) - harmOf(b) ||
+      problemImpactRank(a) - problemImpactRank(b) ||
       a.sinceMs - b.sinceMs ||
       (a.id < b.id ? -1 : 1),
   );
@@ -191,12 +191,12 @@ const SYMPTOMS: ReadonlySet<ProblemKind> = new Set<ProblemKind>([
 ]);
 
 /** An id is its kind, or kind/subject. */
-export const kindOf = ({ id }: Pick<Problem, 'id'>): ProblemKind => id.split('/', 1)[0] as ProblemKind;
+export const problemKindOf = ({ id }: Pick<Problem, 'id'>): ProblemKind => id.split('/', 1)[0] as ProblemKind;
 
-export function harmOf(problem: Pick<Problem, 'id'>): number {
-  return HARM[kindOf(problem)] ?? Infinity;
+export function problemImpactRank(problem: Pick<Problem, 'id'>): number {
+  return HARM[problemKindOf(problem)] ?? Infinity;
 }
 
-export function isSymptom(problem: Pick<Problem, 'id'>): boolean {
-  return SYMPTOMS.has(kindOf(problem));
+export function isSymptomProblem(problem: Pick<Problem, 'id'>): boolean {
+  return SYMPTOMS.has(problemKindOf(problem));
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sayServer } from './say-server.ts';
-import { ENGLISH, sharedText } from './texts.ts';
+import { translateEngineText } from './say-server.ts';
+import { ENGLISH_ENGINE_TEXTS, engineText } from './texts.ts';
 
-const keys = Object.keys(ENGLISH);
+const keys = Object.keys(ENGLISH_ENGINE_TEXTS);
 const kinds = keys.flatMap((key) => /^problem\.(.+)\.title$/.exec(key)?.[1] ?? []);
 
 test('every problem has a title and says its cause', () => {
@@ -19,17 +19,20 @@ test('every problem has a title and says its cause', () => {
 });
 
 test('a title is no sentence, a cause is one', () => {
-  for (const [key, template] of Object.entries(ENGLISH)) {
+  for (const [key, template] of Object.entries(ENGLISH_ENGINE_TEXTS)) {
     if (/^problem\..*\.title\b|^event\./.test(key)) assert.doesNotMatch(template, /\.$/, key);
     else if (key.startsWith('problem.')) assert.match(template, /[.}]$/, key);
   }
 });
 
 test('values that are keys of incidents are put into words; all others stay as they are', () => {
-  const changed = sharedText('incident.phaseChanged', {
+  const changed = engineText('incident.phaseChanged', {
     from: 'incident.phase.assess',
     to: 'incident.phase.respond',
   });
-  assert.equal(sayServer(changed), 'Phase: Assess → Respond');
-  assert.equal(sayServer(sharedText('incident.declared', { title: 'All is down' })), 'Incident declared: All is down');
+  assert.equal(translateEngineText(changed), 'Phase: Assess → Respond');
+  assert.equal(
+    translateEngineText(engineText('incident.declared', { title: 'All is down' })),
+    'Incident declared: All is down',
+  );
 });

@@ -6,28 +6,34 @@ import type { Catalogue, Language, Text } from '../text.ts';
 import { findRunbook, unqualifiedRunbookId } from '../runbook-id.ts';
 import english from './en.json' with { type: 'json' };
 
-export const ENGLISH: Readonly<Record<TextKey, string>> = english;
+export const ENGLISH_ENGINE_TEXTS: Readonly<Record<EngineTextKey, string>> = english;
 
-export type TextKey = keyof typeof english;
+export type EngineTextKey = keyof typeof english;
 /** `redis.lag`, …: what `problem.<kind>.title` is known for. */
-export type ProblemKind = TextKey extends infer Key
+export type ProblemKind = EngineTextKey extends infer Key
   ? Key extends `problem.${infer Kind}.title`
     ? Kind
     : never
   : never;
-export type EventKind = TextKey extends infer Key ? (Key extends `event.${infer Kind}` ? Kind : never) : never;
+export type FleetEventKind = EngineTextKey extends infer Key
+  ? Key extends `event.${infer Kind}`
+    ? Kind
+    : never
+  : never;
 
 /** Checked by the compiler: a key that is not in the catalogue cannot be written. */
-export function sharedText(key: TextKey, values?: Text['values']): Text {
+export function engineText(key: EngineTextKey, values?: Text['values']): Text {
   return values === undefined ? { key } : { key, values };
 }
 
 /** The text with those of its values that are keys themselves (`incident.phase.assess`) put into words. */
-export function withSpokenValues({ key, values }: Text, words: (key: string) => string): Text {
+export function withTranslatedValues({ key, values }: Text, words: (key: string) => string): Text {
   if (values === undefined) return { key };
   const spoken = Object.entries(values).map(([name, value]) => [
     name,
-    typeof value === 'string' && value.startsWith('incident.') && Object.hasOwn(ENGLISH, value) ? words(value) : value,
+    typeof value === 'string' && value.startsWith('incident.') && Object.hasOwn(ENGLISH_ENGINE_TEXTS, value)
+      ? words(value)
+      : value,
   ]);
   return { key, values: Object.fromEntries(spoken) };
 }

@@ -5,7 +5,7 @@ import { fleetHealth, type FleetState } from '../model/fleet.ts';
 import type { Health, Problem } from '../model/health.ts';
 import type { Profile } from '../model/profile.ts';
 import { roundedAge } from '../text.ts';
-import { problemsInOrder } from '../texts/problem-order.ts';
+import { sortProblemsBySeverity } from '../texts/problem-order.ts';
 import { mongoRows } from './mongo/members.ts';
 import { redisRows } from './redis/nodes.ts';
 import { isBehind } from '../readings/reading.ts';
@@ -27,7 +27,7 @@ export interface ConnectionRow extends Pick<Profile, 'id' | 'name' | 'environmen
 
 /** `fleet`: null while the connection is not read. Then nothing is claimed of it. */
 export function connectionRow({ id, name, environment }: Profile, fleet: FleetState | null): ConnectionRow {
-  const problems = fleet ? problemsInOrder(fleet.problems) : [];
+  const problems = fleet ? sortProblemsBySeverity(fleet.problems) : [];
   const slowest = fleet && largestLag([...redisRows(fleet), ...mongoRows(fleet)]);
   const lagMs = slowest && surely(slowest).lagMs;
   return {

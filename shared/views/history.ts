@@ -4,8 +4,8 @@ import type { RecordedEvents, RecordedSeriesSet } from '../contract/recorder.ts'
 import type { Health } from '../model/health.ts';
 import { RECORDED_FIGURE_DEFINITIONS, type RecordedFigure } from '../readings/recorded.ts';
 import { text, wordingToText, type Text, type Wording } from '../text.ts';
-import { sharedText } from '../texts/texts.ts';
-import { serverWording } from '../texts/say-server.ts';
+import { engineText } from '../texts/texts.ts';
+import { engineTextToWording } from '../texts/say-server.ts';
 import { toneOf, type NamedColumn } from './view.ts';
 
 export interface HistoryView {
@@ -45,7 +45,7 @@ export function historyView(
   const reported = events.map(({ atMs, health, title }): EventRow => ({
     atMs,
     health,
-    event: serverWording(title),
+    event: engineTextToWording(title),
     untilMs: null,
   }));
   return {
@@ -69,11 +69,11 @@ export function historyView(
 type Gap = RecordedEvents['gaps'][number];
 
 export function gapTitle({ fromMs, toMs }: Gap): Text {
-  return sharedText('event.unwatched', { tookMs: toMs - fromMs });
+  return engineText('event.unwatched', { tookMs: toMs - fromMs });
 }
 
 function gapRow(gap: Gap): EventRow {
-  return { atMs: gap.fromMs, health: 'unknown', event: serverWording(gapTitle(gap)), untilMs: gap.toMs };
+  return { atMs: gap.fromMs, health: 'unknown', event: engineTextToWording(gapTitle(gap)), untilMs: gap.toMs };
 }
 
 const known = (values: readonly (number | null)[]): number[] => values.filter((value) => value !== null);

@@ -11,7 +11,7 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { FleetEvent } from '../../../shared/model/health.ts';
 import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import { problemsInOrder } from '../../../shared/texts/problem-order.ts';
+import { sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
@@ -195,7 +195,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
       show(profileId, after.episode);
       if (message === null) return;
       const known = message.episode.told.map(({ problem: { id } }) => id);
-      const standing = problemsInOrder(problems).filter(({ id }) => known.includes(id));
+      const standing = sortProblemsBySeverity(problems).filter(({ id }) => known.includes(id));
       const about = { ...message, nowMs, profile: { id: profileId, name: profile.name }, problems: standing };
       tell(buildAlertNotification(about, library), message.news === 'unanswered' ? 'everybody' : 'chosen');
     },

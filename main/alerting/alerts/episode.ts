@@ -2,8 +2,8 @@
 // cause, and ends when all that people were told of has been over for a while. So there is one message for a cause, not one for each symptom. Pure.
 
 import type { Problem } from '../../../shared/model/health.ts';
-import { levelOf, type Level } from '../../../shared/texts/alert-level.ts';
-import { harmOf, isSymptom, problemsInOrder } from '../../../shared/texts/problem-order.ts';
+import { alertPolicyForProblem, type AlertLevel } from '../../../shared/texts/alert-level.ts';
+import { problemImpactRank, isSymptomProblem, sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
 
 /** A problem that people know of. */
 export interface NotifiedProblem {
@@ -20,7 +20,7 @@ export interface AlertEpisode {
   readonly sinceMs: number;
   /** What people were told of last: the worst of it, and of the same harm the one that causes others. */
   readonly cause: Problem;
-  readonly level: Level;
+  readonly level: AlertLevel;
   readonly toldMs: number;
   /** Since when an answer is waited for; null: all were told that nobody answers. */
   readonly askedMs: number | null;
@@ -32,7 +32,7 @@ export interface AlertEpisode {
 /** Since when a problem is as bad as it is, as far as that counts. */
 interface Standing {
   /** Null: nobody is told. */
-  readonly level: Level | null;
+  readonly level: AlertLevel | null;
   readonly sinceMs: number;
 }
 
@@ -48,7 +48,7 @@ export interface AlertObservation {
   /** A run of Marsad works there: what it causes is expected until it has verified its work. */
   readonly isExpected: (problem: Problem) => boolean;
   /** False in quiet hours. */
-  readonly mayTell: (level: Level) => boolean;
+  readonly mayTell: (level: AlertLevel) => boolean;
   /** How long an answer is waited for before everybody is told; null: for ever. */
   readonly answerMs: number | null;
 }
@@ -74,7 +74,7 @@ const SETTLES_MS = 20_000;
 /** What can wait and stood when Marsad began to watch is told together. */
 const TOGETHER_MS = 5 * MINUTE_MS;
 /** What can wait is no reason to call people again the same day. */
-const REMIND_MS: Readonly<Record<Level, number>> = { page: 240 * MINUTE_MS, notify: 1440 * MINUTE_MS };
+const REMIND_MS: Readonly<Record<AlertLevel, number>> = { page: 240 * MINUTE_MS, notify: 1440 * MINUTE_MS };
 /** What people have known of for longer does not explain what follows now. */
 const EXPLAINS_MS = 60 * MINUTE_MS;
 
@@ -92,19 +92,19 @@ export function advanceAlertEpisode(
 ): [AlertTrackingState, AlertEpisodeMessage | null] {
   const { problems, nowMs, mayTell } = seen;
   const { beganMs } = before;
-  const counted = problemsInOrder(problems).filter((problem) => levelOf(problem) !== null);
+  const counted = sortProblemsBySeverity(problems).filter((problem) => alertPolicyForProblem(problem) !== null);
   const standing = Object.fromEntries(
     Object.values(problems).map((problem) => [problem.id, standingOf(problem, before, seen)]),
   );
   const hasLasted = (problem: Problem, part: number): boolean => {
     const { level, sinceMs } = standing[problem.id]!;
-    const { lastsMs } = levelOf(problem)!;
+    const { lastsMs } = alertPolicyForProblem(problem)!;
     const isOld = level === 'notify' && sinceMs < beganMs + SETTLES_MS;
     return nowMs - sinceMs >= (isOld ? Math.max(lastsMs, TOGETHER_MS) : lastsMs) * part;
   };
   /** One that has only just come may be gone at once: it is neither told nor called the cause of another. */
   const serious = counted.filter((problem) => hasLasted(problem, 1 / 2));
-  const due = serious.filter((problem) => hasLasted(problem, 1) && mayTell(levelOf(problem)!.level));
+  const due = serious.filter((problem) => hasLasted(problem, 1) && mayTell(alertPolicyForProblem(problem)!.level));
   const [episode, message] =
     before.episode === null
       ? begin(serious, due, nowMs)
@@ -117,7 +117,7 @@ function standingOf(
   { beganMs, standing }: AlertTrackingState,
   { nowMs, isExpected }: AlertObservation,
 ): Standing {
-  const { level, lastsMs } = levelOf(problem) ?? { level: null, lastsMs: 0 };
+  const { level, lastsMs } = alertPolicyForProblem(problem) ?? { level: null, lastsMs: 0 };
   const before = standing[problem.id];
   // What is told at once was counted over the last minutes, so it stands on for a while after the run.
   if (isExpected(problem)) return { level, sinceMs: nowMs + (lastsMs > 0 ? 0 : COUNTED_MS) };
@@ -144,7 +144,7 @@ function withGone(
 
 type Next = [AlertEpisode | null, AlertEpisodeMessage | null];
 
-const isPage = (problem: Problem): boolean => levelOf(problem)?.level === 'page';
+const isPage = (problem: Problem): boolean => alertPolicyForProblem(problem)?.level === 'page';
 
 function begin(serious: readonly Problem[], due: readonly Problem[], nowMs: number): Next {
   if (due.length === 0) return [null, null];
@@ -215,10 +215,13 @@ function goOn(
 function isNews(problem: Problem, { told: notified }: AlertEpisode, nowMs: number): boolean {
   const known = notified.find((each) => each.problem.id === problem.id);
   if (known !== undefined) return isPage(problem) && !isPage(known.problem);
-  if (!isSymptom(problem)) return true;
+  if (!isSymptomProblem(problem)) return true;
   return notified
     .filter(({ problem: { area }, atMs, goneMs }) => area === problem.area && (goneMs ?? nowMs) - atMs < EXPLAINS_MS)
-    .every((each) => (isPage(problem) || !isPage(each.problem)) && harmOf(problem) < harmOf(each.problem));
+    .every(
+      (each) =>
+        (isPage(problem) || !isPage(each.problem)) && problemImpactRank(problem) < problemImpactRank(each.problem),
+    );
 }
 
 /** What people know of and still stands: the last that had a message of its own, else the first. */
@@ -236,7 +239,7 @@ function end(before: AlertEpisode, serious: readonly Problem[], { nowMs, mayTell
     return [null, { news: serious.length === 0 ? 'over' : 'ended', cause: before.cause, episode: before }];
   }
   const ended = notified.find((each) => isOver(each, nowMs))?.problem;
-  if (ended === undefined || !mayTell(levelOf(ended)?.level ?? 'notify')) return null;
+  if (ended === undefined || !mayTell(alertPolicyForProblem(ended)?.level ?? 'notify')) return null;
   const cause = unresolvedNotifiedProblem(notified)!;
   const level = here.some(({ problem }) => isPage(problem)) ? 'page' : 'notify';
   const left = notified.filter(({ problem }) => problem !== ended);

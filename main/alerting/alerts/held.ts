@@ -6,7 +6,7 @@ import { presentIn, type Problem } from '../../../shared/model/health.ts';
 import type { ProblemKind } from '../../../shared/texts/texts.ts';
 import type { RunbookEngine } from '../../runbook/runbook-engine.ts';
 import type { SilencedAlerts } from './silences.ts';
-import { kindOf } from '../../../shared/texts/problem-order.ts';
+import { problemKindOf } from '../../../shared/texts/problem-order.ts';
 
 export interface AlertSuppression {
   readonly area: Problem['area'];
@@ -43,7 +43,7 @@ export function alertsSuppressedByRuns(
 
 export function isAlertSuppressed(held: readonly AlertSuppression[], problem: Problem): boolean {
   const [, server = ''] = problem.id.split('/', 2);
-  const isLoss = LOSSES.includes(kindOf(problem));
+  const isLoss = LOSSES.includes(problemKindOf(problem));
   return held.some((each) => each.area === problem.area && (!isLoss || (each.servers?.has(server) ?? true)));
 }
 

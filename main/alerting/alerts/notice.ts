@@ -3,7 +3,7 @@
 import type { AlertNotice } from '../../../shared/model/alerting/notification.ts';
 import type { FleetEvent, Problem } from '../../../shared/model/health.ts';
 import { say, type Language, type Wording, inBothLanguages } from '../../../shared/text.ts';
-import { serverWording } from '../../../shared/texts/say-server.ts';
+import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { findRunbookInfo } from '../../runbook/runbook.ts';
 import { shippedRunbookId } from '../../../shared/runbook-id.ts';
 import type { RunbookSource } from '../../runbook/runbook.ts';
@@ -41,11 +41,11 @@ function line(key: keyof typeof en, values: Readonly<Record<string, string | num
 export function buildAlertNotification(about: AlertToNotify, library: RunbookSource): AlertNotification {
   const { news, cause, episode, problems, nowMs, profile } = about;
   const others = problems.filter(({ id }) => id !== cause.id);
-  const problem = serverWording(cause.title);
+  const problem = engineTextToWording(cause.title);
   const overMs = Math.max(...episode.told.map(({ goneMs }) => goneMs ?? nowMs));
   const title = inBothLanguages(line(news, { connection: profile.name, problem, tookMs: overMs - episode.sinceMs }));
   const named = inBothLanguages((language) => {
-    const titles = others.slice(0, MAX_NAMED).map((other) => serverWording(other.title)[language]);
+    const titles = others.slice(0, MAX_NAMED).map((other) => engineTextToWording(other.title)[language]);
     const left = others.length - titles.length;
     return [...titles, ...(left > 0 ? [`+${left}`] : [])].join(language === 'ar' ? '؛ ' : '; ');
   });
@@ -54,7 +54,7 @@ export function buildAlertNotification(about: AlertToNotify, library: RunbookSou
   const text = inBothLanguages((language) =>
     [
       ...(news === 'over' ? [line('was', { problem })(language)] : []),
-      ...(isOver ? [] : [serverWording(cause.cause)[language]]),
+      ...(isOver ? [] : [engineTextToWording(cause.cause)[language]]),
       ...(isOver || runbook === undefined ? [] : [line('runbook', { runbook })(language)]),
       ...(others.length === 0 ? [] : [line(isOver ? 'left' : 'others', { problems: named })(language)]),
     ].join('\n'),
@@ -68,7 +68,7 @@ function documentOf({ news, cause, episode, problems, profile }: AlertToNotify, 
   const notified = ({ id, health, title: words, sinceMs }: Problem) => ({
     id,
     health,
-    title: serverWording(words).en,
+    title: engineTextToWording(words).en,
     since: new Date(sinceMs).toISOString(),
   });
   return {
@@ -89,7 +89,7 @@ export function buildEventNotification(
   library: RunbookSource,
 ): AlertNotification {
   const text = inBothLanguages(line('runbook', { runbook: titleOf(library, WAY_OUT) }));
-  const title = inBothLanguages(line('logged', { connection: profile.name, event: serverWording(event) }));
+  const title = inBothLanguages(line('logged', { connection: profile.name, event: engineTextToWording(event) }));
   return {
     notice: { id, atMs, health, title, text },
     document: {

@@ -18,7 +18,7 @@ import {
   formatBackupKeyId,
 } from './recovery-text.ts';
 import { appError } from '../../kit/app-error.ts';
-import { keystoreWording } from '../../../shared/texts/say-server.ts';
+import { describeKeystoreUnavailable } from '../../../shared/texts/say-server.ts';
 
 export interface BackupKeyRing extends BackupKeyFinder {
   list(): Promise<LocalBackupKeys>;
@@ -109,7 +109,7 @@ export function createBackupKeyRing({ settingsFolder, secrets, clock, report }: 
       const key = parseKeyRecoveryText(recoveryText);
       if (secrets.available) return add(key, name);
       throw appError('unsupported', 'backup.backup-keys-cannot-kept-machine', {
-        reason: keystoreWording(secrets.reason),
+        reason: describeKeystoreUnavailable(secrets.reason),
       });
     },
     async check(keyId, recoveryText) {

@@ -24,7 +24,7 @@ import { copyBackupFiles, prepareBackupCopy } from './copy-files.ts';
 import type { BackupCopyOptions, BackupSetStore } from './set-store.ts';
 import { appError } from '../../kit/app-error.ts';
 import { removePath, renamePath, fsyncFolder } from '../../kit/platform/files.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 import { createFolderObjectStore, withStoreFolder, type FolderStoreOptions } from './folder.ts';
 import { createStoredBackups } from '../set/stored-sets.ts';
 import type { AppError } from '../../../shared/errors.ts';
@@ -106,7 +106,7 @@ export function createLocalBackupStore(options: LocalBackupStoreOptions): Backup
           await rm(probe, { force: true });
         }
         const count = (await readdir(folder)).filter(isBackupId).length;
-        return sharedText('tested.store', { place: folder, backups: count });
+        return engineText('tested.store', { place: folder, backups: count });
       }),
     async removeUnfinished(name) {
       await requireAbandonedBackup(folder, name);

@@ -3,7 +3,7 @@
 
 import type { Command } from 'commander';
 import { isRunActive } from '../../../shared/model/run.ts';
-import { keystoreWording } from '../../../shared/texts/say-server.ts';
+import { describeKeystoreUnavailable } from '../../../shared/texts/say-server.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { awaitStreamState } from '../../terminal/session.ts';
 import { formatTable } from '../../terminal/table.ts';
@@ -44,7 +44,9 @@ export function registerAbout(program: Command): void {
           [t('folder.cache'), folders.cache],
           [
             t('secrets'),
-            secrets.available ? t('inKeystore', { name: secrets.backend }) : keystoreWording(secrets.reason)[language],
+            secrets.available
+              ? t('inKeystore', { name: secrets.backend })
+              : describeKeystoreUnavailable(secrets.reason)[language],
           ],
           [t('lab'), running.lab ?? t('noLab')],
           [t('runs'), running.runs.map(({ runId, runbookId }) => `${runId} (${runbookId})`).join(', ') || t('noRuns')],

@@ -13,7 +13,7 @@ import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { addWorkerLocationOptions, runLocallyOrOnWorker } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { keystoreWording } from '../../../shared/texts/say-server.ts';
+import { describeKeystoreUnavailable } from '../../../shared/texts/say-server.ts';
 import { readArgumentText } from '../../kit/files/user-file.ts';
 import { parseNumberInUnit } from '../../../shared/input/numbers.ts';
 
@@ -91,7 +91,8 @@ async function createKey(
 ): Promise<void> {
   const { keystore, publicKey } = await app.call('approvals.key', {}, { signal });
   if (publicKey !== null && !replace) throw appError('conflict', 'approvals.key-already');
-  if (!keystore.available) printer.note(t('keyToFile', { reason: keystoreWording(keystore.reason)[spokenLanguage()] }));
+  if (!keystore.available)
+    printer.note(t('keyToFile', { reason: describeKeystoreUnavailable(keystore.reason)[spokenLanguage()] }));
   const passphrase = keystore.available ? null : await readPassphrase({ file: passphraseFile, signal, isNew: true });
   const key = await app.call('approvals.createKey', { passphrase, replace }, { signal });
   printer.result(key, () => keyLines(key));
@@ -141,7 +142,10 @@ function requestLines(seen: ApprovalRequestDetails): string[] {
 
 function keyLines({ publicKey, fingerprint, place, file, keystore }: ApprovalKey): string[] {
   if (publicKey === null)
-    return [t('noKey'), ...(keystore.available ? [] : [keystoreWording(keystore.reason)[spokenLanguage()]])];
+    return [
+      t('noKey'),
+      ...(keystore.available ? [] : [describeKeystoreUnavailable(keystore.reason)[spokenLanguage()]]),
+    ];
   return [
     publicKey,
     styleTerminalText('dim', t('fingerprint', { fingerprint: fingerprint ?? '' })),

@@ -22,7 +22,7 @@ import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { addWorkerLocationOptions, runLocallyOrOnWorker } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { serverWording } from '../../../shared/texts/say-server.ts';
+import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { parseDateTime, type DateWithoutTimePolicy } from '../../../shared/input/date-time.ts';
 
 const t = terminalWords(en, ar);
@@ -139,7 +139,7 @@ function momentOf(text: string | undefined, bareDate: DateWithoutTimePolicy): nu
 function verdictLines({ ok, entries, fault, head, sealedNumber, tookMs }: AuditVerificationResult): string[] {
   if (!ok && fault !== null) {
     return [
-      styleTerminalText('red', t('damaged', { number: fault.number, reason: serverWording(fault.text) })),
+      styleTerminalText('red', t('damaged', { number: fault.number, reason: engineTextToWording(fault.text) })),
       t('certain', { entries }),
       t('whatToDo'),
     ];

@@ -15,7 +15,7 @@ import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { keystoreWording } from '../../../shared/texts/say-server.ts';
+import { describeKeystoreUnavailable } from '../../../shared/texts/say-server.ts';
 
 const t = terminalWords(en, ar);
 
@@ -171,6 +171,8 @@ function listLines({ keys, keystore }: LocalBackupKeys): string[] {
           (['name', 'id', 'made', 'place'] as const).map((name) => ({ title: t(`column.${name}`) })),
           rows,
         )),
-    ...(keystore.available ? [] : [styleTerminalText('dim', keystoreWording(keystore.reason)[spokenLanguage()])]),
+    ...(keystore.available
+      ? []
+      : [styleTerminalText('dim', describeKeystoreUnavailable(keystore.reason)[spokenLanguage()])]),
   ];
 }

@@ -6,8 +6,8 @@ import type { FleetSubsystem, Problem } from '../../../shared/model/health.ts';
 import { MONGO_FIGURES } from '../../../shared/model/mongo.ts';
 import { REDIS_FIGURES } from '../../../shared/model/redis.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
-import { problemsInOrder } from '../../../shared/texts/problem-order.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { backupFacts, boardNotices, rpoFacts } from '../../../shared/views/backups.ts';
 import {
   areaView,
@@ -156,7 +156,7 @@ function boardLines({ fleet, redis, mongo, sets, openRuns }: Board, draw: Termin
     styleTerminalText('bold', escapeForTerminal(`${name} (${environment}${readOnly ? ', read-only' : ''})`)),
     fleetSummary(fleet).map(draw.say).join(' '),
     '',
-    ...draw.section('fleet.problems', problemsInOrder(fleet.problems).flatMap(problemLines(draw))),
+    ...draw.section('fleet.problems', sortProblemsBySeverity(fleet.problems).flatMap(problemLines(draw))),
     ...draw.section('fleet.openRuns', openRuns.map(openRunLine(draw))),
     ...area('redis', () => [...facts(redisFacts(fleet)), ...draw.table(FLEET_NODES, redis?.nodes ?? [])]),
     ...area('mongo', () => [...facts(mongoFacts(fleet)), ...draw.table(FLEET_MEMBERS, mongo?.members ?? [])]),
@@ -174,10 +174,10 @@ export function fleetView(fleet: FleetState) {
     profile,
     atMs: clock.atMs,
     tookMs: clock.tookMs,
-    problems: problemsInOrder(fleet.problems).map((problem) => ({
+    problems: sortProblemsBySeverity(fleet.problems).map((problem) => ({
       ...problem,
-      title: sayServer(problem.title),
-      cause: sayServer(problem.cause),
+      title: translateEngineText(problem.title),
+      cause: translateEngineText(problem.cause),
       runbookId: problem.runbook?.id ?? null,
     })),
     trouble,

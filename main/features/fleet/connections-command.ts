@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import type { ProfileTestResult, ServerTestResult } from '../../../shared/contract/fleet.ts';
 import type { Environment, Profile, Secrets } from '../../../shared/model/profile.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { appError, errorWordingWithHint } from '../../kit/app-error.ts';
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
 import { hasTerminal, readSecrets, profileSecretsFromEnv } from '../../terminal/passwords.ts';
@@ -209,7 +209,7 @@ function partsOf({
 function linesOf(test: ProfileTestResult): string[] {
   return partsOf(test).map(([name, { ok, found, error }]) => {
     const said = found
-      ? sayServer(found, spokenLanguage())
+      ? translateEngineText(found, spokenLanguage())
       : error
         ? errorWordingWithHint(error)[spokenLanguage()]
         : '';

@@ -8,9 +8,9 @@ import type { Approvals } from '../../approvals/approvals.ts';
 import { profileChangeToApprove } from '../../approvals/profile-change.ts';
 import { systemClock } from '../../kit/system-clock.ts';
 import { appError } from '../../kit/app-error.ts';
-import { serverWording } from '../../../shared/texts/say-server.ts';
+import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { joinWordings } from '../../../shared/text.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 
 export interface RuleRelaxationConsent {
   /** Null where nobody had to approve. */
@@ -32,7 +32,7 @@ export async function requireConsentToRelaxRules(
   if (loosened === null) return NOBODY_ASKED;
   const { of, rules } = loosened;
   const details = { weakened: rules.join(',') };
-  const what = joinWordings(rules.map((rule) => serverWording(sharedText(`loosens.${rule}`))));
+  const what = joinWordings(rules.map((rule) => engineTextToWording(engineText(`loosens.${rule}`))));
   if (confirmation !== of.name || reason.trim() === '') {
     throw appError('bad_request', 'fleet.type-name-say-why', { what, name: of.name }, { details });
   }

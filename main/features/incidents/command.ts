@@ -22,7 +22,7 @@ import {
   type CommonCliOptions,
 } from '../../terminal/session.ts';
 import { formatSection, formatTable } from '../../terminal/table.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -123,7 +123,7 @@ export function registerIncident(program: Command): void {
 
 function severityHelp(): string {
   return INCIDENT_SEVERITIES.map(
-    (severity) => `${severity}: ${sayServer({ key: `incident.severity.${severity}` }, spokenLanguage())}`,
+    (severity) => `${severity}: ${translateEngineText({ key: `incident.severity.${severity}` }, spokenLanguage())}`,
   ).join('; ');
 }
 
@@ -193,7 +193,7 @@ async function report({ app, printer, signal }: AppSession, incidentId: string, 
 }
 
 function phaseWord(phase: IncidentPhase): string {
-  return sayServer({ key: `incident.phase.${phase}` }, spokenLanguage());
+  return translateEngineText({ key: `incident.phase.${phase}` }, spokenLanguage());
 }
 
 function listLines(incidents: readonly IncidentSummary[]): string[] {
@@ -224,8 +224,8 @@ function viewOf({ incident, impact, people, measures, tasks, timeline }: Inciden
       atMs,
       kind,
       health,
-      title: sayServer(title, spokenLanguage()),
-      detail: detail ?? (detailText === null ? null : sayServer(detailText, spokenLanguage())),
+      title: translateEngineText(title, spokenLanguage()),
+      detail: detail ?? (detailText === null ? null : translateEngineText(detailText, spokenLanguage())),
       by,
       runId,
     })),

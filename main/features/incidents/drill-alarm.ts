@@ -4,8 +4,8 @@
 
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { text, type Language } from '../../../shared/text.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 import { localiseError } from '../../kit/app-error.ts';
 import type { Engine } from '../feature.ts';
 import type { Incidents } from './incidents.ts';
@@ -37,7 +37,7 @@ export function openIncidentOnFailedDrill(incidents: Incidents, engine: Engine):
 }
 
 async function declare(run: RunSummary, incidents: Incidents, language: Language): Promise<void> {
-  const title = sayServer(sharedText('incident.drillFailed'), language);
+  const title = translateEngineText(engineText('incident.drillFailed'), language);
   const message = run.error ? localiseError(run.error, language).message : run.id;
   const open = Object.values(incidents.all.get().state.incidents).find(
     (each) => each.profileId === run.profileId && each.closedMs === null && each.title === title,

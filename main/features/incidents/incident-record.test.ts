@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { sortedIncidentTimeline, type IncidentPhase } from '../../../shared/model/alerting/incident.ts';
 import type { IncidentEntry, IncidentEvent } from './incident-journal.ts';
 import { applyIncidentEntry, initialIncidentRecord, type IncidentRecord } from './incident-record.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 
 const MINUTE = 60_000;
 
@@ -31,7 +31,7 @@ function after(...events: readonly IncidentEvent[]): IncidentRecord {
 const phase = (to: IncidentPhase): IncidentEvent => ({ type: 'phase', to, by: 'ada' });
 
 function timelineOf({ state }: IncidentRecord): string[] {
-  return sortedIncidentTimeline(state.timeline).map(({ title }) => sayServer(title));
+  return sortedIncidentTimeline(state.timeline).map(({ title }) => translateEngineText(title));
 }
 
 test('the measures follow the phases', () => {

@@ -15,7 +15,7 @@ import {
 import type { RunStatus } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
 import type { IncidentChanges, IncidentEntry, IncidentSubject } from './incident-journal.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 import { appError } from '../../kit/app-error.ts';
 
 type OpenProblem = NonNullable<Extract<IncidentSubject, { readonly kind: 'problem' }>['open']>;
@@ -73,7 +73,7 @@ export function initialIncidentRecord(entry: IncidentEntry | undefined): Inciden
     isFull: false,
     count: 0,
   };
-  const declared = line(entry, 'incident', sharedText('incident.declared', { title }), by, {
+  const declared = line(entry, 'incident', engineText('incident.declared', { title }), by, {
     health: SEVERITY_HEALTH[severity],
   });
   return counted(withLines(begun, [declared]));
@@ -100,20 +100,20 @@ function apply(record: IncidentRecord, entry: IncidentEntry): IncidentRecord {
       if (!task) return record; // of another version
       const done = entry.done ? { atMs: entry.atMs, by: entry.by } : null;
       const key = entry.done ? 'incident.taskDone' : 'incident.taskUndone';
-      const reported = line(entry, 'task', sharedText(key, { task: `incident.task.${task.id}` }), entry.by);
+      const reported = line(entry, 'task', engineText(key, { task: `incident.task.${task.id}` }), entry.by);
       const tasks = { ...state.tasks, [task.id]: { ...task, done } };
       return withLines({ ...record, state: { ...state, tasks } }, [reported]);
     }
     case 'note':
-      return withLines(record, [line(entry, 'note', sharedText('incident.note'), entry.by, { detail: entry.text })]);
+      return withLines(record, [line(entry, 'note', engineText('incident.note'), entry.by, { detail: entry.text })]);
     case 'saw':
       return withLines(remember(record, entry.subject), [entry.entry]);
     case 'closed':
       return withLines(withIncident(record, { closedMs: entry.atMs, resolvedMs: incident.resolvedMs ?? entry.atMs }), [
-        line(entry, 'incident', sharedText('incident.closed'), entry.by, { health: 'healthy' }),
+        line(entry, 'incident', engineText('incident.closed'), entry.by, { health: 'healthy' }),
       ]);
     case 'reopened': {
-      const reported = line(entry, 'incident', sharedText('incident.reopened'), entry.by, {
+      const reported = line(entry, 'incident', engineText('incident.reopened'), entry.by, {
         health: SEVERITY_HEALTH[incident.severity],
         detail: entry.reason,
       });
@@ -171,31 +171,31 @@ function changeLines(
   const tell = (title: Text, more?: Partial<Line>): Line => line(entry, 'incident', title, entry.by, more);
   const lines: Line[] = [];
   if (changes.title !== undefined && changes.title !== incident.title)
-    lines.push(tell(sharedText('incident.titleChanged', { title: changes.title })));
+    lines.push(tell(engineText('incident.titleChanged', { title: changes.title })));
   if (changes.severity !== undefined && changes.severity !== incident.severity) {
     const values = { from: incident.severity, to: changes.severity };
     lines.push(
-      tell(sharedText('incident.severityChanged', values), {
+      tell(engineText('incident.severityChanged', values), {
         kind: 'severity',
         health: SEVERITY_HEALTH[changes.severity],
       }),
     );
   }
   if (changes.impact !== undefined && changes.impact !== impact)
-    lines.push(tell(sharedText('incident.impactChanged'), { detail: changes.impact }));
+    lines.push(tell(engineText('incident.impactChanged'), { detail: changes.impact }));
   if (changes.people !== undefined && JSON.stringify(changes.people) !== JSON.stringify(people)) {
     const named = changes.people.map(({ role, name }) => (role === '' ? name : `${role}: ${name}`)).join(', ');
-    lines.push(tell(sharedText('incident.peopleChanged', { people: named === '' ? '–' : named })));
+    lines.push(tell(engineText('incident.peopleChanged', { people: named === '' ? '–' : named })));
   }
   if (changes.startedMs !== undefined && changes.startedMs !== incident.startedMs)
-    lines.push(tell(sharedText('incident.startChanged', { time: changes.startedMs })));
+    lines.push(tell(engineText('incident.startChanged', { time: changes.startedMs })));
   return lines;
 }
 
 function phaseLine(entry: Extract<IncidentEntry, { type: 'phase' }>, from: IncidentPhase): Line {
   const isBack = INCIDENT_PHASES.indexOf(entry.to) < INCIDENT_PHASES.indexOf(from);
   const values = { from: `incident.phase.${from}`, to: `incident.phase.${entry.to}` };
-  return line(entry, 'phase', sharedText(isBack ? 'incident.phaseBack' : 'incident.phaseChanged', values), entry.by);
+  return line(entry, 'phase', engineText(isBack ? 'incident.phaseBack' : 'incident.phaseChanged', values), entry.by);
 }
 
 function remember(record: IncidentRecord, subject: IncidentSubject): IncidentRecord {

@@ -11,7 +11,7 @@ import type { AuditEntry } from '../../audit/audit-log.ts';
 import type { IncidentEntry, ObservedIncidentEvent } from './incident-journal.ts';
 import { applyIncidentEntry, initialIncidentRecord, type IncidentRecord } from './incident-record.ts';
 import { MAX_INCIDENT_TIMELINE_LINES, unrecordedIncidentEvents, type IncidentObservation } from './news.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 
 const NO_BACKUPS = backupsView({ backups: null });
 const healthy = stateAfter(allRead());
@@ -54,7 +54,7 @@ function told({
   detailText: { key: string } | null;
   health: string;
 }): string {
-  return `${health} ${sayServer(title)}${detailText?.key === 'incident.problemCleared' ? ` – ${sayServer(detailText)}` : ''}`;
+  return `${health} ${translateEngineText(title)}${detailText?.key === 'incident.problemCleared' ? ` – ${translateEngineText(detailText)}` : ''}`;
 }
 
 /** A later state with its problems and the events on the way there. */
@@ -175,8 +175,8 @@ test('why a run failed is told in both languages', () => {
     ...nothing,
     runs: [{ ...run, status: 'failed', error }],
   }).slice(-1) as [ObservedIncidentEvent];
-  assert.equal(sayServer(line.detailText!), 'no lab is running');
-  assert.equal(sayServer(line.detailText!, 'ar'), 'لا يوجد مختبر يعمل');
+  assert.equal(translateEngineText(line.detailText!), 'no lab is running');
+  assert.equal(translateEngineText(line.detailText!, 'ar'), 'لا يوجد مختبر يعمل');
 });
 
 test('servers that flap all night do not fill the disk', () => {

@@ -11,7 +11,7 @@ import { wordingToText } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import type { ObservedIncidentEvent, IncidentSubject } from './incident-journal.ts';
 import type { IncidentRecord } from './incident-record.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 
 export interface IncidentObservation {
   /** Null while the profile is not connected or was not read yet. */
@@ -37,7 +37,7 @@ export function unrecordedIncidentEvents(record: IncidentRecord, seen: IncidentO
   const room = MAX_INCIDENT_TIMELINE_LINES - record.count;
   if (news.length <= room) return news;
   const full = saw({ kind: 'watch', isFull: true }, 'incident', seen.nowMs, 'attention', {
-    title: sharedText('incident.full'),
+    title: engineText('incident.full'),
   });
   return [...news.slice(0, Math.max(0, room)), full];
 }
@@ -81,7 +81,7 @@ function problemNews(record: IncidentRecord, fleet: FleetState, nowMs: number): 
     .map(([id, { title, sinceMs }]) =>
       saw({ kind: 'problem', id, open: null }, 'problem', nowMs, 'healthy', {
         title,
-        detailText: sharedText('incident.problemCleared', { afterMs: Math.max(0, nowMs - sinceMs) }),
+        detailText: engineText('incident.problemCleared', { afterMs: Math.max(0, nowMs - sinceMs) }),
       }),
     );
   return [...appeared, ...cleared];
@@ -100,7 +100,7 @@ function runNews(record: IncidentRecord, run: RunSummary, seen: IncidentObservat
   if (known === undefined && isDoneBefore && run.scheduleId !== null && !seen.changesServers(run.runbookId)) return [];
   const tell = (status: RunStatus, key: RunStatus | 'started', atMs: number): ObservedIncidentEvent =>
     saw({ kind: 'run', id: run.id, status }, 'run', atMs, HEALTH_BY_RUN_STATUS[status], {
-      title: sharedText(`incident.run.${key}`, { runbook: run.runbookId }),
+      title: engineText(`incident.run.${key}`, { runbook: run.runbookId }),
       ...(key === 'started'
         ? { detail: run.reason || null }
         : { detailText: run.error && wordingToText(errorWording(run.error)) }),
@@ -137,12 +137,12 @@ function auditNews(record: IncidentRecord, entries: readonly AuditEntry[]): Obse
 }
 
 function audited({ who, action, subject, why, result }: AuditEntry): Said {
-  return { title: sharedText('incident.audit', { action, subject, result }), by: who, detail: why || null };
+  return { title: engineText('incident.audit', { action, subject, result }), by: who, detail: why || null };
 }
 
 function handedOver({ who, subject: runbook, runId }: AuditEntry, { operator, note }: z.infer<typeof Hands>): Said {
   return {
-    title: sharedText('incident.run.handedOver', { runbook, operator }),
+    title: engineText('incident.run.handedOver', { runbook, operator }),
     by: who,
     detail: note || null,
     runId,

@@ -8,20 +8,20 @@ import {
   type IncidentTimelineEntry,
 } from '../../../shared/model/alerting/incident.ts';
 import { formatDuration, type Language } from '../../../shared/text.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
-import { type TextKey, sharedText } from '../../../shared/texts/texts.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
+import { type EngineTextKey, engineText } from '../../../shared/texts/texts.ts';
 import * as md from '../../../shared/writers/markdown.ts';
 import { sanitiseUserMarkdown } from '../../evidence/typed-markdown.ts';
 
 export function postMortemTitle({ incident }: IncidentState, language: Language): string {
-  return sayServer(sharedText('incident.report.title', { title: incident.title }), language);
+  return translateEngineText(engineText('incident.report.title', { title: incident.title }), language);
 }
 
 export function postMortemOf(state: IncidentState, language: Language): string {
   const { impact, postMortem } = state;
-  const words = (key: TextKey): string => sayServer(sharedText(key), language);
+  const words = (key: EngineTextKey): string => translateEngineText(engineText(key), language);
   const nothing = md.paragraph(md.emphasis(words('incident.report.nothing')));
-  const written = (key: TextKey, text: string): md.Block[] => [
+  const written = (key: EngineTextKey, text: string): md.Block[] => [
     md.heading(2, words(key)),
     ...(text.trim() === '' ? [nothing] : sanitiseUserMarkdown(text, 2)),
   ];
@@ -43,12 +43,12 @@ export function postMortemOf(state: IncidentState, language: Language): string {
   ]);
 }
 
-type Words = (key: TextKey) => string;
+type Words = (key: EngineTextKey) => string;
 
 function factLines({ incident, people, measures }: IncidentState, words: Words, language: Language): md.Inline[] {
   const open = words('incident.report.open');
   const duration = (ms: number | null): string => (ms === null ? open : formatDuration(ms, language));
-  const facts: readonly (readonly [TextKey, md.Inline])[] = [
+  const facts: readonly (readonly [EngineTextKey, md.Inline])[] = [
     ['incident.report.profile', incident.profileName],
     [
       'incident.report.severity',
@@ -85,8 +85,8 @@ function timelineTable(entries: readonly IncidentTimelineEntry[], words: Words, 
 function sentence({ kind, title, detail, detailText, health }: IncidentTimelineEntry, language: Language): string {
   if (kind === 'note' && detail !== null) return detail;
   const isCause = kind === 'problem' && health !== 'healthy'; // what to do about it is in the console, not in the past
-  const more = detail ?? (detailText === null || isCause ? null : sayServer(detailText, language));
-  const said = sayServer(title, language);
+  const more = detail ?? (detailText === null || isCause ? null : translateEngineText(detailText, language));
+  const said = translateEngineText(title, language);
   return more === null ? said : `${said} – ${more}`;
 }
 
@@ -102,7 +102,7 @@ function checklist({ tasks }: IncidentState, language: Language): md.ListItem[] 
     Object.values(tasks)
       .filter((task) => task.phase === phase)
       .map(({ id, done }) => {
-        const what = sayServer({ key: `incident.task.${id}` }, language);
+        const what = translateEngineText({ key: `incident.task.${id}` }, language);
         return { text: done === null ? what : `${what} (${done.by}, ${moment(done.atMs)})`, isChecked: done !== null };
       }),
   );

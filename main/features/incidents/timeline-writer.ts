@@ -12,7 +12,7 @@ import type { Live } from '../../kit/live.ts';
 import { incidentFolder, type ObservedIncidentEvent } from './incident-journal.ts';
 import type { Incidents } from './incidents.ts';
 import { unrecordedIncidentEvents, incidentWindowStartMs } from './news.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 
 export interface IncidentTimelineOptions {
   readonly incidents: Incidents;
@@ -134,7 +134,7 @@ function beganToWatch(atMs: number): ObservedIncidentEvent {
       atMs,
       kind: 'incident',
       health: 'unknown',
-      title: sharedText('incident.watching'),
+      title: engineText('incident.watching'),
       detail: null,
       detailText: null,
       by: null,

@@ -2,7 +2,7 @@
 
 import type { RecordedEvents, RecordedSeriesSet, RecordedSeriesRequest } from '../../../shared/contract/recorder.ts';
 import type { FleetEvent } from '../../../shared/model/health.ts';
-import { serverWording } from '../../../shared/texts/say-server.ts';
+import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { CONSOLE_METRIC_SUBJECT } from '../../../shared/readings/recorded-figures.ts';
 import {
   readCompleteHistorySpan,
@@ -121,7 +121,7 @@ function finder(wanted: string): (event: FleetEvent) => boolean {
   const words = wanted.split(/\s+/);
   const kinds = new Map<string, string>();
   return ({ title: { key, values } }) => {
-    if (!kinds.has(key)) kinds.set(key, Object.values(serverWording({ key })).join(' ').toLowerCase());
+    if (!kinds.has(key)) kinds.set(key, Object.values(engineTextToWording({ key })).join(' ').toLowerCase());
     const text = `${kinds.get(key)} ${JSON.stringify(values ?? {}).toLowerCase()}`;
     return words.every((word) => text.includes(word));
   };

@@ -13,7 +13,7 @@ import { escapeMessageForTerminal } from '../../terminal/printable.ts';
 import { styleTerminalText } from '../../terminal/printer.ts';
 import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
 import { formatSection } from '../../terminal/table.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { appError } from '../../kit/app-error.ts';
 import { errorLines, runbookTranslator, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -107,7 +107,7 @@ function rehearsalView({ rehearsal, phases, differences, notes, measures }: Rehe
     result: rehearsal.result,
     tookMs: runStartedMs === null || runEndedMs === null ? null : runEndedMs - runStartedMs,
     error: rehearsal.error ?? rehearsal.runError,
-    notes: notes.map((note) => sayServer(note, spokenLanguage())),
+    notes: notes.map((note) => translateEngineText(note, spokenLanguage())),
     phases: Object.values(phases).map(({ id, status, startedMs, endedMs }) => ({
       id,
       status,

@@ -7,7 +7,7 @@ import { createNodeHost } from '../../kit/node-host.ts';
 import { createRunbookLibrary, type Runbook, type RunbookLibrary, type Step } from '../../runbook/runbook.ts';
 import type { Engine } from '../feature.ts';
 import { createRehearsals } from './rehearsals.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 
 export async function rehearsalsHandlers(engine: Engine): Promise<Handlers<typeof rehearsalsContract>> {
   const { host, clock, lifetime, report, fleet, runbooks, audit, operator } = engine;
@@ -41,7 +41,7 @@ export async function rehearsalsHandlers(engine: Engine): Promise<Handlers<typeo
   };
 }
 
-const LEFT_OUT = sharedText('engine.dry.left-out');
+const LEFT_OUT = engineText('engine.dry.left-out');
 
 /** What reaches beyond the lab (commands on this machine, HTTP) is left out, and no second person is asked. */
 function rehearsedLibrary(library: RunbookLibrary): RunbookLibrary {

@@ -5,8 +5,8 @@ import { formatAddress, parseAddress } from '../../../shared/address.ts';
 import { shardsOf, type RedisNode } from '../../../shared/model/redis.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { hasSlot } from '../../../shared/slots.ts';
-import { serverWording } from '../../../shared/texts/say-server.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineTextToWording } from '../../../shared/texts/say-server.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 import { labAddressCounterparts, type LabCounterpart } from './counterparts.ts';
 import type { RehearsalPreparation } from './preparation.ts';
@@ -21,7 +21,7 @@ export async function addSlotlessPrimariesToLab(preparation: RehearsalPreparatio
   const empty = shardsOf(target.redisNodes).filter(({ primary }) => primary.ranges.length === 0);
   const pairs: LabCounterpart[] = [];
   for (const { primary } of empty.slice(0, MAX_NEWCOMERS)) {
-    stage.detail('prepare', serverWording(sharedText('rehearsal.joining', { server: formatAddress(primary) })));
+    stage.detail('prepare', engineTextToWording(engineText('rehearsal.joining', { server: formatAddress(primary) })));
     const server = await newNode();
     const joined = await console.run(await console.plan('redis.add-node', { server, role: 'primary' }), ignore);
     if (joined.run.status !== 'done') {
@@ -46,7 +46,7 @@ export async function reproduceOpenSlotInLab({ target, console, stage }: Rehears
   if (from === undefined || to === undefined) return;
   await tell(to, ['SETSLOT', String(slot), 'IMPORTING', from.id]);
   await tell(from, ['SETSLOT', String(slot), 'MIGRATING', to.id]);
-  stage.note(sharedText('rehearsal.openSlot', { slot: String(slot) }));
+  stage.note(engineText('rehearsal.openSlot', { slot: String(slot) }));
 }
 
 async function tell({ host, port }: Pick<RedisNode, 'host' | 'port'>, words: readonly string[]): Promise<unknown> {

@@ -3,7 +3,7 @@
 import { parseAddress } from '../../../shared/address.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { Plan } from '../../../shared/model/run.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 import { unqualifiedRunbookId } from '../../../shared/runbook-id.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 import type { LabTopology } from '../../lab/lab-shape.ts';
@@ -65,8 +65,8 @@ export function planBootstrapRehearsal({ runbookId, changes }: Plan, mayShrink: 
 }
 
 export const bootstrapRehearsalNotes = ({ servers, whole }: BootstrapRehearsal) => [
-  sharedText('rehearsal.empty', { servers: servers.length }),
-  ...(servers.length < whole ? [sharedText('rehearsal.smaller', { lab: servers.length, target: whole })] : []),
+  engineText('rehearsal.empty', { servers: servers.length }),
+  ...(servers.length < whole ? [engineText('rehearsal.smaller', { lab: servers.length, target: whole })] : []),
 ];
 
 /** Starts the empty servers. The lab's console connects to them by `profile`. */

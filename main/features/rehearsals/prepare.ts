@@ -7,8 +7,8 @@ import { translateParameterForLab, labAddressCounterparts, type LabCounterpart }
 import { addSlotlessPrimariesToLab, reproduceOpenSlotInLab } from './lab-likeness.ts';
 import { startSubstituteServer } from './new-servers.ts';
 import type { RehearsalPreparation } from './preparation.ts';
-import { serverWording } from '../../../shared/texts/say-server.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineTextToWording } from '../../../shared/texts/say-server.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 import { qualifiedRunbookId, shippedRunbookId } from '../../../shared/runbook-id.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 
@@ -50,7 +50,7 @@ export async function prepareRehearsal(preparation: RehearsalPreparation): Promi
 async function makeCollection({ lab, stage, collections }: RehearsalPreparation, namespace: string): Promise<void> {
   const at = namespace.indexOf('.');
   if (lab.mongo === undefined || at < 1) return;
-  stage.detail('prepare', serverWording(sharedText('rehearsal.making', { namespace })));
+  stage.detail('prepare', engineTextToWording(engineText('rehearsal.making', { namespace })));
   const { seeds, replicaSet } = lab.mongo;
   const query = replicaSet === undefined ? 'directConnection=true' : `replicaSet=${encodeURIComponent(replicaSet)}`;
   const client = new MongoClient(`mongodb://${seeds.join(',')}/?${query}`, { serverSelectionTimeoutMS: 15_000 });
@@ -60,9 +60,9 @@ async function makeCollection({ lab, stage, collections }: RehearsalPreparation,
       await collection.insertMany(Array.from({ length: DOCUMENTS }, (_, n) => ({ n })));
     const indexes = indexesOf((await collections())[namespace]);
     if (indexes.length > 0) await collection.createIndexes(indexes);
-    stage.note(sharedText('rehearsal.collection', { namespace }));
+    stage.note(engineText('rehearsal.collection', { namespace }));
   } catch {
-    stage.note(sharedText('rehearsal.noIndexes', { namespace }));
+    stage.note(engineText('rehearsal.noIndexes', { namespace }));
   } finally {
     await client.close();
   }
@@ -81,13 +81,13 @@ function indexesOf(collection: MongoCollection | undefined): IndexDescription[] 
 
 /** Throws where no backup of the lab can be taken: then there is nothing to rehearse with. */
 async function takeBackup({ console, stage }: RehearsalPreparation, target: string): Promise<string> {
-  stage.detail('prepare', serverWording(sharedText('rehearsal.takingBackup')));
+  stage.detail('prepare', engineTextToWording(engineText('rehearsal.takingBackup')));
   const state = await console.run(await console.plan('backup.take', {}), () => undefined);
   if (state.run.status !== 'done') {
     const why = state.run.error ? errorWording(state.run.error) : state.run.status;
     throw appError('blocked', 'rehearsals.no-backup-lab-could-taken', { why });
   }
   const set = await console.newestSet();
-  stage.note(sharedText('rehearsal.backup', { set, target }));
+  stage.note(engineText('rehearsal.backup', { set, target }));
   return set;
 }

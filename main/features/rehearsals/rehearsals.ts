@@ -18,7 +18,7 @@ import { bootstrapRehearsalNotes, planBootstrapRehearsal, canSubstituteLabServer
 import { runRehearsal } from './rehearse.ts';
 import { fitLabShapeToLimits, describeLabShape, labShapeForFleet } from './shape.ts';
 import { createRehearsalTracker, type RehearsalTracker } from './stage.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 import { appError } from '../../kit/app-error.ts';
 
 export interface StartRehearsalRequest {
@@ -92,10 +92,10 @@ export function createRehearsals(options: RehearsalsOptions): Rehearsals {
     await stage.during('shape', () => Promise.resolve());
     stage.note(
       ...(founding ? bootstrapRehearsalNotes(founding) : describeLabShape(shape, whole, fleet)),
-      sharedText('rehearsal.small'),
+      engineText('rehearsal.small'),
     );
-    if (runbook.guided) stage.note(sharedText('rehearsal.manual'));
-    if (runbook.origin !== 'code') stage.note(sharedText('rehearsal.outside'));
+    if (runbook.guided) stage.note(engineText('rehearsal.manual'));
+    if (runbook.origin !== 'code') stage.note(engineText('rehearsal.outside'));
     const play = runRehearsal({
       stage,
       runbook,

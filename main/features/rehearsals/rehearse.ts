@@ -21,7 +21,7 @@ import { startBootstrapServers, type BootstrapRehearsal, type EmptyServerFactory
 import type { RehearsalPreparation } from './preparation.ts';
 import { prepareRehearsal } from './prepare.ts';
 import type { RehearsalTracker } from './stage.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 
 export interface RehearsalContext {
   readonly stage: RehearsalTracker;
@@ -166,7 +166,7 @@ function versionNotes(target: FleetState, lab: FleetState): Text[] {
   const note = (kind: string, there: string | undefined, here: string | undefined): Text[] =>
     there === undefined || here === undefined || there === here
       ? []
-      : [sharedText('rehearsal.version', { kind, target: there, lab: here })];
+      : [engineText('rehearsal.version', { kind, target: there, lab: here })];
   return [
     ...note('Redis', target.redis?.version, lab.redis?.version),
     ...note('MongoDB', target.mongo?.version, lab.mongo?.version),

@@ -15,7 +15,7 @@ import {
   type LabRedisTopology,
 } from '../../lab/lab-shape.ts';
 import { formatCountWithNoun } from '../../../shared/text.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 import { appError } from '../../kit/app-error.ts';
 
 export const MAX_REHEARSAL_REDIS_NODES = 12;
@@ -118,7 +118,7 @@ export function describeLabShape(lab: LabTopology, whole: LabTopology, fleet: Fl
     ...(redis === null ? [] : [redisNote(redis)]),
     ...(mongo === null ? [] : [mongoNote(mongo)]),
     ...(serverCount(lab) < serverCount(whole)
-      ? [sharedText('rehearsal.smaller', { lab: serverCount(lab), target: serverCount(whole) })]
+      ? [engineText('rehearsal.smaller', { lab: serverCount(lab), target: serverCount(whole) })]
       : []),
     ...(redis === null ? [] : Object.values(fleet.redisNodes).filter(isDown).map(downNote)),
     ...(mongo === null ? [] : Object.values(fleet.mongoMembers).filter(isDown).map(downNote)),
@@ -126,23 +126,23 @@ export function describeLabShape(lab: LabTopology, whole: LabTopology, fleet: Fl
       ? []
       : Object.values(fleet.mongoMembers)
           .filter(({ delaySeconds }) => delaySeconds > 0)
-          .map(({ host, port }) => sharedText('rehearsal.delayed', { server: formatAddress({ host, port }) }))),
+          .map(({ host, port }) => engineText('rehearsal.delayed', { server: formatAddress({ host, port }) }))),
   ];
 }
 
 function redisNote(shape: LabRedisTopology): Text {
-  if (shape.mode === 'standalone') return sharedText('rehearsal.redis.standalone');
+  if (shape.mode === 'standalone') return engineText('rehearsal.redis.standalone');
   if (shape.mode === 'sentinel')
-    return sharedText('rehearsal.redis.sentinel', { nodes: redisNodeCount(shape), sentinels: shape.sentinels });
-  return sharedText('rehearsal.redis.cluster', { shards: shape.replicas.length, nodes: redisNodeCount(shape) });
+    return engineText('rehearsal.redis.sentinel', { nodes: redisNodeCount(shape), sentinels: shape.sentinels });
+  return engineText('rehearsal.redis.cluster', { shards: shape.replicas.length, nodes: redisNodeCount(shape) });
 }
 
 function mongoNote(shape: NonNullable<LabTopology['mongo']>): Text {
-  if (shape.mode === 'standalone') return sharedText('rehearsal.mongo.standalone');
+  if (shape.mode === 'standalone') return engineText('rehearsal.mongo.standalone');
   const arbiters = shape.members.filter(({ arbiterOnly }) => arbiterOnly === true).length;
   const members = shape.members.length;
-  if (arbiters === 0) return sharedText('rehearsal.mongo.plainSet', { members });
-  return sharedText('rehearsal.mongo.set', { members, arbiters });
+  if (arbiters === 0) return engineText('rehearsal.mongo.plainSet', { members });
+  return engineText('rehearsal.mongo.set', { members, arbiters });
 }
 
 function isDown({ presence }: { readonly presence: string }): boolean {
@@ -150,5 +150,5 @@ function isDown({ presence }: { readonly presence: string }): boolean {
 }
 
 function downNote({ host, port }: { readonly host: string; readonly port: number }): Text {
-  return sharedText('rehearsal.down', { server: formatAddress({ host, port }) });
+  return engineText('rehearsal.down', { server: formatAddress({ host, port }) });
 }

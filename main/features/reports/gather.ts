@@ -6,7 +6,7 @@ import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { FleetEvent } from '../../../shared/model/health.ts';
 import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { serverWording } from '../../../shared/texts/say-server.ts';
+import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import type { HistoryFile } from '../recorder/history-file.ts';
 import { toTrendPoints, predictLimitReachedMs, type TrendPoint } from '../recorder/outlook.ts';
 import { readHistoryEvents, readHistorySeries } from '../recorder/read-history.ts';
@@ -123,7 +123,7 @@ export function gatherReport(sources: ReportSources, fromMs: number, toMs: numbe
       .map(({ atMs, title }) => ({ atMs, title, tookMs: Number(title.values?.['tookMs']) }))
       .sort((a, b) => b.tookMs - a.tookMs)
       .slice(0, MAX_ROWS)
-      .map(({ title, ...rest }) => ({ ...rest, what: serverWording(title) })),
+      .map(({ title, ...rest }) => ({ ...rest, what: engineTextToWording(title) })),
     growth: growthOf(sources, fromMs, toMs),
     full: fullSoon(sources, fromMs, toMs),
     backups:
@@ -154,7 +154,8 @@ export function availabilityOf(
     if (open === null) return;
     const { atMs: beganMs, title } = open;
     const endMs = gaps.find((gap) => gap.fromMs >= beganMs && gap.fromMs < atMs)?.fromMs ?? atMs;
-    if (endMs > fromMs) outages.push({ fromMs: Math.max(beganMs, fromMs), toMs: endMs, what: serverWording(title) });
+    if (endMs > fromMs)
+      outages.push({ fromMs: Math.max(beganMs, fromMs), toMs: endMs, what: engineTextToWording(title) });
     open = null;
   };
   for (const event of events) {

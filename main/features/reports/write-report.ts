@@ -1,7 +1,7 @@
 // A report in words, as Markdown.
 
 import { formatDuration, say, type Language, type Text } from '../../../shared/text.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import * as md from '../../../shared/writers/markdown.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -80,7 +80,7 @@ export function renderReportMarkdown(data: ReportData, language: Language): stri
     rows(
       ['resource', 'server', 'fullIn'],
       data.full.map(({ name, figure, inMs }) => [
-        sayServer({ key: `figure.${figure}` }, language),
+        translateEngineText({ key: `figure.${figure}` }, language),
         name,
         formatDuration(inMs, language),
       ]),

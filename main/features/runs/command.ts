@@ -12,7 +12,7 @@ import { runJsonHelp, runView, formatRunDetails } from './run-view.ts';
 import { awaitStreamState, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
 import { formatSection, formatTable } from '../../terminal/table.ts';
 import { registerRecovery } from './recovery-commands.ts';
-import { SERVER_TEXTS } from '../../../shared/texts/say-server.ts';
+import { ENGINE_TEXT_CATALOGUES } from '../../../shared/texts/say-server.ts';
 import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { addWorkerLocationOptions, runLocallyOrOnWorker } from '../../worker/where.ts';
@@ -118,7 +118,7 @@ async function listRuns(session: AppSession, most: number): Promise<void> {
       runId: id,
       runbookId,
       profileId,
-      title: say(texts.get(runbookId) ?? SERVER_TEXTS[spokenLanguage()], title, spokenLanguage()),
+      title: say(texts.get(runbookId) ?? ENGINE_TEXT_CATALOGUES[spokenLanguage()], title, spokenLanguage()),
       status,
       startedMs,
       endedMs,

@@ -3,7 +3,7 @@
 import type { RunbookInfo, RunState, RunSummary } from '../../../shared/model/run.ts';
 import { missingRunbookError } from '../../runbook/runbook.ts';
 import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
-import { withRunTexts } from '../../../shared/texts/say-server.ts';
+import { withEngineRunTexts } from '../../../shared/texts/say-server.ts';
 import { textsOfRun } from '../../../shared/texts/texts.ts';
 import { findShadowedRunbook, findRunbook, runbookIdOfRun, shippedRunbookId } from '../../../shared/runbook-id.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -48,5 +48,7 @@ export async function findRunbookOfRun(session: AppSession, runId: string): Prom
 /** The words of a run, also of one whose runbook is not here any more. */
 export async function runbookTextsOfRun(session: AppSession, runId: string): Promise<RunbookInfo['texts']> {
   const runbookId = runbookIdOfRun(await requireRunSummary(session, runId));
-  return withRunTexts(textsOfRun(runbookId, await session.app.call('runbooks.list', {}, { signal: session.signal })));
+  return withEngineRunTexts(
+    textsOfRun(runbookId, await session.app.call('runbooks.list', {}, { signal: session.signal })),
+  );
 }

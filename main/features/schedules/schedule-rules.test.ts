@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import type { ScheduleOutcome, ScheduleRow, SchedulesState } from '../../../shared/model/schedule.ts';
 import { say } from '../../../shared/text.ts';
-import { ENGLISH } from '../../../shared/texts/texts.ts';
+import { ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
 import { allRead, backupsView, stateAfter, TEST_PROFILE } from '../../../test/fixtures/fleet-rows.ts';
 import { withFleetProblems } from '../../fleet/state.ts';
 import { scheduleTroubles } from './schedule-rules.ts';
@@ -52,7 +52,9 @@ test('a schedule that failed or cannot run is a problem of the fleet, in words',
   const sentences = (state: SchedulesState, profile = TEST_PROFILE): string[] => {
     const troubles = scheduleTroubles(state, profile, () => runbooks);
     const { problems } = withFleetProblems(stateAfter(allRead()), { ...backupsView(), schedules: troubles });
-    return Object.values(problems).map(({ title, cause }) => `${say(ENGLISH, title)}: ${say(ENGLISH, cause)}`);
+    return Object.values(problems).map(
+      ({ title, cause }) => `${say(ENGLISH_ENGINE_TEXTS, title)}: ${say(ENGLISH_ENGINE_TEXTS, cause)}`,
+    );
   };
   const error = { code: 'limited', message: 'The disk is full.', hint: 'Make room.', retryable: false } as const;
   assert.deepEqual(sentences(schedules('backup.take', { result: 'failed', error })), [

@@ -4,8 +4,8 @@ import type { Health } from '../../../shared/model/health.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { fleetReadErrorToAppError } from '../../../shared/model/fleet.ts';
 import type { ServerLogsResult, ServerLogsRequest } from '../../../shared/contract/recorder.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import type { Session } from '../../fleet/session.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import { queryEachMongoMember } from '../ask-members.ts';
@@ -129,6 +129,6 @@ function newLines(server: string, log: RecentMongoLog, before: Seen, nowMs: numb
 
 function lostLine(server: string, count: number, atMs: number): RawLogLine {
   const health: Health = 'unknown';
-  const text = sayServer(sharedText('log.lost', { count }));
+  const text = translateEngineText(engineText('log.lost', { count }));
   return { id: `${server} lost ${atMs}`, atMs, server, code: 'lost', health, text, tookMs: null };
 }

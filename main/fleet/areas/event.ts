@@ -3,13 +3,13 @@
 import { formatAddress, type Address } from '../../../shared/address.ts';
 import type { FleetSubsystem, FleetEvent, Health } from '../../../shared/model/health.ts';
 import { text, type TextPlaceholderValue } from '../../../shared/text.ts';
-import type { EventKind } from '../../../shared/texts/texts.ts';
+import type { FleetEventKind } from '../../../shared/texts/texts.ts';
 import { byId, copyOf, putRow, renewedIn, type Rows } from '../../../shared/wire/table.ts';
 import type { ObservedServer } from './rows.ts';
 
 export const MAX_FLEET_EVENTS = 200;
 
-type AreaEventKind = Extract<EventKind, `${FleetSubsystem}.${string}`>;
+type AreaEventKind = Extract<FleetEventKind, `${FleetSubsystem}.${string}`>;
 
 /** `subject` tells events of one kind and moment apart. A kind begins with its area. */
 export function createFleetEvent(

@@ -2,7 +2,7 @@ import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import { AppError } from '../../../shared/errors.ts';
 import { say } from '../../../shared/text.ts';
-import { ENGLISH } from '../../../shared/texts/texts.ts';
+import { ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
 import { SLOT_COUNT } from '../../../shared/slots.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import {
@@ -23,7 +23,7 @@ const healthy = stateAfter(allRead());
 
 function sentences(before: FleetState, after: FleetState): string[] {
   return fleetEventsBetween(before, after).map((one) => {
-    const sentence = say(ENGLISH, one.title);
+    const sentence = say(ENGLISH_ENGINE_TEXTS, one.title);
     assert.doesNotMatch(sentence, /[{}]|^event\./, 'a text or one of its values is missing');
     return sentence;
   });

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { say } from '../../../shared/text.ts';
-import { levelOf } from '../../../shared/texts/alert-level.ts';
-import { ENGLISH } from '../../../shared/texts/texts.ts';
+import { alertPolicyForProblem } from '../../../shared/texts/alert-level.ts';
+import { ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
 import { changeEach } from '../../../shared/wire/table.ts';
 import {
   allRead,
@@ -61,7 +61,9 @@ test('memory: near the limit, refusing writes, evicting, and no limit outside a 
 
 test('past a second limit people are told sooner, or at all', () => {
   const levelsOf = (state: FleetState): unknown =>
-    Object.values(withFleetProblems(state, wellBackups).problems).map((problem) => levelOf(problem)?.level ?? null);
+    Object.values(withFleetProblems(state, wellBackups).problems).map(
+      (problem) => alertPolicyForProblem(problem)?.level ?? null,
+    );
   assert.deepEqual(
     [2000, 11_000].map((lagMs) => levelsOf(withRedis(withFigures(4, { lagMs })))),
     [[null], ['notify']],
@@ -84,7 +86,7 @@ test('past a second limit people are told sooner, or at all', () => {
 test('a certificate expires in days, hours or minutes, and then it has expired', () => {
   const titleAt = (minutes: number): string => {
     const { problems } = withFleetProblems(withRedis(withFigures(0, { certificateMs: minutes * 60_000 })), wellBackups);
-    return say(ENGLISH, Object.values(problems)[0]!.title).replace(/^The certificate of \S+ /, '');
+    return say(ENGLISH_ENGINE_TEXTS, Object.values(problems)[0]!.title).replace(/^The certificate of \S+ /, '');
   };
   assert.deepEqual([7300, 310, 20, -1].map(titleAt), [
     'expires in 5 d',

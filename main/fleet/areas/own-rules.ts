@@ -10,7 +10,7 @@ import {
 } from '../../../shared/readings/recorded-figures.ts';
 import { RECORDED_FIGURE_DEFINITIONS } from '../../../shared/readings/recorded.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { serverWording } from '../../../shared/texts/say-server.ts';
+import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { problemFinding, type ProblemFinding, type ProblemRule } from './finding.ts';
 
 const MINUTE_MS = 60_000;
@@ -35,7 +35,7 @@ export const customAlertRuleProblems: ProblemRule = ({ state, rules = [], wasPro
     const [worst] = past;
     if (worst === undefined) return [];
     const values = {
-      figure: serverWording({ key: `figure.${rule.figure}` }),
+      figure: engineTextToWording({ key: `figure.${rule.figure}` }),
       server: nameOf(worst.subject, state),
       value: worded(rule, worst.value),
       limit: worded(rule, rule.limit),
@@ -60,7 +60,7 @@ function wellAt({ side, limit, figure }: AlertRule): number {
 
 /** Writes a value as people know that figure. */
 function worded({ figure }: AlertRule, value: number): Wording {
-  return serverWording({ key: `value.${RECORDED_FIGURE_DEFINITIONS[figure].as}`, values: { value } });
+  return engineTextToWording({ key: `value.${RECORDED_FIGURE_DEFINITIONS[figure].as}`, values: { value } });
 }
 
 function nameOf(subject: string, { redisNodes, mongoMembers }: FleetState): string {

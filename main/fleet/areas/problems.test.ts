@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AppError } from '../../../shared/errors.ts';
 import { say } from '../../../shared/text.ts';
-import { ENGLISH } from '../../../shared/texts/texts.ts';
+import { ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
 import { allRead, nodeId, redisReading, stateAfter } from '../../../test/fixtures/fleet-rows.ts';
 import { withFleetProblems } from '../state.ts';
 import { wellBackups, withFigures } from '../../../test/fixtures/fleet-problems.ts';
@@ -47,7 +47,7 @@ test('an area that cannot be read is one problem, with the advice of the error o
       wellBackups,
     );
     assert.deepEqual(Object.keys(state.problems), ['redis.unreachable']);
-    return say(ENGLISH, state.problems['redis.unreachable']!.cause);
+    return say(ENGLISH_ENGINE_TEXTS, state.problems['redis.unreachable']!.cause);
   };
   assert.equal(causeOf(new AppError('denied', 'WRONGPASS.', { hint: 'Type it again.' })), 'WRONGPASS. Type it again.');
   assert.match(causeOf(new AppError('denied', 'WRONGPASS')), /^WRONGPASS\. Check the user/);

@@ -6,7 +6,7 @@ import { SECRET_NAMES, type PasswordName, type Profile, type Secrets } from '../
 import { isSame } from '../../../shared/wire/same.ts';
 import type { Host } from '../../kit/host.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
-import { keystoreWording } from '../../../shared/texts/say-server.ts';
+import { describeKeystoreUnavailable } from '../../../shared/texts/say-server.ts';
 import { joinWordings } from '../../../shared/text.ts';
 import { memoryKeystore } from '../../settings/secret-scopes.ts';
 import type { MemberAddresses } from './profile-scopes.ts';
@@ -66,7 +66,7 @@ export function createProfileSecrets(host: Host): ProfileSecrets {
       if (Object.keys(given).length === 0) return;
       if (!host.secrets.available) {
         throw appError('unsupported', 'fleet.passwords-cannot-kept-machine', {
-          reason: keystoreWording(host.secrets.reason),
+          reason: describeKeystoreUnavailable(host.secrets.reason),
         });
       }
       await stored.add(profile, given);

@@ -14,7 +14,7 @@ import { appError } from '../../kit/app-error.ts';
 import { readAppServers } from '../areas/apps/read-apps.ts';
 import { loadDatabaseDrivers, type DatabaseAccesses, type FleetFactories } from '../connections.ts';
 import type { Text } from '../../../shared/text.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 
 /** Never throws for what is wrong with a server: that is the answer. */
 export async function testProfileConnection(
@@ -75,7 +75,7 @@ async function testKubernetes(
     const opened = await open();
     await opened.tunnel?.open();
     accesses = opened;
-    return sharedText('tested.kubernetes', { context, namespace });
+    return engineText('tested.kubernetes', { context, namespace });
   });
   return { ...accesses, kubernetes };
 }
@@ -87,7 +87,7 @@ async function testTunnel(
 ): Promise<NonNullable<ProfileTestResult['ssh']>> {
   const test = await attempt(clock, async () => {
     await tunnel.open();
-    return sharedText('tested.ssh', { user: ssh!.username });
+    return engineText('tested.ssh', { user: ssh!.username });
   });
   const shown = tunnel.trouble?.details?.['hostKey'];
   return { ...test, hostKey: typeof shown === 'string' ? shown : null };
@@ -109,7 +109,7 @@ function testOfApp({ why, trafficWhy, version, latencyMs }: AppServer): ServerTe
   const failed = (error: AppError): ServerTestResult => ({ ok: false, found: null, error: error.toData(), tookMs });
   if (why !== null) return failed(appError('unreachable', 'apps.test-failed', { why }));
   if (trafficWhy !== null) return failed(appError('unreachable', 'apps.test-no-traffic', { why: trafficWhy }));
-  const found = version === null ? sharedText('tested.app') : sharedText('tested.app.version', { version });
+  const found = version === null ? engineText('tested.app') : engineText('tested.app.version', { version });
   return { ok: true, found, error: null, tookMs };
 }
 
@@ -123,11 +123,11 @@ async function testRedis(redis: RedisAccess, database: number): Promise<Text> {
 function describeRedis({ summary: { mode, version }, nodes: rows }: RedisReading): Text {
   const all = Object.values(rows);
   const down = all.filter((node) => node.presence !== 'live').length;
-  return sharedText(down > 0 ? 'tested.redis.part' : 'tested.redis', { nodes: all.length, down, mode, version });
+  return engineText(down > 0 ? 'tested.redis.part' : 'tested.redis', { nodes: all.length, down, mode, version });
 }
 
 function describeMongo({ summary: { mode, name, primary, version }, members: rows }: MongoReading): Text {
-  if (mode === 'standalone') return sharedText('tested.mongo.standalone', { version });
+  if (mode === 'standalone') return engineText('tested.mongo.standalone', { version });
   const members = Object.keys(rows).length;
-  return sharedText(primary === null ? 'tested.mongo.noPrimary' : 'tested.mongo', { members, name, version });
+  return engineText(primary === null ? 'tested.mongo.noPrimary' : 'tested.mongo', { members, name, version });
 }

@@ -2,7 +2,7 @@
 
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { Plan } from '../../../shared/model/run.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 import { isShard } from '../../mongo/reading/set-status.ts';
 import type { CheckStep, Runbook, RunbookContext } from '../runbook.ts';
 import { runbookTargetAreas } from '../target-locks.ts';
@@ -32,6 +32,6 @@ export async function directShardWriteCheck(
 ): Promise<readonly CheckStep[]> {
   if (mongo === null || !runbook.intends?.(data).includes('changes-collections')) return [];
   if (!(await isShard(mongo.client()).catch(nullIfUnreadable))) return [];
-  const read = async () => ({ ok: false, text: sharedText('engine.shard.refused') });
-  return [{ kind: 'check', id: 'not-a-shard', title: sharedText('engine.shard'), read }];
+  const read = async () => ({ ok: false, text: engineText('engine.shard.refused') });
+  return [{ kind: 'check', id: 'not-a-shard', title: engineText('engine.shard'), read }];
 }

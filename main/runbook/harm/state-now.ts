@@ -4,7 +4,7 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { AppServer } from '../../../shared/model/app-tier.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import { someOf, type Wording } from '../../../shared/text.ts';
-import { serverWording } from '../../../shared/texts/say-server.ts';
+import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { readAppServers } from '../../fleet/areas/apps/read-apps.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { RunbookContext } from '../runbook.ts';
@@ -31,7 +31,7 @@ function deploymentLines({ area, board, servers }: HarmSample): readonly Wording
     .filter((problem) => problem.area === area && problem.health !== 'unknown')
     .toSorted((a, b) => Number(b.health === 'critical') - Number(a.health === 'critical'))
     .slice(0, MAX_PROBLEMS)
-    .map(({ title }) => serverWording(title));
+    .map(({ title }) => engineTextToWording(title));
   if (board.trouble[area] !== null) return problems;
   const all = area === 'redis' ? presentIn(board.redisNodes) : presentIn(board.mongoMembers);
   const live = all.filter(({ presence }) => presence === 'live');

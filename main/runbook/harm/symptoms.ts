@@ -3,7 +3,7 @@
 
 import type { Problem } from '../../../shared/model/health.ts';
 import { someOf } from '../../../shared/text.ts';
-import { serverWording } from '../../../shared/texts/say-server.ts';
+import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import type { ProblemKind } from '../../../shared/texts/texts.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { DeclaredSideEffect } from './intents.ts';
@@ -157,7 +157,7 @@ function newProblems(ledger: HarmLedger): HarmSymptom[] {
   const isInOutage = found.some(({ isOutage }) => isOutage);
   return found.map(({ problem: { id, title }, acceptedBy }) => {
     const isOutage = isInOutage || OUTAGE_CODES.has(id.split('/').at(-1)!);
-    const what = errorPart('harm.problem', { problem: serverWording(title) });
+    const what = errorPart('harm.problem', { problem: engineTextToWording(title) });
     return { id, what, patienceMs: isOutage ? OUTAGE_MS : HARM_GRACE_PERIOD_MS, acceptedBy, isOutage };
   });
 }

@@ -19,7 +19,7 @@ import {
   type Language,
   type Text,
 } from '../../../shared/text.ts';
-import { withRunTexts } from '../../../shared/texts/say-server.ts';
+import { withEngineRunTexts } from '../../../shared/texts/say-server.ts';
 import { textsOfRun } from '../../../shared/texts/texts.ts';
 import { appError, localiseError } from '../../kit/app-error.ts';
 import type { RunbookEngineOptions } from '../engine-options.ts';
@@ -39,7 +39,7 @@ export async function exportRunReport(
   language: Language,
 ): Promise<ExportedDocument> {
   const { run } = record.state;
-  const speaker = speakerOf(withRunTexts(textsOfRun(runbookIdOfRun(run), library.infos())), language);
+  const speaker = speakerOf(withEngineRunTexts(textsOfRun(runbookIdOfRun(run), library.infos())), language);
   const markdown = reportOf(record, speaker);
   const name = `${run.id}-${run.runbookId || 'unknown'}`;
   if (format === 'markdown') {

@@ -3,7 +3,7 @@
 
 import type { AppError } from '../../../shared/errors.ts';
 import { bidiIsolate, joinWordings, text, type Text } from '../../../shared/text.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 import { sumFileSizes } from '../../backup/set/files.ts';
 import { backupSizeBytes } from '../../backup/set/manifest-figures.ts';
 import { backupHeaderOf, type OpenedBackup } from '../../backup/set/open-set.ts';
@@ -166,7 +166,7 @@ export const copyTargetStoreCheck = (storeId: string): CheckStep =>
   checkStep(`check-store-${storeId}`, text('check.copy', { store: storeId }), async ({ backups }) => {
     const store = await backups.find(storeId);
     const found = await store.test();
-    if (found.key === 'tested.store.warned') return { ok: true, text: sharedText('engine.store-warned', found.values) };
+    if (found.key === 'tested.store.warned') return { ok: true, text: engineText('engine.store-warned', found.values) };
     return { ok: true, text: text('store.ok', { folder: store.place }) };
   });
 

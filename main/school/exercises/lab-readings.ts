@@ -5,7 +5,7 @@ import { CLASS_LAB_PROFILE, type ClassLabState } from '../../../shared/model/sch
 import type { IncidentState } from '../../../shared/model/alerting/incident.ts';
 import { isDataBearingPrimary } from '../../../shared/model/redis.ts';
 import type { LabClientCounters } from '../../../shared/model/school/load.ts';
-import { serverWording } from '../../../shared/texts/say-server.ts';
+import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { sendHttp } from '../../connect/http.ts';
 import { appError } from '../../kit/app-error.ts';
 import { READING_DEFINITIONS } from '../../readings/all-readings.ts';
@@ -89,7 +89,7 @@ async function firing(look: ExerciseCheckContext, figure: string | null): Promis
   const ids = (await rulesOf(look, figure)).map(({ id }) => id);
   const { problems } = await look.grounds.board();
   const fired = Object.values(problems).filter(({ id }) => ids.some((rule) => id.endsWith(`.own-rule/${rule}`)));
-  return lineCountReading(fired.map(({ title }) => serverWording(title)));
+  return lineCountReading(fired.map(({ title }) => engineTextToWording(title)));
 }
 
 /** Clients that were stopped, or have sent nothing, prove nothing by having seen no harm. */

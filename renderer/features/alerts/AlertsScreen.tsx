@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import type { OpenAlert } from '../../../shared/model/alerting/alert.ts';
 import { formatCountWithNoun, isCountableNoun } from '../../../shared/text.ts';
-import { NOTIFIED_KINDS } from '../../../shared/texts/alert-level.ts';
+import { ALERTING_PROBLEM_KINDS } from '../../../shared/texts/alert-level.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { Button } from '../../components/Button.tsx';
@@ -91,7 +91,7 @@ function OpenLine({ alert }: { readonly alert: OpenAlert }) {
 
 function ShippedRules() {
   const t = useWords(en);
-  const rows = NOTIFIED_KINDS.map((row) => ({ ...row, of: row.kind.split('.', 1)[0] as keyof typeof AREAS }));
+  const rows = ALERTING_PROBLEM_KINDS.map((row) => ({ ...row, of: row.kind.split('.', 1)[0] as keyof typeof AREAS }));
   return (
     <DataTable
       caption={t('shipped.title')}

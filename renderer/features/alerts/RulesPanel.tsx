@@ -16,7 +16,7 @@ import {
   RECORDED_FIGURE_DEFINITIONS,
   type RecordedFigure,
 } from '../../../shared/readings/recorded.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { Button } from '../../components/Button.tsx';
 import { CheckboxField, FORM_FIELD_CLASSES, SelectField, TextField } from '../../components/Field.tsx';
@@ -61,7 +61,7 @@ function useSentence(): (condition: AlertCondition) => string {
 }
 
 function figureName(figure: RecordedFigure): string {
-  return sayText(sharedText(`figure.${figure}`));
+  return sayText(engineText(`figure.${figure}`));
 }
 
 function valueText(figure: RecordedFigure, value: number): string {

@@ -32,7 +32,7 @@ import { callWithErrorToast } from './editing.tsx';
 import en from './en.json';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
-import { withSpokenValues } from '../../../shared/texts/texts.ts';
+import { withTranslatedValues } from '../../../shared/texts/texts.ts';
 
 const ICONS: Readonly<Record<IncidentTimelineKind, LucideIcon>> = {
   event: Activity,
@@ -198,7 +198,7 @@ function NoteBox({ incidentId }: { readonly incidentId: string }) {
 }
 
 function sayIncident(text: Text): string {
-  return sayText(withSpokenValues(text, (key) => sayText({ key })));
+  return sayText(withTranslatedValues(text, (key) => sayText({ key })));
 }
 
 function sayEntry({ title }: IncidentTimelineEntry, runbooks: readonly RunbookInfo[]): string {

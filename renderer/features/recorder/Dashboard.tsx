@@ -2,7 +2,7 @@
 
 import { ChevronLeft, ChevronRight, Trash2 } from 'lucide-react';
 import { profileHasFigure, RECORDED_FIGURES, type RecordedFigure } from '../../../shared/readings/recorded.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 import { Button } from '../../components/Button.tsx';
 import { SelectField } from '../../components/Field.tsx';
 import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
@@ -18,7 +18,7 @@ import { RecordedCharts, type RecordedChartsProps } from './RecordedCharts.tsx';
 /** Another console may change it. */
 const READ_EVERY_MS = 10_000;
 
-const nameOf = (figure: RecordedFigure): string => sayText(sharedText(`figure.${figure}`));
+const nameOf = (figure: RecordedFigure): string => sayText(engineText(`figure.${figure}`));
 
 export function RecorderDashboard(props: Omit<RecordedChartsProps, 'figures' | 'toolsOf'>) {
   const t = useWords(en);

@@ -5,7 +5,7 @@ import { useState, type PointerEvent, type ReactNode } from 'react';
 import type { RecordedTimeSeries, RecordedSeriesSet } from '../../../shared/contract/recorder.ts';
 import type { FleetEvent } from '../../../shared/model/health.ts';
 import { RECORDED_FIGURE_DEFINITIONS, type RecordedFigure } from '../../../shared/readings/recorded.ts';
-import { sharedText } from '../../../shared/texts/texts.ts';
+import { engineText } from '../../../shared/texts/texts.ts';
 import { axisTicks, CHART_VIEWBOX_SIZE } from '../../charts/chart-series.ts';
 import { ChartFrame } from '../../charts/ChartFrame.tsx';
 import { Panel } from '../../components/Screen.tsx';
@@ -71,7 +71,7 @@ export function RecordedChart(props: RecordedChartProps) {
   const { profileId, figure, span, compareMs, tools } = props;
   const lines = useLines(profileId, figure, span);
   const earlier = useLines(profileId, figure, shiftedBy(span, -compareMs), compareMs > 0);
-  const title = sayText(sharedText(`figure.${figure}`));
+  const title = sayText(engineText(`figure.${figure}`));
   const { data } = lines;
   const aside = (
     <div className="row gap-8">

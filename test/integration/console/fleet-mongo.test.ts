@@ -4,7 +4,7 @@ import { after, before, test } from 'node:test';
 import assert from 'node:assert/strict';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { say } from '../../../shared/text.ts';
-import { ENGLISH } from '../../../shared/texts/texts.ts';
+import { ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
 import type { Session } from '../../../main/fleet/session.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { testFleet, type TestFleet } from '../../fixtures/fleets.ts';
@@ -51,7 +51,7 @@ after(async () => {
 });
 
 const state = (): FleetState => session.fleet.get().state;
-const sentences = (): string[] => Object.values(state().events).map(({ title }) => say(ENGLISH, title));
+const sentences = (): string[] => Object.values(state().events).map(({ title }) => say(ENGLISH_ENGINE_TEXTS, title));
 
 test('all three members are live, one is primary, and the collections follow', async () => {
   await waitFor(() => Object.keys(state().problems).length === 0 && state().clock.tick > 1, { what: 'a calm set' });

@@ -12,7 +12,7 @@ import { silentServer } from '../../fixtures/faults.ts';
 import { testFleet, type TestFleet, type TestFleetOptions } from '../../fixtures/fleets.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 
 const PASSWORD = 'canary-7f3a';
 const servers = await testServers();
@@ -271,7 +271,7 @@ test('a profile is tried before it is stored: what is there, or what is wrong', 
   const made = await fleetFor(context);
   const good = await made.fleet.testProfile(guarded, { redisPassword: PASSWORD });
   assert.deepEqual([good.redis?.ok, good.mongo], [true, null]);
-  assert.match(sayServer(good.redis!.found!), /^1 node, standalone, Redis 7/);
+  assert.match(translateEngineText(good.redis!.found!), /^1 node, standalone, Redis 7/);
   const denied = await made.fleet.testProfile(guarded, { redisPassword: 'wrong' });
   assert.equal(denied.redis?.ok, false);
   const silent = await silentServer(servers.lifetime);

@@ -10,7 +10,7 @@ import { startRedisNode, type RedisNodeHandle } from '../../../main/lab/servers/
 import { formatAddress } from '../../../shared/address.ts';
 import type { Problem } from '../../../shared/model/health.ts';
 import { say } from '../../../shared/text.ts';
-import { ENGLISH } from '../../../shared/texts/texts.ts';
+import { ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
 import { backupsView, stateAfter, TEST_PROFILE } from '../../fixtures/fleet-rows.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -38,7 +38,7 @@ function eventsOn({ context }: RunbookBench) {
   return async () => {
     const before = state;
     state = stateAfter({ redis: { kind: 'read', reading: await context.redis!.read() } }, before);
-    events.push(...fleetEventsBetween(before, state).map(({ title }) => say(ENGLISH, title)));
+    events.push(...fleetEventsBetween(before, state).map(({ title }) => say(ENGLISH_ENGINE_TEXTS, title)));
     return events;
   };
 }

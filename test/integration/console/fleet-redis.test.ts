@@ -5,10 +5,10 @@ import assert from 'node:assert/strict';
 import type { Redis } from 'ioredis';
 import { FLEET_TABLES, type FleetState } from '../../../shared/model/fleet.ts';
 import { say } from '../../../shared/text.ts';
-import { ENGLISH } from '../../../shared/texts/texts.ts';
+import { ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
 import { shardsOf } from '../../../shared/model/redis.ts';
 import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { apply, type Patch } from '../../../shared/wire/patch.ts';
 import type { Session } from '../../../main/fleet/session.ts';
 import type { RedisClusterHandle } from '../../../main/lab/servers/redis-cluster.ts';
@@ -45,7 +45,7 @@ after(async () => {
 });
 
 const state = (): FleetState => session.fleet.get().state;
-const sentences = (): string[] => Object.values(state().events).map(({ title }) => say(ENGLISH, title));
+const sentences = (): string[] => Object.values(state().events).map(({ title }) => say(ENGLISH_ENGINE_TEXTS, title));
 
 /** Watches while `work` runs. */
 async function watching<Result>(work: () => Promise<Result>): Promise<Result> {
@@ -163,7 +163,7 @@ test('a killed primary is a critical problem that resolves when its replica has 
     });
     assert.equal(problem.health, 'critical');
     assert.equal(problem.runbook, undefined, 'no failover works before its peers agree, and then they do it');
-    assert.match(sayServer(problem.cause), new RegExp(`${shard.replicas[0]!.port} takes over automatically`));
+    assert.match(translateEngineText(problem.cause), new RegExp(`${shard.replicas[0]!.port} takes over automatically`));
     assert.equal(state().redis?.health, 'critical');
     const seenMs = state().redisNodes[shard.primary.id]!.lastSeenMs;
     await waitFor(() => !state().problems[`redis.primary-down/${shard.primary.id}`], {

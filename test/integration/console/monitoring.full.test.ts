@@ -16,7 +16,7 @@ import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { serveMetrics } from '../../../main/serve/serve-metrics.ts';
 import { redisFigure } from '../../../shared/model/redis.ts';
 import { DEFAULT_NOTIFICATIONS, type NotificationSettings } from '../../../shared/model/alerting/notification.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { findPrometheusPrograms, startAlertmanager, startPrometheus } from '../../../main/lab/servers/monitoring.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -94,7 +94,7 @@ test('what was slow is kept with its cause and without its values', async () => 
     { intervalMs: 1000 },
   );
   assert.deepEqual(
-    why.map((reason) => sayServer(reason, 'en')),
+    why.map((reason) => translateEngineText(reason, 'en')),
     ['It used no index and examined 3 documents.', 'It returned 1.', 'Sent by night-export.'],
   );
   assert.doesNotMatch(JSON.stringify(worst), /Salma|Omar/);

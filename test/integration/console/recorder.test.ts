@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { MetricHistoryState } from '../../../shared/model/fleet.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { openHistoryFile } from '../../../main/features/recorder/history-file.ts';
 import { readHistorySeries } from '../../../main/features/recorder/read-history.ts';
 import { startConsole, type TestConsole } from '../../fixtures/console.ts';
@@ -62,7 +62,7 @@ test('figures and events are on disk after the console ended, and the time witho
     return events.length > 0 && (await app.call('recorder.events', { ...span, search: 'carts' })).events;
   });
   assert.deepEqual(
-    done.map(({ title, health }) => [sayServer(title, 'en'), health]),
+    done.map(({ title, health }) => [translateEngineText(title, 'en'), health]),
     [['Incident declared: SEV2 Carts are empty', 'critical']],
   );
   await first.lifetime.dispose();

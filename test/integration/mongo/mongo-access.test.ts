@@ -22,7 +22,7 @@ import { testServers } from '../../fixtures/servers.ts';
 import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
 import { writingMongo } from '../../fixtures/writing-access.ts';
 import { assertDone, runbookBench } from '../runbook-bench.ts';
-import { ENGLISH } from '../../../shared/texts/texts.ts';
+import { ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
 
 const SECRET = 'canary-7f3a-secret';
 const servers = await testServers();
@@ -123,7 +123,7 @@ test('signing in: wrong, missing and right passwords, an arbiter without users, 
   const privileges = summary.missing.map(({ privilege }) => privilege);
   for (const privilege of ['serverStatus', 'replSetGetStatus', 'replSetGetConfig'])
     assert.ok(privileges.includes(privilege));
-  for (const { privilege } of summary.missing) assert.ok(`shown.${privilege}` in ENGLISH, privilege);
+  for (const { privilege } of summary.missing) assert.ok(`shown.${privilege}` in ENGLISH_ENGINE_TEXTS, privilege);
   assert.equal((await reader.readCollections())['shop.orders']?.namespace, 'shop.orders');
 
   await admin.command({ createUser: 'watcher', pwd: SECRET, roles: ['clusterMonitor'], writeConcern });

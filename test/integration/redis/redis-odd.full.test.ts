@@ -15,7 +15,7 @@ import type { AppError } from '../../../shared/errors.ts';
 import type { Problem } from '../../../shared/model/health.ts';
 import type { RedisTarget } from '../../../shared/model/profile.ts';
 import { redisFigure, shardsOf, STANDALONE_NODE_ID, type RedisNode } from '../../../shared/model/redis.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { backupsView, stateAfter, TEST_PROFILE } from '../../fixtures/fleet-rows.ts';
 import { serversIn, testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -44,7 +44,7 @@ function problemsOf(reading: RedisReading): Map<string, Problem & { readonly wor
   return new Map(
     Object.values(problems).map((problem) => [
       problem.id.split('/')[0]!,
-      { ...problem, words: `${sayServer(problem.title)}. ${sayServer(problem.cause)}` },
+      { ...problem, words: `${translateEngineText(problem.title)}. ${translateEngineText(problem.cause)}` },
     ]),
   );
 }
@@ -126,7 +126,7 @@ test('a shard that is down keeps its slots; without a majority nobody takes over
   });
   const state = withFleetProblems(stateAfter({ redis: { kind: 'read', reading: minority } }), backupsView());
   const problem = state.problems[`redis.primary-down/${first!.primary.id}`]!;
-  assert.match(sayServer(problem.cause), /no majority: only 1 of 3 primaries are up, and 2 are needed/);
+  assert.match(translateEngineText(problem.cause), /no majority: only 1 of 3 primaries are up, and 2 are needed/);
   assert.deepEqual(problem.runbook?.parameters, { replica: first!.replicas[0]!.id, mode: 'takeover' });
   await Promise.all([...lost, first!.primary].map((node) => handleOf(node).restart()));
   await healthy();

@@ -10,7 +10,7 @@ import {
   type IncidentState,
   type IncidentTimelineEntry,
 } from '../../../shared/model/alerting/incident.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 
@@ -50,7 +50,7 @@ function lines({ timeline }: IncidentState): string[] {
 }
 
 function said({ kind, title, detail, health }: IncidentTimelineEntry): string {
-  return kind === 'note' ? `note: ${detail}` : `${kind} ${health}: ${sayServer(title)}`;
+  return kind === 'note' ? `note: ${detail}` : `${kind} ${health}: ${translateEngineText(title)}`;
 }
 
 function story(state: IncidentState): string {
@@ -84,7 +84,7 @@ test(
     assert.equal(found.incident.closedMs, null);
 
     const other = await startConsole({ ...options, lifetime: servers.lifetime.child('other') });
-    const began = `incident unknown: ${sayServer({ key: 'incident.watching' })}`;
+    const began = `incident unknown: ${translateEngineText({ key: 'incident.watching' })}`;
     const before = lines(found).filter((line) => line === began).length;
     await whenIncident(
       next,

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import type { RehearsalState } from '../../../shared/model/rehearsal.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -36,7 +36,7 @@ function rehearsalEnd({ app }: TestConsole, rehearsalId: string): Promise<Rehear
 
 /** What a person reads when it went otherwise than expected. */
 function story({ rehearsal, phases, notes, differences, steps }: RehearsalState): string {
-  const said = notes.map((note) => sayServer(note));
+  const said = notes.map((note) => translateEngineText(note));
   return JSON.stringify({ rehearsal, phases, said, differences, steps }, null, 1);
 }
 
@@ -83,7 +83,7 @@ test('redis.failover is rehearsed on three shards, and the target is left alone'
   await assert.rejects(app.call('rehearsals.start', order), { code: 'conflict' });
   const state = await rehearsalEnd(console, rehearsalId);
   assertRehearsed(state);
-  assert.ok(sayServer(state.notes[0]!).includes('3 shards, 6 nodes'), story(state));
+  assert.ok(translateEngineText(state.notes[0]!).includes('3 shards, 6 nodes'), story(state));
   assert.ok(Object.keys(state.measures).length > 0, 'times were measured');
   await assertNothingLeft(console);
   const after = await app.call('runbooks.plan', order);
@@ -246,6 +246,6 @@ test('a failover and a second primary are rehearsed with Sentinels of the lab', 
   const state = await rehearsalEnd(console, rehearsalId);
   // Whom the Sentinels would take is theirs to say: the plans may differ in that.
   assert.equal(state.rehearsal.result, 'done', story(state));
-  assert.ok(sayServer(state.notes[0]!).includes('3 nodes'), story(state));
+  assert.ok(translateEngineText(state.notes[0]!).includes('3 nodes'), story(state));
   await assertNothingLeft(console);
 });

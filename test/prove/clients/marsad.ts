@@ -10,7 +10,7 @@ import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { RunState } from '../../../shared/model/run.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { serversIn } from '../../fixtures/servers.ts';
 import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
 import { plan } from '../deployments/marsad.ts';
@@ -105,7 +105,7 @@ export class Operator {
       .filter(({ area }) => area === this.#site.area)
       .map(({ id, health, title, cause }) => {
         const kind = id.split('/')[0]!;
-        return { kind, health, text: `${kind}: ${sayServer(title)}. ${sayServer(cause)}` };
+        return { kind, health, text: `${kind}: ${translateEngineText(title)}. ${translateEngineText(cause)}` };
       });
     return { tick: this.#state?.clock.tick ?? 0, problems };
   }

@@ -8,7 +8,7 @@ import type { App } from '../../../main/app.ts';
 import { errorWordingWithHint } from '../../../main/kit/app-error.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { AppServersConfig } from '../../../shared/model/app-tier.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import type { Apps, HealthAnswer } from './deployment.ts';
 import type { Board } from './marsad.ts';
 
@@ -50,7 +50,7 @@ export async function judgeTestOfApps(app: App, apps: AppServersConfig, { shown 
   const tested = await app.call('profiles.test', { profile, secrets: {} });
   return shown.flatMap(([, wanted], index) => {
     const { ok, found, error } = tested.apps[nameOf(index)]!;
-    const said = `${ok ? '✓' : '✗'} ${found ? sayServer(found) : errorWordingWithHint(error!).en}`;
+    const said = `${ok ? '✓' : '✗'} ${found ? translateEngineText(found) : errorWordingWithHint(error!).en}`;
     return wanted.test(said) ? [] : [`the test of ${nameOf(index)} does not say ${String(wanted)}: ${said}`];
   });
 }

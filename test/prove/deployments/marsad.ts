@@ -9,7 +9,7 @@ import { runView, type RunResult } from '../../../main/features/runs/run-view.ts
 import type { App } from '../../../main/app.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { PlannedStep, RunState } from '../../../shared/model/run.ts';
-import { sayServer } from '../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../shared/texts/say-server.ts';
 import { words } from '../../fixtures/view-words.ts';
 import type { BoardText } from './shown.ts';
 
@@ -41,7 +41,7 @@ function textsOf(state: FleetState): BoardText[] {
   const problems = Object.values(state.problems).flatMap(({ title, cause }) => [title, cause]);
   const labels = state.redis === null ? [] : cacheFacts(cacheView(state).cluster).map(({ title }) => title);
   return [
-    ...problems.map((text) => ({ key: text.key, words: sayServer(text) })),
+    ...problems.map((text) => ({ key: text.key, words: translateEngineText(text) })),
     ...labels.map((text) => ({ key: text.key, words: words(text) })),
   ];
 }

@@ -1,9 +1,9 @@
 // What a row expects on the board, by problem kind or text key, so that rewording a text cannot weaken a check.
 
-import type { ProblemKind, TextKey } from '../../../shared/texts/texts.ts';
+import type { ProblemKind, EngineTextKey } from '../../../shared/texts/texts.ts';
 
 /** A problem kind stands for its title. A text key selects one cause, or a label of the cache's memory. */
-export type BoardKey = ProblemKind | TextKey | 'cache.memoryOf' | 'cache.memoryNoLimit';
+export type BoardKey = ProblemKind | EngineTextKey | 'cache.memoryOf' | 'cache.memoryNoLimit';
 
 /** `values` is matched against the text: use it for addresses, names and numbers, not for the wording. */
 export type Shown = BoardKey | { readonly anyOf: readonly BoardKey[]; readonly values: RegExp };

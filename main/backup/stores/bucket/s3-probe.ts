@@ -13,7 +13,7 @@ import { buffer } from 'node:stream/consumers';
 import { AppError } from '../../../../shared/errors.ts';
 import { isArchiveStorageClass } from '../../../../shared/model/profile.ts';
 import { joinWordings, type Text } from '../../../../shared/text.ts';
-import { sharedText } from '../../../../shared/texts/texts.ts';
+import { engineText } from '../../../../shared/texts/texts.ts';
 import { errorPart } from '../../../kit/app-error.ts';
 import { damaged } from '../../set/errors.ts';
 import { isBackupId } from '../../set/set-folder.ts';
@@ -95,8 +95,8 @@ export async function probeBucket(bucket: S3Bucket, signal = new AbortController
       : []),
     ...(isLeft ? [errorPart('s3.warning.left', { path })] : []),
   ];
-  if (warnings.length === 0) return sharedText('tested.store', { place, backups });
-  return sharedText('tested.store.warned', { place, backups, warnings: joinWordings(warnings) });
+  if (warnings.length === 0) return engineText('tested.store', { place, backups });
+  return engineText('tested.store.warned', { place, backups, warnings: joinWordings(warnings) });
 }
 
 /** Writes, reads a range, and deletes. If the bucket encrypts with KMS, this needs the rights to its key as well. */

@@ -5,7 +5,7 @@ import type { ProfileRow } from '../../../../shared/contract/fleet.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { wordingToText } from '../../../../shared/text.ts';
-import { sayServer } from '../../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../../shared/texts/say-server.ts';
 import { CONNECTION_COLUMNS, connectionRow, type ConnectionRow } from '../../../../shared/views/connections.ts';
 import { viewText, type NamedColumn } from '../../../../shared/views/view.ts';
 import { errorWording } from '../../../kit/app-error.ts';
@@ -99,7 +99,7 @@ function linesOf(readings: readonly Reading[]): readonly string[] {
 function jsonOf(readings: readonly Reading[]) {
   const connections = rowsOf(readings).map(({ worst, error, isBehind: _tone, ...row }) => ({
     ...row,
-    worstProblem: worst && { id: worst.id, health: worst.health, title: sayServer(worst.title) },
+    worstProblem: worst && { id: worst.id, health: worst.health, title: translateEngineText(worst.title) },
     error: error && { code: error.code, message: error.message },
   }));
   return { connections };

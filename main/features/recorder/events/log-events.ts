@@ -3,7 +3,7 @@
 
 import type { FleetEvent, Health } from '../../../../shared/model/health.ts';
 import type { ReplicaSetEvent } from '../../../../shared/contract/mongo/insight.ts';
-import { sharedText } from '../../../../shared/texts/texts.ts';
+import { engineText } from '../../../../shared/texts/texts.ts';
 import type { Session } from '../../../fleet/session.ts';
 import { queryEachMongoMember } from '../../ask-members.ts';
 import {
@@ -76,7 +76,7 @@ export function createServerLogEventReader(): (
     const toldMs = isReported ? nowMs : (before?.toldMs ?? 0);
     seen.set(server, { total: log.total, atMs: nowMs, lost: isReported ? 0 : lost, toldMs });
     if (!isReported) return [];
-    const title = sharedText('event.log.lost', { server, count: lost });
+    const title = engineText('event.log.lost', { server, count: lost });
     return [{ id: `lost ${server}`, atMs: nowMs, area: 'mongo', health: 'unknown', title }];
   }
 
@@ -98,7 +98,7 @@ export function createServerLogEventReader(): (
           isKnownMongoLogId(Number(code)) && !isSetEventOrSlowQueryLogId(Number(code)) && health !== 'healthy';
         if (!isNews || nowMs - (toldMs.get(kind) ?? 0) < AGAIN_MS) return [];
         toldMs.set(kind, nowMs);
-        const title = sharedText('event.log.line', {
+        const title = engineText('event.log.line', {
           server,
           words: count === 1 ? truncateEventText(text) : `${truncateEventText(text)} · ${count}×`,
         });
@@ -119,7 +119,7 @@ export function createServerLogEventReader(): (
         atMs,
         area: 'mongo',
         health: HEALTH[kind],
-        title: sharedText(`event.log.${kind}`, { server, reason: truncateEventText(reason) }),
+        title: engineText(`event.log.${kind}`, { server, reason: truncateEventText(reason) }),
       })),
     ]);
     return { events, restMs: Math.min(LOOK_EVERY_MS, ...rests) };

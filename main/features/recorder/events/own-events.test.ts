@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { OpenAlert } from '../../../../shared/model/alerting/alert.ts';
-import { sayServer } from '../../../../shared/texts/say-server.ts';
-import { sharedText } from '../../../../shared/texts/texts.ts';
+import { translateEngineText } from '../../../../shared/texts/say-server.ts';
+import { engineText } from '../../../../shared/texts/texts.ts';
 import { historyEventsFromAlerts } from './own-events.ts';
 
 const alert: OpenAlert = {
@@ -18,8 +18,8 @@ const alert: OpenAlert = {
     area: 'redis',
     health: 'critical',
     sinceMs: 1000,
-    title: sharedText('event.redis.state-fail'),
-    cause: sharedText('event.redis.state-fail'),
+    title: engineText('event.redis.state-fail'),
+    cause: engineText('event.redis.state-fail'),
   },
 };
 
@@ -36,7 +36,7 @@ test('an alert is told when it begins, when somebody answers and when it is over
   ];
   const told = looks.slice(1).map((now, place) => historyEventsFromAlerts(looks[place]!, now, 181_000));
   assert.deepEqual(
-    told.map((news) => news.map(([profileId, { atMs, title }]) => [profileId, atMs, sayServer(title, 'en')])),
+    told.map((news) => news.map(([profileId, { atMs, title }]) => [profileId, atMs, translateEngineText(title, 'en')])),
     [
       [['p', 61_000, 'Alert: Redis is rejecting requests']],
       [],

@@ -5,8 +5,8 @@ import type { AuditEntry } from '../../../../shared/model/audit.ts';
 import type { AlertsState } from '../../../../shared/model/alerting/alert.ts';
 import type { FleetEvent, Health } from '../../../../shared/model/health.ts';
 import type { TextPlaceholderValue } from '../../../../shared/text.ts';
-import { serverWording } from '../../../../shared/texts/say-server.ts';
-import { ENGLISH, sharedText, type TextKey } from '../../../../shared/texts/texts.ts';
+import { engineTextToWording } from '../../../../shared/texts/say-server.ts';
+import { ENGLISH_ENGINE_TEXTS, engineText, type EngineTextKey } from '../../../../shared/texts/texts.ts';
 import type { Engine } from '../../feature.ts';
 
 type News = readonly (readonly [profileId: string, event: FleetEvent])[];
@@ -54,9 +54,9 @@ export function historyEventsFromAudit(entry: AuditEntry): News {
     title: subject.split(' ').slice(1).join(' '), // of an incident: without its id
     fields: [...new Set([before, after].flatMap((part) => Object.keys(Object(part) as object)))].join(', '),
   };
-  const title = Object.hasOwn(ENGLISH, key)
-    ? sharedText(key as TextKey, values)
-    : sharedText('incident.audit', { action, subject, result });
+  const title = Object.hasOwn(ENGLISH_ENGINE_TEXTS, key)
+    ? engineText(key as EngineTextKey, values)
+    : engineText('incident.audit', { action, subject, result });
   return [[target, { id, atMs: Date.parse(at), area: 'operations', health: healthOf(entry), title }]];
 }
 
@@ -68,11 +68,15 @@ function healthOf({ action, subject }: AuditEntry): Health {
 
 /** What changed between two looks at what people were told of and is not over. */
 export function historyEventsFromAlerts(before: AlertsState['open'], now: AlertsState['open'], nowMs: number): News {
-  const event = (atMs: number, health: Health, key: TextKey, values: Readonly<Record<string, TextPlaceholderValue>>) =>
-    ({ id: `${key} ${atMs}`, atMs, area: 'operations', health, title: sharedText(key, values) }) as const;
+  const event = (
+    atMs: number,
+    health: Health,
+    key: EngineTextKey,
+    values: Readonly<Record<string, TextPlaceholderValue>>,
+  ) => ({ id: `${key} ${atMs}`, atMs, area: 'operations', health, title: engineText(key, values) }) as const;
   const reported = Object.values(now).flatMap(({ profileId, cause, toldMs, answeredBy }): News => {
     const was = before[profileId];
-    const problem = serverWording(cause.title);
+    const problem = engineTextToWording(cause.title);
     const isNews = was === undefined || (was.toldMs !== toldMs && was.cause.id !== cause.id);
     const isAnswered = was !== undefined && answeredBy !== null && was.answeredBy !== answeredBy;
     return [
@@ -85,7 +89,7 @@ export function historyEventsFromAlerts(before: AlertsState['open'], now: Alerts
   // Of a connection that nobody watches any more, nothing is known.
   const over = Object.values(before).flatMap(({ profileId, cause, sinceMs, isOver }): News => {
     if (profileId in now || !isOver) return [];
-    const values = { problem: serverWording(cause.title), tookMs: nowMs - sinceMs };
+    const values = { problem: engineTextToWording(cause.title), tookMs: nowMs - sinceMs };
     return [[profileId, event(nowMs, 'healthy', 'event.alert.over', values)]];
   });
   return [...reported, ...over];

@@ -5,7 +5,7 @@ import type { RecordedSlowOperations, SlowOperationGroup } from '../../../../sha
 import type { SlowCommand } from '../../../../shared/contract/redis/insight.ts';
 import type { FleetEvent } from '../../../../shared/model/health.ts';
 import type { Text } from '../../../../shared/text.ts';
-import { sharedText } from '../../../../shared/texts/texts.ts';
+import { engineText } from '../../../../shared/texts/texts.ts';
 import { queryShapeOf } from '../../../mongo/queries/query-shape.ts';
 import { parseSlowQueryLine } from '../../../mongo/queries/slow-log.ts';
 import type { NodeReplies } from '../../redis-insight/each-node.ts';
@@ -41,7 +41,7 @@ export function slowQueryEvents(lines: readonly string[], server: string): Fleet
         atMs,
         area: 'mongo',
         health: 'attention',
-        title: sharedText('event.log.slow-query', {
+        title: engineText('event.log.slow-query', {
           ...about,
           examined,
           returned,
@@ -62,7 +62,7 @@ export function slowCommandEvents({
 }: SlowCommand): FleetEvent[] {
   if (tookMs < SLOW_MS) return [];
   const sender = truncateEventText(clientName || client);
-  const title = sharedText('event.log.slow', { server, tookMs, command: nameAndKey(command), sender });
+  const title = engineText('event.log.slow', { server, tookMs, command: nameAndKey(command), sender });
   return [{ id: `slow ${id}`, atMs, area: 'redis', health: 'attention', title }];
 }
 
@@ -71,7 +71,7 @@ export function latencySpikeEvents({ server, replies: [latest] }: NodeReplies): 
   return redisReplyRows(latest).flatMap(([name, at, lastMs]): FleetEvent[] => {
     const [command, tookMs] = [truncateEventText(String(name)), Number(lastMs)];
     if (tookMs < SLOW_MS || command.endsWith('command')) return []; // the slow log says which
-    const title = sharedText('event.log.slow', { server, tookMs, command });
+    const title = engineText('event.log.slow', { server, tookMs, command });
     return [{ id: `slow ${server} ${command}`, atMs: Number(at) * 1000, area: 'redis', health: 'attention', title }];
   });
 }
@@ -117,9 +117,9 @@ function whyOf({ area, title: { values = {} } }: FleetEvent): readonly Text[] {
   const { examined, returned = 0, operation, plan, sender } = values;
   const read = String(plan).endsWith('COLLSCAN') ? 'slow.no-index' : 'slow.read';
   return [
-    ...(area === 'redis' ? [sharedText('slow.others-waited')] : []),
-    ...(examined ? [sharedText(read, { examined })] : []),
-    ...(examined && operation === 'find' ? [sharedText('slow.returned', { returned })] : []), // a count returns none
-    ...(sender ? [sharedText('slow.sender', { sender })] : []),
+    ...(area === 'redis' ? [engineText('slow.others-waited')] : []),
+    ...(examined ? [engineText(read, { examined })] : []),
+    ...(examined && operation === 'find' ? [engineText('slow.returned', { returned })] : []), // a count returns none
+    ...(sender ? [engineText('slow.sender', { sender })] : []),
   ];
 }

@@ -4,8 +4,8 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { ScorecardRemedy } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
-import { problemsInOrder } from '../../../../shared/texts/problem-order.ts';
-import { serverWording } from '../../../../shared/texts/say-server.ts';
+import { sortProblemsBySeverity } from '../../../../shared/texts/problem-order.ts';
+import { engineTextToWording } from '../../../../shared/texts/say-server.ts';
 import { findScrapeTargets } from '../../monitoring/figures-there.ts';
 import { openNotificationDeliveryLog } from '../../../alerting/notifications/deliveries.ts';
 import {
@@ -121,17 +121,17 @@ const noCritical: ScorecardPoint = {
   remedy: { place: '#/fleet', says: w('no-critical.look') },
   freshMs: 6 * HOUR_MS,
   read({ fleet, session }) {
-    const problems = problemsInOrder(fleet.problems);
+    const problems = sortProblemsBySeverity(fleet.problems);
     const critical = problems.filter(({ health }) => health === 'critical');
     const runbook = critical[0]?.runbook;
     if (critical.length > 0) {
       return {
-        ...pointMissing(...critical.map(({ title }) => serverWording(title))),
+        ...pointMissing(...critical.map(({ title }) => engineTextToWording(title))),
         ...(runbook && { remedy: { runbookId: runbook.id, parameters: runbook.parameters } }),
       };
     }
     const unread = problems.filter(({ health }) => health === 'unknown');
-    if (unread.length > 0) return pointUnknown(...unread.map(({ title }) => serverWording(title)));
+    if (unread.length > 0) return pointUnknown(...unread.map(({ title }) => engineTextToWording(title)));
     if (session.redis === null && session.mongo === null) return pointNotApplicable(w('no-critical.no-servers'));
     return pointEarned(w('no-critical.none', { lesser: problems.length }));
   },

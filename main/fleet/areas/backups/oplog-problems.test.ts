@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { computeOplogCoverage } from '../../../../shared/backups/coverage.ts';
 import type { MongoBaseBackup, OplogSlice } from '../../../../shared/model/coverage.ts';
 import type { Problem } from '../../../../shared/model/health.ts';
-import { sayServer } from '../../../../shared/texts/say-server.ts';
+import { translateEngineText } from '../../../../shared/texts/say-server.ts';
 import {
   allRead,
   backupsView,
@@ -39,7 +39,8 @@ function find(
   const state = stateAfter(allRead(redisReading(), mongo, backups));
   const { problems } = withFleetProblems(state, backupsView({ oplog, backups }));
   for (const { title, cause } of Object.values(problems))
-    for (const part of [title, cause]) assert.doesNotMatch(sayServer(part), /[{}]|^problem\./, 'a text has a hole');
+    for (const part of [title, cause])
+      assert.doesNotMatch(translateEngineText(part), /[{}]|^problem\./, 'a text has a hole');
   return Object.values(problems);
 }
 
@@ -75,7 +76,7 @@ test('slices that stopped are late by their own rhythm', () => {
   assert.deepEqual(lateAfter(1700, 1600), ['backup.oplog-late']);
   const [late] = find(readingOf([baseSet('a', ago(60))], sliceChain('s', ...[60, 50, 40].map(ago))));
   assert.deepEqual(late?.runbook, { id: 'backup.oplog-slice', parameters: {} });
-  assert.equal(sayServer(late.title), 'The oplog was last saved 30 min ago');
+  assert.equal(translateEngineText(late.title), 'The oplog was last saved 30 min ago');
 });
 
 test('writes the server has dropped before they were saved: a new set, or a slice where a newer set is there', () => {
@@ -99,7 +100,7 @@ test('slices that lead back to no set: one is missing in between, or the set is 
   );
   const [alone] = find(readingOf([], everyFive));
   assert.equal(alone?.id, 'backup.oplog-adrift');
-  assert.match(sayServer(alone.cause), /there is no base backup/);
+  assert.match(translateEngineText(alone.cause), /there is no base backup/);
 });
 
 test('a gap that is behind is told for a day; the time between sets before there were slices is none', () => {
@@ -107,10 +108,10 @@ test('a gap that is behind is told for a day; the time between sets before there
     sliceChain('t', ...minutes.map(ago)).map((slice, index) => ({ ...slice, gap: index === 0 ? gap : null }));
   const [gap] = find(readingOf([set, baseSet('b', ago(18))], [...everyFive.slice(0, 2), ...anew('outrun', 18, 12, 6)]));
   assert.deepEqual([gap?.id, gap?.health, gap?.runbook], [`backup.oplog-gap/${ago(20)}`, 'attention', undefined]);
-  assert.match(sayServer(gap!.cause), /dropped these writes/);
+  assert.match(translateEngineText(gap!.cause), /dropped these writes/);
   const swapped = everyFive.map((slice) => (slice.id === 's2' ? { ...slice, link: 'another' } : slice));
   assert.match(
-    sayServer(find(readingOf([set, baseSet('b', ago(12))], swapped))[0]!.cause),
+    translateEngineText(find(readingOf([set, baseSet('b', ago(12))], swapped))[0]!.cause),
     /is missing or was modified/,
   );
   const old = 30 * 60;

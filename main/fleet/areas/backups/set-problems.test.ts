@@ -4,7 +4,7 @@ import { flagShrunkenBackups } from '../../../../shared/backups/shrink.ts';
 import type { BackupSet, BackupsState } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { say } from '../../../../shared/text.ts';
-import { ENGLISH } from '../../../../shared/texts/texts.ts';
+import { ENGLISH_ENGINE_TEXTS } from '../../../../shared/texts/texts.ts';
 import {
   allRead,
   backupSet,
@@ -21,7 +21,7 @@ import { withFleetProblems } from '../../state.ts';
 function problemsOf(state: FleetState, backups: BackupsState): string[] {
   const { problems } = withFleetProblems(state, backupsView({ backups }));
   for (const { title, cause } of Object.values(problems))
-    for (const part of [title, cause]) assert.doesNotMatch(say(ENGLISH, part), /[{}]|^problem\./);
+    for (const part of [title, cause]) assert.doesNotMatch(say(ENGLISH_ENGINE_TEXTS, part), /[{}]|^problem\./);
   return Object.keys(problems);
 }
 

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { toMongoError } from '../../../mongo/errors.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { say } from '../../../../shared/text.ts';
-import { ENGLISH } from '../../../../shared/texts/texts.ts';
+import { ENGLISH_ENGINE_TEXTS } from '../../../../shared/texts/texts.ts';
 import {
   allRead,
   memberKey,
@@ -17,7 +17,7 @@ import { problemsOf, wellBackups, withMongo } from '../../../../test/fixtures/fl
 
 test('a set without a primary says whether one can be elected', () => {
   const causeOf = (state: FleetState): string =>
-    say(ENGLISH, withFleetProblems(state, wellBackups).problems['mongo.no-primary']!.cause);
+    say(ENGLISH_ENGINE_TEXTS, withFleetProblems(state, wellBackups).problems['mongo.no-primary']!.cause);
   assert.match(causeOf(withMongo({}, { primary: null, votersUp: 2 })), /election is in progress/);
   assert.match(causeOf(withMongo({}, { primary: null, votersUp: 1 })), /a majority is needed/);
   assert.match(

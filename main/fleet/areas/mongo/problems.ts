@@ -17,7 +17,7 @@ import {
   type ProblemRule,
   type ProblemRuleContext,
 } from '../finding.ts';
-import { serverWording } from '../../../../shared/texts/say-server.ts';
+import { engineTextToWording } from '../../../../shared/texts/say-server.ts';
 
 const WORKING_STATES: ReadonlySet<string> = new Set(['PRIMARY', 'SECONDARY', 'ARBITER', 'STANDALONE']);
 
@@ -45,7 +45,7 @@ export const mongoProblems: ProblemRule = (view) => {
     ...summary.missing.map((missing) =>
       problemFinding('unknown', 'mongo.missing-privilege', {
         subject: missing.privilege,
-        values: { ...missing, shows: serverWording({ key: `shown.${missing.privilege}` }) },
+        values: { ...missing, shows: engineTextToWording({ key: `shown.${missing.privilege}` }) },
       }),
     ),
   ];

@@ -14,7 +14,7 @@ import {
 } from '../../../../shared/model/mongo.ts';
 import { writeConcernShortfall, writeConcernText } from '../../../../shared/readings/write-concern.ts';
 import { joinWordings } from '../../../../shared/text.ts';
-import { serverWording, shortfallWording } from '../../../../shared/texts/say-server.ts';
+import { engineTextToWording, describeUnmetWriteConcern } from '../../../../shared/texts/say-server.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
 import { problemFinding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
@@ -40,7 +40,7 @@ function writeConcernProblem(summary: MongoSummary, members: readonly MongoMembe
   if (defaultW === null || defaultW === 'majority' || writeConcernModes === null) return [];
   const shortfall = writeConcernShortfall(defaultW, writeConcernModes, membersWithWriteAckState(members, lagOf));
   if (shortfall === null) return [];
-  const values = { set, w: writeConcernText(defaultW), shortfall: shortfallWording(defaultW, shortfall) };
+  const values = { set, w: writeConcernText(defaultW), shortfall: describeUnmetWriteConcern(defaultW, shortfall) };
   return [problemFinding('critical', 'mongo.write-concern', { cause: shortfall.kind, values })];
 }
 
@@ -54,7 +54,7 @@ function standbyProblem(
   const obstacles = others.map((member) => memberFailoverBlocker(member, lagOf(member)));
   if (others.length === 0 || obstacles.includes(null)) return [];
   const reasons = others.map((member, place) =>
-    serverWording({
+    engineTextToWording({
       key: `standby.${obstacles[place]}`,
       values: { server: formatAddress(member), state: member.state },
     }),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { say } from '../../../../shared/text.ts';
-import { ENGLISH } from '../../../../shared/texts/texts.ts';
+import { ENGLISH_ENGINE_TEXTS } from '../../../../shared/texts/texts.ts';
 import { nodeId, redisReading, redisSummary } from '../../../../test/fixtures/fleet-rows.ts';
 import { withFleetProblems } from '../../state.ts';
 import {
@@ -25,7 +25,7 @@ test('a failed primary is critical and leads to the failover of its replica', ()
   );
   assert.equal(found[0]?.health, 'critical');
   assert.deepEqual(found[0]?.runbook, { id: 'redis.failover', parameters: { replica: nodeId(3), mode: 'force' } });
-  assert.match(say(ENGLISH, found[0].cause), /marked it as failed\. 127\.0\.0\.1:7003 can take over/);
+  assert.match(say(ENGLISH_ENGINE_TEXTS, found[0].cause), /marked it as failed\. 127\.0\.0\.1:7003 can take over/);
   assert.equal(state.redis?.health, 'critical');
 });
 
@@ -33,11 +33,11 @@ test('a replica that may not take over by itself is not promised, and a person c
   const excluded = { flags: ['nofailover'] };
   const standing = withFleetProblems(withRedis(redisReading(3, { 3: excluded })), wellBackups).problems;
   assert.deepEqual(Object.keys(standing), [`redis.no-healthy-replica/${nodeId(0)}`]);
-  assert.match(say(ENGLISH, Object.values(standing)[0]!.cause), /is set on 127\.0\.0\.1:7003/);
+  assert.match(say(ENGLISH_ENGINE_TEXTS, Object.values(standing)[0]!.cause), /is set on 127\.0\.0\.1:7003/);
   const reading = redisReading(3, { 0: { presence: 'down', flags: ['fail'] }, 3: excluded });
   const lost = withFleetProblems(withRedis({ ...reading, summary: redisSummary({ votersUp: 2 }) }), wellBackups);
   const problem = lost.problems[`redis.primary-down/${nodeId(0)}`]!;
-  assert.match(say(ENGLISH, problem.cause), /127\.0\.0\.1:7003 will not take over automatically/);
+  assert.match(say(ENGLISH_ENGINE_TEXTS, problem.cause), /127\.0\.0\.1:7003 will not take over automatically/);
   assert.deepEqual(problem.runbook?.parameters, { replica: nodeId(3), mode: 'force' });
 });
 
@@ -48,7 +48,7 @@ test('a replica that lacks writes of its dead primary is not just said to be abl
     wellBackups,
   );
   const { cause } = problems[`redis.primary-down/${nodeId(0)}`]!;
-  assert.match(say(ENGLISH, cause), /^127\.0\.0\.1:7003 is missing at least 208 kB/);
+  assert.match(say(ENGLISH_ENGINE_TEXTS, cause), /^127\.0\.0\.1:7003 is missing at least 208 kB/);
 });
 
 test('two primaries cannot elect a replica', () => {
@@ -98,10 +98,13 @@ test('without a majority of primaries nobody takes over, and only takeover is of
       `redis.primary-down/${nodeId(0)}`
     ]!;
   const alone = find(redisReading(3, { 0: lost, 1: lost }), { votersUp: 1, state: 'fail' });
-  assert.match(say(ENGLISH, alone.cause), /There is no majority: only 1 of 3 primaries are up, and 2 are needed/);
+  assert.match(
+    say(ENGLISH_ENGINE_TEXTS, alone.cause),
+    /There is no majority: only 1 of 3 primaries are up, and 2 are needed/,
+  );
   assert.deepEqual(alone.runbook?.parameters, { replica: nodeId(3), mode: 'takeover' });
   const early = find(redisReading(3, { 0: { presence: 'down' } }), { votersUp: 2 });
-  assert.match(say(ENGLISH, early.cause), /127\.0\.0\.1:7003 takes over automatically/);
+  assert.match(say(ENGLISH_ENGINE_TEXTS, early.cause), /127\.0\.0\.1:7003 takes over automatically/);
   assert.equal(early.runbook, undefined, 'no mode works before the cluster has lost it');
 });
 
@@ -109,10 +112,10 @@ test('a node without an address is named by its id; a server that loads is not w
   const lost = { presence: 'down', host: '', port: 0, flags: ['noaddr'] } as const;
   const state = withFleetProblems(withRedis(redisReading(3, { 4: lost, 0: { loadingMs: 7000 } })), wellBackups);
   const entry = state.problems[`redis.node-without-address/${nodeId(4)}`]!;
-  assert.match(say(ENGLISH, entry.cause), new RegExp(`CLUSTER FORGET ${nodeId(4)} on every other node`));
+  assert.match(say(ENGLISH_ENGINE_TEXTS, entry.cause), new RegExp(`CLUSTER FORGET ${nodeId(4)} on every other node`));
   const loading = state.problems[`redis.loading/${nodeId(0)}`]!;
   assert.equal(loading.health, 'critical');
-  assert.match(say(ENGLISH, loading.cause), /another 7 s/);
+  assert.match(say(ENGLISH_ENGINE_TEXTS, loading.cause), /another 7 s/);
 });
 
 test('a machine is known by what the cluster calls it, not by the gateway that leads there', () => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { SentinelMasterReport, SentinelView } from '../../../../shared/sentinel.ts';
 import { say } from '../../../../shared/text.ts';
-import { ENGLISH } from '../../../../shared/texts/texts.ts';
+import { ENGLISH_ENGINE_TEXTS } from '../../../../shared/texts/texts.ts';
 import { allRead, backupsView, redisReading, redisSummary, stateAfter } from '../../../../test/fixtures/fleet-rows.ts';
 import { primaryRow, replicaRow } from '../../../../test/fixtures/redis-rows.ts';
 import { redisSentinelProblems } from './sentinel-problems.ts';
@@ -50,7 +50,7 @@ function problemsOf(sentinels: readonly SentinelView[], nodes = standing()): str
   const state = stateAfter(allRead({ ...redisReading(), summary, nodes, figures: {} }));
   const found = redisSentinelProblems({ ...backupsView(), state, nowMs: 0, wasProblem: () => false });
   for (const { title, cause } of found)
-    for (const part of [title, cause]) assert.doesNotMatch(say(ENGLISH, part), /[{}]|^problem\./);
+    for (const part of [title, cause]) assert.doesNotMatch(say(ENGLISH_ENGINE_TEXTS, part), /[{}]|^problem\./);
   return found.map(({ id, health }) => `${id.split('/')[0]} ${health}`);
 }
 

@@ -11,7 +11,7 @@ import {
   type WriteConcernModes,
 } from '../../../../shared/readings/write-concern.ts';
 import { text, type Text, type Wording } from '../../../../shared/text.ts';
-import { shortfallWording } from '../../../../shared/texts/say-server.ts';
+import { describeUnmetWriteConcern } from '../../../../shared/texts/say-server.ts';
 import type { MemberName } from '../../../mongo/member-name.ts';
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
 import { parseWriteConcernModes } from '../../../mongo/reading/set-status.ts';
@@ -37,7 +37,7 @@ interface Transition {
 function harmTo(w: WriteConcernW, { modes, before, after }: Transition): Wording | null {
   const shortfall = writeConcernShortfall(w, modes, after);
   return isWriteShortfallWorse(shortfall, writeConcernShortfall(w, modes, before))
-    ? shortfallWording(w, shortfall!)
+    ? describeUnmetWriteConcern(w, shortfall!)
     : null;
 }
 
@@ -116,7 +116,7 @@ export function forcedReconfigWarnings(reading: MongoReading, next: ReplicaSetCo
   const shortfall = defaultW === null ? null : writeConcernShortfall(defaultW, parseWriteConcernModes(next), members);
   return shortfall === null
     ? []
-    : [text('warning.forcedConcern', { shortfall: shortfallWording(defaultW!, shortfall) })];
+    : [text('warning.forcedConcern', { shortfall: describeUnmetWriteConcern(defaultW!, shortfall) })];
 }
 
 /** Blocks a configuration that the default write concern cannot live with. */
