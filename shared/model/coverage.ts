@@ -1,7 +1,7 @@
 // Which moments of MongoDB can be restored: what sets and slices of the oplog make possible together.
 
 import type { ClusterTime } from '../backups/moment.ts';
-import type { Activity } from '../timeline/activity.ts';
+import type { WriteActivity } from '../timeline/activity.ts';
 
 /** Where a backup, or the end of a slice, lies in the tree of a connection's history. */
 export interface OplogLineage {
@@ -52,7 +52,7 @@ export interface OplogSliceHeader {
   /** Only in a merged slice: the last of its parts, by which the next slice names it. */
   readonly endsAs?: { readonly id: string; readonly link: string } | undefined;
   /** Absent in older slices. No part of the link. */
-  readonly activity?: Activity | undefined;
+  readonly activity?: WriteActivity | undefined;
   /** Absent before format 5, as is `swaps`. No part of the link. */
   readonly lineage?: OplogLineage | undefined;
   readonly swaps?: readonly CollectionSwap[] | undefined;

@@ -2,7 +2,7 @@
 // milliseconds by the clock of the console that saved it. An offset counts the bytes of a stream, as `master_repl_offset` does.
 
 import type { SlotRange } from '../slots.ts';
-import type { Activity } from '../timeline/activity.ts';
+import type { WriteActivity } from '../timeline/activity.ts';
 
 export interface ReplicationPosition {
   readonly replicationId: string;
@@ -66,7 +66,7 @@ export interface ReplStreamSliceHeader {
   /** Up to then every shard is saved, and there was no shard that is not followed. */
   readonly upToMs: number;
   readonly pieces: readonly ReplStreamSegment[];
-  readonly activity: Activity;
+  readonly activity: WriteActivity;
 }
 
 export interface ReplStreamSlice extends ReplStreamSliceHeader {

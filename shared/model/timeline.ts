@@ -1,6 +1,6 @@
 // Both databases on one axis of time: what can be restored, how much was written, and what destroyed data.
 
-import type { ActivityMark, MarkKind } from '../timeline/activity.ts';
+import type { DestructiveWriteMark, DestructiveWriteKind } from '../timeline/activity.ts';
 import type { OplogCoverageGap } from './coverage.ts';
 import type { TimePeriod, RedisPitrGap } from './redis-coverage.ts';
 
@@ -59,8 +59,8 @@ export interface BackedUpDeployment {
   readonly restore: Readonly<Record<string, string>>;
 }
 
-export interface DataLossEvent extends ActivityMark {
-  readonly kind: Exclude<MarkKind, 'slot-move'>;
+export interface DataLossEvent extends DestructiveWriteMark {
+  readonly kind: Exclude<DestructiveWriteKind, 'slot-move'>;
   readonly database: TimelineDatabaseKind;
   /** `shop.orders` or `shop.*`. Absent where the slice was not read, for example without its key. */
   readonly collections?: readonly string[];

@@ -4,7 +4,7 @@
 import { compareClusterTimes, type ClusterTime } from '../backups/moment.ts';
 
 /** `slot-move` is never shown: it explains the deletes on the shard that the keys came from. */
-export const MARK_KINDS = [
+export const DESTRUCTIVE_WRITE_KINDS = [
   'flushall',
   'flushdb',
   'deletes',
@@ -14,10 +14,10 @@ export const MARK_KINDS = [
   'slot-move',
   'updates',
 ] as const;
-export type MarkKind = (typeof MARK_KINDS)[number];
+export type DestructiveWriteKind = (typeof DESTRUCTIVE_WRITE_KINDS)[number];
 
-export interface ActivityMark {
-  readonly kind: MarkKind;
+export interface DestructiveWriteMark {
+  readonly kind: DestructiveWriteKind;
   /** Of its first and last command. Redis: when they arrived. MongoDB: by the primary's clock. */
   readonly atMs: number;
   readonly toMs: number;
@@ -27,50 +27,50 @@ export interface ActivityMark {
   readonly before?: ClusterTime | undefined;
 }
 
-export type Counts = readonly [fromMs: number, writes: number, deletes: number];
+export type WriteCountBucket = readonly [fromMs: number, writes: number, deletes: number];
 
-export interface Activity {
+export interface WriteActivity {
   readonly stepMs: number;
   /** Oldest first, and only the steps with a write. The deletes are among the writes. */
-  readonly counts: readonly Counts[];
+  readonly counts: readonly WriteCountBucket[];
   /** Oldest first. */
-  readonly marks: readonly ActivityMark[];
+  readonly marks: readonly DestructiveWriteMark[];
 }
 
-export const MOST_COUNTS = 60;
-export const MOST_MARKS = 60;
+export const MAX_WRITE_COUNT_BUCKETS = 60;
+export const MAX_DESTRUCTIVE_WRITE_MARKS = 60;
 
 /** Commands of a kind that follow each other this closely are one event, such as FLUSHALL on one shard after the other. */
-export const SAME_EVENT_MS = 2000;
+export const EVENT_MERGE_WINDOW_MS = 2000;
 
 /** Of slices in any order, of one shard or of several. */
-export function mergeActivity(parts: readonly (Activity | undefined)[]): Activity {
+export function mergeWriteActivity(parts: readonly (WriteActivity | undefined)[]): WriteActivity {
   const known = parts.filter((part) => part !== undefined);
   let stepMs = known.reduce((most, part) => Math.max(most, part.stepMs), 1000);
   const all = known.flatMap((part) => part.counts);
   let counts = inSteps(all, stepMs);
-  while (counts.length > MOST_COUNTS) counts = inSteps(counts, (stepMs *= 2));
+  while (counts.length > MAX_WRITE_COUNT_BUCKETS) counts = inSteps(counts, (stepMs *= 2));
   return { stepMs, counts, marks: fitMarks(known.flatMap((part) => part.marks)) };
 }
 
 /** Only the most frequent kind loses detail, so a day of routine deletes does not blur the two flushes in it. */
-function fitMarks(all: readonly ActivityMark[]): readonly ActivityMark[] {
-  const kinds = MARK_KINDS.map((kind) => ({
-    withinMs: SAME_EVENT_MS,
-    marks: joinMarks(
+function fitMarks(all: readonly DestructiveWriteMark[]): readonly DestructiveWriteMark[] {
+  const kinds = DESTRUCTIVE_WRITE_KINDS.map((kind) => ({
+    withinMs: EVENT_MERGE_WINDOW_MS,
+    marks: mergeDestructiveWriteMarks(
       all.filter((mark) => mark.kind === kind),
-      SAME_EVENT_MS,
+      EVENT_MERGE_WINDOW_MS,
     ),
   }));
-  while (kinds.reduce((sum, { marks }) => sum + marks.length, 0) > MOST_MARKS) {
+  while (kinds.reduce((sum, { marks }) => sum + marks.length, 0) > MAX_DESTRUCTIVE_WRITE_MARKS) {
     const most = kinds.reduce((a, b) => (b.marks.length > a.marks.length ? b : a));
-    most.marks = joinMarks(most.marks, (most.withinMs *= 2));
+    most.marks = mergeDestructiveWriteMarks(most.marks, (most.withinMs *= 2));
   }
   return kinds.flatMap(({ marks }) => marks).sort(inOrder);
 }
 
-function inSteps(counts: readonly Counts[], stepMs: number): readonly Counts[] {
-  const sums = new Map<number, Counts>();
+function inSteps(counts: readonly WriteCountBucket[], stepMs: number): readonly WriteCountBucket[] {
+  const sums = new Map<number, WriteCountBucket>();
   for (const [atMs, writes, deletes] of counts) {
     const fromMs = atMs - (atMs % stepMs);
     const sum = sums.get(fromMs) ?? [fromMs, 0, 0];
@@ -80,9 +80,12 @@ function inSteps(counts: readonly Counts[], stepMs: number): readonly Counts[] {
 }
 
 /** A joined mark begins where the first began, so "just before" it is before all of them. */
-export function joinMarks<Each extends ActivityMark>(marks: readonly Each[], withinMs: number): Each[] {
+export function mergeDestructiveWriteMarks<Each extends DestructiveWriteMark>(
+  marks: readonly Each[],
+  withinMs: number,
+): Each[] {
   const joined: Each[] = [];
-  const lastOf = new Map<MarkKind, number>();
+  const lastOf = new Map<DestructiveWriteKind, number>();
   for (const mark of [...marks].sort(inOrder)) {
     const index = lastOf.get(mark.kind) ?? -1;
     const last = joined[index];
@@ -93,6 +96,6 @@ export function joinMarks<Each extends ActivityMark>(marks: readonly Each[], wit
   return joined;
 }
 
-function inOrder(a: ActivityMark, b: ActivityMark): number {
+function inOrder(a: DestructiveWriteMark, b: DestructiveWriteMark): number {
   return a.before && b.before ? compareClusterTimes(a.before, b.before) : a.atMs - b.atMs;
 }

@@ -10,7 +10,7 @@ function inMs(from: ClusterTime, to: ClusterTime): TimePeriod {
   return { fromMs: clusterTimeToMs(from), toMs: clusterTimeToMs(to) };
 }
 
-export function mongoLane({ spans, gaps, forks = [] }: OplogCoverage): TimelineCoverage {
+export function mongoTimelineCoverage({ spans, gaps, forks = [] }: OplogCoverage): TimelineCoverage {
   const hasBranches = spans.some(({ branch }) => branch !== spans[0]!.branch);
   const abandoned = forks.flatMap(({ parent, shared, lost }) => {
     const first = spans.find(({ branch }) => branch === parent);
@@ -24,7 +24,7 @@ export function mongoLane({ spans, gaps, forks = [] }: OplogCoverage): TimelineC
   };
 }
 
-export function redisLane({ spans, gaps, forks }: RedisPitrCoverage): TimelineCoverage {
+export function redisTimelineCoverage({ spans, gaps, forks }: RedisPitrCoverage): TimelineCoverage {
   // A server that does not say where it left the stream may have lost nothing, as after a restart from its AOF.
   const abandoned = forks.flatMap(({ parent, sharedMs, lostMs }) =>
     sharedMs === null ? [] : [{ fromMs: Math.min(sharedMs, lostMs), toMs: lostMs, branch: parent }],
@@ -40,7 +40,10 @@ export function redisLane({ spans, gaps, forks }: RedisPitrCoverage): TimelineCo
   };
 }
 
-export function proofsOf(sets: readonly BackupSet[], database: TimelineDatabaseKind): readonly ReplayProofSpan[] {
+export function replayProofSpans(
+  sets: readonly BackupSet[],
+  database: TimelineDatabaseKind,
+): readonly ReplayProofSpan[] {
   return sets.flatMap(({ replayed }) => {
     const { outcome = 'unproven', fromMs = 0, toMs = 0 } = replayed?.[database] ?? {};
     return outcome === 'unproven' ? [] : [{ outcome, fromMs, toMs }];

@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mergeActivity, MOST_MARKS, type ActivityMark } from './activity.ts';
-import { eventsOf, foremost, restoreBefore } from './marks.ts';
+import { mergeWriteActivity, MAX_DESTRUCTIVE_WRITE_MARKS, type DestructiveWriteMark } from './activity.ts';
+import { toDataLossEvents, topDataLossEvents, restoreParamsBeforeEvents } from './marks.ts';
 
 const DAY_MS = 86_400_000;
 const lane = { database: 'redis', spans: [{ fromMs: 0, toMs: 30 * DAY_MS }] } as const;
-const mark = (kind: ActivityMark['kind'], atMs: number, count = 1) => ({ kind, atMs, toMs: atMs, count });
+const mark = (kind: DestructiveWriteMark['kind'], atMs: number, count = 1) => ({ kind, atMs, toMs: atMs, count });
 
 test('a month of routine bursts neither blurs a flush nor pushes it off the list', () => {
   const flushes = [5000, 305_000, 12 * DAY_MS + 7000];
   const days = Array.from({ length: 30 }, (_, day) => {
     const bursts = Array.from({ length: 1440 }, (_, minute) => mark('deletes', day * DAY_MS + minute * 60_000, 1000));
     const own = flushes.filter((atMs) => Math.floor(atMs / DAY_MS) === day).map((atMs) => mark('flushall', atMs));
-    return mergeActivity([{ stepMs: 1000, counts: [], marks: [...bursts, ...own] }]).marks;
+    return mergeWriteActivity([{ stepMs: 1000, counts: [], marks: [...bursts, ...own] }]).marks;
   });
-  assert.ok(days.every(({ length }) => length <= MOST_MARKS));
-  const listed = foremost(eventsOf(days.flat(), lane).toReversed(), 4);
+  assert.ok(days.every(({ length }) => length <= MAX_DESTRUCTIVE_WRITE_MARKS));
+  const listed = topDataLossEvents(toDataLossEvents(days.flat(), lane).toReversed(), 4);
   assert.deepEqual(
     listed.filter(({ kind }) => kind === 'flushall').map(({ atMs }) => atMs),
     flushes.toReversed(),
@@ -25,7 +25,11 @@ test('a month of routine bursts neither blurs a flush nor pushes it off the list
 test('a flush is one event until it has reached every shard, and only then overwrites keys', () => {
   const flushes = [0, 10_000, 20_000, 30_000].map((atMs) => ({ ...mark('flushall', atMs), shards: 3 }));
   assert.deepEqual(
-    eventsOf(flushes, lane).map((event) => [event.atMs, event.count, restoreBefore([event])['redisConflict']]),
+    toDataLossEvents(flushes, lane).map((event) => [
+      event.atMs,
+      event.count,
+      restoreParamsBeforeEvents([event])['redisConflict'],
+    ]),
     [
       [0, 3, 'replace'],
       [30_000, 1, undefined],
@@ -43,7 +47,7 @@ test('a dropped database takes in the drops of its own collections, and no earli
   });
   const marks = [mark('drop', 100), mark('drop', 104), mark('drop', 105), mark('drop-database', 109)];
   assert.deepEqual(
-    eventsOf(marks, { database: 'mongo', spans: [] }).map(({ kind, before }) => [kind, before]),
+    toDataLossEvents(marks, { database: 'mongo', spans: [] }).map(({ kind, before }) => [kind, before]),
     [
       ['drop', '100.0'],
       ['drop-database', '104.0'],

@@ -4,9 +4,9 @@ import { clusterTimeToMs } from '../backups/moment.ts';
 import type { TimelineLane, DataLossEvent, TimePeriod } from '../model/timeline.ts';
 import { someOf, type Text } from '../text.ts';
 import { viewText } from '../views/view.ts';
-import { joinMarks, SAME_EVENT_MS, type ActivityMark } from './activity.ts';
+import { mergeDestructiveWriteMarks, EVENT_MERGE_WINDOW_MS, type DestructiveWriteMark } from './activity.ts';
 import { DATABASE_KIND_LABELS } from '../backups/marks.ts';
-import { MARK_KINDS } from './activity.ts';
+import { DESTRUCTIVE_WRITE_KINDS } from './activity.ts';
 
 /** Long enough to type FLUSHALL at one shard after the other. */
 const SAME_FLUSH_MS = 60_000;
@@ -15,21 +15,21 @@ const DROP_DATABASE_MS = 10_000;
 const MOST_NAMES = 5;
 
 /** A mark of a slice, with the number of shards that Redis had then. */
-export type SliceMark = ActivityMark & Pick<DataLossEvent, 'shards'>;
+export type SliceDestructiveWrite = DestructiveWriteMark & Pick<DataLossEvent, 'shards'>;
 
 /** Of all slices of one database, oldest first. */
-export function eventsOf(
-  marks: readonly SliceMark[],
+export function toDataLossEvents(
+  marks: readonly SliceDestructiveWrite[],
   lane: Pick<TimelineLane, 'database' | 'spans'> & Partial<Pick<TimelineLane, 'gaps'>>,
 ): readonly DataLossEvent[] {
-  const ofKind = (wanted: ActivityMark['kind']): SliceMark[] =>
-    joinMarks(
+  const ofKind = (wanted: DestructiveWriteMark['kind']): SliceDestructiveWrite[] =>
+    mergeDestructiveWriteMarks(
       marks.filter(({ kind }) => kind === wanted),
-      SAME_EVENT_MS,
+      EVENT_MERGE_WINDOW_MS,
     );
   const moves = ofKind('slot-move');
-  const isMove = ({ atMs, toMs }: ActivityMark): boolean =>
-    moves.some((move) => atMs >= move.atMs - SAME_EVENT_MS && toMs <= move.toMs + SAME_EVENT_MS);
+  const isMove = ({ atMs, toMs }: DestructiveWriteMark): boolean =>
+    moves.some((move) => atMs >= move.atMs - EVENT_MERGE_WINDOW_MS && toMs <= move.toMs + EVENT_MERGE_WINDOW_MS);
   const drops = new Set(ofKind('drop'));
   const databases = ofKind('drop-database').map((mark) => {
     const near = [...drops].filter(({ atMs, toMs }) => atMs <= mark.toMs && mark.atMs - toMs <= DROP_DATABASE_MS);
@@ -54,15 +54,18 @@ export function eventsOf(
         mark.kind === 'flushall' || mark.kind === 'flushdb'
           ? (lane.gaps ?? []).filter(({ reason }) => reason === 'late')
           : [];
-      const isRestorable = covers([...lane.spans, ...untimed], mark.before ? clusterTimeToMs(mark.before) : mark.atMs);
+      const isRestorable = periodsContainTime(
+        [...lane.spans, ...untimed],
+        mark.before ? clusterTimeToMs(mark.before) : mark.atMs,
+      );
       return { ...mark, kind: mark.kind as DataLossEvent['kind'], database: lane.database, isRestorable };
     })
     .sort((a, b) => a.atMs - b.atMs);
 }
 
 /** A flush that has reached every shard is over: the next one is another event, however soon it comes. */
-function joinFlushes(flushes: readonly SliceMark[]): readonly SliceMark[] {
-  const joined: SliceMark[] = [];
+function joinFlushes(flushes: readonly SliceDestructiveWrite[]): readonly SliceDestructiveWrite[] {
+  const joined: SliceDestructiveWrite[] = [];
   for (const flush of flushes) {
     const last = joined.at(-1);
     if (last && isPartial(last) && flush.atMs - last.toMs <= SAME_FLUSH_MS)
@@ -73,33 +76,33 @@ function joinFlushes(flushes: readonly SliceMark[]): readonly SliceMark[] {
 }
 
 /** Of a flush. In a cluster, it empties only the shard that it is sent to. */
-function isPartial({ count, shards = 1 }: SliceMark): boolean {
+function isPartial({ count, shards = 1 }: SliceDestructiveWrite): boolean {
   return count < shards;
 }
 
 /** Bursts of deletes or updates may be routine, and there may be thousands of them. */
-export function isBurst({ kind }: Pick<DataLossEvent, 'kind'>): boolean {
+export function isBulkWriteEvent({ kind }: Pick<DataLossEvent, 'kind'>): boolean {
   return kind === 'deletes' || kind === 'updates';
 }
 
 /** The newest `most` of marks that are in order, newest first. Bursts get only the places that the others leave, but at least a fifth. */
-export function foremost(marks: readonly DataLossEvent[], most: number): readonly DataLossEvent[] {
-  const [bursts, others] = [marks.filter(isBurst), marks.filter((mark) => !isBurst(mark))];
+export function topDataLossEvents(marks: readonly DataLossEvent[], most: number): readonly DataLossEvent[] {
+  const [bursts, others] = [marks.filter(isBulkWriteEvent), marks.filter((mark) => !isBulkWriteEvent(mark))];
   const kept = others.slice(0, most - Math.min(bursts.length, Math.ceil(most / 5)));
   return [...kept, ...bursts.slice(0, most - kept.length)].sort((a, b) => b.atMs - a.atMs);
 }
 
-export function covers(spans: readonly TimePeriod[], atMs: number): boolean {
+export function periodsContainTime(spans: readonly TimePeriod[], atMs: number): boolean {
   return spans.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs);
 }
 
 /** The last point in time that has nothing of the event, as a restore takes it. */
-export function timeBefore({ before, atMs }: DataLossEvent): string {
+export function restoreTimeBeforeEvent({ before, atMs }: DataLossEvent): string {
   return before ?? new Date(atMs).toISOString();
 }
 
 /** The parameters of `backup.restore` for these events, of which at most one is of Redis. Each database goes back to just before its first. */
-export function restoreBefore(marks: readonly DataLossEvent[]): Readonly<Record<string, string>> {
+export function restoreParamsBeforeEvents(marks: readonly DataLossEvent[]): Readonly<Record<string, string>> {
   const ofMongo = marks.filter(({ database }) => database === 'mongo').sort((a, b) => a.atMs - b.atMs);
   const mongo = ofMongo.find(({ collections }) => collections) ?? ofMongo[0];
   const redis = marks.find(({ database }) => database === 'redis');
@@ -108,11 +111,11 @@ export function restoreBefore(marks: readonly DataLossEvent[]): Readonly<Record<
   const place = mongo?.collections && { mode: 'in-place', collections: [...names].join(', ') };
   return {
     what: mongo && redis ? 'all' : mongo ? 'mongo' : 'redis',
-    ...(mongo && { until: timeBefore(mongo), ...(mongo.branch && { branch: mongo.branch }), ...place }),
+    ...(mongo && { until: restoreTimeBeforeEvent(mongo), ...(mongo.branch && { branch: mongo.branch }), ...place }),
     // A TTL index that was set by mistake shows as a burst of deletes, and is there again just before it.
     ...(place && mongo.kind === 'deletes' && { mongoTtl: 'suspend' }),
-    ...(redis && { [mongo ? 'redisUntil' : 'until']: timeBefore(redis) }),
-    ...(redis && !isBurst(redis) && { redisStop: redis.kind === 'flushdb' ? 'flushdb' : 'flush' }),
+    ...(redis && { [mongo ? 'redisUntil' : 'until']: restoreTimeBeforeEvent(redis) }),
+    ...(redis && !isBulkWriteEvent(redis) && { redisStop: redis.kind === 'flushdb' ? 'flushdb' : 'flush' }),
     // Whatever left other keys alone must not cost them their later writes. A cluster has one database, so FLUSHDB empties it too.
     ...(redis && isEmptied(redis) && { redisConflict: 'replace' }),
     ...(redis?.kind === 'updates' &&
@@ -121,37 +124,37 @@ export function restoreBefore(marks: readonly DataLossEvent[]): Readonly<Record<
 }
 
 /** What an id says of its mark. It needs no look-up, so it stays valid while slices are merged. */
-export type MarkName = Pick<DataLossEvent, 'database' | 'kind' | 'atMs' | 'toMs' | 'before'>;
+export type DataLossEventKey = Pick<DataLossEvent, 'database' | 'kind' | 'atMs' | 'toMs' | 'before'>;
 
-export function markId({ kind, atMs, toMs, before }: MarkName): string {
+export function dataLossEventId({ kind, atMs, toMs, before }: DataLossEventKey): string {
   return [kind, atMs, toMs - atMs, before ?? 'redis'].join('_');
 }
 
-export function parseMarkId(id: string): MarkName | null {
+export function parseDataLossEventId(id: string): DataLossEventKey | null {
   const [, name, at, length, before] =
     /^([a-z-]+)_(\d{1,13})_(\d{1,10})_(?:redis|(\d{1,10}\.\d{1,10}))$/.exec(id) ?? [];
-  const kind = MARK_KINDS.find((each) => each === name);
+  const kind = DESTRUCTIVE_WRITE_KINDS.find((each) => each === name);
   if (kind === undefined || kind === 'slot-move') return null;
   return { database: before ? 'mongo' : 'redis', kind, atMs: Number(at), toMs: Number(at) + Number(length), before };
 }
 
 /** The oplog has no writes for the documents that a rename brings, so there is nothing to merge by. */
-export function canRevert({ kind, isRestorable }: DataLossEvent): boolean {
+export function canRevertEvent({ kind, isRestorable }: DataLossEvent): boolean {
   return isRestorable && kind !== 'rename';
 }
 
 /** The parameters of `backup.revert` for these events. */
-export function revertOf(marks: readonly DataLossEvent[]): Readonly<Record<string, string>> {
+export function revertParamsForEvents(marks: readonly DataLossEvent[]): Readonly<Record<string, string>> {
   const [first] = marks;
   const dropped = marks.length === 1 && first!.kind === 'drop' && first!.collections;
-  return { mark: marks.map(markId).join(','), ...(dropped && { collections: dropped.join(', ') }) };
+  return { mark: marks.map(dataLossEventId).join(','), ...(dropped && { collections: dropped.join(', ') }) };
 }
 
 function isEmptied(mark: DataLossEvent): boolean {
   return !isPartial(mark) && (mark.kind === 'flushall' || (mark.kind === 'flushdb' && (mark.shards ?? 1) > 1));
 }
 
-export function markWords(mark: DataLossEvent): Text {
+export function describeDataLossEvent(mark: DataLossEvent): Text {
   const { database, kind, count, collections, shards = 1 } = mark;
   if ((kind === 'flushall' || kind === 'flushdb') && isPartial(mark))
     return viewText('timeline.mark.partial', { command: kind.toUpperCase(), flushed: count, shards });

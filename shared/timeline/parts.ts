@@ -19,7 +19,12 @@ interface Part {
 }
 
 /** The newest, and those first. */
-export function laneParts({ spans, gaps, abandoned = [], proofs = [] }: TimelineCoverage): readonly Part[] {
+export function describeTimelineCoverage({
+  spans,
+  gaps,
+  abandoned = [],
+  proofs = [],
+}: TimelineCoverage): readonly Part[] {
   const covered = spans.map(({ fromMs: from, toMs: to, branch }) => ({
     fromMs: from,
     health: 'healthy' as const,
@@ -30,37 +35,41 @@ export function laneParts({ spans, gaps, abandoned = [], proofs = [] }: Timeline
           ? viewText('coverage.span', { from, to })
           : viewText('coverage.span.branch', { from, to, branch }),
   }));
-  const missing = gaps.map((gap) => ({ fromMs: gap.fromMs + 1, health: 'attention' as const, words: gapWords(gap) }));
+  const missing = gaps.map((gap) => ({
+    fromMs: gap.fromMs + 1,
+    health: 'attention' as const,
+    words: describeCoverageGap(gap),
+  }));
   const lost = abandoned.map((each) => ({
     fromMs: each.fromMs + 1,
     health: 'attention' as const,
-    words: abandonedWords(each),
+    words: describeAbandonedBranch(each),
   }));
   const judged = proofs.map((proof): Part & { fromMs: number } => ({
     fromMs: proof.fromMs - 1,
     health: proof.outcome === 'proven' ? 'healthy' : 'critical',
-    words: proofWords(proof),
+    words: describeReplayProof(proof),
   }));
   return [...covered, ...missing, ...lost, ...judged].sort((a, b) => b.fromMs - a.fromMs).slice(0, MOST_PARTS);
 }
 
-export function gapWords({ reason, fromMs: from, toMs: to }: TimelineCoverageGap): Text {
+export function describeCoverageGap({ reason, fromMs: from, toMs: to }: TimelineCoverageGap): Text {
   return viewText(`coverage.gap.${reason}`, { from, to });
 }
 
-export function proofWords({ outcome, fromMs: from, toMs: to }: ReplayProofSpan): Text {
+export function describeReplayProof({ outcome, fromMs: from, toMs: to }: ReplayProofSpan): Text {
   return viewText(`coverage.${outcome}`, { from, to });
 }
 
-export function abandonedWords({ fromMs: from, toMs: to, branch }: Required<RestorableTimeSpan>): Text {
+export function describeAbandonedBranch({ fromMs: from, toMs: to, branch }: Required<RestorableTimeSpan>): Text {
   return viewText('coverage.fork', { from, to, branch });
 }
 
-export function changeWords({ created, changed, removed, same }: RestoreChangeCounts): Text {
+export function describeRestoreChanges({ created, changed, removed, same }: RestoreChangeCounts): Text {
   return viewText('timeline.changes', { created, changed, removed, same });
 }
 
-export function deploymentWords({ backups, newest }: BackedUpDeployment): readonly Text[] {
+export function describeBackedUpDeployment({ backups, newest }: BackedUpDeployment): readonly Text[] {
   const key = newest.keyId === null ? viewText('recover.passphrase') : viewText('recover.key', { keyId: newest.keyId });
   return [viewText('recover.backups', { backups, at: newest.finishedMs }), ...(newest.isEncrypted ? [key] : [])];
 }

@@ -3,7 +3,7 @@
 import type { PointInTimePreviewRequest } from '../contract/timeline.ts';
 import type { PointInTimePreviewResult } from '../model/timeline.ts';
 
-export function restorePreviewed(
+export function restoreParamsFromPreview(
   asked: PointInTimePreviewRequest,
   { value }: PointInTimePreviewResult,
 ): Readonly<Record<string, string>> {

@@ -18,7 +18,7 @@ export function revertFacts({ database, counts, laterWrites }: RevertPreview): r
   ];
 }
 
-export function skippedText({ reason, ...names }: UnrevertedSchemaChange): Text {
+export function describeUnrevertedChange({ reason, ...names }: UnrevertedSchemaChange): Text {
   return viewText(`revert.skipped.${reason}`, names);
 }
 
@@ -27,15 +27,15 @@ export function revertNotes({ counts, recreated, skipped }: RevertPreview): read
   return [
     ...(isEmpty ? [viewText('revert.nothing')] : []),
     ...(recreated.length > 0 ? [viewText('revert.recreated', { names: someOf(recreated) })] : []),
-    ...skipped.map(skippedText),
+    ...skipped.map(describeUnrevertedChange),
   ];
 }
 
-export const orAbsent = (value: string | null): string | Text => value ?? viewText('revert.absent');
+export const valueOrAbsentLabel = (value: string | null): string | Text => value ?? viewText('revert.absent');
 
 function resultOf({ outcome, result, reason = '' }: RevertRow): Shown {
   return outcome === 'reverted' || outcome === 'unchanged'
-    ? orAbsent(result)
+    ? valueOrAbsentLabel(result)
     : viewText(`revert.outcome.${outcome}`, { reason });
 }
 
@@ -45,9 +45,14 @@ export function revertColumns(rows: readonly RevertRow[]): readonly NamedColumn<
   const columns: readonly NamedColumn<RevertRow>[] = [
     { id: 'id', title: 'revert.column.id', value: ({ container, id }) => (isMixed ? `${container} ${id}` : id) },
     { id: 'field', title: 'revert.column.field' },
-    { id: 'before', title: 'revert.column.before', value: ({ before }) => orAbsent(before) },
-    { id: 'after', title: 'revert.column.after', value: ({ after }) => orAbsent(after), tone: () => 'critical' },
-    { id: 'now', title: 'revert.column.now', value: ({ now }) => orAbsent(now) },
+    { id: 'before', title: 'revert.column.before', value: ({ before }) => valueOrAbsentLabel(before) },
+    {
+      id: 'after',
+      title: 'revert.column.after',
+      value: ({ after }) => valueOrAbsentLabel(after),
+      tone: () => 'critical',
+    },
+    { id: 'now', title: 'revert.column.now', value: ({ now }) => valueOrAbsentLabel(now) },
     {
       id: 'result',
       title: 'revert.column.result',
@@ -58,7 +63,7 @@ export function revertColumns(rows: readonly RevertRow[]): readonly NamedColumn<
   return columns.filter(({ id }) => id !== 'field' || rows.some(({ field }) => field !== ''));
 }
 
-export const ROW_FIELDS = [
+export const REVERT_ROW_FIELDS = [
   'container',
   'id',
   'field',
@@ -71,10 +76,10 @@ export const ROW_FIELDS = [
 ] as const;
 
 export function revertCsv(rows: readonly RevertRow[]): string {
-  return csvFile([ROW_FIELDS, ...rows.map((row) => ROW_FIELDS.map((field) => row[field]))]);
+  return csvFile([REVERT_ROW_FIELDS, ...rows.map((row) => REVERT_ROW_FIELDS.map((field) => row[field]))]);
 }
 
-export async function allConflicts(
+export async function readAllRevertConflicts(
   readPage: (page: number) => Promise<readonly RevertRow[]>,
 ): Promise<readonly RevertRow[]> {
   const pages: (readonly RevertRow[])[] = [];

@@ -2,22 +2,27 @@
 
 import { z } from 'zod';
 import { isClusterTime } from '../../../shared/backups/moment.ts';
-import { MARK_KINDS, MOST_COUNTS, MOST_MARKS, type Activity } from '../../../shared/timeline/activity.ts';
+import {
+  DESTRUCTIVE_WRITE_KINDS,
+  MAX_WRITE_COUNT_BUCKETS,
+  MAX_DESTRUCTIVE_WRITE_MARKS,
+  type WriteActivity,
+} from '../../../shared/timeline/activity.ts';
 
 const Count = z.number().int().nonnegative();
 
-export const WriteActivitySchema: z.ZodType<Activity> = z.strictObject({
+export const WriteActivitySchema: z.ZodType<WriteActivity> = z.strictObject({
   stepMs: Count.min(1000),
-  counts: z.array(z.tuple([Count, Count, Count])).max(MOST_COUNTS),
+  counts: z.array(z.tuple([Count, Count, Count])).max(MAX_WRITE_COUNT_BUCKETS),
   marks: z
     .array(
       z.strictObject({
-        kind: z.enum(MARK_KINDS),
+        kind: z.enum(DESTRUCTIVE_WRITE_KINDS),
         atMs: Count,
         toMs: Count,
         count: Count,
         before: z.string().refine(isClusterTime, 'seconds.increment').optional(),
       }),
     )
-    .max(MOST_MARKS),
+    .max(MAX_DESTRUCTIVE_WRITE_MARKS),
 });

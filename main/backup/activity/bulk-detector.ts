@@ -1,7 +1,7 @@
 // Tells a bulk change from usual traffic. Its writes have one shape, come much faster than that shape usually does, reach each document or
 // key about once, and end. It sees only hashes, and is called for every write.
 
-import { SAME_EVENT_MS, type ActivityMark } from '../../../shared/timeline/activity.ts';
+import { EVENT_MERGE_WINDOW_MS, type DestructiveWriteMark } from '../../../shared/timeline/activity.ts';
 import type { ClusterTime } from '../../../shared/backups/moment.ts';
 
 /** The smallest bulk change. Single writes of MongoDB need more, because applications send many of those. */
@@ -50,7 +50,7 @@ export type WriteOrigin = 'command' | 'singles' | 'unknown';
 
 export class BulkChangeDetector {
   readonly #shapes = new Map<number | string, Shape>();
-  readonly #marks: ActivityMark[] = [];
+  readonly #marks: DestructiveWriteMark[] = [];
 
   write(
     key: number | string,
@@ -79,12 +79,14 @@ export class BulkChangeDetector {
   }
 
   /** `streamMs`: the time that the stream has reached. */
-  take(streamMs: number): readonly ActivityMark[] {
+  take(streamMs: number): readonly DestructiveWriteMark[] {
     for (const shape of this.#shapes.values()) {
       const isCommand =
         shape.isOneCommand &&
-        (shape.burst === null || lengthOf(shape.burst) <= SAME_EVENT_MS || rateOf(shape.burst) >= COMMAND_PER_MS);
-      if (!shape.isActive || isCommand || streamMs - shape.group.toMs > SAME_EVENT_MS) {
+        (shape.burst === null ||
+          lengthOf(shape.burst) <= EVENT_MERGE_WINDOW_MS ||
+          rateOf(shape.burst) >= COMMAND_PER_MS);
+      if (!shape.isActive || isCommand || streamMs - shape.group.toMs > EVENT_MERGE_WINDOW_MS) {
         this.#endGroup(shape, Math.max(streamMs, shape.group.toMs));
         this.#report(shape);
       }
@@ -124,13 +126,13 @@ export class BulkChangeDetector {
     const expected = BULK_CHANGE_RATE_FACTOR * shape.usualPerMs * Math.max(GROUP_GAP_MS, group.toMs - group.atMs);
     const follows = shape.burst !== null && group.atMs - shape.burst.toMs <= GROUP_GAP_MS;
     // Random traffic comes in small clusters. Where there is none, even a few writes may be the edge of a burst.
-    const isEdge = shape.usualPerMs * SAME_EVENT_MS < 1 && (follows || shape.isOneCommand);
+    const isEdge = shape.usualPerMs * EVENT_MERGE_WINDOW_MS < 1 && (follows || shape.isOneCommand);
     const isUniform = shape.isOneCommand && shape.burst?.revisits === 0 && shape.equalValues > shape.burst.count;
     const isRaised = (isUniform && group.count > 0) || group.count > expected + (isEdge ? 0 : LEAST_GROUP);
     // Traffic that has just begun looks like a burst, and must not hide a real one.
     if (
       shape.burst &&
-      lengthOf(shape.burst) > SAME_EVENT_MS &&
+      lengthOf(shape.burst) > EVENT_MERGE_WINDOW_MS &&
       shape.burst.reported === 0 &&
       !isUniform &&
       group.count > 10 * rateOf(shape.burst) * GROUP_MS
@@ -155,7 +157,7 @@ export class BulkChangeDetector {
     if (shape.burst === null) return;
     // An `updateMany` on a busy server is slow and stalls, but it gives itself away by writing one value everywhere.
     const isPatient = shape.isOneCommand && shape.burst.revisits === 0 && shape.equalValues >= shape.burst.count;
-    const pauseMs = isPatient ? STALL_MS : shape.burst.count < shape.least ? GROUP_MS : SAME_EVENT_MS;
+    const pauseMs = isPatient ? STALL_MS : shape.burst.count < shape.least ? GROUP_MS : EVENT_MERGE_WINDOW_MS;
     if (isTraffic(shape.burst, isPatient)) learn(shape);
     else if (nowMs - shape.burst.toMs > pauseMs) {
       this.#report(shape);
@@ -184,7 +186,7 @@ const lengthOf = ({ atMs, toMs }: Writes): number => Math.max(GROUP_MS, toMs - a
 const rateOf = (writes: Writes): number => writes.count / lengthOf(writes);
 
 function isTraffic(burst: NonNullable<Shape['burst']>, mayBeSlow: boolean): boolean {
-  const isSlow = !mayBeSlow && lengthOf(burst) > SAME_EVENT_MS && rateOf(burst) < LEAST_PER_MS;
+  const isSlow = !mayBeSlow && lengthOf(burst) > EVENT_MERGE_WINDOW_MS && rateOf(burst) < LEAST_PER_MS;
   return isSlow || burst.revisits > 2 * SAMPLED_IDS || lengthOf(burst) > LONGEST_MS;
 }
 

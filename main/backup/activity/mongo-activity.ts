@@ -1,7 +1,7 @@
 // Tells the recorder what an entry of the oplog is. What the server and Marsad do for themselves is left out.
 
 import type { ClusterTime } from '../../../shared/backups/moment.ts';
-import type { MarkKind } from '../../../shared/timeline/activity.ts';
+import type { DestructiveWriteKind } from '../../../shared/timeline/activity.ts';
 import { SYSTEM_DATABASES } from '../../mongo/mongo-access.ts';
 import { restoreIdOfDatabase, parseRestoreCollectionName } from '../../mongo/own-names.ts';
 import {
@@ -21,7 +21,7 @@ import { mongoWriteShape, updatedFieldPaths } from './write-shapes.ts';
 const DATE = 0x09;
 const HASHED_BYTES = 256;
 
-type OnDestroyed = (kind: MarkKind, namespace: string, atMs: number) => void;
+type OnDestroyed = (kind: DestructiveWriteKind, namespace: string, atMs: number) => void;
 
 export class MongoWriteActivityRecorder extends WriteActivityRecorder {
   readonly #onDestroyed: OnDestroyed | undefined;
@@ -113,7 +113,7 @@ function swappedBy(fields: RawBsonFields): string | null {
 }
 
 /** `prefix`: the database and a dot. */
-function destroys(prefix: string, command: RawBsonFields): MarkKind | null {
+function destroys(prefix: string, command: RawBsonFields): DestructiveWriteKind | null {
   const [name] = command.keys();
   if (name === 'dropDatabase') return 'drop-database';
   if (name === 'drop') return isUserNamespace(prefix + bsonStringField(command, 'drop')) ? 'drop' : null;

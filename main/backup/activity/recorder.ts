@@ -2,12 +2,12 @@
 
 import type { ClusterTime } from '../../../shared/backups/moment.ts';
 import {
-  mergeActivity,
-  SAME_EVENT_MS,
-  type Activity,
-  type ActivityMark,
-  type Counts,
-  type MarkKind,
+  mergeWriteActivity,
+  EVENT_MERGE_WINDOW_MS,
+  type WriteActivity,
+  type DestructiveWriteMark,
+  type WriteCountBucket,
+  type DestructiveWriteKind,
 } from '../../../shared/timeline/activity.ts';
 import { BulkChangeDetector } from './bulk-detector.ts';
 
@@ -21,8 +21,8 @@ const NEVER: { readonly atMs: number; readonly before: ClusterTime | undefined }
 /** Keep one for as long as a stream is read: a burst may begin in one slice and reach its size in the next. */
 export class WriteActivityRecorder {
   protected readonly bulk = new BulkChangeDetector();
-  #counts: Counts[] = [];
-  #marks: ActivityMark[] = [];
+  #counts: WriteCountBucket[] = [];
+  #marks: DestructiveWriteMark[] = [];
   #secondMs = 0;
   #writes = 0;
   #deletes = 0;
@@ -53,20 +53,20 @@ export class WriteActivityRecorder {
     this.#burst.toMs = atMs;
   }
 
-  mark(kind: MarkKind, exactMs: number, before?: ClusterTime): void {
+  mark(kind: DestructiveWriteKind, exactMs: number, before?: ClusterTime): void {
     const atMs = Math.floor(exactMs);
     const last = this.#marks.at(-1);
-    if (last?.kind === kind && atMs - last.toMs <= SAME_EVENT_MS)
+    if (last?.kind === kind && atMs - last.toMs <= EVENT_MERGE_WINDOW_MS)
       this.#marks[this.#marks.length - 1] = { ...last, toMs: Math.max(atMs, last.toMs), count: last.count + 1 };
     else this.#marks.push({ kind, atMs, toMs: atMs, count: 1, ...(before && { before }) });
   }
 
   /** What was recorded since it was last taken. */
-  take(): Activity {
+  take(): WriteActivity {
     this.#endSecond();
     this.#reportBurst();
     this.#marks.push(...this.bulk.take(this.#secondMs));
-    return mergeActivity([{ stepMs: 1000, counts: this.#counts.splice(0), marks: this.#marks.splice(0) }]);
+    return mergeWriteActivity([{ stepMs: 1000, counts: this.#counts.splice(0), marks: this.#marks.splice(0) }]);
   }
 
   #endSecond(): void {

@@ -6,7 +6,7 @@ import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { OplogCoverage } from '../../../shared/model/coverage.ts';
 import type { RedisPitrCoverage } from '../../../shared/model/redis-coverage.ts';
 import type { BackedUpDeployment } from '../../../shared/model/timeline.ts';
-import { mongoLane, redisLane } from '../../../shared/timeline/lanes.ts';
+import { mongoTimelineCoverage, redisTimelineCoverage } from '../../../shared/timeline/lanes.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { readMongoPitrCoverage } from '../read-coverage.ts';
 import { readRedisPitrCoverage } from '../redis/stream/read-stream.ts';
@@ -25,7 +25,7 @@ export async function listBackedUpDeployments(
       servers: [...new Set(DATABASE_KINDS.flatMap((side) => sets.find((set) => set[side] !== null)?.sources ?? []))],
       backups: sets.length,
       newest: { id: newest, finishedMs, isEncrypted, keyId },
-      lanes: [mongoLane(mongo), redisLane(redis)].filter(({ spans }) => spans.length > 0),
+      lanes: [mongoTimelineCoverage(mongo), redisTimelineCoverage(redis)].filter(({ spans }) => spans.length > 0),
       restore: { from: id, ...lastState(sets, target, mongo, redis) },
     });
   }

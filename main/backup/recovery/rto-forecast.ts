@@ -18,7 +18,7 @@ import type { RtoForecast, DatabaseRtoForecast } from '../../../shared/backups/r
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { OplogSlice } from '../../../shared/model/coverage.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import type { Activity } from '../../../shared/timeline/activity.ts';
+import type { WriteActivity } from '../../../shared/timeline/activity.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { readMongoPitrCoverage } from '../read-coverage.ts';
 import { readRedisPitrCoverage, readRedisSlices } from '../redis/stream/read-stream.ts';
@@ -29,7 +29,7 @@ const RECENT_MS = 5 * 60_000;
 
 /** The saved writes of one database, without slices that a merged one has replaced. */
 interface History {
-  readonly activities: readonly Activity[];
+  readonly activities: readonly WriteActivity[];
   /** The full backup that the newest second is restored from, and that second. */
   readonly newest: { readonly setId: string; readonly toMs: number } | undefined;
 }
@@ -61,7 +61,7 @@ export async function readPitrHistory(
 }
 
 /** Older slices tell only their number of entries. */
-function activityOf({ activity, after, upTo, entries }: OplogSlice): Activity {
+function activityOf({ activity, after, upTo, entries }: OplogSlice): WriteActivity {
   const fromMs = clusterTimeToMs(after);
   return activity ?? { stepMs: clusterTimeToMs(upTo) + 1000 - fromMs, counts: [[fromMs, entries, 0]], marks: [] };
 }

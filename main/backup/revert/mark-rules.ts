@@ -1,7 +1,11 @@
 // From a mark of the timeline to the writes that it stands for. A header has only its times, so the stream around a burst is read for
 // the shapes that came much faster than before it.
 
-import { joinMarks, SAME_EVENT_MS, type Activity } from '../../../shared/timeline/activity.ts';
+import {
+  mergeDestructiveWriteMarks,
+  EVENT_MERGE_WINDOW_MS,
+  type WriteActivity,
+} from '../../../shared/timeline/activity.ts';
 import { readRedisSlices } from '../redis/stream/read-stream.ts';
 import {
   compareClusterTimes,
@@ -10,7 +14,7 @@ import {
   type ClusterTime,
 } from '../../../shared/backups/moment.ts';
 import type { DataLossEvent } from '../../../shared/model/timeline.ts';
-import { isBurst, markId, type MarkName } from '../../../shared/timeline/marks.ts';
+import { isBulkWriteEvent, dataLossEventId, type DataLossEventKey } from '../../../shared/timeline/marks.ts';
 import { appError } from '../../kit/app-error.ts';
 import { BULK_CHANGE_RATE_FACTOR, MIN_BULK_CHANGE_WRITES, MIN_BULK_SINGLE_WRITES } from '../activity/bulk-detector.ts';
 import { isUserNamespace } from '../activity/mongo-activity.ts';
@@ -47,9 +51,9 @@ const NO_VALUE = Buffer.alloc(0);
 
 class ShapeTally {
   readonly shapes = new Map<string, { usual: number; count: number; toMs: number; value: Buffer; lead: number }>();
-  readonly #mark: MarkName;
+  readonly #mark: DataLossEventKey;
 
-  constructor(mark: MarkName) {
+  constructor(mark: DataLossEventKey) {
     this.#mark = mark;
   }
 
@@ -77,7 +81,12 @@ class ShapeTally {
   ruleFor(shapes: readonly string[]): RevertRule {
     const toMs = shapes.reduce((last, shape) => Math.max(last, this.shapes.get(shape)!.toMs), this.#mark.toMs);
     if (shapes.length === 0)
-      throw appError('not_found', 'revert.no-such-mark', { mark: markId(this.#mark) }, { details: { field: 'mark' } });
+      throw appError(
+        'not_found',
+        'revert.no-such-mark',
+        { mark: dataLossEventId(this.#mark) },
+        { details: { field: 'mark' } },
+      );
     const onlyValue = (shape: string): Buffer | null => {
       const { value, lead, count, usual } = this.shapes.get(shape)!;
       // In MongoDB a shape without other traffic is one command, whatever it computed.
@@ -88,7 +97,7 @@ class ShapeTally {
   }
 }
 
-function windowOf({ kind, atMs, toMs }: MarkName): RevertRule {
+function windowOf({ kind, atMs, toMs }: DataLossEventKey): RevertRule {
   return {
     fromMs: atMs,
     toMs: toMs + 1,
@@ -97,10 +106,13 @@ function windowOf({ kind, atMs, toMs }: MarkName): RevertRule {
 }
 
 /** A burst may have been named while only its beginning was saved. */
-function grown(mark: MarkName, slices: readonly { readonly activity?: Activity | undefined }[]): MarkName {
+function grown(
+  mark: DataLossEventKey,
+  slices: readonly { readonly activity?: WriteActivity | undefined }[],
+): DataLossEventKey {
   const parts = slices.flatMap(({ activity }) => activity?.marks ?? []).filter(({ kind }) => kind === mark.kind);
-  const whole = joinMarks(parts, SAME_EVENT_MS).find(({ atMs }) => atMs === mark.atMs);
-  return whole && isBurst(mark) ? { ...mark, toMs: Math.max(mark.toMs, whole.toMs) } : mark;
+  const whole = mergeDestructiveWriteMarks(parts, EVENT_MERGE_WINDOW_MS).find(({ atMs }) => atMs === mark.atMs);
+  return whole && isBulkWriteEvent(mark) ? { ...mark, toMs: Math.max(mark.toMs, whole.toMs) } : mark;
 }
 
 const distinct = (names: readonly string[]): readonly string[] =>
@@ -108,7 +120,7 @@ const distinct = (names: readonly string[]): readonly string[] =>
 
 export async function mongoRevertRuleForMark(
   { backups: { oplog }, profileId, signal }: TimelineMarkSource,
-  named: MarkName,
+  named: DataLossEventKey,
 ): Promise<TimelineMarkRevertRule<MongoRevertRule>> {
   const saved = await readOplogSlices(oplog, profileId);
   const mark = grown(named, saved);
@@ -117,7 +129,7 @@ export async function mongoRevertRuleForMark(
   const [from, upTo] = [-USUAL_MS, mark.toMs - mark.atMs + TAIL_MS + 2000].map((ms) =>
     msToClusterTime(clusterTimeToMs(after) + ms),
   ) as [ClusterTime, ClusterTime];
-  if (!isBurst(mark)) return { rule: { ...windowOf(mark), after, upTo }, names: {} };
+  if (!isBulkWriteEvent(mark)) return { rule: { ...windowOf(mark), after, upTo }, names: {} };
   const near = saved
     .filter((slice) => compareClusterTimes(slice.upTo, from) >= 0 && compareClusterTimes(slice.after, upTo) < 0)
     .sort((a, b) => compareClusterTimes(a.after, b.after));
@@ -154,10 +166,10 @@ export async function mongoRevertRuleForMark(
 
 export async function redisRevertRuleForMark(
   { backups, profileId, signal }: TimelineMarkSource,
-  named: MarkName,
+  named: DataLossEventKey,
 ): Promise<TimelineMarkRevertRule<RevertRule>> {
   const mark = grown(named, await readRedisSlices(backups.stream, profileId));
-  if (!isBurst(mark)) return { rule: windowOf(mark), names: {} };
+  if (!isBulkWriteEvent(mark)) return { rule: windowOf(mark), names: {} };
   const answer = await lookUpRedisRestorePoint(backups, profileId, { atMs: mark.atMs });
   const tally = new ShapeTally(mark);
   const counts = (command: ReplicatedCommand): boolean =>

@@ -11,7 +11,7 @@ import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts
 import { appError } from '../../kit/app-error.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { parseDateTime } from '../../../shared/input/date-time.ts';
-import { laneParts } from '../../../shared/timeline/parts.ts';
+import { describeTimelineCoverage } from '../../../shared/timeline/parts.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -77,7 +77,7 @@ export function registerCoverage(backups: Command): void {
     lines({ moment, redis, ...coverage }, draw) {
       const parts = barParts(coverage, Date.now()).toReversed();
       const asked = moment === null ? null : answerWords(coverage, moment);
-      const ofRedis = redis === null ? [] : laneParts(redis);
+      const ofRedis = redis === null ? [] : describeTimelineCoverage(redis);
       return [
         ...(parts.length + ofRedis.length === 0 ? [draw.say('coverage.none') + draw.command('plan backup.take')] : []),
         ...draw.section(

@@ -8,7 +8,7 @@ import { readBackedUpRedisSettings } from '../../backup/redis/copy/server-settin
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
-import { redisLane } from '../../../shared/timeline/lanes.ts';
+import { redisTimelineCoverage } from '../../../shared/timeline/lanes.ts';
 import { readRedisPitrCoverage } from '../../backup/redis/stream/read-stream.ts';
 import { lookUpRedisRestorePoint } from '../../backup/recovery/planner.ts';
 import { listBackedUpDeployments } from '../../backup/recovery/deployments.ts';
@@ -24,7 +24,7 @@ export function backupsHandlers(engine: Engine): Handlers<typeof backupsContract
     },
     'backups.redisCoverage': async ({ profileId, atMs }) => {
       const { backups } = await fleet.storesOf(profileId);
-      const lane = redisLane(await readRedisPitrCoverage(backups, profileId));
+      const lane = redisTimelineCoverage(await readRedisPitrCoverage(backups, profileId));
       if (atMs === undefined) return lane;
       const answer = await lookUpRedisRestorePoint(backups, profileId, { atMs });
       return { ...lane, set: answer.possible ? answer.point.setId : null };

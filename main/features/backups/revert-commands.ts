@@ -12,9 +12,9 @@ import type { ValueHistoryTarget, ValueHistoryRequest } from '../../../shared/co
 import type { RevertPreview, RevertRow } from '../../../shared/model/revert.ts';
 import type { Plan } from '../../../shared/model/run.ts';
 import {
-  ROW_FIELDS,
-  allConflicts,
-  orAbsent,
+  REVERT_ROW_FIELDS,
+  readAllRevertConflicts,
+  valueOrAbsentLabel,
   revertColumns,
   revertCsv,
   revertFacts,
@@ -86,7 +86,7 @@ export function registerValueHistory(backups: Command): void {
         `${formatExactUtcTime(atMs)}  ${styleTerminalText('bold', escapeForTerminal(operation))}`,
         ...changed.map(
           ({ field, before, after }) =>
-            `  ${field && `${escapeForTerminal(field)}: `}${[before, after].map((value) => draw.cell({ value: orAbsent(value) })).join(' → ')}`,
+            `  ${field && `${escapeForTerminal(field)}: `}${[before, after].map((value) => draw.cell({ value: valueOrAbsentLabel(value) })).join(' → ')}`,
         ),
         ...(moreFields > 0 ? [`  ${draw.say(viewText('revert.history.moreFields', { more: moreFields }))}`] : []),
         changed.length === 0
@@ -109,11 +109,11 @@ export function registerConflicts(backups: Command): void {
     name: 'conflicts <run>',
     description: t('help.backups.conflicts'),
     servers: [],
-    json: { conflicts: [{ ...jsonOutputFields(...ROW_FIELDS), outcome: 'conflict, deleted, refused' }] },
+    json: { conflicts: [{ ...jsonOutputFields(...REVERT_ROW_FIELDS), outcome: 'conflict, deleted, refused' }] },
     async read(session, { csv = false }: ViewCommandOptions & { readonly csv?: boolean }, [runId]) {
       const profileId = (await connectProfile(session)).profile.id;
       return {
-        conflicts: await allConflicts((page) =>
+        conflicts: await readAllRevertConflicts((page) =>
           session.app.call('timeline.conflicts', { profileId, runId: runId!, page }),
         ),
         csv,

@@ -4,8 +4,18 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import type { PointInTimePreviewRequest } from '../../../shared/contract/timeline.ts';
 import type { PreviewedValue, BackupPreviewState, TimelineCoverage } from '../../../shared/model/timeline.ts';
-import { canRevert, markWords, restoreBefore, revertOf, timeBefore } from '../../../shared/timeline/marks.ts';
-import { changeWords, laneParts, deploymentWords } from '../../../shared/timeline/parts.ts';
+import {
+  canRevertEvent,
+  describeDataLossEvent,
+  restoreParamsBeforeEvents,
+  revertParamsForEvents,
+  restoreTimeBeforeEvent,
+} from '../../../shared/timeline/marks.ts';
+import {
+  describeRestoreChanges,
+  describeTimelineCoverage,
+  describeBackedUpDeployment,
+} from '../../../shared/timeline/parts.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { appError } from '../../kit/app-error.ts';
 import { quoteShellArg } from '../../kit/process/shell-words.ts';
@@ -68,9 +78,9 @@ export function registerTimeline(backups: Command): void {
       const timeline = await session.app.call('timeline.read', asked);
       const marks = timeline.marks.map((mark) => ({
         ...mark,
-        before: timeBefore(mark),
-        revert: canRevert(mark) ? revertOf([mark]) : null,
-        restore: mark.isRestorable ? restoreBefore([mark]) : null,
+        before: restoreTimeBeforeEvent(mark),
+        revert: canRevertEvent(mark) ? revertParamsForEvents([mark]) : null,
+        restore: mark.isRestorable ? restoreParamsBeforeEvents([mark]) : null,
       }));
       return { ...timeline, marks, profileId: profile.id };
     },
@@ -79,7 +89,7 @@ export function registerTimeline(backups: Command): void {
       ...laneLines(lanes, draw),
       ...draw.section('timeline.marks', [
         ...marks.flatMap((mark) => [
-          `${draw.cell({ value: mark.atMs, as: 'time' })}  ${draw.health('critical', markWords(mark))}`,
+          `${draw.cell({ value: mark.atMs, as: 'time' })}  ${draw.health('critical', describeDataLossEvent(mark))}`,
           ...(mark.revert ? [draw.command(formatRunbookCommandLine('backup.revert', mark.revert, profileId))] : []),
           mark.restore
             ? draw.command(formatRunbookCommandLine('backup.restore', mark.restore, profileId))
@@ -119,7 +129,7 @@ export function registerRecover(backups: Command): void {
         ? [draw.say('recover.none')]
         : deployments.flatMap((each) => [
             `${styleTerminalText('bold', escapeForTerminal(each.id))}  ${escapeForTerminal(each.servers.join(', '))}`,
-            ...deploymentWords(each).map(draw.say),
+            ...describeBackedUpDeployment(each).map(draw.say),
             ...laneLines(each.lanes, draw),
             draw.say('recover.last'),
             draw.command(formatRunbookCommandLine('backup.restore', each.restore, profileId)),
@@ -132,7 +142,7 @@ function laneLines(lanes: readonly TimelineCoverage[], draw: TerminalRenderer): 
   return lanes.flatMap((lane) =>
     draw.section(
       `timeline.${lane.database}`,
-      laneParts(lane).map(({ health, words }) => draw.health(health, words)),
+      describeTimelineCoverage(lane).map(({ health, words }) => draw.health(health, words)),
     ),
   );
 }
@@ -206,9 +216,11 @@ export function registerPreview(backups: Command): void {
     lines: ({ value, changes, expired, collections = [] }, draw) => [
       ...(value ? draw.section('timeline.past', valueLines(value.past, draw)) : []),
       ...(value ? draw.section('timeline.now', valueLines(value.now, draw)) : []),
-      ...(changes ? [draw.say(changeWords(changes))] : []),
+      ...(changes ? [draw.say(describeRestoreChanges(changes))] : []),
       ...(expired ? [draw.say(viewText('timeline.expired', { expired }))] : []),
-      ...collections.map((each) => `  ${escapeForTerminal(each.collection)}  ${draw.say(changeWords(each))}`),
+      ...collections.map(
+        (each) => `  ${escapeForTerminal(each.collection)}  ${draw.say(describeRestoreChanges(each))}`,
+      ),
     ],
   })
     .requiredOption('--at <time>', t('help.backups.preview.at'))

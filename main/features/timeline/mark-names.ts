@@ -6,11 +6,11 @@ import type { Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { OplogSlice } from '../../../shared/model/coverage.ts';
 import type { DataLossEvent } from '../../../shared/model/timeline.ts';
-import type { ActivityMark } from '../../../shared/timeline/activity.ts';
-import { isBurst } from '../../../shared/timeline/marks.ts';
+import type { DestructiveWriteMark } from '../../../shared/timeline/activity.ts';
+import { isBulkWriteEvent } from '../../../shared/timeline/marks.ts';
 import type { BackupCatalogue } from '../../backup/catalogue.ts';
 import { withTimeout } from '../../kit/within-time.ts';
-import { markId } from '../../../shared/timeline/marks.ts';
+import { dataLossEventId } from '../../../shared/timeline/marks.ts';
 
 /** One reading of the timeline starts no further slice after so much. The next one goes on. */
 const MOST_READ_BYTES = 64 * 1024 * 1024;
@@ -26,7 +26,7 @@ interface Source {
 }
 
 /** For each mark of a slice, how often it hit each collection. */
-type Found = readonly { readonly mark: ActivityMark; readonly counts: Map<string, number> }[];
+type Found = readonly { readonly mark: DestructiveWriteMark; readonly counts: Map<string, number> }[];
 
 type Namer = (marks: readonly DataLossEvent[], source: Source, patienceMs: number) => Promise<readonly DataLossEvent[]>;
 
@@ -70,7 +70,7 @@ export function createTimelineMarkLabeller(clock: Clock, lifetime: Lifetime): Na
       !known.has(id) && !ofBulk.has(id) && clock.now() - (failedMs.get(id) ?? 0) > RETRY_MS;
     const bulk = marks.filter((mark) => mark.kind === 'updates' && isUnread(bulkKey(source, mark)));
     const unread = [
-      ...new Set(marks.toSorted((a, b) => Number(isBurst(a)) - Number(isBurst(b))).flatMap(slicesOf)),
+      ...new Set(marks.toSorted((a, b) => Number(isBulkWriteEvent(a)) - Number(isBulkWriteEvent(b))).flatMap(slicesOf)),
     ].filter(({ id }) => isUnread(id));
     if (unread.length + bulk.length > 0) {
       reading ??= read(source, unread, bulk).finally(() => (reading = null));
@@ -86,10 +86,10 @@ export function createTimelineMarkLabeller(clock: Clock, lifetime: Lifetime): Na
   };
 }
 
-const bulkKey = ({ profileId }: Source, mark: DataLossEvent): string => `${profileId} ${markId(mark)}`;
+const bulkKey = ({ profileId }: Source, mark: DataLossEvent): string => `${profileId} ${dataLossEventId(mark)}`;
 
 /** A dropped database is named by its collections, which MongoDB drops first. */
-function isPart(part: ActivityMark, mark: DataLossEvent): boolean {
+function isPart(part: DestructiveWriteMark, mark: DataLossEvent): boolean {
   const kind = mark.kind === 'drop-database' ? 'drop' : mark.kind;
   return part.kind === kind && part.atMs <= mark.toMs && mark.atMs <= part.toMs;
 }
@@ -99,7 +99,7 @@ function namesOf(mark: DataLossEvent, found: Found): readonly string[] {
   for (const { counts } of found.filter((each) => isPart(each.mark, mark)))
     for (const [name, count] of counts) sums.set(name, (sums.get(name) ?? 0) + count);
   // Other collections have their everyday deletes during a burst, and must not be taken back with it.
-  const least = isBurst(mark) ? mark.count / 10 : 0;
+  const least = isBulkWriteEvent(mark) ? mark.count / 10 : 0;
   return [...sums].flatMap(([name, count]) => (count >= least ? [name] : [])).sort();
 }
 

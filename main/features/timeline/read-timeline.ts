@@ -14,21 +14,21 @@ import type {
   BackupTimeline,
   TimelineCoverage,
 } from '../../../shared/model/timeline.ts';
-import type { Activity, ActivityMark, MarkKind } from '../../../shared/timeline/activity.ts';
-import { eventsOf, foremost } from '../../../shared/timeline/marks.ts';
-import { columnsOf, ratesOf } from '../../../shared/timeline/rates.ts';
+import type { WriteActivity, DestructiveWriteMark, DestructiveWriteKind } from '../../../shared/timeline/activity.ts';
+import { toDataLossEvents, topDataLossEvents } from '../../../shared/timeline/marks.ts';
+import { timelineColumnIndexes, timelineWriteRates } from '../../../shared/timeline/rates.ts';
 import type { BackupCatalogue } from '../../backup/catalogue.ts';
 import { readOplogBackupStatus, readOplogSlices } from '../../backup/read-coverage.ts';
 import { readRedisSlices } from '../../backup/redis/stream/read-stream.ts';
 import type { Engine } from '../feature.ts';
 import { createTimelineMarkLabeller } from './mark-names.ts';
 import { buildOplogSliceChains } from '../../../shared/backups/branches.ts';
-import { mongoLane, redisLane, proofsOf } from '../../../shared/timeline/lanes.ts';
+import { mongoTimelineCoverage, redisTimelineCoverage, replayProofSpans } from '../../../shared/timeline/lanes.ts';
 
 const MOST_LISTED = 100;
 const PATIENCE_MS = 2000;
 const RECENT_MS = 30 * 60_000;
-const LOSSES: ReadonlySet<MarkKind> = new Set(['flushall', 'flushdb', 'drop', 'drop-database', 'updates']);
+const LOSSES: ReadonlySet<DestructiveWriteKind> = new Set(['flushall', 'flushdb', 'drop', 'drop-database', 'updates']);
 
 interface Asked {
   readonly profileId: string;
@@ -38,7 +38,7 @@ interface Asked {
 }
 
 interface Saved extends TimelineCoverage {
-  readonly activity: readonly Activity[];
+  readonly activity: readonly WriteActivity[];
   readonly marks: readonly DataLossEvent[];
 }
 
@@ -68,16 +68,16 @@ export function createBackupTimelineReader({ clock, lifetime }: Pick<Engine, 'cl
       .flatMap((lane) => lane.marks)
       .filter((mark) => mark.toMs >= period.fromMs && mark.atMs <= endMs)
       .sort((a, b) => b.atMs - a.atMs);
-    const listed = new Set(foremost(marks, MOST_LISTED));
+    const listed = new Set(topDataLossEvents(marks, MOST_LISTED));
     const unlisted = (database: TimelineDatabaseKind): readonly number[] =>
       marks.filter((mark) => mark.database === database && !listed.has(mark)).map(({ atMs }) => atMs);
     return {
       ...period,
       lanes: saved.map(({ activity, marks: _marks, ...lane }) => ({
         ...lane,
-        proofs: proofsOf(sets, lane.database),
-        ...ratesOf(activity, period),
-        marked: columnsOf(unlisted(lane.database), period),
+        proofs: replayProofSpans(sets, lane.database),
+        ...timelineWriteRates(activity, period),
+        marked: timelineColumnIndexes(unlisted(lane.database), period),
         backups: backupsOf(sets, lane.database, period),
       })),
       marks: await withNames([...listed], { profileId, backups, slices }, patienceMs),
@@ -93,7 +93,7 @@ export async function recentDataLossEvents(
   read: Reader,
   nowMs: number,
 ): Promise<readonly DataLossEvent[]> {
-  const isLoss = ({ kind, toMs }: ActivityMark): boolean => LOSSES.has(kind) && toMs >= nowMs - RECENT_MS;
+  const isLoss = ({ kind, toMs }: DestructiveWriteMark): boolean => LOSSES.has(kind) && toMs >= nowMs - RECENT_MS;
   const slices = await Promise.all([
     readOplogSlices(backups.oplog, profileId),
     readRedisSlices(backups.stream, profileId),
@@ -104,14 +104,14 @@ export async function recentDataLossEvents(
 }
 
 function savedRedis(bases: readonly RedisBaseBackup[], all: readonly ReplStreamSlice[]): Saved {
-  const lane = redisLane(computeRedisPitrCoverage(bases, all));
+  const lane = redisTimelineCoverage(computeRedisPitrCoverage(bases, all));
   // For some minutes a merged slice stands beside its parts. A run has each byte once.
   const used = new Set<string>();
   for (const { pieces } of contiguousReplStreams(all))
     for (const { sliceId, from, to } of pieces) if (to > from) used.add(sliceId);
   const slices = all.filter(({ id }) => used.has(id));
   // A bulk change is marked once it has ended, which may be in a slice without bytes.
-  const isNew = ({ kind, atMs }: ActivityMark): boolean =>
+  const isNew = ({ kind, atMs }: DestructiveWriteMark): boolean =>
     kind === 'updates' &&
     !slices.some(({ activity }) =>
       activity.marks.some((mark) => mark.kind === kind && mark.atMs <= atMs && atMs <= mark.toMs),
@@ -123,7 +123,7 @@ function savedRedis(bases: readonly RedisBaseBackup[], all: readonly ReplStreamS
       mark.kind === 'flushall' || mark.kind === 'flushdb' ? { ...mark, shards: shardsAt(pieces, mark.atMs) } : mark,
     ),
   );
-  return { ...lane, activity: slices.map(({ activity }) => activity), marks: eventsOf(marks, lane) };
+  return { ...lane, activity: slices.map(({ activity }) => activity), marks: toDataLossEvents(marks, lane) };
 }
 
 /** After a failover a shard has several pieces, so shards are told apart by their slots. */
@@ -143,10 +143,10 @@ function distinctSlices(slices: readonly OplogSlice[]): readonly OplogSlice[] {
 }
 
 function savedMongo(coverage: OplogCoverage, byBranch: ReadonlyMap<string, readonly OplogSlice[]>): Saved {
-  const lane = mongoLane(coverage);
+  const lane = mongoTimelineCoverage(coverage);
   const marks = [...byBranch].flatMap(([branch, slices]) => {
     const spans = lane.spans.filter((span) => (span.branch ?? branch) === branch);
-    const events = eventsOf(
+    const events = toDataLossEvents(
       slices.flatMap(({ activity }) => activity?.marks ?? []),
       { database: 'mongo', spans },
     );

@@ -2,7 +2,7 @@
 
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { BackedUpDeployment } from '../../../shared/model/timeline.ts';
-import { deploymentWords } from '../../../shared/timeline/parts.ts';
+import { describeBackedUpDeployment } from '../../../shared/timeline/parts.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { Panel } from '../../components/Screen.tsx';
@@ -47,7 +47,7 @@ function Deployment({ deployment }: { readonly deployment: BackedUpDeployment })
             <bdi className="font-semibold">{id}</bdi> <bdi className="small">{servers.join(', ')}</bdi>
           </p>
           <p className="text-muted">
-            {deploymentWords(deployment)
+            {describeBackedUpDeployment(deployment)
               .map((words) => say(words))
               .join(' ')}
           </p>

@@ -3,7 +3,7 @@
 // The work of a step is counted in a unit of its own. The constants express its fixed costs in that unit, so that a small restore does not
 // pass for a slow one. No speed is assumed: that comes from the timings alone.
 
-import type { Activity } from '../../timeline/activity.ts';
+import type { WriteActivity } from '../../timeline/activity.ts';
 
 /** The steps of `backup.restore` that grow with the data. */
 export const TIMED_RESTORE_STEPS = [
@@ -73,7 +73,7 @@ export function redisRestoreWorkload({ bytes, keys }: RedisRestoreSize, replay: 
 }
 
 /** A step of the activity that lies partly in the period counts by its share. */
-export function writesBetween(activities: readonly Activity[], fromMs: number, toMs: number): number {
+export function writesBetween(activities: readonly WriteActivity[], fromMs: number, toMs: number): number {
   let writes = 0;
   for (const { stepMs, counts } of activities)
     for (const [atMs, count] of counts)

@@ -12,7 +12,7 @@ import { backupRestoreRunbook } from '../../../main/runbooks/backup/restore/rest
 import { journalledAct } from '../../../main/runbooks/parts.ts';
 import { withPreemptibleScratch } from '../../../main/scratch/in-background.ts';
 import { text } from '../../../shared/text.ts';
-import { redisLane } from '../../../shared/timeline/lanes.ts';
+import { redisTimelineCoverage } from '../../../shared/timeline/lanes.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { runRunbook, startConsole, type ConsoleOptions, type TestConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -61,7 +61,7 @@ test('a primary that goes back begins a branch, and the one that it left is rest
   await server.restart();
   await settledMs().then(stop);
   const coverage = await readRedisPitrCoverage(bench.catalogue, 'bench');
-  const [left] = redisLane(coverage).abandoned!;
+  const [left] = redisTimelineCoverage(coverage).abandoned!;
   assert.ok(left!.branch === 'main' && left!.fromMs < lostMs && lostMs <= left!.toMs);
   const plan = (branch: string) => bench.engine.plan('bench', 'backup.restore', { until: iso(lostMs), branch });
   await assert.rejects(plan('other'), { details: { field: 'branch' } });

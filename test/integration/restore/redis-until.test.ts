@@ -9,8 +9,8 @@ import { previewRedisAtTime } from '../../../main/features/timeline/preview-redi
 import { createBackupTimelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import type { PointInTimePreviewRequest } from '../../../shared/contract/timeline.ts';
 import type { BackupTimeline } from '../../../shared/model/timeline.ts';
-import { restoreBefore, timeBefore } from '../../../shared/timeline/marks.ts';
-import { restorePreviewed } from '../../../shared/timeline/previewed.ts';
+import { restoreParamsBeforeEvents, restoreTimeBeforeEvent } from '../../../shared/timeline/marks.ts';
+import { restoreParamsFromPreview } from '../../../shared/timeline/previewed.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -40,7 +40,7 @@ async function preview({ context }: BackupBench, request: Omit<PointInTimePrevie
     asked,
     () => undefined,
   );
-  return { ...result, restore: restorePreviewed(asked, result) };
+  return { ...result, restore: restoreParamsFromPreview(asked, result) };
 }
 
 test('one server goes back to a time and forward again, whole or by one key', async () => {
@@ -133,7 +133,7 @@ test('a flushed cluster and a collection dropped later both come back, and a dri
       ['flushall', 3, 3, true],
     ],
   );
-  const look = { database: 'mongo', at: timeBefore(marks[0]!), collections: 'shop.orders' } as const;
+  const look = { database: 'mongo', at: restoreTimeBeforeEvent(marks[0]!), collections: 'shop.orders' } as const;
   assert.deepEqual((await preview(bench, look)).changes, { created: 1, changed: 1, removed: 0, same: 0 });
   const ofOne = await bench.engine.plan('bench', 'backup.restore', {
     until: look.at,
@@ -145,7 +145,7 @@ test('a flushed cluster and a collection dropped later both come back, and a dri
     ['shop'],
     'one collection brings no keys with it',
   );
-  assertDone(await bench.run('backup.restore', restoreBefore(marks)));
+  assertDone(await bench.run('backup.restore', restoreParamsBeforeEvents(marks)));
   assert.deepEqual(await digests(), before);
   assert.deepEqual(await orders.distinct('number'), [1, 2]);
 
@@ -174,6 +174,6 @@ test('a flushed cluster and a collection dropped later both come back, and a dri
     'redis deletes 1200',
     'redis flushdb 1',
   ]);
-  const ofOneShard = restoreBefore(later.filter(({ kind }) => kind === 'flushdb'));
+  const ofOneShard = restoreParamsBeforeEvents(later.filter(({ kind }) => kind === 'flushdb'));
   assert.equal(ofOneShard['redisConflict'], undefined, 'the other shards keep their later writes');
 });

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { REDIS_SLICE_ADAPTER } from '../../../main/backup/redis/stream/stream-slices.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import { SAME_EVENT_MS } from '../../../shared/timeline/activity.ts';
+import { EVENT_MERGE_WINDOW_MS } from '../../../shared/timeline/activity.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { runRunbook, startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { underReplicationId } from '../../fixtures/network/redis-clone.ts';
@@ -122,7 +122,7 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
   const flush = (command: string) => async (): Promise<void> => {
     const { client } = live;
     await write();
-    await waitFor(() => Date.now() > flushedMs + 2 * SAME_EVENT_MS);
+    await waitFor(() => Date.now() > flushedMs + 2 * EVENT_MERGE_WINDOW_MS);
     await client.multi().select(0).set('job', 'open').select(1).exec();
     const before = await contentsOf(client);
     await client.call(command);

@@ -10,7 +10,7 @@ import { OPLOG_SLICE_ADAPTER } from '../../../main/backup/mongo/oplog/oplog-slic
 import { DELETE_BURST_THRESHOLD } from '../../../main/backup/activity/recorder.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import { SAME_EVENT_MS } from '../../../shared/timeline/activity.ts';
+import { EVENT_MERGE_WINDOW_MS } from '../../../shared/timeline/activity.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { serversIn } from '../../fixtures/servers.ts';
 import { findTestServer } from '../../fixtures/test-servers.ts';
@@ -96,7 +96,7 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
 
   /** Marks that are close together count as one event. */
   async function undo(accident: () => Promise<unknown>): Promise<void> {
-    await waitFor(() => Date.now() > markedMs + 2 * SAME_EVENT_MS);
+    await waitFor(() => Date.now() > markedMs + 2 * EVENT_MERGE_WINDOW_MS);
     await accident();
     await save();
     await run('backup.restore', await offeredRestore(live.bench, lifetime));

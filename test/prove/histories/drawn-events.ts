@@ -5,7 +5,7 @@ import type { BackupSliceAdapter } from '../../../main/backup/continuous/slice-k
 import { withWorkerPool } from '../../../main/backup/workers/worker-pool.ts';
 import { createBackupTimelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import { restoreBefore } from '../../../shared/timeline/marks.ts';
+import { restoreParamsBeforeEvents } from '../../../shared/timeline/marks.ts';
 import type { BackupBench, Parameters } from '../../integration/backup-bench.ts';
 import { Unavailable } from '../../runner/unavailable.ts';
 import { oneOf, seededRandom, verdictOf, type Prove } from '../proof.ts';
@@ -79,5 +79,5 @@ export async function offeredRestore(
   const asked = { profileId: 'bench', lengthMs: 3_600_000, patienceMs: 60_000 };
   const [mark] = (await createBackupTimelineReader({ clock, lifetime })(catalogue, asked)).marks;
   if (!mark?.isRestorable) throw new Error('the timeline offers no restore');
-  return restoreBefore([mark]);
+  return restoreParamsBeforeEvents([mark]);
 }

@@ -5,7 +5,7 @@ import { computeOplogCoverage } from '../../../../shared/backups/coverage.ts';
 import { compareClusterTimes, clusterTimeToMs } from '../../../../shared/backups/moment.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { OplogSlice } from '../../../../shared/model/coverage.ts';
-import { mergeActivity } from '../../../../shared/timeline/activity.ts';
+import { mergeWriteActivity } from '../../../../shared/timeline/activity.ts';
 import type { BackupSliceAdapter } from '../../continuous/slice-kind.ts';
 import { writeBackupSlice, type BackupSliceTarget } from '../../continuous/write-slice.ts';
 import { pitrBaseBackups, oplogSlicesOf } from '../../read-coverage.ts';
@@ -78,7 +78,7 @@ async function merge(target: BackupSliceTarget, ids: readonly string[]): Promise
         await append(out, readBackupFile(slice, part.file), all !== undefined, signal);
         const endsAs = oplogSliceEndLink({ id, ...buildOplogSliceHeader(id, part, slice.manifest.files) });
         const { after, previous, gap } = all ?? part;
-        const activity = mergeActivity([all?.activity, part.activity]);
+        const activity = mergeWriteActivity([all?.activity, part.activity]);
         const swaps = [...(all?.swaps ?? []), ...(part.swaps ?? [])];
         const entries = (all?.entries ?? 0) + part.entries;
         all = { ...part, after, previous, gap, entries, activity, endsAs, ...(swaps.length > 0 && { swaps }) };

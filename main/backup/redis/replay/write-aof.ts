@@ -19,7 +19,7 @@ import {
   type ShardHistory,
 } from './history.ts';
 import { KeyMigrations, type KeyMigrationFixes } from './migrations.ts';
-import { SAME_EVENT_MS } from '../../../../shared/timeline/activity.ts';
+import { EVENT_MERGE_WINDOW_MS } from '../../../../shared/timeline/activity.ts';
 
 export interface ShardAof {
   readonly path: string;
@@ -204,7 +204,7 @@ class StreamCutter {
   }
 
   #noteFlush(at: number, atMs: number): void {
-    if (this.#atFlush !== null && atMs - this.#flushedMs > SAME_EVENT_MS) return;
+    if (this.#atFlush !== null && atMs - this.#flushedMs > EVENT_MERGE_WINDOW_MS) return;
     this.#atFlush ??= this.#cutAt(at);
     this.#flushedMs = atMs;
     if (this.#cursor.name === 'FLUSHDB') this.#flushed.add(this.#database);

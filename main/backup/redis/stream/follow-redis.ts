@@ -17,7 +17,7 @@ import { WorkerPool } from '../../workers/worker-pool.ts';
 import { ShardFollowerPool, type UnsavedReplicationSlice } from './followed-shards.ts';
 import { readRedisSlices } from './read-stream.ts';
 import { RenamedCommands } from './renamed-commands.ts';
-import { mergeActivity, type ActivityMark } from '../../../../shared/timeline/activity.ts';
+import { mergeWriteActivity, type DestructiveWriteMark } from '../../../../shared/timeline/activity.ts';
 import { readReplicationTails, type SavedReplicationTails } from './saved-tails.ts';
 
 /** A slice is closed early at this size. */
@@ -273,10 +273,10 @@ async function writePieces(
   }
   if (Object.keys(renamedCommands).length === 0) return { files, stream: { ...header, pieces } };
   // Hardening guides advise renaming just the commands that the timeline is there to undo.
-  const marks = names.flatMap(({ name, atMs }): ActivityMark[] => {
+  const marks = names.flatMap(({ name, atMs }): DestructiveWriteMark[] => {
     const kind = renamedCommands[name]?.toLowerCase();
     return kind === 'flushall' || kind === 'flushdb' ? [{ kind, atMs, toMs: atMs, count: 1 }] : [];
   });
-  const activity = mergeActivity([header.activity, { stepMs: 1000, counts: [], marks }]);
+  const activity = mergeWriteActivity([header.activity, { stepMs: 1000, counts: [], marks }]);
   return { files, stream: { ...header, pieces, activity }, renamedCommands };
 }

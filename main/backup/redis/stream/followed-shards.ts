@@ -8,7 +8,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { isDataBearingPrimary, type Shard } from '../../../../shared/model/redis.ts';
 import type { ReplStreamBreakReason } from '../../../../shared/model/redis-coverage.ts';
 import { SLOT_COUNT } from '../../../../shared/slots.ts';
-import { mergeActivity, type Activity } from '../../../../shared/timeline/activity.ts';
+import { mergeWriteActivity, type WriteActivity } from '../../../../shared/timeline/activity.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import { RedisWriteActivityRecorder } from '../../activity/redis-activity.ts';
@@ -26,7 +26,7 @@ export interface UnsavedReplicationSlice {
   readonly version: string;
   readonly upToMs: number;
   readonly pieces: readonly UnsavedStreamPiece[];
-  readonly activity: Activity;
+  readonly activity: WriteActivity;
   /** Of the commands in it, for each shard. */
   readonly names: ReturnType<RedisWriteActivityRecorder['takeNames']>;
 }
@@ -147,7 +147,7 @@ export class ShardFollowerPool {
       version: this.#version,
       upToMs: this.upToMs,
       pieces: streams.flatMap(({ record }) => record.take()),
-      activity: mergeActivity(streams.map(({ activity }) => activity.take())),
+      activity: mergeWriteActivity(streams.map(({ activity }) => activity.take())),
       names: streams.flatMap(({ activity }) => activity.takeNames()),
     };
   }

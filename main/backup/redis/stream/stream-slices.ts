@@ -3,7 +3,7 @@
 import { createHash, type Hash } from 'node:crypto';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { ReplStreamSliceHeader, ReplStreamSegment } from '../../../../shared/model/redis-coverage.ts';
-import { mergeActivity } from '../../../../shared/timeline/activity.ts';
+import { mergeWriteActivity } from '../../../../shared/timeline/activity.ts';
 import { isSame } from '../../../../shared/wire/same.ts';
 import type { ReplacedBackupSlice, BackupSliceAdapter } from '../../continuous/slice-kind.ts';
 import { writeBackupSlice, type BackupSliceTarget } from '../../continuous/write-slice.ts';
@@ -148,7 +148,7 @@ async function merge(target: BackupSliceTarget, ids: readonly string[]): Promise
       version: headers.at(-1)!.version,
       upToMs: headers.reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0),
       pieces: all.map(({ piece }, index) => ({ ...piece, file: files[index]?.path ?? null })),
-      activity: mergeActivity(headers.map(({ activity }) => activity)),
+      activity: mergeWriteActivity(headers.map(({ activity }) => activity)),
     });
     return { stream, ...(renamedCommands && { renamedCommands }), files: files.filter((file) => file !== null) };
   });

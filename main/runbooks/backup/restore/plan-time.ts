@@ -25,7 +25,7 @@ import { planRedisPitr, planMongoPitr } from '../../../backup/recovery/planner.t
 import { DATABASE_KINDS, DATABASE_KIND_LABELS, type DatabaseKind } from '../../../../shared/backups/marks.ts';
 import type { RestoreRequest } from './parameters.ts';
 import type { AppError } from '../../../../shared/errors.ts';
-import { proofsOf } from '../../../../shared/timeline/lanes.ts';
+import { replayProofSpans } from '../../../../shared/timeline/lanes.ts';
 import { CONTINUOUS_BACKUP_WAIT_MS, waitForContinuousBackup } from './until-saved.ts';
 import { withRestoreOutcomeSummary } from './forecast/outcome.ts';
 import { defaultReplayServerId } from './spare-server.ts';
@@ -54,7 +54,9 @@ async function failedProofs(
   if ((times.mongo ?? times.redis) === undefined) return [];
   const sets = (await backups.list()).filter(({ profileId }) => profileId === from);
   const hasFailed = (side: DatabaseKind, atMs = -1): boolean =>
-    proofsOf(sets, side).some(({ outcome, fromMs, toMs }) => outcome === 'failed' && fromMs <= atMs && atMs <= toMs);
+    replayProofSpans(sets, side).some(
+      ({ outcome, fromMs, toMs }) => outcome === 'failed' && fromMs <= atMs && atMs <= toMs,
+    );
   return DATABASE_KINDS.filter((side) => hasFailed(side, times[side])).map((side) =>
     text('warning.proofFailed', { database: DATABASE_KIND_LABELS[side] }),
   );

@@ -14,7 +14,7 @@ import {
 import { AppError } from '../../../../shared/errors.ts';
 import type { TimePeriod, RedisPitrCoverage, RedisRestorableRange } from '../../../../shared/model/redis-coverage.ts';
 import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
-import { covers } from '../../../../shared/timeline/marks.ts';
+import { periodsContainTime } from '../../../../shared/timeline/marks.ts';
 import { readBackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 import { canReadOplog, oldestOplogEntry } from '../../../backup/mongo/oplog/find-entry.ts';
 import { openOplogSlice } from '../../../backup/mongo/oplog/open-slice.ts';
@@ -169,7 +169,7 @@ export async function planRedisRevertHistory(
   const { point } = answer;
   const isOwn = (reach: RedisRestorableRange): boolean => reach.base.id === point.setId && reach.branch === branch;
   const reach = reaches.findLast(isOwn);
-  if (reach === undefined || reach.toMs < toMs || !(isFlush || covers(spans, toMs))) throw refusal('to');
+  if (reach === undefined || reach.toMs < toMs || !(isFlush || periodsContainTime(spans, toMs))) throw refusal('to');
   return {
     backups,
     clock,

@@ -6,7 +6,7 @@ import { formatExactUtcTime, msToClusterTime, formatClusterTimeUtc } from '../..
 import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import { splitCommaList } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
-import { isBurst, type MarkName } from '../../../../shared/timeline/marks.ts';
+import { isBulkWriteEvent, type DataLossEventKey } from '../../../../shared/timeline/marks.ts';
 import { isUserNamespace } from '../../../backup/activity/mongo-activity.ts';
 import { parseNamespace } from '../../../backup/mongo/collections/names.ts';
 import { readLiveCollectionDefinition } from '../../../backup/revert/mongo/live-documents.ts';
@@ -96,12 +96,12 @@ export async function planRevert(context: RunbookContext, asked: RevertRequest):
   };
 }
 
-function titleOf(asked: RevertRequest, marks: readonly MarkName[], where: string): Text {
+function titleOf(asked: RevertRequest, marks: readonly DataLossEventKey[], where: string): Text {
   const [mark] = marks;
   if (asked.undo) return text('plan.undo', { run: asked.undo });
   if (marks.length > 1) return text('plan.marks', { marks: marks.length });
   if (mark)
-    return text(`plan.${isBurst(mark) ? mark.kind : mark.database === 'redis' ? 'flush' : 'drop'}`, {
+    return text(`plan.${isBulkWriteEvent(mark) ? mark.kind : mark.database === 'redis' ? 'flush' : 'drop'}`, {
       where,
       at: formatClusterTimeUtc(msToClusterTime(mark.atMs)),
     });

@@ -9,7 +9,7 @@ import { writablePrimaryCheck, mongoPrivilegesCheck } from '../../mongo/primary.
 import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import type { UnrevertedSchemaChange } from '../../../../shared/model/revert.ts';
 import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
-import { skippedText } from '../../../../shared/timeline/revert-view.ts';
+import { describeUnrevertedChange } from '../../../../shared/timeline/revert-view.ts';
 import { beginCollectionRecreate, finishCollectionRecreate } from '../../../backup/revert/mongo/definitions.ts';
 import { retryReadAfterElection } from '../../../backup/revert/mongo/oplog-reader.ts';
 import {
@@ -120,7 +120,9 @@ async function apply<Value>(
     for (const each of skipped)
       await context.missing(
         `${each.namespace} ${each.name}`,
-        wordingToText(inBothLanguages((language) => say(VIEW_WORDS[language], skippedText(each), language))),
+        wordingToText(
+          inBothLanguages((language) => say(VIEW_WORDS[language], describeUnrevertedChange(each), language)),
+        ),
       );
   };
   await skip(open.skipped);

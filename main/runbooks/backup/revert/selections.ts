@@ -14,7 +14,7 @@ import { WRITE_KINDS } from '../../../../shared/model/revert.ts';
 import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import { matchesWildcard, splitCommaList } from '../../../../shared/name-patterns.ts';
 import type { TextPlaceholderValue } from '../../../../shared/text.ts';
-import { parseMarkId, type MarkName } from '../../../../shared/timeline/marks.ts';
+import { parseDataLossEventId, type DataLossEventKey } from '../../../../shared/timeline/marks.ts';
 import { isUserNamespace } from '../../../backup/activity/mongo-activity.ts';
 import { readRestorableTimeRanges } from '../../../backup/recovery/planner.ts';
 import {
@@ -43,8 +43,10 @@ function refuse(key: ErrorKey, field: string, values: Readonly<Record<string, Te
   throw appError('bad_request', key, { field, ...values }, { details: { field } });
 }
 
-export function parseRevertTimelineMarks({ mark = '' }: RevertRequest): readonly MarkName[] {
-  return splitCommaList(mark).map((id) => parseMarkId(id) ?? refuse('revert.no-such-mark', 'mark', { mark: id }));
+export function parseRevertTimelineMarks({ mark = '' }: RevertRequest): readonly DataLossEventKey[] {
+  return splitCommaList(mark).map(
+    (id) => parseDataLossEventId(id) ?? refuse('revert.no-such-mark', 'mark', { mark: id }),
+  );
 }
 
 interface TypedTime {

@@ -4,7 +4,7 @@ import { useMemo } from 'react';
 import en from './en.json';
 import type { ValueHistoryTarget } from '../../../../shared/contract/timeline.ts';
 import type { ValueChange } from '../../../../shared/model/revert.ts';
-import { orAbsent } from '../../../../shared/timeline/revert-view.ts';
+import { valueOrAbsentLabel } from '../../../../shared/timeline/revert-view.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
@@ -72,7 +72,7 @@ function ChangeItem({ change: { atMs, operation, fields, moreFields, revert } }:
           {(['before', 'after'] as const).map((side) => (
             <p key={side}>
               <span className="small">{say(`revert.history.${side}`)}</span>{' '}
-              <BackedUpValueCell value={orAbsent(change[side])} />
+              <BackedUpValueCell value={valueOrAbsentLabel(change[side])} />
             </p>
           ))}
         </div>

@@ -6,7 +6,7 @@ import en from './en.json';
 import { AppError } from '../../../../shared/errors.ts';
 import type { RevertRow } from '../../../../shared/model/revert.ts';
 import type { RunSummary } from '../../../../shared/model/run.ts';
-import { allConflicts } from '../../../../shared/timeline/revert-view.ts';
+import { readAllRevertConflicts } from '../../../../shared/timeline/revert-view.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
@@ -25,7 +25,7 @@ export function RevertResult({ run: { id: runId, profileId } }: { readonly run: 
     [profileId, runId],
   );
   const save = (): void =>
-    void allConflicts((page) => call('timeline.conflicts', { profileId, runId, page })).then(
+    void readAllRevertConflicts((page) => call('timeline.conflicts', { profileId, runId, page })).then(
       (all) => downloadRevertCsv(all, `conflicts-${runId}.csv`),
       setError,
     );

@@ -11,7 +11,7 @@ import { parseDateTime } from '../../../../shared/input/date-time.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { OplogCoverage, MongoRestorePoint } from '../../../../shared/model/coverage.ts';
 import type { TimelineLane, DataLossEvent } from '../../../../shared/model/timeline.ts';
-import { covers } from '../../../../shared/timeline/marks.ts';
+import { periodsContainTime } from '../../../../shared/timeline/marks.ts';
 import { answerWords } from '../../../../shared/views/coverage.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { TextField } from '../../../components/Field.tsx';
@@ -84,7 +84,7 @@ function Answers({
   const moment = parseClusterTime(until.mongo).value ?? msToClusterTime(chosen.atMs);
   const isCovered = {
     mongo: coverage !== undefined && answerWords(coverage, moment).point !== null,
-    redis: redis !== undefined && covers(redis.spans, chosen.atMs),
+    redis: redis !== undefined && periodsContainTime(redis.spans, chosen.atMs),
   };
   const databases = lanes.map(({ database }) => database).filter((database) => isCovered[database]);
   const planOf = (parameters: Readonly<Record<string, string>>): string =>

@@ -1,7 +1,7 @@
 // What the bars of the timeline draw, in words.
 
 import type { TimelineCoverage } from '../../../../shared/model/timeline.ts';
-import { laneParts } from '../../../../shared/timeline/parts.ts';
+import { describeTimelineCoverage } from '../../../../shared/timeline/parts.ts';
 import { HealthLabel } from '../../../components/Health.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 
@@ -13,7 +13,7 @@ export function TimelineCoverageText({ lanes }: { readonly lanes: readonly Timel
         <div key={lane.database} className="stack gap-4">
           <p className="font-semibold">{say(`timeline.${lane.database}`)}</p>
           <ul className="stack gap-4">
-            {laneParts(lane).map(({ health, words }, index) => (
+            {describeTimelineCoverage(lane).map(({ health, words }, index) => (
               <li key={index}>
                 <HealthLabel health={health}>{say(words)}</HealthLabel>
               </li>

@@ -1,7 +1,14 @@
 // What destroyed data, newest first, each with the revert and the restore that undo it.
 
 import type { DataLossEvent, BackupTimeline } from '../../../../shared/model/timeline.ts';
-import { canRevert, foremost, isBurst, markWords, restoreBefore, revertOf } from '../../../../shared/timeline/marks.ts';
+import {
+  canRevertEvent,
+  topDataLossEvents,
+  isBulkWriteEvent,
+  describeDataLossEvent,
+  restoreParamsBeforeEvents,
+  revertParamsForEvents,
+} from '../../../../shared/timeline/marks.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
 import { Disclosure } from '../../../components/Screen.tsx';
@@ -20,7 +27,7 @@ interface MarkListProps {
 
 function dataHref(mark: DataLossEvent): string | undefined {
   const [collection, pattern] = [mark.collections?.[0], mark.families?.[0]];
-  if (isBurst(mark) && collection) return href('mongo', undefined, { tab: 'data', collection });
+  if (isBulkWriteEvent(mark) && collection) return href('mongo', undefined, { tab: 'data', collection });
   return pattern && href('redis', undefined, { tab: 'keys', pattern });
 }
 
@@ -33,7 +40,7 @@ export function DataLossEventList({ timeline: { marks, moreMarks }, onLook }: Ma
         <li key={`${mark.database} ${mark.kind} ${mark.atMs}`} className="row flex-wrap gap-x-12 gap-y-4">
           <bdi className="text-muted">{formatExactTime(mark.atMs)}</bdi>
           <span className="flex-[1_1_240px] min-w-0 wrap-anywhere">
-            <HealthLabel health="critical">{say(markWords(mark))}</HealthLabel>
+            <HealthLabel health="critical">{say(describeDataLossEvent(mark))}</HealthLabel>
           </span>
           {dataHref(mark) && (
             <ButtonLink kind="quiet" href={dataHref(mark)!}>
@@ -45,12 +52,14 @@ export function DataLossEventList({ timeline: { marks, moreMarks }, onLook }: Ma
               <Button kind="quiet" onPress={() => onLook(mark)}>
                 {t('mark.look')}
               </Button>
-              {canRevert(mark) && (
-                <ButtonLink href={href('runbooks', 'backup.revert', revertOf([mark]))}>{t('mark.revert')}</ButtonLink>
+              {canRevertEvent(mark) && (
+                <ButtonLink href={href('runbooks', 'backup.revert', revertParamsForEvents([mark]))}>
+                  {t('mark.revert')}
+                </ButtonLink>
               )}
               <ButtonLink
-                kind={canRevert(mark) ? 'quiet' : 'plain'}
-                href={href('runbooks', 'backup.restore', restoreBefore([mark]))}
+                kind={canRevertEvent(mark) ? 'quiet' : 'plain'}
+                href={href('runbooks', 'backup.restore', restoreParamsBeforeEvents([mark]))}
               >
                 {t('mark.restore')}
               </ButtonLink>
@@ -63,7 +72,7 @@ export function DataLossEventList({ timeline: { marks, moreMarks }, onLook }: Ma
     </ul>
   );
   if (marks.length === 0) return null;
-  const first = foremost(marks, AT_FIRST);
+  const first = topDataLossEvents(marks, AT_FIRST);
   return (
     <>
       {list(first)}

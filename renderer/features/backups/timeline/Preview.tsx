@@ -8,8 +8,8 @@ import type {
   PreviewedValue,
   PointInTimePreviewResult,
 } from '../../../../shared/model/timeline.ts';
-import { changeWords } from '../../../../shared/timeline/parts.ts';
-import { restorePreviewed } from '../../../../shared/timeline/previewed.ts';
+import { describeRestoreChanges } from '../../../../shared/timeline/parts.ts';
+import { restoreParamsFromPreview } from '../../../../shared/timeline/previewed.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { SegmentedControl, TextField } from '../../../components/Field.tsx';
@@ -114,7 +114,9 @@ function RestoreLink({
     asked.database === 'mongo' ? 'preview.restoreBeside' : isOne ? 'preview.restoreKey' : 'preview.restoreKeys';
   return (
     <div>
-      <ButtonLink href={href('runbooks', 'backup.restore', restorePreviewed(asked, result))}>{t(label)}</ButtonLink>
+      <ButtonLink href={href('runbooks', 'backup.restore', restoreParamsFromPreview(asked, result))}>
+        {t(label)}
+      </ButtonLink>
     </div>
   );
 }
@@ -133,14 +135,14 @@ function Result({
           <Value title={say('timeline.now')} value={value.now} />
         </div>
       )}
-      {changes && <p className="font-semibold">{say(changeWords(changes))}</p>}
+      {changes && <p className="font-semibold">{say(describeRestoreChanges(changes))}</p>}
       {expired > 0 && <p className="text-muted">{say(viewText('timeline.expired', { expired }))}</p>}
       {collections
         .filter(({ created, changed, removed }) => created + changed + removed > 0)
         .map((each) => (
           <p key={each.collection}>
             <bdi className="font-code">{each.collection}</bdi> ·{' '}
-            <span className="text-muted">{say(changeWords(each))}</span>
+            <span className="text-muted">{say(describeRestoreChanges(each))}</span>
           </p>
         ))}
     </>

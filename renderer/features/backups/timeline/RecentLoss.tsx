@@ -2,7 +2,12 @@
 // are meant: it raises no alert, and it goes by itself.
 
 import { useState } from 'react';
-import { markWords, restoreBefore, revertOf, isBurst } from '../../../../shared/timeline/marks.ts';
+import {
+  describeDataLossEvent,
+  restoreParamsBeforeEvents,
+  revertParamsForEvents,
+  isBulkWriteEvent,
+} from '../../../../shared/timeline/marks.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Notice } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
@@ -43,14 +48,16 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
     ({ atMs }) => atMs > sinceMs,
   );
   const latest = recent.filter(
-    (mark) => mark === recent.find((each) => each.database === mark.database && isBurst(each) === isBurst(mark)),
+    (mark) =>
+      mark ===
+      recent.find((each) => each.database === mark.database && isBulkWriteEvent(each) === isBulkWriteEvent(mark)),
   );
   // Beside another event, a bulk write to Redis is mostly the application filling its cache again.
-  const loss = latest.find((mark) => !isBurst(mark)) ?? latest.find(({ database }) => database === 'mongo');
+  const loss = latest.find((mark) => !isBulkWriteEvent(mark)) ?? latest.find(({ database }) => database === 'mongo');
   const marks = latest.filter(
     (mark) =>
       !loss ||
-      !isBurst(mark) ||
+      !isBulkWriteEvent(mark) ||
       (mark.database === 'mongo' && (mark === loss || Math.abs(loss.atMs - mark.toMs) <= TOGETHER_MS)),
   );
   if (marks.length === 0) return null;
@@ -70,11 +77,11 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
           {!isOnTimeline && <ButtonLink href={href('backups')}>{t('loss.timeline')}</ButtonLink>}
           <ButtonLink
             kind={isOnTimeline ? 'plain' : 'primary'}
-            href={href('runbooks', 'backup.revert', revertOf(marks))}
+            href={href('runbooks', 'backup.revert', revertParamsForEvents(marks))}
           >
             {t(marks.length > 1 ? 'loss.revertAll' : 'mark.revert')}
           </ButtonLink>
-          <ButtonLink href={href('runbooks', 'backup.restore', restoreBefore(marks))}>
+          <ButtonLink href={href('runbooks', 'backup.restore', restoreParamsBeforeEvents(marks))}>
             {t(marks.some(({ database }) => database !== marks[0]!.database) ? 'loss.both' : 'mark.restore')}
           </ButtonLink>
         </>
@@ -82,7 +89,7 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
     >
       {marks.map((mark) => (
         <p key={`${mark.database} ${mark.kind}`} className="wrap-anywhere">
-          <bdi>{formatTime(mark.atMs)}</bdi> · {say(markWords(mark))}
+          <bdi>{formatTime(mark.atMs)}</bdi> · {say(describeDataLossEvent(mark))}
         </p>
       ))}
       <p>{t('loss.choice')}</p>

@@ -3,8 +3,18 @@
 
 import type { CSSProperties } from 'react';
 import type { TimelineLane, TimePeriod, BackupTimeline } from '../../../../shared/model/timeline.ts';
-import { isBurst, markWords, restoreBefore, canRevert, revertOf } from '../../../../shared/timeline/marks.ts';
-import { abandonedWords, gapWords, proofWords } from '../../../../shared/timeline/parts.ts';
+import {
+  isBulkWriteEvent,
+  describeDataLossEvent,
+  restoreParamsBeforeEvents,
+  canRevertEvent,
+  revertParamsForEvents,
+} from '../../../../shared/timeline/marks.ts';
+import {
+  describeAbandonedBranch,
+  describeCoverageGap,
+  describeReplayProof,
+} from '../../../../shared/timeline/parts.ts';
 import { LegendSwatch } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -114,7 +124,7 @@ function LaneRow({ lane, timeline }: { readonly lane: TimelineLane; readonly tim
       </svg>
       <div className={styles.bar} aria-hidden>
         {lane.gaps.filter(isInSight).map((gap) => (
-          <span key={gap.fromMs} className={styles.gap} style={stretch(gap)} title={say(gapWords(gap))} />
+          <span key={gap.fromMs} className={styles.gap} style={stretch(gap)} title={say(describeCoverageGap(gap))} />
         ))}
         {lane.spans.filter(isInSight).map((span) => (
           <span key={`${span.branch} ${span.fromMs}`} className={styles.span} style={stretch(span)} />
@@ -124,11 +134,16 @@ function LaneRow({ lane, timeline }: { readonly lane: TimelineLane; readonly tim
             key={proof.toMs}
             className={styles[proof.outcome]}
             style={stretch(proof)}
-            title={say(proofWords(proof))}
+            title={say(describeReplayProof(proof))}
           />
         ))}
         {lane.abandoned?.filter(isInSight).map((lost) => (
-          <span key={lost.toMs} className={styles.abandoned} style={stretch(lost)} title={say(abandonedWords(lost))} />
+          <span
+            key={lost.toMs}
+            className={styles.abandoned}
+            style={stretch(lost)}
+            title={say(describeAbandonedBranch(lost))}
+          />
         ))}
         {lane.backups.map(({ id, atMs }) => (
           <span key={id} className={styles.backup} style={placeOf(atMs, timeline)} title={id} />
@@ -146,17 +161,17 @@ function LaneRow({ lane, timeline }: { readonly lane: TimelineLane; readonly tim
         <a
           key={`${mark.kind} ${mark.atMs}`}
           className={styles.mark}
-          data-burst={isBurst(mark) || undefined}
+          data-burst={isBulkWriteEvent(mark) || undefined}
           style={placeOf(mark.atMs, timeline)}
           href={
-            canRevert(mark)
-              ? href('runbooks', 'backup.revert', revertOf([mark]))
+            canRevertEvent(mark)
+              ? href('runbooks', 'backup.revert', revertParamsForEvents([mark]))
               : mark.isRestorable
-                ? href('runbooks', 'backup.restore', restoreBefore([mark]))
+                ? href('runbooks', 'backup.restore', restoreParamsBeforeEvents([mark]))
                 : undefined
           }
-          title={t(canRevert(mark) ? 'mark.revertTitle' : mark.isRestorable ? 'mark.title' : 'mark.lost', {
-            what: say(markWords(mark)),
+          title={t(canRevertEvent(mark) ? 'mark.revertTitle' : mark.isRestorable ? 'mark.title' : 'mark.lost', {
+            what: say(describeDataLossEvent(mark)),
             at: formatExactTime(mark.atMs),
           })}
           tabIndex={-1}
