@@ -5,8 +5,8 @@ import { formatAddress, type Address } from '../../shared/address.ts';
 import type { RpcCallName, RpcOutputOf, RpcRequestOf } from '../../shared/contract/index.ts';
 import type { MultiServerList, NodeReadFailure } from '../../shared/contract/redis/insight.ts';
 import { AppError } from '../../shared/errors.ts';
-import { missingIn, UNREAD_COLUMNS } from '../../shared/views/redis/load.ts';
-import type { NamedColumn, ViewKey } from '../../shared/views/view.ts';
+import { incompleteListNotes, NODE_READ_FAILURE_COLUMNS } from '../../shared/views/redis/load.ts';
+import type { NamedColumn, ViewTextKey } from '../../shared/views/view.ts';
 import { errorWording } from '../kit/app-error.ts';
 import { systemClock } from '../kit/system-clock.ts';
 import { sendStaggeredRequests } from '../kit/few-at-a-time.ts';
@@ -88,10 +88,10 @@ export async function fetchRankedList<Name extends ListCall>(
 const LINES = 50;
 
 export interface RankedListLayout<Row> {
-  readonly title: ViewKey;
+  readonly title: ViewTextKey;
   readonly columns: readonly NamedColumn<Row>[];
   /** What an empty list means, where every server has answered. */
-  readonly none?: ViewKey;
+  readonly none?: ViewTextKey;
 }
 
 export function formatRankedList<Row>(
@@ -103,8 +103,8 @@ export function formatRankedList<Row>(
   if (none !== undefined && list.rows.length === 0 && list.unread.length === 0) return [draw.say(none)];
   const rows = list.rows.slice(0, LINES);
   return [
-    ...missingIn({ ...list, rows, more: list.more + list.rows.length - rows.length }).map(draw.say),
-    ...draw.section('load.unread', draw.table(UNREAD_COLUMNS, list.unread)),
+    ...incompleteListNotes({ ...list, rows, more: list.more + list.rows.length - rows.length }).map(draw.say),
+    ...draw.section('load.unread', draw.table(NODE_READ_FAILURE_COLUMNS, list.unread)),
     ...draw.section(title, draw.table(columns, rows)),
   ];
 }

@@ -4,16 +4,16 @@ import arabic from '../../shared/views/ar.json' with { type: 'json' };
 import english from '../../shared/views/en.json' with { type: 'json' };
 import { PASSTHROUGH_TEXT_TEMPLATES, bidiIsolate, say as sayIn, type Language, type Text } from '../../shared/text.ts';
 import {
-  cellOf,
-  isFigure,
-  toneOf,
+  cellForColumn,
+  isNumericCell,
+  healthToColourTone,
   viewText,
-  wordsOf,
-  type Cell,
-  type Fact,
+  formatCellValue,
+  type ViewCellData,
+  type LabelledValue,
   type NamedColumn,
-  type Tone,
-  type ViewKey,
+  type CellColourTone,
+  type ViewTextKey,
 } from '../../shared/views/view.ts';
 import { ENGINE_TEXT_CATALOGUES } from '../../shared/texts/say-server.ts';
 import type { Health } from '../../shared/model/health.ts';
@@ -26,7 +26,7 @@ const WORDS = {
   ar: { ...PASSTHROUGH_TEXT_TEMPLATES.ar, ...ENGINE_TEXT_CATALOGUES.ar, ...arabic },
 };
 
-const STYLES: Readonly<Record<Tone, TerminalStyle>> = {
+const STYLES: Readonly<Record<CellColourTone, TerminalStyle>> = {
   healthy: 'green',
   attention: 'yellow',
   critical: 'red',
@@ -35,8 +35,8 @@ const STYLES: Readonly<Record<Tone, TerminalStyle>> = {
 
 export interface TerminalRenderer {
   readonly language: Language;
-  say(text: Text | ViewKey): string;
-  cell(cell: Cell): string;
+  say(text: Text | ViewTextKey): string;
+  cell(cell: ViewCellData): string;
   /** In its colour. */
   health(health: Health, word?: Text | string): string;
   /** What helps, to be typed: behind the words it belongs to. */
@@ -44,13 +44,13 @@ export interface TerminalRenderer {
   /** A line for each row, below one with headings; none without rows. */
   table<Row>(columns: readonly NamedColumn<Row>[], rows: readonly Row[]): readonly string[];
   /** A line for each: what it is, and its value. */
-  facts(facts: readonly Fact[]): readonly string[];
+  facts(facts: readonly LabelledValue[]): readonly string[];
   /** Lines below a title; nothing where there is no line. */
-  section(title: ViewKey | (string & {}), lines: readonly string[]): readonly string[];
+  section(title: ViewTextKey | (string & {}), lines: readonly string[]): readonly string[];
 }
 
 export function createTerminalRenderer(language: Language): TerminalRenderer {
-  const say = (text: Text | ViewKey): string => {
+  const say = (text: Text | ViewTextKey): string => {
     const { key, values = {} } = typeof text === 'string' ? { key: text } : text;
     // Finished sentences bring their own isolates.
     const made = key === 'words' ? escapeMessageForTerminal : escapeForTerminal;
@@ -62,23 +62,23 @@ export function createTerminalRenderer(language: Language): TerminalRenderer {
   };
   /** In Arabic, what stands side by side in a line would change places. */
   const apart = (words: string): string => (/^\u2068[^\u2068]*$/.test(words) ? words : bidiIsolate(words, language));
-  const cell = (shown: Cell): string => {
-    const words = apart(wordsOf(shown, say));
+  const cell = (shown: ViewCellData): string => {
+    const words = apart(formatCellValue(shown, say));
     return shown.tone === undefined ? words : styleTerminalText(STYLES[shown.tone], words);
   };
   return {
     language,
     say,
     cell,
-    health: (health, word = viewText(`health.${health}`)) => cell({ value: word, tone: toneOf(health) }),
+    health: (health, word = viewText(`health.${health}`)) => cell({ value: word, tone: healthToColourTone(health) }),
     command: (words) => styleTerminalText('dim', `  ${bidiIsolate(`→ marsad ${words}`, language)}`),
     table: (columns, rows) =>
       formatTable(
         columns.map((column) => ({
           title: apart(say(column.title).toUpperCase()),
-          ...(isFigure(column) ? { align: 'right' } : {}),
+          ...(isNumericCell(column) ? { align: 'right' } : {}),
         })),
-        rows.map((row) => columns.map((column) => cell(cellOf(column, row)))),
+        rows.map((row) => columns.map((column) => cell(cellForColumn(column, row)))),
       ),
     facts: (facts) =>
       formatTable(
@@ -88,6 +88,6 @@ export function createTerminalRenderer(language: Language): TerminalRenderer {
           return [styleTerminalText('dim', apart(say(fact.title))), cell(reason)];
         }),
       ).slice(1),
-    section: (title, lines) => formatSection(title in WORDS.en ? say(title as ViewKey) : title, lines),
+    section: (title, lines) => formatSection(title in WORDS.en ? say(title as ViewTextKey) : title, lines),
   };
 }

@@ -2,8 +2,8 @@
 
 import type { ReactNode } from 'react';
 import type { MultiServerList } from '../../shared/contract/redis/insight.ts';
-import { missingIn, UNREAD_COLUMNS } from '../../shared/views/redis/load.ts';
-import type { NamedColumn, ViewKey } from '../../shared/views/view.ts';
+import { incompleteListNotes, NODE_READ_FAILURE_COLUMNS } from '../../shared/views/redis/load.ts';
+import type { NamedColumn, ViewTextKey } from '../../shared/views/view.ts';
 import { RelativeTime } from '../components/Age.tsx';
 import { Button } from '../components/Button.tsx';
 import { Panel } from '../components/Screen.tsx';
@@ -20,7 +20,7 @@ export interface MultiServerListPanelProps<Row> extends Pick<
   'rowKey' | 'actions' | 'around' | 'selectedKey'
 > {
   readonly answer: Answer<MultiServerList<Row>>;
-  readonly title: ViewKey;
+  readonly title: ViewTextKey;
   readonly columns: readonly NamedColumn<Row>[];
   readonly none: ReactNode;
   /** False: it ends where its rows end, beside other lists. */
@@ -46,8 +46,13 @@ export function MultiServerListPanel<Row>({
   return (
     <>
       {data && data.unread.length > 0 && (
-        <Notice health="attention" title={say(missingIn({ ...data, more: 0 })[0]!)}>
-          <ViewTable title="load.unread" columns={UNREAD_COLUMNS} rows={data.unread} rowKey={({ server }) => server} />
+        <Notice health="attention" title={say(incompleteListNotes({ ...data, more: 0 })[0]!)}>
+          <ViewTable
+            title="load.unread"
+            columns={NODE_READ_FAILURE_COLUMNS}
+            rows={data.unread}
+            rowKey={({ server }) => server}
+          />
         </Notice>
       )}
       <Panel
@@ -56,7 +61,7 @@ export function MultiServerListPanel<Row>({
         aside={
           data && (
             <span className="row gap-10">
-              {data.more > 0 && say(missingIn({ ...data, unread: [] })[0]!)}
+              {data.more > 0 && say(incompleteListNotes({ ...data, unread: [] })[0]!)}
               <RelativeTime atMs={data.atMs} />
               {again}
             </span>

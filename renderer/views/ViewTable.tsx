@@ -4,14 +4,14 @@
 import { memo, Fragment, type ReactNode } from 'react';
 import { isSame } from '../../shared/wire/same.ts';
 import {
-  cellOf,
-  isFigure,
-  wordsOf,
+  cellForColumn,
+  isNumericCell,
+  formatCellValue,
   type NamedColumn,
-  type Shown,
-  type ViewKey,
-  type Fact,
-  type Cell,
+  type CellDisplayValue,
+  type ViewTextKey,
+  type LabelledValue,
+  type ViewCellData,
 } from '../../shared/views/view.ts';
 import { DataTable } from '../components/DataTable.tsx';
 import { useToday } from '../stores/now-store.ts';
@@ -22,7 +22,7 @@ import { HealthLabel, Tag, COLOUR_TONE_CLASSES } from '../components/Health.tsx'
 import { Code } from '../components/Code.tsx';
 
 export interface ViewTableProps<Row> {
-  readonly title: ViewKey;
+  readonly title: ViewTextKey;
   readonly columns: readonly NamedColumn<Row>[];
   readonly rows: readonly Row[];
   readonly rowKey: (row: Row) => string;
@@ -50,10 +50,10 @@ export function ViewTable<Row>({
   const shown = columns.map((column, index) => ({
     id: column.id,
     header: capital(say(column.title)),
-    numeric: isFigure(column),
+    numeric: isNumericCell(column),
     isRowHeader: index === 0,
     cell(row: Row) {
-      const value = cellOf(column, row);
+      const value = cellForColumn(column, row);
       const cell = <SteadyCell cell={value} isHealth={column.title === 'health'} />;
       return around[column.id]?.(row, cell) ?? cell;
     },
@@ -67,7 +67,7 @@ export function ViewTable<Row>({
   return (
     <SearchablePagedList
       items={rows}
-      namesOf={(row) => columns.map((column) => namesIn(cellOf(column, row).value)).join(' ')}
+      namesOf={(row) => columns.map((column) => namesIn(cellForColumn(column, row).value)).join(' ')}
       isUnwell={isUnwell}
       isSelected={selectedKey === undefined ? undefined : (row) => rowKey(row) === selectedKey}
     >
@@ -82,7 +82,7 @@ export function ViewTable<Row>({
 const SteadyCell = memo(ViewCell, isSame);
 
 /** What has a name of its own: servers, keys, commands. Words and figures are not searched. */
-function namesIn(value: Shown): string {
+function namesIn(value: CellDisplayValue): string {
   if (typeof value === 'string') return value;
   return Array.isArray(value) ? value.map(namesIn).join(' ') : '';
 }
@@ -92,7 +92,7 @@ function capital(words: string): string {
 }
 
 /** The values of a view on a screen: as a large figure, or as a cell of a table. */
-export function ViewMetricTile({ fact }: { readonly fact: Fact }) {
+export function ViewMetricTile({ fact }: { readonly fact: LabelledValue }) {
   const say = useViewWords();
   return (
     <MetricTile
@@ -105,25 +105,25 @@ export function ViewMetricTile({ fact }: { readonly fact: Fact }) {
 }
 
 /** One cell of a view: a name in the code face, a tag, or words and figures in their tone. */
-export function ViewCell({ cell, isHealth = false }: { readonly cell: Cell; readonly isHealth?: boolean }) {
+export function ViewCell({ cell, isHealth = false }: { readonly cell: ViewCellData; readonly isHealth?: boolean }) {
   const say = useViewWords();
   const { value, as, tone } = cell;
   if (typeof value === 'string') return as === 'tag' ? <Tag>{value}</Tag> : <Code>{value}</Code>;
   if (Array.isArray(value) && value.some((part) => typeof part === 'string'))
-    return value.map((part: Shown, index) => (
-      <Fragment key={wordsOf({ value: part }, say)}>
+    return value.map((part: CellDisplayValue, index) => (
+      <Fragment key={formatCellValue({ value: part }, say)}>
         {index > 0 && ' · '}
         <ViewCell cell={{ value: part, as, tone }} />
       </Fragment>
     ));
-  const words = wordsOf(cell, say);
+  const words = formatCellValue(cell, say);
   if (isHealth && tone !== undefined)
     return <HealthLabel health={tone === 'muted' ? 'unknown' : tone}>{words}</HealthLabel>;
   // Words that stand in place of a figure are not written in the face of figures.
-  const face = isFigure(cell) && !/\d/.test(words) && value !== null ? 'font-text text-body' : '';
+  const face = isNumericCell(cell) && !/\d/.test(words) && value !== null ? 'font-text text-body' : '';
   // The reason why one row has no figure must not push the figures of all others out of view.
   const lines =
-    isFigure(cell) && tone === 'muted' && typeof value === 'object' && value !== null ? 'whitespace-normal' : '';
+    isNumericCell(cell) && tone === 'muted' && typeof value === 'object' && value !== null ? 'whitespace-normal' : '';
   const looks =
     `${face} ${lines} ${tone === undefined ? '' : COLOUR_TONE_CLASSES[tone === 'muted' ? 'plain' : tone]}`.trim();
   return looks === '' ? words : <span className={looks}>{words}</span>;

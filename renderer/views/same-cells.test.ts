@@ -9,7 +9,7 @@ import { createServer } from 'vite';
 import { createTerminalRenderer } from '../../main/terminal/draw.ts';
 import { CACHE_COLUMNS, cacheView } from '../../shared/views/cache.ts';
 import { lagView, MONGO_LAG_COLUMNS, REDIS_LAG_COLUMNS } from '../../shared/views/lag.ts';
-import type { NamedColumn, ViewKey } from '../../shared/views/view.ts';
+import type { NamedColumn, ViewTextKey } from '../../shared/views/view.ts';
 import { allRead, mongoReading, nodeId, redisReading, START_MS, stateAfter } from '../../test/fixtures/fleet-rows.ts';
 import type { ViewTableProps } from './ViewTable.tsx';
 
@@ -38,7 +38,7 @@ const mongo = mongoReading({ 1: { state: 'RECOVERING' }, 2: { arbiter: true, sta
 const silent = { ...redis.figures, [nodeId(1)]: [], [nodeId(3)]: [], [nodeId(5)]: [] };
 const fleet = stateAfter(allRead({ ...redis, figures: silent }, { ...mongo, figures: {} }));
 
-function compare<Row>(title: ViewKey, columns: readonly NamedColumn<Row>[], rows: readonly Row[]): void {
+function compare<Row>(title: ViewTextKey, columns: readonly NamedColumn<Row>[], rows: readonly Row[]): void {
   test(title, () => {
     const rowKey = (row: Row): string => String(rows.indexOf(row));
     const page = renderToStaticMarkup(createElement(ViewTable<Row>, { title, columns, rows, rowKey }));

@@ -1,12 +1,12 @@
 // The preview of a revert and its conflicts, as the screen and the terminal show them.
 
 import { someOf, type Text } from '../text.ts';
-import { viewText, type Fact, type NamedColumn, type Shown } from '../views/view.ts';
+import { viewText, type LabelledValue, type NamedColumn, type CellDisplayValue } from '../views/view.ts';
 import type { RevertPreview, RevertRow, UnrevertedSchemaChange } from '../model/revert.ts';
 import { csvFile } from '../writers/csv.ts';
 
-export function revertFacts({ database, counts, laterWrites }: RevertPreview): readonly Fact[] {
-  const others: readonly Fact[] = [
+export function revertFacts({ database, counts, laterWrites }: RevertPreview): readonly LabelledValue[] {
+  const others: readonly LabelledValue[] = [
     { title: viewText('revert.conflict'), value: counts.conflict, tone: 'attention' },
     { title: viewText('revert.deleted'), value: counts.deleted },
     { title: viewText('revert.unchanged'), value: counts.unchanged },
@@ -33,7 +33,7 @@ export function revertNotes({ counts, recreated, skipped }: RevertPreview): read
 
 export const valueOrAbsentLabel = (value: string | null): string | Text => value ?? viewText('revert.absent');
 
-function resultOf({ outcome, result, reason = '' }: RevertRow): Shown {
+function resultOf({ outcome, result, reason = '' }: RevertRow): CellDisplayValue {
   return outcome === 'reverted' || outcome === 'unchanged'
     ? valueOrAbsentLabel(result)
     : viewText(`revert.outcome.${outcome}`, { reason });

@@ -2,27 +2,27 @@
 
 import type { AppServer } from '../model/app-tier.ts';
 import type { Health } from '../model/health.ts';
-import { toneOf, viewText, type NamedColumn } from './view.ts';
+import { healthToColourTone, viewText, type NamedColumn } from './view.ts';
 
-export function appHealth({ state, traffic }: AppServer): Health {
+export function appServerHealth({ state, traffic }: AppServer): Health {
   if (state === 'unknown') return 'unknown';
   if (traffic === 'drained') return 'attention';
   return state === 'healthy' ? 'healthy' : 'critical';
 }
 
 /** False while one of them may serve: a server that only Marsad cannot reach proves nothing. */
-export function isNoneServing(servers: readonly AppServer[]): boolean {
+export function isNoAppServerServing(servers: readonly AppServer[]): boolean {
   const isOut = ({ state, traffic }: AppServer) => traffic === 'drained' || state === 'down' || state === 'failing';
   return servers.length > 0 && servers.every(isOut);
 }
 
-export const APP_COLUMNS: readonly NamedColumn<AppServer>[] = [
+export const APP_SERVER_COLUMNS: readonly NamedColumn<AppServer>[] = [
   { id: 'name', title: 'server' },
   {
     id: 'state',
     title: 'apps.health',
     value: ({ state }) => viewText(`apps.state.${state}`),
-    tone: (server) => toneOf(appHealth(server)),
+    tone: (server) => healthToColourTone(appServerHealth(server)),
   },
   { id: 'latencyMs', title: 'apps.latency', as: 'ms' },
   { id: 'version', title: 'apps.version' },

@@ -4,7 +4,14 @@ import { backupSet, backupsWith } from '../../test/fixtures/fleet-rows.ts';
 import { cells, factWords, words } from '../../test/fixtures/view-words.ts';
 import { backupsOfConnection } from '../backups/own-sets.ts';
 import type { BackupSet } from '../model/backup.ts';
-import { backupFacts, backupsView, NAMED_SET_COLUMNS, promiseWords, setRows, trustOf } from './backups.ts';
+import {
+  backupFacts,
+  backupsView,
+  BACKUP_COLUMNS_WITH_ID,
+  describeRestorability,
+  backupTableRows,
+  backupTrustLevel,
+} from './backups.ts';
 
 const DAY_MS = 86_400_000;
 const FINISHED_MS = backupSet().finishedMs;
@@ -14,18 +21,18 @@ test('damage found later outweighs an earlier proof', () => {
   const proven = { atMs: 1, by: 'x', tookMs: 1 };
   const drill = { ok: false, endedMs: 3 } as never;
   const none = { verified: null, proven: null, drill: null };
-  assert.equal(trustOf(none), 'unverified');
-  assert.equal(trustOf({ ...none, verified: ok }), 'verified');
-  assert.equal(trustOf({ ...none, verified: ok, proven }), 'proven');
-  assert.equal(trustOf({ ...none, verified: { ...ok, ok: false }, proven }), 'damaged');
-  assert.equal(trustOf({ ...none, verified: ok, proven, drill }), 'damaged');
-  assert.equal(trustOf({ ...none, verified: ok, proven: { ...proven, atMs: 4 }, drill }), 'proven');
+  assert.equal(backupTrustLevel(none), 'unverified');
+  assert.equal(backupTrustLevel({ ...none, verified: ok }), 'verified');
+  assert.equal(backupTrustLevel({ ...none, verified: ok, proven }), 'proven');
+  assert.equal(backupTrustLevel({ ...none, verified: { ...ok, ok: false }, proven }), 'damaged');
+  assert.equal(backupTrustLevel({ ...none, verified: ok, proven, drill }), 'damaged');
+  assert.equal(backupTrustLevel({ ...none, verified: ok, proven: { ...proven, atMs: 4 }, drill }), 'proven');
 });
 
 const redis = { version: '7.0', shards: 3, keys: 2_048, slotsCovered: 16_384 };
 
 function promise(sets: readonly BackupSet[], nowMs = FINISHED_MS + 2 * DAY_MS) {
-  const { health, words: said } = promiseWords(backupsView(backupsWith(sets), nowMs, 7, sets), nowMs);
+  const { health, words: said } = describeRestorability(backupsView(backupsWith(sets), nowMs, 7, sets), nowMs);
   return [health, ...said.map((sentence) => words(sentence).replaceAll(/\d{4}-\S+ [\d:]+/g, '<time>'))];
 }
 
@@ -65,8 +72,8 @@ test('the newest set is promised as far as it was proven', () => {
 test('a row says what is inside, and that its time is over', () => {
   const set = backupSet({ mongo: null, redis, copies: [{ store: 'disk', verified: null, proven: null, drill: null }] });
   const fates = [{ store: 'disk', rule: {}, fates: [{ set, keptBy: [], elsewhere: [] }] }];
-  const rows = setRows([set], fates, FINISHED_MS + 3_600_000);
-  assert.deepEqual(cells(NAMED_SET_COLUMNS, rows, 'stores', 'ageMs', 'sizeBytes', 'mongo', 'redis', 'trust'), [
+  const rows = backupTableRows([set], fates, FINISHED_MS + 3_600_000);
+  assert.deepEqual(cells(BACKUP_COLUMNS_WITH_ID, rows, 'stores', 'ageMs', 'sizeBytes', 'mongo', 'redis', 'trust'), [
     ['disk', '1 h ago · expired', '41 MB', '–', '2,048 keys', 'verified'],
   ]);
 });

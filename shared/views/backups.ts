@@ -26,7 +26,16 @@ import { isUnavoidableInconsistency, DATABASE_KIND_LABELS, inconsistencyDatabase
 import { unacceptedBackupShrinks } from '../backups/shrink.ts';
 import { isBackupExpired, type StoreRetention } from '../backups/retention.ts';
 import { roundedAge, type Text, wordingToText } from '../text.ts';
-import { counted, pick, toneOf, viewText, type Columns, type Fact, type Shown, type ViewKey } from './view.ts';
+import {
+  countWithNounText,
+  pickColumns,
+  healthToColourTone,
+  viewText,
+  type ViewColumnsByField,
+  type LabelledValue,
+  type CellDisplayValue,
+  type ViewTextKey,
+} from './view.ts';
 
 export type BackupsView = ReturnType<typeof backupsView>;
 
@@ -49,7 +58,7 @@ export function backupsView(state: BackupsState, nowMs: number, proofDays: numbe
 }
 
 /** What may be promised of the newest set, in a few sentences: proven when, in how long, up to which moment; or why not. */
-export function promiseWords(
+export function describeRestorability(
   { sets, promise, lastProven, heldElsewhere: elsewhere }: BackupsView,
   nowMs: number,
 ): { readonly health: Health; readonly words: readonly Text[] } {
@@ -95,21 +104,21 @@ function healthOfConsistency({ inconsistent = [] }: BackupSet): Health {
   return inconsistent.every(isUnavoidableInconsistency) ? 'unknown' : 'attention';
 }
 
-export interface MarkSection {
-  readonly title: ViewKey;
+export interface BackupWarningSection {
+  readonly title: ViewTextKey;
   /** `unknown`: plain information. */
   readonly health: Health;
   readonly lines: readonly Text[];
 }
 
 /** What the details of a set say about its marks. Sections without a line are left out. */
-export function markSections(set: BackupSet): readonly MarkSection[] {
+export function backupWarningSections(set: BackupSet): readonly BackupWarningSection[] {
   const { shrinks = [], inconsistent = [], accepted } = set;
   const isOpen = unacceptedBackupShrinks(set).length > 0;
   const acceptance = accepted
     ? [viewText('mark.accepted', { by: accepted.by, at: accepted.atMs })]
     : shrinks.slice(0, 1).map(() => viewText('mark.acceptedLater'));
-  const sections: readonly MarkSection[] = [
+  const sections: readonly BackupWarningSection[] = [
     {
       title: 'mark.shrunk.title',
       health: isOpen ? 'attention' : 'unknown',
@@ -129,7 +138,7 @@ export function markSections(set: BackupSet): readonly MarkSection[] {
 }
 
 /** For the board, which has a problem only where another backup could be better. */
-export function boardNotices(summary: BackupSummary | null): readonly Text[] {
+export function inconsistentBackupNotices(summary: BackupSummary | null): readonly Text[] {
   return (summary?.inconsistent ?? []).map((reason) =>
     viewText('backup.inconsistent', {
       kind: DATABASE_KIND_LABELS[inconsistencyDatabaseKind(reason)],
@@ -139,30 +148,34 @@ export function boardNotices(summary: BackupSummary | null): readonly Text[] {
 }
 
 /** What can be said of a set, the strongest first. */
-export type Trust = 'proven' | 'verified' | 'unverified' | 'damaged';
+export type BackupTrustLevel = 'proven' | 'verified' | 'unverified' | 'damaged';
 
-export function trustOf({ verified, proven, drill }: Pick<BackupSet, 'verified' | 'proven' | 'drill'>): Trust {
+export function backupTrustLevel({
+  verified,
+  proven,
+  drill,
+}: Pick<BackupSet, 'verified' | 'proven' | 'drill'>): BackupTrustLevel {
   if (verified?.ok === false) return 'damaged';
   if (drill?.ok === false && drill.endedMs > (proven?.atMs ?? 0)) return 'damaged';
   if (proven !== null) return 'proven';
   return verified === null ? 'unverified' : 'verified';
 }
 
-export function healthOfTrust(trust: Trust): Health {
+export function healthOfBackupTrust(trust: BackupTrustLevel): Health {
   return ({ proven: 'healthy', verified: 'healthy', unverified: 'unknown', damaged: 'critical' } as const)[trust];
 }
 
 /** How far the set was checked, together with its marks: a restore that compares equal does not make up for those. */
-export function standingOf(set: BackupSet): { readonly health: Health; readonly words: readonly Text[] } {
-  const trust = trustOf(set);
+export function backupStatusSummary(set: BackupSet): { readonly health: Health; readonly words: readonly Text[] } {
+  const trust = backupTrustLevel(set);
   return {
-    health: worseHealth(healthOfTrust(trust), healthOfMarks(set)),
-    words: [viewText(`trust.${trust}`), ...markWords(set)],
+    health: worseHealth(healthOfBackupTrust(trust), healthOfMarks(set)),
+    words: [viewText(`trust.${trust}`), ...backupWarningLabels(set)],
   };
 }
 
 /** The marks of a set in a word or two each, for lists. */
-export function markWords(set: BackupSet): readonly Text[] {
+export function backupWarningLabels(set: BackupSet): readonly Text[] {
   const [shrink] = unacceptedBackupShrinks(set);
   const isEmpty = (set.mongo?.documents ?? 0) + (set.redis?.keys ?? 0) === 0;
   return [
@@ -172,14 +185,14 @@ export function markWords(set: BackupSet): readonly Text[] {
   ];
 }
 
-export function countTrust(sets: readonly BackupSet[]) {
-  const count = (trust: Trust): number => sets.filter((set) => trustOf(set) === trust).length;
+export function countBackupsByTrust(sets: readonly BackupSet[]) {
+  const count = (trust: BackupTrustLevel): number => sets.filter((set) => backupTrustLevel(set) === trust).length;
   const verified = sets.filter((set) => set.verified?.ok === true).length;
   return { count: sets.length, verified, proven: count('proven'), damaged: count('damaged') };
 }
 
 /** The RPO of each database that has continuous backup on. */
-export function rpoFacts(summary: BackupSummary | null): readonly Fact[] {
+export function rpoFacts(summary: BackupSummary | null): readonly LabelledValue[] {
   return (summary?.continuous ?? []).map(({ side, rpoMs, isUnrestorable }) => ({
     title: viewText('backup.rpo', { database: databaseKindLabel(side) }),
     value: rpoMs === null ? null : Math.ceil(rpoMs / 1000) * 1000,
@@ -210,7 +223,7 @@ export function rtoView({ state, objectiveMs, estimateMs, leastMs }: RtoStatus) 
 export function backupFacts(state: BackupsState, nowMs: number) {
   const sets = sortBackupsNewestFirst(Object.values(state.sets));
   const stores = Object.values(state.stores);
-  const { count, verified, proven, damaged } = countTrust(sets);
+  const { count, verified, proven, damaged } = countBackupsByTrust(sets);
   const age = (times: readonly number[]): number | null =>
     times.length === 0 ? null : roundedAge(nowMs - Math.max(...times));
   const isUnread = stores.some(({ trouble }) => trouble !== null);
@@ -238,17 +251,17 @@ export function backupFacts(state: BackupsState, nowMs: number) {
     },
     total: { title: viewText('backup.total'), value: sets.reduce((sum, set) => sum + set.sizeBytes, 0), as: 'bytes' },
     free: { title: viewText('backup.free'), value: stores[0]?.freeBytes ?? null, as: 'bytes' },
-  } as const satisfies Readonly<Record<string, Fact>>;
+  } as const satisfies Readonly<Record<string, LabelledValue>>;
 }
 
-export type SetRow = ReturnType<typeof setRows>[number];
+export type BackupTableRow = ReturnType<typeof backupTableRows>[number];
 
 /** `retention`: of the stores that have a rule. */
-export function setRows(sets: readonly BackupSet[], retention: readonly StoreRetention[], nowMs: number) {
+export function backupTableRows(sets: readonly BackupSet[], retention: readonly StoreRetention[], nowMs: number) {
   const leaving = new Set(retention.flatMap(({ fates }) => fates.filter(isBackupExpired).map(({ set }) => set.id)));
   return sets.map((set) => ({
     ...set,
-    trust: trustOf(set),
+    trust: backupTrustLevel(set),
     stores: set.copies.map(({ store }) => store).join(' '),
     ageMs: roundedAge(nowMs - set.finishedMs),
     /** Its time in a store is over. */
@@ -256,7 +269,7 @@ export function setRows(sets: readonly BackupSet[], retention: readonly StoreRet
   }));
 }
 
-const COLUMNS: Columns<SetRow> = {
+const COLUMNS: ViewColumnsByField<BackupTableRow> = {
   id: { title: 'backup' },
   stores: { title: 'backup.stores' },
   finishedMs: { title: 'backup.finished', as: 'when' },
@@ -269,31 +282,31 @@ const COLUMNS: Columns<SetRow> = {
     title: 'backup.mongo',
     value: ({ mongo }) =>
       mongo && [
-        counted('documents', mongo.documents),
+        countWithNounText('documents', mongo.documents),
         ...(mongo.unconfirmed ? [viewText('backup.unconfirmed')] : []),
         ...(mongo.missing ? [viewText('backup.missing', { missing: mongo.missing })] : []),
       ],
   },
-  redis: { title: 'backup.redis', value: ({ redis }) => redis && counted('keys', redis.keys) },
+  redis: { title: 'backup.redis', value: ({ redis }) => redis && countWithNounText('keys', redis.keys) },
   trust: {
     title: 'backup.checked',
-    value: (set) => standingOf(set).words,
-    tone: (set) => toneOf(standingOf(set).health),
+    value: (set) => backupStatusSummary(set).words,
+    tone: (set) => healthToColourTone(backupStatusSummary(set).health),
   },
 };
 
-export const SET_COLUMNS = pick(COLUMNS, 'finishedMs', 'ageMs', 'sizeBytes', 'mongo', 'redis', 'trust');
+export const BACKUP_COLUMNS = pickColumns(COLUMNS, 'finishedMs', 'ageMs', 'sizeBytes', 'mongo', 'redis', 'trust');
 /** In a terminal a set is named to do something with it. */
-export const NAMED_SET_COLUMNS = [...pick(COLUMNS, 'id', 'stores'), ...SET_COLUMNS];
+export const BACKUP_COLUMNS_WITH_ID = [...pickColumns(COLUMNS, 'id', 'stores'), ...BACKUP_COLUMNS];
 
-export function storeWords({ trouble, freeBytes, kind }: BackupStoreState): Text {
+export function describeBackupStore({ trouble, freeBytes, kind }: BackupStoreState): Text {
   if (trouble !== null) return wordingToText(trouble);
   if (freeBytes !== null) return viewText('store.free', { free: freeBytes });
   return viewText(kind === 's3' ? 'store.ok' : 'store.freeUnknown');
 }
 
 /** How far what is no set came, and why it stopped. */
-export function unfinishedWords({ startedMs, sizeBytes, holds, stopped, goesOnBy }: UnfinishedBackupInfo) {
+export function unfinishedBackupTexts({ startedMs, sizeBytes, holds, stopped, goesOnBy }: UnfinishedBackupInfo) {
   return {
     facts: [
       viewText('unfinished.begun', { at: startedMs, size: sizeBytes }),
@@ -309,11 +322,11 @@ export function unfinishedWords({ startedMs, sizeBytes, holds, stopped, goesOnBy
 }
 
 /** What restores have left on the servers of MongoDB: collections that are not in place, and old ones that are kept. */
-function amount({ collections: count, documents, sizeBytes: size }: LeftoverCollectionStats): Shown {
+function amount({ collections: count, documents, sizeBytes: size }: LeftoverCollectionStats): CellDisplayValue {
   return count === 0 ? null : viewText('left.figures', { count, documents, size });
 }
 
-export const LEFT_COLUMNS = pick<RestoreLeftover>(
+export const RESTORE_LEFTOVER_COLUMNS = pickColumns<RestoreLeftover>(
   {
     id: { title: 'left.restore' },
     made: {

@@ -6,11 +6,11 @@ import type { FleetState } from '../model/fleet.ts';
 import { REDIS_READINGS, REDIS_RATIO_READINGS } from '../readings/redis.ts';
 import { HIT_RATIO_GOAL } from '../readings/totals.ts';
 import type { Text } from '../text.ts';
-import { REDIS_COLUMNS, redisRows } from './redis/nodes.ts';
-import { factOf, pick, viewText, type Fact } from './view.ts';
+import { REDIS_COLUMNS, redisNodeRows } from './redis/nodes.ts';
+import { readingToLabelledValue, pickColumns, viewText, type LabelledValue } from './view.ts';
 
 export function cacheView(fleet: FleetState) {
-  const servers = redisRows(fleet).filter(isStillInTopology);
+  const servers = redisNodeRows(fleet).filter(isStillInTopology);
   return {
     atMs: fleet.clock.atMs,
     cluster: cacheTotals(fleet),
@@ -20,7 +20,7 @@ export function cacheView(fleet: FleetState) {
   };
 }
 
-export const CACHE_COLUMNS = pick(
+export const CACHE_COLUMNS = pickColumns(
   REDIS_COLUMNS,
   'server',
   'role',
@@ -50,7 +50,7 @@ export function cacheSummary({ hitRatio, isHitRatioTelling, leftOutMs, read, all
 }
 
 /** The figures a decision hangs on. */
-export function cacheFacts(totals: CacheTotals): readonly Fact[] {
+export function cacheFacts(totals: CacheTotals): readonly LabelledValue[] {
   const { read, hitRatio, isHitRatioTelling, leftOutMs, usedMemoryBytes, maxMemoryBytes } = totals;
   const share = REDIS_RATIO_READINGS.usedMemory.of(totals);
   return [
@@ -61,17 +61,17 @@ export function cacheFacts(totals: CacheTotals): readonly Fact[] {
       tone: hitRatio !== null && isHitRatioTelling && hitRatio < HIT_RATIO_GOAL ? 'attention' : undefined,
       missing: viewText(read === 0 ? 'cache.notRead' : leftOutMs > 0 ? 'cache.ownLookups' : 'cache.noLookups'),
     },
-    factOf(REDIS_READINGS.opsPerSecond, totals.opsPerSecond),
+    readingToLabelledValue(REDIS_READINGS.opsPerSecond, totals.opsPerSecond),
     {
       title: limitText(maxMemoryBytes),
       value: usedMemoryBytes,
       as: 'bytes',
       tone: (share ?? 0) > REDIS_RATIO_READINGS.usedMemory.limit.above ? 'attention' : undefined,
     },
-    factOf(REDIS_READINGS.evictedPerSecond, totals.evictedPerSecond),
-    factOf(REDIS_READINGS.expiredPerSecond, totals.expiredPerSecond),
-    factOf(REDIS_RATIO_READINGS.keysWithTtl, REDIS_RATIO_READINGS.keysWithTtl.of(totals)),
-    factOf(REDIS_READINGS.keys, totals.keys),
+    readingToLabelledValue(REDIS_READINGS.evictedPerSecond, totals.evictedPerSecond),
+    readingToLabelledValue(REDIS_READINGS.expiredPerSecond, totals.expiredPerSecond),
+    readingToLabelledValue(REDIS_RATIO_READINGS.keysWithTtl, REDIS_RATIO_READINGS.keysWithTtl.of(totals)),
+    readingToLabelledValue(REDIS_READINGS.keys, totals.keys),
   ];
 }
 

@@ -6,11 +6,11 @@ import type { Health, Problem } from '../model/health.ts';
 import type { Profile } from '../model/profile.ts';
 import { roundedAge } from '../text.ts';
 import { sortProblemsBySeverity } from '../texts/problem-order.ts';
-import { mongoRows } from './mongo/members.ts';
-import { redisRows } from './redis/nodes.ts';
+import { mongoMemberRows } from './mongo/members.ts';
+import { redisNodeRows } from './redis/nodes.ts';
 import { isBehind } from '../readings/reading.ts';
-import { largestLag, surely } from './servers.ts';
-import { toneOf, viewText, type NamedColumn } from './view.ts';
+import { mostLaggingReplica, withLagLowerBound } from './servers.ts';
+import { healthToColourTone, viewText, type NamedColumn } from './view.ts';
 
 export interface ConnectionRow extends Pick<Profile, 'id' | 'name' | 'environment'> {
   readonly health: Health;
@@ -28,8 +28,8 @@ export interface ConnectionRow extends Pick<Profile, 'id' | 'name' | 'environmen
 /** `fleet`: null while the connection is not read. Then nothing is claimed of it. */
 export function connectionRow({ id, name, environment }: Profile, fleet: FleetState | null): ConnectionRow {
   const problems = fleet ? sortProblemsBySeverity(fleet.problems) : [];
-  const slowest = fleet && largestLag([...redisRows(fleet), ...mongoRows(fleet)]);
-  const lagMs = slowest && surely(slowest).lagMs;
+  const slowest = fleet && mostLaggingReplica([...redisNodeRows(fleet), ...mongoMemberRows(fleet)]);
+  const lagMs = slowest && withLagLowerBound(slowest).lagMs;
   return {
     id,
     name,
@@ -38,7 +38,7 @@ export function connectionRow({ id, name, environment }: Profile, fleet: FleetSt
     problems: problems.length,
     worst: problems[0] ?? null,
     lagMs: lagMs === null ? null : Math.round(lagMs),
-    isBehind: slowest !== null && isBehind(surely(slowest)),
+    isBehind: slowest !== null && isBehind(withLagLowerBound(slowest)),
     ...(fleet ? rpoOf(fleet) : { rpoMs: null, isContinuous: false }),
   };
 }
@@ -61,7 +61,7 @@ export const CONNECTION_COLUMNS = {
     id: 'health',
     title: 'health',
     value: ({ health }) => viewText(`health.${health}`),
-    tone: ({ health }) => toneOf(health),
+    tone: ({ health }) => healthToColourTone(health),
   },
   lag: { id: 'lagMs', title: 'area.lag', as: 'ms', tone: (row) => (row.isBehind ? 'attention' : undefined) },
   rpo: {

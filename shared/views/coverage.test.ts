@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { barParts } from './coverage.ts';
+import { coverageBarSegments } from './coverage.ts';
 
 const span = (from: string, to: string) => ({ from, to, sets: [], slices: [] });
 
 test('spans and gaps share the line of time, in order', () => {
-  const parts = barParts(
+  const parts = coverageBarSegments(
     {
       spans: [span('100.1', '200.1'), span('300.1', '500.1')],
       gaps: [{ from: '200.1', to: '300.1', reason: 'missing' }],
@@ -23,7 +23,7 @@ test('spans and gaps share the line of time, in order', () => {
 });
 
 test('a set that a gap begins at stands before the gap', () => {
-  const parts = barParts(
+  const parts = coverageBarSegments(
     {
       spans: [span('100.1', '100.1'), span('200.1', '300.1')],
       gaps: [{ from: '100.1', to: '200.1', reason: 'missing' }],
@@ -37,13 +37,13 @@ test('a set that a gap begins at stands before the gap', () => {
 });
 
 test('a moment alone can be seen, and stays inside the bar', () => {
-  const parts = barParts({ spans: [span('100.1', '100.1'), span('200.1', '200.1')], gaps: [] }, 200_000);
+  const parts = coverageBarSegments({ spans: [span('100.1', '100.1'), span('200.1', '200.1')], gaps: [] }, 200_000);
   for (const { start, length } of parts) assert.ok(length > 0 && start >= 0 && start + length <= 1);
-  assert.deepEqual(barParts({ spans: [], gaps: [] }, 200_000), []);
+  assert.deepEqual(coverageBarSegments({ spans: [], gaps: [] }, 200_000), []);
 });
 
 test('one backup is a thin line, and the time since is not covered', () => {
-  const [moment, since] = barParts({ spans: [span('100.1', '100.1')], gaps: [] }, 200_000);
+  const [moment, since] = coverageBarSegments({ spans: [span('100.1', '100.1')], gaps: [] }, 200_000);
   assert.equal(moment?.kind, 'span');
   assert.ok(moment.length < 0.01);
   assert.deepEqual([since?.kind, since?.start, since?.length], ['since', 0, 1]);

@@ -6,7 +6,7 @@ import { clusterTimeToMs, type ClusterTime } from '../backups/moment.ts';
 import type { Text } from '../text.ts';
 import { viewText } from './view.ts';
 
-export interface BarPart {
+export interface CoverageBarSegment {
   /** `since`: after the last moment that can be restored, until now. */
   readonly kind: 'span' | 'since' | 'diverged' | OplogCoverageGap['reason'];
   readonly fromMs: number;
@@ -20,13 +20,16 @@ export interface BarPart {
 const THINNEST = 0.004;
 
 /** From the first moment that can be restored until now. Empty where there is none. */
-export function barParts({ spans, gaps, outrun, diverged }: OplogCoverage, nowMs: number): readonly BarPart[] {
+export function coverageBarSegments(
+  { spans, gaps, outrun, diverged }: OplogCoverage,
+  nowMs: number,
+): readonly CoverageBarSegment[] {
   const times = spans.flatMap(({ from, to }) => [clusterTimeToMs(from), clusterTimeToMs(to)]);
   if (times.length === 0) return [];
   const [first, last] = [Math.min(...times), Math.max(...times)];
   const end = Math.max(last, nowMs);
   const whole = Math.max(1, end - first);
-  const place = (kind: BarPart['kind'], fromMs: number, toMs: number): BarPart => {
+  const place = (kind: CoverageBarSegment['kind'], fromMs: number, toMs: number): CoverageBarSegment => {
     const length = Math.max(THINNEST, (toMs - fromMs) / whole);
     return { kind, fromMs, toMs, start: Math.min((fromMs - first) / whole, 1 - length), length };
   };
@@ -38,12 +41,12 @@ export function barParts({ spans, gaps, outrun, diverged }: OplogCoverage, nowMs
   return parts.sort((a, b) => a.fromMs - b.fromMs || a.toMs - b.toMs);
 }
 
-export function partWords({ kind, fromMs: from, toMs: to }: BarPart): Text {
+export function describeCoverageSegment({ kind, fromMs: from, toMs: to }: CoverageBarSegment): Text {
   if (kind !== 'span') return viewText(`coverage.gap.${kind}`, { from, to });
   return from === to ? viewText('coverage.moment', { at: from }) : viewText('coverage.span', { from, to });
 }
 
-export interface Answer {
+export interface RestorePointDescription {
   readonly words: Text;
   /** How it would be restored; null where it cannot be. */
   readonly point: MongoRestorePoint | null;
@@ -53,7 +56,7 @@ export interface Answer {
   readonly isLater: boolean;
 }
 
-export function answerWords(coverage: OplogCoverage, moment: ClusterTime): Answer {
+export function describeRestorePoint(coverage: OplogCoverage, moment: ClusterTime): RestorePointDescription {
   const answer = findMongoRestorePoint(coverage, moment);
   if (!answer.possible) {
     if (answer.branches)

@@ -15,8 +15,8 @@ import {
 } from '../../test/fixtures/fleet-rows.ts';
 import { cells, factWords, words } from '../../test/fixtures/view-words.ts';
 import type { RedisNode } from '../model/redis.ts';
-import { areaView, FLEET_NODES, fleetSummary, mongoFacts, redisFacts } from './fleet.ts';
-import { redisRows } from './redis/nodes.ts';
+import { fleetAreaStatus, FLEET_REDIS_COLUMNS, fleetSummary, mongoFacts, redisFacts } from './fleet.ts';
+import { redisNodeRows } from './redis/nodes.ts';
 
 const redisDetails = (changes: Readonly<Record<number, Partial<RedisNode>>>, lagMs = 20) => {
   const reading = redisReading(3, changes);
@@ -67,8 +67,8 @@ test('the health of a node is its presence first', () => {
     1: { loadingMs: 900 },
     2: { presence: 'late' },
   } as const;
-  const rows = redisRows(stateAfter(allRead(redisReading(3, changes))));
-  assert.deepEqual(cells(FLEET_NODES, rows, 'health').flat(), [
+  const rows = redisNodeRows(stateAfter(allRead(redisReading(3, changes))));
+  assert.deepEqual(cells(FLEET_REDIS_COLUMNS, rows, 'health').flat(), [
     'down',
     'healthy',
     'loading its data',
@@ -85,18 +85,21 @@ test('problems are counted in a sentence and at their area', () => {
   );
   const summary = fleetSummary(state).map(words);
   assert.match(summary.join(' '), /^\d things? needs? attention\. Everything else is as it should be\.$/);
-  const { name, health, word } = areaView(state, 'redis');
+  const { name, health, word } = fleetAreaStatus(state, 'redis');
   assert.deepEqual([words(name), health], ['Redis Cluster', 'attention']);
   assert.match(words(word), /things? to look at$/);
 });
 
 test('a lab without a backup raises no problem, but its backups are not called healthy', () => {
   const state = stateAfter(allRead(redisReading(3)));
-  const { health, word } = areaView({ ...state, backups: { ...state.backups!, health: 'healthy', sets: 0 } }, 'backup');
+  const { health, word } = fleetAreaStatus(
+    { ...state, backups: { ...state.backups!, health: 'healthy', sets: 0 } },
+    'backup',
+  );
   assert.deepEqual([health, words(word)], ['unknown', 'none yet']);
 });
 
 test('before anything is read there is no area', () => {
   const empty = initialFleetState(TEST_PROFILE, false, 1000);
-  assert.deepEqual([areaView(empty, 'redis').health, redisFacts(empty).figures[0]?.value], [null, null]);
+  assert.deepEqual([fleetAreaStatus(empty, 'redis').health, redisFacts(empty).figures[0]?.value], [null, null]);
 });

@@ -13,13 +13,13 @@ import {
   replicaFailoverReadiness,
 } from '../model/redis.ts';
 import { isBehind } from '../readings/reading.ts';
-import { largestLag, surely } from './servers.ts';
+import { mostLaggingReplica, withLagLowerBound } from './servers.ts';
 import { SLOT_COUNT } from '../slots.ts';
 import type { Text } from '../text.ts';
 import { cacheFacts } from './cache.ts';
-import { MONGO_COLUMNS, mongoRows, type MongoRow } from './mongo/members.ts';
-import { lagOf, memoryOf, REDIS_COLUMNS } from './redis/nodes.ts';
-import { pick, viewText, type Fact } from './view.ts';
+import { MONGO_COLUMNS, mongoMemberRows, type MongoMemberRow } from './mongo/members.ts';
+import { redisReplicaLag, memoryUsageCellValue, REDIS_COLUMNS } from './redis/nodes.ts';
+import { pickColumns, viewText, type LabelledValue } from './view.ts';
 
 /** The state of everything in a few sentences. */
 export function fleetSummary(fleet: FleetState): readonly Text[] {
@@ -32,7 +32,7 @@ export function fleetSummary(fleet: FleetState): readonly Text[] {
   return isAnyServerRead(fleet) ? [...reported, viewText('fleet.restWell')] : reported;
 }
 
-export interface AreaView {
+export interface FleetAreaStatus {
   readonly name: Text;
   /** Null: the connection has none. */
   readonly health: Health | null;
@@ -40,7 +40,7 @@ export interface AreaView {
   readonly word: Text;
 }
 
-export function areaView(fleet: FleetState, area: FleetSubsystem): AreaView {
+export function fleetAreaStatus(fleet: FleetState, area: FleetSubsystem): FleetAreaStatus {
   const part = { redis: fleet.redis, mongo: fleet.mongo, backup: fleet.backups }[area];
   const count = Object.values(fleet.problems).filter((problem) => problem.area === area).length;
   const isUnread = fleet.trouble[area] !== null;
@@ -66,22 +66,31 @@ export interface ServerFacts {
   /** What servers of its kind tell of themselves. */
   readonly about: Text;
   /** The two that tell most. */
-  readonly figures: readonly Fact[];
-  readonly details: readonly Fact[];
+  readonly figures: readonly LabelledValue[];
+  readonly details: readonly LabelledValue[];
 }
 
 /** Beside the lists, the facts that the Overview draws large have names. */
 export function redisFacts(fleet: FleetState) {
   const totals = cacheTotals(fleet);
-  const [hitRate, ops, used, evicted] = cacheFacts(totals) as readonly [Fact, Fact, Fact, Fact];
+  const [hitRate, ops, used, evicted] = cacheFacts(totals) as readonly [
+    LabelledValue,
+    LabelledValue,
+    LabelledValue,
+    LabelledValue,
+  ];
   const nodes = presentIn(fleet.redisNodes);
   const figuresOf = ({ id }: RedisNode): FiguresRow | undefined => fleet.redisFigures[id];
   const replicas = nodes.filter(({ role }) => role === 'replica');
-  const lag = lagFact(replicas.map((node) => lagOf(node, figuresOf(node))));
+  const lag = lagFact(replicas.map((node) => redisReplicaLag(node, figuresOf(node))));
   const part = totals.read < totals.all ? [viewText('area.part', { read: totals.read, all: totals.all })] : [];
-  const memory: Fact = { title: viewText('memory'), value: [memoryOf(totals), ...part], as: 'bytes' };
+  const memory: LabelledValue = {
+    title: viewText('memory'),
+    value: [memoryUsageCellValue(totals), ...part],
+    as: 'bytes',
+  };
   const failover = redisFailoverFact(fleet);
-  const ofMode: readonly Fact[] =
+  const ofMode: readonly LabelledValue[] =
     fleet.redis?.mode === 'standalone'
       ? [
           ...(replicas.length > 0 ? [linkFact(replicas), lag] : []),
@@ -115,8 +124,8 @@ export function redisFacts(fleet: FleetState) {
 }
 
 /** Whole milliseconds: an average of a microsecond tells nobody anything. */
-function lagFact(servers: Parameters<typeof largestLag>[0]): Fact {
-  const worst = largestLag(servers);
+function lagFact(servers: Parameters<typeof mostLaggingReplica>[0]): LabelledValue {
+  const worst = mostLaggingReplica(servers);
   const { lagMs = null, leastLagMs = null } = worst ?? {};
   const title = viewText('area.lag');
   if (leastLagMs !== null) return { title, value: viewText('lag.atLeast', { lag: leastLagMs }), tone: 'attention' };
@@ -129,7 +138,7 @@ function lagFact(servers: Parameters<typeof largestLag>[0]): Fact {
   };
 }
 
-function linkFact(replicas: readonly RedisNode[]): Fact {
+function linkFact(replicas: readonly RedisNode[]): LabelledValue {
   const links = replicas.map(({ replicationLink }) => replicationLink ?? 'unknown');
   const link = (['down', 'syncing', 'unknown'] as const).find((state) => links.includes(state)) ?? 'up';
   return {
@@ -139,7 +148,7 @@ function linkFact(replicas: readonly RedisNode[]): Fact {
   };
 }
 
-function slotsFact({ redis }: FleetState): Fact {
+function slotsFact({ redis }: FleetState): LabelledValue {
   const some = redis?.slotsCovered ?? 0;
   return {
     title: viewText('area.slots'),
@@ -149,12 +158,13 @@ function slotsFact({ redis }: FleetState): Fact {
 }
 
 /** Shards of which a replica is up, in touch with its primary and hardly behind it. */
-function redisFailoverFact(fleet: FleetState): Fact {
+function redisFailoverFact(fleet: FleetState): LabelledValue {
   const shards = shardsOf(fleet.redisNodes).filter(
     ({ primary, replicas }) => primary.ranges.length > 0 || replicas.length > 0,
   );
   const isReady = (replica: RedisNode): boolean =>
-    replicaFailoverReadiness(replica) === 'ready' && !isBehind(surely(lagOf(replica, fleet.redisFigures[replica.id])));
+    replicaFailoverReadiness(replica) === 'ready' &&
+    !isBehind(withLagLowerBound(redisReplicaLag(replica, fleet.redisFigures[replica.id])));
   const canElect = fleet.redis?.mode !== 'cluster' || fleet.redis.voters >= MIN_PRIMARIES_FOR_FAILOVER;
   const unready = shards.filter(({ replicas }) => !canElect || !replicas.some(isReady));
   const unknown = unready.filter(
@@ -170,8 +180,8 @@ function redisFailoverFact(fleet: FleetState): Fact {
   };
 }
 
-export function mongoFacts(fleet: FleetState): ServerFacts & Readonly<Record<'lag' | 'ops' | 'cache', Fact>> {
-  const rows = mongoRows(fleet).filter(isStillInTopology);
+export function mongoFacts(fleet: FleetState): ServerFacts & Readonly<Record<'lag' | 'ops' | 'cache', LabelledValue>> {
+  const rows = mongoMemberRows(fleet).filter(isStillInTopology);
   const primary = rows.find(({ key }) => key === fleet.mongo?.primary);
   const {
     connections = null,
@@ -179,7 +189,7 @@ export function mongoFacts(fleet: FleetState): ServerFacts & Readonly<Record<'la
     cacheUsedBytes = null,
     cacheMaxBytes = null,
   } = primary ?? {};
-  const load: readonly [Fact, Fact] = [
+  const load: readonly [LabelledValue, LabelledValue] = [
     {
       title: viewText('connections'),
       value:
@@ -196,7 +206,7 @@ export function mongoFacts(fleet: FleetState): ServerFacts & Readonly<Record<'la
   const ops = rows.filter(({ arbiter }) => !arbiter).map(({ opsPerSecond }) => opsPerSecond);
   const read = ops.filter((each) => each !== null).length;
   const part = read > 0 && read < ops.length ? [viewText('area.partOfSet', { read, all: ops.length })] : [];
-  const figures: readonly [Fact, Fact] = [
+  const figures: readonly [LabelledValue, LabelledValue] = [
     lagFact(rows),
     {
       title: viewText('ops'),
@@ -234,7 +244,7 @@ export function mongoFacts(fleet: FleetState): ServerFacts & Readonly<Record<'la
 }
 
 /** Members beside the primary that could be elected now, of those that could be at all. */
-function mongoFailoverFact(rows: readonly MongoRow[]): Fact {
+function mongoFailoverFact(rows: readonly MongoMemberRow[]): LabelledValue {
   const electable = rows.filter((member) => isElectable(member) && member.state !== 'PRIMARY');
   const ready = electable.filter(
     (member) =>
@@ -250,7 +260,7 @@ function mongoFailoverFact(rows: readonly MongoRow[]): Fact {
   };
 }
 
-export const FLEET_NODES = pick(
+export const FLEET_REDIS_COLUMNS = pickColumns(
   REDIS_COLUMNS,
   'server',
   'role',
@@ -261,7 +271,7 @@ export const FLEET_NODES = pick(
   'usedMemoryBytes',
   'lagMs',
 );
-export const FLEET_MEMBERS = pick(
+export const FLEET_MONGO_COLUMNS = pickColumns(
   MONGO_COLUMNS,
   'server',
   'role',

@@ -6,19 +6,19 @@ import { RECORDED_FIGURE_DEFINITIONS, type RecordedFigure } from '../readings/re
 import { text, wordingToText, type Text, type Wording } from '../text.ts';
 import { engineText } from '../texts/texts.ts';
 import { engineTextToWording } from '../texts/say-server.ts';
-import { toneOf, type NamedColumn } from './view.ts';
+import { healthToColourTone, type NamedColumn } from './view.ts';
 
 export interface HistoryView {
   readonly fromMs: number;
   readonly toMs: number;
   readonly figure: RecordedFigure | null;
   readonly stepMs: number | null;
-  readonly servers: readonly FigureRow[];
+  readonly servers: readonly FigureHistoryRow[];
   /** Oldest first; times in which nobody watched are among them. */
   readonly events: readonly EventRow[];
 }
 
-export interface FigureRow {
+export interface FigureHistoryRow {
   readonly id: string;
   readonly server: string;
   readonly lowest: number | null;
@@ -68,12 +68,12 @@ export function historyView(
 
 type Gap = RecordedEvents['gaps'][number];
 
-export function gapTitle({ fromMs, toMs }: Gap): Text {
+export function recordingGapTitle({ fromMs, toMs }: Gap): Text {
   return engineText('event.unwatched', { tookMs: toMs - fromMs });
 }
 
 function gapRow(gap: Gap): EventRow {
-  return { atMs: gap.fromMs, health: 'unknown', event: engineTextToWording(gapTitle(gap)), untilMs: gap.toMs };
+  return { atMs: gap.fromMs, health: 'unknown', event: engineTextToWording(recordingGapTitle(gap)), untilMs: gap.toMs };
 }
 
 const known = (values: readonly (number | null)[]): number[] => values.filter((value) => value !== null);
@@ -93,12 +93,12 @@ export const EVENT_COLUMNS: readonly NamedColumn<EventRow>[] = [
     id: 'event',
     title: 'history.event',
     value: ({ event }) => wordingToText(event),
-    tone: ({ health }) => toneOf(health),
+    tone: ({ health }) => healthToColourTone(health),
   },
 ];
 
 /** Of a figure, written as that figure is. */
-export function figureColumns(figure: RecordedFigure): readonly NamedColumn<FigureRow>[] {
+export function figureHistoryColumns(figure: RecordedFigure): readonly NamedColumn<FigureHistoryRow>[] {
   const { as } = RECORDED_FIGURE_DEFINITIONS[figure];
   return [
     { id: 'server', title: 'history.server' },

@@ -8,19 +8,19 @@ import {
 } from '../model/school/load.ts';
 import type { Text } from '../text.ts';
 import * as md from '../writers/markdown.ts';
-import { cellOf, viewText, wordsOf, type Fact, type NamedColumn } from './view.ts';
+import { cellForColumn, viewText, formatCellValue, type LabelledValue, type NamedColumn } from './view.ts';
 
 /** What the course asks of a stage. */
-export const LOAD_GOAL = { p95Ms: 50, errorShare: 0.0001, reachedShare: 0.95 } as const;
+export const LOAD_TEST_TARGETS = { p95Ms: 50, errorShare: 0.0001, reachedShare: 0.95 } as const;
 
-export function stageRows({ stages, status }: LoadTestState) {
+export function loadStageRows({ stages, status }: LoadTestState) {
   return stages.flatMap(({ perSecond, figures }, index) => {
     if (figures === null) return [];
     const { reachedPerSecond, answered, failed, unsent, p50Ms, p95Ms, p99Ms } = figures;
     const isMet =
-      reachedPerSecond >= LOAD_GOAL.reachedShare * perSecond &&
-      (p95Ms ?? Infinity) < LOAD_GOAL.p95Ms &&
-      failed + unsent < LOAD_GOAL.errorShare * (answered + failed + unsent);
+      reachedPerSecond >= LOAD_TEST_TARGETS.reachedShare * perSecond &&
+      (p95Ms ?? Infinity) < LOAD_TEST_TARGETS.p95Ms &&
+      failed + unsent < LOAD_TEST_TARGETS.errorShare * (answered + failed + unsent);
     const isLast = (stages[index + 1]?.figures ?? null) === null;
     const isOpen = isLast && (status === 'running' || (status !== 'done' && isMet));
     const users = perSecond * USER_THINK_TIME_SECONDS;
@@ -29,7 +29,7 @@ export function stageRows({ stages, status }: LoadTestState) {
   });
 }
 
-export const STAGE_COLUMNS: readonly NamedColumn<ReturnType<typeof stageRows>[number]>[] = [
+export const LOAD_STAGE_COLUMNS: readonly NamedColumn<ReturnType<typeof loadStageRows>[number]>[] = [
   { id: 'users', title: 'stage.users', as: 'number' },
   { id: 'perSecond', title: 'stage.wanted', as: 'number' },
   { id: 'reachedPerSecond', title: 'stage.reached', as: 'number' },
@@ -46,22 +46,22 @@ export const STAGE_COLUMNS: readonly NamedColumn<ReturnType<typeof stageRows>[nu
   },
 ];
 
-export function loadStatus({ status, passed }: LoadTestState): Text {
+export function loadTestStatusText({ status, passed }: LoadTestState): Text {
   return viewText(passed === null ? `stage.status.${status}` : `stage.passed.${passed}`);
 }
 
 /** What a reader must know to judge the figures. */
-export function loadNotes({ guardRails, lateSeconds, failures }: LoadTestState): readonly Text[] {
+export function loadTestNotes({ guardRails, lateSeconds, failures }: LoadTestState): readonly Text[] {
   const reasons = failures.map(({ reason, count }) => `${reason} × ${count}`).join(', ');
   return [
     ...(reasons === '' ? [] : [viewText('stage.failures', { reasons })]),
     ...(lateSeconds === 0 ? [] : [viewText('stage.late', { lateSeconds })]),
     guardRails === null ? viewText('stage.no-rails') : viewText('stage.rails', { ...guardRails }),
-    viewText('stage.method', { thinkMs: USER_THINK_TIME_SECONDS * 1000, p95Ms: LOAD_GOAL.p95Ms }),
+    viewText('stage.method', { thinkMs: USER_THINK_TIME_SECONDS * 1000, p95Ms: LOAD_TEST_TARGETS.p95Ms }),
   ];
 }
 
-export function histogramRows({ histogram, total }: LoadTestState) {
+export function latencyHistogramRows({ histogram, total }: LoadTestState) {
   return histogram.map((count, index) => {
     const upToMs = LATENCY_BUCKETS_MS[index] ?? null;
     const label = upToMs === null ? `> ${LATENCY_BUCKETS_MS.at(-1)} ms` : `≤ ${upToMs} ms`;
@@ -69,13 +69,18 @@ export function histogramRows({ histogram, total }: LoadTestState) {
   });
 }
 
-export const HISTOGRAM_COLUMNS: readonly NamedColumn<ReturnType<typeof histogramRows>[number]>[] = [
+export const LATENCY_HISTOGRAM_COLUMNS: readonly NamedColumn<ReturnType<typeof latencyHistogramRows>[number]>[] = [
   { id: 'label', title: 'apps.latency' },
   { id: 'count', title: 'stage.answers', as: 'number' },
   { id: 'share', title: 'stage.share', as: 'percent' },
 ];
 
-export function tallyFacts({ requests, errors, acknowledgedWrites, lostWrites }: LabClientCounters): readonly Fact[] {
+export function labClientCounterFacts({
+  requests,
+  errors,
+  acknowledgedWrites,
+  lostWrites,
+}: LabClientCounters): readonly LabelledValue[] {
   const bad = (count: number | null) => ((count ?? 0) > 0 ? 'critical' : undefined);
   return [
     { title: viewText('tally.requests'), value: requests, as: 'number' },
@@ -92,17 +97,17 @@ export function tallyFacts({ requests, errors, acknowledgedWrites, lostWrites }:
 }
 
 /** As Markdown. */
-export function loadReport(load: LoadTestState, say: (text: Text) => string): string {
+export function loadTestMarkdownReport(load: LoadTestState, say: (text: Text) => string): string {
   const table = <Row>(columns: readonly NamedColumn<Row>[], rows: readonly Row[]): md.Block =>
     md.table(
       columns.map(({ title }) => say(viewText(title))),
-      rows.map((row) => columns.map((column) => wordsOf(cellOf(column, row), say))),
+      rows.map((row) => columns.map((column) => formatCellValue(cellForColumn(column, row), say))),
     );
   return md.markdownOf([
     md.heading(1, say(viewText('stage.report', { atMs: load.startedMs }))),
-    md.paragraph(say(loadStatus(load))),
-    table(STAGE_COLUMNS, stageRows(load)),
-    table(HISTOGRAM_COLUMNS, histogramRows(load)),
-    ...loadNotes(load).map((note) => md.paragraph(say(note))),
+    md.paragraph(say(loadTestStatusText(load))),
+    table(LOAD_STAGE_COLUMNS, loadStageRows(load)),
+    table(LATENCY_HISTOGRAM_COLUMNS, latencyHistogramRows(load)),
+    ...loadTestNotes(load).map((note) => md.paragraph(say(note))),
   ]);
 }

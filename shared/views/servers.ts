@@ -5,10 +5,10 @@ import type { Health } from '../model/health.ts';
 import type { RedisNode } from '../model/redis.ts';
 import { isBehind, lagBeyondDelayMs } from '../readings/reading.ts';
 import { roundedAge } from '../text.ts';
-import { toneOf, viewText, type Column } from './view.ts';
+import { healthToColourTone, viewText, type ViewColumn } from './view.ts';
 
 /** Why a server has no lag to show, as `--json` says it. */
-export const NO_LAG = [
+export const LAG_UNAVAILABLE_REASONS = [
   'primary',
   'arbiter',
   'down',
@@ -22,7 +22,7 @@ export const NO_LAG = [
   'not-replicating',
   'unknown',
 ] as const;
-export type NoLag = (typeof NO_LAG)[number];
+export type LagUnavailableReason = (typeof LAG_UNAVAILABLE_REASONS)[number];
 
 interface ServerRow {
   readonly health: Health;
@@ -35,16 +35,19 @@ interface ServerRow {
   /** Of a member that is to follow late. */
   readonly delaySeconds?: number;
   /** Null exactly where `lagMs` is not. */
-  readonly noFigure: NoLag | null;
+  readonly noFigure: LagUnavailableReason | null;
   /** Since it was last seen; null where it never was. */
   readonly silentMs: number | null;
 }
 
-export function silentMsOf({ lastSeenMs }: { readonly lastSeenMs: number }, { atMs }: FleetPollTick): number | null {
+export function msSinceLastSeen(
+  { lastSeenMs }: { readonly lastSeenMs: number },
+  { atMs }: FleetPollTick,
+): number | null {
   return lastSeenMs === 0 ? null : roundedAge(atMs - lastSeenMs);
 }
 
-export const CONDITION: Column<ServerRow> = {
+export const SERVER_HEALTH_COLUMN: ViewColumn<ServerRow> = {
   title: 'health',
   value: ({ health, standing, loadingMs = null }) =>
     viewText(
@@ -52,10 +55,10 @@ export const CONDITION: Column<ServerRow> = {
         ? `health.${health}`
         : `condition.${standing === 'live' ? 'loading' : standing}`,
     ),
-  tone: ({ health }) => toneOf(health),
+  tone: ({ health }) => healthToColourTone(health),
 };
 
-export const LAG: Column<ServerRow> = {
+export const REPLICATION_LAG_COLUMN: ViewColumn<ServerRow> = {
   title: 'lag',
   as: 'ms',
   value: ({ lagMs, leastLagMs = null, noFigure, silentMs }) => {
@@ -65,21 +68,21 @@ export const LAG: Column<ServerRow> = {
     const isSilent = silentMs !== null && (noFigure === 'down' || noFigure === 'late');
     return isSilent ? [reason, viewText('lastSeen', { age: silentMs })] : reason;
   },
-  tone: (row) => (isBehind(surely(row)) ? 'attention' : row.lagMs === null ? 'muted' : undefined),
+  tone: (row) => (isBehind(withLagLowerBound(row)) ? 'attention' : row.lagMs === null ? 'muted' : undefined),
 };
 
 type Follower = Pick<ServerRow, 'lagMs' | 'leastLagMs' | 'delaySeconds'>;
 
 /** Returns the same follower with the lag that it surely has. */
-export function surely(row: Follower): Follower {
+export function withLagLowerBound(row: Follower): Follower {
   return row.lagMs === null ? { lagMs: row.leastLagMs ?? null } : row;
 }
 
 /** The one that is furthest behind where it should be, of those whose lag is known at least in part. */
-export function largestLag<Row extends Follower>(rows: readonly Row[]): Row | null {
+export function mostLaggingReplica<Row extends Follower>(rows: readonly Row[]): Row | null {
   let worst: { readonly row: Row | null; readonly lateMs: number } = { row: null, lateMs: -1 };
   for (const row of rows) {
-    const lateMs = lagBeyondDelayMs(surely(row)) ?? -1;
+    const lateMs = lagBeyondDelayMs(withLagLowerBound(row)) ?? -1;
     if (lateMs > worst.lateMs) worst = { row, lateMs };
   }
   return worst.row;

@@ -13,14 +13,14 @@ import { primaryRow } from '../../test/fixtures/redis-rows.ts';
 import { cells, words } from '../../test/fixtures/view-words.ts';
 import type { RedisNode, Shard } from '../model/redis.ts';
 import {
-  OWNER_COLUMNS,
-  ownerRows,
-  rangesInOrder,
+  SLOT_OWNER_TABLE_COLUMNS,
+  slotOwnerRows,
+  slotRangesWithOwners,
   SHARD_COLUMNS,
   slotFacts,
   slotsSummary,
   slotsView,
-  slotWords,
+  describeSlot,
 } from './slots.ts';
 
 const shard = (index: number, fields: Partial<RedisNode>): Shard => ({
@@ -47,16 +47,16 @@ test('an import whose other end does not say so is still seen', () => {
 
 test('a hole has no owner, and the list in order shows it', () => {
   equal(slotFacts(shards, 150).owner, null);
-  deepEqual(slotWords(shards, 150).map(words), ['Slot 150, owned by no node']);
+  deepEqual(describeSlot(shards, 150).map(words), ['Slot 150, owned by no node']);
   deepEqual(
-    rangesInOrder(shards).map(({ from, to, shard: owner }) => [from, to, owner?.index ?? null]),
+    slotRangesWithOwners(shards).map(({ from, to, shard: owner }) => [from, to, owner?.index ?? null]),
     [
       [0, 99, 0],
       [100, 199, null],
       [200, 16_383, 1],
     ],
   );
-  deepEqual(rangesInOrder([]), [{ from: 0, to: 16_383, shard: null }]);
+  deepEqual(slotRangesWithOwners([]), [{ from: 0, to: 16_383, shard: null }]);
 });
 
 const fleet = (changes: Partial<RedisNode>, covered: number) => {
@@ -67,12 +67,13 @@ const fleet = (changes: Partial<RedisNode>, covered: number) => {
 test('slots of a primary that is down keep their owner, and are not served', () => {
   const down = fleet({ presence: 'down' }, 10_923);
   deepEqual(slotsSummary(slotsView(down)).map(words), ['Only 10,923 of 16 384 slots have a primary that responds']);
-  deepEqual(cells(SHARD_COLUMNS, ownerRows(down), 'owner', 'slots', 'replicas', 'ranges'), [
+  deepEqual(cells(SHARD_COLUMNS, slotOwnerRows(down), 'owner', 'slots', 'replicas', 'ranges'), [
     ['127.0.0.1:7000', '5,461', '127.0.0.1:7003', '0–5460'],
     ['127.0.0.1:7001 · down', '5,462', '127.0.0.1:7004', '5461–10922'],
     ['127.0.0.1:7002', '5,461', '127.0.0.1:7005', '10923–16383'],
   ]);
-  const owner = (changes: Partial<RedisNode>) => cells(OWNER_COLUMNS, ownerRows(fleet(changes, 0)), 'owner')[1]?.[0];
+  const owner = (changes: Partial<RedisNode>) =>
+    cells(SLOT_OWNER_TABLE_COLUMNS, slotOwnerRows(fleet(changes, 0)), 'owner')[1]?.[0];
   equal(owner({ presence: 'late' }), '127.0.0.1:7001 · slow to respond');
   equal(owner({ loadingMs: 0 }), '127.0.0.1:7001 · loading its data');
   equal(owner({ presence: 'unread', peers: { hearing: 5, asked: 5 } }), '127.0.0.1:7001');
@@ -82,7 +83,7 @@ test('what nobody owns has a row of its own, and what is moved is counted', () =
   const open = [{ slot: 42, kind: 'migrating', peer: nodeId(2) }] as const;
   const state = fleet({ ranges: [{ from: 5461, to: 10_000 }], open }, 15_462);
   const view = slotsView({ ...state, redis: { ...state.redis!, slotsAssigned: 15_462 } }, 'cart:{42}:items');
-  deepEqual(cells(OWNER_COLUMNS, ownerRows(state), 'owner', 'slots').at(-1), ['nobody', '922']);
+  deepEqual(cells(SLOT_OWNER_TABLE_COLUMNS, slotOwnerRows(state), 'owner', 'slots').at(-1), ['nobody', '922']);
   deepEqual(slotsSummary(view).slice(1).map(words), ['922 slots have no owner', '1 open']);
   deepEqual(view.key, {
     name: 'cart:{42}:items',
@@ -96,5 +97,5 @@ test('what nobody owns has a row of its own, and what is moved is counted', () =
 
 test('before anything is read there is no shard', () => {
   const empty = initialFleetState(TEST_PROFILE, false, 1000);
-  deepEqual([slotsView(empty).shards, ownerRows(empty).length], [[], 1]);
+  deepEqual([slotsView(empty).shards, slotOwnerRows(empty).length], [[], 1]);
 });

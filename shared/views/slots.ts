@@ -136,7 +136,7 @@ export function slotFacts(shards: readonly Shard[], slot: number): SlotFacts {
 }
 
 /** A slot in one line: under the map, as its spoken value, and for a key. */
-export function slotWords(shards: readonly Shard[], slot: number): readonly Text[] {
+export function describeSlot(shards: readonly Shard[], slot: number): readonly Text[] {
   const { owner, migratingTo, importingFrom } = slotFacts(shards, slot);
   const outage = owner && outageOf(owner.primary);
   return [
@@ -164,7 +164,7 @@ interface Owned {
   readonly shard: Shard | null;
 }
 
-export const OWNER: NamedColumn<Owned> = {
+export const SLOT_OWNER_COLUMN: NamedColumn<Owned> = {
   id: 'owner',
   title: 'slots.owner',
   value: ({ shard }) => {
@@ -175,17 +175,17 @@ export const OWNER: NamedColumn<Owned> = {
   tone: ({ shard }) => (shard === null || slotServingStatus(shard.primary) === 'unserved' ? 'critical' : undefined),
 };
 
-export interface OwnerRow extends Owned {
+export interface SlotOwnerRow extends Owned {
   readonly slots: number;
   readonly keys: number | null;
   readonly chained?: readonly RedisNode[];
 }
 
 /** A primary without slots owns nothing: right after a failover the old primary is one for a moment. */
-export function ownerRows({ redisNodes, redisFigures }: Pick<FleetState, 'redisNodes' | 'redisFigures'>) {
+export function slotOwnerRows({ redisNodes, redisFigures }: Pick<FleetState, 'redisNodes' | 'redisFigures'>) {
   const rows = shardsOf(redisNodes)
     .filter(({ primary }) => primary.ranges.length > 0 || primary.open.length > 0)
-    .map((shard): OwnerRow => ({
+    .map((shard): SlotOwnerRow => ({
       shard,
       slots: countSlots(shard.primary.ranges),
       keys: redisFigure(redisFigures[shard.primary.id], 'keys'),
@@ -195,17 +195,17 @@ export function ownerRows({ redisNodes, redisFigures }: Pick<FleetState, 'redisN
   return unowned > 0 ? [...rows, { shard: null, slots: unowned, keys: null }] : rows;
 }
 
-export const OWNER_COLUMNS: readonly NamedColumn<OwnerRow>[] = [
-  OWNER,
+export const SLOT_OWNER_TABLE_COLUMNS: readonly NamedColumn<SlotOwnerRow>[] = [
+  SLOT_OWNER_COLUMN,
   { id: 'slots', title: 'slots', as: 'number' },
   { id: 'keys', title: 'keys', as: 'number' },
   { id: 'share', title: 'slots.share', as: 'percent', value: ({ slots }) => slots / SLOT_COUNT },
 ];
 
 /** With what the map and the list of ranges show on a screen. */
-export const SHARD_COLUMNS: readonly NamedColumn<OwnerRow>[] = [
+export const SHARD_COLUMNS: readonly NamedColumn<SlotOwnerRow>[] = [
   { id: 'number', title: 'slots.shard', as: 'number', value: ({ shard }) => shard && shard.index + 1 },
-  ...OWNER_COLUMNS,
+  ...SLOT_OWNER_TABLE_COLUMNS,
   {
     id: 'replicas',
     title: 'slots.replicas',
@@ -218,14 +218,14 @@ export const SHARD_COLUMNS: readonly NamedColumn<OwnerRow>[] = [
   { id: 'ranges', title: 'slots.ranges', value: ({ shard }) => shard && formatSlotRanges(shard.primary.ranges) },
 ];
 
-export interface OwnedRange extends SlotRange, Owned {}
+export interface OwnedSlotRange extends SlotRange, Owned {}
 
 /** The whole map as ranges in slot order, with the holes: the text alternative of the picture. */
-export function rangesInOrder(shards: readonly Shard[]): readonly OwnedRange[] {
-  const owned: OwnedRange[] = shards
+export function slotRangesWithOwners(shards: readonly Shard[]): readonly OwnedSlotRange[] {
+  const owned: OwnedSlotRange[] = shards
     .flatMap((shard) => shard.primary.ranges.map(({ from, to }) => ({ from, to, shard })))
     .sort((a, b) => a.from - b.from);
-  const all: OwnedRange[] = [];
+  const all: OwnedSlotRange[] = [];
   let next = 0;
   for (const range of owned) {
     if (range.from > next) all.push({ from: next, to: range.from - 1, shard: null });
@@ -236,9 +236,9 @@ export function rangesInOrder(shards: readonly Shard[]): readonly OwnedRange[] {
   return all;
 }
 
-export const RANGE_COLUMNS: readonly NamedColumn<OwnedRange>[] = [
+export const SLOT_RANGE_COLUMNS: readonly NamedColumn<OwnedSlotRange>[] = [
   { id: 'from', title: 'slots.from', value: ({ from }) => String(from) },
   { id: 'to', title: 'slots.to', value: ({ to }) => String(to) },
   { id: 'count', title: 'slots', as: 'number', value: ({ from, to }) => to - from + 1 },
-  OWNER,
+  SLOT_OWNER_COLUMN,
 ];

@@ -6,96 +6,98 @@ import { breachesThreshold, type ServerMetricDefinition } from '../readings/read
 import type { DisplayFormat, TranslationKeyOf, CountableNoun, Text } from '../text.ts';
 import en from './en.json' with { type: 'json' };
 
-export type ViewKey = TranslationKeyOf<typeof en>;
-export type Tone = 'healthy' | 'attention' | 'critical' | 'muted';
+export type ViewTextKey = TranslationKeyOf<typeof en>;
+export type CellColourTone = 'healthy' | 'attention' | 'critical' | 'muted';
 
 /** A figure, a name as servers have it, or words. Null: not known, or there is none. Several are told one after the other. */
-export type Shown = number | string | Text | null | readonly Shown[];
+export type CellDisplayValue = number | string | Text | null | readonly CellDisplayValue[];
 
-export interface Cell {
-  readonly value: Shown;
+export interface ViewCellData {
+  readonly value: CellDisplayValue;
   /** How a figure is written. `tag`: a name as a small word. */
   readonly as?: DisplayFormat | 'tag' | undefined;
-  readonly tone?: Tone | undefined;
+  readonly tone?: CellColourTone | undefined;
 }
 
 /** One thing by itself, with what it is. */
-export interface Fact extends Cell {
+export interface LabelledValue extends ViewCellData {
   readonly title: Text;
   /** Why there is no value. */
   readonly missing?: Text;
 }
 
-export interface Column<Row> {
-  readonly title: ViewKey;
-  readonly as?: Cell['as'];
+export interface ViewColumn<Row> {
+  readonly title: ViewTextKey;
+  readonly as?: ViewCellData['as'];
   /** Where it is not the field itself. */
-  readonly value?: (row: Row) => Shown;
-  readonly tone?: (row: Row) => Tone | undefined;
+  readonly value?: (row: Row) => CellDisplayValue;
+  readonly tone?: (row: Row) => CellColourTone | undefined;
 }
 
 /** By the field of the row, which has the name that `--json` gives it. */
-export type Columns<Row> = { readonly [Field in keyof Row]?: Column<Row> };
+export type ViewColumnsByField<Row> = { readonly [Field in keyof Row]?: ViewColumn<Row> };
 
-export interface NamedColumn<Row> extends Column<Row> {
+export interface NamedColumn<Row> extends ViewColumn<Row> {
   readonly id: string;
 }
 
-export function toneOf(health: Health): Tone {
+export function healthToColourTone(health: Health): CellColourTone {
   return health === 'unknown' ? 'muted' : health;
 }
 
-export function viewText(key: ViewKey, values?: Text['values']): Text {
+export function viewText(key: ViewTextKey, values?: Text['values']): Text {
   return values === undefined ? { key } : { key, values };
 }
 
 /** `2,048 keys` */
-export function counted(noun: CountableNoun, value: number): Text {
+export function countWithNounText(noun: CountableNoun, value: number): Text {
   return { key: `value.${noun}`, values: { value } };
 }
 
 /** Those of the columns that a table has, in its order. */
-export function pick<Row>(
-  columns: Columns<Row>,
+export function pickColumns<Row>(
+  columns: ViewColumnsByField<Row>,
   ...fields: readonly (keyof Row & string)[]
 ): readonly NamedColumn<Row>[] {
   return fields.flatMap((id) => (columns[id] === undefined ? [] : [{ id, ...columns[id] }]));
 }
 
 /** The columns of a catalogue of readings. A figure past its limit stands out. */
-export function columnsOf<Row>(readings: Readonly<Record<string, ServerMetricDefinition<Row>>>): Columns<Row> {
+export function columnsFromReadings<Row>(
+  readings: Readonly<Record<string, ServerMetricDefinition<Row>>>,
+): ViewColumnsByField<Row> {
   const columns = Object.entries(readings).flatMap(([field, { as, title, limit }]) => {
     if (title === undefined) return [];
-    const tone = (row: Row): Tone | undefined =>
+    const tone = (row: Row): CellColourTone | undefined =>
       limit && breachesThreshold(limit, row[field as keyof Row] as number | null, row) ? 'attention' : undefined;
     return [[field, { title, as, tone }]];
   });
-  return Object.fromEntries(columns) as Columns<Row>;
+  return Object.fromEntries(columns) as ViewColumnsByField<Row>;
 }
 
 /** A figure of many servers together, by the reading that it is the sum of. */
-export function factOf(
-  { as, title, limit }: ServerMetricDefinition & { readonly title: ViewKey },
+export function readingToLabelledValue(
+  { as, title, limit }: ServerMetricDefinition & { readonly title: ViewTextKey },
   value: number | null,
-): Fact {
+): LabelledValue {
   const isOver = value !== null && value > (limit?.above ?? Infinity);
   return { title: viewText(title), value, as, tone: isOver ? 'attention' : undefined };
 }
 
-export function cellOf<Row>({ id, as, value, tone }: NamedColumn<Row>, row: Row): Cell {
-  return { value: value ? value(row) : (row[id as keyof Row] as Shown), as, tone: tone?.(row) };
+export function cellForColumn<Row>({ id, as, value, tone }: NamedColumn<Row>, row: Row): ViewCellData {
+  return { value: value ? value(row) : (row[id as keyof Row] as CellDisplayValue), as, tone: tone?.(row) };
 }
 
 /** Figures stand at the end of their column. */
-export function isFigure({ as }: Pick<Cell, 'as'>): boolean {
+export function isNumericCell({ as }: Pick<ViewCellData, 'as'>): boolean {
   return as !== undefined && as !== 'tag' && as !== 'when';
 }
 
 /** `say` knows the language, and what a screen writes differently from a terminal. */
-export function wordsOf({ value, as }: Cell, say: (text: Text) => string): string {
+export function formatCellValue({ value, as }: ViewCellData, say: (text: Text) => string): string {
   if (value === null) return '–';
   if (typeof value === 'number') return say({ key: `value.${as ?? 'number'}`, values: { value } });
   if (typeof value === 'string') return say({ key: 'value.name', values: { value } });
   if ('key' in value) return say(value);
-  return value.map((part) => wordsOf({ value: part, as }, say)).join(' · ');
+  return value.map((part) => formatCellValue({ value: part, as }, say)).join(' · ');
 }

@@ -1,7 +1,7 @@
 // `marsad apps`: how the application servers are. `marsad apps nginx`: a configuration for them.
 
 import type { Command } from 'commander';
-import { APP_COLUMNS, isNoneServing } from '../../../shared/views/apps.ts';
+import { APP_SERVER_COLUMNS, isNoAppServerServing } from '../../../shared/views/apps.ts';
 import { wordingToText } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
@@ -49,9 +49,9 @@ export function registerApps(program: Command): void {
       );
       return { atMs: fleet.clock.atMs, servers: Object.values(fleet.appServers) };
     },
-    exitCode: ({ servers }) => (isNoneServing(servers) ? EXIT.critical : EXIT.done),
+    exitCode: ({ servers }) => (isNoAppServerServing(servers) ? EXIT.critical : EXIT.done),
     lines: ({ servers }, draw) => [
-      ...draw.table(APP_COLUMNS, servers),
+      ...draw.table(APP_SERVER_COLUMNS, servers),
       ...servers.flatMap(({ name, why, trafficWhy }) =>
         [why, trafficWhy].flatMap((words) =>
           words === null ? [] : `${draw.cell({ value: name })}: ${draw.say(wordingToText(words))}`,

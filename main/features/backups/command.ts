@@ -10,11 +10,11 @@ import { findRetentionHolds } from '../../../shared/backups/shrink.ts';
 import { isBackupExpired, evaluateRetention, type StoreRetention } from '../../../shared/backups/retention.ts';
 import {
   backupsView,
-  NAMED_SET_COLUMNS,
-  promiseWords,
-  setRows,
-  storeWords,
-  unfinishedWords,
+  BACKUP_COLUMNS_WITH_ID,
+  describeRestorability,
+  backupTableRows,
+  describeBackupStore,
+  unfinishedBackupTexts,
 } from '../../../shared/views/backups.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
@@ -144,7 +144,7 @@ export function registerBackups(program: Command): void {
       };
     },
     lines(view, draw) {
-      const { health, words } = promiseWords(view, view.nowMs);
+      const { health, words } = describeRestorability(view, view.nowMs);
       const way =
         view.promise === null
           ? view.sets.length === 0
@@ -161,7 +161,10 @@ export function registerBackups(program: Command): void {
             draw.health('attention', viewText('store.held')) + draw.command(`plan backup.accept-size set=${set}`),
         ),
         '',
-        ...draw.section('backup.sets', draw.table(NAMED_SET_COLUMNS, setRows(view.sets, view.retention, view.nowMs))),
+        ...draw.section(
+          'backup.sets',
+          draw.table(BACKUP_COLUMNS_WITH_ID, backupTableRows(view.sets, view.retention, view.nowMs)),
+        ),
         ...view.sets.slice(0, 1).flatMap((newest) => leftOutLines(newest, draw)),
       ];
     },
@@ -190,13 +193,13 @@ function overIn({ fates }: StoreRetention): readonly string[] {
 function storeLines(store: BackupStoreState, over: readonly string[], draw: TerminalRenderer): readonly string[] {
   const health = store.trouble === null ? 'healthy' : 'critical';
   return [
-    `${styleTerminalText('bold', escapeForTerminal(store.id))}  ${draw.cell({ value: store.place })}  ${draw.health(health, storeWords(store))}`,
+    `${styleTerminalText('bold', escapeForTerminal(store.id))}  ${draw.cell({ value: store.place })}  ${draw.health(health, describeBackupStore(store))}`,
     ...(over.length > 0
       ? [`  ${draw.say(viewText('store.over', { count: over.length }))}${draw.command('plan backup.retain')}`]
       : []),
     ...store.unfinished.flatMap((unfinished) => {
       const { name, setId, goesOnBy } = unfinished;
-      const { facts, stopped, reason } = unfinishedWords(unfinished);
+      const { facts, stopped, reason } = unfinishedBackupTexts(unfinished);
       const way =
         goesOnBy && draw.command(`run ${goesOnBy} set=${setId}${goesOnBy === 'backup.copy' ? ` to=${store.id}` : ''}`);
       return [

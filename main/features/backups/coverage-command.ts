@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { findMongoRestorePoint } from '../../../shared/backups/coverage.ts';
 import { clusterTimeToMs, parseClusterTime } from '../../../shared/backups/moment.ts';
-import { answerWords, barParts, partWords } from '../../../shared/views/coverage.ts';
+import { describeRestorePoint, coverageBarSegments, describeCoverageSegment } from '../../../shared/views/coverage.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
@@ -75,14 +75,16 @@ export function registerCoverage(backups: Command): void {
     exitCode: ({ answer, moment, redis }) =>
       (moment === null ? redis?.set === null : !answer?.possible) ? EXIT.blocked : EXIT.done,
     lines({ moment, redis, ...coverage }, draw) {
-      const parts = barParts(coverage, Date.now()).toReversed();
-      const asked = moment === null ? null : answerWords(coverage, moment);
+      const parts = coverageBarSegments(coverage, Date.now()).toReversed();
+      const asked = moment === null ? null : describeRestorePoint(coverage, moment);
       const ofRedis = redis === null ? [] : describeTimelineCoverage(redis);
       return [
         ...(parts.length + ofRedis.length === 0 ? [draw.say('coverage.none') + draw.command('plan backup.take')] : []),
         ...draw.section(
           'coverage.title',
-          parts.map((part) => draw.health(part.kind === 'span' ? 'healthy' : 'attention', partWords(part))),
+          parts.map((part) =>
+            draw.health(part.kind === 'span' ? 'healthy' : 'attention', describeCoverageSegment(part)),
+          ),
         ),
         ...(coverage.outrun && !coverage.diverged ? [draw.command('run backup.take')] : []),
         ...(asked === null

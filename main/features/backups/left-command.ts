@@ -1,7 +1,7 @@
 // `marsad backups left`: what restores have left on the servers of MongoDB, and the commands that go on with it.
 
 import type { Command } from 'commander';
-import { LEFT_COLUMNS } from '../../../shared/views/backups.ts';
+import { RESTORE_LEFTOVER_COLUMNS } from '../../../shared/views/backups.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { addView } from '../../terminal/view-command.ts';
@@ -36,7 +36,7 @@ export function registerLeft(backups: Command): void {
       left.length === 0
         ? [draw.say('left.nothing')]
         : [
-            ...draw.section('left.title', draw.table(LEFT_COLUMNS, left)),
+            ...draw.section('left.title', draw.table(RESTORE_LEFTOVER_COLUMNS, left)),
             ...left.flatMap(({ id, canCutOver, canCutBack }) => [
               ...(canCutOver ? [draw.command(`plan backup.cut-over restored=${id}`)] : []),
               ...(canCutBack ? [draw.command(`plan backup.cut-back restored=${id}`)] : []),

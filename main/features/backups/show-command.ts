@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { unacceptedBackupShrinks } from '../../../shared/backups/shrink.ts';
 import { sortBackupsNewestFirst, type BackupSet, type BackupsState } from '../../../shared/model/backup.ts';
 import type { Language } from '../../../shared/text.ts';
-import { markSections, NAMED_SET_COLUMNS, setRows } from '../../../shared/views/backups.ts';
+import { backupWarningSections, BACKUP_COLUMNS_WITH_ID, backupTableRows } from '../../../shared/views/backups.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { createTerminalRenderer, type TerminalRenderer } from '../../terminal/draw.ts';
@@ -32,7 +32,7 @@ export function registerShow(backups: Command): void {
         if (set === undefined) throw appError('not_found', 'backup.no-backup-set', { setId: wanted });
         const draw = createTerminalRenderer(spokenLanguage());
         session.printer.result(set, () => [
-          ...draw.table(NAMED_SET_COLUMNS, setRows([set], [], Date.now())),
+          ...draw.table(BACKUP_COLUMNS_WITH_ID, backupTableRows([set], [], Date.now())),
           '',
           ...markLines(set, draw),
         ]);
@@ -44,7 +44,7 @@ function markLines(set: BackupSet, draw: TerminalRenderer): readonly string[] {
   const way =
     unacceptedBackupShrinks(set).length > 0 ? [draw.command(`plan backup.accept-size set=${set.id}`).trim(), ''] : [];
   return [
-    ...markSections(set).flatMap(({ title, health, lines }) =>
+    ...backupWarningSections(set).flatMap(({ title, health, lines }) =>
       draw.section(
         title,
         lines.map((line) => (health === 'unknown' ? draw.say(line) : draw.health(health, line))),

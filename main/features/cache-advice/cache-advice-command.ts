@@ -3,16 +3,16 @@
 import { Option, type Command } from 'commander';
 import { TTL_BUCKET_NAMES, TTL_BUCKETS_MS, type TtlBucketName } from '../../../shared/readings/expiry-outlook.ts';
 import {
-  adviceInDatabase,
+  cacheAdviceForDatabase,
   CACHE_SERVER_COLUMNS,
-  expiryOutlooks,
-  OUTLOOK_COLUMNS,
-  sampleText,
+  keyFamilyTtlForecasts,
+  TTL_FORECAST_COLUMNS,
+  keySampleSummary,
   type AdvisedRunbook,
 } from '../../../shared/views/redis/cache-advice.ts';
-import { databaseNotes } from '../../../shared/views/redis/databases.ts';
+import { redisDatabaseNotes } from '../../../shared/views/redis/databases.ts';
 import { viewText } from '../../../shared/views/view.ts';
-import { UNREAD_COLUMNS } from '../../../shared/views/redis/load.ts';
+import { NODE_READ_FAILURE_COLUMNS } from '../../../shared/views/redis/load.ts';
 import { quoteShellArg } from '../../kit/process/shell-words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { parseDatabaseOption, databaseOption, type DatabaseOption } from '../../terminal/database-option.ts';
@@ -76,7 +76,12 @@ export function registerCacheAdvice(program: Command): void {
       const { app, signal } = session;
       const report = await app.call('redis.cacheReport', { profileId: profile.id, database }, { signal });
       const question = { expiryMs: TTL_BUCKETS_MS[expiry], afterMs: TTL_BUCKETS_MS[after] };
-      return { ...report, ...question, advice: adviceInDatabase(report), families: expiryOutlooks(report, question) };
+      return {
+        ...report,
+        ...question,
+        advice: cacheAdviceForDatabase(report),
+        families: keyFamilyTtlForecasts(report, question),
+      };
     },
     lines: (view, draw) => [
       ...(view.advice.length === 0 && view.unread.length === 0 ? [draw.say('advice.none'), ''] : []),
@@ -86,14 +91,14 @@ export function registerCacheAdvice(program: Command): void {
         ...runbooks.map((runbook) => draw.command(advisedRunbookCommandLine(runbook))),
         '',
       ]),
-      ...draw.section('load.unread', draw.table(UNREAD_COLUMNS, view.unread)),
+      ...draw.section('load.unread', draw.table(NODE_READ_FAILURE_COLUMNS, view.unread)),
       ...draw.section('advice.servers', draw.table(CACHE_SERVER_COLUMNS, view.servers)),
       ...draw.section(
         draw.say(viewText('advice.outlook', { expiry: view.expiryMs, after: view.afterMs })),
-        draw.table(OUTLOOK_COLUMNS, view.families.slice(0, FAMILY_LINES)),
+        draw.table(TTL_FORECAST_COLUMNS, view.families.slice(0, FAMILY_LINES)),
       ),
-      draw.say(sampleText(view)),
-      ...databaseNotes(view).map(draw.say),
+      draw.say(keySampleSummary(view)),
+      ...redisDatabaseNotes(view).map(draw.say),
       draw.say('advice.byFamily'),
     ],
   })

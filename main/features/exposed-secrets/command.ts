@@ -1,7 +1,11 @@
 // `marsad exposed-passwords`: passwords of databases that others on this machine can read.
 
 import type { Command } from 'commander';
-import { EXPOSED_COLUMNS, exposedSummary, wayOutTexts } from '../../../shared/views/mongo/users.ts';
+import {
+  EXPOSED_SECRET_COLUMNS,
+  exposedSecretsSummary,
+  exposedSecretRemedies,
+} from '../../../shared/views/mongo/users.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { addView } from '../../terminal/view-command.ts';
@@ -23,9 +27,9 @@ export function registerExposed(program: Command): void {
     },
     read: ({ app, signal }) => app.call('secrets.exposed', {}, { signal }),
     lines: (view, draw) => [
-      draw.say(exposedSummary(view)),
-      ...draw.section('exposed.title', draw.table(EXPOSED_COLUMNS, view.found)),
-      ...wayOutTexts(view).map(draw.say),
+      draw.say(exposedSecretsSummary(view)),
+      ...draw.section('exposed.title', draw.table(EXPOSED_SECRET_COLUMNS, view.found)),
+      ...exposedSecretRemedies(view).map(draw.say),
     ],
     exitCode: ({ found }) => (found.length > 0 ? EXIT.critical : EXIT.done),
   });

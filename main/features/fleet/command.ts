@@ -8,18 +8,18 @@ import { REDIS_FIGURES } from '../../../shared/model/redis.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
 import { translateEngineText } from '../../../shared/texts/say-server.ts';
-import { backupFacts, boardNotices, rpoFacts } from '../../../shared/views/backups.ts';
+import { backupFacts, inconsistentBackupNotices, rpoFacts } from '../../../shared/views/backups.ts';
 import {
-  areaView,
-  FLEET_MEMBERS,
-  FLEET_NODES,
+  fleetAreaStatus,
+  FLEET_MONGO_COLUMNS,
+  FLEET_REDIS_COLUMNS,
   fleetSummary,
   mongoFacts,
   redisFacts,
   type ServerFacts,
 } from '../../../shared/views/fleet.ts';
-import { mongoRows } from '../../../shared/views/mongo/members.ts';
-import { redisRows } from '../../../shared/views/redis/nodes.ts';
+import { mongoMemberRows } from '../../../shared/views/mongo/members.ts';
+import { redisNodeRows } from '../../../shared/views/redis/nodes.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { createTerminalRenderer, type TerminalRenderer } from '../../terminal/draw.ts';
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
@@ -158,11 +158,11 @@ function boardLines({ fleet, redis, mongo, sets, openRuns }: Board, draw: Termin
     '',
     ...draw.section('fleet.problems', sortProblemsBySeverity(fleet.problems).flatMap(problemLines(draw))),
     ...draw.section('fleet.openRuns', openRuns.map(openRunLine(draw))),
-    ...area('redis', () => [...facts(redisFacts(fleet)), ...draw.table(FLEET_NODES, redis?.nodes ?? [])]),
-    ...area('mongo', () => [...facts(mongoFacts(fleet)), ...draw.table(FLEET_MEMBERS, mongo?.members ?? [])]),
+    ...area('redis', () => [...facts(redisFacts(fleet)), ...draw.table(FLEET_REDIS_COLUMNS, redis?.nodes ?? [])]),
+    ...area('mongo', () => [...facts(mongoFacts(fleet)), ...draw.table(FLEET_MONGO_COLUMNS, mongo?.members ?? [])]),
     ...area('backup', () => [
       ...draw.facts([...rpoFacts(fleet.backups), ...Object.values(backupFacts(sets, Date.now()))]),
-      ...boardNotices(fleet.backups).map(draw.say),
+      ...inconsistentBackupNotices(fleet.backups).map(draw.say),
     ]),
   ];
 }
@@ -181,8 +181,11 @@ export function fleetView(fleet: FleetState) {
       runbookId: problem.runbook?.id ?? null,
     })),
     trouble,
-    redis: redis && { ...redis, nodes: redisRows(fleet).toSorted((a, b) => a.port - b.port || (a.id < b.id ? -1 : 1)) },
-    mongo: mongo && { ...mongo, members: mongoRows(fleet) },
+    redis: redis && {
+      ...redis,
+      nodes: redisNodeRows(fleet).toSorted((a, b) => a.port - b.port || (a.id < b.id ? -1 : 1)),
+    },
+    mongo: mongo && { ...mongo, members: mongoMemberRows(fleet) },
     backups,
   };
 }
@@ -219,7 +222,7 @@ function areaLines(
   draw: TerminalRenderer,
   lines: () => readonly string[],
 ): readonly string[] {
-  const { name, health, word } = areaView(fleet, area);
+  const { name, health, word } = fleetAreaStatus(fleet, area);
   const trouble = fleet.trouble[area];
   if (health === null) return [];
   const inside = trouble === null ? lines() : errorLines(trouble);

@@ -2,8 +2,8 @@
 
 import type { Command } from 'commander';
 import { lagSummary, lagView, MONGO_LAG_COLUMNS, REDIS_LAG_COLUMNS } from '../../../shared/views/lag.ts';
-import { READINESS_COLUMNS } from '../../../shared/views/redis/readiness.ts';
-import { NO_LAG } from '../../../shared/views/servers.ts';
+import { FAILOVER_READINESS_COLUMNS } from '../../../shared/views/redis/readiness.ts';
+import { LAG_UNAVAILABLE_REASONS } from '../../../shared/views/servers.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { areLagsMeasured, readFleetAreas } from '../../terminal/choose-profile.ts';
 import { awaitStreamState } from '../../terminal/session.ts';
@@ -14,7 +14,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-const whyNoLag = (): string => `${t('json.noLag')}: ${NO_LAG.join(', ')}`;
+const whyNoLag = (): string => `${t('json.noLag')}: ${LAG_UNAVAILABLE_REASONS.join(', ')}`;
 
 export function registerLag(program: Command): void {
   addView<ReturnType<typeof lagView>>(program, {
@@ -57,7 +57,7 @@ export function registerLag(program: Command): void {
       draw.say(lagSummary(view)),
       '',
       ...draw.section('lag.redis', draw.table(REDIS_LAG_COLUMNS, view.servers)),
-      ...draw.section('ready.title', draw.table(READINESS_COLUMNS, view.readiness)),
+      ...draw.section('ready.title', draw.table(FAILOVER_READINESS_COLUMNS, view.readiness)),
       ...draw.section('lag.mongo', draw.table(MONGO_LAG_COLUMNS, view.mongo)),
     ],
   });

@@ -8,11 +8,11 @@ import { shardsOf, type Shard } from '../../../shared/model/redis.ts';
 import { SLOT_WEIGHT_METRICS, type SlotWeightMetric } from '../../../shared/slots.ts';
 import {
   HEAVY_SLOT_COLUMNS,
-  ownerRows,
+  slotOwnerRows,
   SHARD_COLUMNS,
   slotsSummary,
   slotsView,
-  slotWords,
+  describeSlot,
 } from '../../../shared/views/slots.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import type { TerminalRenderer } from '../../terminal/draw.ts';
@@ -91,12 +91,12 @@ export function registerSlots(program: Command): void {
     },
     lines({ fleet, weights, ...view }, draw) {
       const shards = shardsOf(fleet.redisNodes);
-      const line = (slot: number): string => draw.cell({ value: slotWords(shards, slot) });
+      const line = (slot: number): string => draw.cell({ value: describeSlot(shards, slot) });
       const open = [...new Set(view.moving.map(({ slot }) => slot))];
       return [
         draw.cell({ value: slotsSummary(view) }),
         '',
-        ...draw.section('slots.owners', draw.table(SHARD_COLUMNS, ownerRows(fleet))),
+        ...draw.section('slots.owners', draw.table(SHARD_COLUMNS, slotOwnerRows(fleet))),
         ...open.map(line),
         ...(weights === null ? [] : weightLines(weights, shards, draw)),
         ...(view.key === null ? [] : [`${draw.cell({ value: view.key.name })}: ${line(view.key.slot)}`]),

@@ -5,9 +5,9 @@ import type { CollectionSample } from '../../../shared/contract/mongo/data.ts';
 import {
   COLLECTION_COLUMNS,
   collectionsSummary,
-  FIELD_COLUMNS,
-  LARGEST_COLUMNS,
-  sampleSummary,
+  SAMPLED_FIELD_COLUMNS,
+  LARGEST_DOCUMENT_COLUMNS,
+  collectionSampleSummary,
 } from '../../../shared/views/mongo/data.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
@@ -73,12 +73,12 @@ export function registerFields(program: Command): void {
       return app.call('mongo.sample', { profileId: profile.id, namespace }, { signal });
     },
     lines: (sample, draw) => [
-      ...sampleSummary(sample).map(draw.say),
+      ...collectionSampleSummary(sample).map(draw.say),
       '',
-      ...draw.section('mongo.fields', draw.table(FIELD_COLUMNS, sample.fields)),
+      ...draw.section('mongo.fields', draw.table(SAMPLED_FIELD_COLUMNS, sample.fields)),
       ...draw.section(
         sample.isLargestOfAll ? 'mongo.largest' : 'mongo.largestSampled',
-        draw.table(LARGEST_COLUMNS, sample.largest),
+        draw.table(LARGEST_DOCUMENT_COLUMNS, sample.largest),
       ),
     ],
   });

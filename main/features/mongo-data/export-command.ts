@@ -4,7 +4,7 @@ import { extname } from 'node:path';
 import type { RpcRequestOf } from '../../../shared/contract/index.ts';
 import type { ExportFormat, ExportSummary } from '../../../shared/contract/mongo/data.ts';
 import { CSV_BOM } from '../../../shared/writers/csv.ts';
-import { chunksOf, exportWarnings } from '../../../shared/views/mongo/export.ts';
+import { readExportChunks, exportWarnings } from '../../../shared/views/mongo/export.ts';
 import { appError } from '../../kit/app-error.ts';
 import { createTerminalRenderer } from '../../terminal/draw.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
@@ -37,7 +37,7 @@ export async function writeDocumentExport(
 ): Promise<void> {
   const id = await app.call('mongo.export', query, { signal });
   let summary: ExportSummary = { documents: 0, inexactDocuments: 0, omittedFields: [], hasMore: false };
-  const chunks = chunksOf(
+  const chunks = readExportChunks(
     { next: () => app.call('mongo.exportNext', id, { signal }), close: () => app.call('mongo.exportClose', id) },
     (now) => {
       summary = now;

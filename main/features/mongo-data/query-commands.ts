@@ -5,8 +5,8 @@ import type { RpcRequestOf } from '../../../shared/contract/index.ts';
 import type { DocumentPage, SavedQuery } from '../../../shared/contract/mongo/data.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { bidiIsolate } from '../../../shared/text.ts';
-import { pageSummary, queryText } from '../../../shared/views/mongo/data.ts';
-import { tokensOf, type TokenKind } from '../../../shared/views/mongo/notation.ts';
+import { documentPageSummary, formatMongoshQuery } from '../../../shared/views/mongo/data.ts';
+import { tokeniseMongosh, type MongoshTokenKind } from '../../../shared/views/mongo/notation.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { readFromOption, type ReadFromOption } from '../../terminal/database-option.ts';
@@ -108,7 +108,7 @@ function addQuery(program: Command, kind: 'documents' | 'aggregate', own: readon
       return page;
     },
     lines: (page, draw) => [
-      ...pageSummary(page, kind === 'documents').map(draw.say),
+      ...documentPageSummary(page, kind === 'documents').map(draw.say),
       ...page.documents.flatMap(({ shellId, shellText }) => [
         '',
         ...codeLines(shellText ?? shellId),
@@ -197,7 +197,7 @@ export function registerSavedQueries(program: Command): void {
         ? [t('noQueries')]
         : queries.flatMap((query) => [
             styleTerminalText('bold', escapeForTerminal(`${query.namespace}  ${query.name || t('recent')}`)),
-            ...codeLines(`  ${queryText(query)}`),
+            ...codeLines(`  ${formatMongoshQuery(query)}`),
           ]),
   }).option('--remove <name>', t('help.savedQueries.remove'));
 }
@@ -205,7 +205,7 @@ export function registerSavedQueries(program: Command): void {
 const codeLines = (text: string): string[] =>
   text.split('\n').map((line) => bidiIsolate(coloured(line), spokenLanguage()));
 
-const STYLES: Readonly<Record<TokenKind, TerminalStyle>> = {
+const STYLES: Readonly<Record<MongoshTokenKind, TerminalStyle>> = {
   string: 'green',
   number: 'yellow',
   keyword: 'bold',
@@ -214,7 +214,7 @@ const STYLES: Readonly<Record<TokenKind, TerminalStyle>> = {
 };
 
 function coloured(line: string): string {
-  return tokensOf(line)
+  return tokeniseMongosh(line)
     .map(({ kind, text }) =>
       kind === null ? escapeForTerminal(text) : styleTerminalText(STYLES[kind], escapeForTerminal(text)),
     )

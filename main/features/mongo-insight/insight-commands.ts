@@ -5,15 +5,15 @@ import {
   INDEX_COLUMNS,
   indexCostText,
   indexSummary,
-  OPERATION_COLUMNS,
-  POOL_COLUMNS,
-  READ_COLUMNS,
-  replacedText,
-  SET_EVENT_COLUMNS,
+  CURRENT_OP_COLUMNS,
+  CONNECTION_POOL_COLUMNS,
+  READ_PREFERENCE_COLUMNS,
+  replacedIndexesText,
+  REPLICA_SET_EVENT_COLUMNS,
   SLOW_QUERY_COLUMNS,
   slowQueriesSummary,
-  suggestionText,
-  WITHOUT_COLUMNS,
+  indexSuggestionText,
+  MEMBER_FAILURE_COLUMNS,
 } from '../../../shared/views/mongo/insight.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { rankedListJsonShape, formatRankedList, fetchRankedList } from '../server-lists.ts';
@@ -67,7 +67,7 @@ export function registerQueries(program: Command): void {
       ...slowQueriesSummary(list).map(draw.say),
       ...formatRankedList(list, { title: 'mongo.slowQueries', columns: QUERY_LAST, none: 'mongo.noSlow' }, draw),
       ...list.rows.flatMap((row) =>
-        [suggestionText(row), indexCostText(row), replacedText(row)].flatMap((each) =>
+        [indexSuggestionText(row), indexCostText(row), replacedIndexesText(row)].flatMap((each) =>
           each === null ? [] : [draw.say(each)],
         ),
       ),
@@ -104,7 +104,7 @@ export function registerOperations(program: Command): void {
     lines: (list, draw) =>
       formatRankedList(
         list,
-        { title: 'mongo.operations', columns: OPERATION_COLUMNS, none: 'mongo.noOperations' },
+        { title: 'mongo.operations', columns: CURRENT_OP_COLUMNS, none: 'mongo.noOperations' },
         draw,
       ),
   });
@@ -120,7 +120,7 @@ export function registerPools(program: Command): void {
     },
     read: (session) => fetchRankedList(session, 'mongo.pools'),
     lines: (list, draw) => [
-      ...formatRankedList(list, { title: 'mongo.pools', columns: POOL_COLUMNS }, draw),
+      ...formatRankedList(list, { title: 'mongo.pools', columns: CONNECTION_POOL_COLUMNS }, draw),
       draw.say(viewText('mongo.poolsUntold')),
     ],
   });
@@ -169,7 +169,11 @@ export function registerElections(program: Command): void {
     },
     read: (session) => fetchRankedList(session, 'mongo.setEvents'),
     lines: (list, draw) =>
-      formatRankedList(list, { title: 'mongo.events', columns: SET_EVENT_COLUMNS, none: 'mongo.noEvents' }, draw),
+      formatRankedList(
+        list,
+        { title: 'mongo.events', columns: REPLICA_SET_EVENT_COLUMNS, none: 'mongo.noEvents' },
+        draw,
+      ),
   });
 }
 
@@ -203,8 +207,8 @@ export function registerReads(program: Command): void {
       return session.app.call('mongo.readTest', { profileId: profile.id }, { signal: session.signal });
     },
     lines: (view, draw) => [
-      ...draw.section('mongo.reads', draw.table(READ_COLUMNS, view.ways)),
-      ...draw.section('mongo.without', draw.table(WITHOUT_COLUMNS, view.without)),
+      ...draw.section('mongo.reads', draw.table(READ_PREFERENCE_COLUMNS, view.ways)),
+      ...draw.section('mongo.without', draw.table(MEMBER_FAILURE_COLUMNS, view.without)),
     ],
   });
 }

@@ -2,13 +2,13 @@
 
 import { Option, type Command } from 'commander';
 import type { ExplainedQuery } from '../../../shared/contract/mongo/insight.ts';
-import { explainedText } from '../../../shared/views/mongo/insight.ts';
+import { describeExplainResult } from '../../../shared/views/mongo/insight.ts';
 import {
-  DRIVERS,
-  POOL_SIZES,
-  poolSettings,
-  type Driver,
-  type PoolSize,
+  MONGO_DRIVER_NAMES,
+  POOL_SIZE_PRESETS,
+  poolSettingsSnippet,
+  type MongoDriverName,
+  type PoolSizePreset,
 } from '../../../shared/views/mongo/pool-settings.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
@@ -38,13 +38,13 @@ export function registerExplain(program: Command): void {
       const { profile } = await connectProfile(session);
       return app.call('mongo.explain', { profileId: profile.id, namespace, shape }, { signal });
     },
-    lines: (explained, draw) => explainedText(explained).map(draw.say),
+    lines: (explained, draw) => describeExplainResult(explained).map(draw.say),
   });
 }
 
 interface PoolOptions extends ViewCommandOptions {
-  readonly driver: Driver;
-  readonly load: PoolSize;
+  readonly driver: MongoDriverName;
+  readonly load: PoolSizePreset;
 }
 
 export function registerPoolSettings(program: Command): void {
@@ -52,9 +52,11 @@ export function registerPoolSettings(program: Command): void {
     name: 'pool-settings',
     description: t('help.poolSettings'),
     json: { settings: '' },
-    read: async (_session, { driver, load }) => ({ settings: poolSettings(driver, load) }),
+    read: async (_session, { driver, load }) => ({ settings: poolSettingsSnippet(driver, load) }),
     lines: ({ settings }) => settings.split('\n'),
   })
-    .addOption(new Option('--driver <driver>', t('help.poolSettings.driver')).choices(DRIVERS).default('node'))
-    .addOption(new Option('--load <load>', t('help.poolSettings.load')).choices(POOL_SIZES).default('usual'));
+    .addOption(
+      new Option('--driver <driver>', t('help.poolSettings.driver')).choices(MONGO_DRIVER_NAMES).default('node'),
+    )
+    .addOption(new Option('--load <load>', t('help.poolSettings.load')).choices(POOL_SIZE_PRESETS).default('usual'));
 }

@@ -1,7 +1,7 @@
 // `marsad users`: who may sign in at MongoDB.
 
 import type { Command } from 'commander';
-import { USER_COLUMNS, usersSummary } from '../../../shared/views/mongo/users.ts';
+import { MONGO_USER_COLUMNS, mongoUsersSummary } from '../../../shared/views/mongo/users.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
@@ -37,8 +37,8 @@ export function registerUsers(program: Command): void {
     },
     read: (session) => fetchRankedList(session, 'mongo.users'),
     lines: (list, draw) => [
-      ...usersSummary(list).map(draw.say),
-      ...formatRankedList(list, { title: 'mongo.users', columns: USER_COLUMNS, none: 'mongo.noUsers' }, draw),
+      ...mongoUsersSummary(list).map(draw.say),
+      ...formatRankedList(list, { title: 'mongo.users', columns: MONGO_USER_COLUMNS, none: 'mongo.noUsers' }, draw),
     ],
   });
 }

@@ -6,7 +6,7 @@ import {
   RECORDED_FIGURES,
   type RecordedFigure,
 } from '../../../shared/readings/recorded.ts';
-import { EVENT_COLUMNS, figureColumns, historyView } from '../../../shared/views/history.ts';
+import { EVENT_COLUMNS, figureHistoryColumns, historyView } from '../../../shared/views/history.ts';
 import { appError } from '../../kit/app-error.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
@@ -49,7 +49,7 @@ export function registerHistory(program: Command): void {
     lines: (view, draw) => [
       ...(view.figure === null
         ? []
-        : draw.section('history.figure', draw.table(figureColumns(view.figure), view.servers))),
+        : draw.section('history.figure', draw.table(figureHistoryColumns(view.figure), view.servers))),
       ...(view.events.length === 0
         ? [t('nothing')]
         : draw.section('history.events', draw.table(EVENT_COLUMNS, view.events))),

@@ -3,17 +3,17 @@
 import { Option, type Command } from 'commander';
 import type { KeyDetails, KeyScanState } from '../../../shared/contract/redis/insight.ts';
 import {
-  ELEMENT_COLUMNS,
-  FAMILY_COLUMNS,
-  keyFacts,
-  keysFacts,
-  keysSummary,
-  keysView,
+  KEY_ELEMENT_COLUMNS,
+  KEY_FAMILY_COLUMNS,
+  redisKeyFacts,
+  keyScanFacts,
+  keyScanSummary,
+  keyScanView,
   LARGE_KEY_COLUMNS,
-  SCANNED_COLUMNS,
-  usedKeys,
+  SCANNED_SHARD_COLUMNS,
+  hotKeysView,
 } from '../../../shared/views/redis/keys.ts';
-import { databaseNotes, otherDatabases } from '../../../shared/views/redis/databases.ts';
+import { redisDatabaseNotes, otherRedisDatabases } from '../../../shared/views/redis/databases.ts';
 import { someOf } from '../../../shared/text.ts';
 import { TTL_BUCKET_NAMES } from '../../../shared/readings/expiry-outlook.ts';
 import { viewText } from '../../../shared/views/view.ts';
@@ -84,20 +84,20 @@ export function registerKeys(program: Command): void {
       ],
     },
     read: async (session, options: KeysOptions) =>
-      keysView(await scanKeys(session, shareOf(options.share), parseDatabaseOption(options))),
+      keyScanView(await scanKeys(session, shareOf(options.share), parseDatabaseOption(options))),
     lines: (view, draw) => {
       const failed = view.shards.filter(({ status }) => status === 'failed');
-      const used = usedKeys(view);
+      const used = hotKeysView(view);
       return [
-        ...[...keysSummary(view), ...databaseNotes(view)].map(draw.say),
+        ...[...keyScanSummary(view), ...redisDatabaseNotes(view)].map(draw.say),
         '',
-        ...draw.facts(keysFacts(view)),
+        ...draw.facts(keyScanFacts(view)),
         '',
-        ...draw.section('keys.families', draw.table(FAMILY_COLUMNS, view.families.slice(0, FAMILY_LINES))),
+        ...draw.section('keys.families', draw.table(KEY_FAMILY_COLUMNS, view.families.slice(0, FAMILY_LINES))),
         ...draw.section('keys.largest', draw.table(LARGE_KEY_COLUMNS, view.largest.slice(0, KEY_LINES))),
         ...draw.section(used.title, draw.table(used.columns, used.rows.slice(0, KEY_LINES))),
         ...(used.note === null ? [] : [draw.say(used.note), '']),
-        ...draw.section('load.unread', draw.table(SCANNED_COLUMNS, failed)),
+        ...draw.section('load.unread', draw.table(SCANNED_SHARD_COLUMNS, failed)),
       ];
     },
   })
@@ -144,18 +144,18 @@ export function registerKey(program: Command): void {
       const details = await app.call('redis.key', { profileId, database, key, from, match, readFrom }, { signal });
       if (details !== null) return details;
       const databases = await app.call('redis.databases', { profileId }, { signal });
-      const others = otherDatabases({ database, databases }).map((each) => each.database);
+      const others = otherRedisDatabases({ database, databases }).map((each) => each.database);
       if (others.length === 0) throw appError('not_found', 'redis.no-such-key', { name });
       throw appError('not_found', 'redis.no-such-key-in-database', { name, database, others: someOf(others) });
     },
     lines: (view, draw) => [
       draw.cell({ value: view.key.text }),
-      ...draw.facts(keyFacts(view)),
+      ...draw.facts(redisKeyFacts(view)),
       '',
       ...draw.section(
         'keys.content',
         view.hidden === null
-          ? draw.table(ELEMENT_COLUMNS, view.elements)
+          ? draw.table(KEY_ELEMENT_COLUMNS, view.elements)
           : [draw.say(viewText(`keys.hidden.${view.hidden}`))],
       ),
       ...(view.next === null ? [] : [draw.command(`key … --from ${view.next}`)]),

@@ -3,10 +3,10 @@
 import type { Command } from 'commander';
 import {
   CLIENT_COLUMNS,
-  COMMAND_COLUMNS,
-  SLOW_COLUMNS,
-  TROUBLE_COLUMNS,
-  unwatchedIn,
+  COMMAND_STATS_COLUMNS,
+  SLOWLOG_COLUMNS,
+  ERROR_AND_LATENCY_COLUMNS,
+  latencyMonitorOffNotes,
 } from '../../../shared/views/redis/load.ts';
 import { parseDatabaseOption, databaseOption, type DatabaseOption } from '../../terminal/database-option.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
@@ -21,7 +21,7 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 /** Commands may be long, so their column comes last. */
-const COMMAND_LAST = SLOW_COLUMNS.toSorted((a, b) => Number(a.id === 'command') - Number(b.id === 'command'));
+const COMMAND_LAST = SLOWLOG_COLUMNS.toSorted((a, b) => Number(a.id === 'command') - Number(b.id === 'command'));
 
 export function registerSlowLog(program: Command): void {
   addView(program, {
@@ -79,11 +79,11 @@ export function registerCommands(program: Command): void {
     },
     read: (session) => fetchRankedList(session, 'redis.commands'),
     lines: (list, draw) => [
-      ...formatRankedList(list, { title: 'load.commands', columns: COMMAND_COLUMNS }, draw),
+      ...formatRankedList(list, { title: 'load.commands', columns: COMMAND_STATS_COLUMNS }, draw),
       ...(list.troubles === null
         ? [draw.say('load.troublesUnread')]
-        : draw.section('load.troubles', draw.table(TROUBLE_COLUMNS, list.troubles))),
-      ...unwatchedIn(list).map(draw.say),
+        : draw.section('load.troubles', draw.table(ERROR_AND_LATENCY_COLUMNS, list.troubles))),
+      ...latencyMonitorOffNotes(list).map(draw.say),
     ],
   });
 }

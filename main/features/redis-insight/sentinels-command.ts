@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import {
-  CANDIDATE_COLUMNS,
+  FAILOVER_CANDIDATE_COLUMNS,
   SENTINEL_COLUMNS,
   sentinelFacts,
   sentinelsView,
@@ -55,7 +55,7 @@ export function registerSentinels(program: Command): void {
       ...draw.facts(sentinelFacts(view)),
       '',
       ...draw.section('sentinel.title', draw.table(SENTINEL_COLUMNS, view.sentinels)),
-      ...draw.section('sentinel.candidates', draw.table(CANDIDATE_COLUMNS, view.replicas)),
+      ...draw.section('sentinel.candidates', draw.table(FAILOVER_CANDIDATE_COLUMNS, view.replicas)),
     ],
   });
 }

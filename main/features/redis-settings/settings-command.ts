@@ -2,16 +2,16 @@
 
 import type { Command } from 'commander';
 import type { RedisConfigList, AclUserList } from '../../../shared/contract/redis/settings.ts';
-import { missingIn, UNREAD_COLUMNS } from '../../../shared/views/redis/load.ts';
+import { incompleteListNotes, NODE_READ_FAILURE_COLUMNS } from '../../../shared/views/redis/load.ts';
 import {
-  isOdd,
-  isUneven,
-  SETTING_COLUMNS,
-  settingLines,
-  settingsSummary,
-  USER_COLUMNS,
-  userLines,
-  usersSummary,
+  hasConfigDrift,
+  isAclUserInconsistent,
+  REDIS_CONFIG_COLUMNS,
+  redisConfigTableLines,
+  redisConfigSummary,
+  ACL_USER_COLUMNS,
+  aclUserTableLines,
+  aclUsersSummary,
 } from '../../../shared/views/redis/settings.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
@@ -84,20 +84,20 @@ export function registerSettings(program: Command): void {
       ]);
       if (all) return { settings, users };
       return {
-        settings: { ...settings, rows: settings.rows.filter(isOdd) },
-        users: { ...users, rows: users.rows.filter(isUneven) },
+        settings: { ...settings, rows: settings.rows.filter(hasConfigDrift) },
+        users: { ...users, rows: users.rows.filter(isAclUserInconsistent) },
       };
     },
     lines: ({ settings, users }, draw) => [
-      ...settingsSummary(settings).map(draw.say),
-      ...missingIn(settings).map(draw.say),
-      ...draw.section('load.unread', draw.table(UNREAD_COLUMNS, settings.unread)),
-      ...draw.section('settings.title', draw.table(SETTING_COLUMNS, settingLines(settings.rows))),
+      ...redisConfigSummary(settings).map(draw.say),
+      ...incompleteListNotes(settings).map(draw.say),
+      ...draw.section('load.unread', draw.table(NODE_READ_FAILURE_COLUMNS, settings.unread)),
+      ...draw.section('settings.title', draw.table(REDIS_CONFIG_COLUMNS, redisConfigTableLines(settings.rows))),
       '',
-      ...usersSummary(users).map(draw.say),
-      ...missingIn(users).map(draw.say),
-      ...draw.section('load.unread', draw.table(UNREAD_COLUMNS, users.unread)),
-      ...draw.section('users.title', draw.table(USER_COLUMNS, userLines(users.rows))),
+      ...aclUsersSummary(users).map(draw.say),
+      ...incompleteListNotes(users).map(draw.say),
+      ...draw.section('load.unread', draw.table(NODE_READ_FAILURE_COLUMNS, users.unread)),
+      ...draw.section('users.title', draw.table(ACL_USER_COLUMNS, aclUserTableLines(users.rows))),
     ],
   }).option('--all', t('help.settings.all'));
 }

@@ -9,26 +9,26 @@ import type {
 } from '../../../shared/model/ready/scorecard.ts';
 import { wordingToText, type Wording } from '../../../shared/text.ts';
 import {
-  answerWords,
-  baselineOf,
-  cardWords,
-  caveatsOf,
-  changesBetween,
-  changeWords,
-  FULL,
-  gainWords,
-  isLost,
-  needsWords,
-  nextPoints,
-  rangeWords,
-  scoreOf,
-  sumWords,
-  trendWords,
-  type Change,
-  type NextPoint,
-  type Score,
+  describeReadinessVerdict,
+  scorecardBaseline,
+  scorecardWords,
+  scorecardCaveats,
+  diffScorecards,
+  describeScorecardChange,
+  MAX_SCORECARD_SCORE,
+  describeScoreGain,
+  isPointMissingOrStale,
+  describeReadinessNeeds,
+  cheapestMissingPoints,
+  describeScoreRange,
+  computeScorecardScore,
+  describeScoreCalculation,
+  describeScoreTrend,
+  type ScorecardPointChange,
+  type MissingScorecardPoint,
+  type ScorecardScore,
 } from '../../../shared/views/ready/scorecard.ts';
-import type { Tone } from '../../../shared/views/view.ts';
+import type { CellColourTone } from '../../../shared/views/view.ts';
 import { appError } from '../../kit/app-error.ts';
 import { formatMarsadRunCommand } from '../../terminal/parameters.ts';
 import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
@@ -62,18 +62,18 @@ interface ShownPoint extends ScorecardPointResult {
   readonly advice: Wording | null;
 }
 
-interface Card extends Score, Pick<ScorecardReading, 'atMs'> {
+interface Card extends ScorecardScore, Pick<ScorecardReading, 'atMs'> {
   readonly points: readonly ShownPoint[];
-  readonly next: NextPoint | null;
+  readonly next: MissingScorecardPoint | null;
   readonly before: ScorecardHistoryEntry | null;
-  readonly changes: readonly Change[];
+  readonly changes: readonly ScorecardPointChange[];
   readonly history: readonly ScorecardHistoryEntry[];
   readonly file: string | null;
   readonly min: number | null;
   readonly asked: ScorecardOptions;
 }
 
-const TONES: Readonly<Record<ScorecardPointResult['state'], Tone>> = {
+const TONES: Readonly<Record<ScorecardPointResult['state'], CellColourTone>> = {
   earned: 'healthy',
   missing: 'critical',
   stale: 'attention',
@@ -133,7 +133,7 @@ export function registerScorecard(program: Command): void {
 async function readCard(session: AppSession, asked: ScorecardOptions): Promise<Card> {
   const { app, signal } = session;
   const min = asked.min === undefined ? null : (parseNumber(asked.min) ?? Number.NaN);
-  if (min !== null && !(min >= 0 && min <= FULL))
+  if (min !== null && !(min >= 0 && min <= MAX_SCORECARD_SCORE))
     throw appError('bad_request', 'scorecard.bad-minimum', { given: asked.min });
   const sinceMs = asked.since === undefined ? null : Date.now() - parseDurationOption(asked.since);
   const { profile } = await (asked.saved ? findProfile(session) : connectProfile(session));
@@ -143,21 +143,23 @@ async function readCard(session: AppSession, asked: ScorecardOptions): Promise<C
   const history = await app.call('scorecard.history', on);
   const earlier = history.filter(({ atMs }) => atMs < look.atMs);
   const before =
-    sinceMs === null ? baselineOf(history, look.atMs) : (earlier.findLast(({ atMs }) => atMs <= sinceMs) ?? earlier[0]);
+    sinceMs === null
+      ? scorecardBaseline(history, look.atMs)
+      : (earlier.findLast(({ atMs }) => atMs <= sinceMs) ?? earlier[0]);
   // A damaged file of the past must not keep the present from being told.
   const past = before && (await app.call('scorecard.look', { ...on, atMs: before.atMs }).catch(() => undefined));
   const document =
     asked.pdf === undefined ? null : await app.call('scorecard.pdf', { ...on, language: spokenLanguage() });
   return {
-    ...scoreOf(look),
+    ...computeScorecardScore(look),
     atMs: look.atMs,
     history,
     min,
     asked,
     points: look.points.map((point) => ({ ...point, ...wayOf(point.remedy) })),
-    next: nextPoints(look)[0] ?? null,
+    next: cheapestMissingPoints(look)[0] ?? null,
     before: before ?? null,
-    changes: past ? changesBetween(past, look) : [],
+    changes: past ? diffScorecards(past, look) : [],
     file: document && (await writeExportedDocument(asked.pdf!, document)),
   };
 }
@@ -171,7 +173,7 @@ function lines(card: Card, draw: TerminalRenderer): readonly string[] {
   const { areas, points, next, before, changes, history, file, min, score, asked } = card;
   const say = (words: Wording): string => draw.say(wordingToText(words));
   const stateOf = ({ state }: ScorecardPointResult): string =>
-    draw.cell({ value: wordingToText(cardWords(`state.${state}`)), tone: TONES[state] });
+    draw.cell({ value: wordingToText(scorecardWords(`state.${state}`)), tone: TONES[state] });
   const wayLine = ({ remedy }: ScorecardPointResult): string => {
     const { command, advice } = wayOf(remedy);
     return `  ${advice ? `  → ${say(advice)}` : draw.command(command!.slice('marsad '.length))}`;
@@ -179,34 +181,44 @@ function lines(card: Card, draw: TerminalRenderer): readonly string[] {
   const pointLines = (point: ScorecardPointResult): readonly string[] => [
     `${stateOf(point)}: ${say(point.title)}`,
     ...point.evidence.map((line) => `    ${say(line)}`),
-    ...(isLost(point) ? [wayLine(point)] : []),
+    ...(isPointMissingOrStale(point) ? [wayLine(point)] : []),
   ];
   const bare = (rows: readonly (readonly string[])[]) => formatTable([{ title: '' }, { title: '' }], rows).slice(1);
-  const shown = points.filter((point) => asked.all || isLost(point) || point.state === 'unknown');
+  const shown = points.filter((point) => asked.all || isPointMissingOrStale(point) || point.state === 'unknown');
   return [
     ...areas.flatMap(({ area }) =>
-      draw.section(say(cardWords(`area.${area}`)), shown.filter((point) => point.area === area).flatMap(pointLines)),
+      draw.section(
+        say(scorecardWords(`area.${area}`)),
+        shown.filter((point) => point.area === area).flatMap(pointLines),
+      ),
     ),
     ...draw.section(
-      say(cardWords('history')),
-      bare(asked.history ? history.map((look) => [formatCliDateTime(look.atMs), say(rangeWords(look))]) : []),
+      say(scorecardWords('history')),
+      bare(asked.history ? history.map((look) => [formatCliDateTime(look.atMs), say(describeScoreRange(look))]) : []),
     ),
     ...draw.section(
-      before ? say(trendWords(before, score)) : '',
-      changes.map((change) => `${say(change.point.title)}: ${say(changeWords(change))}`),
+      before ? say(describeScoreTrend(before, score)) : '',
+      changes.map((change) => `${say(change.point.title)}: ${say(describeScorecardChange(change))}`),
     ),
-    ...draw.section(say(cardWords('total', { range: rangeWords(card), atMs: card.atMs })), [
+    ...draw.section(say(scorecardWords('total', { range: describeScoreRange(card), atMs: card.atMs })), [
       ...bare(
         areas.map((each) => [
-          say(cardWords(`area.${each.area}`)),
-          say(each.isCounted ? rangeWords(each) : cardWords('state.not-used')),
+          say(scorecardWords(`area.${each.area}`)),
+          say(each.isCounted ? describeScoreRange(each) : scorecardWords('state.not-used')),
         ]),
       ),
-      ...[sumWords(card), ...caveatsOf(card), answerWords(card), needsWords(card)].map(say),
+      ...[
+        describeScoreCalculation(card),
+        ...scorecardCaveats(card),
+        describeReadinessVerdict(card),
+        describeReadinessNeeds(card),
+      ].map(say),
     ]),
     ...draw.section(
-      say(cardWords('next')),
-      next ? [say(cardWords('goal', { title: next.title })), `    ${say(gainWords(next))}`, wayLine(next)] : [],
+      say(scorecardWords('next')),
+      next
+        ? [say(scorecardWords('goal', { title: next.title })), `    ${say(describeScoreGain(next))}`, wayLine(next)]
+        : [],
     ),
     ...(file === null ? [] : [t('written', { file })]),
     ...(min !== null && score < min ? [t('below', { score, min })] : []),

@@ -10,7 +10,7 @@ import {
   type ScorecardReading,
   type ScorecardHistoryEntry,
 } from '../../../shared/model/ready/scorecard.ts';
-import { scoreOf } from '../../../shared/views/ready/scorecard.ts';
+import { computeScorecardScore } from '../../../shared/views/ready/scorecard.ts';
 import { appError } from '../../kit/app-error.ts';
 import { readRegularFile, replaceRegularFile } from '../../kit/files/plain-file.ts';
 import { DAY_MS } from './point.ts';
@@ -109,7 +109,7 @@ export function openScorecardHistoryStore(
     async keep(look) {
       await mkdir(folder, { recursive: true, mode: 0o700 });
       await replaceRegularFile(
-        pathOf({ atMs: look.atMs, ...scoreOf(look) }),
+        pathOf({ atMs: look.atMs, ...computeScorecardScore(look) }),
         JSON.stringify({ version: VERSION, ...look }),
       );
       const all = await history();

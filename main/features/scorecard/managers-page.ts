@@ -4,21 +4,21 @@ import { buffer } from 'node:stream/consumers';
 import type { ScorecardReading, ScorecardHistoryEntry } from '../../../shared/model/ready/scorecard.ts';
 import { wordingsOf, type Language, type Wording } from '../../../shared/text.ts';
 import {
-  answerWords,
-  cardWords,
-  caveatsOf,
-  FULL,
-  gainWords,
-  isPoor,
-  levelOf,
-  needsWords,
-  nextPoints,
-  rangeWords,
-  scoreOf,
-  sumWords,
-  trendWords,
-  type NextPoint,
-  type Score,
+  describeReadinessVerdict,
+  scorecardWords,
+  scorecardCaveats,
+  MAX_SCORECARD_SCORE,
+  describeScoreGain,
+  isPoorAreaScore,
+  scoreRating,
+  describeReadinessNeeds,
+  cheapestMissingPoints,
+  describeScoreRange,
+  computeScorecardScore,
+  describeScoreCalculation,
+  describeScoreTrend,
+  type MissingScorecardPoint,
+  type ScorecardScore,
 } from '../../../shared/views/ready/scorecard.ts';
 import { loadFontFaces, type FontFace } from '../../evidence/fonts.ts';
 import { layOutTextLines } from '../../evidence/lines.ts';
@@ -81,15 +81,15 @@ export async function renderScorecardSummaryPdf({
   const bytes = buffer(page.document);
   const pen = penOn(page, language);
   const { width, write } = pen;
-  const score = scoreOf(look);
+  const score = computeScorecardScore(look);
   write(w('page.title'), { x: 0, y: 38, width }, { size: 20, face: 'strong' });
   write(w('page.of', { connection, atMs: look.atMs }), { x: 0, y: 68, width }, { size: 9.5, ink: PDF_COLOURS.muted });
   drawTotal(pen, look, score, before);
   drawAreas(pen, score);
-  drawSteps(pen, nextPoints(look));
+  drawSteps(pen, cheapestMissingPoints(look));
   pen.box({ x: 0, y: 752, width }, 0.6, PDF_COLOURS.line);
   let y = 758;
-  for (const words of [sumWords(score), w('page.scale'), w('page.method')])
+  for (const words of [describeScoreCalculation(score), w('page.scale'), w('page.method')])
     y = write(words, { x: 0, y, width }, { size: 8, ink: PDF_COLOURS.muted, lines: 3 });
   page.document.end();
   return bytes;
@@ -123,14 +123,14 @@ function penOn(page: PdfPage, language: Language): Pen {
 function drawTotal(
   { width, write, box }: Pen,
   look: ScorecardReading,
-  score: Score,
+  score: ScorecardScore,
   before: ScorecardHistoryEntry | undefined,
 ): void {
   box({ x: 0, y: 94, width }, 104, PDF_COLOURS.shade);
-  const figure = cardWords('figure', { score: score.score });
-  write(figure, { x: 18, y: 100, width: 96 }, { size: 44, face: 'strong', ink: TONES[levelOf(score)] });
+  const figure = scorecardWords('figure', { score: score.score });
+  write(figure, { x: 18, y: 100, width: 96 }, { size: 44, face: 'strong', ink: TONES[scoreRating(score)] });
   write(
-    cardWords(score.unknown > 0 ? 'atLeast' : 'outOf'),
+    scorecardWords(score.unknown > 0 ? 'atLeast' : 'outOf'),
     { x: 18, y: 164, width: 96 },
     { size: 10, ink: PDF_COLOURS.muted },
   );
@@ -138,48 +138,50 @@ function drawTotal(
     look.points.filter(({ state }) => states.includes(state)).length;
   const beside = { x: 122, width: width - 136 };
   const passed = w('page.passed', { earned: count('earned'), all: look.points.length - count('not-used') });
-  let y = write(answerWords(score), { ...beside, y: 101 }, { size: 14, face: 'strong' }) + 1;
+  let y = write(describeReadinessVerdict(score), { ...beside, y: 101 }, { size: 14, face: 'strong' }) + 1;
   const notes = [
-    needsWords(score),
+    describeReadinessNeeds(score),
     passed,
-    ...(before ? [trendWords(before, score.score)] : []),
+    ...(before ? [describeScoreTrend(before, score.score)] : []),
     ...(count('stale') > 0 ? [w('page.stale', { stale: count('stale') })] : []),
-    ...caveatsOf(score),
+    ...scorecardCaveats(score),
   ];
   for (const note of notes) y = write(note, { ...beside, y }, { size: notes.length > 5 ? 8 : 9.5 });
 }
 
-function drawAreas({ width, write, box }: Pen, { areas, unknown }: Score): void {
+function drawAreas({ width, write, box }: Pen, { areas, unknown }: ScorecardScore): void {
   write(w('page.areas'), { x: 0, y: 210, width }, { size: 12, face: 'strong' });
   const bar = { x: 272, width: width - 272 - 62 };
   if (unknown > 0)
     write(w('page.grey'), { x: bar.x, y: 214, width: width - bar.x }, { size: 8, ink: PDF_COLOURS.muted });
   for (const [row, each] of areas.entries()) {
     const y = 234 + row * 29;
-    write(cardWords(`area.${each.area}`), { x: 0, y, width: 262 }, { size: 9.5, face: 'strong' });
-    write(cardWords(`asks.${each.area}`), { x: 0, y: y + 12, width: 262 }, { size: 8.5, ink: PDF_COLOURS.muted });
+    write(scorecardWords(`area.${each.area}`), { x: 0, y, width: 262 }, { size: 9.5, face: 'strong' });
+    write(scorecardWords(`asks.${each.area}`), { x: 0, y: y + 12, width: 262 }, { size: 8.5, ink: PDF_COLOURS.muted });
     if (!each.isCounted) {
-      write(cardWords('state.not-used'), { ...bar, y: y + 5 }, { size: 9, ink: PDF_COLOURS.muted });
+      write(scorecardWords('state.not-used'), { ...bar, y: y + 5 }, { size: 9, ink: PDF_COLOURS.muted });
       continue;
     }
     const parts = [
-      [FULL, isPoor(each) ? TONES.poorTrack : TONES.track],
+      [MAX_SCORECARD_SCORE, isPoorAreaScore(each) ? TONES.poorTrack : TONES.track],
       [each.atMost, TONES.unknown],
-      [each.score, TONES[levelOf(each)]],
+      [each.score, TONES[scoreRating(each)]],
     ] as const;
-    for (const [figure, ink] of parts) box({ x: bar.x, y: y + 9, width: (bar.width * figure) / FULL }, 8, ink);
-    write(rangeWords(each), { x: width - 58, y: y + 5, width: 58 }, { size: 10, face: 'strong', align: 'end' });
+    for (const [figure, ink] of parts)
+      box({ x: bar.x, y: y + 9, width: (bar.width * figure) / MAX_SCORECARD_SCORE }, 8, ink);
+    write(describeScoreRange(each), { x: width - 58, y: y + 5, width: 58 }, { size: 10, face: 'strong', align: 'end' });
   }
 }
 
 /** Where a loss ends the business, not only slows it. */
 const GRAVE_AREAS: readonly string[] = ['data', 'security', 'availability'];
 
-function drawSteps({ width, write, box }: Pen, lost: readonly NextPoint[]): void {
+function drawSteps({ width, write, box }: Pen, lost: readonly MissingScorecardPoint[]): void {
   box({ x: 0, y: 532, width }, 0.6, PDF_COLOURS.line);
-  if (lost.length === 0) return void write(cardWords('next.none'), { x: 0, y: 544, width }, { size: 11 });
+  if (lost.length === 0) return void write(scorecardWords('next.none'), { x: 0, y: 544, width }, { size: 11 });
   const half = width / 2 - 12;
-  const weightOf = ({ area, gain }: NextPoint): number => gain + (GRAVE_AREAS.includes(area) ? FULL : 0);
+  const weightOf = ({ area, gain }: MissingScorecardPoint): number =>
+    gain + (GRAVE_AREAS.includes(area) ? MAX_SCORECARD_SCORE : 0);
   const gravest = lost.toSorted((a, b) => weightOf(b) - weightOf(a));
   // One of each area first: three ways to say "no backup" are one risk.
   const firsts = gravest.filter((point) => gravest.find(({ area }) => area === point.area) === point);
@@ -194,7 +196,7 @@ function drawSteps({ width, write, box }: Pen, lost: readonly NextPoint[]): void
     write(detail, { ...place, y: below }, { size: 8.5, ink: PDF_COLOURS.muted, lines: 2 });
   };
   for (const [row, point] of risks.slice(0, LISTED).entries())
-    item(0, row, TONES.poor, point.risk, w('page.area', { area: cardWords(`area.${point.area}`) }));
+    item(0, row, TONES.poor, point.risk, w('page.area', { area: scorecardWords(`area.${point.area}`) }));
   for (const [row, point] of lost.slice(0, LISTED).entries())
-    item(width - half, row, TONES.good, cardWords('goal', { title: point.title }), gainWords(point));
+    item(width - half, row, TONES.good, scorecardWords('goal', { title: point.title }), describeScoreGain(point));
 }

@@ -2,7 +2,7 @@
 
 import type { scorecardContract } from '../../../shared/contract/ready/scorecard.ts';
 import type { ScorecardReading } from '../../../shared/model/ready/scorecard.ts';
-import { agedLook, baselineOf } from '../../../shared/views/ready/scorecard.ts';
+import { markStaleScorecardPoints, scorecardBaseline } from '../../../shared/views/ready/scorecard.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
@@ -29,7 +29,7 @@ export function scorecardHandlers(engine: Engine): Handlers<typeof scorecardCont
 
   async function latest(profileId: string): Promise<ScorecardReading | null> {
     const look = await looksOf(profileId).latest();
-    return look && agedLook(look, clock.now());
+    return look && markStaleScorecardPoints(look, clock.now());
   }
 
   return {
@@ -50,7 +50,7 @@ export function scorecardHandlers(engine: Engine): Handlers<typeof scorecardCont
     async 'scorecard.pdf'({ profileId, language }) {
       const look = await latest(profileId);
       if (look === null) throw appError('not_found', 'scorecard.no-look');
-      const before = baselineOf(await looksOf(profileId).history(), look.atMs);
+      const before = scorecardBaseline(await looksOf(profileId).history(), look.atMs);
       const { renderScorecardSummaryPdf } = await import('./managers-page.ts');
       const connection = fleet.profile(profileId).name;
       const bytes = await renderScorecardSummaryPdf({ look, before, connection, language, createdMs: clock.now() });

@@ -3,7 +3,7 @@
 import type { Document } from 'mongodb';
 import type { PlannedChange, PlanOutcome } from '../../../shared/model/run.ts';
 import { text, type Text } from '../../../shared/text.ts';
-import { otherTypesText } from '../../../shared/views/mongo/data.ts';
+import { formatTypeMismatches } from '../../../shared/views/mongo/data.ts';
 import { appError } from '../../kit/app-error.ts';
 import { documentFromEntries, documentFromBase64, documentToBase64 } from '../../mongo/values/documents.ts';
 import { countFilterTypeMismatches } from '../../mongo/values/other-types.ts';
@@ -65,7 +65,9 @@ export async function selectDocuments(
   ]);
   if (sample?.length === 0) throw appError('not_found', 'mongo.none-match', { namespace: collection.namespace });
   const mixed =
-    others === null ? '' : [otherTypesText(others, false), otherTypesText(others, true)].filter(Boolean).join(', ');
+    others === null
+      ? ''
+      : [formatTypeMismatches(others, false), formatTypeMismatches(others, true)].filter(Boolean).join(', ');
   const sentence =
     count === null
       ? text('match.uncounted')

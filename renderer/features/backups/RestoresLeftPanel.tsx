@@ -4,7 +4,7 @@
 import type { RestoreLeftover } from '../../../shared/model/backup.ts';
 import { Panel } from '../../components/Screen.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
-import { LEFT_COLUMNS } from '../../../shared/views/backups.ts';
+import { RESTORE_LEFTOVER_COLUMNS } from '../../../shared/views/backups.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
@@ -26,7 +26,7 @@ export function RestoreLeftoversPanel() {
         title="left.title"
         rows={left}
         rowKey={({ id }) => id}
-        columns={LEFT_COLUMNS}
+        columns={RESTORE_LEFTOVER_COLUMNS}
         actions={{ title: t('left.actions'), of: (row) => <Actions left={row} /> }}
       />
     </Panel>

@@ -5,15 +5,15 @@ import { useState } from 'react';
 import type { CacheReport } from '../../../shared/contract/redis/cache-advice.ts';
 import { TTL_BUCKET_NAMES, TTL_BUCKETS_MS, type TtlBucketName } from '../../../shared/readings/expiry-outlook.ts';
 import {
-  adviceInDatabase,
+  cacheAdviceForDatabase,
   CACHE_SERVER_COLUMNS,
-  expiryOutlooks,
-  OUTLOOK_COLUMNS,
-  sampleText,
-  type Advice,
+  keyFamilyTtlForecasts,
+  TTL_FORECAST_COLUMNS,
+  keySampleSummary,
+  type CacheRecommendation,
   type AdvisedRunbook,
 } from '../../../shared/views/redis/cache-advice.ts';
-import { UNREAD_COLUMNS } from '../../../shared/views/redis/load.ts';
+import { NODE_READ_FAILURE_COLUMNS } from '../../../shared/views/redis/load.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { SelectField } from '../../components/Field.tsx';
@@ -55,7 +55,7 @@ export function CacheAdvice() {
       </Panel>
     );
   }
-  const advice = adviceInDatabase(data);
+  const advice = cacheAdviceForDatabase(data);
   return (
     <>
       <Panel
@@ -82,7 +82,12 @@ export function CacheAdvice() {
       </Panel>
       {data.unread.length > 0 && (
         <Notice health="attention" title={say('load.unread')}>
-          <ViewTable title="load.unread" columns={UNREAD_COLUMNS} rows={data.unread} rowKey={({ server }) => server} />
+          <ViewTable
+            title="load.unread"
+            columns={NODE_READ_FAILURE_COLUMNS}
+            rows={data.unread}
+            rowKey={({ server }) => server}
+          />
         </Notice>
       )}
       <ExpiryPanel report={data} />
@@ -105,7 +110,7 @@ const BUTTONS = {
   'backup.restore': 'warm',
 } as const satisfies Record<AdvisedRunbook['id'], string>;
 
-function AdviceRow({ advice: { says, reading, tone, runbooks } }: { readonly advice: Advice }) {
+function AdviceRow({ advice: { says, reading, tone, runbooks } }: { readonly advice: CacheRecommendation }) {
   const t = useWords(en);
   const say = useViewWords();
   return (
@@ -132,7 +137,7 @@ function ExpiryPanel({ report }: { readonly report: CacheReport }) {
   const [after, setAfter] = useState<TtlBucketName>('1 d');
   const choices = TTL_BUCKET_NAMES.map((value) => ({ value, label: formatLocalisedDuration(TTL_BUCKETS_MS[value]) }));
   const database = String(report.database);
-  const outlooks = expiryOutlooks(report, { expiryMs: TTL_BUCKETS_MS[expiry], afterMs: TTL_BUCKETS_MS[after] });
+  const outlooks = keyFamilyTtlForecasts(report, { expiryMs: TTL_BUCKETS_MS[expiry], afterMs: TTL_BUCKETS_MS[after] });
   return (
     <Panel title={t('outlook')}>
       <div className="flex flex-wrap items-end gap-16 mb-16">
@@ -154,7 +159,7 @@ function ExpiryPanel({ report }: { readonly report: CacheReport }) {
       ) : (
         <ViewTable
           title="advice.families"
-          columns={OUTLOOK_COLUMNS}
+          columns={TTL_FORECAST_COLUMNS}
           rows={outlooks}
           rowKey={({ pattern }) => pattern}
           actions={{
@@ -178,7 +183,7 @@ function ExpiryPanel({ report }: { readonly report: CacheReport }) {
         />
       )}
       <p className="small mt-8">
-        {say(sampleText(report))} {t('assumes')}
+        {say(keySampleSummary(report))} {t('assumes')}
       </p>
       <p className="small">{say('advice.byFamily')}</p>
     </Panel>

@@ -5,7 +5,7 @@ import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { CONNECTION_COLUMNS, connectionRow } from '../../../shared/views/connections.ts';
-import { cellOf, viewText } from '../../../shared/views/view.ts';
+import { cellForColumn, viewText } from '../../../shared/views/view.ts';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { href } from '../../route.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
@@ -111,7 +111,7 @@ function Line({ row: { profile }, fleet, why }: LineProps) {
         <span className="small">{shell(`environment.${profile.environment}`)}</span>
       </th>
       <td>
-        <ViewCell cell={cellOf(health, row)} isHealth />
+        <ViewCell cell={cellForColumn(health, row)} isHealth />
       </td>
       <td className="wrap-anywhere">
         {row.worst ? sayText(row.worst.title) : <span className="text-muted">{fleet ? t('none') : why}</span>}{' '}
@@ -120,10 +120,10 @@ function Line({ row: { profile }, fleet, why }: LineProps) {
         )}
       </td>
       <td>
-        <ViewCell cell={cellOf(lag, row)} />
+        <ViewCell cell={cellForColumn(lag, row)} />
       </td>
       <td>
-        <ViewCell cell={cellOf(rpo, row)} />
+        <ViewCell cell={cellForColumn(rpo, row)} />
       </td>
     </tr>
   );

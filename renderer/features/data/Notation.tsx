@@ -1,9 +1,9 @@
 // A value in mongosh notation, coloured. It is only ever text.
 
-import { tokensOf, type TokenKind } from '../../../shared/views/mongo/notation.ts';
+import { tokeniseMongosh, type MongoshTokenKind } from '../../../shared/views/mongo/notation.ts';
 
 /** Strings are isolated, so that Arabic text does not change places with what stands beside it. */
-const COLOURS: Readonly<Record<TokenKind, string>> = {
+const COLOURS: Readonly<Record<MongoshTokenKind, string>> = {
   string: 'text-healthy [unicode-bidi:isolate]',
   number: 'text-attention',
   keyword: 'font-semibold',
@@ -12,7 +12,7 @@ const COLOURS: Readonly<Record<TokenKind, string>> = {
 };
 
 export function HighlightedMongoshValue({ text }: { readonly text: string }) {
-  return tokensOf(text).map(({ kind, text: part }, index) =>
+  return tokeniseMongosh(text).map(({ kind, text: part }, index) =>
     kind === null ? (
       part
     ) : (

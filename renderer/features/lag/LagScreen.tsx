@@ -10,9 +10,13 @@ import { isStillInTopology, isNotHealthy, type Health } from '../../../shared/mo
 import { shardsOf } from '../../../shared/model/redis.ts';
 import { LAG_ALERT_MS } from '../../../shared/readings/reading.ts';
 import { lagSummary, MONGO_LAG_COLUMNS, REDIS_LAG_COLUMNS } from '../../../shared/views/lag.ts';
-import { mongoRows } from '../../../shared/views/mongo/members.ts';
+import { mongoMemberRows } from '../../../shared/views/mongo/members.ts';
 import { redisLagRows } from '../../../shared/views/redis/nodes.ts';
-import { needsStandby, READINESS_COLUMNS, readinessRows } from '../../../shared/views/redis/readiness.ts';
+import {
+  shardNeedsReplica,
+  FAILOVER_READINESS_COLUMNS,
+  failoverReadinessRows,
+} from '../../../shared/views/redis/readiness.ts';
 import type { NamedColumn } from '../../../shared/views/view.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { highestSeries, roundedChartEndMs, type ChartSeries } from '../../charts/chart-series.ts';
@@ -79,7 +83,7 @@ export function LagScreen() {
               )}
               {has('redis') && <LagPanel kind="redis" rows={redis} columns={REDIS_LAG_COLUMNS} window={window} />}
               {has('mongo') && <LagPanel kind="mongo" rows={members} columns={MONGO_LAG_COLUMNS} window={window} />}
-              {shardsOf(fleet.redisNodes).some(needsStandby) && (
+              {shardsOf(fleet.redisNodes).some(shardNeedsReplica) && (
                 <DeferOffscreen as="div" rows={redis.length} className={styles.wide}>
                   {() => <Readiness fleet={fleet} />}
                 </DeferOffscreen>
@@ -96,7 +100,7 @@ function viewOf(fleet: FleetState) {
   return {
     fleet,
     redis: redisLagRows(fleet).filter(isStillInTopology),
-    mongo: mongoRows(fleet).filter(isStillInTopology),
+    mongo: mongoMemberRows(fleet).filter(isStillInTopology),
   };
 }
 
@@ -107,8 +111,8 @@ function Readiness({ fleet }: { readonly fleet: FleetState }) {
     <Panel title={say('ready.title')}>
       <ViewTable
         title="ready.title"
-        columns={READINESS_COLUMNS}
-        rows={readinessRows(fleet, Object.values(runs ?? {}))}
+        columns={FAILOVER_READINESS_COLUMNS}
+        rows={failoverReadinessRows(fleet, Object.values(runs ?? {}))}
         rowKey={({ id }) => id}
         around={{
           server: ({ shard }, server) => <LegendSwatch colour={shardColour(shard)}>{server}</LegendSwatch>,

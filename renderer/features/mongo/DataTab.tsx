@@ -4,9 +4,9 @@ import { useState } from 'react';
 import {
   COLLECTION_COLUMNS,
   collectionsSummary,
-  FIELD_COLUMNS,
-  LARGEST_COLUMNS,
-  sampleSummary,
+  SAMPLED_FIELD_COLUMNS,
+  LARGEST_DOCUMENT_COLUMNS,
+  collectionSampleSummary,
 } from '../../../shared/views/mongo/data.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
@@ -151,14 +151,14 @@ function Fields({ namespace }: { readonly namespace: string }) {
           <Skeleton lines={6} height={18} />
         ) : (
           <>
-            {sampleSummary(data).map((each) => (
+            {collectionSampleSummary(data).map((each) => (
               <p key={each.key} className="small mb-8">
                 {say(each)}
               </p>
             ))}
             <ViewTable
               title="mongo.fields"
-              columns={FIELD_COLUMNS}
+              columns={SAMPLED_FIELD_COLUMNS}
               rows={data.fields}
               rowKey={({ path }) => path}
               around={{ path: ({ path }) => <Code>{path}</Code> }}
@@ -170,7 +170,7 @@ function Fields({ namespace }: { readonly namespace: string }) {
         <Panel title={say(largest)}>
           <ViewTable
             title={largest}
-            columns={LARGEST_COLUMNS}
+            columns={LARGEST_DOCUMENT_COLUMNS}
             rows={data.largest}
             rowKey={({ id }) => id}
             around={{

@@ -2,7 +2,11 @@
 
 import { useState } from 'react';
 import type { ExposedSecrets as Found } from '../../../shared/contract/exposed-secrets.ts';
-import { EXPOSED_COLUMNS, exposedSummary, wayOutTexts } from '../../../shared/views/mongo/users.ts';
+import {
+  EXPOSED_SECRET_COLUMNS,
+  exposedSecretsSummary,
+  exposedSecretRemedies,
+} from '../../../shared/views/mongo/users.ts';
 import { Button } from '../../components/Button.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
@@ -32,12 +36,17 @@ export function ExposedSecrets() {
         </Button>
       }
     >
-      <p className={found ? '' : 'small'}>{found ? say(exposedSummary(found)) : t('exposedText')}</p>
+      <p className={found ? '' : 'small'}>{found ? say(exposedSecretsSummary(found)) : t('exposedText')}</p>
       {found && found.found.length > 0 && (
         <>
-          <ViewTable title="exposed.title" columns={EXPOSED_COLUMNS} rows={found.found} rowKey={({ id }) => id} />
+          <ViewTable
+            title="exposed.title"
+            columns={EXPOSED_SECRET_COLUMNS}
+            rows={found.found}
+            rowKey={({ id }) => id}
+          />
           <ul className="stack gap-6 mt-12 small">
-            {wayOutTexts(found).map((way) => (
+            {exposedSecretRemedies(found).map((way) => (
               <li key={way.key}>{say(way)}</li>
             ))}
           </ul>

@@ -1,8 +1,13 @@
 // The members of the set side by side with what they are in it, what can be changed, and what they remember of elections.
 
 import { isStillInTopology } from '../../../shared/model/health.ts';
-import { MEMBER_COLUMNS, mongoRows, setSummary, type MongoRow } from '../../../shared/views/mongo/members.ts';
-import { SET_EVENT_COLUMNS } from '../../../shared/views/mongo/insight.ts';
+import {
+  MEMBER_COLUMNS,
+  mongoMemberRows,
+  oplogWindowSummary,
+  type MongoMemberRow,
+} from '../../../shared/views/mongo/members.ts';
+import { REPLICA_SET_EVENT_COLUMNS } from '../../../shared/views/mongo/insight.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState } from '../../components/States.tsx';
@@ -25,7 +30,7 @@ export function MongoMembersTab() {
   const events = useAnswer(profileId, (signal) => call('mongo.setEvents', { profileId }, { signal }));
   const isSet = fleet.mongo?.mode === 'replica-set';
   const isStuck = isSet && fleet.mongo?.primary === null;
-  const summary = fleet.mongo && setSummary(fleet.mongo);
+  const summary = fleet.mongo && oplogWindowSummary(fleet.mongo);
   return (
     <>
       <Panel
@@ -46,9 +51,9 @@ export function MongoMembersTab() {
         <ViewTable
           title="mongo.members"
           columns={MEMBER_COLUMNS}
-          rows={mongoRows(fleet).filter(isStillInTopology)}
+          rows={mongoMemberRows(fleet).filter(isStillInTopology)}
           rowKey={({ key }) => key}
-          {...(isSet && { actions: { title: t('actions'), of: (row: MongoRow) => <MemberActions row={row} /> } })}
+          {...(isSet && { actions: { title: t('actions'), of: (row: MongoMemberRow) => <MemberActions row={row} /> } })}
         />
         {summary && <p className="small mt-10">{say(summary)}</p>}
       </Panel>
@@ -56,7 +61,7 @@ export function MongoMembersTab() {
       <MultiServerListPanel
         answer={events}
         title="mongo.events"
-        columns={SET_EVENT_COLUMNS}
+        columns={REPLICA_SET_EVENT_COLUMNS}
         rowKey={({ id }) => id}
         none={<EmptyState title={say('mongo.noEvents')} text={t('noEventsText')} />}
       />
@@ -64,7 +69,7 @@ export function MongoMembersTab() {
   );
 }
 
-function MemberActions({ row: { key, state, arbiter } }: { readonly row: MongoRow }) {
+function MemberActions({ row: { key, state, arbiter } }: { readonly row: MongoMemberRow }) {
   const t = useWords(en);
   const to = (runbook: string) => href('runbooks', runbook, { member: key });
   if (state === 'PRIMARY')

@@ -1,6 +1,6 @@
 // What clients keep the members busy with now, and who is connected.
 
-import { OPERATION_COLUMNS, POOL_COLUMNS } from '../../../shared/views/mongo/insight.ts';
+import { CURRENT_OP_COLUMNS, CONNECTION_POOL_COLUMNS } from '../../../shared/views/mongo/insight.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
 import { EmptyState } from '../../components/States.tsx';
@@ -26,7 +26,7 @@ export function MongoCurrentOpsTab() {
         fill={false}
         answer={operations}
         title="mongo.operations"
-        columns={OPERATION_COLUMNS}
+        columns={CURRENT_OP_COLUMNS}
         rowKey={({ id }) => id}
         around={{ shape: ({ shape }, cell) => (shape === null ? cell : <Code>{shape}</Code>) }}
         none={<EmptyState title={say('mongo.noOperations')} />}
@@ -43,7 +43,7 @@ export function MongoCurrentOpsTab() {
         fill={false}
         answer={pools}
         title="mongo.pools"
-        columns={POOL_COLUMNS}
+        columns={CONNECTION_POOL_COLUMNS}
         rowKey={({ id }) => id}
         none={<EmptyState title={t('noPools')} />}
       />

@@ -2,11 +2,11 @@
 
 import { useState } from 'react';
 import {
-  DRIVERS,
-  POOL_SIZES,
-  poolSettings,
-  type Driver,
-  type PoolSize,
+  MONGO_DRIVER_NAMES,
+  POOL_SIZE_PRESETS,
+  poolSettingsSnippet,
+  type MongoDriverName,
+  type PoolSizePreset,
 } from '../../../shared/views/mongo/pool-settings.ts';
 import { CopyButton } from '../../components/Button.tsx';
 import { CodeBlock } from '../../components/Code.tsx';
@@ -17,9 +17,9 @@ import en from './en.json';
 
 export function DriverPoolSettings() {
   const t = useWords(en);
-  const [driver, setDriver] = useState<Driver>('node');
-  const [size, setSize] = useState<PoolSize>('usual');
-  const settings = poolSettings(driver, size);
+  const [driver, setDriver] = useState<MongoDriverName>('node');
+  const [size, setSize] = useState<PoolSizePreset>('usual');
+  const settings = poolSettingsSnippet(driver, size);
   return (
     <Panel title={t('poolSettings')} aside={<CopyButton text={settings} kind="quiet" />}>
       <p className="small mb-10">{t('poolSettingsText')}</p>
@@ -27,14 +27,14 @@ export function DriverPoolSettings() {
         <SelectField
           label={t('driver')}
           value={driver}
-          onChange={(value) => setDriver(value as Driver)}
-          choices={DRIVERS.map((value) => ({ value, label: t(`driver.${value}`) }))}
+          onChange={(value) => setDriver(value as MongoDriverName)}
+          choices={MONGO_DRIVER_NAMES.map((value) => ({ value, label: t(`driver.${value}`) }))}
         />
         <SelectField
           label={t('poolSize')}
           value={size}
-          onChange={(value) => setSize(value as PoolSize)}
-          choices={POOL_SIZES.map((value) => ({ value, label: t(`poolSize.${value}`) }))}
+          onChange={(value) => setSize(value as PoolSizePreset)}
+          choices={POOL_SIZE_PRESETS.map((value) => ({ value, label: t(`poolSize.${value}`) }))}
         />
       </div>
       <CodeBlock>{settings}</CodeBlock>

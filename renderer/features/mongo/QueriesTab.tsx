@@ -3,13 +3,13 @@
 import { useState } from 'react';
 import type { SlowQuery } from '../../../shared/contract/mongo/insight.ts';
 import {
-  explainedText,
+  describeExplainResult,
   indexCostText,
-  replacedText,
+  replacedIndexesText,
   SLOW_QUERY_COLUMNS,
   slowQueriesSummary,
-  suggestedParameters,
-  suggestionText,
+  suggestedIndexParameters,
+  indexSuggestionText,
 } from '../../../shared/views/mongo/insight.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
@@ -113,7 +113,7 @@ function Explained({ query: { namespace, shape }, onClose }: ExplainedProps) {
       ) : answer.data === undefined ? (
         <Skeleton lines={1} height={18} />
       ) : (
-        <p>{explainedText(answer.data).map(say).join(' ')}</p>
+        <p>{describeExplainResult(answer.data).map(say).join(' ')}</p>
       )}
     </Dialog>
   );
@@ -123,13 +123,13 @@ function Suggestion({ query }: { readonly query: SlowQuery }) {
   const t = useWords(en);
   const say = useViewWords();
   const cost = indexCostText(query);
-  const replaced = replacedText(query);
-  const parameters = suggestedParameters(query.namespace, query.index!);
+  const replaced = replacedIndexesText(query);
+  const parameters = suggestedIndexParameters(query.namespace, query.index!);
   return (
     <li className="row flex-wrap justify-between gap-x-16 gap-y-8">
       <div className="flex-[1_1_420px] min-w-0">
         <Code>{query.shape}</Code>
-        <p>{say(suggestionText(query)!)}</p>
+        <p>{say(indexSuggestionText(query)!)}</p>
         {cost && <p className="small">{say(cost)}</p>}
         {replaced && <p className="small">{say(replaced)}</p>}
       </div>

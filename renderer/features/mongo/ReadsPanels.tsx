@@ -1,6 +1,6 @@
 // Who answers an application by its read preference, and what one failure more would stop.
 
-import { READ_COLUMNS, WITHOUT_COLUMNS } from '../../../shared/views/mongo/insight.ts';
+import { READ_PREFERENCE_COLUMNS, MEMBER_FAILURE_COLUMNS } from '../../../shared/views/mongo/insight.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
@@ -45,7 +45,7 @@ export function ReadPreferencePanels() {
         ) : (
           <ViewTable
             title="mongo.reads"
-            columns={READ_COLUMNS}
+            columns={READ_PREFERENCE_COLUMNS}
             rows={data.ways}
             rowKey={({ way }) => way}
             around={{ way: ({ way }) => <Code>{way}</Code> }}
@@ -56,7 +56,7 @@ export function ReadPreferencePanels() {
         <Panel title={say('mongo.without')}>
           <ViewTable
             title="mongo.without"
-            columns={WITHOUT_COLUMNS}
+            columns={MEMBER_FAILURE_COLUMNS}
             rows={data.without}
             rowKey={({ server }) => server}
           />

@@ -1,7 +1,7 @@
 // Who may sign in, what each can really do, and the way to fewer rights and new passwords.
 
 import type { MongoUserRow } from '../../../shared/contract/mongo/users.ts';
-import { USER_COLUMNS, usersSummary } from '../../../shared/views/mongo/users.ts';
+import { MONGO_USER_COLUMNS, mongoUsersSummary } from '../../../shared/views/mongo/users.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { EmptyState, Notice } from '../../components/States.tsx';
 import { href } from '../../route.ts';
@@ -23,7 +23,7 @@ export function MongoUsersTab() {
   // The runbook restarts one member after the other, which a single server cannot do.
   const isSet = useFleet((fleet) => fleet.data?.mongo?.mode === 'replica-set');
   const hasTls = useSelectedProfileRow()?.profile.mongo?.tls !== undefined;
-  const summary = data ? usersSummary(data).map(say) : [];
+  const summary = data ? mongoUsersSummary(data).map(say) : [];
   return (
     <>
       {data?.isOpen && (
@@ -48,7 +48,7 @@ export function MongoUsersTab() {
       <MultiServerListPanel
         answer={answer}
         title="mongo.users"
-        columns={USER_COLUMNS}
+        columns={MONGO_USER_COLUMNS}
         rowKey={({ id }) => id}
         none={<EmptyState title={say('mongo.noUsers')} />}
         actions={{ title: t('actions'), of: (row) => <UserActions {...row} /> }}

@@ -4,7 +4,7 @@ import { useState, type ReactNode } from 'react';
 import type { RecordedEvents } from '../../../shared/contract/recorder.ts';
 import type { Health } from '../../../shared/model/health.ts';
 import type { Text } from '../../../shared/text.ts';
-import { gapTitle } from '../../../shared/views/history.ts';
+import { recordingGapTitle } from '../../../shared/views/history.ts';
 import { SearchBox } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
@@ -48,7 +48,7 @@ export function RecordedEventsPanel({
     id: `gap-${gap.fromMs}`,
     atMs: gap.fromMs,
     health: 'unknown',
-    title: gapTitle(gap),
+    title: recordingGapTitle(gap),
   }));
   // What is not here was left out for its number: then the engine goes through all of them.
   const isDeep = data?.isCut === true && searched.trim() !== '';

@@ -4,7 +4,7 @@ import { type KeyboardEvent, useEffect, useState } from 'react';
 import { create } from 'zustand';
 import type { CommandHelp, RedisCommandReply } from '../../../shared/contract/redis/insight.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import { redisRows } from '../../../shared/views/redis/nodes.ts';
+import { redisNodeRows } from '../../../shared/views/redis/nodes.ts';
 import { Button, ButtonLink, CopyButton } from '../../components/Button.tsx';
 import { Code, CodeBlock } from '../../components/Code.tsx';
 import { SelectField, TextField } from '../../components/Field.tsx';
@@ -103,7 +103,7 @@ export function RedisCommandLineTab() {
 function NodeChoice({ node, onChange }: { readonly node: string; readonly onChange: (node: string) => void }) {
   const t = useWords(en);
   const servers = useFleet(({ data }) =>
-    (data ? redisRows(data).map(({ server, role }) => `${server} ${role}`) : []).join('\n'),
+    (data ? redisNodeRows(data).map(({ server, role }) => `${server} ${role}`) : []).join('\n'),
   );
   const choices = servers.split('\n').flatMap((line) => {
     const [value = '', description = ''] = line.split(' ');

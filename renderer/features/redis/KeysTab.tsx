@@ -3,17 +3,17 @@
 import { useState } from 'react';
 import type { KeyFamily, KeyScanState, LargeKey } from '../../../shared/contract/redis/insight.ts';
 import {
-  FAMILY_COLUMNS,
-  keysFacts,
-  keysSummary,
-  keysView,
+  KEY_FAMILY_COLUMNS,
+  keyScanFacts,
+  keyScanSummary,
+  keyScanView,
   LARGE_KEY_COLUMNS,
-  SCANNED_COLUMNS,
-  usedKeys,
-  type KeysView,
+  SCANNED_SHARD_COLUMNS,
+  hotKeysView,
+  type KeyScanView,
 } from '../../../shared/views/redis/keys.ts';
 import type { Text } from '../../../shared/text.ts';
-import { viewText, type NamedColumn, type ViewKey } from '../../../shared/views/view.ts';
+import { viewText, type NamedColumn, type ViewTextKey } from '../../../shared/views/view.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
@@ -62,7 +62,7 @@ function Analysis({ profileId, database }: { readonly profileId: string; readonl
 function Keys({ state, profileId }: { readonly state: KeyScanState; readonly profileId: string }) {
   const t = useWords(en);
   const [refusal, setRefusal] = useState<AppError>();
-  const view = keysView(state);
+  const view = keyScanView(state);
   const { database } = view;
   const begin = (share: number): void => {
     setRefusal(undefined);
@@ -93,7 +93,7 @@ function Keys({ state, profileId }: { readonly state: KeyScanState; readonly pro
 }
 
 interface FoundProps {
-  readonly view: KeysView;
+  readonly view: KeyScanView;
   readonly start: React.ReactNode;
   readonly profileId: string;
 }
@@ -101,7 +101,7 @@ interface FoundProps {
 function Found({ view, start, profileId }: FoundProps) {
   const t = useWords(en);
   const say = useViewWords();
-  const [summary, ...more] = keysSummary(view).map(say);
+  const [summary, ...more] = keyScanSummary(view).map(say);
   const { database } = view;
   const isRunning = view.status === 'running';
   const failed = view.shards.filter(({ status }) => status === 'failed');
@@ -139,14 +139,19 @@ function Found({ view, start, profileId }: FoundProps) {
           </div>
         )}
         <div className="flex flex-wrap gap-x-40 gap-y-12 mt-16">
-          {keysFacts(view).map((fact) => (
+          {keyScanFacts(view).map((fact) => (
             <ViewMetricTile key={fact.title.key} fact={fact} />
           ))}
         </div>
       </Panel>
       {failed.length > 0 && (
         <Notice health="critical" title={t('unreadShards')}>
-          <ViewTable title="keyScan.shards" columns={SCANNED_COLUMNS} rows={failed} rowKey={({ server }) => server} />
+          <ViewTable
+            title="keyScan.shards"
+            columns={SCANNED_SHARD_COLUMNS}
+            rows={failed}
+            rowKey={({ server }) => server}
+          />
         </Notice>
       )}
       <Panel title={say('keys.families')} aside={t('familiesHint')}>
@@ -157,7 +162,7 @@ function Found({ view, start, profileId }: FoundProps) {
         ) : (
           <ViewTable
             title="keys.families"
-            columns={FAMILY_COLUMNS}
+            columns={KEY_FAMILY_COLUMNS}
             rows={view.families}
             rowKey={({ pattern }) => pattern}
             around={{
@@ -177,14 +182,14 @@ function Found({ view, start, profileId }: FoundProps) {
           <p className="small mt-8">{say(viewText('keys.moreFamilies', { count: view.moreFamilies }))}</p>
         )}
       </Panel>
-      <KeyTable {...usedKeys(view)} />
+      <KeyTable {...hotKeysView(view)} />
       <KeyTable title="keys.largest" columns={LARGE_KEY_COLUMNS} rows={view.largest} />
     </>
   );
 }
 
 interface KeyTableProps<Row> {
-  readonly title: ViewKey;
+  readonly title: ViewTextKey;
   readonly columns: readonly NamedColumn<Row>[];
   readonly rows: readonly Row[];
   readonly note?: Text | null;

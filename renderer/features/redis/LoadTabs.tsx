@@ -2,10 +2,10 @@
 
 import {
   CLIENT_COLUMNS,
-  COMMAND_COLUMNS,
-  SLOW_COLUMNS,
-  TROUBLE_COLUMNS,
-  unwatchedIn,
+  COMMAND_STATS_COLUMNS,
+  SLOWLOG_COLUMNS,
+  ERROR_AND_LATENCY_COLUMNS,
+  latencyMonitorOffNotes,
 } from '../../../shared/views/redis/load.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Panel } from '../../components/Screen.tsx';
@@ -32,7 +32,7 @@ export function SlowLogTab() {
     <MultiServerListPanel
       answer={answer}
       title="load.slowLog"
-      columns={SLOW_COLUMNS}
+      columns={SLOWLOG_COLUMNS}
       rowKey={({ id }) => id}
       actions={{
         title: t('actions'),
@@ -92,9 +92,14 @@ export function RedisCommandStatsTab() {
           ) : data.troubles.length === 0 ? (
             <p className="text-muted">{say('load.noTroubles')}</p>
           ) : (
-            <ViewTable title="load.troubles" columns={TROUBLE_COLUMNS} rows={data.troubles} rowKey={({ id }) => id} />
+            <ViewTable
+              title="load.troubles"
+              columns={ERROR_AND_LATENCY_COLUMNS}
+              rows={data.troubles}
+              rowKey={({ id }) => id}
+            />
           )}
-          {unwatchedIn(data).map((each) => (
+          {latencyMonitorOffNotes(data).map((each) => (
             <p key={each.key} className="small mt-8">
               {say(each)}
             </p>
@@ -104,7 +109,7 @@ export function RedisCommandStatsTab() {
       <MultiServerListPanel
         answer={answer}
         title="load.commands"
-        columns={COMMAND_COLUMNS}
+        columns={COMMAND_STATS_COLUMNS}
         rowKey={({ command }) => command}
         none={<EmptyState title={t('noCommands')} />}
       />

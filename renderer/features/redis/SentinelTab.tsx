@@ -3,7 +3,7 @@
 import { formatAddress } from '../../../shared/address.ts';
 import type { SentinelGroup } from '../../../shared/sentinel.ts';
 import {
-  CANDIDATE_COLUMNS,
+  FAILOVER_CANDIDATE_COLUMNS,
   SENTINEL_COLUMNS,
   sentinelFacts,
   sentinelsView,
@@ -96,7 +96,7 @@ function Sentinels({ group }: { readonly group: SentinelGroup }) {
         ) : (
           <ViewTable
             title="sentinel.candidates"
-            columns={CANDIDATE_COLUMNS}
+            columns={FAILOVER_CANDIDATE_COLUMNS}
             rows={view.replicas}
             rowKey={({ server }) => server}
           />

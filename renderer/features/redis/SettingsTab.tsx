@@ -4,20 +4,20 @@ import { type ReactNode, useState } from 'react';
 import type { MultiServerList } from '../../../shared/contract/redis/insight.ts';
 import type { RedisConfigList, AclUserList } from '../../../shared/contract/redis/settings.ts';
 import type { Text } from '../../../shared/text.ts';
-import { missingIn, UNREAD_COLUMNS } from '../../../shared/views/redis/load.ts';
+import { incompleteListNotes, NODE_READ_FAILURE_COLUMNS } from '../../../shared/views/redis/load.ts';
 import {
-  isOdd,
-  isUneven,
-  SETTING_COLUMNS,
-  settingLines,
-  type SettingLine,
-  settingsSummary,
-  USER_COLUMNS,
-  userLines,
-  type UserLine,
-  usersSummary,
+  hasConfigDrift,
+  isAclUserInconsistent,
+  REDIS_CONFIG_COLUMNS,
+  redisConfigTableLines,
+  type RedisConfigTableLine,
+  redisConfigSummary,
+  ACL_USER_COLUMNS,
+  aclUserTableLines,
+  type AclUserTableLine,
+  aclUsersSummary,
 } from '../../../shared/views/redis/settings.ts';
-import type { ViewKey } from '../../../shared/views/view.ts';
+import type { ViewTextKey } from '../../../shared/views/view.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { CheckboxField } from '../../components/Field.tsx';
@@ -39,23 +39,23 @@ export function RedisConfigTab() {
   const users = useAnswer(profileId, (signal) => call('redis.users', { profileId }, { signal }));
   return (
     <>
-      <Compared answer={settings} title="settings.title" summary={settingsSummary}>
+      <Compared answer={settings} title="settings.title" summary={redisConfigSummary}>
         {(list: RedisConfigList, isAll) => (
           <Rows
             title="settings.title"
-            columns={SETTING_COLUMNS}
-            rows={settingLines(isAll ? list.rows : list.rows.filter(isOdd))}
+            columns={REDIS_CONFIG_COLUMNS}
+            rows={redisConfigTableLines(isAll ? list.rows : list.rows.filter(hasConfigDrift))}
             actions={{ title: t('actions'), of: (line) => <SettingAction line={line} /> }}
           />
         )}
       </Compared>
-      <Compared answer={users} title="users.title" summary={usersSummary}>
+      <Compared answer={users} title="users.title" summary={aclUsersSummary}>
         {(list: AclUserList, isAll) => (
           <>
             <Rows
               title="users.title"
-              columns={USER_COLUMNS}
-              rows={userLines(isAll ? list.rows : list.rows.filter(isUneven))}
+              columns={ACL_USER_COLUMNS}
+              rows={aclUserTableLines(isAll ? list.rows : list.rows.filter(isAclUserInconsistent))}
               actions={{ title: t('actions'), of: (line) => <UserAction line={line} /> }}
             />
             <div className="row flex-wrap gap-10 mt-10">
@@ -75,7 +75,7 @@ function Rows<Line extends { readonly id: string }>(props: Omit<ViewTableProps<L
 }
 
 /** The value of this line for all nodes. What is read only at a start needs a rolling restart; a secret has no runbook. */
-function SettingAction({ line: { row, value } }: { readonly line: SettingLine }) {
+function SettingAction({ line: { row, value } }: { readonly line: RedisConfigTableLine }) {
   const t = useWords(en);
   if (row.kind === 'secret') return null;
   const written = value === '' ? '""' : (value ?? '');
@@ -90,22 +90,22 @@ function SettingAction({ line: { row, value } }: { readonly line: SettingLine })
   );
 }
 
-function UserAction({ line: { user, version, servers } }: { readonly line: UserLine }) {
+function UserAction({ line: { user, version, servers } }: { readonly line: AclUserTableLine }) {
   const t = useWords(en);
   if (version === null) return null;
-  const parameters = isUneven(user)
+  const parameters = isAclUserInconsistent(user)
     ? { user: user.name, change: 'copy', from: servers[0]! }
     : { user: user.name, rules: version.rules };
   return (
     <ButtonLink kind="quiet" href={href('runbooks', 'redis.acl-user', parameters)}>
-      {t(isUneven(user) ? 'setEverywhere' : 'change')}
+      {t(isAclUserInconsistent(user) ? 'setEverywhere' : 'change')}
     </ButtonLink>
   );
 }
 
 interface ComparedProps<List> {
   readonly answer: Answer<List>;
-  readonly title: ViewKey;
+  readonly title: ViewTextKey;
   readonly summary: (list: List) => readonly Text[];
   readonly children: (list: List, isAll: boolean) => ReactNode;
 }
@@ -137,10 +137,10 @@ function Compared<List extends MultiServerList<unknown>>({ answer, title, summar
       ) : (
         <div className="stack gap-10">
           {data.unread.length > 0 && (
-            <Notice health="attention" title={say(missingIn({ ...data, more: 0 })[0]!)}>
+            <Notice health="attention" title={say(incompleteListNotes({ ...data, more: 0 })[0]!)}>
               <ViewTable
                 title="load.unread"
-                columns={UNREAD_COLUMNS}
+                columns={NODE_READ_FAILURE_COLUMNS}
                 rows={data.unread}
                 rowKey={({ server }) => server}
               />

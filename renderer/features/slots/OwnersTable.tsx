@@ -2,7 +2,7 @@
 
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { LegendSwatch } from '../../components/Health.tsx';
-import { OWNER_COLUMNS, ownerRows } from '../../../shared/views/slots.ts';
+import { SLOT_OWNER_TABLE_COLUMNS, slotOwnerRows } from '../../../shared/views/slots.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
 import { ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
@@ -19,8 +19,8 @@ export function SlotOwnersTable({ fleet, onPoint }: SlotOwnersTableProps) {
   return (
     <ViewTable
       title="slots.owners"
-      columns={OWNER_COLUMNS}
-      rows={ownerRows(fleet)}
+      columns={SLOT_OWNER_TABLE_COLUMNS}
+      rows={slotOwnerRows(fleet)}
       rowKey={({ shard }) => shard?.primary.id ?? 'nobody'}
       around={{
         owner: ({ shard }, owner) => {

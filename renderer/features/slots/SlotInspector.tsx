@@ -5,8 +5,8 @@ import { LegendSwatch, Tag } from '../../components/Health.tsx';
 import type { SlotKeys } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Shard } from '../../../shared/model/redis.ts';
-import { OWNER, slotFacts } from '../../../shared/views/slots.ts';
-import { cellOf, viewText } from '../../../shared/views/view.ts';
+import { SLOT_OWNER_COLUMN, slotFacts } from '../../../shared/views/slots.ts';
+import { cellForColumn, viewText } from '../../../shared/views/view.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
 import { Code } from '../../components/Code.tsx';
 import { useViewWords } from '../../views/view-words.ts';
@@ -46,7 +46,7 @@ export function SlotInspector({ shards, slot }: { readonly shards: readonly Shar
       <dd>
         {owner ? (
           <LegendSwatch colour={shardColour(owner.index)}>
-            <ViewCell cell={cellOf(OWNER, { shard: owner })} />
+            <ViewCell cell={cellForColumn(SLOT_OWNER_COLUMN, { shard: owner })} />
           </LegendSwatch>
         ) : (
           <Tag tone="critical">{t('unserved')}</Tag>

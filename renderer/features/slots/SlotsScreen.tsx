@@ -15,8 +15,8 @@ import {
 } from '../../../shared/slots.ts';
 import type { Problem } from '../../../shared/model/health.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { RANGE_COLUMNS, rangesInOrder, slotsSummary, slotsView } from '../../../shared/views/slots.ts';
-import { wordsOf } from '../../../shared/views/view.ts';
+import { SLOT_RANGE_COLUMNS, slotRangesWithOwners, slotsSummary, slotsView } from '../../../shared/views/slots.ts';
+import { formatCellValue } from '../../../shared/views/view.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
 import { SlotMap } from '../../charts/SlotMap.tsx';
 import { useViewWords } from '../../views/view-words.ts';
@@ -104,7 +104,7 @@ function ClusterSlots({ shards, fleet, asked }: ClusterSlotsProps) {
     <>
       <ScreenHeader
         title={t('title')}
-        subtitle={wordsOf({ value: slotsSummary(slotsView(fleet)) }, say)}
+        subtitle={formatCellValue({ value: slotsSummary(slotsView(fleet)) }, say)}
         actions={
           <>
             <HelpLink task="rebalance" />
@@ -162,8 +162,8 @@ function ClusterSlots({ shards, fleet, asked }: ClusterSlotsProps) {
             {() => (
               <ViewTable
                 title="slots.list"
-                columns={RANGE_COLUMNS}
-                rows={rangesInOrder(shards)}
+                columns={SLOT_RANGE_COLUMNS}
+                rows={slotRangesWithOwners(shards)}
                 rowKey={({ from }) => String(from)}
                 around={{
                   owner: ({ shard }, owner) => (

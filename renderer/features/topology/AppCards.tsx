@@ -2,7 +2,7 @@
 
 import type { AppServer } from '../../../shared/model/app-tier.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { appHealth } from '../../../shared/views/apps.ts';
+import { appServerHealth } from '../../../shared/views/apps.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
 import { HealthIcon, Tag } from '../../components/Health.tsx';
@@ -46,7 +46,7 @@ function AppCard({ server }: { readonly server: AppServer }) {
       className={`stack gap-4 min-w-0 px-12 py-8 border border-line-strong rounded-small ${isOut ? 'border-dashed' : 'bg-raised'}`}
     >
       <span className="row flex-wrap gap-x-8 gap-y-2 min-w-0">
-        <HealthIcon health={appHealth(server)} />
+        <HealthIcon health={appServerHealth(server)} />
         <Code className="min-w-0 max-w-[calc(100%-20px)] overflow-hidden font-semibold text-ellipsis">{name}</Code>
         {action !== null && (
           <Tag tone={traffic === 'drained' ? 'attention' : 'plain'}>

@@ -11,7 +11,7 @@ import type {
   ShardKeyVerdict,
 } from '../../contract/mongo/data.ts';
 import type { Text } from '../../text.ts';
-import { viewText, type NamedColumn, type Tone } from '../view.ts';
+import { viewText, type NamedColumn, type CellColourTone } from '../view.ts';
 
 /** A file with more free room than this is worth compacting. */
 const MAX_FREE = 0.3;
@@ -35,7 +35,7 @@ export const COLLECTION_COLUMNS: readonly NamedColumn<CollectionRow>[] = [
   { id: 'indexes', title: 'mongo.indexCount', as: 'number' },
 ];
 
-const TONES: Readonly<Record<ShardKeyVerdict, Tone>> = {
+const TONES: Readonly<Record<ShardKeyVerdict, CellColourTone>> = {
   good: 'healthy',
   hashed: 'healthy',
   missing: 'muted',
@@ -48,7 +48,7 @@ export function collectionsSummary({ grownSinceMs }: CollectionList): readonly T
   return grownSinceMs === null ? [] : [viewText('mongo.grownSince', { sinceMs: grownSinceMs })];
 }
 
-export const FIELD_COLUMNS: readonly NamedColumn<SampledFieldStats>[] = [
+export const SAMPLED_FIELD_COLUMNS: readonly NamedColumn<SampledFieldStats>[] = [
   { id: 'path', title: 'mongo.field' },
   {
     id: 'types',
@@ -71,12 +71,12 @@ export const FIELD_COLUMNS: readonly NamedColumn<SampledFieldStats>[] = [
   },
 ];
 
-export const LARGEST_COLUMNS: readonly NamedColumn<CollectionSample['largest'][number]>[] = [
+export const LARGEST_DOCUMENT_COLUMNS: readonly NamedColumn<CollectionSample['largest'][number]>[] = [
   { id: 'id', title: 'mongo.id', value: ({ shellId }) => shellId },
   { id: 'bytes', title: 'mongo.size', as: 'bytes' },
 ];
 
-export function sampleSummary({ sampled, leftOut }: CollectionSample): readonly Text[] {
+export function collectionSampleSummary({ sampled, leftOut }: CollectionSample): readonly Text[] {
   return [
     viewText('mongo.sampled', { count: sampled }),
     ...(leftOut === 0 ? [] : [viewText('mongo.fieldsLeftOut', { count: leftOut })]),
@@ -84,13 +84,21 @@ export function sampleSummary({ sampled, leftOut }: CollectionSample): readonly 
 }
 
 /** Says how many documents match, and how the server finds them. */
-export function pageSummary({ count, plan, tookMs, otherTypes }: DocumentPage, wasCounted = true): readonly Text[] {
+export function documentPageSummary(
+  { count, plan, tookMs, otherTypes }: DocumentPage,
+  wasCounted = true,
+): readonly Text[] {
   return [
     count === null
       ? viewText(wasCounted ? 'mongo.uncounted' : 'mongo.morePages')
       : viewText('mongo.matching', { count }),
     ...(otherTypes?.passedOver
-      ? [viewText('mongo.otherTypes', { count: otherTypes.passedOver, fields: otherTypesText(otherTypes, false) })]
+      ? [
+          viewText('mongo.otherTypes', {
+            count: otherTypes.passedOver,
+            fields: formatTypeMismatches(otherTypes, false),
+          }),
+        ]
       : []),
     ...(plan === null
       ? []
@@ -101,7 +109,7 @@ export function pageSummary({ count, plan, tookMs, otherTypes }: DocumentPage, w
 }
 
 /** `at: string ≠ date (120)` */
-export function otherTypesText({ fields }: FilterTypeMismatches, ofExceptions: boolean): string {
+export function formatTypeMismatches({ fields }: FilterTypeMismatches, ofExceptions: boolean): string {
   return fields
     .filter(({ isException }) => isException === ofExceptions)
     .map(({ path, found, expected, count }) => `${path}: ${found} ≠ ${expected} (${count})`)
@@ -109,7 +117,7 @@ export function otherTypesText({ fields }: FilterTypeMismatches, ofExceptions: b
 }
 
 /** On one line, as in mongosh. */
-export function queryText({ filter, sort, fields, pipeline }: Omit<SavedQuery, 'name' | 'namespace'>): string {
+export function formatMongoshQuery({ filter, sort, fields, pipeline }: Omit<SavedQuery, 'name' | 'namespace'>): string {
   const find = `find(${filter || '{}'}${fields && `, ${fields}`})${sort && `.sort(${sort})`}`;
   return (pipeline === '' ? find : `aggregate(${pipeline})`).replaceAll(/\s*\n\s*/g, ' ');
 }

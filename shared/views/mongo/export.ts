@@ -4,12 +4,15 @@ import type { ExportChunk, ExportSummary } from '../../contract/mongo/data.ts';
 import type { Text } from '../../text.ts';
 import { viewText } from '../view.ts';
 
-export interface OpenExport {
+export interface DocumentExportCursor {
   next(): Promise<ExportChunk | null>;
   close(): Promise<unknown>;
 }
 
-export async function* chunksOf(opened: OpenExport, onChunk: (summary: ExportSummary) => void): AsyncGenerator<string> {
+export async function* readExportChunks(
+  opened: DocumentExportCursor,
+  onChunk: (summary: ExportSummary) => void,
+): AsyncGenerator<string> {
   try {
     for (let chunk = await opened.next(); chunk !== null; chunk = await opened.next()) {
       const { text, ...summary } = chunk;

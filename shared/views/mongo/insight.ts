@@ -14,8 +14,8 @@ import type {
   MemberFailureImpact,
 } from '../../contract/mongo/insight.ts';
 import { text, type Text } from '../../text.ts';
-import { viewText, type NamedColumn, type Tone } from '../view.ts';
-import { poolFindings, USUAL_POOL } from './pool-settings.ts';
+import { viewText, type NamedColumn, type CellColourTone } from '../view.ts';
+import { connectionPoolFindings, DEFAULT_POOL_LIMITS } from './pool-settings.ts';
 
 /** Where more documents are read for each that is wanted, an index could spare the work. */
 const WASTED = 10;
@@ -57,12 +57,15 @@ export function slowQueriesSummary({ sinceMs, slowMs, leastSlowMs }: SlowQueryLi
 const FEW = 0.01;
 
 /** What `mongo.create-index` and `mongo.try-index` take for the suggested index. */
-export function suggestedParameters(namespace: string, { keys, collation }: SuggestedIndex): Record<string, string> {
+export function suggestedIndexParameters(
+  namespace: string,
+  { keys, collation }: SuggestedIndex,
+): Record<string, string> {
   return { namespace, keys, ...(collation !== undefined && { collation }) };
 }
 
 /** Says what the index would do. */
-export function suggestionText({ index, namespace }: SlowQuery): Text | null {
+export function indexSuggestionText({ index, namespace }: SlowQuery): Text | null {
   if (index === null) return null;
   const { collation, why, matching } = index;
   const keys = collation === undefined ? index.keys : `${index.keys}, {collation: ${collation}}`;
@@ -71,7 +74,7 @@ export function suggestionText({ index, namespace }: SlowQuery): Text | null {
   return viewText(`mongo.suggest.${why}`, { keys, namespace, matching: matching ?? 0 });
 }
 
-export function replacedText({ index }: SlowQuery): Text | null {
+export function replacedIndexesText({ index }: SlowQuery): Text | null {
   if (index === null || index.replaces.length === 0) return null;
   return viewText('mongo.replaces', { names: index.replaces.join(', ') });
 }
@@ -82,7 +85,7 @@ export function indexCostText({ index }: SlowQuery): Text | null {
   return viewText('mongo.indexCost', { bytes: index.bytes, indexes: index.indexes });
 }
 
-export function explainedText({ sortsInMemory, untried, ...found }: ExplainedQuery): readonly Text[] {
+export function describeExplainResult({ sortsInMemory, untried, ...found }: ExplainedQuery): readonly Text[] {
   return [
     viewText('mongo.explained', found),
     ...(sortsInMemory ? [viewText('mongo.sortsInMemory')] : []),
@@ -90,7 +93,7 @@ export function explainedText({ sortsInMemory, untried, ...found }: ExplainedQue
   ];
 }
 
-export const OPERATION_COLUMNS: readonly NamedColumn<RunningOperationRow>[] = [
+export const CURRENT_OP_COLUMNS: readonly NamedColumn<RunningOperationRow>[] = [
   { id: 'namespace', title: 'mongo.collection', value: ({ namespace, kind }) => [namespace, kind] },
   { id: 'shape', title: 'mongo.query' },
   { id: 'runningMs', title: 'mongo.running', as: 'ms' },
@@ -111,7 +114,7 @@ export const OPERATION_COLUMNS: readonly NamedColumn<RunningOperationRow>[] = [
   { id: 'server', title: 'server' },
 ];
 
-export const POOL_COLUMNS: readonly NamedColumn<ConnectionPoolRow>[] = [
+export const CONNECTION_POOL_COLUMNS: readonly NamedColumn<ConnectionPoolRow>[] = [
   {
     id: 'application',
     title: 'mongo.application',
@@ -125,13 +128,14 @@ export const POOL_COLUMNS: readonly NamedColumn<ConnectionPoolRow>[] = [
   {
     id: 'finding',
     title: 'mongo.finding',
-    value: (row) => poolFindings(row).map((finding) => viewText(`mongo.pool.${finding}`, USUAL_POOL)),
+    value: (row) =>
+      connectionPoolFindings(row).map((finding) => viewText(`mongo.pool.${finding}`, DEFAULT_POOL_LIMITS)),
     tone: (row) =>
-      poolFindings(row).some((finding) => finding === 'large' || finding === 'full') ? 'attention' : 'muted',
+      connectionPoolFindings(row).some((finding) => finding === 'large' || finding === 'full') ? 'attention' : 'muted',
   },
 ];
 
-const TONES: Readonly<Record<NonNullable<IndexRow['finding']>, Tone>> = {
+const TONES: Readonly<Record<NonNullable<IndexRow['finding']>, CellColourTone>> = {
   missing: 'attention',
   differs: 'attention',
   'expires-nothing': 'attention',
@@ -174,7 +178,7 @@ export function indexSummary(list: IndexList): readonly Text[] {
   ];
 }
 
-export const READ_COLUMNS: readonly NamedColumn<ReadPreferenceResult>[] = [
+export const READ_PREFERENCE_COLUMNS: readonly NamedColumn<ReadPreferenceResult>[] = [
   { id: 'way', title: 'mongo.readPreference' },
   {
     id: 'servers',
@@ -186,7 +190,7 @@ export const READ_COLUMNS: readonly NamedColumn<ReadPreferenceResult>[] = [
   { id: 'lagMs', title: 'mongo.behind', as: 'ms' },
 ];
 
-export const WITHOUT_COLUMNS: readonly NamedColumn<MemberFailureImpact>[] = [
+export const MEMBER_FAILURE_COLUMNS: readonly NamedColumn<MemberFailureImpact>[] = [
   {
     id: 'server',
     title: 'mongo.ifFails',
@@ -206,7 +210,7 @@ export const WITHOUT_COLUMNS: readonly NamedColumn<MemberFailureImpact>[] = [
   },
 ];
 
-export const SET_EVENT_COLUMNS: readonly NamedColumn<ReplicaSetEvent>[] = [
+export const REPLICA_SET_EVENT_COLUMNS: readonly NamedColumn<ReplicaSetEvent>[] = [
   { id: 'atMs', title: 'load.at', as: 'when' },
   {
     id: 'kind',

@@ -5,14 +5,19 @@ import type { FleetState } from '../../model/fleet.ts';
 import { mongoFiguresByName, memberReachability, type MongoMember, type MongoSummary } from '../../model/mongo.ts';
 import { MONGO_READINGS } from '../../readings/mongo.ts';
 import type { Text } from '../../text.ts';
-import { CONDITION, LAG, silentMsOf, type NoLag } from '../servers.ts';
-import { columnsOf, pick, viewText, type Columns, type NamedColumn } from '../view.ts';
+import {
+  SERVER_HEALTH_COLUMN,
+  REPLICATION_LAG_COLUMN,
+  msSinceLastSeen,
+  type LagUnavailableReason,
+} from '../servers.ts';
+import { columnsFromReadings, pickColumns, viewText, type ViewColumnsByField, type NamedColumn } from '../view.ts';
 
 type Known = Pick<FleetState, 'mongo' | 'mongoMembers' | 'mongoFigures' | 'clock'>;
-export type MongoRow = ReturnType<typeof rowOf>;
+export type MongoMemberRow = ReturnType<typeof rowOf>;
 
 /** In the order of the set's configuration, so that a failover changes no place. */
-export function mongoRows(fleet: Known): readonly MongoRow[] {
+export function mongoMemberRows(fleet: Known): readonly MongoMemberRow[] {
   return Object.values(fleet.mongoMembers)
     .sort((a, b) => a.memberId - b.memberId)
     .map((member) => rowOf(fleet, member));
@@ -30,11 +35,11 @@ function rowOf({ mongo, mongoMembers, mongoFigures, clock }: Known, member: Mong
     standing: memberReachability(member),
     follows: source ? formatAddress(source) : null,
     noFigure: figures.lagMs === null ? whyNoLag(member, mongo?.primary ?? null) : null,
-    silentMs: silentMsOf(member, clock),
+    silentMs: msSinceLastSeen(member, clock),
   };
 }
 
-function whyNoLag(member: MongoMember, primary: string | null): NoLag {
+function whyNoLag(member: MongoMember, primary: string | null): LagUnavailableReason {
   const standing = memberReachability(member);
   if (standing !== 'live') return standing;
   if (member.arbiter) return 'arbiter';
@@ -43,18 +48,18 @@ function whyNoLag(member: MongoMember, primary: string | null): NoLag {
   return member.state === 'SECONDARY' ? 'unknown' : 'not-replicating';
 }
 
-export const MONGO_COLUMNS: Columns<MongoRow> = {
-  ...columnsOf<MongoRow>(MONGO_READINGS),
+export const MONGO_COLUMNS: ViewColumnsByField<MongoMemberRow> = {
+  ...columnsFromReadings<MongoMemberRow>(MONGO_READINGS),
   server: { title: 'server' },
   role: { title: 'role', as: 'tag' },
-  health: CONDITION,
+  health: SERVER_HEALTH_COLUMN,
   follows: { title: 'follows' },
-  lagMs: LAG,
+  lagMs: REPLICATION_LAG_COLUMN,
 };
 
 /** What a member is in its set, beside how it is. */
-export const MEMBER_COLUMNS: readonly NamedColumn<MongoRow>[] = [
-  ...pick(MONGO_COLUMNS, 'server', 'role', 'health', 'lagMs', 'follows'),
+export const MEMBER_COLUMNS: readonly NamedColumn<MongoMemberRow>[] = [
+  ...pickColumns(MONGO_COLUMNS, 'server', 'role', 'health', 'lagMs', 'follows'),
   { id: 'priority', title: 'mongo.priority', as: 'ratio' },
   { id: 'votes', title: 'mongo.votes', as: 'number' },
   {
@@ -71,7 +76,7 @@ export const MEMBER_COLUMNS: readonly NamedColumn<MongoRow>[] = [
 ];
 
 /** Says how long a member may be away. Only the window of a full oplog is a limit. */
-export function setSummary({
+export function oplogWindowSummary({
   mode,
   oplogWindowMs: windowMs,
   oplogSizeBytes: bytes,

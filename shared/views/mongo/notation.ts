@@ -1,10 +1,10 @@
 // Splits a value in mongosh notation into parts, so that the page and the terminal colour it alike.
 
-export type TokenKind = 'string' | 'number' | 'keyword' | 'regex' | 'type';
+export type MongoshTokenKind = 'string' | 'number' | 'keyword' | 'regex' | 'type';
 
-export interface Token {
+export interface MongoshToken {
   /** Null for field names and punctuation. */
-  readonly kind: TokenKind | null;
+  readonly kind: MongoshTokenKind | null;
   readonly text: string;
 }
 
@@ -23,9 +23,9 @@ const TOKEN = new RegExp(
 );
 
 /** Joined again, the tokens are the text. */
-export function tokensOf(text: string): readonly Token[] {
+export function tokeniseMongosh(text: string): readonly MongoshToken[] {
   return Array.from(text.matchAll(TOKEN), ({ 0: part, groups }) => ({
-    kind: (Object.keys(groups!) as TokenKind[]).find((kind) => groups![kind] !== undefined) ?? null,
+    kind: (Object.keys(groups!) as MongoshTokenKind[]).find((kind) => groups![kind] !== undefined) ?? null,
     text: part,
   }));
 }

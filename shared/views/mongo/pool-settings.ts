@@ -3,10 +3,10 @@
 
 import type { ConnectionPoolRow } from '../../contract/mongo/insight.ts';
 
-export const DRIVERS = ['node', 'mongoose', 'python', 'java', 'go'] as const;
-export type Driver = (typeof DRIVERS)[number];
-export const POOL_SIZES = ['usual', 'large'] as const;
-export type PoolSize = (typeof POOL_SIZES)[number];
+export const MONGO_DRIVER_NAMES = ['node', 'mongoose', 'python', 'java', 'go'] as const;
+export type MongoDriverName = (typeof MONGO_DRIVER_NAMES)[number];
+export const POOL_SIZE_PRESETS = ['usual', 'large'] as const;
+export type PoolSizePreset = (typeof POOL_SIZE_PRESETS)[number];
 
 interface Settings {
   readonly most: number;
@@ -14,7 +14,7 @@ interface Settings {
   readonly waitMs: number;
 }
 
-const POOLS: Readonly<Record<PoolSize, Settings>> = {
+const POOLS: Readonly<Record<PoolSizePreset, Settings>> = {
   usual: { most: 50, least: 10, waitMs: 5_000 },
   large: { most: 200, least: 20, waitMs: 10_000 },
 };
@@ -23,7 +23,7 @@ const SELECTION_MS = 5_000;
 const SOCKET_MS = 45_000;
 const CONNECT_MS = 10_000;
 
-export const USUAL_POOL = { most: POOLS.usual.most, least: POOLS.usual.least };
+export const DEFAULT_POOL_LIMITS = { most: POOLS.usual.most, least: POOLS.usual.least };
 
 /** People and their tools come and go: nobody sets a pool for them. */
 const TOOLS = /^(?:marsad$|mongosh|MongoDB |mongo(?:dump|restore|export|import|stat|top))/i;
@@ -32,24 +32,24 @@ const TOOLS = /^(?:marsad$|mongosh|MongoDB |mongo(?:dump|restore|export|import|s
  * Where an application differs from the usual settings, as far as its connections show it. Several instances may run on one machine; they still
  * share what the server can hold.
  */
-export function poolFindings({
+export function connectionPoolFindings({
   application,
   hosts,
   pooled,
   active,
 }: ConnectionPoolRow): readonly ('large' | 'full' | 'cold' | 'unnamed')[] {
   const machines = Math.max(hosts, 1);
-  const isLarge = pooled > USUAL_POOL.most * machines;
+  const isLarge = pooled > DEFAULT_POOL_LIMITS.most * machines;
   return [
     ...(isLarge ? (['large'] as const) : []),
-    ...(!isLarge && active >= USUAL_POOL.most * machines ? (['full'] as const) : []),
-    ...(pooled < USUAL_POOL.least * machines && !TOOLS.test(application) ? (['cold'] as const) : []),
+    ...(!isLarge && active >= DEFAULT_POOL_LIMITS.most * machines ? (['full'] as const) : []),
+    ...(pooled < DEFAULT_POOL_LIMITS.least * machines && !TOOLS.test(application) ? (['cold'] as const) : []),
     ...(application === '' ? (['unnamed'] as const) : []),
   ];
 }
 
 /** To be pasted. The address comes from the environment, so no password stands in the code. */
-export function poolSettings(driver: Driver, size: PoolSize): string {
+export function poolSettingsSnippet(driver: MongoDriverName, size: PoolSizePreset): string {
   const { most, least, waitMs } = POOLS[size];
   const options = [
     `maxPoolSize: ${most}`,

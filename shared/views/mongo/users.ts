@@ -14,7 +14,7 @@ function powerText({ kind, databases }: MongoUserPrivilege): Text {
     : viewText(`mongo.power.${kind}`, { databases: databases.join(', ') });
 }
 
-export const USER_COLUMNS: readonly NamedColumn<MongoUserRow>[] = [
+export const MONGO_USER_COLUMNS: readonly NamedColumn<MongoUserRow>[] = [
   { id: 'name', title: 'mongo.user' },
   { id: 'database', title: 'mongo.signsInAt' },
   { id: 'roles', title: 'mongo.roles', value: ({ roles }) => roles.join(', ') || null },
@@ -31,7 +31,7 @@ export const USER_COLUMNS: readonly NamedColumn<MongoUserRow>[] = [
   },
 ];
 
-export function usersSummary({ isOpen, sinceMs, reachesFar }: MongoUserList): readonly Text[] {
+export function mongoUsersSummary({ isOpen, sinceMs, reachesFar }: MongoUserList): readonly Text[] {
   return [
     ...(isOpen === true ? [viewText('mongo.openToAll')] : []),
     ...(sinceMs === null ? [] : [viewText('mongo.signInsSince', { sinceMs })]),
@@ -41,13 +41,13 @@ export function usersSummary({ isOpen, sinceMs, reachesFar }: MongoUserList): re
 
 // Passwords that lie open on a machine, and how each kind is put away.
 
-export const EXPOSED_COLUMNS: readonly NamedColumn<ExposedSecret>[] = [
+export const EXPOSED_SECRET_COLUMNS: readonly NamedColumn<ExposedSecret>[] = [
   { id: 'kind', title: 'exposed.kind', value: ({ kind }) => viewText(`exposed.kind.${kind}`) },
   { id: 'where', title: 'exposed.where' },
   { id: 'what', title: 'exposed.what' },
 ];
 
-export function exposedSummary({ found, looked }: ExposedSecrets): Text {
+export function exposedSecretsSummary({ found, looked }: ExposedSecrets): Text {
   const { processes, files, containers } = looked;
   const none = containers === null ? 'exposed.noneUnasked' : 'exposed.none';
   return viewText(found.length === 0 ? none : 'exposed.some', {
@@ -59,6 +59,6 @@ export function exposedSummary({ found, looked }: ExposedSecrets): Text {
 }
 
 /** One for each kind that was found. */
-export function wayOutTexts({ found }: ExposedSecrets): readonly Text[] {
+export function exposedSecretRemedies({ found }: ExposedSecrets): readonly Text[] {
   return [...new Set(found.map(({ kind }) => kind))].map((kind) => viewText(`exposed.wayOut.${kind}`));
 }

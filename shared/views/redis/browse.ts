@@ -12,11 +12,14 @@ export const LISTED_KEY_COLUMNS: readonly NamedColumn<ListedKey>[] = [
 type Part = 'consumers' | 'oldestPending';
 type RowOf<Name extends Part> = ConsumerGroup[Name][number] & { readonly group: string };
 
-export function rowsOfGroups<Name extends Part>(groups: readonly ConsumerGroup[], part: Name): readonly RowOf<Name>[] {
+export function consumerGroupDetailRows<Name extends Part>(
+  groups: readonly ConsumerGroup[],
+  part: Name,
+): readonly RowOf<Name>[] {
   return groups.flatMap((group) => group[part].map((row) => ({ ...row, group: group.name })));
 }
 
-export const GROUP_COLUMNS: readonly NamedColumn<ConsumerGroup>[] = [
+export const CONSUMER_GROUP_COLUMNS: readonly NamedColumn<ConsumerGroup>[] = [
   { id: 'name', title: 'stream.group' },
   { id: 'consumerCount', title: 'stream.consumers', as: 'number' },
   { id: 'pending', title: 'stream.pending', as: 'number' },
@@ -31,7 +34,7 @@ export const CONSUMER_COLUMNS: readonly NamedColumn<RowOf<'consumers'>>[] = [
   { id: 'idleMs', title: 'stream.idle', as: 'ms' },
 ];
 
-export const PENDING_COLUMNS: readonly NamedColumn<RowOf<'oldestPending'>>[] = [
+export const PENDING_ENTRY_COLUMNS: readonly NamedColumn<RowOf<'oldestPending'>>[] = [
   { id: 'id', title: 'stream.entry' },
   { id: 'group', title: 'stream.group' },
   { id: 'consumer', title: 'stream.consumer' },

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CacheReport, CacheServerStats, KeyFamilyUsage } from '../../contract/redis/cache-advice.ts';
 import { TTL_BUCKETS_MS, ttlBucketIndex } from '../../readings/expiry-outlook.ts';
-import { adviceOf, expiryOutlooks } from './cache-advice.ts';
+import { cacheRecommendations, keyFamilyTtlForecasts } from './cache-advice.ts';
 
 const SERVER: CacheServerStats = {
   server: 'redis-1:6379',
@@ -37,7 +37,7 @@ function report(servers: readonly Partial<CacheServerStats>[], families: readonl
 }
 
 function adviceFor(...servers: readonly Partial<CacheServerStats>[]): readonly string[] {
-  return adviceOf(report(servers)).map(({ id, tone }) => `${id} ${tone}`);
+  return cacheRecommendations(report(servers)).map(({ id, tone }) => `${id} ${tone}`);
 }
 
 test('a cache that is well gets no advice, and neither does one of which nothing is known', () => {
@@ -54,7 +54,7 @@ test('what a policy means for these keys, and how near it is', () => {
   assert.deepEqual(adviceFor({ policy: 'volatile-lru', keysWithExpiry: 10 }), ['fewToEvict attention']);
   assert.deepEqual(adviceFor({ policy: 'volatile-ttl', keysWithExpiry: 0, usedBytes: 900 }), ['fewToEvict critical']);
   assert.deepEqual(adviceFor({ policy: 'allkeys-random', evicted: 4 }), ['random attention']);
-  const [advice] = adviceOf(report([{ policy: 'volatile-ttl', keysWithExpiry: 0 }]));
+  const [advice] = cacheRecommendations(report([{ policy: 'volatile-ttl', keysWithExpiry: 0 }]));
   assert.deepEqual(advice!.runbooks[0]!.parameters, { setting: 'maxmemory-policy', value: 'allkeys-lru' });
 });
 
@@ -84,23 +84,23 @@ const FAMILY: KeyFamilyUsage = {
 
 test('memory that nobody uses leads to an expiry, unless the server is too young to know', () => {
   const old = report([{}], [FAMILY]);
-  const [advice] = adviceOf(old);
+  const [advice] = cacheRecommendations(old);
   assert.deepEqual(advice!.runbooks, [{ id: 'redis.expire-keys', parameters: { pattern: 'page:*', after: '1 d' } }]);
   assert.equal(advice!.reading.values!['unused'], 270);
-  assert.deepEqual(adviceOf({ ...old, idleKnownMs: TTL_BUCKETS_MS['1 h'] }), []);
-  assert.deepEqual(adviceOf({ ...old, idleKnownMs: null }), []);
+  assert.deepEqual(cacheRecommendations({ ...old, idleKnownMs: TTL_BUCKETS_MS['1 h'] }), []);
+  assert.deepEqual(cacheRecommendations({ ...old, idleKnownMs: null }), []);
 });
 
 test('keys in use carry a margin, and are not known beyond the age of the server', () => {
   const question = { expiryMs: TTL_BUCKETS_MS['1 d'], afterMs: TTL_BUCKETS_MS['1 d'] };
-  const [outlook] = expiryOutlooks(report([{}], [FAMILY]), question);
+  const [outlook] = keyFamilyTtlForecasts(report([{}], [FAMILY]), question);
   assert.equal(outlook!.keysGone, 1000);
   assert.equal(outlook!.inUse!.value, 100);
   assert.ok(outlook!.inUse!.margin! > 0);
   assert.equal(outlook!.bytesThen, 0);
-  const [young] = expiryOutlooks({ families: [FAMILY], idleKnownMs: TTL_BUCKETS_MS['1 h'] }, question);
+  const [young] = keyFamilyTtlForecasts({ families: [FAMILY], idleKnownMs: TTL_BUCKETS_MS['1 h'] }, question);
   assert.equal(young!.inUse, null);
-  const [none] = expiryOutlooks(
+  const [none] = keyFamilyTtlForecasts(
     { families: [FAMILY], idleKnownMs: null },
     { ...question, afterMs: TTL_BUCKETS_MS['1 h'] },
   );

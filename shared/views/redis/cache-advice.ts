@@ -13,11 +13,11 @@ import {
 } from '../../readings/expiry-outlook.ts';
 import { HIT_RATIO_GOAL } from '../../readings/totals.ts';
 import type { Text } from '../../text.ts';
-import { viewText, type NamedColumn, type Shown, type Tone } from '../view.ts';
+import { viewText, type NamedColumn, type CellDisplayValue, type CellColourTone } from '../view.ts';
 
-export interface Advice {
+export interface CacheRecommendation {
   readonly id: string;
-  readonly tone: Tone;
+  readonly tone: CellColourTone;
   readonly says: Text;
   /** What was read, and nothing else. */
   readonly reading: Text;
@@ -40,7 +40,7 @@ const FEW_WITH_EXPIRY = 0.3;
 const WORTH_FREEING = 0.1;
 
 /** What hurts most first. */
-export function adviceOf(report: CacheReport): readonly Advice[] {
+export function cacheRecommendations(report: CacheReport): readonly CacheRecommendation[] {
   const primaries = report.servers.filter(({ role }) => role === 'primary');
   const fullest = [...primaries].sort((a, b) => shareUsed(b) - shareUsed(a))[0];
   if (fullest === undefined) return [];
@@ -54,12 +54,12 @@ export function adviceOf(report: CacheReport): readonly Advice[] {
 }
 
 /** The advice, with its runbooks about keys aimed at the database that was sampled: that may not be the connection's. */
-export function adviceInDatabase(report: CacheReport): readonly Advice[] {
+export function cacheAdviceForDatabase(report: CacheReport): readonly CacheRecommendation[] {
   const aimed = ({ id, parameters }: AdvisedRunbook): AdvisedRunbook =>
     id === 'redis.expire-keys' || id === 'redis.watch-misses'
       ? { id, parameters: { ...parameters, database: String(report.database) } }
       : { id, parameters };
-  return adviceOf(report).map((advice) => ({ ...advice, runbooks: advice.runbooks.map(aimed) }));
+  return cacheRecommendations(report).map((advice) => ({ ...advice, runbooks: advice.runbooks.map(aimed) }));
 }
 
 /** Only what is missing, and with the time it had left: an old backup would be expired otherwise. */
@@ -74,12 +74,12 @@ function configure(setting: string, value = ''): AdvisedRunbook {
   return { id: 'redis.configure', parameters: value === '' ? { setting } : { setting, value } };
 }
 
-function aboutDifferences(servers: readonly CacheServerStats[]): readonly Advice[] {
+function aboutDifferences(servers: readonly CacheServerStats[]): readonly CacheRecommendation[] {
   const settings = [
     ['maxmemory-policy', ({ policy }: CacheServerStats) => policy],
     ['maxmemory', ({ maxMemoryBytes }: CacheServerStats) => String(maxMemoryBytes)],
   ] as const;
-  return settings.flatMap(([setting, of]): readonly Advice[] => {
+  return settings.flatMap(([setting, of]): readonly CacheRecommendation[] => {
     const values = [...new Set(servers.map(of))];
     if (values.length < 2) return [];
     return [
@@ -94,7 +94,10 @@ function aboutDifferences(servers: readonly CacheServerStats[]): readonly Advice
   });
 }
 
-function aboutPolicy(primaries: readonly CacheServerStats[], fullest: CacheServerStats): readonly Advice[] {
+function aboutPolicy(
+  primaries: readonly CacheServerStats[],
+  fullest: CacheServerStats,
+): readonly CacheRecommendation[] {
   const { policy, maxMemoryBytes: limit, usedBytes: used, server } = fullest;
   if (limit === 0) {
     const reading = viewText('advice.noLimit.reading', { used, server });
@@ -153,7 +156,7 @@ function aboutPolicy(primaries: readonly CacheServerStats[], fullest: CacheServe
 /** Of fewer lookups, a handful would decide. */
 const MIN_LOOKUPS = 100;
 
-function aboutHits(primaries: readonly CacheServerStats[]): readonly Advice[] {
+function aboutHits(primaries: readonly CacheServerStats[]): readonly CacheRecommendation[] {
   const [hits, misses] = [total(primaries, 'hits'), total(primaries, 'misses')];
   const rate = hits + misses < MIN_LOOKUPS ? 1 : hits / (hits + misses);
   if (rate >= HIT_RATIO_GOAL) return [];
@@ -181,13 +184,13 @@ function aboutHits(primaries: readonly CacheServerStats[]): readonly Advice[] {
       ];
 }
 
-function aboutUnused({ families, servers, idleKnownMs }: CacheReport): readonly Advice[] {
+function aboutUnused({ families, servers, idleKnownMs }: CacheReport): readonly CacheRecommendation[] {
   if (idleKnownMs === null || idleKnownMs < DAY_MS) return [];
   const used = total(
     servers.filter(({ role }) => role === 'primary'),
     'usedBytes',
   );
-  return families.flatMap((family): readonly Advice[] => {
+  return families.flatMap((family): readonly CacheRecommendation[] => {
     const unused = idleKeyBytes(
       family.cells.filter(({ expiry }) => expiry === null),
       DAY_MS,
@@ -218,13 +221,13 @@ function total(
 }
 
 /** Says how many keys were looked at. */
-export function sampleText({ seen, total: all, unread }: Pick<CacheReport, 'seen' | 'total' | 'unread'>): Text {
+export function keySampleSummary({ seen, total: all, unread }: Pick<CacheReport, 'seen' | 'total' | 'unread'>): Text {
   const share = all === 0 ? 1 : Math.floor((seen / all) * 1000) / 1000;
   if (share < 1) return viewText('advice.sample.part', { seen, all, share });
   return viewText(unread.length === 0 ? 'advice.sample.all' : 'advice.sample.answering', { seen });
 }
 
-export interface FamilyOutlook extends TtlForecast {
+export interface KeyFamilyTtlForecast extends TtlForecast {
   readonly pattern: string;
   readonly seen: number;
   readonly keys: SampledEstimate;
@@ -233,10 +236,10 @@ export interface FamilyOutlook extends TtlForecast {
 }
 
 /** What it would do to each family. A last use beyond `idleKnownMs` cannot be known. */
-export function expiryOutlooks(
+export function keyFamilyTtlForecasts(
   { families, idleKnownMs }: Pick<CacheReport, 'families' | 'idleKnownMs'>,
   question: TtlForecastInput,
-): readonly FamilyOutlook[] {
+): readonly KeyFamilyTtlForecast[] {
   return families.map((family) => outlookOfFamily(family, question, idleKnownMs));
 }
 
@@ -244,7 +247,7 @@ function outlookOfFamily(
   family: KeyFamilyUsage,
   question: TtlForecastInput,
   idleKnownMs: number | null,
-): FamilyOutlook {
+): KeyFamilyTtlForecast {
   const { pattern, seen, keys, withoutExpiry, cells } = family;
   const outlook = forecastTtlEffect(cells, question);
   const isKnown = outlook.keysGone === 0 || (idleKnownMs !== null && idleKnownMs >= question.expiryMs);
@@ -265,7 +268,7 @@ function outlookOfFamily(
   };
 }
 
-function aboutNumber({ value, margin }: SampledEstimate): Shown {
+function aboutNumber({ value, margin }: SampledEstimate): CellDisplayValue {
   return margin === 0 || margin === null ? value : viewText('within.number', { value, margin });
 }
 
@@ -286,7 +289,7 @@ export const CACHE_SERVER_COLUMNS: readonly NamedColumn<CacheServerStats>[] = [
   { id: 'upMs', title: 'advice.since', as: 'ms' },
 ];
 
-export const OUTLOOK_COLUMNS: readonly NamedColumn<FamilyOutlook>[] = [
+export const TTL_FORECAST_COLUMNS: readonly NamedColumn<KeyFamilyTtlForecast>[] = [
   { id: 'pattern', title: 'keys.family' },
   { id: 'seen', title: 'advice.seen', as: 'number' },
   { id: 'bytesNow', title: 'memory', as: 'bytes' },

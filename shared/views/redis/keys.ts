@@ -12,9 +12,9 @@ import type {
 } from '../../contract/redis/insight.ts';
 import { ttlQuantileMs, TTL_BUCKETS_MS } from '../../readings/expiry-outlook.ts';
 import { text, type Text } from '../../text.ts';
-import { viewText, type Fact, type NamedColumn, type Shown } from '../view.ts';
+import { viewText, type LabelledValue, type NamedColumn, type CellDisplayValue } from '../view.ts';
 
-export function keysView({ scan, families, largest, hottest, shards }: KeyScanState) {
+export function keyScanView({ scan, families, largest, hottest, shards }: KeyScanState) {
   return {
     ...scan,
     families: Object.values(families).sort((a, b) => b.bytes.value - a.bytes.value),
@@ -25,10 +25,10 @@ export function keysView({ scan, families, largest, hottest, shards }: KeyScanSt
     shards: Object.values(shards),
   };
 }
-export type KeysView = ReturnType<typeof keysView>;
+export type KeyScanView = ReturnType<typeof keyScanView>;
 
 /** How far it went, and what the figures therefore are. */
-export function keysSummary({ status, seen, total, share, shards }: KeysView): readonly Text[] {
+export function keyScanSummary({ status, seen, total, share, shards }: KeyScanView): readonly Text[] {
   const failed = shards.filter((shard) => shard.status === 'failed').length;
   const known = total === null ? null : total === 0 ? 1 : seen / total;
   return [
@@ -45,7 +45,13 @@ export function keysSummary({ status, seen, total, share, shards }: KeysView): r
   ];
 }
 
-export function keysFacts({ status, total, bytes, withoutExpiry, perSecond }: KeysView): readonly Fact[] {
+export function keyScanFacts({
+  status,
+  total,
+  bytes,
+  withoutExpiry,
+  perSecond,
+}: KeyScanView): readonly LabelledValue[] {
   return [
     { title: viewText('keys'), value: total, as: 'number' },
     {
@@ -70,14 +76,14 @@ function titled(what: 'keyScan.memory' | 'keyScan.withoutExpiry', estimate: Samp
   return estimate.margin === null ? viewText(`${what}.about`) : viewText(`${what}.within`, { margin: estimate.margin });
 }
 
-function estimated({ value, margin }: SampledEstimate, as: 'bytes' | 'number'): Shown {
+function estimated({ value, margin }: SampledEstimate, as: 'bytes' | 'number'): CellDisplayValue {
   if (margin === 0) return value;
   const isBytes = as === 'bytes';
   if (margin === null) return viewText(isBytes ? 'about.bytes' : 'about.number', { value });
   return viewText(isBytes ? 'within.bytes' : 'within.number', { value, margin });
 }
 
-export const FAMILY_COLUMNS: readonly NamedColumn<KeyFamily>[] = [
+export const KEY_FAMILY_COLUMNS: readonly NamedColumn<KeyFamily>[] = [
   { id: 'pattern', title: 'keys.family' },
   { id: 'bytes', title: 'memory', as: 'bytes', value: ({ bytes }) => estimated(bytes, 'bytes') },
   { id: 'keys', title: 'keys', as: 'number', value: ({ keys }) => estimated(keys, 'number') },
@@ -129,7 +135,7 @@ export const LARGE_KEY_COLUMNS: readonly NamedColumn<LargeKey>[] = [
 ];
 
 /** The keys that are used most; where nobody counts that, those used last, and why. */
-export function usedKeys({ use, hottest, total, endedMs }: KeysView) {
+export function hotKeysView({ use, hottest, total, endedMs }: KeyScanView) {
   const isCounted = use === 'counted';
   const figure: NamedColumn<HotKey> = isCounted
     ? { id: 'frequency', title: 'keys.frequency', as: 'number' }
@@ -149,7 +155,7 @@ export function usedKeys({ use, hottest, total, endedMs }: KeysView) {
   } as const;
 }
 
-export const SCANNED_COLUMNS: readonly NamedColumn<ScannedShard>[] = [
+export const SCANNED_SHARD_COLUMNS: readonly NamedColumn<ScannedShard>[] = [
   { id: 'server', title: 'server' },
   { id: 'role', title: 'role', as: 'tag' },
   {
@@ -162,7 +168,7 @@ export const SCANNED_COLUMNS: readonly NamedColumn<ScannedShard>[] = [
   { id: 'total', title: 'keys', as: 'number' },
 ];
 
-export function keyFacts({
+export function redisKeyFacts({
   type,
   encoding,
   bytes,
@@ -171,7 +177,7 @@ export function keyFacts({
   server,
   database,
   slot,
-}: KeyDetails): readonly Fact[] {
+}: KeyDetails): readonly LabelledValue[] {
   return [
     { title: viewText('keys.type'), value: type, as: 'tag' },
     { title: viewText('keys.encoding'), value: encoding },
@@ -184,7 +190,7 @@ export function keyFacts({
   ];
 }
 
-export const ELEMENT_COLUMNS: readonly NamedColumn<KeyElement>[] = [
+export const KEY_ELEMENT_COLUMNS: readonly NamedColumn<KeyElement>[] = [
   { id: 'name', title: 'keys.element' },
   { id: 'value', title: 'keys.value', value: ({ value, isCut }) => (isCut ? `${value}…` : value) },
 ];

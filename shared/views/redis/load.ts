@@ -13,19 +13,19 @@ import { text, type Text } from '../../text.ts';
 import { viewText, type NamedColumn } from '../view.ts';
 
 /** What a list is without, where it is. */
-export function missingIn({ nodes, unread, more, rows }: MultiServerList<unknown>): readonly Text[] {
+export function incompleteListNotes({ nodes, unread, more, rows }: MultiServerList<unknown>): readonly Text[] {
   return [
     ...(unread.length > 0 ? [viewText('load.part', { read: nodes - unread.length, all: nodes })] : []),
     ...(more > 0 ? [viewText('load.more', { shown: rows.length, all: rows.length + more })] : []),
   ];
 }
 
-export const UNREAD_COLUMNS: readonly NamedColumn<NodeReadFailure>[] = [
+export const NODE_READ_FAILURE_COLUMNS: readonly NamedColumn<NodeReadFailure>[] = [
   { id: 'server', title: 'server' },
   { id: 'error', title: 'load.why', value: ({ why }) => text('words', why) },
 ];
 
-export const SLOW_COLUMNS: readonly NamedColumn<SlowCommand>[] = [
+export const SLOWLOG_COLUMNS: readonly NamedColumn<SlowCommand>[] = [
   { id: 'command', title: 'load.command' },
   { id: 'tookMs', title: 'load.took', as: 'ms' },
   { id: 'atMs', title: 'load.at', as: 'when' },
@@ -52,7 +52,7 @@ export const CLIENT_COLUMNS: readonly NamedColumn<RedisClientListRow>[] = [
   { id: 'ageMs', title: 'load.age', as: 'ms' },
 ];
 
-export const COMMAND_COLUMNS: readonly NamedColumn<RedisCommandStats>[] = [
+export const COMMAND_STATS_COLUMNS: readonly NamedColumn<RedisCommandStats>[] = [
   { id: 'command', title: 'load.command' },
   { id: 'sender', title: 'load.sender', value: ({ sender }) => viewText(`load.sender.${sender}`) },
   { id: 'share', title: 'load.share', as: 'percent' },
@@ -74,7 +74,7 @@ function short(ms: number): number | Text {
   return ms < 1 ? viewText('load.micros', { micros: Math.round(ms * 1000) }) : ms;
 }
 
-export const TROUBLE_COLUMNS: readonly NamedColumn<RedisErrorOrLatencyStat>[] = [
+export const ERROR_AND_LATENCY_COLUMNS: readonly NamedColumn<RedisErrorOrLatencyStat>[] = [
   { id: 'name', title: 'load.trouble' },
   { id: 'kind', title: 'load.kind', value: ({ kind }) => viewText(`trouble.${kind}`) },
   { id: 'nodes', title: 'load.nodes', as: 'number' },
@@ -85,6 +85,6 @@ export const TROUBLE_COLUMNS: readonly NamedColumn<RedisErrorOrLatencyStat>[] = 
 ];
 
 /** Nodes that would not tell if they stood still. */
-export function unwatchedIn({ unwatched }: CommandStatsList): readonly Text[] {
+export function latencyMonitorOffNotes({ unwatched }: CommandStatsList): readonly Text[] {
   return unwatched === null || unwatched === 0 ? [] : [viewText('load.unwatched', { nodes: unwatched })];
 }

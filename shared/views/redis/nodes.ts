@@ -14,14 +14,19 @@ import { memoiseByObject } from '../../once-per.ts';
 import { isBehind } from '../../readings/reading.ts';
 import { REDIS_READINGS, REDIS_RATIO_READINGS } from '../../readings/redis.ts';
 import { countSlots } from '../../slots.ts';
-import { CONDITION, LAG, silentMsOf, type NoLag } from '../servers.ts';
-import { columnsOf, viewText, type Columns, type Shown } from '../view.ts';
+import {
+  SERVER_HEALTH_COLUMN,
+  REPLICATION_LAG_COLUMN,
+  msSinceLastSeen,
+  type LagUnavailableReason,
+} from '../servers.ts';
+import { columnsFromReadings, viewText, type ViewColumnsByField, type CellDisplayValue } from '../view.ts';
 
 type View = Pick<FleetState, 'redisNodes' | 'redisFigures' | 'clock'>;
-export type RedisRow = ReturnType<typeof rowOf>;
+export type RedisNodeRow = ReturnType<typeof rowOf>;
 export type RedisLagRow = ReturnType<typeof lagRowOf>;
 
-export const redisRows = memoiseByObject((fleet: View): readonly RedisRow[] =>
+export const redisNodeRows = memoiseByObject((fleet: View): readonly RedisNodeRow[] =>
   inOrder(fleet.redisNodes).map(({ node, shard }) => rowOf(fleet, node, shard)),
 );
 
@@ -56,7 +61,7 @@ function rowOf(fleet: View, node: RedisNode, shard: number | null) {
 function lagRowOf({ redisNodes, redisFigures, clock }: View, node: RedisNode, shard: number | null) {
   const primary = node.primary === null ? undefined : redisNodes[node.primary];
   const figures = redisFigures[node.id];
-  const { lagMs, leastLagMs } = lagOf(node, figures);
+  const { lagMs, leastLagMs } = redisReplicaLag(node, figures);
   return {
     id: node.id,
     role: node.role,
@@ -70,18 +75,18 @@ function lagRowOf({ redisNodes, redisFigures, clock }: View, node: RedisNode, sh
     lagMs,
     leastLagMs,
     noFigure: lagMs === null ? whyNoLag(node) : null,
-    silentMs: silentMsOf(node, clock),
+    silentMs: msSinceLastSeen(node, clock),
   };
 }
 
 /** Both are null for a primary, and where they are not known. A least lag below the alert tells nothing. */
-export function lagOf({ role, presence }: RedisNode, figures: FiguresRow | undefined) {
+export function redisReplicaLag({ role, presence }: RedisNode, figures: FiguresRow | undefined) {
   const row = role === 'replica' && presence !== 'down' ? figures : undefined;
   const leastMs = redisFigure(row, 'leastLagMs');
   return { lagMs: redisFigure(row, 'lagMs'), leastLagMs: isBehind({ lagMs: leastMs }) ? leastMs : null };
 }
 
-function whyNoLag({ presence, role, loadingMs, replicationLink }: RedisNode): NoLag {
+function whyNoLag({ presence, role, loadingMs, replicationLink }: RedisNode): LagUnavailableReason {
   if (presence === 'down' || presence === 'unread') return presence;
   if (role === 'primary') return 'primary';
   if (presence !== 'live') return presence;
@@ -90,28 +95,28 @@ function whyNoLag({ presence, role, loadingMs, replicationLink }: RedisNode): No
   return replicationLink === 'down' ? 'link-down' : 'unknown';
 }
 
-type Memory = Pick<RedisRow, 'usedMemoryBytes' | 'maxMemoryBytes'>;
+type Memory = Pick<RedisNodeRow, 'usedMemoryBytes' | 'maxMemoryBytes'>;
 
 /** 0 as its limit stands for none. */
-export function memoryOf({ usedMemoryBytes: used, maxMemoryBytes: limit }: Memory): Shown {
+export function memoryUsageCellValue({ usedMemoryBytes: used, maxMemoryBytes: limit }: Memory): CellDisplayValue {
   if (used === null || limit === null) return used;
   return limit === 0 ? viewText('memory.noLimit', { used }) : viewText('memory.of', { used, limit });
 }
 
-export const LAG_ROW_COLUMNS: Columns<RedisLagRow> = {
+export const LAG_ROW_COLUMNS: ViewColumnsByField<RedisLagRow> = {
   server: { title: 'server' },
   role: { title: 'role', as: 'tag' },
   primary: { title: 'follows' },
   lagBytes: { title: REDIS_READINGS.lagBytes.title, as: REDIS_READINGS.lagBytes.as },
-  lagMs: LAG,
+  lagMs: REPLICATION_LAG_COLUMN,
 };
 
-export const REDIS_COLUMNS: Columns<RedisRow> = {
-  ...columnsOf<RedisRow>(REDIS_READINGS),
+export const REDIS_COLUMNS: ViewColumnsByField<RedisNodeRow> = {
+  ...columnsFromReadings<RedisNodeRow>(REDIS_READINGS),
   ...LAG_ROW_COLUMNS,
-  health: CONDITION,
+  health: SERVER_HEALTH_COLUMN,
   slots: { title: 'slots', as: 'number', value: ({ role, slots }) => (role === 'primary' ? slots : null) },
-  usedMemoryBytes: { title: 'memory', as: 'bytes', value: memoryOf },
+  usedMemoryBytes: { title: 'memory', as: 'bytes', value: memoryUsageCellValue },
   keysWithTtl: { ...REDIS_RATIO_READINGS.keysWithTtl, value: REDIS_RATIO_READINGS.keysWithTtl.of },
   maxMemoryPolicy: { title: 'policy' },
 };

@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import { allRead, nodeId, redisFigures, redisReading, stateAfter } from '../../../test/fixtures/fleet-rows.ts';
 import { cells } from '../../../test/fixtures/view-words.ts';
 import type { RedisNode } from '../../model/redis.ts';
-import { READINESS_COLUMNS, readinessRows } from './readiness.ts';
+import { FAILOVER_READINESS_COLUMNS, failoverReadinessRows } from './readiness.ts';
 
 /** Node 3 is the replica of node 0. */
 function shown(changes: Readonly<Record<number, Partial<RedisNode>>>, backlogMs: number | null = null) {
   const { figures, ...reading } = redisReading(3, changes);
   const row = redisFigures({ lagMs: null, lagBytes: null, backlogMs });
-  const [first] = readinessRows(stateAfter(allRead({ ...reading, figures: { ...figures, [nodeId(0)]: row } })));
-  return cells(READINESS_COLUMNS, [first!], 'successor', 'hosts', 'backlogMs')[0];
+  const [first] = failoverReadinessRows(stateAfter(allRead({ ...reading, figures: { ...figures, [nodeId(0)]: row } })));
+  return cells(FAILOVER_READINESS_COLUMNS, [first!], 'successor', 'hosts', 'backlogMs')[0];
 }
 
 test('a shard tells who takes over, or that nobody does', () => {
@@ -36,8 +36,8 @@ test('a shard without a successor tells what blocks it', () => {
   );
   const { figures, ...reading } = redisReading(3);
   const behind = { ...figures, [nodeId(3)]: redisFigures({ lagMs: 11_000 }) };
-  const [first] = readinessRows(stateAfter(allRead({ ...reading, figures: behind })));
-  assert.deepEqual(cells(READINESS_COLUMNS, [first!], 'successor'), [
+  const [first] = failoverReadinessRows(stateAfter(allRead({ ...reading, figures: behind })));
+  assert.deepEqual(cells(FAILOVER_READINESS_COLUMNS, [first!], 'successor'), [
     ['no replica is ready · 127.0.0.1:7003 lags too much: if it is elected, the writes it has not received are lost'],
   ]);
 });
@@ -52,8 +52,8 @@ test('it tells whether a lost host takes all copies, and how long a replica may 
   const behindGateway = { 0: { announcedHost: '10.0.0.1' }, 3: { announcedHost: '10.0.0.2' } };
   assert.equal(shown(behindGateway)?.[1], '2');
   const far = { 0: { host: '10.0.0.1' }, 3: { host: '10.0.0.1' } };
-  const [row] = readinessRows(stateAfter(allRead(redisReading(3, far))));
-  assert.equal(READINESS_COLUMNS.find(({ id }) => id === 'hosts')?.tone?.(row!), 'attention');
+  const [row] = failoverReadinessRows(stateAfter(allRead(redisReading(3, far))));
+  assert.equal(FAILOVER_READINESS_COLUMNS.find(({ id }) => id === 'hosts')?.tone?.(row!), 'attention');
 });
 
 test('it tells when a run last failed over in the shard', () => {
@@ -67,7 +67,7 @@ test('it tells when a run last failed over in the shard', () => {
     endedMs: fleet.clock.atMs! - 60_000,
   } as const;
   const of = (changes: { readonly dryRun?: boolean; readonly profileId?: string }) =>
-    cells(READINESS_COLUMNS, readinessRows(fleet, [{ ...run, ...changes }]), 'practisedAgoMs').flat();
+    cells(FAILOVER_READINESS_COLUMNS, failoverReadinessRows(fleet, [{ ...run, ...changes }]), 'practisedAgoMs').flat();
   assert.deepEqual(of({}), ['1 min ago', 'never', 'never']);
   assert.deepEqual(of({ dryRun: true }), ['never', 'never', 'never']);
   assert.deepEqual(of({ profileId: 'other' }), ['never', 'never', 'never']);

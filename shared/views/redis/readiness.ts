@@ -20,7 +20,7 @@ import {
 } from '../../model/redis.ts';
 import { REDIS_READINGS } from '../../readings/redis.ts';
 import { sentinelMasterReports, sentinelPreferredReplicas } from '../../sentinel.ts';
-import { viewText, type NamedColumn, type Shown } from '../view.ts';
+import { viewText, type NamedColumn, type CellDisplayValue } from '../view.ts';
 import { shippedRunbookIdOfRun } from '../../runbook-id.ts';
 
 /** A restart of a server with its data takes about that long. */
@@ -31,22 +31,22 @@ const LOOPBACK = /^(127\.|::1$|localhost$)/;
 
 type Fleet = Pick<FleetState, 'profile' | 'redisNodes' | 'redisFigures' | 'clock'> & Partial<Pick<FleetState, 'redis'>>;
 type Run = Pick<RunSummary, 'profileId' | 'runbookId' | 'ownRunbook' | 'status' | 'dryRun' | 'title' | 'endedMs'>;
-export type ReadinessRow = ReturnType<typeof rowOf>;
+export type FailoverReadinessRow = ReturnType<typeof rowOf>;
 
 /** `runs` holds those of all profiles. */
-export function readinessRows(fleet: Fleet, runs: readonly Run[] = []): readonly ReadinessRow[] {
+export function failoverReadinessRows(fleet: Fleet, runs: readonly Run[] = []): readonly FailoverReadinessRow[] {
   const failovers = runs
     .filter((run) => FAILOVERS.includes(shippedRunbookIdOfRun(run)) && run.profileId === fleet.profile.id)
     .filter(({ status, dryRun }) => status === 'done' && !dryRun);
   const owners = presentIn(fleet.redisNodes).filter(isDataBearingPrimary);
   const voters = { all: owners.length, up: owners.filter(({ presence }) => presence !== 'down').length };
   return shardsOf(fleet.redisNodes)
-    .filter(needsStandby)
+    .filter(shardNeedsReplica)
     .map((shard) => rowOf(fleet, failovers, shard, voters));
 }
 
 /** A primary without slots and without replicas has nothing to be ready for. */
-export function needsStandby({ primary, replicas }: Shard): boolean {
+export function shardNeedsReplica({ primary, replicas }: Shard): boolean {
   return primary.ranges.length > 0 || replicas.length > 0;
 }
 
@@ -57,7 +57,7 @@ function chosenOf({ redis, redisFigures }: Fleet, replicas: readonly RedisNode[]
 }
 
 /** What keeps a shard from a successor: no replica at all, each replica's own reason, or too few primaries to elect one. */
-export interface Block {
+export interface ShardFailoverBlocker {
   readonly cause: ReplicaFailoverBlocker | 'none' | 'lag' | 'majority' | 'quorum' | 'passed-over';
   readonly server: string | null;
   /** Of an election: who would be left to vote. */
@@ -70,26 +70,30 @@ interface Voters {
   readonly up: number;
 }
 
-function blocksOf({ redis, redisFigures }: Fleet, { primary, replicas }: Shard, voters: Voters): readonly Block[] {
+function blocksOf(
+  { redis, redisFigures }: Fleet,
+  { primary, replicas }: Shard,
+  voters: Voters,
+): readonly ShardFailoverBlocker[] {
   if (replicas.length === 0) return [{ cause: 'none', server: null }];
   const group = redis?.sentinel;
   if (group !== undefined && !sentinelMasterReports(group).some(({ hasQuorum }) => hasQuorum !== false))
     return [{ cause: 'quorum', server: null }];
   if (group !== undefined && sentinelPreferredReplicas(group).length === 0)
     return [{ cause: 'passed-over', server: null }];
-  const own = replicas.flatMap((replica): readonly Block[] => {
+  const own = replicas.flatMap((replica): readonly ShardFailoverBlocker[] => {
     const cause = replicaFailoverBlocker(replica) ?? (exceedsFailoverLag(redisFigures[replica.id]) ? 'lag' : null);
     return cause === null ? [] : [{ cause, server: formatAddress(replica) }];
   });
   const left = voters.up - (primary.presence === 'down' || primary.presence === 'gone' ? 0 : 1);
   const votes = { left, voters: voters.all, needed: Math.floor(voters.all / 2) + 1 };
   const isElected = redis?.mode === 'cluster' && isDataBearingPrimary(primary);
-  const election: Block = { cause: 'majority', server: null, votes };
+  const election: ShardFailoverBlocker = { cause: 'majority', server: null, votes };
   return [...(isElected && left < votes.needed ? [election] : []), ...(own.length < replicas.length ? [] : own)];
 }
 
 /** One that cannot be read may be ready, unless nobody could elect it. */
-function standbyIn(blocks: readonly Block[]): 'unready' | 'unknown' | null {
+function standbyIn(blocks: readonly ShardFailoverBlocker[]): 'unready' | 'unknown' | null {
   const causes = blocks.map(({ cause }) => cause);
   if (causes.length === 0) return null;
   return causes.includes('unknown') && !causes.includes('majority') ? 'unknown' : 'unready';
@@ -128,7 +132,7 @@ function lastFailover(failovers: readonly Run[], servers: readonly string[]): nu
   return ends.length === 0 ? null : Math.max(...ends);
 }
 
-function successorWords({ successor, standby, blocks }: ReadinessRow): Shown {
+function successorWords({ successor, standby, blocks }: FailoverReadinessRow): CellDisplayValue {
   if (successor !== null && standby === 'ready') return successor;
   if (successor !== null && standby === 'unknown') return viewText('ready.unknown', { server: successor });
   const why = blocks.map(({ cause, server, votes }) =>
@@ -137,7 +141,7 @@ function successorWords({ successor, standby, blocks }: ReadinessRow): Shown {
   return standby === 'unknown' ? why : [viewText('ready.nobody'), ...why];
 }
 
-export const READINESS_COLUMNS: readonly NamedColumn<ReadinessRow>[] = [
+export const FAILOVER_READINESS_COLUMNS: readonly NamedColumn<FailoverReadinessRow>[] = [
   { id: 'server', title: 'ready.primary' },
   {
     id: 'successor',

@@ -12,10 +12,10 @@ import {
   type SentinelView,
 } from '../../sentinel.ts';
 import type { Text } from '../../text.ts';
-import { toneOf, viewText, type Fact, type NamedColumn, type Shown } from '../view.ts';
+import { healthToColourTone, viewText, type LabelledValue, type NamedColumn, type CellDisplayValue } from '../view.ts';
 
 export type SentinelRow = ReturnType<typeof sentinelRow>;
-export type CandidateRow = ReturnType<typeof candidateRows>[number];
+export type FailoverCandidateRow = ReturnType<typeof candidateRows>[number];
 
 export function sentinelsView(group: SentinelGroup) {
   const known = countKnownSentinels(group);
@@ -100,7 +100,7 @@ const STATE_HEALTH: Readonly<Record<SentinelRow['state'], Health>> = {
 };
 
 /** How it sees the primary. */
-function thinks({ flags, failoverState }: SentinelRow): Shown {
+function thinks({ flags, failoverState }: SentinelRow): CellDisplayValue {
   if (flags === null) return null;
   if (flags.includes('failover_in_progress')) return viewText('sentinel.failingOver', { state: failoverState ?? '' });
   if (flags.includes('o_down')) return viewText('sentinel.allMiss');
@@ -115,7 +115,7 @@ export const SENTINEL_COLUMNS: readonly NamedColumn<SentinelRow>[] = [
     id: 'state',
     title: 'sentinel.state',
     value: ({ state }) => viewText(`sentinel.state.${state}`),
-    tone: ({ state }) => (state === 'answers' ? undefined : toneOf(STATE_HEALTH[state])),
+    tone: ({ state }) => (state === 'answers' ? undefined : healthToColourTone(STATE_HEALTH[state])),
   },
   {
     id: 'primary',
@@ -153,7 +153,7 @@ const OBSTACLES: Readonly<Record<SentinelPromotionBlocker, Text>> = {
   'link-down': viewText('sentinel.obstacle.link-down'),
 };
 
-export const CANDIDATE_COLUMNS: readonly NamedColumn<CandidateRow>[] = [
+export const FAILOVER_CANDIDATE_COLUMNS: readonly NamedColumn<FailoverCandidateRow>[] = [
   { id: 'server', title: 'sentinel.replica' },
   {
     id: 'place',
@@ -176,7 +176,13 @@ export const CANDIDATE_COLUMNS: readonly NamedColumn<CandidateRow>[] = [
   },
 ];
 
-export function sentinelFacts({ primary, successors, answering, known, needed }: SentinelsView): readonly Fact[] {
+export function sentinelFacts({
+  primary,
+  successors,
+  answering,
+  known,
+  needed,
+}: SentinelsView): readonly LabelledValue[] {
   return [
     { title: viewText('sentinel.primaryNow'), value: primary, missing: viewText('sentinel.nobodySays') },
     {

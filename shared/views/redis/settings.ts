@@ -11,17 +11,17 @@ import type {
   AclUserVariant,
 } from '../../contract/redis/settings.ts';
 import type { Text } from '../../text.ts';
-import { viewText, type NamedColumn, type Shown } from '../view.ts';
+import { viewText, type NamedColumn, type CellDisplayValue } from '../view.ts';
 
 const isUnsaved = ({ values }: RedisConfigRow): boolean => values.some(({ isSaved }) => isSaved === false);
 
 /** True for what a DBA should know of: another value elsewhere, or after a restart. */
-export function isOdd(row: RedisConfigRow): boolean {
+export function hasConfigDrift(row: RedisConfigRow): boolean {
   return row.differs || isUnsaved(row);
 }
 
 /** Of nodes that did not answer nothing is said, so not that all are the same either. */
-export function settingsSummary({ rows, unread, nodes, unknownFiles }: RedisConfigList): readonly Text[] {
+export function redisConfigSummary({ rows, unread, nodes, unknownFiles }: RedisConfigList): readonly Text[] {
   if (unread.length === nodes) return [];
   const differing = rows.filter(({ differs }) => differs).length;
   const unsaved = rows.filter(isUnsaved).length;
@@ -37,16 +37,16 @@ export function settingsSummary({ rows, unread, nodes, unknownFiles }: RedisConf
   ];
 }
 
-export interface SettingLine extends RedisConfigValueGroup {
+export interface RedisConfigTableLine extends RedisConfigValueGroup {
   readonly id: string;
   readonly row: RedisConfigRow;
 }
 
-export function settingLines(rows: readonly RedisConfigRow[]): readonly SettingLine[] {
+export function redisConfigTableLines(rows: readonly RedisConfigRow[]): readonly RedisConfigTableLine[] {
   return rows.flatMap((row) => row.values.map((value, index) => ({ ...value, id: `${row.name} ${index}`, row })));
 }
 
-export const SETTING_COLUMNS: readonly NamedColumn<SettingLine>[] = [
+export const REDIS_CONFIG_COLUMNS: readonly NamedColumn<RedisConfigTableLine>[] = [
   { id: 'name', title: 'settings.name', value: ({ row }) => row.name },
   {
     id: 'value',
@@ -72,18 +72,18 @@ const seen = (value: string): string => (value === '' ? '""' : value);
 /** Names of more servers than these cannot be read at a glance. */
 const FEW = 3;
 
-function whereIs(servers: readonly string[], isEverywhere: boolean): Shown {
+function whereIs(servers: readonly string[], isEverywhere: boolean): CellDisplayValue {
   if (isEverywhere) return viewText('settings.everywhere');
   return servers.length > FEW ? viewText('settings.onMany', { nodes: servers.length }) : servers;
 }
 
-export function isUneven({ versions, missingOn }: AclUserRow): boolean {
+export function isAclUserInconsistent({ versions, missingOn }: AclUserRow): boolean {
   return versions.length > 1 || missingOn.length > 0;
 }
 
-export function usersSummary({ rows, unread, nodes, refused }: AclUserList): readonly Text[] {
+export function aclUsersSummary({ rows, unread, nodes, refused }: AclUserList): readonly Text[] {
   if (unread.length === nodes) return [];
-  const count = rows.filter(isUneven).length;
+  const count = rows.filter(isAclUserInconsistent).length;
   return [
     ...(count > 0 ? [viewText('users.differ', { count })] : []),
     ...(count === 0 && unread.length === 0 ? [viewText('users.same')] : []),
@@ -91,7 +91,7 @@ export function usersSummary({ rows, unread, nodes, refused }: AclUserList): rea
   ];
 }
 
-export interface UserLine {
+export interface AclUserTableLine {
   readonly id: string;
   readonly user: AclUserRow;
   readonly servers: readonly string[];
@@ -100,7 +100,7 @@ export interface UserLine {
   readonly isFirst: boolean;
 }
 
-export function userLines(rows: readonly AclUserRow[]): readonly UserLine[] {
+export function aclUserTableLines(rows: readonly AclUserRow[]): readonly AclUserTableLine[] {
   return rows.flatMap((user) => {
     const versions = [
       ...user.versions.map((version) => ({ version, servers: version.servers })),
@@ -110,7 +110,7 @@ export function userLines(rows: readonly AclUserRow[]): readonly UserLine[] {
   });
 }
 
-export const USER_COLUMNS: readonly NamedColumn<UserLine>[] = [
+export const ACL_USER_COLUMNS: readonly NamedColumn<AclUserTableLine>[] = [
   { id: 'name', title: 'users.name', value: ({ user }) => user.name },
   {
     id: 'rules',
@@ -123,7 +123,11 @@ export const USER_COLUMNS: readonly NamedColumn<UserLine>[] = [
     tone: ({ isFirst }) => (isFirst ? undefined : 'attention'),
   },
   { id: 'passwords', title: 'users.passwords', value: ({ version }) => version && passwordsOf(version) },
-  { id: 'servers', title: 'settings.nodes', value: ({ servers, user }) => whereIs(servers, !isUneven(user)) },
+  {
+    id: 'servers',
+    title: 'settings.nodes',
+    value: ({ servers, user }) => whereIs(servers, !isAclUserInconsistent(user)),
+  },
   {
     id: 'usedBy',
     title: 'users.use',
@@ -131,7 +135,7 @@ export const USER_COLUMNS: readonly NamedColumn<UserLine>[] = [
   },
 ];
 
-function passwordsOf({ passwords }: AclUserVariant): Shown {
+function passwordsOf({ passwords }: AclUserVariant): CellDisplayValue {
   if (passwords === null) return viewText('users.anyPassword');
   return passwords.length === 0
     ? viewText('users.noPassword')

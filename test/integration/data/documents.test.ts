@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { BSON, Decimal128, Double, Long, type Document } from 'mongodb';
 import { rawBsonDocument } from '../../../main/mongo/values/documents.ts';
 import type { RunState } from '../../../shared/model/run.ts';
-import { chunksOf } from '../../../shared/views/mongo/export.ts';
+import { readExportChunks } from '../../../shared/views/mongo/export.ts';
 import { anyDocuments } from '../../fixtures/backup/any-bson.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -269,7 +269,7 @@ test('an export of every BSON type is imported again byte for byte', async () =>
   const file = join(await servers.newFolder(), 'all.jsonl');
   await writeFile(
     file,
-    chunksOf(
+    readExportChunks(
       { next: () => app.call('mongo.exportNext', id), close: () => app.call('mongo.exportClose', id) },
       () => undefined,
     ),

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MongoClient } from 'mongodb';
 import { MARSAD_DATABASE } from '../../../main/mongo/mongo-access.ts';
-import { poolFindings } from '../../../shared/views/mongo/pool-settings.ts';
+import { connectionPoolFindings } from '../../../shared/views/mongo/pool-settings.ts';
 import { startConsole, runRunbook } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -38,7 +38,7 @@ test('a pool of the recommended size is not called large, and one that differs i
     );
     return filled.length === 3 && filled;
   });
-  assert.deepEqual(rows.map(poolFindings), [[], ['large'], ['cold']]);
+  assert.deepEqual(rows.map(connectionPoolFindings), [[], ['large'], ['cold']]);
 });
 
 test('which member answers a read preference, and what writes cost', async () => {

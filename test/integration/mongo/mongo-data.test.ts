@@ -12,7 +12,7 @@ import { rawBsonDocument } from '../../../main/mongo/values/documents.ts';
 import { streamToFile } from '../../../main/terminal/stream-out.ts';
 import type { RpcRequestOf } from '../../../shared/contract/index.ts';
 import type { ExportSummary } from '../../../shared/contract/mongo/data.ts';
-import { chunksOf } from '../../../shared/views/mongo/export.ts';
+import { readExportChunks } from '../../../shared/views/mongo/export.ts';
 import { anyDocuments } from '../../fixtures/backup/any-bson.ts';
 import { toolBesideMongodump } from '../../fixtures/backup/vendor-tool.ts';
 import { startConsole, runRunbook } from '../../fixtures/console.ts';
@@ -76,7 +76,7 @@ async function exported(query: Omit<RpcRequestOf<'mongo.export'>, 'profileId'>, 
   let summary: ExportSummary | undefined;
   const file = await streamToFile(
     out,
-    chunksOf(opened, (now) => (summary = now)),
+    readExportChunks(opened, (now) => (summary = now)),
   );
   return { ...summary!, file, text: await readFile(file, 'utf8') };
 }

@@ -9,7 +9,7 @@ import { openScorecardHistoryStore } from '../../../main/features/scorecard/look
 import { renderScorecardSummaryPdf } from '../../../main/features/scorecard/managers-page.ts';
 import { DAY_MS } from '../../../main/features/scorecard/point.ts';
 import { SCORECARD_AREAS, type ScorecardReading } from '../../../shared/model/ready/scorecard.ts';
-import { changesBetween, scoreOf } from '../../../shared/views/ready/scorecard.ts';
+import { diffScorecards, computeScorecardScore } from '../../../shared/views/ready/scorecard.ts';
 import { TRIALS } from '../../prove/readiness/all-trials.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { clockAhead } from '../../fixtures/clocks/clock-ahead.ts';
@@ -70,15 +70,15 @@ test('a read-only connection is read without a write; the history tells what cha
 
   await runRunbook(on, 'backup.take');
   const after = await app.call('scorecard.read', { profileId });
-  const change = changesBetween(before, after).find(({ point }) => point.id === 'data.recent-backup');
+  const change = diffScorecards(before, after).find(({ point }) => point.id === 'data.recent-backup');
   assert.deepEqual([change?.before, change?.point.state], ['missing', 'earned']);
   assert.deepEqual(
     (await app.call('scorecard.history', { profileId })).map(({ score }) => score),
-    [scoreOf(before).score, scoreOf(after).score],
+    [computeScorecardScore(before).score, computeScorecardScore(after).score],
   );
   assert.deepEqual(await app.call('scorecard.look', { profileId, atMs: before.atMs }), before);
   clock.skip(400 * DAY_MS);
-  assert.equal(scoreOf((await app.call('scorecard.latest', { profileId }))!).score, 0);
+  assert.equal(computeScorecardScore((await app.call('scorecard.latest', { profileId }))!).score, 0);
 });
 
 test('a connection without servers earns nothing for having no problem', async () => {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Cluster } from 'ioredis';
 import { TTL_BUCKETS_MS } from '../../../shared/readings/expiry-outlook.ts';
-import { adviceOf, expiryOutlooks } from '../../../shared/views/redis/cache-advice.ts';
+import { cacheRecommendations, keyFamilyTtlForecasts } from '../../../shared/views/redis/cache-advice.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
 import { onServer, type ServerVersion } from '../../fixtures/test-servers.ts';
@@ -49,14 +49,14 @@ for (const version of [undefined, 'valkey-9.1'] satisfies (ServerVersion | undef
     assert.ok(pages.cells.every(({ idle, expiry }) => idle === 0 && expiry === null));
     assert.ok(idleKnownMs !== null && idleKnownMs < TTL_BUCKETS_MS['1 d']);
     const question = { expiryMs: TTL_BUCKETS_MS['1 d'], afterMs: TTL_BUCKETS_MS['1 d'] };
-    const outlook = expiryOutlooks({ families, idleKnownMs: TTL_BUCKETS_MS['30 d'] }, question);
+    const outlook = keyFamilyTtlForecasts({ families, idleKnownMs: TTL_BUCKETS_MS['30 d'] }, question);
     const [first] = outlook.filter(({ pattern }) => pattern === 'page:*');
     assert.deepEqual([first!.keysGone, first!.inUse!.value, first!.bytesThen], [900, 900, 0]);
     const session = outlook.find(({ pattern }) => pattern === 'session:*')!;
     assert.deepEqual([session.bytesAsIs, session.keysGone], [0, 0]);
-    assert.equal(expiryOutlooks({ families, idleKnownMs }, question)[0]!.inUse, null);
+    assert.equal(keyFamilyTtlForecasts({ families, idleKnownMs }, question)[0]!.inUse, null);
     // Nine of ten keys can never be evicted.
-    assert.ok(adviceOf(await report()).some(({ id }) => id === 'fewToEvict'));
+    assert.ok(cacheRecommendations(await report()).some(({ id }) => id === 'fewToEvict'));
   });
 }
 
@@ -98,7 +98,7 @@ test('where an LFU policy counts, nobody claims to know when a key was used', as
     seen.families[0]!.cells.map(({ idle }) => idle),
     [null],
   );
-  const [outlook] = expiryOutlooks(seen, { expiryMs: TTL_BUCKETS_MS['1 h'], afterMs: TTL_BUCKETS_MS['1 d'] });
+  const [outlook] = keyFamilyTtlForecasts(seen, { expiryMs: TTL_BUCKETS_MS['1 h'], afterMs: TTL_BUCKETS_MS['1 d'] });
   assert.deepEqual([outlook!.keysGone, outlook!.inUse], [1, null]);
 });
 
@@ -110,7 +110,7 @@ test('evictions are read from the servers, and one that is down is named', async
   await Promise.all(Array.from({ length: 3000 }, (_, index) => client.get(`page:${index}`)));
   const full = await report();
   assert.ok(full.servers.every(({ evicted, hitRatio }) => evicted > 0 && hitRatio! < 0.85));
-  const ids = adviceOf(full).map(({ id }) => id);
+  const ids = cacheRecommendations(full).map(({ id }) => id);
   assert.ok(ids.includes('random') && ids.includes('tooSmall'), ids.join(' '));
   await cluster.nodes[2]!.kill();
   const part = await report();

@@ -9,13 +9,13 @@ import {
 } from '../../../../shared/model/school/load.ts';
 import { SHOP_TRAFFIC_MIXES, type ShopTrafficMix } from '../../../../shared/model/school/shop.ts';
 import {
-  HISTOGRAM_COLUMNS,
-  histogramRows,
-  loadNotes,
-  loadStatus,
-  STAGE_COLUMNS,
-  stageRows,
-  tallyFacts,
+  LATENCY_HISTOGRAM_COLUMNS,
+  latencyHistogramRows,
+  loadTestNotes,
+  loadTestStatusText,
+  LOAD_STAGE_COLUMNS,
+  loadStageRows,
+  labClientCounterFacts,
 } from '../../../../shared/views/load.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { TerminalRenderer } from '../../../terminal/draw.ts';
@@ -44,7 +44,7 @@ interface RunOptions extends ViewCommandOptions {
 async function viewOf({ app }: AppSession, load: LoadTestState | null) {
   const clients = await app.call('load.tally', {});
   const { status = null, passed = null, lateSeconds = 0, failures = [] } = load ?? {};
-  const [stages, histogram] = load === null ? [[], []] : [stageRows(load), histogramRows(load)];
+  const [stages, histogram] = load === null ? [[], []] : [loadStageRows(load), latencyHistogramRows(load)];
   return { load, status, passed, lateSeconds, failures, stages, histogram, clients };
 }
 
@@ -76,12 +76,12 @@ const REPORT = {
     load === null
       ? [t('none')]
       : [
-          draw.say(loadStatus(load)),
+          draw.say(loadTestStatusText(load)),
           '',
-          ...draw.section('stage.stages', draw.table(STAGE_COLUMNS, stages)),
-          ...draw.section('stage.histogram', draw.table(HISTOGRAM_COLUMNS, histogram)),
-          ...draw.section('tally.title', draw.facts(tallyFacts(clients))),
-          ...loadNotes(load).map(draw.say),
+          ...draw.section('stage.stages', draw.table(LOAD_STAGE_COLUMNS, stages)),
+          ...draw.section('stage.histogram', draw.table(LATENCY_HISTOGRAM_COLUMNS, histogram)),
+          ...draw.section('tally.title', draw.facts(labClientCounterFacts(clients))),
+          ...loadTestNotes(load).map(draw.say),
         ],
 } as const;
 

@@ -6,10 +6,10 @@ import type { KeyList } from '../../../../shared/contract/redis/insight.ts';
 import { REDIS_KEY_TYPES } from '../../../../shared/model/data/key-types.ts';
 import {
   CONSUMER_COLUMNS,
-  GROUP_COLUMNS,
+  CONSUMER_GROUP_COLUMNS,
   LISTED_KEY_COLUMNS,
-  PENDING_COLUMNS,
-  rowsOfGroups,
+  PENDING_ENTRY_COLUMNS,
+  consumerGroupDetailRows,
 } from '../../../../shared/views/redis/browse.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
@@ -149,9 +149,15 @@ export function registerConsumers(program: Command): void {
       groups.length === 0
         ? [draw.say(viewText('stream.noGroups'))]
         : [
-            ...draw.section('stream.groups', draw.table(GROUP_COLUMNS, groups)),
-            ...draw.section('stream.busiest', draw.table(CONSUMER_COLUMNS, rowsOfGroups(groups, 'consumers'))),
-            ...draw.section('stream.oldest', draw.table(PENDING_COLUMNS, rowsOfGroups(groups, 'oldestPending'))),
+            ...draw.section('stream.groups', draw.table(CONSUMER_GROUP_COLUMNS, groups)),
+            ...draw.section(
+              'stream.busiest',
+              draw.table(CONSUMER_COLUMNS, consumerGroupDetailRows(groups, 'consumers')),
+            ),
+            ...draw.section(
+              'stream.oldest',
+              draw.table(PENDING_ENTRY_COLUMNS, consumerGroupDetailRows(groups, 'oldestPending')),
+            ),
           ],
   })
     .option('--base64', t('help.key.base64'))

@@ -6,7 +6,7 @@ import type { RunSummary } from '../../../../shared/model/run.ts';
 import { CLUSTER_METRIC_SUBJECT } from '../../../../shared/readings/recorded-figures.ts';
 import { HIT_RATIO_GOAL } from '../../../../shared/readings/totals.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
-import { otherDatabases } from '../../../../shared/views/redis/databases.ts';
+import { otherRedisDatabases } from '../../../../shared/views/redis/databases.ts';
 import { hitsAndMissesSinceStart } from '../../../redis/traffic/own-traffic.ts';
 import { totalKeyspaceCounts, numericInfoField, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import {
@@ -224,7 +224,7 @@ async function wholeScan(
   if (scan.endedMs === null || bytes === undefined || nowMs - scan.endedMs > SCAN_HOLDS_MS) return otherwise;
   const line = w('large-keys.scanned', { atMs: scan.endedMs, seen: scan.seen, bytes });
   if (bytes >= LARGE_KEY_BYTES) return pointMissing(line);
-  const isWhole = scan.status === 'done' && (scan.share ?? 0) >= 1 && otherDatabases(scan).length === 0;
+  const isWhole = scan.status === 'done' && (scan.share ?? 0) >= 1 && otherRedisDatabases(scan).length === 0;
   return isWhole ? { ...pointEarned(line), happenedAtMs: scan.endedMs } : otherwise;
 }
 

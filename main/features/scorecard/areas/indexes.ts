@@ -3,7 +3,7 @@
 import type { IndexList, IndexRow, SlowQuery } from '../../../../shared/contract/mongo/insight.ts';
 import type { ScorecardRemedy, ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
-import { suggestedParameters } from '../../../../shared/views/mongo/insight.ts';
+import { suggestedIndexParameters } from '../../../../shared/views/mongo/insight.ts';
 import { UNUSED_INDEX_WINDOW_MS } from '../../../mongo/queries/live-index.ts';
 import { MONGO_INSPECT_READ_OPTIONS } from '../../ask-members.ts';
 import { detectStoppedTtlMonitor } from '../../mongo-insight/expiry.ts';
@@ -149,7 +149,10 @@ function scanning({ namespace, shape, count, meanMs, index }: SlowQuery): Scorec
   const verdict = pointMissing(w('no-scans.found', { namespace, shape, times: count, meanMs }));
   return index === null
     ? verdict
-    : { ...verdict, remedy: { runbookId: 'mongo.create-index', parameters: suggestedParameters(namespace, index) } };
+    : {
+        ...verdict,
+        remedy: { runbookId: 'mongo.create-index', parameters: suggestedIndexParameters(namespace, index) },
+      };
 }
 
 /** The log of a busy member turns over within minutes. `inLog`: of these collections it still tells, and tells more. */

@@ -3,7 +3,7 @@
 import type { CacheReport } from '../../../../shared/contract/redis/cache-advice.ts';
 import type { ScorecardVerdict } from '../../../../shared/model/ready/scorecard.ts';
 import { someOf, wordingsOf, type Wording } from '../../../../shared/text.ts';
-import { otherDatabases } from '../../../../shared/views/redis/databases.ts';
+import { otherRedisDatabases } from '../../../../shared/views/redis/databases.ts';
 import { pointUnknown, type ScorecardContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -25,7 +25,7 @@ export async function keySample({ call, profileId }: ScorecardContext): Promise<
   const report = await call('redis.cacheReport', { profileId, isBrief: true });
   const { seen, total, unread } = report;
   const gaps = unreadServerVerdicts(unread);
-  const databases = otherDatabases(report).map(({ database }) => database);
+  const databases = otherRedisDatabases(report).map(({ database }) => database);
   const others = databases.length > 0 ? [pointUnknown(w('keys.databases', { databases: someOf(databases) }))] : [];
   return {
     report,

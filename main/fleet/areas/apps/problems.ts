@@ -1,6 +1,6 @@
 // What is wrong with application servers. A drained one may be down or run another version: that is what draining is for.
 
-import { isNoneServing } from '../../../../shared/views/apps.ts';
+import { isNoAppServerServing } from '../../../../shared/views/apps.ts';
 import { problemFinding, versionMismatchProblem, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
 export const appServerProblems: ProblemRule = ({ state }) => {
@@ -21,7 +21,7 @@ export const appServerProblems: ProblemRule = ({ state }) => {
     traffic === 'drained' || version === null ? [] : { version },
   );
   return [
-    ...(isNoneServing(servers) ? [problemFinding('critical', 'apps.none-serving')] : []),
+    ...(isNoAppServerServing(servers) ? [problemFinding('critical', 'apps.none-serving')] : []),
     ...ofEach,
     ...(unread ? [problemFinding('unknown', 'apps.upstream', { values: { why: unread } })] : []),
     ...versionMismatchProblem('apps.versions-differ', versions),

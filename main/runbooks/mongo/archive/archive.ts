@@ -5,7 +5,7 @@ import type { Document } from 'mongodb';
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
-import { otherTypesText } from '../../../../shared/views/mongo/data.ts';
+import { formatTypeMismatches } from '../../../../shared/views/mongo/data.ts';
 import { appError } from '../../../kit/app-error.ts';
 import {
   decodeDocument,
@@ -250,7 +250,7 @@ async function readOtherTypes(context: RunbookContext, data: ArchiveData): Promi
   const { passedOver, notExcepted, isLowerBound } = found;
   if (passedOver + notExcepted === 0) return isLowerBound ? unknown : { ok: true, text: text('types.same') };
   const kind = notExcepted === 0 ? 'passedOver' : passedOver === 0 ? 'notExcepted' : 'both';
-  const fields = { fields: otherTypesText(found, false), exceptions: otherTypesText(found, true) };
+  const fields = { fields: formatTypeMismatches(found, false), exceptions: formatTypeMismatches(found, true) };
   return {
     ok: true,
     text: text(`types.${kind}`, { passedOver, notExcepted, ...fields, bound: isLowerBound ? '≥ ' : '' }),

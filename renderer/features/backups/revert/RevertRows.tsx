@@ -1,6 +1,6 @@
 // Documents or keys of a revert, each with its value before the mistake, after it, now, and after the revert.
 
-import { cellOf, wordsOf, type Cell } from '../../../../shared/views/view.ts';
+import { cellForColumn, formatCellValue, type ViewCellData } from '../../../../shared/views/view.ts';
 import type { RevertRow } from '../../../../shared/model/revert.ts';
 import { revertColumns, revertCsv } from '../../../../shared/timeline/revert-view.ts';
 import { DataTable } from '../../../components/DataTable.tsx';
@@ -30,7 +30,7 @@ export function RevertValuesTable({
     header: say(column.title),
     cell: (row: RevertRow) => (
       <div className="line-clamp-2">
-        <BackedUpValueCell {...cellOf(column, row)} />
+        <BackedUpValueCell {...cellForColumn(column, row)} />
       </div>
     ),
   }));
@@ -41,9 +41,10 @@ export function RevertValuesTable({
   );
 }
 
-export function BackedUpValueCell({ value, tone }: Cell) {
+export function BackedUpValueCell({ value, tone }: ViewCellData) {
   const say = useViewWords();
-  if (typeof value !== 'string') return <span className={COLOURS[tone ?? 'muted']}>{wordsOf({ value }, say)}</span>;
+  if (typeof value !== 'string')
+    return <span className={COLOURS[tone ?? 'muted']}>{formatCellValue({ value }, say)}</span>;
   const shown = value.slice(0, SHOWN_CHARACTERS + 1);
   return (
     <bdi dir="ltr" title={shown} className={`font-code whitespace-pre-wrap wrap-anywhere ${tone ? COLOURS[tone] : ''}`}>

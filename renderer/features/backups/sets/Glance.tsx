@@ -2,7 +2,7 @@
 
 import type { BackupSet, BackupsState } from '../../../../shared/model/backup.ts';
 import { Panel } from '../../../components/Screen.tsx';
-import { backupFacts, countTrust } from '../../../../shared/views/backups.ts';
+import { backupFacts, countBackupsByTrust } from '../../../../shared/views/backups.ts';
 import { useNow } from '../../../stores/now-store.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { ViewMetricTile } from '../../../views/ViewTable.tsx';
@@ -43,7 +43,7 @@ function Strip({ sets, selectedId, onSelect }: Omit<BackupSummaryPanelProps, 'st
   const bars = backupChartBars(sets);
   return (
     <figure className={styles.strip}>
-      <p className="visually-hidden">{t('glance.strip', countTrust(sets))}</p>
+      <p className="visually-hidden">{t('glance.strip', countBackupsByTrust(sets))}</p>
       {/* A picture of the table below, which is what the keyboard and a screen reader use. */}
       <div className={styles.bars} dir="ltr" aria-hidden>
         {bars.map((bar) => (

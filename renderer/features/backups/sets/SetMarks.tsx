@@ -2,7 +2,7 @@
 
 import { unacceptedBackupShrinks } from '../../../../shared/backups/shrink.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
-import { markSections } from '../../../../shared/views/backups.ts';
+import { backupWarningSections } from '../../../../shared/views/backups.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { HealthIcon } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
@@ -13,7 +13,7 @@ import styles from './SetChecks.module.css';
 
 export function BackupWarnings({ set }: { readonly set: BackupSet }) {
   const say = useViewWords();
-  return markSections(set).map(({ title, health, lines }) => (
+  return backupWarningSections(set).map(({ title, health, lines }) => (
     <section key={title}>
       <h3 className={styles.title}>{say(title)}</h3>
       <ul className={styles.checks}>

@@ -2,7 +2,7 @@
 
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { StoreRetention } from '../../../../shared/backups/retention.ts';
-import { SET_COLUMNS, setRows, standingOf } from '../../../../shared/views/backups.ts';
+import { BACKUP_COLUMNS, backupTableRows, backupStatusSummary } from '../../../../shared/views/backups.ts';
 import { HealthLabel } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
 import { useNow } from '../../../stores/now-store.ts';
@@ -25,10 +25,10 @@ export function BackupTable({ sets, retention, selectedId, onSelect }: BackupTab
   return (
     <ViewTable
       title="backup.sets"
-      rows={setRows(sets, retention, useNow())}
+      rows={backupTableRows(sets, retention, useNow())}
       rowKey={({ id }) => id}
       selectedKey={selectedId}
-      columns={SET_COLUMNS}
+      columns={BACKUP_COLUMNS}
       around={{
         finishedMs: ({ id, finishedMs }, finished) => (
           <button
@@ -60,6 +60,6 @@ export function BackupTable({ sets, retention, selectedId, onSelect }: BackupTab
 /** What can be said of a set, in the one health grammar. */
 export function BackupStatusLabel({ set }: { readonly set: BackupSet }) {
   const say = useViewWords();
-  const { health, words } = standingOf(set);
+  const { health, words } = backupStatusSummary(set);
   return <HealthLabel health={health}>{words.map(say).join(' · ')}</HealthLabel>;
 }

@@ -1,7 +1,7 @@
 // The strip of sets over time: one bar per set, its height the size, its colour what is known of it. Pure.
 
 import { sortBackupsNewestFirst, type BackupSet } from '../../../../shared/model/backup.ts';
-import { standingOf, trustOf, type Trust } from '../../../../shared/views/backups.ts';
+import { backupStatusSummary, backupTrustLevel, type BackupTrustLevel } from '../../../../shared/views/backups.ts';
 
 export interface BackupChartBar {
   readonly id: string;
@@ -9,7 +9,7 @@ export interface BackupChartBar {
   /** 0 … 1 of the largest set; never so low that it cannot be seen. */
   readonly height: number;
   /** `marked`: not consistent, or shrunk. */
-  readonly trust: Trust | 'marked';
+  readonly trust: BackupTrustLevel | 'marked';
 }
 
 const LOWEST = 0.08;
@@ -28,7 +28,7 @@ export function backupChartBars(sets: readonly BackupSet[], limit = 60): BackupC
 
 /** A set with a mark never has the colour of a proven one. */
 function barTrust(set: BackupSet): BackupChartBar['trust'] {
-  const trust = trustOf(set);
-  if (standingOf(set).health === 'attention') return 'marked';
+  const trust = backupTrustLevel(set);
+  if (backupStatusSummary(set).health === 'attention') return 'marked';
   return trust === 'proven' && set.inconsistent ? 'verified' : trust;
 }

@@ -5,8 +5,8 @@ import { Panel } from '../../../components/Screen.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import type { BackupStoreState } from '../../../../shared/model/backup.ts';
 import { isBackupExpired, type StoreRetention } from '../../../../shared/backups/retention.ts';
-import { storeWords } from '../../../../shared/views/backups.ts';
-import { viewText, wordsOf } from '../../../../shared/views/view.ts';
+import { describeBackupStore } from '../../../../shared/views/backups.ts';
+import { viewText, formatCellValue } from '../../../../shared/views/view.ts';
 import { Code } from '../../../components/Code.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -59,7 +59,7 @@ function Store({ store, fates, onRemove }: StoreProps) {
       <div className={styles.head}>
         <span className={styles.name}>{store.id}</span>
         <HealthLabel health={store.trouble === null ? 'healthy' : 'critical'}>
-          {wordsOf({ value: storeWords(store) }, say)}
+          {formatCellValue({ value: describeBackupStore(store) }, say)}
         </HealthLabel>
       </div>
       <Code className={styles.place!}>{store.place}</Code>

@@ -1,7 +1,7 @@
 // What a store holds that is no set: when it was begun, how far it came, why it stopped, and the ways out of it.
 
 import type { BackupStoreState, UnfinishedBackupInfo } from '../../../../shared/model/backup.ts';
-import { unfinishedWords } from '../../../../shared/views/backups.ts';
+import { unfinishedBackupTexts } from '../../../../shared/views/backups.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
@@ -53,7 +53,7 @@ export function UnfinishedBackupList({ store, onRemove }: UnfinishedBackupListPr
 
 function Facts({ unfinished }: { readonly unfinished: UnfinishedBackupInfo }) {
   const say = useViewWords();
-  const { facts, stopped, reason } = unfinishedWords(unfinished);
+  const { facts, stopped, reason } = unfinishedBackupTexts(unfinished);
   return (
     <>
       <p className={styles.muted}>{facts.map(say).join(' · ')}</p>

@@ -12,7 +12,7 @@ import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { OplogCoverage, MongoRestorePoint } from '../../../../shared/model/coverage.ts';
 import type { TimelineLane, DataLossEvent } from '../../../../shared/model/timeline.ts';
 import { periodsContainTime } from '../../../../shared/timeline/marks.ts';
-import { answerWords } from '../../../../shared/views/coverage.ts';
+import { describeRestorePoint } from '../../../../shared/views/coverage.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { TextField } from '../../../components/Field.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
@@ -83,7 +83,7 @@ function Answers({
   const until = { mongo: chosen.until ?? time, redis: time };
   const moment = parseClusterTime(until.mongo).value ?? msToClusterTime(chosen.atMs);
   const isCovered = {
-    mongo: coverage !== undefined && answerWords(coverage, moment).point !== null,
+    mongo: coverage !== undefined && describeRestorePoint(coverage, moment).point !== null,
     redis: redis !== undefined && periodsContainTime(redis.spans, chosen.atMs),
   };
   const databases = lanes.map(({ database }) => database).filter((database) => isCovered[database]);
@@ -127,7 +127,7 @@ function Answers({
 function MongoAnswer({ coverage, moment }: { readonly coverage: OplogCoverage; readonly moment: ClusterTime }) {
   const t = useWords(en);
   const say = useViewWords();
-  const { words, point, near, isLater } = answerWords(coverage, moment);
+  const { words, point, near, isLater } = describeRestorePoint(coverage, moment);
   return (
     <>
       <HealthLabel health={point ? 'healthy' : 'attention'}>{say(words)}</HealthLabel>

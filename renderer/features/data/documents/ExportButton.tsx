@@ -3,7 +3,7 @@
 import { useEffect, useState } from 'react';
 import type { RpcRequestOf } from '../../../../shared/contract/index.ts';
 import type { ExportFormat, ExportSummary } from '../../../../shared/contract/mongo/data.ts';
-import { chunksOf, exportWarnings } from '../../../../shared/views/mongo/export.ts';
+import { readExportChunks, exportWarnings } from '../../../../shared/views/mongo/export.ts';
 import { CSV_BOM } from '../../../../shared/writers/csv.ts';
 import { Button } from '../../../components/Button.tsx';
 import { MenuButton } from '../../../components/Menu.tsx';
@@ -40,7 +40,7 @@ export function ExportDocumentsButton({ query }: { readonly query: RpcRequestOf<
           ...(summary.hasMore ? [t('export.part', { max: MAX_SAVED })] : []),
         ];
       };
-      for await (const text of chunksOf(opened, onChunk)) parts.push(new Blob([text]));
+      for await (const text of readExportChunks(opened, onChunk)) parts.push(new Blob([text]));
       for (const text of warnings) showToast({ health: 'attention', text });
       downloadBlob(
         new Blob(parts, { type: format === 'csv' ? 'text/csv' : 'application/jsonl' }),

@@ -2,7 +2,7 @@
 
 import { Square } from 'lucide-react';
 import { create } from 'zustand';
-import { pageSummary } from '../../../../shared/views/mongo/data.ts';
+import { documentPageSummary } from '../../../../shared/views/mongo/data.ts';
 import { Button } from '../../../components/Button.tsx';
 import { SegmentedControl } from '../../../components/Field.tsx';
 import { EmptyState, ErrorNote, Skeleton } from '../../../components/States.tsx';
@@ -41,7 +41,7 @@ export function DocumentQueryResults({ documents: { answer, sent, query, change 
     <>
       <div className="row flex-wrap gap-8">
         <p className="small" role="status">
-          {pageSummary(page, sent.count === 'exact' && !isAsking)
+          {documentPageSummary(page, sent.count === 'exact' && !isAsking)
             .map(say)
             .join(' ')}
         </p>

@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import { Trash2 } from 'lucide-react';
 import type { SavedQuery } from '../../../../shared/contract/mongo/data.ts';
-import { queryText } from '../../../../shared/views/mongo/data.ts';
+import { formatMongoshQuery } from '../../../../shared/views/mongo/data.ts';
 import { Button } from '../../../components/Button.tsx';
 import { Dialog } from '../../../components/Dialog.tsx';
 import { TextField } from '../../../components/Field.tsx';
@@ -58,7 +58,7 @@ function QueryLists({ address, typed, isPipeline, onChoose }: SavedQueriesProps)
       >
         <bdi className="self-start font-semibold">{name}</bdi>
         <code dir="ltr" className="w-full truncate">
-          <HighlightedMongoshValue text={queryText(texts).slice(0, 200)} />
+          <HighlightedMongoshValue text={formatMongoshQuery(texts).slice(0, 200)} />
         </code>
       </button>
       {name !== '' && (

@@ -8,11 +8,11 @@ import type { KeyDetails, KeyElement } from '../../../../shared/contract/redis/i
 import { MAX_EDITABLE_VALUE_BYTES } from '../../../../shared/model/data/key-types.ts';
 import {
   CONSUMER_COLUMNS,
-  GROUP_COLUMNS,
-  PENDING_COLUMNS,
-  rowsOfGroups,
+  CONSUMER_GROUP_COLUMNS,
+  PENDING_ENTRY_COLUMNS,
+  consumerGroupDetailRows,
 } from '../../../../shared/views/redis/browse.ts';
-import type { NamedColumn, ViewKey } from '../../../../shared/views/view.ts';
+import type { NamedColumn, ViewTextKey } from '../../../../shared/views/view.ts';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { DataTable, type DataTableColumn } from '../../../components/DataTable.tsx';
 import { CheckboxField } from '../../../components/Field.tsx';
@@ -161,7 +161,7 @@ export function ConsumerGroups({ address }: { readonly address: KeyAddress }) {
   if (error) return <ErrorNote error={error} />;
   if (groups === undefined) return <Skeleton lines={4} height={18} />;
   if (groups.length === 0) return <p className="text-muted">{say('stream.noGroups')}</p>;
-  const table = <Row extends object>(title: ViewKey, columns: readonly NamedColumn<Row>[], rows: readonly Row[]) =>
+  const table = <Row extends object>(title: ViewTextKey, columns: readonly NamedColumn<Row>[], rows: readonly Row[]) =>
     rows.length > 0 && (
       <div className="stack gap-6">
         <h3 className="text-body font-semibold">{say(title)}</h3>
@@ -170,9 +170,9 @@ export function ConsumerGroups({ address }: { readonly address: KeyAddress }) {
     );
   return (
     <>
-      {table('stream.groups', GROUP_COLUMNS, groups)}
-      {table('stream.busiest', CONSUMER_COLUMNS, rowsOfGroups(groups, 'consumers'))}
-      {table('stream.oldest', PENDING_COLUMNS, rowsOfGroups(groups, 'oldestPending'))}
+      {table('stream.groups', CONSUMER_GROUP_COLUMNS, groups)}
+      {table('stream.busiest', CONSUMER_COLUMNS, consumerGroupDetailRows(groups, 'consumers'))}
+      {table('stream.oldest', PENDING_ENTRY_COLUMNS, consumerGroupDetailRows(groups, 'oldestPending'))}
     </>
   );
 }

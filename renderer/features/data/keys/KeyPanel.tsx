@@ -4,7 +4,7 @@ import { useEffect, useEffectEvent, useState } from 'react';
 import { RefreshCw, X } from 'lucide-react';
 import type { ReadPreferenceRole } from '../../../../shared/contract/define.ts';
 import { isSingleValueKeyType, MAX_EDITABLE_VALUE_BYTES } from '../../../../shared/model/data/key-types.ts';
-import { keyFacts } from '../../../../shared/views/redis/keys.ts';
+import { redisKeyFacts } from '../../../../shared/views/redis/keys.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import { Button, ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
@@ -86,7 +86,7 @@ export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress;
     >
       {details && (
         <dl className="flex flex-wrap gap-x-24 gap-y-8">
-          {keyFacts(details).map((fact) => (
+          {redisKeyFacts(details).map((fact) => (
             <div key={fact.title.key}>
               <dt className="small">{say(fact.title)}</dt>
               <dd>

@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import type { FleetSubsystem } from '../../../../shared/model/health.ts';
-import { areaView } from '../../../../shared/views/fleet.ts';
+import { fleetAreaStatus } from '../../../../shared/views/fleet.ts';
 import { HealthIcon } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -21,7 +21,7 @@ export interface OverviewAreaPanelProps {
 export function OverviewAreaPanel({ fleet, area, aside, children }: OverviewAreaPanelProps) {
   const t = useWords(en);
   const say = useViewWords();
-  const { name, health } = areaView(fleet, area);
+  const { name, health } = fleetAreaStatus(fleet, area);
   const trouble = fleet.trouble[area];
   return (
     <section

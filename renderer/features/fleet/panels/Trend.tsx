@@ -2,7 +2,7 @@
 
 import { useMemo } from 'react';
 import type { LiveChartId } from '../../../../shared/readings/reading.ts';
-import type { Fact } from '../../../../shared/views/view.ts';
+import type { LabelledValue } from '../../../../shared/views/view.ts';
 import { Sparkline } from '../../../components/Figure.tsx';
 import { href, type Screen } from '../../../route.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
@@ -27,7 +27,7 @@ interface LineProps {
 }
 
 export interface MetricTrendProps {
-  readonly fact: Fact;
+  readonly fact: LabelledValue;
   /** It tells more. */
   readonly screen: Screen;
   readonly colour: string;

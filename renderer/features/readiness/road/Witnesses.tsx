@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
 import { scoresBeforeAndAfterRoad, type RoadToClusterProgress } from '../../../../shared/model/ready/road.ts';
-import { rangeWords } from '../../../../shared/views/ready/scorecard.ts';
+import { describeScoreRange } from '../../../../shared/views/ready/scorecard.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
@@ -50,7 +50,7 @@ export function RoadScoreComparison({
             return (
               <div key={when}>
                 <dt className="small">{t(`score.${when}`)}</dt>
-                <dd className="font-semibold">{look ? sayWording(rangeWords(look)) : t('score.unread')}</dd>
+                <dd className="font-semibold">{look ? sayWording(describeScoreRange(look)) : t('score.unread')}</dd>
                 <dd className="small" aria-live="off">
                   {look && <RelativeTime atMs={look.atMs} />}
                 </dd>

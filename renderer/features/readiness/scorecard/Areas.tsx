@@ -3,14 +3,14 @@
 import type { Health } from '../../../../shared/model/health.ts';
 import type { ScorecardArea, ScorecardPointResult, ScorecardRemedy } from '../../../../shared/model/ready/scorecard.ts';
 import {
-  CARD_PLACE,
-  cardWords,
-  FULL,
-  isLost,
-  isPoor,
-  levelOf,
-  rangeWords,
-  type AreaScore,
+  SCORECARD_HREF,
+  scorecardWords,
+  MAX_SCORECARD_SCORE,
+  isPointMissingOrStale,
+  isPoorAreaScore,
+  scoreRating,
+  describeScoreRange,
+  type ScorecardAreaScore,
 } from '../../../../shared/views/ready/scorecard.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { HealthIcon, Tag } from '../../../components/Health.tsx';
@@ -40,11 +40,11 @@ export function ScorecardAreaList({
   areas,
   chosen,
 }: {
-  readonly areas: readonly AreaScore[];
+  readonly areas: readonly ScorecardAreaScore[];
   readonly chosen: ScorecardArea;
 }) {
   const t = useWords(en);
-  const share = (figure: number) => ({ inlineSize: `${(100 * figure) / FULL}%` });
+  const share = (figure: number) => ({ inlineSize: `${(100 * figure) / MAX_SCORECARD_SCORE}%` });
   return (
     <Panel title={t('areas')} flush>
       <ul className="pb-8">
@@ -55,19 +55,19 @@ export function ScorecardAreaList({
               aria-current={each.area === chosen ? 'true' : undefined}
               className="grid grid-cols-[116px_minmax(0,1fr)_76px] items-center gap-10 px-16 py-9 -outline-offset-2 hover:bg-hover aria-[current]:bg-selection"
             >
-              <span className="font-medium">{sayWording(cardWords(`area.${each.area}`))}</span>
+              <span className="font-medium">{sayWording(scorecardWords(`area.${each.area}`))}</span>
               <span
-                className={`flex h-7 overflow-hidden rounded-[4px] ${isPoor(each) ? 'bg-critical/30' : 'bg-line-strong'}`}
+                className={`flex h-7 overflow-hidden rounded-[4px] ${isPoorAreaScore(each) ? 'bg-critical/30' : 'bg-line-strong'}`}
                 aria-hidden
               >
-                <span className={SCORE_BAR_CLASSES[levelOf(each)]} style={share(each.score)} />
+                <span className={SCORE_BAR_CLASSES[scoreRating(each)]} style={share(each.score)} />
                 <span
                   className="bg-[repeating-linear-gradient(135deg,var(--unknown)_0_2px,transparent_2px_5px)]"
                   style={share(each.atMost - each.score)}
                 />
               </span>
               <span className="text-end font-semibold whitespace-nowrap">
-                {each.isCounted ? sayWording(rangeWords(each)) : '–'}
+                {each.isCounted ? sayWording(describeScoreRange(each)) : '–'}
               </span>
             </a>
           </li>
@@ -77,10 +77,10 @@ export function ScorecardAreaList({
   );
 }
 
-export function ScorecardAreaPoints({ score: { area, points, isCounted } }: { readonly score: AreaScore }) {
+export function ScorecardAreaPoints({ score: { area, points, isCounted } }: { readonly score: ScorecardAreaScore }) {
   const t = useWords(en);
   return (
-    <Panel title={sayWording(cardWords(`area.${area}`))} aside={sayWording(cardWords(`asks.${area}`))}>
+    <Panel title={sayWording(scorecardWords(`area.${area}`))} aside={sayWording(scorecardWords(`asks.${area}`))}>
       <ul className="stack">
         {[...points]
           .sort((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state))
@@ -102,7 +102,7 @@ function PointRow({ point }: { readonly point: ScorecardPointResult }) {
         <HealthIcon health={SCORECARD_POINT_HEALTH[state]} decorative />
         <h3 className="flex-1 min-w-0 text-body font-semibold">{sayWording(title)}</h3>
         <Tag tone={SCORECARD_POINT_HEALTH[state] === 'unknown' ? 'plain' : SCORECARD_POINT_HEALTH[state]}>
-          {sayWording(cardWords(`state.${state}`))}
+          {sayWording(scorecardWords(`state.${state}`))}
         </Tag>
       </div>
       <div className="stack items-start gap-3 ps-20">
@@ -111,12 +111,12 @@ function PointRow({ point }: { readonly point: ScorecardPointResult }) {
             {sayWording(line)}
           </p>
         ))}
-        {isLost(point) && <p className="text-muted">{sayWording(risk)}</p>}
+        {isPointMissingOrStale(point) && <p className="text-muted">{sayWording(risk)}</p>}
         <p className="small">
           {t('facts', { worth, readAtMs })}
           {staleAtMs !== null && ` ${t(state === 'stale' ? 'ended' : 'until', { staleAtMs })}`}
         </p>
-        {isLost(point) && <RemedyLink remedy={remedy} />}
+        {isPointMissingOrStale(point) && <RemedyLink remedy={remedy} />}
       </div>
     </li>
   );
@@ -135,7 +135,7 @@ export function RemedyLink({ remedy }: { readonly remedy: ScorecardRemedy }) {
     const screen = tab ? tabWords(`tab.${tab}`) : getUiTranslator(screenDefinition(route.screen).words)('screen');
     return (
       <div className="row flex-wrap gap-x-10 gap-y-4 mt-4">
-        {remedy.place !== CARD_PLACE && <ButtonLink href={remedy.place}>{t('open', { screen })}</ButtonLink>}
+        {remedy.place !== SCORECARD_HREF && <ButtonLink href={remedy.place}>{t('open', { screen })}</ButtonLink>}
         <span className="flex-[1_1_240px] text-muted">{sayWording(remedy.says)}</span>
       </div>
     );

@@ -3,15 +3,15 @@
 import { useState } from 'react';
 import type { ScorecardReading } from '../../../../shared/model/ready/scorecard.ts';
 import {
-  baselineOf,
-  cardWords,
-  changesBetween,
-  changeWords,
-  FULL,
-  levelOf,
-  rangeWords,
-  scoreOf,
-  trendWords,
+  scorecardBaseline,
+  scorecardWords,
+  diffScorecards,
+  describeScorecardChange,
+  MAX_SCORECARD_SCORE,
+  scoreRating,
+  describeScoreRange,
+  computeScorecardScore,
+  describeScoreTrend,
 } from '../../../../shared/views/ready/scorecard.ts';
 import { SelectField } from '../../../components/Field.tsx';
 import { HealthIcon } from '../../../components/Health.tsx';
@@ -38,10 +38,10 @@ export function ScorecardHistoryPanel({ profileId, look }: HistoryProps) {
     (signal) => call('scorecard.history', { profileId }, { signal }),
     String(look.atMs),
   );
-  const title = sayWording(cardWords('history'));
+  const title = sayWording(scorecardWords('history'));
   if (data === undefined)
     return <Panel title={title}>{error ? <ErrorState error={error} onRetry={ask} /> : <Skeleton lines={2} />}</Panel>;
-  const before = data.find(({ atMs }) => atMs === chosenMs) ?? baselineOf(data, look.atMs);
+  const before = data.find(({ atMs }) => atMs === chosenMs) ?? scorecardBaseline(data, look.atMs);
   if (before === undefined) {
     return (
       <Panel title={title}>
@@ -50,9 +50,9 @@ export function ScorecardHistoryPanel({ profileId, look }: HistoryProps) {
     );
   }
   const label = (past: (typeof data)[number]): string =>
-    t('history.look', { atMs: past.atMs, range: rangeWords(past) });
+    t('history.look', { atMs: past.atMs, range: describeScoreRange(past) });
   return (
-    <Panel title={title} aside={sayWording(trendWords(before, scoreOf(look).score))}>
+    <Panel title={title} aside={sayWording(describeScoreTrend(before, computeScorecardScore(look).score))}>
       <div className="grid grid-cols-[minmax(260px,2fr)_minmax(0,3fr)] items-start gap-24">
         <div className="stack gap-12">
           <div
@@ -64,8 +64,8 @@ export function ScorecardHistoryPanel({ profileId, look }: HistoryProps) {
             {data.slice(-MAX_BARS).map((past) => (
               <span key={past.atMs} title={label(past)} className="flex flex-1 items-end max-w-24 bg-raised">
                 <span
-                  className={`w-full ${SCORE_BAR_CLASSES[levelOf(past)]}`}
-                  style={{ blockSize: `${(100 * past.score) / FULL}%` }}
+                  className={`w-full ${SCORE_BAR_CLASSES[scoreRating(past)]}`}
+                  style={{ blockSize: `${(100 * past.score) / MAX_SCORECARD_SCORE}%` }}
                 />
               </span>
             ))}
@@ -92,7 +92,7 @@ function Changes({ profileId, look, atMs }: HistoryProps & { readonly atMs: numb
     call('scorecard.look', { profileId, atMs }, { signal }),
   );
   if (data === undefined) return error ? <ErrorState error={error} onRetry={ask} /> : <Skeleton lines={3} />;
-  const changes = changesBetween(data, look);
+  const changes = diffScorecards(data, look);
   if (changes.length === 0) return <p className="text-muted">{t('history.same')}</p>;
   return (
     <ul className="stack gap-8">
@@ -100,7 +100,7 @@ function Changes({ profileId, look, atMs }: HistoryProps & { readonly atMs: numb
         <li key={change.point.id} className="row gap-8">
           <HealthIcon health={SCORECARD_POINT_HEALTH[change.point.state]} decorative />
           <span className="flex-1 min-w-0">{sayWording(change.point.title)}</span>
-          <span className="small">{sayWording(changeWords(change))}</span>
+          <span className="small">{sayWording(describeScorecardChange(change))}</span>
         </li>
       ))}
     </ul>

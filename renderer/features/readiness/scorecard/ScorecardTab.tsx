@@ -5,16 +5,16 @@ import { useReducer } from 'react';
 import type { ScorecardReading } from '../../../../shared/model/ready/scorecard.ts';
 import type { Language } from '../../../../shared/text.ts';
 import {
-  agedLook,
-  answerWords,
-  cardWords,
-  caveatsOf,
-  gainWords,
-  needsWords,
-  nextPoints,
-  rangeWords,
-  scoreOf,
-  sumWords,
+  markStaleScorecardPoints,
+  describeReadinessVerdict,
+  scorecardWords,
+  scorecardCaveats,
+  describeScoreGain,
+  describeReadinessNeeds,
+  cheapestMissingPoints,
+  describeScoreRange,
+  computeScorecardScore,
+  describeScoreCalculation,
 } from '../../../../shared/views/ready/scorecard.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { Button, CopyButton } from '../../../components/Button.tsx';
@@ -57,7 +57,7 @@ function Scorecard({ profileId }: { readonly profileId: string }) {
   );
   const nowMs = useNow((ms) => ms - (ms % MINUTE_MS));
   const newest = data ?? saved.data;
-  const look = newest ? agedLook(newest, nowMs) : undefined;
+  const look = newest ? markStaleScorecardPoints(newest, nowMs) : undefined;
   const savePage = (language: Language) => () =>
     call('scorecard.pdf', { profileId, language }).then(downloadDocument, showErrorToast);
   const readAgain = (): void => {
@@ -104,31 +104,31 @@ function Scorecard({ profileId }: { readonly profileId: string }) {
 function Card({ profileId, look }: { readonly profileId: string; readonly look: ScorecardReading }) {
   const t = useWords(en);
   const { parameters } = useRoute();
-  const score = scoreOf(look);
-  const [next] = nextPoints(look);
+  const score = computeScorecardScore(look);
+  const [next] = cheapestMissingPoints(look);
   const chosen = score.areas.find(({ area }) => area === (parameters['area'] ?? next?.area)) ?? score.areas[0]!;
   return (
     <>
       <div className="grid grid-cols-2 gap-14">
         <Panel title={t('total')} aside={<RelativeTime atMs={look.atMs} />}>
           <p className="flex items-baseline gap-8">
-            <span className="text-figure font-title leading-[1.15]">{sayWording(rangeWords(score))}</span>
-            <span className="text-muted">{sayWording(cardWords('outOf'))}</span>
+            <span className="text-figure font-title leading-[1.15]">{sayWording(describeScoreRange(score))}</span>
+            <span className="text-muted">{sayWording(scorecardWords('outOf'))}</span>
           </p>
-          <p className="mt-4 font-semibold">{sayWording(answerWords(score))}</p>
-          {[needsWords(score), sumWords(score), ...caveatsOf(score)].map((words) => (
+          <p className="mt-4 font-semibold">{sayWording(describeReadinessVerdict(score))}</p>
+          {[describeReadinessNeeds(score), describeScoreCalculation(score), ...scorecardCaveats(score)].map((words) => (
             <p key={words.en} className="small mt-4">
               {sayWording(words)}
             </p>
           ))}
         </Panel>
-        <Panel title={sayWording(cardWords('next'))}>
+        <Panel title={sayWording(scorecardWords('next'))}>
           {next === undefined ? (
-            <p className="text-muted">{sayWording(cardWords('next.none'))}</p>
+            <p className="text-muted">{sayWording(scorecardWords('next.none'))}</p>
           ) : (
             <div className="stack items-start gap-4">
-              <p className="font-semibold">{sayWording(cardWords('goal', { title: next.title }))}</p>
-              <p className="text-muted">{sayWording(gainWords(next))}</p>
+              <p className="font-semibold">{sayWording(scorecardWords('goal', { title: next.title }))}</p>
+              <p className="text-muted">{sayWording(describeScoreGain(next))}</p>
               <RemedyLink remedy={next.remedy} />
             </div>
           )}
@@ -144,19 +144,19 @@ function Card({ profileId, look }: { readonly profileId: string; readonly look: 
 }
 
 function asText(look: ScorecardReading): string {
-  const score = scoreOf(look);
+  const score = computeScorecardScore(look);
   return [
     ...[
-      cardWords('total', { range: rangeWords(score), atMs: look.atMs }),
-      answerWords(score),
-      sumWords(score),
-      ...caveatsOf(score),
+      scorecardWords('total', { range: describeScoreRange(score), atMs: look.atMs }),
+      describeReadinessVerdict(score),
+      describeScoreCalculation(score),
+      ...scorecardCaveats(score),
     ].map(sayWording),
     ...score.areas.flatMap((each) => [
       '',
-      `${sayWording(cardWords(`area.${each.area}`))}: ${sayWording(each.isCounted ? rangeWords(each) : cardWords('state.not-used'))}`,
+      `${sayWording(scorecardWords(`area.${each.area}`))}: ${sayWording(each.isCounted ? describeScoreRange(each) : scorecardWords('state.not-used'))}`,
       ...each.points.flatMap(({ state, title, evidence }) => [
-        `- ${sayWording(cardWords(`state.${state}`))}: ${sayWording(title)}`,
+        `- ${sayWording(scorecardWords(`state.${state}`))}: ${sayWording(title)}`,
         ...evidence.map((line) => `  ${sayWording(line)}`),
       ]),
     ]),

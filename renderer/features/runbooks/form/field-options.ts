@@ -3,7 +3,7 @@
 
 import { clusterTimeToMs, parseClusterTime } from '../../../../shared/backups/moment.ts';
 import type { Text } from '../../../../shared/text.ts';
-import { markWords } from '../../../../shared/views/backups.ts';
+import { backupWarningLabels } from '../../../../shared/views/backups.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { sortBackupsNewestFirst, type BackupSet, type BackupStoreState } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
@@ -174,7 +174,7 @@ export function backupSelectOptions(sets: Readonly<Record<string, BackupSet>>): 
     sizeBytes: set.sizeBytes,
     verification: set.verified === null ? ('never' as const) : set.verified.ok ? ('ok' as const) : ('failed' as const),
     proven: set.proven !== null,
-    marks: markWords(set),
+    marks: backupWarningLabels(set),
     store: set.store,
     holdsMongo: set.mongo !== null,
     holdsRedis: set.redis !== null,

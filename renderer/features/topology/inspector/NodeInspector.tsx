@@ -6,7 +6,7 @@ import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { redisFigure, bestFailoverReplica, type RedisNode } from '../../../../shared/model/redis.ts';
 import { REDIS_READINGS, type RedisFigure } from '../../../../shared/readings/redis.ts';
 import { countSlots, formatSlotRanges } from '../../../../shared/slots.ts';
-import { lagOf } from '../../../../shared/views/redis/nodes.ts';
+import { redisReplicaLag } from '../../../../shared/views/redis/nodes.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { ButtonLink, CopyButton } from '../../../components/Button.tsx';
@@ -118,7 +118,7 @@ function useFigureFacts(node: RedisNode, fleet: FleetState): InspectorProperty[]
     return value === null ? '–' : words(value);
   };
   const count = (value: number): string => formatNumber(value, value < 10 ? 2 : 0);
-  const leastMs = lagOf(node, row).leastLagMs;
+  const leastMs = redisReplicaLag(node, row).leastLagMs;
   const lag =
     leastMs === null
       ? shown('lagMs', (value) => formatLocalisedDuration(Math.round(value)))

@@ -6,7 +6,7 @@ import type { Lifetime } from '../../../../shared/lifetime.ts';
 import type { ScorecardReading } from '../../../../shared/model/ready/scorecard.ts';
 import type { RunState } from '../../../../shared/model/run.ts';
 import { CLASS_LAB_PROFILE } from '../../../../shared/model/school/class-lab.ts';
-import { cardWords, rangeWords, scoreOf } from '../../../../shared/views/ready/scorecard.ts';
+import { scorecardWords, describeScoreRange, computeScorecardScore } from '../../../../shared/views/ready/scorecard.ts';
 import { testClassLab, type TestClassLab } from '../../../fixtures/class-lab.ts';
 import { startConsole } from '../../../fixtures/console.ts';
 import { waitFor } from '../../../fixtures/wait-for.ts';
@@ -118,13 +118,13 @@ const availabilityOf = ({ points }: ScorecardReading): number =>
   points.filter(({ area, state }) => area === 'availability' && state === 'earned').length;
 
 function cardRows(...looks: readonly ScorecardReading[]): string[][] {
-  const scores = looks.map((look) => scoreOf(look));
+  const scores = looks.map((look) => computeScorecardScore(look));
   return [
     ['scorecard', 'before', 'after'],
     ...scores[0]!.areas.map(({ area }, index) => [
-      cardWords(`area.${area}`).en,
-      ...scores.map(({ areas }) => rangeWords(areas[index]!).en),
+      scorecardWords(`area.${area}`).en,
+      ...scores.map(({ areas }) => describeScoreRange(areas[index]!).en),
     ]),
-    ['total', ...scores.map((score) => rangeWords(score).en)],
+    ['total', ...scores.map((score) => describeScoreRange(score).en)],
   ];
 }

@@ -11,7 +11,7 @@ import {
   type LoadTestRequest,
 } from '../../../../../shared/model/school/load.ts';
 import { SHOP_TRAFFIC_MIXES, type ShopTrafficMix } from '../../../../../shared/model/school/shop.ts';
-import { tallyFacts } from '../../../../../shared/views/load.ts';
+import { labClientCounterFacts } from '../../../../../shared/views/load.ts';
 import { Button } from '../../../../components/Button.tsx';
 import { CheckboxField, SelectField } from '../../../../components/Field.tsx';
 import { Panel } from '../../../../components/Screen.tsx';
@@ -149,7 +149,7 @@ function Clients() {
       </div>
       {error && <ErrorNote error={error} />}
       <div role="status" className="grid grid-cols-[repeat(auto-fill,minmax(150px,1fr))] gap-14">
-        {tally && tallyFacts(tally).map((fact) => <ViewMetricTile key={fact.title.key} fact={fact} />)}
+        {tally && labClientCounterFacts(tally).map((fact) => <ViewMetricTile key={fact.title.key} fact={fact} />)}
       </div>
     </div>
   );

@@ -3,13 +3,13 @@
 import type { MetricHistoryState } from '../../../../../shared/model/fleet.ts';
 import type { LoadTestState } from '../../../../../shared/model/school/load.ts';
 import {
-  histogramRows,
-  LOAD_GOAL,
-  loadNotes,
-  loadReport,
-  loadStatus,
-  STAGE_COLUMNS,
-  stageRows,
+  latencyHistogramRows,
+  LOAD_TEST_TARGETS,
+  loadTestNotes,
+  loadTestMarkdownReport,
+  loadTestStatusText,
+  LOAD_STAGE_COLUMNS,
+  loadStageRows,
 } from '../../../../../shared/views/load.ts';
 import { LiveChart } from '../../../../charts/LiveChart.tsx';
 import { CopyButton } from '../../../../components/Button.tsx';
@@ -37,9 +37,9 @@ export function LoadTestResultView({ load }: { readonly load: LoadTestState }) {
     <>
       <div className="row flex-wrap justify-between gap-10 pt-14 border-t border-line">
         <span role="status">
-          <HealthLabel health={health}>{say(loadStatus(load))}</HealthLabel>
+          <HealthLabel health={health}>{say(loadTestStatusText(load))}</HealthLabel>
         </span>
-        <CopyButton text={async () => loadReport(load, say)} label={t('copy')} />
+        <CopyButton text={async () => loadTestMarkdownReport(load, say)} label={t('copy')} />
       </div>
       <div className="grid grid-cols-[repeat(auto-fit,minmax(min(100%,380px),1fr))] gap-14">
         <Chart load={load} title={t('chart.rate')} lines={['wantedPerSecond', 'reachedPerSecond', 'failed']} />
@@ -47,13 +47,13 @@ export function LoadTestResultView({ load }: { readonly load: LoadTestState }) {
       </div>
       <ViewTable
         title="stage.stages"
-        columns={STAGE_COLUMNS}
-        rows={stageRows(load)}
+        columns={LOAD_STAGE_COLUMNS}
+        rows={loadStageRows(load)}
         rowKey={({ stage }) => String(stage)}
       />
       <Histogram load={load} />
       <ul className="stack gap-4 small max-w-[110ch]">
-        {loadNotes(load).map((note) => (
+        {loadTestNotes(load).map((note) => (
           <li key={note.key}>{say(note)}</li>
         ))}
       </ul>
@@ -95,7 +95,7 @@ function Chart({ load, title, lines, isLatency = false }: ChartProps) {
         span={spanOf(load)}
         height={170}
         format={isLatency ? formatLocalisedDuration : formatRate}
-        {...(isLatency ? { atLeast: LOAD_GOAL.p95Ms } : { atLeast: 10 })}
+        {...(isLatency ? { atLeast: LOAD_TEST_TARGETS.p95Ms } : { atLeast: 10 })}
       />
     </div>
   );
@@ -111,7 +111,7 @@ function spanOf({ startedMs, seconds }: LoadTestState) {
 
 function Histogram({ load }: { readonly load: LoadTestState }) {
   const say = useViewWords();
-  const bars = histogramRows(load);
+  const bars = latencyHistogramRows(load);
   const most = Math.max(1, ...bars.map(({ count }) => count));
   return (
     <div>
