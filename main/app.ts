@@ -2,7 +2,7 @@
 
 import { Lifetime } from '../shared/lifetime.ts';
 import type { RunbookInfo } from '../shared/model/run.ts';
-import { createPipe } from '../shared/wire/pipe-wire.ts';
+import { createInMemoryWirePair } from '../shared/wire/pipe-wire.ts';
 import { createRpcClient } from '../shared/wire/rpc-client.ts';
 import type { Wire } from '../shared/wire/wire.ts';
 import { runbookIdOfRun } from '../shared/runbook-id.ts';
@@ -91,7 +91,7 @@ function serveEngine(
     wire.onClose(() => void endNow());
     return end;
   };
-  const pipe = createPipe();
+  const pipe = createInMemoryWirePair();
   serve(pipe.server);
   const client = createRpcClient(pipe.client);
   return {

@@ -1,7 +1,7 @@
 // Every feature of the engine. A feature is loaded and started by the first call or stream of its contract, unless it works in the background.
 
 import type { Contract } from '../shared/contract/index.ts';
-import { wasCancelled } from '../shared/wire/wire.ts';
+import { callCancelledError } from '../shared/wire/wire.ts';
 import type { SchoolEngine } from './school/features/school-engine.ts';
 import { cacheUntilCodeChanges } from './kit/files/code-cache.ts';
 import type { RpcDispatcherOptions, RpcService } from './rpc/dispatcher.ts';
@@ -69,7 +69,7 @@ export async function startFeatures(engine: SchoolEngine): Promise<RpcDispatcher
 
   async function start(name: FeatureName): Promise<RpcService> {
     const { feature } = await FEATURES[name]();
-    if (engine.lifetime.ended) throw wasCancelled(name);
+    if (engine.lifetime.ended) throw callCancelledError(name);
     return { contract: feature.contract, handlers: await feature.start(engine) };
   }
 

@@ -6,7 +6,7 @@ import { isLoopback, parseAddress } from './address.ts';
 import type { AppServersConfig } from './model/app-tier.ts';
 import type { Approver, Profile } from './model/profile.ts';
 import type { RunbookInfo } from './model/run.ts';
-import { isSame } from './wire/same.ts';
+import { isJsonEqual } from './wire/same.ts';
 
 const WEAKENINGS = ['removal', 'environment', 'approval', 'approvers', 'commands', 'restarts'] as const;
 export type WeakenedSafetyRule = (typeof WEAKENINGS)[number];
@@ -27,14 +27,14 @@ export function weakenedSafetyRules(before: Rules, after: Rules | null): readonl
     !known.some(({ name, publicKey }) => publicKey === one.publicKey && name === one.name);
   // The command that runs nginx could be any program, and draining asks for less than a runbook file with a command does.
   const nginx = after.apps?.nginx;
-  const isOtherNginx = nginx !== undefined && !isSame(nginx, before.apps?.nginx ?? null);
+  const isOtherNginx = nginx !== undefined && !isJsonEqual(nginx, before.apps?.nginx ?? null);
   const weakened: Readonly<Record<Exclude<WeakenedSafetyRule, 'removal'>, boolean>> = {
     environment: before.environment === 'production' && after.environment !== 'production',
     approval: STRICTNESS.indexOf(askedBy(after)) < STRICTNESS.indexOf(asked),
     // The first ones make a rule possible; later ones could be the same person with another key. Without any, the next would be first.
     approvers: known.length > 0 && (allowed.length === 0 || allowed.some(isNewcomer)),
     commands: after.localCommands === true && (before.localCommands !== true || isOtherNginx),
-    restarts: (after.restarts ?? []).some((place) => !before.restarts?.some((known) => isSame(known, place))),
+    restarts: (after.restarts ?? []).some((place) => !before.restarts?.some((known) => isJsonEqual(known, place))),
   };
   return WEAKENINGS.filter((rule) => rule !== 'removal' && weakened[rule]);
 }

@@ -5,9 +5,9 @@ import type { ProfileRow, ProfilesState, ProfileTestResult } from '../../shared/
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { FleetState } from '../../shared/model/fleet.ts';
 import type { Profile, Secrets } from '../../shared/model/profile.ts';
-import { isSame } from '../../shared/wire/same.ts';
+import { isJsonEqual } from '../../shared/wire/same.ts';
 import type { Live } from '../kit/live.ts';
-import { wasCancelled } from '../../shared/wire/wire.ts';
+import { callCancelledError } from '../../shared/wire/wire.ts';
 import { loadDatabaseDrivers, type OpenDatabaseAccesses } from './connections.ts';
 import type { FleetOptions } from './fleet-options.ts';
 import { createKnownServers, type KnownAddresses } from './profiles/known-servers.ts';
@@ -125,7 +125,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
           showStatus(one.id, state);
           knownServers.note(one, state);
           const now = Object.keys(known).length > 0 ? liveMemberAddresses(state) : undefined;
-          if (!isSame(members, now)) secrets.extend(one, one, (members = now)).catch(report);
+          if (!isJsonEqual(members, now)) secrets.extend(one, one, (members = now)).catch(report);
         },
       });
       storesAlone.close(one.id).catch(report);
@@ -163,7 +163,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     const missing = (await secrets.missing(one)).filter((name) => !BACKUP_SECRET_NAMES.includes(name));
     if (missing.length > 0) throw missingSecretsError(one, missing);
     const [servers, accesses] = await Promise.all([knownServers.of(one), loadDatabaseDrivers(factories, one)]);
-    if (lifetime.ended) throw wasCancelled('profiles.connect');
+    if (lifetime.ended) throw callCancelledError('profiles.connect');
     const session = sessionOf(profileId) ?? open(one, known, servers, accesses);
     await session.mongo?.ready;
     await rows.idle(); // whoever asked finds the profile's row changed
@@ -253,11 +253,11 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     const before = knownLab;
     knownLab = lab.profiles();
     const end = async (id: string) => (ofLab(id) && renewals.postpones(id)) || disconnect(id);
-    for (const old of before) if (!isSame(old, ofLab(old.id) ?? null)) await end(old.id);
+    for (const old of before) if (!isJsonEqual(old, ofLab(old.id) ?? null)) await end(old.id);
     // A stored profile may have the id of one that comes. Its session must not pass for the lab's.
     for (const { id } of knownLab) {
       const opened = sessionOf(id);
-      if (opened && !isSame(opened.profile, find(id) ?? null)) await end(id);
+      if (opened && !isJsonEqual(opened.profile, find(id) ?? null)) await end(id);
     }
     await rows.refresh();
   }
@@ -267,7 +267,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     for (const { session: opened } of connections.values()) {
       const stored = ofLab(opened.profile.id) ? undefined : store.get(opened.profile.id);
       const now = stored && profileWithSessionServers(opened.profile, stored);
-      if (now !== undefined && !isSame(now, opened.profile)) opened.rename(now);
+      if (now !== undefined && !isJsonEqual(now, opened.profile)) opened.rename(now);
     }
     rows.refreshSoon();
   }

@@ -1,7 +1,7 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import { METRIC_HISTORY_TABLES, type FleetState } from '../../shared/model/fleet.ts';
-import { apply } from '../../shared/wire/patch.ts';
+import { applyStreamPatch } from '../../shared/wire/patch.ts';
 import { allRead, nodeId, redisFigures, redisReading, stateAfter } from '../../test/fixtures/fleet-rows.ts';
 import { createChartHistory } from './history.ts';
 import { createHistoryRing } from './history-ring.ts';
@@ -61,7 +61,7 @@ test('a ring holds its window and no more, and a tick costs one row', () => {
   const { points } = ring.live.get().state;
   assert.equal(Object.keys(points).length, 300);
   assert.deepEqual(patches, [{ put: { points: { 400: [400_000, 400] } }, remove: { points: ['100'] } }]);
-  assert.deepEqual(apply(copy, patches[0] as Parameters<typeof apply>[1]), ring.live.get().state);
+  assert.deepEqual(applyStreamPatch(copy, patches[0] as Parameters<typeof applyStreamPatch>[1]), ring.live.get().state);
   assert.deepEqual(ring.live.tables, METRIC_HISTORY_TABLES);
 });
 

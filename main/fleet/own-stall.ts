@@ -5,7 +5,7 @@ import type { Clock } from '../../shared/clock.ts';
 import type { FleetState } from '../../shared/model/fleet.ts';
 import type { FleetEvent } from '../../shared/model/health.ts';
 import { text } from '../../shared/text.ts';
-import { rowsIn } from '../../shared/wire/table.ts';
+import { rowsOfTable } from '../../shared/wire/table.ts';
 import { SERVER_DOWN_AFTER_MS } from '../connect/server-watch.ts';
 import type { PollTick } from './areas/area.ts';
 
@@ -50,5 +50,5 @@ type Servers = Readonly<Record<string, { readonly presence: string }>>;
 
 function hasFallenSilent(before: Servers, now: Servers): boolean {
   const isSilent = ({ presence }: Servers[string]): boolean => presence === 'down' || presence === 'unread';
-  return rowsIn(now).filter(isSilent).length > rowsIn(before).filter(isSilent).length;
+  return rowsOfTable(now).filter(isSilent).length > rowsOfTable(before).filter(isSilent).length;
 }

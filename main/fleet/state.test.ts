@@ -2,7 +2,7 @@ import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import { AppError } from '../../shared/errors.ts';
 import { FLEET_TABLES } from '../../shared/model/fleet.ts';
-import { diff } from '../../shared/wire/patch.ts';
+import { diffStreamState } from '../../shared/wire/patch.ts';
 import { redisFigure } from '../../shared/model/redis.ts';
 import {
   allRead,
@@ -55,7 +55,7 @@ test('a mongos is named, and is no emergency', () => {
 test('when nothing changed only the clock travels', () => {
   const first = stateAfter(allRead());
   const second = stateAfter(allRead(), first);
-  const patch = diff(first, second, FLEET_TABLES);
+  const patch = diffStreamState(first, second, FLEET_TABLES);
   assert.deepEqual(Object.keys(patch ?? {}), ['set']);
   assert.deepEqual(Object.keys(patch?.set ?? {}), ['clock']);
 });
@@ -213,12 +213,12 @@ function busyTick(primaries: number, n: number): Parameters<typeof stateAfter>[0
 function frameBytes(primaries: number): { tick: number; snapshot: number; everything: number } {
   const first = stateAfter(busyTick(primaries, 1));
   const second = stateAfter(busyTick(primaries, 2), first);
-  const tick = { t: 'patch', id: 7, rev: 4711, patch: diff(first, second, FLEET_TABLES) };
+  const tick = { t: 'patch', id: 7, rev: 4711, patch: diffStreamState(first, second, FLEET_TABLES) };
   const everything = {
     t: 'patch',
     id: 7,
     rev: 4711,
-    patch: diff(
+    patch: diffStreamState(
       initialFleetState({ id: 'x', name: 'X', environment: 'lab', colour: '#000000', stores: [] }, false, 1000),
       second,
       FLEET_TABLES,

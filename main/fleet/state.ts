@@ -11,7 +11,7 @@ import {
 import { worseHealth, type FleetEvent, type Health, type Problem } from '../../shared/model/health.ts';
 import type { Profile } from '../../shared/model/profile.ts';
 import { roundedAge, text, type Wording } from '../../shared/text.ts';
-import { rowsIn } from '../../shared/wire/table.ts';
+import { rowsOfTable } from '../../shared/wire/table.ts';
 import { appError, localiseError, type ErrorMessageAndHint } from '../kit/app-error.ts';
 import type { FleetArea, PollTick } from './areas/area.ts';
 import { appServerProblems } from './areas/apps/problems.ts';
@@ -51,7 +51,7 @@ const MANY_SERVERS = 200;
 
 /** True where there are so many servers that work for each of them would hold up the page. */
 export function isLargeFleet({ redisNodes }: FleetState): boolean {
-  return rowsIn(redisNodes).length >= MANY_SERVERS;
+  return rowsOfTable(redisNodes).length >= MANY_SERVERS;
 }
 
 export function toFleetProfile({ id, name, environment, colour }: Profile, readOnly: boolean): FleetProfile {

@@ -7,7 +7,7 @@ import type { RpcCallDefinition, RpcStreamDefinition } from '../../shared/contra
 import { AppError, isCancelled } from '../../shared/errors.ts';
 import type { Live } from './live.ts';
 import type { Log } from './log.ts';
-import { wasCancelled } from '../../shared/wire/wire.ts';
+import { callCancelledError } from '../../shared/wire/wire.ts';
 import { appError } from './app-error.ts';
 
 export type AnyContract = Readonly<Record<string, RpcCallDefinition | RpcStreamDefinition>>;
@@ -43,7 +43,7 @@ export function toClientSafeError(error: unknown, name: string, log: Log): AppEr
     if (error.code === 'internal') log.error('rpc.failed', { name, error });
     return error;
   }
-  if (isCancelled(error)) return wasCancelled(name);
+  if (isCancelled(error)) return callCancelledError(name);
   const trace = randomBytes(6).toString('hex');
   log.error('rpc.failed', { name, trace, error });
   return appError('internal', 'kit.something-went-wrong-inside-console', { trace }, { details: { trace } });

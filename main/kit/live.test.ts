@@ -1,6 +1,6 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import { apply, type Patch } from '../../shared/wire/patch.ts';
+import { applyStreamPatch, type StreamStatePatch } from '../../shared/wire/patch.ts';
 import { createLiveState, activateWhileSubscribed } from './live.ts';
 
 interface Weather {
@@ -16,7 +16,7 @@ test('a subscriber that starts from get() and applies every patch holds the same
   const revisions: number[] = [];
   weather.subscribe((rev, patch) => {
     revisions.push(rev);
-    copy = apply(copy, patch);
+    copy = applyStreamPatch(copy, patch);
   });
   weather.update((state) => ({ ...state, sky: 'cloudy' }));
   weather.update((state) => ({ ...state, towns: { Aden: { degrees: 31 }, Muscat: { degrees: 33 } } }));
@@ -33,7 +33,7 @@ test('an equal state is no revision', () => {
 
 test('only the rows that changed travel', () => {
   const weather = createLiveState(initial, ['towns']);
-  const patches: Patch[] = [];
+  const patches: StreamStatePatch[] = [];
   weather.subscribe((_, patch) => patches.push(patch));
   weather.update((state) => ({ ...state, towns: { ...state.towns, Aden: { degrees: 32 } } }));
   assert.deepEqual(patches, [{ change: { towns: { degrees: { steps: [0], values: [32] } } } }]);

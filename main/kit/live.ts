@@ -1,9 +1,9 @@
 // A value that can be watched. A watcher gets it whole once (`get`), and then every change as an ordered patch. Every stream of the console
 // is one of these. It never skips a revision, and a failing listener never stops the others.
 
-import { diff, type Patch } from '../../shared/wire/patch.ts';
+import { diffStreamState, type StreamStatePatch } from '../../shared/wire/patch.ts';
 
-export type LiveStateListener = (rev: number, patch: Patch, isPart: boolean) => void;
+export type LiveStateListener = (rev: number, patch: StreamStatePatch, isPart: boolean) => void;
 
 export interface Live<S> {
   /** The fields of `S` that are tables: sent row by row. */
@@ -22,7 +22,7 @@ export function createLiveState<S extends object>(initial: S, tables: readonly (
   let rev = 0;
   let state = initial;
   const listeners = new Set<{ readonly listener: LiveStateListener; readonly since: number }>();
-  const untold: { readonly rev: number; readonly patch: Patch; readonly isPart: boolean }[] = [];
+  const untold: { readonly rev: number; readonly patch: StreamStatePatch; readonly isPart: boolean }[] = [];
   let telling = false;
 
   /** A listener may itself update: what it changed is told after what is being told now, to everybody in order. */
@@ -52,7 +52,7 @@ export function createLiveState<S extends object>(initial: S, tables: readonly (
     get: () => ({ rev, state }),
     update(change, { isPart } = { isPart: false }) {
       const after = change(state);
-      const patch = diff(state, after, tables);
+      const patch = diffStreamState(state, after, tables);
       if (patch === undefined) return;
       state = after;
       rev += 1;

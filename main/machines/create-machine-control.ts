@@ -5,7 +5,7 @@ import { parseAddress } from '../../shared/address.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import type { Profile, RestartTarget, SshHost } from '../../shared/model/profile.ts';
 import { someOf } from '../../shared/text.ts';
-import { isSame } from '../../shared/wire/same.ts';
+import { isJsonEqual } from '../../shared/wire/same.ts';
 import { runProgram, localProgramHost, type Argv, type ProgramHost } from '../connect/programs.ts';
 import { appError } from '../kit/app-error.ts';
 import { quoteShellCommand } from '../kit/process/shell-words.ts';
@@ -142,7 +142,7 @@ async function withHost<Result>(
     const password = await sshPassword();
     const through = new SshTunnel({ target: jump, password, lifetime });
     const login = ({ host, port = 22, username, hostKey }: SshHost) => [host, port, username, hostKey ?? null];
-    if (isSame(login(target), login(jump))) return await work(through);
+    if (isJsonEqual(login(target), login(jump))) return await work(through);
     // A passphrase only opens the key here.
     const passphrase = target.keyFile !== undefined && target.keyFile === jump.keyFile ? password : undefined;
     return await work(new SshTunnel({ target, password: passphrase, through, lifetime }));

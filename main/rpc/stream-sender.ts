@@ -1,7 +1,7 @@
 // Sends one live value over one wire: a snapshot, then changes. The client says what it has taken. A client that is behind gets nothing
 // more until it has caught up, then all that changed meanwhile as one patch, so it never has a backlog.
 
-import { diff, type Patch } from '../../shared/wire/patch.ts';
+import { diffStreamState, type StreamStatePatch } from '../../shared/wire/patch.ts';
 import type { ServerFrame } from '../../shared/wire/wire.ts';
 import type { Live } from '../kit/live.ts';
 
@@ -30,9 +30,9 @@ export function sendStream({ id, live, send }: StreamSenderOptions): StreamSende
   let takenRev = 0;
 
   /** `step`: what led from the revision before to the newest, where that is all there is to tell. */
-  function sendNewest(step?: Patch, isPart = false): void {
+  function sendNewest(step?: StreamStatePatch, isPart = false): void {
     const now = live.get();
-    const patch = step ?? diff(sent.state as Fields, now.state as Fields, live.tables);
+    const patch = step ?? diffStreamState(sent.state as Fields, now.state as Fields, live.tables);
     sent = now;
     if (patch === undefined) return; // it changed, and changed back
     rev += 1;

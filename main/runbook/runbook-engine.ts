@@ -33,7 +33,7 @@ import type {
 import type { Language } from '../../shared/text.ts';
 import { withEngineRunTexts } from '../../shared/texts/say-server.ts';
 import { runbookIdOfRun } from '../../shared/runbook-id.ts';
-import { wasCancelled } from '../../shared/wire/wire.ts';
+import { callCancelledError } from '../../shared/wire/wire.ts';
 import type { Live } from '../kit/live.ts';
 import type { LeaseName } from '../lease/lease.ts';
 import type { RunbookEngineOptions, StartRunRequest } from './engine-options.ts';
@@ -99,7 +99,7 @@ export async function createRunbookEngine(options: RunbookEngineOptions): Promis
   async function actions(): Promise<RunActions> {
     if (loaded !== undefined) return loaded;
     const { createRunActions } = await import('./run-actions.ts');
-    if (lifetime.ended) throw wasCancelled('runs');
+    if (lifetime.ended) throw callCancelledError('runs');
     return (loaded ??= createRunActions(options, list));
   }
   const send = async (runId: string, command: RunControlCommand): Promise<void> =>

@@ -1,7 +1,7 @@
 // The plain pages of browser mode: what is missing and what to do, and the page that lets in.
 
 import { STATUS_CODES } from 'node:http';
-import { KEY_NAME } from '../../shared/wire/wire.ts';
+import { SESSION_KEY_STORAGE_NAME } from '../../shared/wire/wire.ts';
 import { wordingsOf } from '../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -28,7 +28,7 @@ export function errorPageHtml(status: number, about: 'noSession' | 'foreign' | '
 export function loginRedirectPageHtml(key: string, nonce: string): string {
   return `<!doctype html>
 <html lang="en"><meta charset="utf-8"><title>Marsad</title>
-<script nonce="${nonce}">localStorage.setItem(${JSON.stringify(KEY_NAME)}, ${JSON.stringify(key)}); location.replace('/');</script>
+<script nonce="${nonce}">localStorage.setItem(${JSON.stringify(SESSION_KEY_STORAGE_NAME)}, ${JSON.stringify(key)}); location.replace('/');</script>
 </html>
 `;
 }

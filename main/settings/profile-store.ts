@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { Profile } from '../../shared/model/profile.ts';
-import { isSame } from '../../shared/wire/same.ts';
+import { isJsonEqual } from '../../shared/wire/same.ts';
 import { createLiveState, type Live } from '../kit/live.ts';
 import { parseInput } from '../kit/issue-wording.ts';
 import type { SettingsStoreOptions } from './settings-store.ts';
@@ -79,7 +79,7 @@ export async function createProfileStore({ folder, lifetime, report }: SettingsS
 
 /** Two people may have the same connection open: nobody writes over what he has not seen. */
 export function requireProfileUnchanged(stored: Profile | null | undefined, before: Profile | null | undefined): void {
-  if (before === undefined || isSame(stored ?? null, before)) return;
+  if (before === undefined || isJsonEqual(stored ?? null, before)) return;
   throw appError(
     'conflict',
     'settings.changed-by-another-console-meanwhile',

@@ -2,7 +2,7 @@
 // settings, by hand or in a console without a keystore, cannot send a secret elsewhere.
 
 import { z } from 'zod';
-import { isSame } from '../../shared/wire/same.ts';
+import { isJsonEqual } from '../../shared/wire/same.ts';
 import { parseCheckedJson } from '../kit/files/checked-json.ts';
 import type { SecretStore } from '../kit/host.ts';
 
@@ -82,7 +82,7 @@ export function createSecretScopes(keystore: Keystore): SecretScopes {
 
 function covers(given: SecretScope, wanted: SecretScope): boolean {
   return (
-    isSame(given.settings, JSON.parse(JSON.stringify(wanted.settings))) &&
+    isJsonEqual(given.settings, JSON.parse(JSON.stringify(wanted.settings))) &&
     (given.hostKey === undefined || given.hostKey === wanted.hostKey) &&
     (!given.cluster || !wanted.cluster || given.cluster === wanted.cluster) &&
     new Set([...given.addresses, ...wanted.addresses]).size === new Set(given.addresses).size

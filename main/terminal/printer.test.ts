@@ -4,7 +4,7 @@ import { test, type TestContext } from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
 import { AppError } from '../../shared/errors.ts';
 import { wordingToText } from '../../shared/text.ts';
-import { notConnected } from '../../shared/wire/wire.ts';
+import { notConnectedError } from '../../shared/wire/wire.ts';
 import { appError, localiseError } from '../kit/app-error.ts';
 import { createTerminalRenderer } from './draw.ts';
 import { escapeLinesForTerminal } from './printable.ts';
@@ -92,7 +92,7 @@ test('an error is said in the reader’s language, its values in their own order
 });
 
 test('an error of the page’s way to the engine brings its Arabic along', () => {
-  assert.deepEqual(localiseError(notConnected('closed'), 'ar'), {
+  assert.deepEqual(localiseError(notConnectedError('closed'), 'ar'), {
     message: 'انقطع الاتصال بخدمة مرصد.',
     hint: 'يعيد مرصد الاتصال تلقائيًا. يستمر التنفيذ الجاري.',
   });

@@ -3,7 +3,7 @@
 
 import { memo } from 'react';
 import { CartesianGrid, LineChart, ReferenceArea, ReferenceLine, ResponsiveContainer, XAxis, YAxis } from 'recharts';
-import { isSame } from '../../shared/wire/same.ts';
+import { isJsonEqual } from '../../shared/wire/same.ts';
 import { formatTime } from '../words/format.ts';
 import { useWords } from '../words/words.ts';
 import commonEn from '../words/en.json';
@@ -93,4 +93,4 @@ export const ChartFrame = memo(function ChartFrame({
       </LineChart>
     </ResponsiveContainer>
   );
-}, isSame);
+}, isJsonEqual);

@@ -20,7 +20,7 @@ import {
   TextField as AriaTextField,
 } from 'react-aria-components';
 import { Check, ChevronDown } from 'lucide-react';
-import { isSame } from '../../shared/wire/same.ts';
+import { isJsonEqual } from '../../shared/wire/same.ts';
 
 /** How fields look, for those that are made elsewhere. */
 export const FORM_FIELD_CLASSES = {
@@ -226,7 +226,7 @@ export const SegmentedControl = memo(function Segmented<Value extends string>({
       ))}
     </RadioGroup>
   );
-}, isSame) as <Value extends string>(props: SegmentedControlProps<Value>) => ReactNode;
+}, isJsonEqual) as <Value extends string>(props: SegmentedControlProps<Value>) => ReactNode;
 
 export interface SearchBoxProps {
   readonly label: string;

@@ -4,8 +4,13 @@
 import { createStore } from 'zustand/vanilla';
 import type { RpcCallName, RpcRequestOf, RpcOutputOf, StreamStateOf, StreamName } from '../../shared/contract/index.ts';
 import { AppError } from '../../shared/errors.ts';
-import { createRpcClient, type CallOptions, type RpcClient, type Watcher } from '../../shared/wire/rpc-client.ts';
-import { notConnected, type Wire } from '../../shared/wire/wire.ts';
+import {
+  createRpcClient,
+  type RpcCallOptions,
+  type RpcClient,
+  type StreamWatcher,
+} from '../../shared/wire/rpc-client.ts';
+import { notConnectedError, type Wire } from '../../shared/wire/wire.ts';
 
 export interface EngineConnectionState {
   readonly status: 'connecting' | 'open' | 'lost';
@@ -84,9 +89,9 @@ function watchHeartbeat(wire: Wire, opened: RpcClient): () => void {
 export function call<K extends RpcCallName>(
   name: K,
   input: RpcRequestOf<K>,
-  options?: CallOptions,
+  options?: RpcCallOptions,
 ): Promise<RpcOutputOf<K>> {
-  if (!client) return Promise.reject(notConnected('none'));
+  if (!client) return Promise.reject(notConnectedError('none'));
   return client.call(name, input, options);
 }
 
@@ -94,7 +99,7 @@ export function call<K extends RpcCallName>(
 export function watchEngineStream<K extends StreamName>(
   name: K,
   input: RpcRequestOf<K>,
-  watcher: Watcher<StreamStateOf<K>>,
+  watcher: StreamWatcher<StreamStateOf<K>>,
 ): () => void {
   if (!client) return () => {};
   return client.watch(name, input, watcher);

@@ -1,6 +1,6 @@
 // The two wires of a page: a socket in the browser, and what the preload script offers on the desktop.
 
-import { KEY_NAME, SOCKET_PROTOCOL, notConnected, type Wire } from '../../shared/wire/wire.ts';
+import { SESSION_KEY_STORAGE_NAME, SOCKET_PROTOCOL, notConnectedError, type Wire } from '../../shared/wire/wire.ts';
 import type { Language } from '../../shared/text.ts';
 
 /** An opening that takes longer hangs, and is begun anew. */
@@ -9,12 +9,12 @@ const OPENING_MS = 5_000;
 export function openSocketWire(): Promise<Wire> {
   const url = new URL('/socket', window.location.href);
   url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:';
-  const key = localStorage.getItem(KEY_NAME);
+  const key = localStorage.getItem(SESSION_KEY_STORAGE_NAME);
   const socket = new WebSocket(url, key === null ? [SOCKET_PROTOCOL] : [SOCKET_PROTOCOL, key]);
   const timer = setTimeout(() => socket.close(), OPENING_MS);
   return new Promise<Wire>((resolve, reject) => {
     socket.addEventListener('open', () => resolve(wireOf(socket)), { once: true });
-    socket.addEventListener('close', () => reject(notConnected('silent')), { once: true });
+    socket.addEventListener('close', () => reject(notConnectedError('silent')), { once: true });
   }).finally(() => clearTimeout(timer));
 }
 

@@ -2,7 +2,7 @@
 // Its cells and the large figures of a view are drawn here as well.
 
 import { memo, Fragment, type ReactNode } from 'react';
-import { isSame } from '../../shared/wire/same.ts';
+import { isJsonEqual } from '../../shared/wire/same.ts';
 import {
   cellForColumn,
   isNumericCell,
@@ -79,7 +79,7 @@ export function ViewTable<Row>({
 }
 
 /** Of the cells of a table only some change with a tick. */
-const SteadyCell = memo(ViewCell, isSame);
+const SteadyCell = memo(ViewCell, isJsonEqual);
 
 /** What has a name of its own: servers, keys, commands. Words and figures are not searched. */
 function namesIn(value: CellDisplayValue): string {

@@ -2,7 +2,7 @@
 
 import { memoiseByObject } from '../once-per.ts';
 import type { Text } from '../text.ts';
-import { rowsIn } from '../wire/table.ts';
+import { rowsOfTable } from '../wire/table.ts';
 
 export type Health = 'healthy' | 'attention' | 'critical' | 'unknown';
 
@@ -25,7 +25,7 @@ export function isStillInTopology({ presence }: { readonly presence: string }): 
 
 /** Every rule and every screen asks for them: they are found once for each table. */
 export const presentIn = memoiseByObject((rows: Readonly<Record<string, { readonly presence: string }>>) =>
-  rowsIn(rows).filter(isStillInTopology),
+  rowsOfTable(rows).filter(isStillInTopology),
 ) as <Row extends { readonly presence: string }>(rows: Readonly<Record<string, Row>>) => readonly Row[];
 
 export type FleetSubsystem = 'redis' | 'mongo' | 'backup';

@@ -8,7 +8,7 @@ import type { SlotRange } from '../slots.ts';
 import { isStillInTopology, type Health } from './health.ts';
 import type { SentinelGroup } from '../sentinel.ts';
 import type { Wording } from '../text.ts';
-import { rowsIn } from '../wire/table.ts';
+import { rowsOfTable } from '../wire/table.ts';
 
 export type RedisMode = 'cluster' | 'standalone';
 
@@ -320,7 +320,7 @@ export const shardsOf = memoiseByObject((nodes: Readonly<Record<string, RedisNod
   const numbered: RedisNode[] = [];
   const others: RedisNode[] = [];
   const replicas = new Map<string, RedisNode[]>();
-  for (const node of rowsIn(nodes)) {
+  for (const node of rowsOfTable(nodes)) {
     const { role, primary, shardNumber } = node;
     if (role === 'replica' && primary !== null) {
       const siblings = replicas.get(primary);
@@ -355,9 +355,9 @@ export function chainedReplicasOf(
 /** Returns the nodes that no shard holds: they left the cluster, or follow nobody who is known. */
 export function nodesWithoutShard(nodes: Readonly<Record<string, RedisNode>>): readonly RedisNode[] {
   const shards = shardsOf(nodes);
-  if (shards.reduce((held, { replicas }) => held + 1 + replicas.length, 0) === rowsIn(nodes).length) return [];
+  if (shards.reduce((held, { replicas }) => held + 1 + replicas.length, 0) === rowsOfTable(nodes).length) return [];
   const held = new Set(shards.flatMap(({ primary, replicas }) => [primary, ...replicas]));
-  return rowsIn(nodes)
+  return rowsOfTable(nodes)
     .filter((node) => !held.has(node))
     .sort(byPort);
 }

@@ -11,7 +11,7 @@ import {
   type RedisNode,
 } from '../model/redis.ts';
 import { memoiseByObject } from '../once-per.ts';
-import { rowsIn } from '../wire/table.ts';
+import { rowsOfTable } from '../wire/table.ts';
 import { ratioOrNull } from './reading.ts';
 import type { RedisFigure } from './redis.ts';
 
@@ -91,7 +91,7 @@ const lookupsIn = memoiseByObject((figures: View['redisFigures']) => {
     redisFigureColumnIndex('hitsPerSecond'),
     redisFigureColumnIndex('missesPerSecond'),
   ];
-  for (const row of rowsIn(figures)) {
+  for (const row of rowsOfTable(figures)) {
     const ratio = row[ofRatio] ?? null;
     const lookups = row[ofLookups] ?? (row[ofHits] ?? 0) + (row[ofMisses] ?? 0);
     leftOutMs = Math.max(leftOutMs, row[ofLeftOut] ?? 0);

@@ -22,7 +22,7 @@ import {
   type SlotWeightMetric,
 } from '../slots.ts';
 import type { Text } from '../text.ts';
-import { rowsIn } from '../wire/table.ts';
+import { rowsOfTable } from '../wire/table.ts';
 import { viewText, type NamedColumn } from './view.ts';
 
 export type SlotsView = ReturnType<typeof slotsView>;
@@ -47,7 +47,7 @@ export function slotsView(fleet: FleetState, key?: string) {
       chained: chainedReplicasOf(fleet.redisNodes, replicas),
       keys: redisFigure(fleet.redisFigures[primary.id], 'keys'),
     })),
-    moving: rowsIn(fleet.redisNodes)
+    moving: rowsOfTable(fleet.redisNodes)
       .filter(({ open }) => open.length > 0)
       .flatMap(({ id, open }) => open.map(({ slot, kind, peer }) => ({ slot, kind, nodeId: id, peerId: peer }))),
     key: key === undefined ? null : { name: key, hashTag: hashTagOf(key) ?? null, ...ownerOf(shards, slotOfKey(key)) },

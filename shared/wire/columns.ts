@@ -1,9 +1,9 @@
 // Tells what changed in the rows of a table, column by column, so that names and ids are not said a thousand times. Rows are known by their places.
 
-import { isRecord, isSame } from './same.ts';
+import { isRecord, isJsonEqual } from './same.ts';
 import { putRow } from './table.ts';
 
-export interface Column {
+export interface ColumnPatch {
   /** How many places each row is below the one told before it. Absent: all rows are told. */
   readonly steps?: readonly number[];
   readonly values: readonly unknown[];
@@ -12,28 +12,32 @@ export interface Column {
 }
 
 /** A column is named after its field of the rows. */
-export type Columns = Readonly<Record<string, Column>>;
-export type Fields = Readonly<Record<string, unknown>>;
+export type ColumnPatches = Readonly<Record<string, ColumnPatch>>;
+export type TableRowFields = Readonly<Record<string, unknown>>;
 type List = readonly unknown[];
 type Places = readonly number[];
 
 /** True for rows with the same fields: then it is enough to say which values changed. What is undefined does not travel, so it is no value. */
-export function isAlike(a: unknown, b: unknown): b is Fields {
+export function hasSameFields(a: unknown, b: unknown): b is TableRowFields {
   if (!isRecord(a) || !isRecord(b)) return false;
   if (Array.isArray(a) || Array.isArray(b)) return Array.isArray(a) && Array.isArray(b) && a.length === b.length;
   const fields = Object.keys(b);
-  const isIn = (row: Fields, field: string): boolean => Object.hasOwn(row, field) && row[field] !== undefined;
+  const isIn = (row: TableRowFields, field: string): boolean => Object.hasOwn(row, field) && row[field] !== undefined;
   return fields.length === Object.keys(a).length && fields.every((field) => isIn(a, field) && isIn(b, field));
 }
 
 /** `places` names the rows that may have other values now. Each is alike in `old` and `now`. */
-export function columnsOf(places: readonly number[], old: readonly unknown[], now: readonly unknown[]): Columns {
+export function diffRowsByColumn(
+  places: readonly number[],
+  old: readonly unknown[],
+  now: readonly unknown[],
+): ColumnPatches {
   const one = now[places[0] ?? -1];
   if (Array.isArray(one) && areLists(old, one.length) && areLists(now, one.length)) return figureColumns(old, now);
-  const [was, is] = [old as readonly Fields[], now as readonly Fields[]];
-  const columns: Record<string, Column> = {};
+  const [was, is] = [old as readonly TableRowFields[], now as readonly TableRowFields[]];
+  const columns: Record<string, ColumnPatch> = {};
   for (const field of new Set(places.flatMap((place) => Object.keys(is[place]!)))) {
-    const changed = places.filter((place) => !isSame(was[place]![field], is[place]![field]));
+    const changed = places.filter((place) => !isJsonEqual(was[place]![field], is[place]![field]));
     const values = changed.map((place) => is[place]![field]);
     if (changed.length > 0) putRow(columns, field, { ...stepsTo(changed, now.length), values });
   }
@@ -45,7 +49,7 @@ function areLists(rows: readonly unknown[], length: number): rows is readonly Li
   return true;
 }
 
-function stepsTo(places: ArrayLike<number>, rows: number): Pick<Column, 'steps'> {
+function stepsTo(places: ArrayLike<number>, rows: number): Pick<ColumnPatch, 'steps'> {
   if (places.length === rows) return {};
   const steps: number[] = [];
   for (let index = 0; index < places.length; index += 1) steps.push(places[index]! - (index && places[index - 1]!));
@@ -53,8 +57,8 @@ function stepsTo(places: ArrayLike<number>, rows: number): Pick<Column, 'steps'>
 }
 
 /** The figures of servers are lists, and nearly all of them change in every tick. So this makes no garbage beside what it tells. */
-function figureColumns(old: readonly List[], now: readonly List[]): Columns {
-  const columns: Record<string, Column> = {};
+function figureColumns(old: readonly List[], now: readonly List[]): ColumnPatches {
+  const columns: Record<string, ColumnPatch> = {};
   const all = new Int32Array(now.length).map((_, place) => place);
   const room = new Int32Array(now.length);
   for (let field = 0; field < now[0]!.length; field += 1) {
@@ -83,7 +87,7 @@ function changesIn(old: readonly List[], now: readonly List[], field: number, ro
       if (was === is || Object.is(was, is)) continue;
       isWhole &&= Number.isInteger(was) && Number.isInteger(is) && Math.abs(was) + Math.abs(is) <= MAX_WHOLE;
       if (isWhole && unit !== 1) unit = commonDivisor(Math.abs(is - was), unit);
-    } else if (was === is || isSame(was, is)) continue;
+    } else if (was === is || isJsonEqual(was, is)) continue;
     room[count] = place;
     count += 1;
   }
@@ -105,7 +109,11 @@ function valuesOf(old: readonly List[], now: readonly List[], field: number, rep
 }
 
 /** Returns the rows with these changes. `order` says for each place where `rows` has it. A row that did not change stays the very same. */
-export function withColumns(rows: readonly Fields[], order: readonly number[], columns: Columns): readonly Fields[] {
+export function applyColumnPatches(
+  rows: readonly TableRowFields[],
+  order: readonly number[],
+  columns: ColumnPatches,
+): readonly TableRowFields[] {
   const changed = rows.slice() as Record<string, unknown>[];
   const areFigures = rows.every(Array.isArray);
   for (const [field, { steps, values, unit }] of Object.entries(columns)) {
@@ -120,7 +128,7 @@ export function withColumns(rows: readonly Fields[], order: readonly number[], c
 
 function putFields(
   changed: Record<string, unknown>[],
-  rows: readonly Fields[],
+  rows: readonly TableRowFields[],
   at: Places,
   field: string,
   values: List,

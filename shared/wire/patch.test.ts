@@ -1,8 +1,8 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import * as fc from 'fast-check';
-import { apply, diff, type Patch } from './patch.ts';
-import { isSame } from './same.ts';
+import { applyStreamPatch, diffStreamState, type StreamStatePatch } from './patch.ts';
+import { isJsonEqual } from './same.ts';
 
 interface State {
   readonly clock: unknown;
@@ -27,8 +27,8 @@ const state: fc.Arbitrary<State> = fc.record(
 );
 
 /** As it arrives on the other side of a wire. */
-function overTheWire(patch: Patch): Patch {
-  return JSON.parse(JSON.stringify(patch)) as Patch;
+function overTheWire(patch: StreamStatePatch): StreamStatePatch {
+  return JSON.parse(JSON.stringify(patch)) as StreamStatePatch;
 }
 
 /** JSON text with sorted keys: equal exactly when two states are the same on a wire. */
@@ -42,8 +42,8 @@ function canonical(value: unknown): string {
 test('apply(a, diff(a, b)) is b, over a wire too', () => {
   fc.assert(
     fc.property(state, state, (a, b) => {
-      const patch = diff(a, b, TABLES);
-      const arrived = patch === undefined ? a : apply(a, overTheWire(patch));
+      const patch = diffStreamState(a, b, TABLES);
+      const arrived = patch === undefined ? a : applyStreamPatch(a, overTheWire(patch));
       assert.equal(canonical(arrived), canonical(b));
     }),
     { numRuns: 2000 },
@@ -67,7 +67,7 @@ test('figures arrive exactly, tick after tick, whether they are whole, huge, bro
     fc.property(fc.array(tick, { minLength: 2, maxLength: 5 }), (ticks) => {
       let shown = JSON.parse(JSON.stringify(ticks[0])) as State;
       for (const [index, now] of ticks.slice(1).entries()) {
-        shown = apply(shown, overTheWire(diff(ticks[index]!, now, TABLES) ?? {}));
+        shown = applyStreamPatch(shown, overTheWire(diffStreamState(ticks[index]!, now, TABLES) ?? {}));
         assert.equal(canonical(shown), canonical(now));
       }
     }),
@@ -76,15 +76,15 @@ test('figures arrive exactly, tick after tick, whether they are whole, huge, bro
 });
 
 test('no difference, no patch', () => {
-  fc.assert(fc.property(state, (a) => assert.equal(diff(a, structuredClone(a), TABLES), undefined)));
+  fc.assert(fc.property(state, (a) => assert.equal(diffStreamState(a, structuredClone(a), TABLES), undefined)));
 });
 
 test('neither input of a patch is changed', () => {
   fc.assert(
     fc.property(state, state, (a, b) => {
       const before = canonical([a, b]);
-      const patch = diff(a, b, TABLES);
-      if (patch !== undefined) apply(a, patch);
+      const patch = diffStreamState(a, b, TABLES);
+      if (patch !== undefined) applyStreamPatch(a, patch);
       assert.equal(canonical([a, b]), before);
     }),
   );
@@ -92,16 +92,16 @@ test('neither input of a patch is changed', () => {
 
 test('what a patch does not name keeps its identity', () => {
   const a: State = { clock: 1, note: null, nodes: { x: { n: 1 }, y: { n: 2 } }, events: { e: { n: 3 } } };
-  const b = apply(a, { put: { nodes: { x: { n: 9 } } } });
+  const b = applyStreamPatch(a, { put: { nodes: { x: { n: 9 } } } });
   assert.equal(b.nodes['y'], a.nodes['y']);
   assert.equal(b.events, a.events);
   assert.deepEqual(b.nodes['x'], { n: 9 });
 });
 
 test('a row called __proto__ is a row, and no prototype is touched', () => {
-  const hostile = JSON.parse('{"put":{"nodes":{"__proto__":{"polluted":true}}}}') as Patch;
+  const hostile = JSON.parse('{"put":{"nodes":{"__proto__":{"polluted":true}}}}') as StreamStatePatch;
   const a: State = { clock: 1, note: null, nodes: {}, events: {} };
-  const b = apply(a, hostile);
+  const b = applyStreamPatch(a, hostile);
   assert.deepEqual(Object.keys(b.nodes), ['__proto__']);
   assert.equal(Object.getPrototypeOf(b.nodes), Object.prototype);
   assert.equal(({} as { polluted?: boolean }).polluted, undefined);
@@ -113,18 +113,18 @@ test('of a row that was there, only what changed is told; of most rows, whole co
   const a: State = { clock: 1, note: null, nodes: rows([1, 2, 3, 4]), events: {} };
   const b: State = { ...a, nodes: rows([1, 2, 9, 4]) };
   const c: State = { ...a, nodes: rows([5, 6, 7, 4]) };
-  assert.deepEqual(diff(a, b, TABLES), { change: { nodes: { 0: { steps: [2], values: [1], unit: 6 } } } });
-  assert.deepEqual(diff(a, c, TABLES), { change: { nodes: { 0: { values: [1, 1, 1, 0], unit: 4 } } } });
-  const arrived = apply(a, overTheWire(diff(a, c, TABLES)!));
+  assert.deepEqual(diffStreamState(a, b, TABLES), { change: { nodes: { 0: { steps: [2], values: [1], unit: 6 } } } });
+  assert.deepEqual(diffStreamState(a, c, TABLES), { change: { nodes: { 0: { values: [1, 1, 1, 0], unit: 4 } } } });
+  const arrived = applyStreamPatch(a, overTheWire(diffStreamState(a, c, TABLES)!));
   assert.deepEqual(arrived, c);
   assert.equal(arrived.nodes['node 3'], a.nodes['node 3'], 'a row without a change keeps its identity');
 });
 
 test('equality is by value and kind', () => {
-  assert.ok(isSame({ a: [1, { b: null }] }, { a: [1, { b: null }] }));
-  assert.ok(isSame(Number.NaN, Number.NaN));
-  assert.ok(!isSame([], {}));
-  assert.ok(!isSame({ a: undefined }, { b: undefined }));
-  assert.ok(!isSame(null, {}));
-  assert.ok(!isSame(1, '1'));
+  assert.ok(isJsonEqual({ a: [1, { b: null }] }, { a: [1, { b: null }] }));
+  assert.ok(isJsonEqual(Number.NaN, Number.NaN));
+  assert.ok(!isJsonEqual([], {}));
+  assert.ok(!isJsonEqual({ a: undefined }, { b: undefined }));
+  assert.ok(!isJsonEqual(null, {}));
+  assert.ok(!isJsonEqual(1, '1'));
 });

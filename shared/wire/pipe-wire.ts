@@ -3,13 +3,13 @@
 
 import type { Wire } from './wire.ts';
 
-export interface PipeWire extends Wire {
+export interface InMemoryWire extends Wire {
   /** Stops taking frames, as a slow reader does: they pile up in the other end's `backlogBytes`. */
   hold(): void;
   release(): void;
 }
 
-export function createPipe(): { readonly client: PipeWire; readonly server: PipeWire } {
+export function createInMemoryWirePair(): { readonly client: InMemoryWire; readonly server: InMemoryWire } {
   const client = createEnd();
   const server = createEnd();
   client.join(server);
@@ -19,7 +19,7 @@ export function createPipe(): { readonly client: PipeWire; readonly server: Pipe
 
 type Item = { readonly text: string } | 'close';
 
-interface End extends PipeWire {
+interface End extends InMemoryWire {
   join(peer: End): void;
   receive(item: Item): void;
   readonly waitingLength: number;

@@ -4,15 +4,15 @@
 import type { AbortSignalLike } from '../clock.ts';
 import type { RpcCallName, RpcRequestOf, RpcOutputOf, StreamStateOf, StreamName } from '../contract/index.ts';
 import { AppError } from '../errors.ts';
-import { notConnected, wasCancelled, type ClientFrame, type ServerFrame, type Wire } from './wire.ts';
-import { apply } from './patch.ts';
+import { notConnectedError, callCancelledError, type ClientFrame, type ServerFrame, type Wire } from './wire.ts';
+import { applyStreamPatch } from './patch.ts';
 
-export interface CallOptions {
+export interface RpcCallOptions {
   /** Aborting asks the engine to stop, and rejects the call with `cancelled` at once. */
   readonly signal?: AbortSignalLike;
 }
 
-export interface Watcher<State> {
+export interface StreamWatcher<State> {
   /** The whole state, first and after every change. Rows that did not change keep their identity. */
   onState(state: State): void;
   /** The stream is over and calls nothing again: with an error when it did not end by itself. Not called after unwatching. */
@@ -20,9 +20,9 @@ export interface Watcher<State> {
 }
 
 export interface RpcClient {
-  call<K extends RpcCallName>(name: K, input: RpcRequestOf<K>, options?: CallOptions): Promise<RpcOutputOf<K>>;
+  call<K extends RpcCallName>(name: K, input: RpcRequestOf<K>, options?: RpcCallOptions): Promise<RpcOutputOf<K>>;
   /** Returns the function that stops watching; calling it twice is harmless. */
-  watch<K extends StreamName>(name: K, input: RpcRequestOf<K>, watcher: Watcher<StreamStateOf<K>>): () => void;
+  watch<K extends StreamName>(name: K, input: RpcRequestOf<K>, watcher: StreamWatcher<StreamStateOf<K>>): () => void;
   /** True once the wire is gone: every call and stream has ended with `unreachable`. */
   readonly closed: boolean;
 }
@@ -34,7 +34,7 @@ interface OpenCall {
 interface OpenStream {
   readonly name: string;
   readonly input: unknown;
-  readonly watcher: Watcher<object>;
+  readonly watcher: StreamWatcher<object>;
   id: number;
   revision: number;
   /** Undefined until the first snapshot, and while a gap is being mended. */
@@ -79,7 +79,7 @@ export function createRpcClient(wire: Wire): RpcClient {
       open(stream);
       return;
     }
-    show(stream, apply(stream.state, frame.patch), frame.rev, frame.isPart);
+    show(stream, applyStreamPatch(stream.state, frame.patch), frame.rev, frame.isPart);
   }
 
   function onFrame(frame: ServerFrame): void {
@@ -110,10 +110,10 @@ export function createRpcClient(wire: Wire): RpcClient {
   function onClose(): void {
     closed = true;
     for (const stop of listening) stop();
-    for (const call of [...calls.values()]) call.settle({ error: notConnected('closed') });
+    for (const call of [...calls.values()]) call.settle({ error: notConnectedError('closed') });
     const ended = [...streams.values()];
     streams.clear();
-    for (const stream of ended) stream.watcher.onEnd?.(notConnected('closed'));
+    for (const stream of ended) stream.watcher.onEnd?.(notConnectedError('closed'));
   }
 
   const listening = [wire.onFrame(onText), wire.onClose(onClose)];
@@ -123,15 +123,15 @@ export function createRpcClient(wire: Wire): RpcClient {
       return closed;
     },
 
-    call<K extends RpcCallName>(name: K, input: RpcRequestOf<K>, options: CallOptions = {}) {
+    call<K extends RpcCallName>(name: K, input: RpcRequestOf<K>, options: RpcCallOptions = {}) {
       return new Promise<RpcOutputOf<K>>((resolve, reject) => {
         const { signal } = options;
-        if (closed) return reject(notConnected('closed'));
-        if (signal?.aborted) return reject(wasCancelled(name));
+        if (closed) return reject(notConnectedError('closed'));
+        if (signal?.aborted) return reject(callCancelledError(name));
         const id = nextId++;
         const onAbort = (): void => {
           send({ t: 'cancel', id });
-          calls.get(id)?.settle({ error: wasCancelled(name) });
+          calls.get(id)?.settle({ error: callCancelledError(name) });
         };
         calls.set(id, {
           settle(outcome) {
@@ -148,13 +148,13 @@ export function createRpcClient(wire: Wire): RpcClient {
 
     watch(name, input, watcher) {
       if (closed) {
-        watcher.onEnd?.(notConnected('closed'));
+        watcher.onEnd?.(notConnectedError('closed'));
         return () => {};
       }
       const stream: OpenStream = {
         name,
         input,
-        watcher: watcher as Watcher<object>,
+        watcher: watcher as StreamWatcher<object>,
         id: 0,
         revision: 0,
         state: undefined,

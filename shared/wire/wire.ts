@@ -2,7 +2,7 @@
 // Calls and streams share one id space per wire; the client chooses the ids.
 
 import { AppError, type ErrorData } from '../errors.ts';
-import type { Patch } from './patch.ts';
+import type { StreamStatePatch } from './patch.ts';
 import { wordingsOf, wordingToText } from '../text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -20,7 +20,13 @@ export type ServerFrame =
   | { readonly t: 'err'; readonly id: number; readonly error: ErrorData }
   | { readonly t: 'snap'; readonly id: number; readonly rev: number; readonly state: unknown }
   /** A patch with `isPart` is not shown without the next one, which follows at once. */
-  | { readonly t: 'patch'; readonly id: number; readonly rev: number; readonly patch: Patch; readonly isPart?: true }
+  | {
+      readonly t: 'patch';
+      readonly id: number;
+      readonly rev: number;
+      readonly patch: StreamStatePatch;
+      readonly isPart?: true;
+    }
   /** The stream is over; with an error when it did not end by itself. */
   | { readonly t: 'end'; readonly id: number; readonly error?: ErrorData };
 
@@ -40,14 +46,14 @@ export const MAX_FRAME_LENGTH = 4 * 1024 * 1024;
 
 /** Browser mode: the socket's protocol, offered together with the session's key, and the name the page keeps that key under. */
 export const SOCKET_PROTOCOL = 'marsad';
-export const KEY_NAME = 'marsad.key';
+export const SESSION_KEY_STORAGE_NAME = 'marsad.key';
 
 // Errors of the way to the engine. A page needs these words when it reaches nobody who could send them, so it has them with it.
 
 const words = wordingsOf(en, ar);
 
 /** `closed`: it was there; `none`: it is being opened; `silent`: nobody answered. */
-export function notConnected(why: 'closed' | 'none' | 'silent'): AppError {
+export function notConnectedError(why: 'closed' | 'none' | 'silent'): AppError {
   const [message, hint] = [words(why), words(`${why}.hint`)];
   return new AppError('unreachable', message.en, {
     text: wordingToText(message),
@@ -56,7 +62,7 @@ export function notConnected(why: 'closed' | 'none' | 'silent'): AppError {
   });
 }
 
-export function wasCancelled(name: string): AppError {
+export function callCancelledError(name: string): AppError {
   const message = words('cancelled', { name });
   return new AppError('cancelled', message.en, { text: wordingToText(message) });
 }

@@ -2,7 +2,7 @@
 // tick while nothing happens, and whole. No peer: the bar is absolute.
 
 import { Lifetime } from '../../shared/lifetime.ts';
-import { createPipe } from '../../shared/wire/pipe-wire.ts';
+import { createInMemoryWirePair } from '../../shared/wire/pipe-wire.ts';
 import type { ClientFrame, ServerFrame } from '../../shared/wire/wire.ts';
 import { consoleOnLabShape } from '../fixtures/console.ts';
 import { waitFor } from '../fixtures/wait-for.ts';
@@ -16,7 +16,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
   const lifetime = new Lifetime('wire-bytes');
   try {
     const { app, profileId } = await consoleOnLabShape(lifetime);
-    const pipe = createPipe();
+    const pipe = createInMemoryWirePair();
     lifetime.add(app.serve(pipe.server));
     const patches: number[] = [];
     let snapshot = 0;

@@ -12,7 +12,7 @@ import type { FleetEvent } from '../../../shared/model/health.ts';
 import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
 import type { Host } from '../../kit/host.ts';
@@ -116,7 +116,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
     const before = watches.get(profileId)?.episode ?? null;
     watches.set(profileId, after);
     const { episode } = after;
-    if (options.isOfLab(profileId) || isSame(before, episode)) return;
+    if (options.isOfLab(profileId) || isJsonEqual(before, episode)) return;
     episodes
       .keep(profileId, episode, clock.now())
       .catch((error: unknown) => log.warn('alerts.episodes-unkept', { error }));
@@ -140,12 +140,13 @@ export function createAlerts(options: AlertsOptions): Alerts {
       answeredBy,
       isOver: standing === undefined,
     };
-    if (!isSame(before ?? null, open)) state.update((now) => ({ ...now, open: { ...now.open, [profileId]: open } }));
+    if (!isJsonEqual(before ?? null, open))
+      state.update((now) => ({ ...now, open: { ...now.open, [profileId]: open } }));
   }
 
   /** Another console may have changed them. */
   const showRules = (): void => {
-    if (!isSame(state.get().state.rules, byId(rules.all())))
+    if (!isJsonEqual(state.get().state.rules, byId(rules.all())))
       state.update((now) => ({ ...now, rules: byId(rules.all()) }));
   };
 

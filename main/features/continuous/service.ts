@@ -1,6 +1,6 @@
 // Starts and stops the work for each connection as its switch says, whichever console changed it.
 
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
 import type { Engine } from '../feature.ts';
 import type { ContinuousBackupFlags } from './switches.ts';
@@ -27,7 +27,7 @@ export function createContinuousBackups(engine: Engine, switches: ContinuousBack
 
   async function lookNow(): Promise<void> {
     const profileIds = await switches.read();
-    switchedOn.update((now) => (isSame(now.profileIds, profileIds) ? now : { profileIds }));
+    switchedOn.update((now) => (isJsonEqual(now.profileIds, profileIds) ? now : { profileIds }));
     for (const [id, work] of works) {
       if (profileIds.includes(id)) continue;
       await work.stop('off');

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import type { RestartTarget } from '../../../shared/model/profile.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
@@ -58,9 +58,9 @@ async function restarts(session: AppSession, options: RestartsOptions): Promise<
   const { restarts: before = [], ...rest } = madeFrom;
   if (options.pods && madeFrom.kubernetes === undefined) throw appError('bad_request', 'machines.no-namespace');
   const added = await placesIn(options);
-  const kept = options.clear ? [] : before.filter((place) => !added.some((each) => isSame(each, place)));
+  const kept = options.clear ? [] : before.filter((place) => !added.some((each) => isJsonEqual(each, place)));
   const places = [...kept, ...added];
-  if (!isSame(places, before)) {
+  if (!isJsonEqual(places, before)) {
     const profile = { ...rest, ...(places.length > 0 && { restarts: places }) };
     const consent = { confirmation: options.confirm, reason: options.reason, approval: null };
     await session.app.call('profiles.save', { profile, secrets: {}, keepSecrets: false, consent, madeFrom });

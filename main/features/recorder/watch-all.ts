@@ -4,7 +4,7 @@
 import type { Clock } from '../../../shared/clock.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import type { Fleet } from '../../fleet/fleet.ts';
 import { BACKUP_SECRET_NAMES } from '../../fleet/profiles/profile-secrets.ts';
 import type { Session } from '../../fleet/session.ts';
@@ -47,7 +47,7 @@ export function watchAllConnections({ fleet, clock, onReading }: ConnectionsWatc
   function open(profile: Profile): void {
     const nowMs = clock.now();
     if (
-      isSame(closed.get(profile.id) ?? null, profile) ||
+      isJsonEqual(closed.get(profile.id) ?? null, profile) ||
       nowMs - (triedMs.get(profile.id) ?? -TRY_AGAIN_MS) < TRY_AGAIN_MS
     )
       return;
@@ -63,7 +63,7 @@ export function watchAllConnections({ fleet, clock, onReading }: ConnectionsWatc
         release();
         held.delete(id);
         const profile = profiles[id]?.profile;
-        if (profile !== undefined && isSame(profile, session.profile)) closed.set(id, profile);
+        if (profile !== undefined && isJsonEqual(profile, session.profile)) closed.set(id, profile);
       }
       for (const { profile, missingSecrets } of Object.values(profiles)) {
         const session = fleet.sessionOf(profile.id);

@@ -4,7 +4,7 @@ import { formatAddress, type Address } from '../../../shared/address.ts';
 import type { FleetSubsystem, FleetEvent, Health } from '../../../shared/model/health.ts';
 import { text, type TextPlaceholderValue } from '../../../shared/text.ts';
 import type { FleetEventKind } from '../../../shared/texts/texts.ts';
-import { byId, copyOf, putRow, renewedIn, type Rows } from '../../../shared/wire/table.ts';
+import { indexById, mutableTableCopy, putRow, changedRowIds, type RowsById } from '../../../shared/wire/table.ts';
 import type { ObservedServer } from './rows.ts';
 
 export const MAX_FLEET_EVENTS = 200;
@@ -29,24 +29,24 @@ export function appendFleetEvents(
   added: readonly FleetEvent[],
 ): Readonly<Record<string, FleetEvent>> {
   if (added.length === 0) return events;
-  const all = copyOf(events);
+  const all = mutableTableCopy(events);
   for (const one of added) putRow(all, one.id, one);
   const newest = Object.values(all)
     .sort((a, b) => a.atMs - b.atMs)
     .slice(-MAX_FLEET_EVENTS);
-  return byId(newest);
+  return indexById(newest);
 }
 
 /** Servers that came, went and came back. `downKind` words the loss of one that may still run. */
 export function serverPresenceEvents<Row extends ObservedServer & Address>(
   atMs: number,
   server: 'redis.node' | 'mongo.member',
-  before: Rows<Row>,
-  after: Rows<Row>,
+  before: RowsById<Row>,
+  after: RowsById<Row>,
   downHealth: (row: Row) => Health,
   downKind: (row: Row) => AreaEventKind = () => `${server}-down`,
 ): FleetEvent[] {
-  return renewedIn(after, before).flatMap((id) => {
+  return changedRowIds(after, before).flatMap((id) => {
     const [was, row] = [before[id], after[id]!];
     const reported = (health: Health, what: 'new' | 'gone' | 'down' | 'back'): FleetEvent[] => [
       createFleetEvent(atMs, health, what === 'down' ? downKind(row) : `${server}-${what}`, id, {
@@ -61,6 +61,6 @@ export function serverPresenceEvents<Row extends ObservedServer & Address>(
 }
 
 /** A server as people name it, by its id; the id itself where it is not known any more. */
-export function serverLabelById(rows: Rows<Address>, id: string): string {
+export function serverLabelById(rows: RowsById<Address>, id: string): string {
   return rows[id] === undefined ? id : formatAddress(rows[id]);
 }

@@ -4,7 +4,7 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import { say } from '../../../shared/text.ts';
 import { alertPolicyForProblem } from '../../../shared/texts/alert-level.ts';
 import { ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
-import { changeEach } from '../../../shared/wire/table.ts';
+import { mapTableRows } from '../../../shared/wire/table.ts';
 import {
   allRead,
   nodeId,
@@ -50,7 +50,7 @@ test('memory: near the limit, refusing writes, evicting, and no limit outside a 
   assert.deepEqual(problemsOf(stateAfter(unlimited)), ['redis.no-max-memory']);
   const all = {
     ...redisReading(),
-    figures: changeEach(redisReading().figures, () => redisFigures({ maxMemoryBytes: 0 })),
+    figures: mapTableRows(redisReading().figures, () => redisFigures({ maxMemoryBytes: 0 })),
   };
   assert.deepEqual(problemsOf(stateAfter(allRead(all))), ['redis.no-max-memory'], 'one problem, however many they are');
   assert.deepEqual(

@@ -5,8 +5,15 @@ import type { Health } from '../../../shared/model/health.ts';
 import type { FiguresRow } from '../../../shared/model/redis.ts';
 import type { ServerMetricDefinition } from '../../../shared/readings/reading.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { isSame } from '../../../shared/wire/same.ts';
-import { changeEach, isInOrderOf, listed, rowsBeside, tableOf, type Rows } from '../../../shared/wire/table.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
+import {
+  mapTableRows,
+  hasSameIdOrder,
+  tableIdsAndRows,
+  rowsAlignedById,
+  tableFromIdsAndRows,
+  type RowsById,
+} from '../../../shared/wire/table.ts';
 
 /** The part of a Redis node and of a MongoDB member this is about. */
 export interface ObservedServer {
@@ -37,15 +44,15 @@ const madeOf = new WeakMap<ObservedServer, ObservedServer>();
  * `gone`: what else is true of a server that left. `isForgotten`: it left, and nobody has to be told.
  */
 export function updateServerPresence<Row extends ObservedServer>(
-  before: Rows<Row>,
-  after: Rows<Row>,
+  before: RowsById<Row>,
+  after: RowsById<Row>,
   { beforeMs, nowMs }: Times,
   gone: Partial<Row>,
   isForgotten: (row: Row) => boolean = () => false,
-): Rows<Row> {
-  const old = rowsBeside(before, after);
-  let { ids } = listed(after);
-  const rows = listed(after).rows.map((row, place): Row => {
+): RowsById<Row> {
+  const old = rowsAlignedById(before, after);
+  let { ids } = tableIdsAndRows(after);
+  const rows = tableIdsAndRows(after).rows.map((row, place): Row => {
     const was = old[place];
     if (was !== undefined && row.presence === 'live' && was.presence === 'live' && madeOf.get(was) === row) return was;
     const keepsNumber = was?.shardNumber !== undefined && was.presence !== 'gone' && row.role === 'primary';
@@ -58,7 +65,7 @@ export function updateServerPresence<Row extends ObservedServer>(
     madeOf.set(made, row);
     return made;
   });
-  for (const id of isInOrderOf(before, after) ? [] : listed(before).ids) {
+  for (const id of hasSameIdOrder(before, after) ? [] : tableIdsAndRows(before).ids) {
     const row = before[id]!;
     if (Object.hasOwn(after, id) || isForgotten(row)) continue;
     const seenMs = row.presence === 'live' ? beforeMs : row.lastSeenMs;
@@ -68,11 +75,13 @@ export function updateServerPresence<Row extends ObservedServer>(
     rows.push(sameOr(row, { ...row, ...gone, presence: 'gone', health: 'unknown', trouble: null, lastSeenMs: seenMs }));
   }
   const isKept = (row: Row, place: number): boolean => row === (old[place] ?? before[ids[place]!]);
-  return ids.length === listed(before).ids.length && rows.every(isKept) ? before : tableOf(ids, rows);
+  return ids.length === tableIdsAndRows(before).ids.length && rows.every(isKept)
+    ? before
+    : tableFromIdsAndRows(ids, rows);
 }
 
 function sameOr<Row>(was: Row | undefined, row: Row): Row {
-  return isSame(was, row) ? was! : row;
+  return isJsonEqual(was, row) ? was! : row;
 }
 
 /** A server that returns is often late for a moment before it is live: it has been missed until then. */
@@ -90,11 +99,11 @@ export const LATE_SERVER_PRESENCE = { presence: 'late', trouble: null } as const
 
 /** Every row of an area that did not answer. What was gone stays gone, and what was down is not late. */
 export function markServersUnresponsive<Row extends ObservedServer>(
-  rows: Rows<Row>,
+  rows: RowsById<Row>,
   change: Partial<Row> & Pick<ObservedServer, 'presence' | 'trouble'>,
   beforeMs: number,
-): Rows<Row> {
-  return changeEach(rows, (row) => {
+): RowsById<Row> {
+  return mapTableRows(rows, (row) => {
     if (row.presence === 'gone' || (change.presence === 'late' && row.presence === 'down')) return row;
     const seenMs = row.presence === 'live' ? beforeMs : row.lastSeenMs;
     return { ...row, ...change, health: 'unknown', lastSeenMs: seenMs };
@@ -102,9 +111,12 @@ export function markServersUnresponsive<Row extends ObservedServer>(
 }
 
 /** `readings`: in the order of the columns. Only what is shown is rounded; runbooks read the servers themselves. */
-export function roundFigureRows(rows: Rows<FiguresRow>, readings: readonly ServerMetricDefinition[]): Rows<FiguresRow> {
+export function roundFigureRows(
+  rows: RowsById<FiguresRow>,
+  readings: readonly ServerMetricDefinition[],
+): RowsById<FiguresRow> {
   const [small, large] = [0, SMALL].map((size) => Float64Array.from(readings, (reading) => grainOf(reading, size)));
-  return changeEach(rows, (row) => roundedRow(row, small!, large!));
+  return mapTableRows(rows, (row) => roundedRow(row, small!, large!));
 }
 
 const SMALL = 10;

@@ -8,7 +8,7 @@ import { isStillInTopology } from '../../../shared/model/health.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { HostPort, type Profile } from '../../../shared/model/profile.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { readRegularFile, replaceRegularFile } from '../../kit/files/plain-file.ts';
 import { shardNumbers } from '../areas/redis/shard-numbers.ts';
 import { parseFailure, type ParseResult } from '../../../shared/input/fault.ts';
@@ -85,7 +85,7 @@ export function createKnownServers(folder: string, report: (error: unknown) => v
         if (stored === null) return;
         const { [profileId]: before, ...others } = stored;
         const after = next(before);
-        if (isSame(before ?? null, after ?? null)) return;
+        if (isJsonEqual(before ?? null, after ?? null)) return;
         await mkdir(folder, { recursive: true, mode: 0o700 });
         await replaceRegularFile(
           path,
@@ -100,19 +100,19 @@ export function createKnownServers(folder: string, report: (error: unknown) => v
     async of(profile) {
       await last;
       const stored = (await read())?.[profile.id];
-      const known = stored && isSame(stored.from, originOf(profile)) ? stored : nothingOf(profile);
+      const known = stored && isJsonEqual(stored.from, originOf(profile)) ? stored : nothingOf(profile);
       noted.set(profile.id, known);
       return known;
     },
     note(profile, state) {
       const before = noted.get(profile.id) ?? nothingOf(profile);
       const now = knownAfter(before, state);
-      if (isSame(before, now)) return;
+      if (isJsonEqual(before, now)) return;
       noted.set(profile.id, now);
       void change(profile.id, () => now);
     },
     forget: (profileId, now) =>
-      change(profileId, (before) => (now && before && isSame(before.from, originOf(now)) ? before : undefined)),
+      change(profileId, (before) => (now && before && isJsonEqual(before.from, originOf(now)) ? before : undefined)),
     idle: () => last,
   };
 }

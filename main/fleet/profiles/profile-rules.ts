@@ -1,7 +1,7 @@
 // What a profile means for its session: how it begins, and what a changed one may change while it is open.
 
 import type { Profile } from '../../../shared/model/profile.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { isCooldownOver, type AbortSignalLike, type Clock } from '../../../shared/clock.ts';
 import { isRunActive, type RunSummary } from '../../../shared/model/run.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -26,26 +26,29 @@ export function profileWithSessionServers({ redis, mongo, apps, stores, backup }
 
 export function isSameServers(a: Profile, b: Profile): boolean {
   return (
-    isSame(a.redis ?? null, b.redis ?? null) &&
-    isSame(a.mongo ?? null, b.mongo ?? null) &&
-    isSame(a.apps ?? null, b.apps ?? null) &&
-    isSame(a.ssh ?? null, b.ssh ?? null) &&
-    isSame(a.kubernetes ?? null, b.kubernetes ?? null) &&
-    isSame(a.stores, b.stores) &&
-    isSame(a.backup ?? null, b.backup ?? null)
+    isJsonEqual(a.redis ?? null, b.redis ?? null) &&
+    isJsonEqual(a.mongo ?? null, b.mongo ?? null) &&
+    isJsonEqual(a.apps ?? null, b.apps ?? null) &&
+    isJsonEqual(a.ssh ?? null, b.ssh ?? null) &&
+    isJsonEqual(a.kubernetes ?? null, b.kubernetes ?? null) &&
+    isJsonEqual(a.stores, b.stores) &&
+    isJsonEqual(a.backup ?? null, b.backup ?? null)
   );
 }
 
 /** MinIO's client takes `https://KEY:SECRET@host`. That would be stored in the clear. */
 export function rejectCredentialsInS3Urls({ stores }: Profile, before: Profile | null): void {
-  const added = stores.filter((store) => !before?.stores.some((old) => isSame(old, store)));
+  const added = stores.filter((store) => !before?.stores.some((old) => isJsonEqual(old, store)));
   const found = added.find((store) => store.kind === 's3' && store.endpoint?.includes('@'));
   if (found) throw appError('bad_request', 'fleet.login-in-endpoint', { store: found.id });
 }
 
 /** Other credentials or stores lead to the same servers still. */
 export function hasSameSeeds(a: Profile, b: Profile): boolean {
-  return isSame([a.redis?.seeds ?? null, a.mongo?.seeds ?? null], [b.redis?.seeds ?? null, b.mongo?.seeds ?? null]);
+  return isJsonEqual(
+    [a.redis?.seeds ?? null, a.mongo?.seeds ?? null],
+    [b.redis?.seeds ?? null, b.mongo?.seeds ?? null],
+  );
 }
 
 // A production connection that was opened for changes becomes read-only again when nobody has used that for a while: whoever opened it

@@ -3,7 +3,7 @@
 
 import { AppError } from '../../../shared/errors.ts';
 import { SECRET_NAMES, type PasswordName, type Profile, type Secrets } from '../../../shared/model/profile.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import type { Host } from '../../kit/host.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { describeKeystoreUnavailable } from '../../../shared/texts/say-server.ts';
@@ -138,7 +138,7 @@ export function mergeSecrets(known: Secrets, given: Secrets): Secrets {
 
 /** True if `known` already says what `given` says. */
 export function hasSecrets(known: Secrets, given: Secrets): boolean {
-  return isSame(mergeSecrets(known, given), known);
+  return isJsonEqual(mergeSecrets(known, given), known);
 }
 
 /** A form sends an empty field for "not typed". */

@@ -2,7 +2,7 @@
 // it. Its session is renewed only when the last run has ended, because runs work, and give their leases back, through the old one.
 
 import type { Profile } from '../../../shared/model/profile.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { ProfileStore } from '../../settings/profile-store.ts';
 import type { ProfileSecrets } from './profile-secrets.ts';
@@ -45,7 +45,7 @@ export function createSessionRenewals({ store, secrets, renew, report }: Renewal
       const before = store.get(profileId);
       if (before === undefined) throw appError('not_found', 'fleet.no-profile', { profileId });
       const after = change(before);
-      if (isSame(before, after)) return;
+      if (isJsonEqual(before, after)) return;
       await secrets.extend(before, after);
       await store.save(after, before);
     },

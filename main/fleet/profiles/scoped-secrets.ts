@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { SECRET_NAMES, S3AccessKeys, type Profile, type Secrets } from '../../../shared/model/profile.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { createSecretScopes, type Keystore } from '../../settings/secret-scopes.ts';
 import { profileSecretScope, type MemberAddresses, type SecretName } from './profile-scopes.ts';
 
@@ -34,7 +34,7 @@ export function scopedSecrets(keystore: Keystore): ScopedSecrets {
     const [old, now] = [secretsOf(before), secretsOf(after)];
     for (const name of [...SECRET_NAMES, STORES] as const) {
       const value = now[name];
-      if (isSame(old[name], value)) continue;
+      if (isJsonEqual(old[name], value)) continue;
       if (value === undefined || !keystore.available) await keystore.remove(`${profileId}/${name}`);
       else await keystore.set(`${profileId}/${name}`, typeof value === 'string' ? value : JSON.stringify(value));
     }

@@ -15,8 +15,8 @@ import {
   type ReplicaFault,
 } from '../../../shared/model/redis.ts';
 import { countSlots } from '../../../shared/slots.ts';
-import { isSame } from '../../../shared/wire/same.ts';
-import { tableOf } from '../../../shared/wire/table.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
+import { tableFromIdsAndRows } from '../../../shared/wire/table.ts';
 import { NodeFiguresMeter, unreachableNodeFigures } from './node-figures.ts';
 import { nodeHealth, overallRedisHealth } from '../health/node-health.ts';
 import type { NodePollResult, RedisNodeWatch } from './node-watch.ts';
@@ -136,7 +136,7 @@ export class NodeReadingCache {
       known.syncs.take(seen.answer.info, source.seen.answer.info);
     if (syncLoop) Object.assign(row, { syncLoop });
     const figures = figuresOf(seen, lag, meter);
-    return (known.made = { seen, source: source?.seen, row: isSame(made?.row, row) ? made!.row : row, figures });
+    return (known.made = { seen, source: source?.seen, row: isJsonEqual(made?.row, row) ? made!.row : row, figures });
   }
 
   /** Returns the list of the tick before while the ids stay the same. Then two tables are seen at once to have one order. */
@@ -186,8 +186,8 @@ export function buildRedisReading(
   return {
     lastKeys: Object.fromEntries(lastKeys),
     summary: summaryOf(mode, askedNode, nodes, rows),
-    nodes: tableOf(ids, rows),
-    figures: tableOf(
+    nodes: tableFromIdsAndRows(ids, rows),
+    figures: tableFromIdsAndRows(
       ids,
       made.map(({ figures }) => figures),
     ),

@@ -10,8 +10,8 @@ import {
   type PeerReachabilityReport,
   type RedisMode,
 } from '../../../shared/model/redis.ts';
-import { isSame } from '../../../shared/wire/same.ts';
-import { rowsIn } from '../../../shared/wire/table.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
+import { rowsOfTable } from '../../../shared/wire/table.ts';
 import { cachedEndpointResolver, isSameEndpoint, unreachableNodesError } from './addresses.ts';
 import {
   nodeAsSeenByPeers,
@@ -149,7 +149,7 @@ export class NodePoller {
     const nodes = this.#observe(startMs, maps);
     const reading = buildRedisReading({ mode: this.#mode, askedNode, nodes }, this.#memory);
     if (this.#withUsers)
-      this.#users.compare(startMs, rowsIn(reading.nodes), (id) => this.#watches.get(id)?.answer?.users);
+      this.#users.compare(startMs, rowsOfTable(reading.nodes), (id) => this.#watches.get(id)?.answer?.users);
     return {
       ...reading,
       summary: {
@@ -361,7 +361,7 @@ export class NodePoller {
     this.#asked = reported.find((line) => line.isMyself)?.id ?? this.#asked;
     const placeOf = (line: ClusterNodeLine) => this.#moved.endpointOf(line.id) ?? this.#endpointOf(line, askedAt);
     const isAsBefore = (line: ClusterNodeLine, index: number): boolean =>
-      line.id === this.#lines[index]!.id && isSame(this.#places[index], placeOf(line));
+      line.id === this.#lines[index]!.id && isJsonEqual(this.#places[index], placeOf(line));
     const hasNoNews = reported.length === this.#lines.length && reported.every(isAsBefore);
     const lines = hasNoNews ? reported : [...new Map(reported.map((line) => [line.id, line])).values()];
     this.#lines = lines;

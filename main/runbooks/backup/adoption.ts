@@ -9,7 +9,7 @@ import { parseFailure } from '../../../shared/input/fault.ts';
 import { encryptsBackups } from '../../../shared/model/profile.ts';
 import type { ParameterField } from '../../../shared/model/run.ts';
 import { text, type Text } from '../../../shared/text.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { extractTar, detectTarArchive, type TarArchiveInfo } from '../../backup/dumps/tar.ts';
 import { COMPRESSIONS } from '../../backup/set/compression.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -120,7 +120,7 @@ export async function planTarImport(
 
 export const tarUnchangedCheck = ({ tar }: TarImportPlanData): CheckStep =>
   check('source', async () =>
-    isSame(await detectTarArchive(tar.path), tar)
+    isJsonEqual(await detectTarArchive(tar.path), tar)
       ? { ok: true, text: text('tar.ok', { bytes: tar.sizeBytes }) }
       : failedCheckFromErrorKey('backup.dump-changed-since', { path: tar.path }),
   );

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { AppError } from '../../../shared/errors.ts';
 import { someOf, text, type Text } from '../../../shared/text.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import type {
@@ -150,7 +150,7 @@ async function begin(
   }
   const all = await readFacts({ ...context });
   const server = all.find((each) => each.label === label);
-  if (server === undefined || !isSame((await machines.identify([server], all))[0]!, service))
+  if (server === undefined || !isJsonEqual((await machines.identify([server], all))[0]!, service))
     throw appError('blocked', 'machines.no-longer-that-service', { label, ...service });
   const { instance } = await machines.stateOf(service);
   const deadlineMs = context.clock.now() + SPARE_MS;

@@ -1,7 +1,7 @@
 // The class lab as the engine sees it: one more lab, whose machines Marsad controls itself.
 
 import { CLASS_LAB_PROFILE } from '../../../shared/model/school/class-lab.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import type { ManagedLab } from '../../features/feature.ts';
 import type { LabControl } from '../../runbook/runbook.ts';
 import type { ClassLab } from './class-lab.ts';
@@ -23,7 +23,7 @@ export function asManagedLab(lab: ClassLab): ManagedLab {
       let known = [now().profile, awaited()];
       return lab.state.subscribe(() => {
         const current = [now().profile, awaited()];
-        if (isSame(known, current)) return;
+        if (isJsonEqual(known, current)) return;
         known = current;
         listener();
       });

@@ -12,7 +12,7 @@ import {
 import { workerLocationOf, type WorkerLocation } from '../../../shared/model/places/worker.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { isRunActive, isRunFinished, type RunsState } from '../../../shared/model/run.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import { toClientSafeError } from '../../kit/handlers.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
@@ -151,7 +151,7 @@ export async function createWorkers(options: WorkerManagerOptions): Promise<Work
     const profile = fleet.profile(profileId);
     if (workerLocationOf(profile) !== on) throw appError('bad_request', `worker.needs-${on}`, { name: profile.name });
     const old = links.get(profileId);
-    const link = old && isSame(old.profile, profile) ? old : openLink(profileId, on);
+    const link = old && isJsonEqual(old.profile, profile) ? old : openLink(profileId, on);
     if (old !== link) old?.lifetime.dispose().catch(report);
     link.users += 1;
     signal.addEventListener('abort', () => Object.assign(link, { users: link.users - 1, usedMs: clock.now() }));

@@ -4,7 +4,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { ApprovalRule, Profile } from '../../../shared/model/profile.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import { parseCheckedJson } from '../../kit/files/checked-json.ts';
 import { readUserFile, unwrapParsedFile } from '../../kit/files/user-file.ts';
@@ -37,8 +37,8 @@ function differenceOf(chart: Profile, asked: Profile): string | undefined {
     environment: chart.environment !== 'production' || asked.environment === 'production',
     'redis.seeds': sharesSeed('redis'),
     'mongo.seeds': sharesSeed('mongo'),
-    stores: isSame(buckets(chart), buckets(asked)),
-    backup: isSame(encryption(chart), encryption(asked)),
+    stores: isJsonEqual(buckets(chart), buckets(asked)),
+    backup: isJsonEqual(encryption(chart), encryption(asked)),
   };
   return Object.entries(agreements).find(([, agrees]) => !agrees)?.[0];
 }

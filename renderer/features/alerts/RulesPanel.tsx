@@ -17,7 +17,7 @@ import {
   type RecordedFigure,
 } from '../../../shared/readings/recorded.ts';
 import { engineText } from '../../../shared/texts/texts.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { Button } from '../../components/Button.tsx';
 import { CheckboxField, FORM_FIELD_CLASSES, SelectField, TextField } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
@@ -170,7 +170,7 @@ function RuleForm() {
         placeholder={t('form.presetNone')}
         value={
           presets.find((preset) =>
-            isSame(alertConditionToDraft(preset), { ...draft, isUrgent: false, isEverywhere: false }),
+            isJsonEqual(alertConditionToDraft(preset), { ...draft, isUrgent: false, isEverywhere: false }),
           )?.figure ?? null
         }
         onChange={(figure) => change(alertConditionToDraft(presets.find((preset) => preset.figure === figure)!))}

@@ -3,7 +3,7 @@
 import { memo, useState } from 'react';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { FleetSubsystem, FleetEvent } from '../../../shared/model/health.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { HealthIcon } from '../../components/Health.tsx';
 import { Panel, Scrollable } from '../../components/Screen.tsx';
 import { SegmentedControl } from '../../components/Field.tsx';
@@ -84,4 +84,4 @@ const Line = memo(function Line({ event }: { readonly event: FleetEvent }) {
       )}
     </li>
   );
-}, isSame);
+}, isJsonEqual);

@@ -8,7 +8,7 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import { isElectable, type MongoCollection } from '../../../shared/model/mongo.ts';
 import { shardsOf, bestFailoverReplica } from '../../../shared/model/redis.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { MenuButton } from '../../components/Menu.tsx';
 import { href } from '../../route.ts';
@@ -53,7 +53,7 @@ const Operation = memo(function Operation({
     onAction: () => window.location.assign(choice.href),
   }));
   return <MenuButton label={label} actions={actions} />;
-}, isSame);
+}, isJsonEqual);
 
 function redisFailovers(
   { redis, redisNodes, redisFigures }: FleetState,

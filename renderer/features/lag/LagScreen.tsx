@@ -18,7 +18,7 @@ import {
   failoverReadinessRows,
 } from '../../../shared/views/redis/readiness.ts';
 import type { NamedColumn } from '../../../shared/views/view.ts';
-import { isSame } from '../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { highestSeries, roundedChartEndMs, type ChartSeries } from '../../charts/chart-series.ts';
 import {
   LiveChart,
@@ -151,7 +151,7 @@ function useFurthestBehind(
 }
 
 /** Its history comes apart from the figures of the table, and only then has it something new to draw. */
-const SteadyChart = memo(LiveChart, isSame);
+const SteadyChart = memo(LiveChart, isJsonEqual);
 
 interface LagPanelProps<Row> {
   readonly kind: 'redis' | 'mongo';

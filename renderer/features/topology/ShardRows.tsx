@@ -4,7 +4,7 @@ import { useEffect, useMemo, useState } from 'react';
 import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { RedisNode, Shard } from '../../../shared/model/redis.ts';
-import { rowsIn } from '../../../shared/wire/table.ts';
+import { rowsOfTable } from '../../../shared/wire/table.ts';
 import { DeferOffscreen } from '../../components/Screen.tsx';
 import { SearchablePagedList } from '../../views/LongList.tsx';
 import { useWords } from '../../words/words.ts';
@@ -41,7 +41,7 @@ export function useShardLayout(nodes: FleetState['redisNodes']): ShardLayout {
 export function ShardRows(props: ShardRowsProps) {
   const { fleet, selected } = props;
   const { shards, strays } = useShardLayout(fleet.redisNodes);
-  const compact = rowsIn(fleet.redisNodes).length > ROOMY;
+  const compact = rowsOfTable(fleet.redisNodes).length > ROOMY;
   const hasSelected = (shard: Shard): boolean => nodesOfShard(shard).some(({ id }) => id === selected);
   return (
     <>

@@ -17,7 +17,7 @@ import {
   type Shard,
 } from '../../../shared/model/redis.ts';
 import { isBehind } from '../../../shared/readings/reading.ts';
-import { rowsIn } from '../../../shared/wire/table.ts';
+import { rowsOfTable } from '../../../shared/wire/table.ts';
 import { groupBy } from '../../group-by.ts';
 
 export type ReplicationLinkStatus = 'close' | 'behind' | 'down' | 'syncing' | 'unknown';
@@ -156,7 +156,7 @@ export function groupServersByHost(fleet: Pick<FleetState, 'redisNodes' | 'mongo
 /** True if all are on one host, where the port alone says which. */
 export function isSingleHostFleet(fleet: Pick<FleetState, 'redisNodes' | 'mongoMembers'>): boolean {
   const hosts = [
-    ...rowsIn(fleet.redisNodes).map(machineHostOfNode),
+    ...rowsOfTable(fleet.redisNodes).map(machineHostOfNode),
     ...Object.values(fleet.mongoMembers).map(({ host }) => host),
   ];
   return hosts.every((host) => host === hosts[0] && !isSocketPath(host));

@@ -10,7 +10,7 @@ import { findEngine } from '../../../main/cli/package/find-engine.mjs';
 import { ENGINE_FLAGS, ENGINE_MEMORY } from '../../../main/kit/engine-memory.mjs';
 import type { EngineToShellMessage, ShellToEngineMessage } from '../../../main/process/engine-messages.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import { createPipe } from '../../../shared/wire/pipe-wire.ts';
+import { createInMemoryWirePair } from '../../../shared/wire/pipe-wire.ts';
 import { createRpcClient, type RpcClient } from '../../../shared/wire/rpc-client.ts';
 import { median, type BenchRow } from '../bench.ts';
 import { CLONE, sceneIn, type Scene } from './scene.ts';
@@ -95,7 +95,7 @@ async function withBoard<Result>(
 function pageOn(engine: ChildProcess): RpcClient {
   const send = (message: ShellToEngineMessage): void =>
     void (engine.connected && engine.send(message, () => undefined));
-  const { client, server } = createPipe();
+  const { client, server } = createInMemoryWirePair();
   server.onFrame((text) => send({ kind: 'frame', wire: 1, text }));
   engine.on('exit', () => server.close());
   engine.on('message', (message: EngineToShellMessage) => {

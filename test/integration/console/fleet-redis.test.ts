@@ -9,7 +9,7 @@ import { ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
 import { shardsOf } from '../../../shared/model/redis.ts';
 import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
 import { translateEngineText } from '../../../shared/texts/say-server.ts';
-import { apply, type Patch } from '../../../shared/wire/patch.ts';
+import { applyStreamPatch, type StreamStatePatch } from '../../../shared/wire/patch.ts';
 import type { Session } from '../../../main/fleet/session.ts';
 import type { RedisClusterHandle } from '../../../main/lab/servers/redis-cluster.ts';
 import type { RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
@@ -85,10 +85,10 @@ test('patches lead a watcher to the same state, and an idle tick costs at most 2
   let copy = start.state;
   let rev = start.rev;
   const sizes: number[] = [];
-  const stop = session.fleet.subscribe((next, patch: Patch) => {
+  const stop = session.fleet.subscribe((next, patch: StreamStatePatch) => {
     assert.equal(next, rev + 1);
     rev = next;
-    copy = apply(copy, JSON.parse(JSON.stringify(patch)) as Patch);
+    copy = applyStreamPatch(copy, JSON.parse(JSON.stringify(patch)) as StreamStatePatch);
     sizes.push(Buffer.byteLength(JSON.stringify({ t: 'patch', id: 1, rev: next, patch })));
   });
   try {

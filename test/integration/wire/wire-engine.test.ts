@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { contract } from '../../../shared/contract/index.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { createPipe } from '../../../shared/wire/pipe-wire.ts';
+import { createInMemoryWirePair } from '../../../shared/wire/pipe-wire.ts';
 import { createRpcClient, type RpcClient } from '../../../shared/wire/rpc-client.ts';
 import { createApp, type App } from '../../../main/app.ts';
 import { createFileLog } from '../../../main/kit/log.ts';
@@ -42,7 +42,7 @@ before(async () => {
   };
   const log = createFileLog({ folder: join(folder, 'logs'), now: Date.now });
   app = await createApp({ host, clock: systemClock, log, lifetime });
-  const { client: clientEnd, server } = createPipe();
+  const { client: clientEnd, server } = createInMemoryWirePair();
   app.serve(server);
   client = createRpcClient(clientEnd);
   await client.call('profiles.save', { profile: production, secrets: {}, keepSecrets: false });
@@ -185,12 +185,12 @@ describe('hostile frames', () => {
       ),
       150,
     )) {
-      const { client: hostile, server } = createPipe();
+      const { client: hostile, server } = createInMemoryWirePair();
       const answers: string[] = [];
       hostile.onFrame((text) => answers.push(text));
       app.serve(server);
       for (const text of texts) hostile.send(text);
-      const { client: healthy, server: other } = createPipe();
+      const { client: healthy, server: other } = createInMemoryWirePair();
       app.serve(other);
       assert.equal((await createRpcClient(healthy).call('app.info', {})).face, 'browser');
       hostile.close();

@@ -1,6 +1,6 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import { createPipe } from '../../../shared/wire/pipe-wire.ts';
+import { createInMemoryWirePair } from '../../../shared/wire/pipe-wire.ts';
 import { createRpcClient } from '../../../shared/wire/rpc-client.ts';
 import type { LabState } from '../../../shared/contract/app.ts';
 import type { ClientFrame, ServerFrame } from '../../../shared/wire/wire.ts';
@@ -12,13 +12,13 @@ import { createConformanceEngine } from '../../fixtures/conformance-engine.ts';
 import { runConformance, until } from './wire-conformance.ts';
 
 runConformance('pipe', async (engine) => {
-  const { client, server } = createPipe();
+  const { client, server } = createInMemoryWirePair();
   const stop = engine.serve(server);
   return { wire: client, close: async () => stop() };
 });
 
 test('a client that is behind is sent what is newest, not what it missed', async () => {
-  const { client, server } = createPipe();
+  const { client, server } = createInMemoryWirePair();
   const frames: ServerFrame[] = [];
   client.onFrame((text) => frames.push(JSON.parse(text) as ServerFrame));
   const value = createLiveState({ text: '', count: 0 }, []);
@@ -45,7 +45,7 @@ test('a client that is behind is sent what is newest, not what it missed', async
 
 test('the part of a change is never shown alone, also by a client that is behind', async () => {
   for (const others of [0, 1, 2, 3]) {
-    const { client, server } = createPipe();
+    const { client, server } = createInMemoryWirePair();
     const value = createLiveState({ figures: 0, problems: 0, others: 0 }, []);
     let sender: ReturnType<typeof sendStream> | undefined;
     server.onFrame((text) => {
@@ -70,7 +70,7 @@ test('the part of a change is never shown alone, also by a client that is behind
 });
 
 test('a client that asks and asks and never reads loses its wire', async () => {
-  const { client, server } = createPipe();
+  const { client, server } = createInMemoryWirePair();
   const engine = createConformanceEngine();
   engine.serve(server);
   const closed = new AbortController();
@@ -86,7 +86,7 @@ test('a client that asks and asks and never reads loses its wire', async () => {
 });
 
 test('the client reopens a stream when a revision is missing', async () => {
-  const { client, server } = createPipe();
+  const { client, server } = createInMemoryWirePair();
   const asked: ClientFrame[] = [];
   server.onFrame((text) => {
     const frame = JSON.parse(text) as ClientFrame;

@@ -11,7 +11,7 @@ import { createApp, type App } from '../../../main/app.ts';
 import { createNodeHost } from '../../../main/kit/node-host.ts';
 import { MAX_INVALID_RPC_FRAMES } from '../../../main/rpc/session.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
-import { createPipe } from '../../../shared/wire/pipe-wire.ts';
+import { createInMemoryWirePair } from '../../../shared/wire/pipe-wire.ts';
 import type { ServerFrame } from '../../../shared/wire/wire.ts';
 import type { Prove } from '../proof.ts';
 import { oneOf, seededRandom } from '../proof.ts';
@@ -88,7 +88,7 @@ async function sendBatch(
   tallies: Map<Kind, Tally>,
   accepted: string[],
 ): Promise<void> {
-  const { client, server } = createPipe();
+  const { client, server } = createInMemoryWirePair();
   app.serve(server);
   const sent = new Map<number, { readonly kind: Kind; readonly text: string }>();
   const { promise: closed, resolve: close } = Promise.withResolvers<void>();

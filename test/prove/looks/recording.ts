@@ -4,7 +4,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Page } from 'playwright/test';
-import { apply } from '../../../shared/wire/patch.ts';
+import { applyStreamPatch } from '../../../shared/wire/patch.ts';
 import type { ClientFrame, ServerFrame } from '../../../shared/wire/wire.ts';
 
 export interface Recording {
@@ -44,7 +44,7 @@ export function listenTo(page: Page): (place: string) => void {
       const before = answers.get(question);
       if (frame.t !== 'patch') answers.set(question, frame);
       else if (before?.t === 'snap')
-        answers.set(question, { ...before, state: apply(before.state as object, frame.patch) });
+        answers.set(question, { ...before, state: applyStreamPatch(before.state as object, frame.patch) });
     });
   });
   return (place) => {

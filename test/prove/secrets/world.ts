@@ -13,7 +13,7 @@ import { createNodeHost } from '../../../main/kit/node-host.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { createPipe } from '../../../shared/wire/pipe-wire.ts';
+import { createInMemoryWirePair } from '../../../shared/wire/pipe-wire.ts';
 import { createRpcClient, type RpcClient } from '../../../shared/wire/rpc-client.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
@@ -76,7 +76,7 @@ export async function createSecretsWorld(lifetime: Lifetime, canaries: Canaries)
   await mkdir(join(folder, 'store'));
   const app = await createApp({ host, clock: systemClock, log: createLog(host.paths) });
   lifetime.add(() => app.dispose());
-  const { client: end, server } = createPipe();
+  const { client: end, server } = createInMemoryWirePair();
   app.serve(server);
   end.onFrame((text) => heard.frames.push(text));
   return {

@@ -4,7 +4,7 @@
 import type { Clock } from '../../../../shared/clock.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { hasSlot, type SlotRange } from '../../../../shared/slots.ts';
-import { isSame } from '../../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../../shared/wire/same.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { PackedKeyNames } from '../../../redis/keys/key-names.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
@@ -74,13 +74,13 @@ export async function copyKeysBySlot(
       const listed = await listKeys([...unlisted].slice(0, SLOTS_AT_ONCE), before, copierOf);
       holdersOf = await readSlotHolders(redis);
       for (const [slot, names] of listed) {
-        if (!isSame(before(slot), holdersOf(slot))) continue;
+        if (!isJsonEqual(before(slot), holdersOf(slot))) continue;
         unlisted.delete(slot);
         for (const name of names) uncopied.set(Buffer.from(name, 'latin1'), slot);
       }
     }
     uncopied = await copyKeys(uncopied, database, holdersOf, copierOf);
-    if (!isSame(leftBefore, [unlisted.size, uncopied.size])) untilMs = clock.now() + PATIENCE_MS;
+    if (!isJsonEqual(leftBefore, [unlisted.size, uncopied.size])) untilMs = clock.now() + PATIENCE_MS;
     else if (clock.now() > untilMs) throw slotsMovedError();
     else await clock.sleep(RETRY_MS, signal);
   }

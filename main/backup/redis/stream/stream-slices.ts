@@ -4,7 +4,7 @@ import { createHash, type Hash } from 'node:crypto';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { ReplStreamSliceHeader, ReplStreamSegment } from '../../../../shared/model/redis-coverage.ts';
 import { mergeWriteActivity } from '../../../../shared/timeline/activity.ts';
-import { isSame } from '../../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../../shared/wire/same.ts';
 import type { ReplacedBackupSlice, BackupSliceAdapter } from '../../continuous/slice-kind.ts';
 import { writeBackupSlice, type BackupSliceTarget } from '../../continuous/write-slice.ts';
 import { BackupFileWriter, type BackupWriteContext } from '../../set/file-writer.ts';
@@ -155,7 +155,7 @@ async function merge(target: BackupSliceTarget, ids: readonly string[]): Promise
 }
 
 function continues(before: ReplStreamSegment, next: ReplStreamSegment): boolean {
-  const isPlain = next.gap === null && !before.isLast && (next.fork === null || isSame(next.fork, before.fork));
+  const isPlain = next.gap === null && !before.isLast && (next.fork === null || isJsonEqual(next.fork, before.fork));
   return (
     isPlain &&
     isSameReplicationStream(before, next) &&
@@ -166,7 +166,7 @@ function continues(before: ReplStreamSegment, next: ReplStreamSegment): boolean 
 
 function join(before: ReplStreamSegment, next: ReplStreamSegment): ReplStreamSegment {
   const slots = [...before.slots];
-  for (const seen of next.slots) if (!isSame(seen.ranges, slots.at(-1)!.ranges)) slots.push(seen);
+  for (const seen of next.slots) if (!isJsonEqual(seen.ranges, slots.at(-1)!.ranges)) slots.push(seen);
   const migrations = [...(before.migrations ?? []), ...(next.migrations ?? [])];
   return {
     ...before,

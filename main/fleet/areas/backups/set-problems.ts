@@ -9,7 +9,7 @@ import {
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { restorability, restorableFacts } from '../../../../shared/backups/restorable.ts';
 import { BACKUP_READINGS } from '../../../../shared/readings/totals.ts';
-import { rowsIn } from '../../../../shared/wire/table.ts';
+import { rowsOfTable } from '../../../../shared/wire/table.ts';
 import { figureProblems } from '../figure-problems.ts';
 import {
   problemFinding,
@@ -57,7 +57,7 @@ interface Part {
 
 /** A set of MongoDB alone says nothing of Redis. Beside MongoDB, a Redis that may evict any key is a cache, and may go without backups. */
 function partsOf({ mongo, redis, redisNodes, trouble }: FleetState, all: readonly BackupSet[]): Part[] {
-  const policies = rowsIn(redisNodes).flatMap(({ maxMemoryPolicy }) => maxMemoryPolicy || []);
+  const policies = rowsOfTable(redisNodes).flatMap(({ maxMemoryPolicy }) => maxMemoryPolicy || []);
   const keepsKeys = policies.some((policy) => !policy.startsWith('allkeys-'));
   const hasMongo = mongo !== null || trouble.mongo !== null;
   const wanted = { mongo: hasMongo, redis: redis !== null && (!hasMongo || keepsKeys) };

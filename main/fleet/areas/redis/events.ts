@@ -12,8 +12,8 @@ import {
   type RedisNode,
   type RedisSummary,
 } from '../../../../shared/model/redis.ts';
-import { isSame } from '../../../../shared/wire/same.ts';
-import { byId, renewedIn, rowsIn } from '../../../../shared/wire/table.ts';
+import { isJsonEqual } from '../../../../shared/wire/same.ts';
+import { indexById, changedRowIds, rowsOfTable } from '../../../../shared/wire/table.ts';
 import { countSlots, slotsInRanges } from '../../../../shared/slots.ts';
 import { createFleetEvent, serverLabelById, serverPresenceEvents } from '../event.ts';
 
@@ -24,7 +24,7 @@ export function redisEvents(before: FleetState, after: FleetState): FleetEvent[]
   const [was, is] = [before.redisNodes, after.redisNodes];
   const promoted = promotions(was, is);
   const known = presentIn(is).some(isInClusterHandshake)
-    ? byId(Object.values(is).filter((node) => !isInClusterHandshake(node)))
+    ? indexById(Object.values(is).filter((node) => !isInClusterHandshake(node)))
     : is;
   return [
     ...(before.trouble.redis === null ? [] : [createFleetEvent(atMs, 'healthy', 'redis.reachable', 'all')]),
@@ -51,7 +51,7 @@ function downKind({ flags, troubleCode }: RedisNode): 'redis.node-failed' | 'red
 
 /** Of a thousand nodes few have anything new to say. */
 function renewed(nodes: Nodes, others: Nodes): RedisNode[] {
-  return renewedIn(nodes, others)
+  return changedRowIds(nodes, others)
     .map((id) => nodes[id]!)
     .filter(isStillInTopology);
 }
@@ -119,7 +119,7 @@ function keyEvents(before: FleetState, after: FleetState, atMs: number): FleetEv
       const to = redisFigure(after.redisFigures[node.id], 'keys');
       if (was === undefined || from === null || to === null || from - to < Math.max(FEWEST_KEYS_LOST, from / 2))
         return [];
-      const isMigrating = was.open.length + node.open.length > 0 || !isSame(was.ranges, node.ranges);
+      const isMigrating = was.open.length + node.open.length > 0 || !isJsonEqual(was.ranges, node.ranges);
       if (isMigrating || node.loadingMs !== null) return [];
       return [
         createFleetEvent(atMs, 'attention', 'redis.keys-fell', node.id, { server: formatAddress(node), from, to }),
@@ -160,7 +160,7 @@ function movedSlots(before: Nodes, after: Nodes): Move[] {
 
 /** Those of `nodes` that have other slots in `others`. */
 function withOtherSlots(nodes: Nodes, others: Nodes): RedisNode[] {
-  return renewed(nodes, others).filter(({ id, ranges }) => !isSame(ranges, others[id]?.ranges));
+  return renewed(nodes, others).filter(({ id, ranges }) => !isJsonEqual(ranges, others[id]?.ranges));
 }
 
 function ownersOf(nodes: readonly RedisNode[]): ReadonlyMap<number, string> {
@@ -179,7 +179,7 @@ function stateEvents(before: FleetState, after: FleetState, atMs: number): Fleet
 function serviceEvents({ events }: FleetState, { redis, redisNodes }: FleetState, atMs: number): FleetEvent[] {
   if (redis?.mode !== 'cluster') return [];
   const toldMs = (kind: string): number =>
-    rowsIn(events).reduce((last, { title, atMs: ms }) => (title.key === kind ? Math.max(last, ms) : last), 0);
+    rowsOfTable(events).reduce((last, { title, atMs: ms }) => (title.key === kind ? Math.max(last, ms) : last), 0);
   const isLost = toldMs('event.redis.slots-lost') > toldMs('event.redis.slots-back');
   if (isLost && redis.slotsCovered === redis.slotsAssigned)
     return [createFleetEvent(atMs, 'healthy', 'redis.slots-back', 'served')];

@@ -28,7 +28,7 @@ import {
   type RedisFigures,
 } from '../../../../shared/readings/redis.ts';
 import { REDIS_CLUSTER_READINGS } from '../../../../shared/readings/totals.ts';
-import { rowsBeside, rowsIn } from '../../../../shared/wire/table.ts';
+import { rowsAlignedById, rowsOfTable } from '../../../../shared/wire/table.ts';
 import { figureProblems } from '../figure-problems.ts';
 
 export const redisNodeProblems: ProblemRule = ({ state }) => {
@@ -111,8 +111,8 @@ function nodeProblem(node: RedisNode, state: FleetState): ProblemFinding | null 
 /** Figures past their limits: memory, evictions, lag, hits. The limits stand in the catalogue of readings. */
 export const redisFigureProblems: ProblemRule = (view) => {
   const { state } = view;
-  const rows = rowsBeside(state.redisFigures, state.redisNodes);
-  const judgedNodes = rowsIn(state.redisNodes).filter(
+  const rows = rowsAlignedById(state.redisFigures, state.redisNodes);
+  const judgedNodes = rowsOfTable(state.redisNodes).filter(
     (node, place) => node.presence === 'live' && mayHaveProblem(node, rows[place]),
   );
   return [

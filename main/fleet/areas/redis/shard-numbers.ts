@@ -3,12 +3,12 @@
 
 import { shardsOf, type RedisNode } from '../../../../shared/model/redis.ts';
 import { isStillInTopology, presentIn } from '../../../../shared/model/health.ts';
-import { changeEach, putRow, renewedIn, type Rows } from '../../../../shared/wire/table.ts';
+import { mapTableRows, putRow, changedRowIds, type RowsById } from '../../../../shared/wire/table.ts';
 
 /** Node id of a primary → the number of its shard, from 0. */
 export type ShardNumbers = Readonly<Record<string, number>>;
 
-export function shardNumbers(nodes: Rows<RedisNode>): ShardNumbers {
+export function shardNumbers(nodes: RowsById<RedisNode>): ShardNumbers {
   const numbers: Record<string, number> = {};
   for (const { id, shardNumber } of presentIn(nodes)) if (shardNumber !== undefined) putRow(numbers, id, shardNumber);
   return numbers;
@@ -19,11 +19,11 @@ export function shardNumbers(nodes: Rows<RedisNode>): ShardNumbers {
  * being made, the order of its nodes says nothing yet.
  */
 export function withShardNumbers(
-  nodes: Rows<RedisNode>,
-  before: Rows<RedisNode>,
+  nodes: RowsById<RedisNode>,
+  before: RowsById<RedisNode>,
   known: ShardNumbers,
   slots: 'none' | 'some' | 'all',
-): Rows<RedisNode> {
+): RowsById<RedisNode> {
   if (slots !== 'none' && presentIn(nodes).every(isNumberedRightly)) return nodes;
   const own = Object.entries(shardNumbers(before));
   const had = new Map((own.length > 0 ? own : Object.entries(known)).filter(([id]) => Object.hasOwn(nodes, id)));
@@ -59,12 +59,12 @@ function isNumberedRightly({ role, shardNumber }: RedisNode): boolean {
 }
 
 /** A row that has its number already stays the very same. One that left keeps the number it had. */
-function withNumbers(nodes: Rows<RedisNode>, numberOf: (id: string) => number | undefined): Rows<RedisNode> {
-  const numbered = changeEach(nodes, (node, id) => {
+function withNumbers(nodes: RowsById<RedisNode>, numberOf: (id: string) => number | undefined): RowsById<RedisNode> {
+  const numbered = mapTableRows(nodes, (node, id) => {
     const number = numberOf(id);
     if (number === node.shardNumber || !isStillInTopology(node)) return node;
     const { shardNumber: _former, ...unnumbered } = node;
     return number === undefined ? unnumbered : { ...unnumbered, shardNumber: number };
   });
-  return renewedIn(numbered, nodes).length === 0 ? nodes : numbered;
+  return changedRowIds(numbered, nodes).length === 0 ? nodes : numbered;
 }

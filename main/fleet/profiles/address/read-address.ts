@@ -4,7 +4,7 @@
 import { resolveSrv, resolveTxt } from 'node:dns/promises';
 import { detectAddressFormat, cleanPastedAddress, parseAddress } from '../../../../shared/address.ts';
 import type { ParsedConnectionUri } from '../../../../shared/contract/fleet.ts';
-import { isSame } from '../../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../../shared/wire/same.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { invalidAddressError, toSeedAddress, type ConnectionStringOption } from './address-options.ts';
 import { parseClientCommandLine } from './command-lines.ts';
@@ -44,7 +44,7 @@ function readRedisUrls(address: string): ParsedConnectionUri {
   const [query = ''] = /\?.*/s.exec(urls.at(-1)!) ?? [];
   const [first, ...others] = urls.map((url) => parseRedisUrl(url.includes('?') ? url : url + query, []));
   const withoutSeeds = (read: ParsedConnectionUri) => ({ ...read, redis: { ...read.redis, seeds: [] } });
-  if (others.some((other) => !isSame(withoutSeeds(other), withoutSeeds(first!))))
+  if (others.some((other) => !isJsonEqual(withoutSeeds(other), withoutSeeds(first!))))
     throw appError('bad_request', 'fleet.address-urls-differ');
   const seeds = new Set([first!, ...others].flatMap(({ redis }) => redis!.seeds));
   return { ...first!, redis: { ...first!.redis, seeds: [...seeds] } };

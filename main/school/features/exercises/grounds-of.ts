@@ -2,7 +2,7 @@
 
 import { AppError, type ErrorCode } from '../../../../shared/errors.ts';
 import { CLASS_LAB_PROFILE as profileId } from '../../../../shared/model/school/class-lab.ts';
-import { isSame } from '../../../../shared/wire/same.ts';
+import { isJsonEqual } from '../../../../shared/wire/same.ts';
 import { shippedRunbookId } from '../../../../shared/runbook-id.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import type { ExerciseEnvironment } from '../../exercises/grounds.ts';
@@ -23,7 +23,7 @@ export function createExerciseEnvironment(engine: SchoolEngine, signal: AbortSig
   async function connect() {
     const ofLab = () => engine.classLab.state.get().state.profile;
     const session = ofLab() && (await fleet.connect(profileId, {}));
-    if (session && isSame(session.profile, ofLab())) return session;
+    if (session && isJsonEqual(session.profile, ofLab())) return session;
     if (session) await fleet.disconnect(profileId);
     throw appError('not_found', 'class-lab.not-running');
   }

@@ -5,7 +5,7 @@ import type { FleetState } from '../../../../shared/model/fleet.ts';
 import type { Shard } from '../../../../shared/model/redis.ts';
 import { SLOT_COUNT } from '../../../../shared/slots.ts';
 import { redisFacts } from '../../../../shared/views/fleet.ts';
-import { rowsIn } from '../../../../shared/wire/table.ts';
+import { rowsOfTable } from '../../../../shared/wire/table.ts';
 import { href } from '../../../route.ts';
 import { ViewCell } from '../../../views/ViewTable.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -32,7 +32,7 @@ export function RedisOverviewPanel(props: ShardRowsProps) {
   const { fleet } = props;
   const { redis } = fleet;
   const { shards, strays } = useShardLayout(fleet.redisNodes);
-  const nodes = rowsIn(fleet.redisNodes).length;
+  const nodes = rowsOfTable(fleet.redisNodes).length;
   const isLarge = shards.length > MOST_SHARDS || (nodes > MOST_NODES && shards.length > ABREAST);
   const exceptions = useMemo(() => (isLarge ? unhealthyShards(shards) : []), [isLarge, shards]);
   const shown = isLarge ? exceptions.slice(0, ABREAST - 1) : shards;
