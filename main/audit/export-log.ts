@@ -147,7 +147,7 @@ function markdownOf(
       entry.result,
     ];
   });
-  return md.markdownOf([
+  return md.renderMarkdown([
     md.heading(1, words('title')),
     md.list([
       fault === null

@@ -92,14 +92,14 @@ test('what a person typed is on the page as it was typed', async () => {
     'http://a.example/_b_',
     '1. # - +',
   ];
-  const markdown = md.markdownOf(texts.flatMap((text) => [md.paragraph(text), md.table(['cell'], [[text]])]));
+  const markdown = md.renderMarkdown(texts.flatMap((text) => [md.paragraph(text), md.table(['cell'], [[text]])]));
   const page = (await pagesOf(await pdfOfMarkdown(markdown, OPTIONS))).join('').replaceAll(' ', '');
   for (const text of texts) assert.equal(page.split(text.replaceAll(' ', '')).length, 3, text);
 });
 
 test('typed Markdown keeps its lists and code, and has no HTML, no image and no open end', () => {
   const typed = '# Why\n\n1. **disk** `full`\n2. <img src=x> ![i](u)\n\n<script>\n</script>\n\n```\nleft open';
-  const html = marked.parse(md.markdownOf([...sanitiseUserMarkdown(typed, 2), md.heading(2, 'Next')]), {
+  const html = marked.parse(md.renderMarkdown([...sanitiseUserMarkdown(typed, 2), md.heading(2, 'Next')]), {
     async: false,
   });
   assert.equal(html.match(/(?<=<)\w+/g)?.join(' '), 'h3 ol li strong code li p pre code h2');

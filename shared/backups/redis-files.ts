@@ -1,6 +1,6 @@
 // Users and configuration of a Redis node as the text of its own files: users.acl and redis.conf.
 
-import { redisWord } from '../writers/redis-conf.ts';
+import { quoteRedisConfValue } from '../writers/redis-conf.ts';
 
 /** Settings whose words stand side by side; everything else is one value, in quotes where it must be. */
 const OF_SEVERAL_WORDS: ReadonlySet<string> = new Set([
@@ -29,5 +29,7 @@ export function redisConfFileText(configuration: Readonly<Record<string, string>
 }
 
 function valueText(name: string, value: string): string {
-  return value !== '' && OF_SEVERAL_WORDS.has(name) ? value.split(' ').map(redisWord).join(' ') : redisWord(value);
+  return value !== '' && OF_SEVERAL_WORDS.has(name)
+    ? value.split(' ').map(quoteRedisConfValue).join(' ')
+    : quoteRedisConfValue(value);
 }

@@ -103,7 +103,7 @@ export function loadTestMarkdownReport(load: LoadTestState, say: (text: Text) =>
       columns.map(({ title }) => say(viewText(title))),
       rows.map((row) => columns.map((column) => formatCellValue(cellForColumn(column, row), say))),
     );
-  return md.markdownOf([
+  return md.renderMarkdown([
     md.heading(1, say(viewText('stage.report', { atMs: load.startedMs }))),
     md.paragraph(say(loadTestStatusText(load))),
     table(LOAD_STAGE_COLUMNS, loadStageRows(load)),

@@ -22,7 +22,7 @@ const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>',
 
 /** The tags that a Markdown parser makes of it, and the text that a browser would show. */
 function rendered(blocks: readonly md.Block[]): { tags: string[]; text: string } {
-  const html = marked.parse(md.markdownOf(blocks), { async: false });
+  const html = marked.parse(md.renderMarkdown(blocks), { async: false });
   const text = html.replaceAll(/<[^>]*>/g, '').replaceAll(/&(#?\w+);/g, (all, name: string) => ENTITIES[name] ?? all);
   return { tags: html.match(/<[^>]*>/g) ?? [], text: text.replaceAll(/\s/g, '') };
 }

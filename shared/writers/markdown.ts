@@ -22,7 +22,7 @@ export const strong = (content: Inline): Inline => ({ strong: content });
 export const emphasis = (content: Inline): Inline => ({ emphasis: content });
 export const code = (text: string): Inline => ({ code: text });
 
-export function markdownOf(blocks: readonly Block[]): string {
+export function renderMarkdown(blocks: readonly Block[]): string {
   return `${joined(blocks, '\n\n')}\n`;
 }
 

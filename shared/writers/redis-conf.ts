@@ -1,7 +1,7 @@
 // The one place that quotes a value for redis.conf and sentinel.conf.
 
 /** One argument of a directive, in quotes where it must be. */
-export function redisWord(value: string): string {
+export function quoteRedisConfValue(value: string): string {
   if (/^[\w./:*@%+,-]+$/.test(value)) return value;
   const escaped = value.replaceAll(/["\\]/g, '\\$&').replaceAll(
     // oxlint-disable-next-line no-control-regex

@@ -25,7 +25,7 @@ export function postMortemOf(state: IncidentState, language: Language): string {
     md.heading(2, words(key)),
     ...(text.trim() === '' ? [nothing] : sanitiseUserMarkdown(text, 2)),
   ];
-  return md.markdownOf([
+  return md.renderMarkdown([
     md.heading(1, postMortemTitle(state, language)),
     md.list(factLines(state, words, language)),
     ...written('incident.report.summary', postMortem.summary),

@@ -29,7 +29,7 @@ export function renderReportMarkdown(data: ReportData, language: Language): stri
         );
   const { availability, backups, slowQueries } = data;
   const outages = availability.flatMap((each) => each.outages);
-  return md.markdownOf([
+  return md.renderMarkdown([
     md.heading(1, reportTitle(data, language)),
     md.paragraph(
       t('watched', { share: data.watchedShare, watchedMs: Math.round(data.watchedShare * (data.toMs - data.fromMs)) }),

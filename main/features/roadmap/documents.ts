@@ -67,7 +67,7 @@ function markdownOf(roadmap: Roadmap, name: string, language: Language): string 
   const head = (['task', 'state', 'owner', 'why'] as const).map((column) => say(roadmapWording(`column.${column}`)));
   const tasks = weeks.flatMap(({ stages }) => stages.flatMap((stage) => stage.tasks));
   const titleOf = (taskId: string | null) => tasks.find(({ id }) => id === taskId)?.title;
-  return md.markdownOf([
+  return md.renderMarkdown([
     md.heading(1, say(title)),
     md.paragraph([
       say(roadmapWording('asOf', { name, today })),

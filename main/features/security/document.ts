@@ -36,7 +36,7 @@ export async function renderSecurityReport(
     const groups = groupSecurityFindings(findings.filter((finding) => finding.state === state));
     return md.section(2, t(`state.${state}`), ...groups.flatMap((group) => blocksOf(group, language)));
   });
-  const markdown = md.markdownOf([
+  const markdown = md.renderMarkdown([
     md.heading(1, t('document.title', { name })),
     md.paragraph(t('summary', { atMs, ...countFindingsByState(findings) })),
     ...overviewOf(findings, language),

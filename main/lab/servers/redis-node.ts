@@ -1,6 +1,6 @@
 // Starts one node of Redis on loopback: standalone, or as a still empty member of a cluster.
 
-import { redisWord } from '../../../shared/writers/redis-conf.ts';
+import { quoteRedisConfValue } from '../../../shared/writers/redis-conf.ts';
 import { findProgram } from '../programs/programs.ts';
 import { freePorts } from './free-ports.ts';
 import { startRedisProcess, type RedisProcess, type ServerTlsFiles } from './redis-process.ts';
@@ -50,7 +50,7 @@ export async function startRedisNode(options: RedisNodeOptions): Promise<RedisNo
     tls,
     onSpawn,
     settings: settingsOf(options, port, busPort),
-    lines: users.map((user) => `user ${user.name} on ${redisWord(`>${user.password}`)} ${user.rules}`),
+    lines: users.map((user) => `user ${user.name} on ${quoteRedisConfValue(`>${user.password}`)} ${user.rules}`),
   });
   return Object.assign(node, { busPort });
 }
@@ -72,7 +72,10 @@ function settingsOf(
       'cluster-node-timeout': String(cluster.nodeTimeoutMs ?? 5000),
       ...(tls && { 'tls-cluster': 'yes' }),
     }),
-    ...(password !== undefined && { requirepass: redisWord(password), masterauth: redisWord(password) }),
+    ...(password !== undefined && {
+      requirepass: quoteRedisConfValue(password),
+      masterauth: quoteRedisConfValue(password),
+    }),
     ...settings,
   };
 }

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Redis, type RedisOptions } from 'ioredis';
-import { redisWord } from '../../../shared/writers/redis-conf.ts';
+import { quoteRedisConfValue } from '../../../shared/writers/redis-conf.ts';
 import { startServerProcess, type ServerHandle } from './server-process.ts';
 
 /** Options of ioredis that every one of its constructors takes. */
@@ -49,7 +49,7 @@ export async function startRedisProcess(options: RedisProcessOptions): Promise<R
   const { kind, program, folder, port, password, tls, settings, lines = [], args = [], onSpawn } = options;
   await mkdir(folder, { recursive: true });
   const configFile = join(folder, `${kind}.conf`);
-  const all = { ...addressSettings(port, tls), dir: redisWord(folder), ...settings };
+  const all = { ...addressSettings(port, tls), dir: quoteRedisConfValue(folder), ...settings };
   const written = Object.entries(all).map(([name, value]) => `${name} ${value}`);
   await writeFile(configFile, [...written, ...lines, ''].join('\n'), { mode: 0o600 });
   const connection: RedisConnectionOptions = {
@@ -89,9 +89,9 @@ function addressSettings(port: number, tls: ServerTlsFiles | undefined): Readonl
     port: String(tls ? 0 : port),
     ...(tls && {
       'tls-port': String(port),
-      'tls-cert-file': redisWord(tls.certFile),
-      'tls-key-file': redisWord(tls.keyFile),
-      'tls-ca-cert-file': redisWord(tls.caFile),
+      'tls-cert-file': quoteRedisConfValue(tls.certFile),
+      'tls-key-file': quoteRedisConfValue(tls.keyFile),
+      'tls-ca-cert-file': quoteRedisConfValue(tls.caFile),
       'tls-auth-clients': 'no',
       'tls-replication': 'yes',
     }),

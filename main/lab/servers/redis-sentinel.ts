@@ -2,7 +2,7 @@
 // knows all the others and every replica.
 
 import { join } from 'node:path';
-import { redisWord } from '../../../shared/writers/redis-conf.ts';
+import { quoteRedisConfValue } from '../../../shared/writers/redis-conf.ts';
 import { findProgram } from '../programs/programs.ts';
 import { freePorts } from './free-ports.ts';
 import { startRedisNode, type RedisNodeHandle, type RedisNodeOptions } from './redis-node.ts';
@@ -108,7 +108,10 @@ function startSentinel(options: SentinelOptions): Promise<RedisProcess> {
     tls,
     onSpawn,
     args: ['--sentinel'],
-    settings: { ...(sentinelPassword && { requirepass: redisWord(sentinelPassword) }), ...options.sentinelSettings },
+    settings: {
+      ...(sentinelPassword && { requirepass: quoteRedisConfValue(sentinelPassword) }),
+      ...options.sentinelSettings,
+    },
     lines: [
       `sentinel monitor ${name} 127.0.0.1 ${primaryPort} ${quorum}`,
       `sentinel down-after-milliseconds ${name} ${downAfterMs}`,

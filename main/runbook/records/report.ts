@@ -89,7 +89,7 @@ function reportOf(record: RunRecord, speaker: Speaker): string {
   const listed = (key: TranslationKeyOf<typeof en>, items: readonly md.Inline[] = []): md.Block =>
     md.section(2, t(key), md.list(items));
   const unread = plan.steps.filter(({ id }) => steps[id]?.status === 'unknown');
-  return md.markdownOf([
+  return md.renderMarkdown([
     md.heading(1, words(plan.title)),
     ...(run.dryRun ? [md.paragraph(md.strong(t('dryRun')))] : []),
     md.list(summaryLines(record, speaker)),

@@ -114,7 +114,7 @@ function markdownOf(
   const hardest = questions
     .slice(0, HARDEST_ON_PAPER)
     .map(({ id, stem, right, asked }) => [stem?.[language].replaceAll('`', '') ?? id, say('of', { right, asked })]);
-  return md.markdownOf([
+  return md.renderMarkdown([
     md.heading(1, say('title', { name: className })),
     md.paragraph(say('source', { nowMs })),
     table(

@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net';
 import { formatAddress } from '../../../../shared/address.ts';
-import { redisWord } from '../../../../shared/writers/redis-conf.ts';
+import { quoteRedisConfValue } from '../../../../shared/writers/redis-conf.ts';
 import {
   provisionedServerFolders,
   serverBindAddresses,
@@ -165,5 +165,5 @@ function head(layout: DeploymentLayout, server: ProvisionedServer): readonly str
 
 function linesOf({ name, value, why, own }: ServerSetting): readonly string[] {
   const isOneWord = value === '' || name === 'tls-protocols' || (own === 'path' && name !== 'replicaof');
-  return [...(why === undefined ? [] : ['', `# ${why}`]), `${name} ${isOneWord ? redisWord(value) : value}`];
+  return [...(why === undefined ? [] : ['', `# ${why}`]), `${name} ${isOneWord ? quoteRedisConfValue(value) : value}`];
 }

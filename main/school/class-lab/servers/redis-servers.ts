@@ -2,7 +2,7 @@
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { redisWord } from '../../../../shared/writers/redis-conf.ts';
+import { quoteRedisConfValue } from '../../../../shared/writers/redis-conf.ts';
 import { labWords } from '../../../lab/lab-words.ts';
 import { seedRedis } from '../../../lab/sample/seed-redis.ts';
 import { formRedisCluster } from '../../../lab/servers/redis-cluster.ts';
@@ -118,7 +118,7 @@ async function announcements(
 
 function newLines({ pool, security }: StartRedisServersOptions, { name, kind }: LabServerLocation): string[] {
   const [first] = pool.places('redis') as [LabServerLocation];
-  const password = security && redisWord(security.secrets.redisPassword);
+  const password = security && quoteRedisConfValue(security.secrets.redisPassword);
   const isAlone = pool.shape.redis?.mode === 'single' && name === first.name;
   const ofSentinel = {
     'sentinel monitor': `${LAB_SENTINEL_MASTER_NAME} 127.0.0.1 ${first.port} 2`,
