@@ -4,7 +4,7 @@ import { lazy, Suspense, type ComponentType } from 'react';
 import { I18nProvider } from 'react-aria-components';
 import { ScreenBody } from './components/Screen.tsx';
 import { Skeleton } from './components/States.tsx';
-import { AppShell } from './features/shell/Shell.tsx';
+import { AppShell } from './features/shell/AppShell.tsx';
 import { useRoute, type Route } from './route.ts';
 import { SCREEN_DEFINITIONS } from './screens.ts';
 import { useUi } from './stores/ui-store.ts';

@@ -5,7 +5,7 @@ import { useMemo, type KeyboardEvent, type PointerEvent } from 'react';
 import type { Shard } from '../../shared/model/redis.ts';
 import { SLOT_COUNT, type SlotRange } from '../../shared/slots.ts';
 import { useWords } from '../words/words.ts';
-import { SlotMapCanvas } from './SlotPicture.tsx';
+import { SlotMapCanvas } from './SlotMapCanvas.tsx';
 import {
   slotMapCell,
   SLOT_MAP_SIDE_PX,

@@ -15,9 +15,9 @@ import {
 } from '../../shared/views/view.ts';
 import { DataTable } from '../components/DataTable.tsx';
 import { useToday } from '../stores/now-store.ts';
-import { SearchablePagedList } from './LongList.tsx';
+import { SearchablePagedList } from './SearchablePagedList.tsx';
 import { useViewWords, cellValueAndUnit } from './view-words.ts';
-import { MetricTile } from '../components/Figure.tsx';
+import { MetricTile } from '../components/MetricTile.tsx';
 import { HealthLabel, Tag, COLOUR_TONE_CLASSES } from '../components/Health.tsx';
 import { Code } from '../components/Code.tsx';
 

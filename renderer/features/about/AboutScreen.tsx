@@ -1,7 +1,7 @@
 // Which console this is, where it keeps things, what is running, and its release notes.
 
 import { isRunActive } from '../../../shared/model/run.ts';
-import { NameValueList } from '../../components/Figure.tsx';
+import { NameValueList } from '../../components/MetricTile.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { useAppInfo } from '../../stores/use-app-info.ts';
 import { useStream } from '../../stores/use-stream.ts';

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import type { OpenAlert } from '../../../shared/model/alerting/alert.ts';
 import { formatCountWithNoun, isCountableNoun } from '../../../shared/text.ts';
 import { ALERTING_PROBLEM_KINDS } from '../../../shared/texts/alert-level.ts';
-import { RelativeTime } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { Button } from '../../components/Button.tsx';
 import { DataTable } from '../../components/DataTable.tsx';
@@ -19,9 +19,9 @@ import { useStream } from '../../stores/use-stream.ts';
 import { formatLocalisedDuration } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { timeRangeAround, recorderHref } from '../recorder/range.ts';
-import { NotificationsDialog } from '../schedules/ChannelsDialog.tsx';
+import { NotificationsDialog } from '../schedules/NotificationsDialog.tsx';
 import en from './en.json';
-import { AlertRulesPanel } from './RulesPanel.tsx';
+import { AlertRulesPanel } from './AlertRulesPanel.tsx';
 
 export function AlertsScreen() {
   const t = useWords(en);

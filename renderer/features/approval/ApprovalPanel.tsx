@@ -14,7 +14,7 @@ import { formatDateTime } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { downloadDocument } from '../run/save-document.ts';
-import { TextFilePicker } from './FileChoice.tsx';
+import { TextFilePicker } from './TextFilePicker.tsx';
 import en from './en.json';
 
 export interface ApprovalPanelProps {

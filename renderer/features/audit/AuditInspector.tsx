@@ -3,7 +3,7 @@
 import type { AuditDetail, AuditEntry } from '../../../shared/model/audit.ts';
 import { ButtonLink, CopyButton } from '../../components/Button.tsx';
 import { Code, CodeBlock } from '../../components/Code.tsx';
-import { NameValueList } from '../../components/Figure.tsx';
+import { NameValueList } from '../../components/MetricTile.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';

@@ -9,7 +9,7 @@ import { LayoutColumns, Panel, LayoutRows, ScreenBody, ScreenHeader } from '../.
 import { useWords } from '../../words/words.ts';
 import { goTo, useRoute } from '../../route.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
-import { RelativeTime } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { HealthIcon } from '../../components/Health.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
 import { call } from '../../rpc/connection.ts';

@@ -10,19 +10,19 @@ import { useWords } from '../../words/words.ts';
 import { goTo, href, useRoute } from '../../route.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
-import { BackupSummaryPanel } from './sets/Glance.tsx';
-import { BackupReliabilityPanel } from './PromisePanel.tsx';
-import { RestoreLeftoversPanel } from './RestoresLeftPanel.tsx';
+import { BackupSummaryPanel } from './sets/BackupSummaryPanel.tsx';
+import { BackupReliabilityPanel } from './BackupReliabilityPanel.tsx';
+import { RestoreLeftoversPanel } from './RestoreLeftoversPanel.tsx';
 import { RunningBackup } from './RunningBackup.tsx';
-import { BackupInspector } from './sets/SetInspector.tsx';
-import { BackupTable } from './sets/SetTable.tsx';
-import { BackupStoreList } from './stores/StoreList.tsx';
-import { RecentDataLossNotice } from './timeline/RecentLoss.tsx';
-import { BackupTimelinePanel } from './timeline/TimelinePanel.tsx';
+import { BackupInspector } from './sets/BackupInspector.tsx';
+import { BackupTable } from './sets/BackupTable.tsx';
+import { BackupStoreList } from './stores/BackupStoreList.tsx';
+import { RecentDataLossNotice } from './timeline/RecentDataLossNotice.tsx';
+import { BackupTimelinePanel } from './timeline/BackupTimelinePanel.tsx';
 import { useBackupRetention } from './use-retention.ts';
 import en from './en.json';
 import styles from './BackupsScreen.module.css';
-import { OtherConnectionBackupsPanel } from './RecoverPanel.tsx';
+import { OtherConnectionBackupsPanel } from './OtherConnectionBackupsPanel.tsx';
 
 export function BackupsScreen() {
   const t = useWords(en);

@@ -14,7 +14,7 @@ import {
   type AdvisedRunbook,
 } from '../../../shared/views/redis/cache-advice.ts';
 import { NODE_READ_FAILURE_COLUMNS } from '../../../shared/views/redis/load.ts';
-import { RelativeTime } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { SelectField } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
@@ -27,7 +27,7 @@ import { ViewTable } from '../../views/ViewTable.tsx';
 import { formatLocalisedDuration } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
-import { useSelectedRedisDatabase } from '../redis/DatabaseChoice.tsx';
+import { useSelectedRedisDatabase } from '../redis/RedisDatabasePicker.tsx';
 import en from './en.json';
 
 export function CacheAdvice() {

@@ -19,11 +19,11 @@ import { ApprovalPanel } from '../approval/ApprovalPanel.tsx';
 import { profileDisplayName } from '../profiles/profile-name.ts';
 import { PlanBlockingChecks, PlanChangedNotice, PlanWarnings, PlanRollbackNote } from '../runbooks/PlanNotes.tsx';
 import { needsConfirmation, findRunStartBlocker } from '../runbooks/start-conditions.ts';
-import { RunRefusedNotice } from '../runbooks/StartRefused.tsx';
+import { RunRefusedNotice } from '../runbooks/RunRefusedNotice.tsx';
 import { usePlan } from '../runbooks/use-plan.ts';
 import { AllowChangesDialog } from '../shell/ReadOnlyControl.tsx';
-import { DataChangeProgress } from './ChangeRun.tsx';
-import { PlannedValueDiff } from './Differences.tsx';
+import { DataChangeProgress } from './DataChangeProgress.tsx';
+import { PlannedValueDiff } from './PlannedValueDiff.tsx';
 import en from './en.json';
 import planEn from '../runbooks/en.json';
 

@@ -7,5 +7,5 @@ export const screen: ScreenDefinition = {
   Icon: FilePen,
   words,
   load: () => import('./OwnFiles.tsx').then((file) => file.OwnFiles),
-  loadOne: () => import('./FileEditor.tsx').then((file) => file.EditorScreen),
+  loadOne: () => import('./RunbookFileEditor.tsx').then((file) => file.EditorScreen),
 };

@@ -3,7 +3,7 @@
 import { memo } from 'react';
 import type { Problem } from '../../../shared/model/health.ts';
 import { shippedRunbookId } from '../../../shared/runbook-id.ts';
-import { RelativeTime } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { HealthIcon } from '../../components/Health.tsx';
 import { sayText, useWords } from '../../words/words.ts';

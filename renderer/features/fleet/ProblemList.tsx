@@ -2,7 +2,7 @@
 
 import type { Problem } from '../../../shared/model/health.ts';
 import { Scrollable } from '../../components/Screen.tsx';
-import { SearchablePagedList } from '../../views/LongList.tsx';
+import { SearchablePagedList } from '../../views/SearchablePagedList.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { sayText } from '../../words/words.ts';
 import { ProblemCard } from './ProblemCard.tsx';

@@ -12,7 +12,7 @@ import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
 import { useRoute } from '../../route.ts';
 import { closeHelp, openHelp, uiStore, useUi } from '../../stores/ui-store.ts';
 import { sayWording, useWords } from '../../words/words.ts';
-import { HELP_HEADING_CLASSES, HelpTaskPage } from './TaskPage.tsx';
+import { HELP_HEADING_CLASSES, HelpTaskPage } from './HelpTaskPage.tsx';
 import { useHelpTasks } from '../../stores/use-tasks.ts';
 import en from './en.json';
 

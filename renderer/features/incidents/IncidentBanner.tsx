@@ -1,7 +1,7 @@
 // An open incident, seen from every screen, with its age and the way to it.
 
 import { Siren } from 'lucide-react';
-import { RelativeTime } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Banner } from '../../components/States.tsx';
 import { sayText, useWords } from '../../words/words.ts';

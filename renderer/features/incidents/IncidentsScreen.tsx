@@ -13,7 +13,7 @@ import { sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useNow } from '../../stores/now-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
-import { DeclareIncidentDialog, SeverityTag } from './DeclareDialog.tsx';
+import { DeclareIncidentDialog, SeverityTag } from './DeclareIncidentDialog.tsx';
 import { profileDisplayName } from '../profiles/profile-name.ts';
 import en from './en.json';
 

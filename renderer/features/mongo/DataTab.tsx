@@ -17,15 +17,15 @@ import { updateRouteParams, href, useRoute } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
-import { MultiServerListPanel } from '../../views/ListPanel.tsx';
+import { MultiServerListPanel } from '../../views/MultiServerListPanel.tsx';
 import { ViewTable } from '../../views/ViewTable.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
-import { AggregationEditor } from '../data/documents/Aggregation.tsx';
+import { AggregationEditor } from '../data/documents/AggregationEditor.tsx';
 import { DocumentFinder } from '../data/documents/DocumentFinder.tsx';
-import { ImportDocumentsDialog } from '../data/documents/ImportDialog.tsx';
+import { ImportDocumentsDialog } from '../data/documents/ImportDocumentsDialog.tsx';
 import en from './en.json';
-import { MongoNamespaceLabel } from './Namespace.tsx';
+import { MongoNamespaceLabel } from './MongoNamespaceLabel.tsx';
 
 export function DataTab() {
   const { collection } = useRoute().parameters;

@@ -11,11 +11,11 @@ import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
-import { MultiServerListPanel } from '../../views/ListPanel.tsx';
+import { MultiServerListPanel } from '../../views/MultiServerListPanel.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
-import { MongoNamespaceLabel } from './Namespace.tsx';
+import { MongoNamespaceLabel } from './MongoNamespaceLabel.tsx';
 
 export function IndexesTab() {
   const t = useWords(en);

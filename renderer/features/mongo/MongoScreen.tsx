@@ -5,14 +5,14 @@ import { StreamLoader } from '../../components/States.tsx';
 import { href, useRoute } from '../../route.ts';
 import { useFleet } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
-import { NoServersState } from '../../views/ListPanel.tsx';
+import { NoServersState } from '../../views/MultiServerListPanel.tsx';
 import { lazyComponent } from '../data/on-demand.tsx';
 import en from './en.json';
-import { MongoUsersTab } from './UsersTab.tsx';
+import { MongoUsersTab } from './MongoUsersTab.tsx';
 import { IndexesTab } from './IndexesTab.tsx';
-import { MongoMembersTab } from './MembersTab.tsx';
-import { MongoCurrentOpsTab } from './OperationsTab.tsx';
-import { SlowQueriesTab } from './QueriesTab.tsx';
+import { MongoMembersTab } from './MongoMembersTab.tsx';
+import { MongoCurrentOpsTab } from './MongoCurrentOpsTab.tsx';
+import { SlowQueriesTab } from './SlowQueriesTab.tsx';
 
 const ROOMS = {
   members: MongoMembersTab,

@@ -22,16 +22,16 @@ import {
   ProfileRedisSection,
   SshSection,
 } from './ProfileSections.tsx';
-import { ConnectionUriField, useConnectionUriParser } from './AddressField.tsx';
-import { AppServersSection } from './AppsSection.tsx';
+import { ConnectionUriField, useConnectionUriParser } from './ConnectionUriField.tsx';
+import { AppServersSection } from './AppServersSection.tsx';
 import { KubernetesSection } from './kubernetes/KubernetesSection.tsx';
-import { LoosenRulesConsent, EMPTY_LOOSENING_CONSENT } from './LooseningSection.tsx';
-import { RestartTargetsSection } from './restarts/RestartsSection.tsx';
+import { LoosenRulesConsent, EMPTY_LOOSENING_CONSENT } from './LoosenRulesConsent.tsx';
+import { RestartTargetsSection } from './restarts/RestartTargetsSection.tsx';
 import { dropIncompleteS3Keys } from './s3-form.ts';
-import { ProfileWebsiteSection } from './SiteSection.tsx';
-import { BackupStoresSection } from './StoresSection.tsx';
+import { ProfileWebsiteSection } from './ProfileWebsiteSection.tsx';
+import { BackupStoresSection } from './BackupStoresSection.tsx';
 import { profileToDraft, type ProfileFormErrors, parseProfileDraft, applyUriToProfileDraft } from './profile-form.ts';
-import { ConnectionTestResult } from './TestResult.tsx';
+import { ConnectionTestResult } from './ConnectionTestResult.tsx';
 import en from './en.json';
 import commonEn from '../../words/en.json';
 

@@ -7,7 +7,7 @@ import { type FormDraftBinding, useFormFieldProps } from '../../components/use-f
 import { useWords } from '../../words/words.ts';
 import { BACKUP_ENCRYPTION_MODES, PROFILE_COLOURS, type ProfileSectionProps } from './profile-form.ts';
 import type { TlsDraft } from './sign-in/tls-form.ts';
-import { BackupKeyPicker } from './BackupKeyChoice.tsx';
+import { BackupKeyPicker } from './BackupKeyPicker.tsx';
 import { SignInFields } from './sign-in/SignInFields.tsx';
 import en from './en.json';
 import shellEn from '../shell/en.json';

@@ -25,7 +25,7 @@ import {
   formatTime,
 } from '../../words/format.ts';
 import { sayText, useWords, type UiTranslator } from '../../words/words.ts';
-import { setChartCursor, useChartCursor } from './Moment.tsx';
+import { setChartCursor, useChartCursor } from './TimestampedRow.tsx';
 import { useNow } from '../../stores/now-store.ts';
 import en from './en.json';
 import { timeRangeRefreshKey, type AbsoluteTimeRange } from './range.ts';

@@ -20,10 +20,10 @@ import { formatTimeOrDateTime } from '../../words/format.ts';
 import { translateError, useWords } from '../../words/words.ts';
 import en from './en.json';
 import { downloadDocument } from '../run/save-document.ts';
-import { LabServerName } from '../topology/LabName.tsx';
-import { RecorderDashboard } from './Dashboard.tsx';
-import { RecordedEventsPanel } from './EventPanel.tsx';
-import { ServerLogPanel } from './LogPanel.tsx';
+import { LabServerName } from '../topology/LabServerName.tsx';
+import { RecorderDashboard } from './RecorderDashboard.tsx';
+import { RecordedEventsPanel } from './RecordedEventsPanel.tsx';
+import { ServerLogPanel } from './ServerLogPanel.tsx';
 import {
   timeRangeAround,
   timeRangeRefreshKey,
@@ -36,7 +36,7 @@ import {
   type RecorderTimeRange,
 } from './range.ts';
 import { RecordedCharts, useChartServers } from './RecordedCharts.tsx';
-import { SlowOperationsPanel } from './SlowPanel.tsx';
+import { SlowOperationsPanel } from './SlowOperationsPanel.tsx';
 
 const USUAL: readonly RecordedFigure[] = [
   'redis.opsPerSecond',

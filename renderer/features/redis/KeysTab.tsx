@@ -14,10 +14,10 @@ import {
 } from '../../../shared/views/redis/keys.ts';
 import type { Text } from '../../../shared/text.ts';
 import { viewText, type NamedColumn, type ViewTextKey } from '../../../shared/views/view.ts';
-import { RelativeTime } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
-import { ProgressBar } from '../../components/Progress.tsx';
+import { ProgressBar } from '../../components/ProgressIndicator.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorNote, ErrorState, Notice, StreamLoader } from '../../components/States.tsx';
 import type { AppError } from '../../../shared/errors.ts';
@@ -29,7 +29,7 @@ import { useViewWords } from '../../views/view-words.ts';
 import { ViewMetricTile, ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
 import { lazyComponent } from '../data/on-demand.tsx';
-import { RedisDatabasePicker, useSelectedRedisDatabase } from './DatabaseChoice.tsx';
+import { RedisDatabasePicker, useSelectedRedisDatabase } from './RedisDatabasePicker.tsx';
 import en from './en.json';
 
 export const KeyBrowser = lazyComponent(async () => (await import('../data/keys/KeyBrowser.tsx')).KeyBrowser);

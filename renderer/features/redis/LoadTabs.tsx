@@ -18,7 +18,7 @@ import { ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 import { useAnswer } from '../../rpc/use-answer.ts';
-import { MultiServerListPanel } from '../../views/ListPanel.tsx';
+import { MultiServerListPanel } from '../../views/MultiServerListPanel.tsx';
 
 /** The commands that a large key makes slow. Their first argument is that key. */
 const FIRST_KEY =

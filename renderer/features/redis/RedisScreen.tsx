@@ -5,15 +5,15 @@ import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { StreamLoader } from '../../components/States.tsx';
 import { useRoute } from '../../route.ts';
 import { useFleet } from '../../stores/profile-store.ts';
-import { NoServersState } from '../../views/ListPanel.tsx';
+import { NoServersState } from '../../views/MultiServerListPanel.tsx';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 import { KeyBrowser, KeysTab } from './KeysTab.tsx';
-import { RedisCommandLineTab } from './CommandTab.tsx';
+import { RedisCommandLineTab } from './RedisCommandLineTab.tsx';
 import { RedisTabs, useRedisTabs } from './RedisTabs.tsx';
 import { SlotsScreen } from '../slots/SlotsScreen.tsx';
 import { SentinelTab } from './SentinelTab.tsx';
-import { RedisConfigTab } from './SettingsTab.tsx';
+import { RedisConfigTab } from './RedisConfigTab.tsx';
 import { RedisClientsTab, RedisCommandStatsTab, SlowLogTab } from './LoadTabs.tsx';
 
 const ROOMS = {

@@ -9,7 +9,7 @@ import {
   sentinelsView,
 } from '../../../shared/views/redis/sentinels.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
-import { NameValueList } from '../../components/Figure.tsx';
+import { NameValueList } from '../../components/MetricTile.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorState, Notice, Skeleton } from '../../components/States.tsx';
 import { href } from '../../route.ts';

@@ -4,14 +4,14 @@ import type { RehearsalState } from '../../../shared/model/rehearsal.ts';
 import { REHEARSAL_PHASES } from '../../../shared/model/rehearsal.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { EmptyState, Notice, StreamLoader } from '../../components/States.tsx';
-import { NameValueList } from '../../components/Figure.tsx';
-import { StepStatusIcon } from '../../components/StepLine.tsx';
+import { NameValueList } from '../../components/MetricTile.tsx';
+import { StepStatusIcon } from '../../components/RunbookStepRow.tsx';
 import { text } from '../../../shared/text.ts';
 import { formatLocalisedDuration, formatNumber, formatSize } from '../../words/format.ts';
 import { translateError, sayText, useWords } from '../../words/words.ts';
 import { useRunbook } from '../../stores/runbooks-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
-import { RehearsalPlanDiff } from './PlanComparison.tsx';
+import { RehearsalPlanDiff } from './RehearsalPlanDiff.tsx';
 import en from './en.json';
 import runEn from '../run/en.json';
 

@@ -12,7 +12,7 @@ import { MenuButton } from '../../components/Menu.tsx';
 import { HandOverRunDialog } from './notes/RunNotes.tsx';
 import type { StepRow } from './step-rows.ts';
 import { checklistText } from './paper/checklist.ts';
-import { PrintableChecklist, useRunChecklist } from './paper/Paper.tsx';
+import { PrintableChecklist, useRunChecklist } from './paper/PrintableChecklist.tsx';
 import { downloadDocument } from './save-document.ts';
 import en from './en.json';
 

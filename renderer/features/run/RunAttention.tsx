@@ -10,7 +10,7 @@ import { parseRoute, href, useRoute } from '../../route.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { newlyWaitingRuns, runsNeedingAttention } from './run-list.ts';
-import { RelativeTime } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Banner } from '../../components/States.tsx';
 import en from './en.json';

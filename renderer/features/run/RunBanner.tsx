@@ -10,11 +10,11 @@ import {
 } from '../../../shared/model/run.ts';
 import { stepsWithFailedChecks } from '../../../shared/unmet.ts';
 import { HealthIcon } from '../../components/Health.tsx';
-import { StepStatusIcon } from '../../components/StepLine.tsx';
+import { StepStatusIcon } from '../../components/RunbookStepRow.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { formatLocalisedDuration } from '../../words/format.ts';
 import { translateError, sayText, type UiTranslator, useWords } from '../../words/words.ts';
-import { OfferedRunbookLinks } from '../runbooks/OfferLinks.tsx';
+import { OfferedRunbookLinks } from '../runbooks/OfferedRunbookLinks.tsx';
 import { rerunHref } from '../runbooks/plan-address.ts';
 import { countSteps, type StepRow } from './step-rows.ts';
 import en from './en.json';

@@ -21,13 +21,13 @@ import { useRunbook, useRunbooks, useRunTexts } from '../../stores/runbooks-stor
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { GuidedRun } from './guided/GuidedRun.tsx';
 import { RunNotes, useRunNoteDrafts } from './notes/RunNotes.tsx';
-import { PlanChangesPanel } from './PlanExactly.tsx';
+import { PlanChangesPanel } from './PlanChangesPanel.tsx';
 import { RunActions } from './RunActions.tsx';
 import { RunAftermath } from './RunAftermath.tsx';
 import { RunBanner } from './RunBanner.tsx';
 import { RunSteps } from './RunSteps.tsx';
-import { RunMetricsPanel } from './Stopwatch.tsx';
-import { RunRecoveryPanel } from './ways/WaysOut.tsx';
+import { RunMetricsPanel } from './RunMetricsPanel.tsx';
+import { RunRecoveryPanel } from './ways/RunRecoveryPanel.tsx';
 import { WorkerUnreachableNotice, WorkerLocationTag } from './worker/WorkerParts.tsx';
 import { type RunStatusSnapshot, stepStatusChanges, type StepRow, stepRows } from './step-rows.ts';
 import en from './en.json';

@@ -7,18 +7,18 @@ import { isRunFinished, type RunbookInfo, type RunState } from '../../../shared/
 import { Panel, Disclosure } from '../../components/Screen.tsx';
 import { Code } from '../../components/Code.tsx';
 import { MenuButton } from '../../components/Menu.tsx';
-import { useProgressFormatter } from '../../components/Progress.tsx';
-import { RunbookStepRow } from '../../components/StepLine.tsx';
+import { useProgressFormatter } from '../../components/ProgressIndicator.tsx';
+import { RunbookStepRow } from '../../components/RunbookStepRow.tsx';
 import { formatLocalisedDuration, formatTimeOrDateTime } from '../../words/format.ts';
 import { translateError, sayText, useWords } from '../../words/words.ts';
 import { rerunFromStepHref } from '../runbooks/plan-address.ts';
 import { progressFraction, stepDisplayStatus, type StepRow } from './step-rows.ts';
 import { manualStepAnswerLabel } from './guided/answer-label.ts';
-import { ManualStepAnswerBar } from './guided/AnswerBar.tsx';
+import { ManualStepAnswerBar } from './guided/ManualStepAnswerBar.tsx';
 import { OfferedRunbooks } from './guided/OfferedRunbooks.tsx';
 import { RunNoteList, type RunNoteDrafts } from './notes/RunNotes.tsx';
 import { StepsByPhase, StepProgressBreakdown, StepGuideView, useStepStatusLabel } from './StepDetails.tsx';
-import { PlannedChangeTable, StepCommandSummary } from './PlanExactly.tsx';
+import { PlannedChangeTable, StepCommandSummary } from './PlanChangesPanel.tsx';
 import en from './en.json';
 import guidedEn from './guided/en.json';
 

@@ -8,8 +8,8 @@ import { formatLocalisedDuration, formatTimeOrDateTime } from '../../words/forma
 import { translateError, sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useRunbook, useRunbooks } from '../../stores/runbooks-store.ts';
-import { StepStatusIcon } from '../../components/StepLine.tsx';
-import { RelativeTime } from '../../components/Age.tsx';
+import { StepStatusIcon } from '../../components/RunbookStepRow.tsx';
+import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Notice } from '../../components/States.tsx';
 import { useStream } from '../../stores/use-stream.ts';

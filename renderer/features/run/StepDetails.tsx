@@ -5,7 +5,7 @@ import type { PlannedStep, Progress, ProgressPart, RunbookInfo, StepGuide } from
 import { sayText, useWords } from '../../words/words.ts';
 import { Markdown } from '../../components/Markdown.tsx';
 import { Code } from '../../components/Code.tsx';
-import { ProgressBar, useProgressFormatter } from '../../components/Progress.tsx';
+import { ProgressBar, useProgressFormatter } from '../../components/ProgressIndicator.tsx';
 import { formatNumber } from '../../words/format.ts';
 import { groupStepsByPhase, progressFraction, stepDisplayStatus, type StepRow } from './step-rows.ts';
 import guidedEn from './guided/en.json';

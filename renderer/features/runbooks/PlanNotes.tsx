@@ -14,7 +14,7 @@ import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { translateWithFieldLabels, type RunbookFormInfo } from './form/advice.ts';
 import type { RunbookFormValues } from './form/form.ts';
-import { OfferedRunbookLinks } from './OfferLinks.tsx';
+import { OfferedRunbookLinks } from './OfferedRunbookLinks.tsx';
 import { type PlanRouteParams, planHref } from './plan-address.ts';
 import en from './en.json';
 

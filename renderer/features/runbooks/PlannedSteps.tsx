@@ -4,15 +4,15 @@
 import type { Plan, PlannedStep, RunbookInfo } from '../../../shared/model/run.ts';
 import { reportsFailedCheck } from '../../../shared/unmet.ts';
 import { Disclosure } from '../../components/Screen.tsx';
-import { RunbookStepRow } from '../../components/StepLine.tsx';
+import { RunbookStepRow } from '../../components/RunbookStepRow.tsx';
 import { Tag } from '../../components/Health.tsx';
 import { formatLocalisedDuration } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
-import { StepCommandSummary } from '../run/PlanExactly.tsx';
+import { StepCommandSummary } from '../run/PlanChangesPanel.tsx';
 import { StepsByPhase, StepGuideView } from '../run/StepDetails.tsx';
 import { translateWithFieldLabels, type RunbookFormInfo } from './form/advice.ts';
-import { OfferedRunbookLinks } from './OfferLinks.tsx';
+import { OfferedRunbookLinks } from './OfferedRunbookLinks.tsx';
 import runEn from '../run/en.json';
 import en from './en.json';
 import guidedEn from '../run/guided/en.json';

@@ -19,7 +19,7 @@ import { useStream } from '../../stores/use-stream.ts';
 import { useHelpTasks } from '../../stores/use-tasks.ts';
 import { InterruptedRun, RunStatusLabel, RunTable } from '../run/RunTable.tsx';
 import { interruptedRuns, lastRunOf, recentRuns } from '../run/run-list.ts';
-import { RelativeTime } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { RunbookEffectLabel, Tag } from '../../components/Health.tsx';
 import { groupRunbooks, runbookCategory, type RunbookGroup } from './runbook-list.ts';
 import { useUnavailableRunbooks } from './use-unavailable.ts';

@@ -22,7 +22,7 @@ import { sayText, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
-import { findInvalidField, RunbookFieldList } from '../runbooks/form/FieldList.tsx';
+import { findInvalidField, RunbookFieldList } from '../runbooks/form/RunbookFieldList.tsx';
 import { useRunbookFieldChoices } from '../runbooks/form/use-offers.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { schedulePresetName } from './format-due.ts';
@@ -34,7 +34,7 @@ import {
   applySchedulePreset,
   setScheduleRunbook,
 } from './schedule-form.ts';
-import { type ScheduleSectionProps, useCronPreview, ScheduleCronSection } from './WhenSection.tsx';
+import { type ScheduleSectionProps, useCronPreview, ScheduleCronSection } from './ScheduleCronSection.tsx';
 import en from './en.json';
 import commonEn from '../../words/en.json';
 

@@ -5,7 +5,7 @@ import type { ScheduleOutcome, ScheduleRow } from '../../../shared/model/schedul
 import { ConfirmActionDialog } from '../../components/Dialog.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
-import { NameValueList } from '../../components/Figure.tsx';
+import { NameValueList } from '../../components/MetricTile.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { showErrorToast, showToast } from '../../components/toasts.ts';
 import { formatDateTime, formatLocalisedDuration, formatLocalisedList } from '../../words/format.ts';

@@ -15,13 +15,13 @@ import { call } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
-import { NotificationsDialog } from './ChannelsDialog.tsx';
+import { NotificationsDialog } from './NotificationsDialog.tsx';
 import { schedulePresetName } from './format-due.ts';
 import { ScheduleEditor } from './ScheduleEditor.tsx';
 import { ScheduleInspector } from './ScheduleInspector.tsx';
 import { ScheduleTable } from './ScheduleTable.tsx';
-import { ScheduleTimeline } from './Timeline.tsx';
-import { SchedulerUnitFilesDialog } from './UnitsDialog.tsx';
+import { ScheduleTimeline } from './ScheduleTimeline.tsx';
+import { SchedulerUnitFilesDialog } from './SchedulerUnitFilesDialog.tsx';
 import en from './en.json';
 
 type Open =

@@ -6,7 +6,7 @@ import { NavigationTabs, ScreenBody } from '../../components/Screen.tsx';
 import { Skeleton } from '../../components/States.tsx';
 import { href, useRoute } from '../../route.ts';
 import { useWords } from '../../words/words.ts';
-import { TraineeClassNotice } from './class/SeatNotice.tsx';
+import { TraineeClassNotice } from './class/TraineeClassNotice.tsx';
 import en from './en.json';
 
 const TABS = ['course', 'lab', 'shop', 'exam', 'class'] as const;

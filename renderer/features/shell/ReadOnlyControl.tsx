@@ -9,7 +9,7 @@ import { TextField } from '../../components/Field.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
 import { useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
-import { TopBarChip } from './LiveControl.tsx';
+import { TopBarChip } from './PollIntervalControl.tsx';
 import en from './en.json';
 import auditEn from '../audit/en.json';
 

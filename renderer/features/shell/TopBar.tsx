@@ -10,7 +10,7 @@ import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { uiStore, useUi } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { ProfileMenu } from '../profiles/ProfileMenu.tsx';
-import { TopBarChip, PollIntervalControl } from './LiveControl.tsx';
+import { TopBarChip, PollIntervalControl } from './PollIntervalControl.tsx';
 import { ReadOnlyControl } from './ReadOnlyControl.tsx';
 import { chooseTheme, OTHER_LANGUAGE, switchLanguage } from './use-settings.ts';
 import markUrl from '../../../assets/mark.svg';

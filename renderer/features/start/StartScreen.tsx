@@ -6,17 +6,17 @@ import { Button, ButtonLink, CopyButton } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
 import { CheckboxField } from '../../components/Field.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
-import { ProgressBar } from '../../components/Progress.tsx';
+import { ProgressBar } from '../../components/ProgressIndicator.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { Notice } from '../../components/States.tsx';
-import { StepStatusIcon, type StepDisplayStatus } from '../../components/StepLine.tsx';
+import { StepStatusIcon, type StepDisplayStatus } from '../../components/RunbookStepRow.tsx';
 import { href } from '../../route.ts';
 import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
 import { profileDisplayName } from '../profiles/profile-name.ts';
 import profilesEn from '../profiles/en.json';
 import { openProfileEditor } from '../profiles/use-chosen-profile.ts';
-import { onboardingProgress, useOnboardingSteps, useOnboardingReminder } from './StartReminder.tsx';
+import { onboardingProgress, useOnboardingSteps, useOnboardingReminder } from './OnboardingReminder.tsx';
 import en from './en.json';
 
 const SIGNS: Readonly<Record<OnboardingStep['state'], StepDisplayStatus>> = {

@@ -4,7 +4,7 @@ import { createContext, memo, use } from 'react';
 import { formatAddress } from '../../../shared/address.ts';
 import { isDataBearingPrimary, redisFigure, type FiguresRow, type RedisNode } from '../../../shared/model/redis.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
-import { RelativeTime } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { formatNumber, formatRate, formatSize } from '../../words/format.ts';
 import { useWords, type UiTranslator } from '../../words/words.ts';
 import { href, useRoute } from '../../route.ts';

@@ -6,7 +6,7 @@ import type { Health } from '../../../shared/model/health.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
 import { Code } from '../../components/Code.tsx';
 import { HealthIcon, Tag } from '../../components/Health.tsx';
-import { LabServerName } from './LabName.tsx';
+import { LabServerName } from './LabServerName.tsx';
 
 const PRESENCES: Readonly<Record<RedisNode['presence'], string>> = {
   live: 'bg-raised',

@@ -6,7 +6,7 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { RedisNode, Shard } from '../../../shared/model/redis.ts';
 import { rowsOfTable } from '../../../shared/wire/table.ts';
 import { DeferOffscreen } from '../../components/Screen.tsx';
-import { SearchablePagedList } from '../../views/LongList.tsx';
+import { SearchablePagedList } from '../../views/SearchablePagedList.tsx';
 import { useWords } from '../../words/words.ts';
 import { NodeCard } from './NodeCard.tsx';
 import {

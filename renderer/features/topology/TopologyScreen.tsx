@@ -14,7 +14,7 @@ import { href } from '../../route.ts';
 import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
 import { streamStore } from '../../stores/use-stream.ts';
 import { SlotMap } from '../../charts/SlotMap.tsx';
-import { SlotOwnersTable } from '../slots/OwnersTable.tsx';
+import { SlotOwnersTable } from '../slots/SlotOwnersTable.tsx';
 import { useSlotText } from '../slots/slot-text.ts';
 import { FleetSections, type TopologyGrouping } from './FleetSections.tsx';
 import { MemberInspector } from './inspector/MemberInspector.tsx';

@@ -13,8 +13,8 @@ import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { formatExactTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
-import { BackedUpValueCell } from '../revert/RevertRows.tsx';
-import { BackupPreviewProgress, useBackupPreview } from '../timeline/PreviewProgress.tsx';
+import { BackedUpValueCell } from '../revert/RevertValuesTable.tsx';
+import { BackupPreviewProgress, useBackupPreview } from '../timeline/BackupPreviewProgress.tsx';
 
 export function ValueHistory({ of }: { readonly of: ValueHistoryTarget }) {
   const t = useWords(en);

@@ -13,7 +13,7 @@ import { ErrorNote } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
-import { RevertValuesTable, downloadRevertCsv } from './RevertRows.tsx';
+import { RevertValuesTable, downloadRevertCsv } from './RevertValuesTable.tsx';
 
 export function RevertResult({ run: { id: runId, profileId } }: { readonly run: RunSummary }) {
   const t = useWords(en);

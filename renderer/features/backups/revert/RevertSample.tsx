@@ -12,8 +12,8 @@ import { ErrorNote } from '../../../components/States.tsx';
 import { ViewMetricTile } from '../../../views/ViewTable.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
-import { BackupPreviewProgress, useBackupPreview } from '../timeline/PreviewProgress.tsx';
-import { RevertValuesTable, downloadRevertCsv } from './RevertRows.tsx';
+import { BackupPreviewProgress, useBackupPreview } from '../timeline/BackupPreviewProgress.tsx';
+import { RevertValuesTable, downloadRevertCsv } from './RevertValuesTable.tsx';
 
 export function RevertSample({ plan: { profileId, parameters } }: { readonly plan: Plan }) {
   const t = useWords(en);

@@ -11,7 +11,7 @@ import { useWords } from '../../../words/words.ts';
 import { ValueHistory } from '../../backups/history/ValueHistory.tsx';
 import { ChangeDialog, type ChangeDialogCloseProps } from '../ChangeDialog.tsx';
 import type { AutocompleteField } from '../completions.ts';
-import { CodeEditor } from '../Editor.tsx';
+import { CodeEditor } from '../CodeEditor.tsx';
 import type { CollectionAddress } from './use-documents.ts';
 import en from './en.json';
 

@@ -7,7 +7,7 @@ import { Button, CopyButton } from '../../../components/Button.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
 import { DataTable, type DataTableColumn } from '../../../components/DataTable.tsx';
 import { useWords } from '../../../words/words.ts';
-import { HighlightedMongoshValue } from '../Notation.tsx';
+import { HighlightedMongoshValue } from '../HighlightedMongoshValue.tsx';
 import { VirtualTree, type VirtualTreeNode } from '../VirtualTree.tsx';
 import en from './en.json';
 

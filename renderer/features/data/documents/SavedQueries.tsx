@@ -12,7 +12,7 @@ import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useWords } from '../../../words/words.ts';
-import { HighlightedMongoshValue } from '../Notation.tsx';
+import { HighlightedMongoshValue } from '../HighlightedMongoshValue.tsx';
 import type { CollectionAddress, QueryTexts } from './use-documents.ts';
 import en from './en.json';
 

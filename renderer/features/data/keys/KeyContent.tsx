@@ -22,7 +22,7 @@ import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { ViewTable } from '../../../views/ViewTable.tsx';
 import { useWords } from '../../../words/words.ts';
-import { CodeEditor } from '../Editor.tsx';
+import { CodeEditor } from '../CodeEditor.tsx';
 import en from './en.json';
 
 export interface KeyAddress {

@@ -9,7 +9,7 @@ import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useWords } from '../../../words/words.ts';
 import { ChangeDialog, type ChangeDialogCloseProps } from '../ChangeDialog.tsx';
-import { CodeEditor } from '../Editor.tsx';
+import { CodeEditor } from '../CodeEditor.tsx';
 import { KEY_ELEMENT_COLUMN_LABELS, ValueEditor, type KeyAddress } from './KeyContent.tsx';
 import en from './en.json';
 

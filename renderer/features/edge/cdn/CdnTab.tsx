@@ -6,7 +6,7 @@ import { CDN_RULES, type CdnAudit } from '../../../../shared/model/ready/cdn.ts'
 import type { WebsiteConfig } from '../../../../shared/model/ready/site.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Code, TextFileViewer } from '../../../components/Code.tsx';
-import { NameValueList } from '../../../components/Figure.tsx';
+import { NameValueList } from '../../../components/MetricTile.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { Disclosure, Panel, ScreenHeader } from '../../../components/Screen.tsx';
 import { EmptyState, ErrorNote, Skeleton } from '../../../components/States.tsx';
@@ -16,8 +16,8 @@ import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useSelectedProfileRow, useShownProfileId } from '../../../stores/profile-store.ts';
 import { useWords } from '../../../words/words.ts';
 import { openProfileEditor } from '../../profiles/use-chosen-profile.ts';
-import { RequireSiteUrls } from '../SiteGate.tsx';
-import { CdnAuditResult } from './AuditResult.tsx';
+import { RequireSiteUrls } from '../RequireSiteUrls.tsx';
+import { CdnAuditResult } from './CdnAuditResult.tsx';
 import en from './en.json';
 
 export function CdnTab() {

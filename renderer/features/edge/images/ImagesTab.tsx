@@ -14,7 +14,7 @@ import {
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { SelectField, TextField } from '../../../components/Field.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
-import { ProgressIndicator } from '../../../components/Progress.tsx';
+import { ProgressIndicator } from '../../../components/ProgressIndicator.tsx';
 import { Panel, ScreenHeader } from '../../../components/Screen.tsx';
 import { Notice, StreamLoader } from '../../../components/States.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';

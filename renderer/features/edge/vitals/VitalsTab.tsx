@@ -13,13 +13,13 @@ import {
   type WebVitalsMeasurement,
   type WebVital,
 } from '../../../../shared/model/ready/vitals.ts';
-import { RelativeTime } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/RelativeTime.tsx';
 import { Button } from '../../../components/Button.tsx';
 import { SegmentedControl, SelectField } from '../../../components/Field.tsx';
-import { MetricTile } from '../../../components/Figure.tsx';
+import { MetricTile } from '../../../components/MetricTile.tsx';
 import { HealthLabel, Tag } from '../../../components/Health.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
-import { ProgressIndicator } from '../../../components/Progress.tsx';
+import { ProgressIndicator } from '../../../components/ProgressIndicator.tsx';
 import { Panel, ScreenHeader } from '../../../components/Screen.tsx';
 import { EmptyState, ErrorNote, Skeleton } from '../../../components/States.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
@@ -28,8 +28,8 @@ import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { RequireSiteUrls } from '../SiteGate.tsx';
-import { WebVitalsTrendChart } from './OverTime.tsx';
+import { RequireSiteUrls } from '../RequireSiteUrls.tsx';
+import { WebVitalsTrendChart } from './WebVitalsTrendChart.tsx';
 import en from './en.json';
 
 export function VitalsTab() {

@@ -16,11 +16,11 @@ import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { downloadDocument } from '../../run/save-document.ts';
-import { ProvisioningForm } from './AnswersForm.tsx';
-import { ProvisioningDriftPanel } from './Comparison.tsx';
+import { ProvisioningForm } from './ProvisioningForm.tsx';
+import { ProvisioningDriftPanel } from './ProvisioningDriftPanel.tsx';
 import en from './en.json';
-import { ProvisioningFileChecks, useProvisioningFileCheck } from './KitChecks.tsx';
-import { ProvisioningFiles } from './KitFiles.tsx';
+import { ProvisioningFileChecks, useProvisioningFileCheck } from './ProvisioningFileChecks.tsx';
+import { ProvisioningFiles } from './ProvisioningFiles.tsx';
 
 const VIEWS = ['answers', 'files', 'check', 'compare'] as const;
 

@@ -4,12 +4,12 @@
 import { useReducer } from 'react';
 import type { RoadToClusterProgress, RoadMilestone } from '../../../../shared/model/ready/road.ts';
 import { CLASS_LAB_PROFILE } from '../../../../shared/model/school/class-lab.ts';
-import { RelativeTime } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/RelativeTime.tsx';
 import { Button, ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { Panel, ScreenHeader } from '../../../components/Screen.tsx';
 import { ErrorState, Notice, Skeleton } from '../../../components/States.tsx';
-import { RunbookStepRow, type StepDisplayStatus } from '../../../components/StepLine.tsx';
+import { RunbookStepRow, type StepDisplayStatus } from '../../../components/RunbookStepRow.tsx';
 import { href } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
 import { scoresBeforeAndAfterRoad, type RoadToClusterProgress } from '../../../../shared/model/ready/road.ts';
 import { describeScoreRange } from '../../../../shared/views/ready/scorecard.ts';
-import { RelativeTime } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/RelativeTime.tsx';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';

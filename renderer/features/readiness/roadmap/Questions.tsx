@@ -13,7 +13,7 @@ import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { translateError, sayWording, useWords } from '../../../words/words.ts';
 import { downloadDocument } from '../../run/save-document.ts';
-import { formatDate } from './Weeks.tsx';
+import { formatDate } from './RoadmapWeeklyProgress.tsx';
 import { describeParseError } from '../../../../shared/input/fault.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { readChosenFile } from '../../../rpc/chosen-file.ts';

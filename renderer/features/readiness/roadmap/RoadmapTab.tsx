@@ -18,9 +18,9 @@ import { sayWording, useWords } from '../../../words/words.ts';
 import { downloadDocument } from '../../run/save-document.ts';
 import en from './en.json';
 import { ImportRoadmapDialog, RoadmapStartDateDialog, RoadmapPromptDialog, type RoadmapPrompt } from './Questions.tsx';
-import { RoadmapStagePanel, type RoadmapTaskActions } from './StagePanel.tsx';
+import { RoadmapStagePanel, type RoadmapTaskActions } from './RoadmapStagePanel.tsx';
 import { useRoadmap, type UseRoadmapResult } from './use-roadmap.ts';
-import { RoadmapLegend, RoadmapWeeklyProgress } from './Weeks.tsx';
+import { RoadmapLegend, RoadmapWeeklyProgress } from './RoadmapWeeklyProgress.tsx';
 
 export function RoadmapTab() {
   const profileId = useShownProfileId();

@@ -16,7 +16,7 @@ import {
   computeScorecardScore,
   describeScoreCalculation,
 } from '../../../../shared/views/ready/scorecard.ts';
-import { RelativeTime } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/RelativeTime.tsx';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { MenuButton } from '../../../components/Menu.tsx';
@@ -32,7 +32,7 @@ import { translateError, sayWording, useWords } from '../../../words/words.ts';
 import { downloadDocument } from '../../run/save-document.ts';
 import { ScorecardAreaList, ScorecardAreaPoints, RemedyLink } from './Areas.tsx';
 import en from './en.json';
-import { ScorecardHistoryPanel } from './HistoryPanel.tsx';
+import { ScorecardHistoryPanel } from './ScorecardHistoryPanel.tsx';
 
 const MINUTE_MS = 60_000;
 const READ_AGAIN_MS = 60 * MINUTE_MS;

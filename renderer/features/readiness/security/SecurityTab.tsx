@@ -9,7 +9,7 @@ import {
   groupSecurityFindings,
   type SecurityReport,
 } from '../../../../shared/model/ready/security.ts';
-import { RelativeTime } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/RelativeTime.tsx';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { MenuButton } from '../../../components/Menu.tsx';
@@ -23,8 +23,8 @@ import { useUi } from '../../../stores/ui-store.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { downloadDocument } from '../../run/save-document.ts';
 import en from './en.json';
-import { SecurityFindingRow, securityFindingHealth } from './FindingRow.tsx';
-import { SiteProbeDialog } from './SiteDialog.tsx';
+import { SecurityFindingRow, securityFindingHealth } from './SecurityFindingRow.tsx';
+import { SiteProbeDialog } from './SiteProbeDialog.tsx';
 
 export function SecurityTab() {
   const profileId = useShownProfileId();

@@ -10,7 +10,7 @@ import type { RunNoteDrafts } from '../notes/RunNotes.tsx';
 import { groupStepsByPhase, currentStepRow, stepDisplayStatus, type StepRow } from '../step-rows.ts';
 import { manualStepAnswerLabel } from './answer-label.ts';
 import { Panel } from '../../../components/Screen.tsx';
-import { StepStatusIcon } from '../../../components/StepLine.tsx';
+import { StepStatusIcon } from '../../../components/RunbookStepRow.tsx';
 import { formatLocalisedDuration } from '../../../words/format.ts';
 import { GuidedStep } from './GuidedStep.tsx';
 import en from './en.json';

@@ -1,12 +1,12 @@
 // The runbooks a step offers, as ways to their plans, with how the runs they led to stand.
 
 import type { SuggestedRunbook, RunState } from '../../../../shared/model/run.ts';
-import { RelativeTime } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/RelativeTime.tsx';
 import { sayText, useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
 import { useRunbooks } from '../../../stores/runbooks-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
-import { OfferedRunbookLinks } from '../../runbooks/OfferLinks.tsx';
+import { OfferedRunbookLinks } from '../../runbooks/OfferedRunbookLinks.tsx';
 import { childRuns } from '../run-list.ts';
 import { RunStatusLabel } from '../RunTable.tsx';
 import en from './en.json';

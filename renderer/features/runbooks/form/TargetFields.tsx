@@ -1,7 +1,7 @@
 // The choices among real things: replicas, primaries, members, collections, backup sets. Each row says what the choice hangs on.
 
 import type { ReactNode } from 'react';
-import { RelativeTime } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/RelativeTime.tsx';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { HealthIcon } from '../../../components/Health.tsx';
@@ -10,7 +10,7 @@ import { formatDateTime, formatSize } from '../../../words/format.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords, type UiTranslator } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
-import { RadioList, type RadioListGroup, type RadioListRow } from './ChoiceRows.tsx';
+import { RadioList, type RadioListGroup, type RadioListRow } from './RadioList.tsx';
 import type {
   CollectionSelectOption,
   MongoMemberSelectOption,

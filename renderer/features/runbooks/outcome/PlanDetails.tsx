@@ -4,7 +4,7 @@ import { useState, type ReactNode } from 'react';
 import { ChevronRight } from 'lucide-react';
 import { Panel } from '../../../components/Screen.tsx';
 import { useWords } from '../../../words/words.ts';
-import { plannedWriteCommands, PlanChanges, PlanCommands, PlanTarget } from '../../run/PlanExactly.tsx';
+import { plannedWriteCommands, PlanChanges, PlanCommands, PlanTarget } from '../../run/PlanChangesPanel.tsx';
 import { PlannedSteps } from '../PlannedSteps.tsx';
 import { countPlanChecks, type PlanOutcomeProps } from './PlanOutcome.tsx';
 import en from '../en.json';

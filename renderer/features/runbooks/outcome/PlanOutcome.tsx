@@ -2,7 +2,7 @@
 
 import type { RunMeasure, Plan, RunbookInfo } from '../../../../shared/model/run.ts';
 import { reportsFailedCheck } from '../../../../shared/unmet.ts';
-import { MetricTile } from '../../../components/Figure.tsx';
+import { MetricTile } from '../../../components/MetricTile.tsx';
 import { RunbookEffectLabel } from '../../../components/Health.tsx';
 import { useStream } from '../../../stores/use-stream.ts';
 import { durationValueAndUnit, formatNumber, sizeValueAndUnit, type ValueAndUnit } from '../../../words/format.ts';

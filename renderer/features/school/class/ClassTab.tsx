@@ -6,7 +6,7 @@ import { ScreenHeader } from '../../../components/Screen.tsx';
 import { StreamLoader } from '../../../components/States.tsx';
 import { useStream } from '../../../stores/use-stream.ts';
 import { useWords } from '../../../words/words.ts';
-import { TrainerBoard } from './Board.tsx';
+import { TrainerBoard } from './TrainerBoard.tsx';
 import { OpenClassPanel } from './OpenClass.tsx';
 import { JoinClassPanel, TraineeClassPanel } from './Seat.tsx';
 import en from './en.json';

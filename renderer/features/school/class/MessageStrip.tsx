@@ -6,7 +6,7 @@ import { Banner } from '../../../components/States.tsx';
 import { useRoute } from '../../../route.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { useWords } from '../../../words/words.ts';
-import { TrainerMessage } from './SeatNotice.tsx';
+import { TrainerMessage } from './TraineeClassNotice.tsx';
 import en from './en.json';
 
 /** What is older than this when the page opens belongs to an earlier task. */

@@ -12,7 +12,7 @@ import { showErrorToast } from '../../../components/toasts.ts';
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
 import { downloadDocument } from '../../run/save-document.ts';
-import { TrainerMessage, TraineeStatusBar } from './SeatNotice.tsx';
+import { TrainerMessage, TraineeStatusBar } from './TraineeClassNotice.tsx';
 import en from './en.json';
 
 const handIn = (name: string): void => void call('classroom.handIn', { name }).then(downloadDocument, showErrorToast);

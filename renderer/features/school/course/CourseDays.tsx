@@ -10,7 +10,7 @@ import {
 import { ButtonLink } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { Tag } from '../../../components/Health.tsx';
-import { ProgressBar } from '../../../components/Progress.tsx';
+import { ProgressBar } from '../../../components/ProgressIndicator.tsx';
 import { Panel, ScreenHeader } from '../../../components/Screen.tsx';
 import { Notice } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';

@@ -9,11 +9,11 @@ import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { useWords } from '../../../words/words.ts';
 import { ExercisePage } from '../exercise/ExercisePage.tsx';
-import { useEnableSchoolBanners } from '../exercise/StripHost.tsx';
+import { useEnableSchoolBanners } from '../exercise/SchoolBannerHost.tsx';
 import { COURSE_HREF } from './addresses.ts';
 import { CourseDays } from './CourseDays.tsx';
 import en from './en.json';
-import { CourseSessionPage } from './SessionPage.tsx';
+import { CourseSessionPage } from './CourseSessionPage.tsx';
 import { useCourseProgress } from './use-progress.ts';
 
 export function CourseTab() {

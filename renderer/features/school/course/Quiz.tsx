@@ -12,7 +12,7 @@ import { ErrorNote, ErrorState, Skeleton } from '../../../components/States.tsx'
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { QuestionChoices } from '../Choices.tsx';
+import { QuestionChoices } from '../QuestionChoices.tsx';
 import en from './en.json';
 import { applyCourseProgress } from './use-progress.ts';
 

@@ -5,7 +5,7 @@ import type { ExerciseAttempt } from '../../../../shared/model/school/progress.t
 import { ButtonLink } from '../../../components/Button.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { EmptyState } from '../../../components/States.tsx';
-import { StepStatusIcon } from '../../../components/StepLine.tsx';
+import { StepStatusIcon } from '../../../components/RunbookStepRow.tsx';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { exerciseHref } from './addresses.ts';
 import en from './en.json';

@@ -11,7 +11,7 @@ import {
 import type { CourseSession, DiagramPart } from '../../../../shared/model/school/course.ts';
 import { Button } from '../../../components/Button.tsx';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
-import { ProgressBar } from '../../../components/Progress.tsx';
+import { ProgressBar } from '../../../components/ProgressIndicator.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { ErrorNote, StreamLoader } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
@@ -19,7 +19,7 @@ import { call, toAppError } from '../../../rpc/connection.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { liveDiagramNodes, plannedDiagramNodes } from './diagram-nodes.ts';
-import { PlatformDiagram } from './Drawing.tsx';
+import { PlatformDiagram } from './PlatformDiagram.tsx';
 import en from './en.json';
 
 export interface LabDiagramProps {

@@ -4,10 +4,10 @@ import { SegmentedControl } from '../../../components/Field.tsx';
 import { ScreenHeader } from '../../../components/Screen.tsx';
 import { goTo, useRoute } from '../../../route.ts';
 import { useWords } from '../../../words/words.ts';
-import { CertificateGradingView } from './CertificatePart.tsx';
-import { VerifyCertificateView } from './CheckPart.tsx';
+import { CertificateGradingView } from './CertificateGradingView.tsx';
+import { VerifyCertificateView } from './VerifyCertificateView.tsx';
 import en from './en.json';
-import { TakeExamView } from './ExamPart.tsx';
+import { TakeExamView } from './TakeExamView.tsx';
 
 const PARTS = ['exam', 'certificate', 'check'] as const;
 

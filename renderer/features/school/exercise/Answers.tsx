@@ -13,7 +13,7 @@ import { Button } from '../../../components/Button.tsx';
 import { SelectField } from '../../../components/Field.tsx';
 import { Markdown } from '../../../components/Markdown.tsx';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { QuestionChoices } from '../Choices.tsx';
+import { QuestionChoices } from '../QuestionChoices.tsx';
 import en from './en.json';
 import { useAnswerDraft } from './use-draft.ts';
 

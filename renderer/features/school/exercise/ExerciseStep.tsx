@@ -12,13 +12,13 @@ import { CodeBlock } from '../../../components/Code.tsx';
 import { HealthIcon } from '../../../components/Health.tsx';
 import { Markdown } from '../../../components/Markdown.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
-import { StepStatusIcon, type StepDisplayStatus } from '../../../components/StepLine.tsx';
+import { StepStatusIcon, type StepDisplayStatus } from '../../../components/RunbookStepRow.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { SingleChoiceAnswerInput, OrderingAnswerInput, MatchingAnswerInput } from './Answers.tsx';
-import { CodeAnswerInput } from './CodeAnswer.tsx';
+import { CodeAnswerInput } from './CodeAnswerInput.tsx';
 import en from './en.json';
-import { GiveUpStepButton } from './GiveUp.tsx';
+import { GiveUpStepButton } from './GiveUpStepButton.tsx';
 import { NextStepButton, OpenStepScreenButton } from './StepButtons.tsx';
 import { useAsyncAction } from './use-act.ts';
 

@@ -11,9 +11,9 @@ import { useProfileId } from '../../../stores/profile-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { selectAndRememberProfile } from '../../profiles/use-chosen-profile.ts';
-import { useIsClassFrozen } from '../class/SeatNotice.tsx';
+import { useIsClassFrozen } from '../class/TraineeClassNotice.tsx';
 import { exerciseHref } from '../course/addresses.ts';
-import { ExerciseTimer } from './AttemptClock.tsx';
+import { ExerciseTimer } from './ExerciseTimer.tsx';
 import en from './en.json';
 import { NextStepButton, ResetDemoButton, OpenStepScreenButton } from './StepButtons.tsx';
 

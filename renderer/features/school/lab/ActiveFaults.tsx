@@ -2,13 +2,13 @@
 
 import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts';
 import type { LabFaultInfo } from '../../../../shared/model/school/fault-catalogue.ts';
-import { RelativeTime } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/RelativeTime.tsx';
 import { HealthIcon } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { showToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from './ActButton.tsx';
+import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from './AsyncActionButton.tsx';
 import en from './en.json';
 
 export function ActiveFaults({

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { CLASS_LAB_PROFILE, type ClassLabState } from '../../../../shared/model/school/class-lab.ts';
 import { Button } from '../../../components/Button.tsx';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
-import { ProgressBar } from '../../../components/Progress.tsx';
+import { ProgressBar } from '../../../components/ProgressIndicator.tsx';
 import { LayoutColumn, LayoutColumns, Panel, ScreenHeader } from '../../../components/Screen.tsx';
 import { ErrorState, Notice, Skeleton, StreamLoader } from '../../../components/States.tsx';
 import { goTo } from '../../../route.ts';
@@ -14,12 +14,12 @@ import { useStream } from '../../../stores/use-stream.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { selectAndRememberProfile } from '../../profiles/use-chosen-profile.ts';
 import { ActiveFaults } from './ActiveFaults.tsx';
-import { ClassPreflightPanel } from './BeforeClass.tsx';
-import { LabFaultList } from './FaultList.tsx';
-import { FaultScenariosPanel } from './Scenarios.tsx';
-import { LabServersPanel } from './Servers.tsx';
-import { LabTopologyPicker } from './Shapes.tsx';
-import { LabSnapshotsPanel } from './Snapshots.tsx';
+import { ClassPreflightPanel } from './ClassPreflightPanel.tsx';
+import { LabFaultList } from './LabFaultList.tsx';
+import { FaultScenariosPanel } from './FaultScenariosPanel.tsx';
+import { LabServersPanel } from './LabServersPanel.tsx';
+import { LabTopologyPicker } from './LabTopologyPicker.tsx';
+import { LabSnapshotsPanel } from './LabSnapshotsPanel.tsx';
 import en from './en.json';
 
 export function LabTab() {

@@ -6,7 +6,7 @@ import type { ShopState, ShopSwitch } from '../../../../shared/model/school/shop
 import { formatShopFigure, LIVE_SHOP_FIGURES, shopWords } from '../../../../shared/shop/shop-words.ts';
 import { ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
-import { MetricTile } from '../../../components/Figure.tsx';
+import { MetricTile } from '../../../components/MetricTile.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
 import { LayoutColumns, Panel, ScreenHeader } from '../../../components/Screen.tsx';
 import { EmptyState, Notice, StreamLoader } from '../../../components/States.tsx';
@@ -15,13 +15,13 @@ import { call } from '../../../rpc/connection.ts';
 import { useUi } from '../../../stores/ui-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { AsyncActionButton } from '../lab/ActButton.tsx';
-import { NginxCacheRulesEditor } from './CacheRules.tsx';
+import { AsyncActionButton } from '../lab/AsyncActionButton.tsx';
+import { NginxCacheRulesEditor } from './NginxCacheRulesEditor.tsx';
 import { LatencyChart } from './LatencyChart.tsx';
-import { ShopSwitchLesson } from './Lesson.tsx';
-import { LoadTestPanel } from './load/LoadPanel.tsx';
-import { ShopSourceViewer } from './Source.tsx';
-import { ShopFeatureSwitches } from './Switches.tsx';
+import { ShopSwitchLesson } from './ShopSwitchLesson.tsx';
+import { LoadTestPanel } from './load/LoadTestPanel.tsx';
+import { ShopSourceViewer } from './ShopSourceViewer.tsx';
+import { ShopFeatureSwitches } from './ShopFeatureSwitches.tsx';
 import en from './en.json';
 
 const HEALTHS = { ok: 'healthy', failing: 'critical', silent: 'unknown' } as const;

@@ -4,14 +4,14 @@ import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { isElectable, mongoFigure, type MongoMember, memberReachability } from '../../../../shared/model/mongo.ts';
 import { MONGO_READINGS, type MongoFigure } from '../../../../shared/readings/mongo.ts';
-import { RelativeTime } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/RelativeTime.tsx';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { formatDateTime, formatLocalisedDuration, formatNumber, formatSize } from '../../../words/format.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
-import { type InspectorProperty, InspectorPropertyList, ServerInspector } from './Inspector.tsx';
-import { MemberStateLabel } from '../MemberSet.tsx';
+import { type InspectorProperty, InspectorPropertyList, ServerInspector } from './ServerInspector.tsx';
+import { MemberStateLabel } from '../ReplicaSetDiagram.tsx';
 import en from '../en.json';
 
 export function MemberInspector({ member, fleet }: { readonly member: MongoMember; readonly fleet: FleetState }) {

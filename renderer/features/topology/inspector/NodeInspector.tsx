@@ -8,7 +8,7 @@ import { REDIS_READINGS, type RedisFigure } from '../../../../shared/readings/re
 import { countSlots, formatSlotRanges } from '../../../../shared/slots.ts';
 import { redisReplicaLag } from '../../../../shared/views/redis/nodes.ts';
 import { viewText } from '../../../../shared/views/view.ts';
-import { RelativeTime } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/RelativeTime.tsx';
 import { ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import {
   formatLocalisedDuration,
@@ -20,7 +20,7 @@ import {
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
-import { InspectorPropertyList, ServerInspector, type InspectorProperty } from './Inspector.tsx';
+import { InspectorPropertyList, ServerInspector, type InspectorProperty } from './ServerInspector.tsx';
 import en from '../en.json';
 
 export function NodeInspector({ node, fleet }: { readonly node: RedisNode; readonly fleet: FleetState }) {

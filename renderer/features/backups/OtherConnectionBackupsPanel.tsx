@@ -1,0 +1,60 @@
+// What the stores hold of other connections, with the way to restore it into this one. Shown only while there is something.
+
+import type { BackupSet } from '../../../shared/model/backup.ts';
+import type { BackedUpDeployment } from '../../../shared/model/timeline.ts';
+import { describeBackedUpDeployment } from '../../../shared/timeline/parts.ts';
+import { ButtonLink } from '../../components/Button.tsx';
+import { HelpLink } from '../../components/HelpLink.tsx';
+import { Panel } from '../../components/Screen.tsx';
+import { href } from '../../route.ts';
+import { call } from '../../rpc/connection.ts';
+import { useShownProfileId } from '../../stores/profile-store.ts';
+import { usePolledQuery } from '../../stores/use-asked-again.ts';
+import { useViewWords } from '../../views/view-words.ts';
+import { useWords } from '../../words/words.ts';
+import { TimelineCoverageText } from './timeline/TimelineCoverageText.tsx';
+import en from './en.json';
+
+export function OtherConnectionBackupsPanel({ sets }: { readonly sets: readonly BackupSet[] }) {
+  const say = useViewWords();
+  const profileId = useShownProfileId();
+  const foreign = sets.filter((set) => set.profileId !== profileId).map(({ id }) => id);
+  const all = usePolledQuery(foreign.length === 0 ? null : profileId, foreign.join(' '), (signal) =>
+    call('backups.deployments', { profileId }, { signal }),
+  );
+  const others = all?.filter(({ id }) => id !== profileId) ?? [];
+  if (others.length === 0) return null;
+  return (
+    <Panel title={say('recover.title')} aside={<HelpLink task="recover-from-a-store" />}>
+      <ul className="stack gap-16">
+        {others.map((deployment) => (
+          <Deployment key={deployment.id} deployment={deployment} />
+        ))}
+      </ul>
+    </Panel>
+  );
+}
+
+function Deployment({ deployment }: { readonly deployment: BackedUpDeployment }) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const { id, servers, lanes, restore } = deployment;
+  return (
+    <li className="stack gap-8">
+      <div className="row flex-wrap justify-between gap-12">
+        <div className="min-w-0 wrap-anywhere">
+          <p>
+            <bdi className="font-semibold">{id}</bdi> <bdi className="small">{servers.join(', ')}</bdi>
+          </p>
+          <p className="text-muted">
+            {describeBackedUpDeployment(deployment)
+              .map((words) => say(words))
+              .join(' ')}
+          </p>
+        </div>
+        <ButtonLink href={href('runbooks', 'backup.restore', restore)}>{t('recover.restore')}</ButtonLink>
+      </div>
+      <TimelineCoverageText lanes={lanes} />
+    </li>
+  );
+}

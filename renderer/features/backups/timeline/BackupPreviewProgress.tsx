@@ -1,0 +1,50 @@
+// Follows a look at saved values, which takes a temporary server and some time.
+
+import { useEffect, useState } from 'react';
+import type { RpcRequestOf, StreamStateOf } from '../../../../shared/contract/index.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import type { BackupPreviewState } from '../../../../shared/model/timeline.ts';
+import { ProgressBar } from '../../../components/ProgressIndicator.tsx';
+import { watchEngineStream } from '../../../rpc/connection.ts';
+import { useViewWords } from '../../../views/view-words.ts';
+
+type PreviewName = 'timeline.preview' | 'timeline.history' | 'timeline.revert';
+
+interface Previewed<State> {
+  readonly state?: State;
+  readonly error?: AppError;
+}
+
+/** It begins anew for every new `request` object. Not a shared stream: those are opened again when they end, and closed while the page is hidden. */
+export function useBackupPreview<Name extends PreviewName>(
+  name: Name,
+  request: RpcRequestOf<Name> | null,
+): Previewed<StreamStateOf<Name>> {
+  const [seen, setSeen] = useState<Previewed<BackupPreviewState<unknown>> & { readonly of: unknown }>();
+  useEffect(() => {
+    if (request === null) return undefined;
+    return watchEngineStream(name, request, {
+      onState: (state) => setSeen({ of: request, state: state as BackupPreviewState<unknown> }),
+      onEnd: (error) =>
+        setSeen((last) =>
+          last?.of === request && last.state?.result ? last : { of: request, ...(error && { error }) },
+        ),
+    });
+  }, [name, request]);
+  if (request === null) return {};
+  return (seen?.of === request ? seen : { state: { stage: 'starting', share: null, result: null } }) as Previewed<
+    StreamStateOf<Name>
+  >;
+}
+
+export function BackupPreviewProgress({ state }: { readonly state: BackupPreviewState<unknown> | undefined }) {
+  const say = useViewWords();
+  if (state === undefined || state.result !== null) return null;
+  const label = say(`timeline.stage.${state.stage}`);
+  return (
+    <>
+      <span className="small">{label}</span>
+      <ProgressBar share={state.share} label={label} className="h-5 bg-raised" />
+    </>
+  );
+}

@@ -1,0 +1,123 @@
+// Both databases on one axis of time, what destroyed data, and the way from a chosen time to its restore.
+
+import { useState } from 'react';
+import { ChevronLeft, ChevronRight } from 'lucide-react';
+import type { BackupSet } from '../../../../shared/model/backup.ts';
+import type { DataLossEvent } from '../../../../shared/model/timeline.ts';
+import { restoreTimeBeforeEvent } from '../../../../shared/timeline/marks.ts';
+import { Button } from '../../../components/Button.tsx';
+import { SegmentedControl } from '../../../components/Field.tsx';
+import { HelpLink } from '../../../components/HelpLink.tsx';
+import { Disclosure, Panel } from '../../../components/Screen.tsx';
+import { Skeleton } from '../../../components/States.tsx';
+import { useViewWords } from '../../../views/view-words.ts';
+import { useWords } from '../../../words/words.ts';
+import { RestoreTimePanel, type SelectedRestoreTime } from './RestoreTimePanel.tsx';
+import { ContinuousBackupSwitch } from './ContinuousBackupSwitch.tsx';
+import { DataLossEventList } from './DataLossEventList.tsx';
+import { BackupTimelineChart } from './BackupTimelineChart.tsx';
+import { useBackupTimeline } from './use-timeline.ts';
+import en from './en.json';
+import { TimelineCoverageText } from './TimelineCoverageText.tsx';
+import { ValueHistoryLookup } from '../history/ValueHistoryLookup.tsx';
+
+const MINUTE_MS = 60_000;
+const ZOOMS = { '5m': 5, '1h': 60, '6h': 360, '1d': 1440, '7d': 7 * 1440, '30d': 30 * 1440 } as const;
+type Zoom = keyof typeof ZOOMS;
+
+interface View {
+  readonly zoom: Zoom;
+  /** Absent: it follows the present. */
+  readonly toMs?: number;
+}
+
+/** It follows the present wherever that keeps the time in sight. */
+function viewAround(zoom: Zoom, atMs = Infinity): View {
+  const lengthMs = ZOOMS[zoom] * MINUTE_MS;
+  return atMs > Date.now() - lengthMs * 0.9 ? { zoom } : { zoom, toMs: Math.max(1, Math.round(atMs + lengthMs / 2)) };
+}
+
+/** `steps`: halves of what is shown. */
+function moved({ zoom, toMs = Date.now() }: View, steps: number): View {
+  const movedMs = Math.max(1, toMs + (steps * ZOOMS[zoom] * MINUTE_MS) / 2);
+  return movedMs >= Date.now() - MINUTE_MS ? { zoom } : { zoom, toMs: movedMs };
+}
+
+/** The shortest that shows every backup, but a day at most: what was lost is usually recent. */
+function firstView(sets: readonly BackupSet[]): View {
+  const ageMs = Date.now() - (sets.at(-1)?.startedMs ?? Date.now());
+  return { zoom: (['5m', '1h', '6h'] as const).find((zoom) => ageMs < ZOOMS[zoom] * MINUTE_MS * 0.9) ?? '1d' };
+}
+
+/** `sets`: newest first. */
+export function BackupTimelinePanel({ sets }: { readonly sets: readonly BackupSet[] }) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const [view, setView] = useState(() => firstView(sets));
+  const [chosen, setChosen] = useState<SelectedRestoreTime | null>(null);
+  const timeline = useBackupTimeline(ZOOMS[view.zoom] * MINUTE_MS, view.toMs);
+  const choose = (next: SelectedRestoreTime | null): void => {
+    setChosen(next);
+    if (next && timeline && (next.atMs < timeline.fromMs || next.atMs > timeline.toMs))
+      setView(viewAround(view.zoom, next.atMs));
+  };
+  const zoomTo = (zoom: Zoom): void =>
+    setView(viewAround(zoom, chosen?.atMs ?? (view.toMs && view.toMs - (ZOOMS[view.zoom] * MINUTE_MS) / 2)));
+  const lookBefore = (mark: DataLossEvent): void =>
+    choose({ atMs: mark.atMs, until: restoreTimeBeforeEvent(mark), mark });
+  const hasLanes = timeline !== undefined && timeline.lanes.length > 0;
+  return (
+    <Panel title={say('timeline.title')} aside={<HelpLink task="restore-to-a-moment" />}>
+      <div className="stack gap-14">
+        <div className="flex flex-wrap items-start justify-between gap-12">
+          <ContinuousBackupSwitch />
+          {hasLanes && (
+            <div className="row flex-wrap gap-8">
+              <div className="row" dir="ltr">
+                <Button kind="quiet" icon aria-label={t('earlier')} onPress={() => setView(moved(view, -1))}>
+                  <ChevronLeft size={15} aria-hidden />
+                </Button>
+                <Button
+                  kind="quiet"
+                  icon
+                  aria-label={t('later')}
+                  isDisabled={view.toMs === undefined}
+                  onPress={() => setView(moved(view, 1))}
+                >
+                  <ChevronRight size={15} aria-hidden />
+                </Button>
+              </div>
+              {view.toMs !== undefined && (
+                <Button onPress={() => setView({ zoom: view.zoom })}>{say('timeline.now')}</Button>
+              )}
+              <SegmentedControl
+                label={t('zoom')}
+                value={view.zoom}
+                onChange={zoomTo}
+                choices={(Object.keys(ZOOMS) as Zoom[]).map((value) => ({ value, label: t(`zoom.${value}`) }))}
+              />
+            </div>
+          )}
+        </div>
+        {timeline === undefined && <Skeleton lines={3} />}
+        {timeline?.lanes.length === 0 && <p className="text-muted">{say('coverage.none')}</p>}
+        {hasLanes && (
+          <>
+            <BackupTimelineChart
+              timeline={timeline}
+              isOfPast={view.toMs !== undefined}
+              chosenMs={chosen?.atMs}
+              onChoose={(atMs) => setChosen({ atMs })}
+            />
+            <Disclosure summary={t('parts')}>
+              <TimelineCoverageText lanes={timeline.lanes} />
+            </Disclosure>
+            <DataLossEventList timeline={timeline} onLook={lookBefore} />
+            <ValueHistoryLookup databases={timeline.lanes.map(({ database }) => database)} />
+            <RestoreTimePanel sets={sets} lanes={timeline.lanes} chosen={chosen} onChoose={choose} />
+          </>
+        )}
+      </div>
+    </Panel>
+  );
+}

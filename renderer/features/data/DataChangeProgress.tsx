@@ -1,0 +1,83 @@
+// The run of a change, inside its dialog. One that succeeds closes the dialog, and any other stays to say what happened.
+
+import { useEffect, useEffectEvent, type ReactNode } from 'react';
+import { isRunActive, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { Button, ButtonLink } from '../../components/Button.tsx';
+import { ProgressIndicator, ProgressBar } from '../../components/ProgressIndicator.tsx';
+import { ErrorNote, Notice } from '../../components/States.tsx';
+import { showErrorToast, showToast } from '../../components/toasts.ts';
+import { href } from '../../route.ts';
+import { call } from '../../rpc/connection.ts';
+import { useStream } from '../../stores/use-stream.ts';
+import { formatNumber } from '../../words/format.ts';
+import { sayText, useWords } from '../../words/words.ts';
+import { RunAftermath } from '../run/RunAftermath.tsx';
+import en from './en.json';
+
+interface ChangeRunProps {
+  readonly runId: string;
+  readonly texts: RunbookInfo['texts'];
+  readonly extra: ((state: RunState) => ReactNode) | undefined;
+  readonly onDone: () => void;
+  readonly onBack: () => void;
+}
+
+export function DataChangeProgress({ runId, texts, extra, onDone, onBack }: ChangeRunProps) {
+  const t = useWords(en);
+  const { data: state, error } = useStream('run.watch', { runId });
+  const status = state?.run.status ?? 'running';
+  const act = state?.steps[state.plan.steps.at(-1)!.id];
+  const finish = useEffectEvent(() => {
+    showToast({ health: 'healthy', text: act?.reading ? sayText(act.reading, texts) : t('run.done') });
+    onDone();
+  });
+  useEffect(() => {
+    if (status === 'done') finish();
+  }, [status]);
+  const failure = error ?? state?.run.error;
+  const measures = Object.entries(state?.measures ?? {});
+  return (
+    <div className="stack gap-14">
+      {!state || isRunActive(status) || status === 'done' ? (
+        <>
+          <p role="status">{t('run.going')}</p>
+          {act?.progress ? (
+            <ProgressIndicator progress={act.progress} label={t('run.going')} />
+          ) : (
+            <ProgressBar share={null} label={t('run.going')} />
+          )}
+        </>
+      ) : (
+        <>
+          <Notice health="attention" title={t(status === 'incomplete' ? 'run.incomplete' : 'run.unfinished')} isUrgent>
+            {measures.map(([name, { label, value }]) => (
+              <p key={name}>
+                {sayText(label, texts)}: {formatNumber(value)}
+              </p>
+            ))}
+            {Object.entries(state.missing).map(([name, text]) => (
+              <p key={name} className="wrap-anywhere">
+                {sayText(text, texts)}
+              </p>
+            ))}
+          </Notice>
+          <RunAftermath state={state} texts={texts} />
+        </>
+      )}
+      {failure && <ErrorNote error={failure} />}
+      <div className="row flex-wrap justify-end gap-10">
+        <ButtonLink kind="quiet" href={href('runs', runId)}>
+          {t('run.open')}
+        </ButtonLink>
+        {state && extra?.(state)}
+        {state?.canCancel && (
+          <Button onPress={() => void call('runs.cancel', { runId }).catch(showErrorToast)}>{t('stop')}</Button>
+        )}
+        {/* After a part was written, the same change must not be one press away. */}
+        {(status === 'failed' || status === 'blocked') && measures.length === 0 && (
+          <Button onPress={onBack}>{t('run.back')}</Button>
+        )}
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,54 @@
+// What clients keep the members busy with now, and who is connected.
+
+import { CURRENT_OP_COLUMNS, CONNECTION_POOL_COLUMNS } from '../../../shared/views/mongo/insight.ts';
+import { ButtonLink } from '../../components/Button.tsx';
+import { Code } from '../../components/Code.tsx';
+import { EmptyState } from '../../components/States.tsx';
+import { href } from '../../route.ts';
+import { call } from '../../rpc/connection.ts';
+import { useAnswer } from '../../rpc/use-answer.ts';
+import { useShownProfileId } from '../../stores/profile-store.ts';
+import { MultiServerListPanel } from '../../views/MultiServerListPanel.tsx';
+import { useViewWords } from '../../views/view-words.ts';
+import { useWords } from '../../words/words.ts';
+import en from './en.json';
+import { DriverPoolSettings } from './DriverPoolSettings.tsx';
+
+export function MongoCurrentOpsTab() {
+  const t = useWords(en);
+  const say = useViewWords();
+  const profileId = useShownProfileId();
+  const operations = useAnswer(profileId, (signal) => call('mongo.operations', { profileId }, { signal }));
+  const pools = useAnswer(profileId, (signal) => call('mongo.pools', { profileId }, { signal }));
+  return (
+    <>
+      <MultiServerListPanel
+        fill={false}
+        answer={operations}
+        title="mongo.operations"
+        columns={CURRENT_OP_COLUMNS}
+        rowKey={({ id }) => id}
+        around={{ shape: ({ shape }, cell) => (shape === null ? cell : <Code>{shape}</Code>) }}
+        none={<EmptyState title={say('mongo.noOperations')} />}
+        actions={{
+          title: t('actions'),
+          of: ({ opid, server: member }) => (
+            <ButtonLink kind="quiet" href={href('runbooks', 'mongo.kill-operation', { opid, member })}>
+              {t('end')}
+            </ButtonLink>
+          ),
+        }}
+      />
+      <MultiServerListPanel
+        fill={false}
+        answer={pools}
+        title="mongo.pools"
+        columns={CONNECTION_POOL_COLUMNS}
+        rowKey={({ id }) => id}
+        none={<EmptyState title={t('noPools')} />}
+      />
+      <p className="small">{say('mongo.poolsUntold')}</p>
+      <DriverPoolSettings />
+    </>
+  );
+}

@@ -1,0 +1,144 @@
+// Slow queries by what they cost all together, and above them the indexes that are worth trying.
+
+import { useState } from 'react';
+import type { SlowQuery } from '../../../shared/contract/mongo/insight.ts';
+import {
+  describeExplainResult,
+  indexCostText,
+  replacedIndexesText,
+  SLOW_QUERY_COLUMNS,
+  slowQueriesSummary,
+  suggestedIndexParameters,
+  indexSuggestionText,
+} from '../../../shared/views/mongo/insight.ts';
+import { Button, ButtonLink } from '../../components/Button.tsx';
+import { HelpLink } from '../../components/HelpLink.tsx';
+import { Code } from '../../components/Code.tsx';
+import { Dialog } from '../../components/Dialog.tsx';
+import { Panel } from '../../components/Screen.tsx';
+import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
+import { href } from '../../route.ts';
+import { call } from '../../rpc/connection.ts';
+import { useAnswer } from '../../rpc/use-answer.ts';
+import { useShownProfileId } from '../../stores/profile-store.ts';
+import { MultiServerListPanel } from '../../views/MultiServerListPanel.tsx';
+import { useViewWords } from '../../views/view-words.ts';
+import { useWords } from '../../words/words.ts';
+import en from './en.json';
+
+export function SlowQueriesTab() {
+  const t = useWords(en);
+  const say = useViewWords();
+  const profileId = useShownProfileId();
+  const answer = useAnswer(profileId, (signal) => call('mongo.slowQueries', { profileId }, { signal }));
+  const [explained, setExplained] = useState<SlowQuery | null>(null);
+  const suggested = answer.data?.rows.filter(({ index }) => index !== null) ?? [];
+  return (
+    <>
+      {suggested.length > 0 && (
+        <Panel title={t('worthAnIndex')} aside={<HelpLink task="index" />}>
+          <ul className="stack gap-14">
+            {suggested.map((query) => (
+              <Suggestion key={query.id} query={query} />
+            ))}
+          </ul>
+        </Panel>
+      )}
+      {explained && <Explained query={explained} onClose={() => setExplained(null)} />}
+      {answer.data && (
+        <div className="row flex-wrap justify-between gap-12">
+          <div className="small">
+            {slowQueriesSummary(answer.data).map((each) => (
+              <p key={each.key}>{say(each)}</p>
+            ))}
+          </div>
+          <ButtonLink href={href('runbooks', 'mongo.profiler')}>{t('profiler')}</ButtonLink>
+        </div>
+      )}
+      <MultiServerListPanel
+        answer={answer}
+        title="mongo.slowQueries"
+        columns={SLOW_QUERY_COLUMNS}
+        rowKey={({ id }) => id}
+        around={{
+          namespace: ({ namespace: collection, shape }, cell) => (
+            <a
+              className="underline decoration-line-strong"
+              title={t('openQuery')}
+              href={href('mongo', undefined, { tab: 'data', collection, ...(shape.startsWith('{') && { shape }) })}
+            >
+              {cell}
+            </a>
+          ),
+          shape: ({ shape }) => (
+            <div className="min-w-180">
+              <Code>{shape}</Code>
+            </div>
+          ),
+          plans: (_, cell) => <div className="whitespace-normal">{cell}</div>,
+          applications: (_, cell) => <div className="whitespace-normal">{cell}</div>,
+        }}
+        actions={{
+          title: t('actions'),
+          of: (query) => (
+            <Button kind="quiet" onPress={() => setExplained(query)}>
+              {t('explain')}
+            </Button>
+          ),
+        }}
+        none={<EmptyState title={say('mongo.noSlow')} text={t('noSlowText')} />}
+      />
+    </>
+  );
+}
+
+interface ExplainedProps {
+  readonly query: SlowQuery;
+  readonly onClose: () => void;
+}
+
+/** It says how the server would find it now. */
+function Explained({ query: { namespace, shape }, onClose }: ExplainedProps) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const profileId = useShownProfileId();
+  const answer = useAnswer(JSON.stringify([profileId, namespace, shape]), (signal) =>
+    call('mongo.explain', { profileId, namespace, shape }, { signal }),
+  );
+  return (
+    <Dialog title={t('explained')} isOpen onClose={onClose}>
+      <Code>{shape}</Code>
+      {answer.error ? (
+        <ErrorState error={answer.error} onRetry={answer.ask} />
+      ) : answer.data === undefined ? (
+        <Skeleton lines={1} height={18} />
+      ) : (
+        <p>{describeExplainResult(answer.data).map(say).join(' ')}</p>
+      )}
+    </Dialog>
+  );
+}
+
+function Suggestion({ query }: { readonly query: SlowQuery }) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const cost = indexCostText(query);
+  const replaced = replacedIndexesText(query);
+  const parameters = suggestedIndexParameters(query.namespace, query.index!);
+  return (
+    <li className="row flex-wrap justify-between gap-x-16 gap-y-8">
+      <div className="flex-[1_1_420px] min-w-0">
+        <Code>{query.shape}</Code>
+        <p>{say(indexSuggestionText(query)!)}</p>
+        {cost && <p className="small">{say(cost)}</p>}
+        {replaced && <p className="small">{say(replaced)}</p>}
+      </div>
+      <span className="row gap-8">
+        <ButtonLink href={href('runbooks', 'mongo.try-index', { ...parameters, query: query.shape })}>
+          {t('tryFirst')}
+        </ButtonLink>
+        <ButtonLink href={href('runbooks', 'mongo.create-index', parameters)}>{t('build')}</ButtonLink>
+      </span>
+    </li>
+  );
+}

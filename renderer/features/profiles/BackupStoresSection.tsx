@@ -1,0 +1,245 @@
+// Where backups of a connection go: a folder of this machine, and S3 stores.
+
+import { useState } from 'react';
+import type { ProfileTestResult } from '../../../shared/contract/fleet.ts';
+import type { AppError } from '../../../shared/errors.ts';
+import { isArchiveStorageClass, type S3AccessKeys } from '../../../shared/model/profile.ts';
+import { Button } from '../../components/Button.tsx';
+import { ErrorNote, Notice } from '../../components/States.tsx';
+import { CheckboxField, FORM_FIELD_CLASSES, FormSection, SelectField, TextField } from '../../components/Field.tsx';
+import { useWords } from '../../words/words.ts';
+import { call, toAppError } from '../../rpc/connection.ts';
+import { useFormFieldProps } from '../../components/use-fields.ts';
+import { type ProfileDraft, type ProfileSectionProps, takenStoreIds } from './profile-form.ts';
+import {
+  dropIncompleteS3Keys,
+  RETENTION_FIELDS,
+  type RetentionDraft,
+  newS3Draft,
+  type S3Draft,
+  type S3FormErrors,
+  parseS3Draft,
+} from './s3-form.ts';
+import { ConnectionTestResult } from './ConnectionTestResult.tsx';
+import en from './en.json';
+
+export interface BackupStoresSectionProps extends ProfileSectionProps {
+  readonly changeKeys: (storeId: string, keys: S3AccessKeys) => void;
+  /** Ids of the stores the profile was opened with: their ids stay, since sets and keys are known by them. */
+  readonly storedIds: readonly string[];
+}
+
+export function BackupStoresSection({
+  draft,
+  change,
+  problems,
+  secrets,
+  changeKeys,
+  storedIds,
+}: BackupStoresSectionProps) {
+  const t = useWords(en);
+  const changeStore = (index: number, part: Partial<S3Draft>): void => {
+    const typed = secrets.stores?.[draft.s3[index]!.id];
+    if (part.id !== undefined && typed !== undefined) changeKeys(part.id, typed);
+    change({ s3: draft.s3.map((each, at) => (at === index ? { ...each, ...part } : each)) });
+  };
+  return (
+    <FormSection title={t('editor.stores')}>
+      <TextField
+        label={t('editor.folder')}
+        help={t('editor.folderHelp')}
+        value={draft.folder}
+        onChange={(folder) => change({ folder })}
+        code
+      />
+      {draft.folder.trim() !== '' && (
+        <KeepFields
+          draft={draft.folderKeep}
+          change={(folderKeep) => change({ folderKeep })}
+          isWrong={problems.folderKeep !== undefined}
+        />
+      )}
+      {draft.s3.map((store, index) => (
+        <TestedStore
+          key={index}
+          profile={draft}
+          store={store}
+          keys={secrets.stores?.[store.id]}
+          problems={problems.s3?.[index] ?? {}}
+          isNew={!storedIds.includes(store.id)}
+          change={(part) => changeStore(index, part)}
+          onKeys={(keys) => changeKeys(store.id, keys)}
+          onRemove={() => change({ s3: draft.s3.filter((_, at) => at !== index) })}
+        />
+      ))}
+      <div>
+        <Button onPress={() => change({ s3: [...draft.s3, newS3Draft(takenStoreIds(draft))] })}>
+          {t('editor.s3.add')}
+        </Button>
+      </div>
+    </FormSection>
+  );
+}
+
+interface TestedStoreProps {
+  readonly profile: ProfileDraft;
+  readonly store: S3Draft;
+  readonly keys: S3AccessKeys | undefined;
+  readonly problems: S3FormErrors;
+  readonly isNew: boolean;
+  readonly change: (part: Partial<S3Draft>) => void;
+  readonly onKeys: (keys: S3AccessKeys) => void;
+  readonly onRemove: () => void;
+}
+
+/** A store with its own test: the servers of the profile are left alone. */
+function TestedStore({ profile, store, ...fields }: TestedStoreProps) {
+  const [test, setTest] = useState<ProfileTestResult | 'running'>();
+  const [error, setError] = useState<AppError>();
+  const [own, setOwn] = useState<S3FormErrors>({});
+  const clear = (): void => {
+    setTest(undefined);
+    setError(undefined);
+    setOwn({});
+  };
+  const run = (): void => {
+    const checked = parseS3Draft(store, []);
+    clear();
+    if ('problems' in checked) {
+      setOwn(checked.problems);
+      return;
+    }
+    setTest('running');
+    const { environment, colour } = profile;
+    const alone = { id: profile.id || 'new', name: profile.name || '?', environment, colour, stores: [checked.store] };
+    const secrets = dropIncompleteS3Keys(fields.keys ? { stores: { [store.id]: fields.keys } } : {});
+    call('profiles.test', { profile: alone, secrets }).then(setTest, (failure: unknown) => {
+      setTest(undefined);
+      setError(toAppError(failure));
+    });
+  };
+  return (
+    <>
+      <S3StoreFields
+        {...fields}
+        draft={store}
+        problems={{ ...fields.problems, ...own }}
+        change={(part) => {
+          clear();
+          fields.change(part);
+        }}
+        onTest={run}
+        isTesting={test === 'running'}
+      />
+      {test !== undefined && test !== 'running' && <ConnectionTestResult test={test} />}
+      {error && <ErrorNote error={error} />}
+    </>
+  );
+}
+
+export interface S3StoreFieldsProps {
+  readonly draft: S3Draft;
+  readonly change: (part: Partial<S3Draft>) => void;
+  readonly problems: S3FormErrors;
+  /** As far as they are typed. */
+  readonly keys: S3AccessKeys | undefined;
+  readonly onKeys: (keys: S3AccessKeys) => void;
+  readonly isNew: boolean;
+  readonly onRemove: () => void;
+  readonly onTest: () => void;
+  readonly isTesting: boolean;
+}
+
+const CREDENTIALS = ['keystore', 'environment'] as const;
+const LOCKS = ['none', 'governance', 'compliance'] as const;
+
+/**
+ * One S3 store in the profile editor: where the bucket is, how it is opened, how objects are kept. Keys go to the engine and are
+ * never shown again.
+ */
+function S3StoreFields(props: S3StoreFieldsProps) {
+  const { draft, change, problems, keys, onKeys, isNew, onRemove, onTest, isTesting } = props;
+  const t = useWords(en);
+  const { text, check, choice } = useFormFieldProps(en, 'editor.s3', { draft, change, problems });
+  const typed = keys ?? { accessKeyId: '', secretAccessKey: '' };
+  const key = useFormFieldProps(en, 'editor.s3', { draft: typed, change: (part) => onKeys({ ...typed, ...part }) });
+  const kept = isNew ? undefined : t('editor.passwordKept');
+  return (
+    <FormSection title={t('editor.s3.title', { id: draft.id })}>
+      <div className={FORM_FIELD_CLASSES.grid}>
+        <TextField {...text('id')} isDisabled={!isNew} code />
+        <TextField {...text('bucket')} placeholder="backups" code />
+        <TextField {...text('prefix')} placeholder="marsad" code />
+        <TextField {...text('region')} placeholder="eu-central-1" code />
+      </div>
+      <TextField {...text('endpoint')} placeholder="https://s3.example:9000" code />
+      <CheckboxField {...check('pathStyle')} />
+      <SelectField {...choice('credentials', CREDENTIALS, (value) => t(`editor.s3.from.${value}`))} />
+      {draft.credentials === 'environment' && <TextField {...text('awsProfile')} placeholder="default" code />}
+      {draft.credentials === 'keystore' && (
+        <div className={FORM_FIELD_CLASSES.grid}>
+          <TextField {...key.text('accessKeyId')} help={kept} code />
+          <TextField {...key.text('secretAccessKey')} help={kept} type="password" />
+        </div>
+      )}
+      <div className={FORM_FIELD_CLASSES.grid}>
+        <TextField {...text('caFile', 'editor.caFile')} help={t('editor.tlsHelp')} code />
+        <TextField {...text('storageClass')} placeholder="STANDARD_IA" code />
+        <SelectField {...choice('lock', LOCKS, (value) => t(`editor.s3.locks.${value}`))} />
+        {draft.lock !== 'none' && <TextField {...text('lockDays')} type="number" />}
+      </div>
+      {isArchiveStorageClass(draft.storageClass) && (
+        <Notice health="attention" title={t('editor.s3.archive', { name: draft.storageClass.trim() })}>
+          {t('editor.s3.archiveHelp')}
+        </Notice>
+      )}
+      <KeepFields draft={draft.keep} change={(keep) => change({ keep })} isWrong={problems.keep !== undefined} />
+      <div className="flex gap-8">
+        <Button onPress={onTest} isDisabled={isTesting}>
+          {isTesting ? t('editor.testing') : t('editor.s3.test')}
+        </Button>
+        <Button kind="quiet" onPress={onRemove}>
+          {t('editor.s3.remove')}
+        </Button>
+      </div>
+    </FormSection>
+  );
+}
+
+export interface RetentionFieldsProps {
+  readonly draft: RetentionDraft;
+  readonly change: (draft: RetentionDraft) => void;
+  readonly isWrong: boolean;
+}
+
+/**
+ * How long one store keeps its sets. Nothing is removed by it alone: the runbook "Delete old backups" does, by hand or on a
+ * schedule.
+ */
+function KeepFields({ draft, change, isWrong }: RetentionFieldsProps) {
+  const t = useWords(en);
+  const { text, check } = useFormFieldProps(en, 'editor.keepSets', {
+    draft,
+    change: (part) => change({ ...draft, ...part }),
+  });
+  return (
+    <>
+      <CheckboxField {...check('isOn')} />
+      {draft.isOn && (
+        <>
+          <p className="small">{t('editor.keepSets.help')}</p>
+          <div className="grid grid-cols-3 gap-x-16 gap-y-12 items-start">
+            {RETENTION_FIELDS.map((part, index) => (
+              <TextField
+                key={part}
+                {...text(part)}
+                type="number"
+                error={isWrong && index === 0 ? t('editor.problem.keep') : undefined}
+              />
+            ))}
+          </div>
+        </>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,157 @@
+// How the nodes are set up, compared: settings, then ACL users. What differs is shown; the rest is one switch away.
+
+import { type ReactNode, useState } from 'react';
+import type { MultiServerList } from '../../../shared/contract/redis/insight.ts';
+import type { RedisConfigList, AclUserList } from '../../../shared/contract/redis/settings.ts';
+import type { Text } from '../../../shared/text.ts';
+import { incompleteListNotes, NODE_READ_FAILURE_COLUMNS } from '../../../shared/views/redis/load.ts';
+import {
+  hasConfigDrift,
+  isAclUserInconsistent,
+  REDIS_CONFIG_COLUMNS,
+  redisConfigTableLines,
+  type RedisConfigTableLine,
+  redisConfigSummary,
+  ACL_USER_COLUMNS,
+  aclUserTableLines,
+  type AclUserTableLine,
+  aclUsersSummary,
+} from '../../../shared/views/redis/settings.ts';
+import type { ViewTextKey } from '../../../shared/views/view.ts';
+import { RelativeTime } from '../../components/RelativeTime.tsx';
+import { Button, ButtonLink } from '../../components/Button.tsx';
+import { CheckboxField } from '../../components/Field.tsx';
+import { Panel } from '../../components/Screen.tsx';
+import { ErrorState, Notice, Skeleton } from '../../components/States.tsx';
+import { href } from '../../route.ts';
+import { call } from '../../rpc/connection.ts';
+import { useShownProfileId } from '../../stores/profile-store.ts';
+import { useViewWords } from '../../views/view-words.ts';
+import { ViewTable, type ViewTableProps } from '../../views/ViewTable.tsx';
+import { useWords } from '../../words/words.ts';
+import en from './en.json';
+import { useAnswer, type Answer } from '../../rpc/use-answer.ts';
+
+export function RedisConfigTab() {
+  const t = useWords(en);
+  const profileId = useShownProfileId();
+  const settings = useAnswer(profileId, (signal) => call('redis.settings', { profileId }, { signal }));
+  const users = useAnswer(profileId, (signal) => call('redis.users', { profileId }, { signal }));
+  return (
+    <>
+      <Compared answer={settings} title="settings.title" summary={redisConfigSummary}>
+        {(list: RedisConfigList, isAll) => (
+          <Rows
+            title="settings.title"
+            columns={REDIS_CONFIG_COLUMNS}
+            rows={redisConfigTableLines(isAll ? list.rows : list.rows.filter(hasConfigDrift))}
+            actions={{ title: t('actions'), of: (line) => <SettingAction line={line} /> }}
+          />
+        )}
+      </Compared>
+      <Compared answer={users} title="users.title" summary={aclUsersSummary}>
+        {(list: AclUserList, isAll) => (
+          <>
+            <Rows
+              title="users.title"
+              columns={ACL_USER_COLUMNS}
+              rows={aclUserTableLines(isAll ? list.rows : list.rows.filter(isAclUserInconsistent))}
+              actions={{ title: t('actions'), of: (line) => <UserAction line={line} /> }}
+            />
+            <div className="row flex-wrap gap-10 mt-10">
+              <ButtonLink href={href('runbooks', 'redis.acl-user')}>{t('newUser')}</ButtonLink>
+              <ButtonLink href={href('runbooks', 'redis.node-password')}>{t('newNodePassword')}</ButtonLink>
+            </div>
+          </>
+        )}
+      </Compared>
+    </>
+  );
+}
+
+/** Nothing where there is nothing to tell. */
+function Rows<Line extends { readonly id: string }>(props: Omit<ViewTableProps<Line>, 'rowKey'>) {
+  return props.rows.length === 0 ? null : <ViewTable {...props} rowKey={({ id }) => id} />;
+}
+
+/** The value of this line for all nodes. What is read only at a start needs a rolling restart; a secret has no runbook. */
+function SettingAction({ line: { row, value } }: { readonly line: RedisConfigTableLine }) {
+  const t = useWords(en);
+  if (row.kind === 'secret') return null;
+  const written = value === '' ? '""' : (value ?? '');
+  const runbook =
+    row.kind === 'fixed'
+      ? href('runbooks', 'redis.restart-nodes', { setting: `${row.name} ${written}` })
+      : href('runbooks', 'redis.configure', { setting: row.name, value: written });
+  return (
+    <ButtonLink kind="quiet" href={runbook}>
+      {t(row.values.length > 1 ? 'setEverywhere' : 'change')}
+    </ButtonLink>
+  );
+}
+
+function UserAction({ line: { user, version, servers } }: { readonly line: AclUserTableLine }) {
+  const t = useWords(en);
+  if (version === null) return null;
+  const parameters = isAclUserInconsistent(user)
+    ? { user: user.name, change: 'copy', from: servers[0]! }
+    : { user: user.name, rules: version.rules };
+  return (
+    <ButtonLink kind="quiet" href={href('runbooks', 'redis.acl-user', parameters)}>
+      {t(isAclUserInconsistent(user) ? 'setEverywhere' : 'change')}
+    </ButtonLink>
+  );
+}
+
+interface ComparedProps<List> {
+  readonly answer: Answer<List>;
+  readonly title: ViewTextKey;
+  readonly summary: (list: List) => readonly Text[];
+  readonly children: (list: List, isAll: boolean) => ReactNode;
+}
+
+function Compared<List extends MultiServerList<unknown>>({ answer, title, summary, children }: ComparedProps<List>) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const [isAll, setIsAll] = useState(false);
+  const { data, error, isAsking, ask } = answer;
+  return (
+    <Panel
+      title={say(title)}
+      aside={
+        data && (
+          <span className="row gap-10">
+            <CheckboxField label={t('showAll')} isSelected={isAll} onChange={setIsAll} />
+            <RelativeTime atMs={data.atMs} />
+            <Button kind="quiet" isPending={isAsking} onPress={ask}>
+              {t('readAgain')}
+            </Button>
+          </span>
+        )
+      }
+    >
+      {error ? (
+        <ErrorState error={error} onRetry={ask} />
+      ) : data === undefined ? (
+        <Skeleton lines={6} height={18} />
+      ) : (
+        <div className="stack gap-10">
+          {data.unread.length > 0 && (
+            <Notice health="attention" title={say(incompleteListNotes({ ...data, more: 0 })[0]!)}>
+              <ViewTable
+                title="load.unread"
+                columns={NODE_READ_FAILURE_COLUMNS}
+                rows={data.unread}
+                rowKey={({ server }) => server}
+              />
+            </Notice>
+          )}
+          {summary(data).map((each) => (
+            <p key={each.key}>{say(each)}</p>
+          ))}
+          {data.unread.length < data.nodes && children(data, isAll)}
+        </div>
+      )}
+    </Panel>
+  );
+}

@@ -1,0 +1,112 @@
+// The fields of a form that apply, under their headings. Rare ones are folded away, with a count of those that differ from their defaults.
+
+import { Fragment, useState, type ReactNode } from 'react';
+import type { AppError } from '../../../../shared/errors.ts';
+import type { ParameterField, RunbookInfo } from '../../../../shared/model/run.ts';
+import { Disclosure } from '../../../components/Screen.tsx';
+import { ErrorNote } from '../../../components/States.tsx';
+import { sayText, useWords } from '../../../words/words.ts';
+import { errorWithFieldLabels } from './advice.ts';
+import { RunbookFieldControl } from './RunbookFieldControl.tsx';
+import { defaultMongoBackupId } from './field-options.ts';
+import { isFieldApplicable, changedAdvancedFields, formSections, type RunbookFormValues } from './form.ts';
+import type { RunbookFieldChoices } from './use-offers.ts';
+import en from '../en.json';
+
+export interface RunbookFieldListProps {
+  readonly runbook: Pick<RunbookInfo, 'fields' | 'texts'>;
+  readonly values: RunbookFormValues;
+  readonly onChange: (name: string, value: string) => void;
+  readonly offers: RunbookFieldChoices;
+  /** Shown at the field it names; others are shown by whoever asked. */
+  readonly error?: AppError | null | undefined;
+}
+
+/** The field whose value is what is wrong, if it is on the form. */
+export function findInvalidField(
+  fields: readonly ParameterField[],
+  values: RunbookFormValues,
+  error: AppError | null | undefined,
+): ParameterField | undefined {
+  const name = error?.details?.['field'];
+  return name === undefined
+    ? undefined
+    : fields.find((field) => field.name === name && isFieldApplicable(field, fields, values));
+}
+
+export function RunbookFieldList({
+  runbook: { fields, texts },
+  values,
+  onChange,
+  offers,
+  error,
+}: RunbookFieldListProps) {
+  const t = useWords(en);
+  // What the address set is not folded away. No field moves under the reader's hands.
+  const [preset] = useState(() => new Set(changedAdvancedFields(fields, values).map(({ name }) => name)));
+  const changed = changedAdvancedFields(fields, values).filter(({ name }) => !preset.has(name)).length;
+  const shown = fields.filter((field) => isFieldApplicable(field, fields, values) && !isOnlyChoice(field, offers));
+  const faulty = findInvalidField(fields, values, error);
+  // A form may ask for collections before the backup.
+  const newest = fields.some(({ kind }) => kind === 'backup-set')
+    ? defaultMongoBackupId(offers.sets ?? [], values['until'])
+    : undefined;
+  const isNamed = (values['set'] || 'newest') !== 'newest';
+  const known = newest === undefined || isNamed ? values : { ...values, set: newest };
+  const controls = (some: readonly ParameterField[]) =>
+    some.map((field) => (
+      <div key={field.name} className="stack gap-8">
+        <RunbookFieldControl
+          field={field}
+          value={values[field.name] ?? ''}
+          onChange={(value) => onChange(field.name, value)}
+          offers={offers}
+          values={known}
+          texts={texts}
+        />
+        {error && field === faulty && !error.details?.['isUnanswered'] && (
+          <ErrorNote error={errorWithFieldLabels(error, { fields, texts })} />
+        )}
+      </div>
+    ));
+  const rare = shown.filter((field) => field.rare === true && !preset.has(field.name));
+  return (
+    <div className="stack gap-16">
+      {formSections(shown.filter((field) => field.rare !== true)).map(({ title, fields: grouped }) =>
+        title === undefined ? (
+          <Fragment key="">{controls(grouped)}</Fragment>
+        ) : (
+          <Section key={title.key} title={sayText(title, texts)}>
+            {controls(grouped)}
+          </Section>
+        ),
+      )}
+      {controls(shown.filter(({ name }) => preset.has(name)))}
+      {rare.length > 0 && (
+        <Disclosure
+          summary={
+            <span>
+              {t('form.more')} {changed > 0 && <span className="small">· {t('form.changed', { count: changed })}</span>}
+            </span>
+          }
+        >
+          <div className="stack gap-16">{controls(rare)}</div>
+        </Disclosure>
+      )}
+    </div>
+  );
+}
+
+function Section({ title, children }: { readonly title: string; readonly children: ReactNode }) {
+  return (
+    <section className="stack gap-12 pt-12 border-t border-line">
+      <h3 className="text-body font-semibold">{title}</h3>
+      {children}
+    </section>
+  );
+}
+
+/** Where there is one store, nobody needs to choose it. */
+function isOnlyChoice({ kind, required }: ParameterField, { stores }: RunbookFieldChoices): boolean {
+  return !required && (kind === 'backup-store' || kind === 'backup-stores') && stores !== null && stores.length < 2;
+}
