@@ -179,7 +179,7 @@ const UNPORTABLE: readonly (readonly [call: RegExp, files: RegExp, advice: strin
   [
     /truncate(?:Sync)?\(/,
     /^(?!main\/kit\/files\/plain-file)/,
-    'Windows refuses it while appending: use truncatePlain()',
+    'Windows refuses it while appending: use truncateRegularFile()',
   ],
   [
     /import \{[^}]*\brename\b[^}]*\} from 'node:fs|from 'write-file-atomic'/,
@@ -222,7 +222,7 @@ const OTHER_READERS: Readonly<Record<string, string>> = {
 test('files that people write are read by kit/files/user-file.ts, or in the page by rpc/chosen-file.ts', () => {
   const TAKES_INPUT =
     /^(?:renderer|main\/(?:alerting|approvals|cli\/(?:commands|school)|connect|features|runbook-files|school\/features|settings|terminal))\//;
-  const READS = /\b(?:readFile(?:Sync)?|readPlain|createReadStream|loadEnvFile|readAsText|file\.text)\(/;
+  const READS = /\b(?:readFile(?:Sync)?|readRegularFile|createReadStream|loadEnvFile|readAsText|file\.text)\(/;
   const others = Object.keys(OTHER_READERS);
   const readers = sources.filter((file) => TAKES_INPUT.test(file) && READS.test(textOf(file)));
   assert.deepEqual(

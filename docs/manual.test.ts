@@ -5,7 +5,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Command } from 'commander';
-import { createCliProgram } from '../main/cli/program.ts';
+import { createProgram } from '../main/cli/program.ts';
 import { loadManualTasks } from '../main/features/manual/tasks.ts';
 import { navigationItemOfScreen } from '../renderer/places.ts';
 import { groupRunbooks } from '../renderer/features/runbooks/runbook-list.ts';
@@ -31,7 +31,7 @@ const filesLike = (pattern: string): string[] => globSync(pattern, { cwd: root }
 const bare = (words: string): string => words.replaceAll(/[\u2066-\u2069]/g, '');
 
 const tasks = loadManualTasks();
-const program = await createCliProgram();
+const program = await createProgram();
 const runbooks = new Map((await shippedRunbooks()).map((runbook) => [runbook.id, runbook]));
 
 function labelsIn(language: 'en' | 'ar'): ReadonlySet<string> {

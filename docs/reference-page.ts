@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { createCliProgram } from '../main/cli/program.ts';
+import { createProgram } from '../main/cli/program.ts';
 import { createRunbookFileLibrary } from '../main/runbook-files/file-library.ts';
 import type { Runbook } from '../main/runbook/runbook.ts';
 import { builtInRunbooks as code } from '../main/runbooks/index.ts';
@@ -17,7 +17,7 @@ export async function referencePage(): Promise<string> {
     '# Reference',
     '## Commands',
     '`marsad <command> --help` has the flags and JSON keys. [The command line](command-line.md) has the variables and exit codes.',
-    ...commandBlocks(await createCliProgram()),
+    ...commandBlocks(await createProgram()),
     '## Runbooks',
     'Required parameters are bold, and a value is the default. `marsad runbooks <id>` explains each parameter.',
     runbooks.map(runbookLine).join('\n'),

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { manPage } from '../../main/cli/man-page.ts';
 import { isUnused } from '../../main/cli/package/unused-files.mjs';
-import { createCliProgram } from '../../main/cli/program.ts';
+import { createProgram } from '../../main/cli/program.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const NODE = join('node_modules', 'node', 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
@@ -51,7 +51,7 @@ export async function makeEngineFolder(folder: string): Promise<void> {
     await chmod(join(folder, 'bin', name), 0o755);
   }
   await mkdir(join(folder, MAN), { recursive: true }); // `man` looks there by itself when bin/ is in the PATH
-  await writeFile(join(folder, MAN, 'marsad.1'), manPage(await createCliProgram()));
+  await writeFile(join(folder, MAN, 'marsad.1'), manPage(await createProgram()));
 }
 
 async function copy(path: string, folder: string, isLeftOut: (inside: string) => boolean): Promise<void> {

@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { completeCommandLine, COMPLETION_SCRIPTS, type ShellCompletionSources } from './completion.ts';
 import { manPage } from './man-page.ts';
-import { createCliProgram, createCliProgramForArgs } from './program.ts';
+import { createProgram, createCliProgramForArgs } from './program.ts';
 
 const known: ShellCompletionSources = {
   runbooks: async () => [
@@ -60,7 +60,7 @@ _marsad; printf '[%s]' "\${COMPREPLY[@]}"`;
 });
 
 test('the man page has every command, and no text is taken for a request', async () => {
-  const lines = manPage(await createCliProgram()).split('\n');
+  const lines = manPage(await createProgram()).split('\n');
   for (const usage of ['marsad fleet [options]', 'marsad runs show [options] <run>'])
     assert.ok(lines.includes(`.SS ${usage}`), usage);
   const requests = new Set(lines.filter((line) => /^[.']/.test(line)).map((line) => line.split(' ')[0]));

@@ -3,7 +3,7 @@ import { afterEach, test } from 'node:test';
 import { CommanderError, type Command } from 'commander';
 import { setTerminalLanguage } from '../terminal/words.ts';
 import { shortHelp, usageError } from './help.ts';
-import { createCliProgram, createCliProgramForArgs } from './program.ts';
+import { createProgram, createCliProgramForArgs } from './program.ts';
 
 afterEach(() => setTerminalLanguage('en'));
 
@@ -13,7 +13,7 @@ test('every command and option is explained, in Arabic too', async () => {
     ['ar', /\p{Script=Arabic}/u],
   ] as const) {
     setTerminalLanguage(language);
-    const unsaid = all(await createCliProgram()).flatMap(([name, command]) =>
+    const unsaid = all(await createProgram()).flatMap(([name, command]) =>
       [[name, command.description()], ...command.options.map((each) => [`${name} ${each.long}`, each.description])]
         .filter(([, words = '']) => !letters.test(words))
         .map(([place]) => `${language}: ${place}`),
@@ -25,7 +25,7 @@ test('every command and option is explained, in Arabic too', async () => {
 test('the help is the same whether the commands are loaded or not', async () => {
   for (const language of ['en', 'ar'] as const) {
     setTerminalLanguage(language);
-    assert.equal((await createCliProgramForArgs([])).helpInformation(), (await createCliProgram()).helpInformation());
+    assert.equal((await createCliProgramForArgs([])).helpInformation(), (await createProgram()).helpInformation());
   }
 });
 

@@ -24,7 +24,7 @@ interface Heading {
 }
 
 /** The program with every command, in the language that is spoken when it is called. The man page is made of it. */
-export async function createCliProgram(): Promise<Command> {
+export async function createProgram(): Promise<Command> {
   const program = emptyProgram();
   const registers = await Promise.all(CLI_COMMAND_LOADERS.map(({ load }) => load()));
   for (const [index, { group }] of CLI_COMMAND_LOADERS.entries()) registers[index]!(program.commandsGroup(group));

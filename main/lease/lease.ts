@@ -79,7 +79,7 @@ export type OpenLeasedRun<Context extends LeaseTarget = LeaseTarget> = (
 export interface AcquiredLease {
   readonly views: readonly LeaseView[];
   readonly remarks: readonly Wording[];
-  /** By what is known here (see `OpenedRun.assertHeld`). */
+  /** By what is known here (see `LeasedRun.assertHeld`). */
   assertHeld(): void;
   /** Asks the servers themselves. */
   confirm(): Promise<void>;

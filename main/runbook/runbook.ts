@@ -240,7 +240,7 @@ export interface Runbook<Parameters extends z.ZodType = z.ZodType, Data = unknow
   locks?(data: Data): readonly string[];
   /** True if it is about application servers. The lab of a rehearsal has none that stand for them. */
   readonly needsApps?: boolean;
-  /** Redis servers that are in no cluster yet, by the names of `serverAt`: the lease is held on them. Pure, like `steps`. */
+  /** Redis servers that are in no cluster yet, by the names of `unjoinedNodeId`: the lease is held on them. Pure, like `steps`. */
   newServers?(data: Data): readonly string[];
   /**
    * True if it gives MongoDB a primary, where a set is new or has lost its majority. Nothing could keep a lease there until then: the rules

@@ -1,4 +1,4 @@
-// A HistoryState as the rows a chart draws, and the ticks of its axis: pure, so that gaps and order are tested without a browser.
+// A MetricHistoryState as the rows a chart draws, and the ticks of its axis: pure, so that gaps and order are tested without a browser.
 
 import { HISTORY_WINDOWS, type MetricHistoryState, type HistoryWindow } from '../../shared/model/fleet.ts';
 

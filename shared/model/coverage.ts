@@ -89,7 +89,7 @@ export interface RestorableOplogRange {
 }
 
 /** `not-saved`: there is no slice at all in between. `missing`: a slice that was there once is not found, or is not the one it was.
- * `swap`: see `BaseSet.upTo`. */
+ * `swap`: see `MongoBaseBackup.upTo`. */
 export interface OplogCoverageGap {
   readonly from: ClusterTime;
   readonly to: ClusterTime;

@@ -183,7 +183,7 @@ export const S3Store = z.strictObject({
     .strictObject({ mode: z.enum(['governance', 'compliance']), days: z.number().int().min(1).max(36_500) })
     .optional(),
   /**
-   * `keystore`: StoreKeys of this store. `environment`: as AWS's own tools sign in (variables, profiles, SSO, roles, the machine's). `instance`:
+   * `keystore`: S3AccessKeys of this store. `environment`: as AWS's own tools sign in (variables, profiles, SSO, roles, the machine's). `instance`:
    * the same, as older versions wrote it.
    */
   credentials: z.enum(['keystore', 'environment', 'instance']),

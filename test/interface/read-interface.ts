@@ -146,7 +146,7 @@ function variables(): readonly string[] {
   const spelled = /(?:['`]|env\.)((?:MARSAD|XDG)_[A-Z_]+|[A-Z]+_PROXY|SSH_AUTH_SOCK|SOURCE_DATE_EPOCH)\b(?![ =]\S)/g;
   // Each program of the lab has a variable that is made of its name.
   const programs =
-    namesIn('main/lab/**/*.ts', /(?:type ProgramName|const \w+_PROGRAMS) =([^;]+);/g)
+    namesIn('main/lab/**/*.ts', /(?:type \w*ProgramName|const \w+_PROGRAMS) =([^;]+);/g)
       .join()
       .match(/(?<=')[a-z][a-z-]+(?=')/g) ?? [];
   return [

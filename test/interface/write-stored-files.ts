@@ -28,7 +28,7 @@ const { createApp }: typeof import('../../main/app.ts') = await load('main/app.t
 const { createNodeHost }: typeof import('../../main/kit/node-host.ts') = await load('main/kit/node-host.ts');
 const { createFileLog }: typeof import('../../main/kit/log.ts') = await load('main/kit/log.ts');
 const { systemClock }: typeof import('../../main/kit/system-clock.ts') = await load('main/kit/system-clock.ts');
-const { openWorkerRunCache }: typeof import('../../main/worker/console/known-runs.ts') = await load(
+const { openKnownRuns }: typeof import('../../main/worker/console/known-runs.ts') = await load(
   'main/worker/console/known-runs.ts',
 );
 const { Lifetime }: typeof import('../../shared/lifetime.ts') = await load('shared/lifetime.ts');
@@ -104,7 +104,7 @@ async function backUpContinuously(app: App): Promise<string> {
 /** No worker is started: the release's own code notes one of the console's runs as that of a jump host. */
 async function noteWorkerRun(app: App): Promise<void> {
   const [run] = Object.values((await stateOf(app, 'runs.watch', {})).runs);
-  await openWorkerRunCache(paths.data, console.error).replace(profileId, [
+  await openKnownRuns(paths.data, console.error).replace(profileId, [
     { ...run!, id: 'near-the-data', on: 'jump-host' },
   ]);
 }

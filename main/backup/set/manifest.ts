@@ -279,7 +279,7 @@ export const OplogSliceManifest = z.strictObject({
   /** Hash of all entries in any order (see `ContentHash`). */
   contentHash: z.string(),
   file: SetPath,
-  /** The slice before it, with its link (see `sliceHeader`). Null for the first of a chain. */
+  /** The slice before it, with its link (see `buildOplogSliceHeader`). Null for the first of a chain. */
   previous: z.strictObject({ id: z.string(), link: Sha256 }).nullable(),
   /** Only in a merged slice: the last of its parts, by which the next slice names it. */
   endsAs: z.strictObject({ id: z.string(), link: Sha256 }).optional(),
@@ -327,9 +327,7 @@ function textOf(manifest: object): string {
   return `${JSON.stringify(manifest, null, 1)}\n`;
 }
 
-/**
- * The content of the manifest's file; its checksum has been checked. Throws `not_found`, `damaged`, or `unsupported` for a newer format.
- */
+/** Its checksum has been checked. Throws `not_found`, `damaged`, or `unsupported` for a newer format. */
 export async function readManifestJson(setFolder: string): Promise<Record<string, unknown>> {
   return parseManifestJson(await readManifestText(setFolder));
 }

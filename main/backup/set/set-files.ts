@@ -104,7 +104,7 @@ export async function hasValidFileChecksum(
   return hash.digest('hex') === file.sha256;
 }
 
-/** As `SetFiles.sizes`, but empty if the folder does not exist. */
+/** As `BackupFiles.sizes`, but empty if the folder does not exist. */
 export function fileSizesInFolder(folder: string, known?: Iterable<string>): Promise<ReadonlyMap<string, number>> {
   return backupFilesInFolder(folder)
     .sizes(known)

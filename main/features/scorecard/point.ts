@@ -60,7 +60,7 @@ export interface ScorecardContext {
   readonly nowMs: number;
   /** One fresh reading of all servers. */
   readonly fleet: FleetState;
-  /** `redis` and `mongo` of it only read. `askEachNode` and `askEachMember` take it. */
+  /** `redis` and `mongo` of it only read. `queryEachRedisNode` and `queryEachMongoMember` take it. */
   readonly session: Session;
   readonly engine: Engine;
   /** Aborted when the look ends. */

@@ -24,8 +24,8 @@ test('a value is computed again after a change of the code or its inputs, and wh
 
   let [starts, computed] = [0, 0];
   async function inNewProcess(input: string): Promise<number> {
-    const { cachedForCode } = await import(`${pathToFileURL(module).href}?${(starts += 1)}`);
-    return cachedForCode('count', input, async () => (computed += 1));
+    const { cacheUntilCodeChanges } = await import(`${pathToFileURL(module).href}?${(starts += 1)}`);
+    return cacheUntilCodeChanges('count', input, async () => (computed += 1));
   }
   assert.deepEqual([await inNewProcess('a'), await inNewProcess('a'), await inNewProcess('b')], [1, 1, 2]);
   writeFileSync(join(root, 'shared/limit.ts'), '1');

@@ -55,12 +55,12 @@ test('a process that ends is not kept by a file that never answers', ONLY_UNIX, 
   const script = `
     import { open } from 'node:fs/promises';
     import { mkdirSync, statSync } from 'node:fs';
-    import { exitInAnyCase, keepOthersOut } from ${JSON.stringify(join(import.meta.dirname, '..', 'process', 'exit-guard.ts'))};
+    import { installForcedExitGuard, restrictUmask } from ${JSON.stringify(join(import.meta.dirname, '..', 'process', 'exit-guard.ts'))};
     process.umask(0);
-    keepOthersOut();
+    restrictUmask();
     mkdirSync(process.argv[1] + '.folder');
     if (statSync(process.argv[1] + '.folder').mode & 0o022) throw new Error('others may write');
-    exitInAnyCase();
+    installForcedExitGuard();
     void open(process.argv[1]);
     setTimeout(() => process.exit(0), 200);`;
   const child = spawn(process.execPath, ['--input-type=module', '--eval', script, pipe], { stdio: 'inherit' });

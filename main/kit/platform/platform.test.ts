@@ -75,8 +75,8 @@ test('users whose names differ only in case, or are no file names, each keep the
 });
 
 test('a process of another locale and time zone is alive until it is killed, whoever has its pid afterwards', async () => {
-  const script = `const { ownIdentity } = await import(${JSON.stringify(import.meta.resolve('../process/process-identity.ts'))});
-    console.log(JSON.stringify(ownIdentity())); process.stdin.resume();`;
+  const script = `const { ownProcessIdentity } = await import(${JSON.stringify(import.meta.resolve('../process/process-identity.ts'))});
+    console.log(JSON.stringify(ownProcessIdentity())); process.stdin.resume();`;
   const env = { ...process.env, LC_ALL: 'ar_SA.UTF-8', TZ: 'Pacific/Chatham' };
   const child = spawn(process.execPath, ['--input-type=module', '-e', script, 'مرصد'], { env });
   const ended = once(child, 'exit');

@@ -110,7 +110,7 @@ export function hasIndexPrefix(key: LiveIndex['key'], start: LiveIndex['key']): 
   return turns.every((turn) => turn === turns[0] && turn !== 0);
 }
 
-/** The indexes whose definitions say that they do all the work of this one. Only the server knows whether they do: see `findRedundant`. */
+/** The indexes whose definitions say that they do all the work of this one. Only the server knows whether they do: see `findRedundantIndexes`. */
 export function supersedingIndexes(index: LiveIndex, all: readonly LiveIndex[]): readonly LiveIndex[] {
   if (!isLookupOnlyIndex(index)) return [];
   return all.filter(

@@ -50,7 +50,7 @@ const NO_DOCUMENT: Document = {};
 const sequenceLengths = new WeakMap<object, number>();
 
 /**
- * A field of a command: `{ insert: 'orders', documents: rawSequence('documents', parts) }`. A part may hold many documents. The parts are not
+ * A field of a command: `{ insert: 'orders', documents: rawDocumentSequence('documents', parts) }`. A part may hold many documents. The parts are not
  * copied, so they must stay as they are until the command has settled.
  */
 export function rawDocumentSequence(field: string, parts: readonly Buffer[]): object {

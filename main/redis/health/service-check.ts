@@ -38,7 +38,7 @@ export interface NodeServingStatus {
   readonly isPastValidity: boolean;
   /** The server takes no snapshots, so a failed one was a copy for a replica and says nothing of now. */
   readonly isSavingOff: boolean;
-  /** See `RefusalCounter.deniedWork`. */
+  /** See `ClientRefusalCounter.deniedWork`. */
   readonly deniedWork: number | null;
 }
 

@@ -24,12 +24,13 @@ import {
 } from './peer-views.ts';
 import { buildRedisReading, NodeReadingCache, toObservedNode, type ObservedNode } from './compose-reading.ts';
 import { mostSpecificError } from '../../connect/most-specific-error.ts';
+import { AUTH_FAILURE_BACKOFF_MS } from '../../connect/server-watch.ts';
 import { discoverRedisTopology, NO_NODE_REACHABLE_ERROR } from './discover.ts';
 import { sendStaggeredRequests } from '../../kit/few-at-a-time.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import { openNodeConnection, type NodeConnectionSettings } from '../wire/node-connection.ts';
 import { NodeAddressChangeFinder } from '../health/moved-nodes.ts';
-import { RedisNodeWatch, type NodePollRequest } from './node-watch.ts';
+import { freshClusterMaps, freshInfoByNode, RedisNodeWatch, type NodePollRequest } from './node-watch.ts';
 import type { RedisExporterCache } from '../exporter/exported-servers.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
@@ -51,8 +52,6 @@ export interface NodePollerOptions extends SentinelPollerOptions {
   readonly limits?: typeof LIMITS | undefined;
 }
 
-/** After a refused sign-in the seeds are left alone for a while, so as not to fill the server's log. */
-const REST_AFTER_DENIED_MS = 5000;
 /** How long replicas wait for their primaries to be read. */
 const PRIMARY_HEAD_START_MS = 50;
 const LIMITS = {
@@ -145,7 +144,7 @@ export class NodePoller {
     else await this.#refreshGroup(startMs, leftMs);
     await this.#followMoved(startMs, Math.min(leftMs(), MEETING_MS));
     const askedNode = this.#asked ?? STANDALONE_NODE_ID;
-    const maps = this.#maps(startMs);
+    const maps = freshClusterMaps(this.#watches, startMs);
     const nodes = this.#observe(startMs, maps);
     const reading = buildRedisReading({ mode: this.#mode, askedNode, nodes }, this.#memory);
     if (this.#withUsers)
@@ -165,7 +164,7 @@ export class NodePoller {
   async #discover(timeoutMs: number): Promise<RedisEndpoint> {
     if (this.sentinels !== null) return this.#followSentinels(this.sentinels);
     const { target, known, settings, lifetime, clock } = this.#options;
-    if (this.#denied !== null && !isCooldownOver(this.#denied.untilMs, REST_AFTER_DENIED_MS, clock.now()))
+    if (this.#denied !== null && !isCooldownOver(this.#denied.untilMs, AUTH_FAILURE_BACKOFF_MS, clock.now()))
       throw this.#denied.error;
     const seeds = target.seeds.map((seed) => parseAddress(seed));
     try {
@@ -181,7 +180,7 @@ export class NodePoller {
       return found.seed;
     } catch (error) {
       if (error instanceof AppError && error.code === 'denied')
-        this.#denied = { error, untilMs: clock.now() + REST_AFTER_DENIED_MS };
+        this.#denied = { error, untilMs: clock.now() + AUTH_FAILURE_BACKOFF_MS };
       throw error;
     }
   }
@@ -222,7 +221,7 @@ export class NodePoller {
 
   async #followMoved(startMs: number, timeoutMs: number): Promise<void> {
     if (this.#mode !== 'cluster') return;
-    const sight = { lines: this.#lines, watches: this.#watches, maps: this.#maps(startMs) };
+    const sight = { lines: this.#lines, watches: this.#watches, maps: freshClusterMaps(this.#watches, startMs) };
     if (!(await this.#moved.update(sight, timeoutMs))) return;
     const askedAt = this.endpoint(this.#asked ?? '') ?? parseAddress(this.#options.target.seeds[0]!);
     await this.#askAll(this.#adopt(this.#lines, askedAt), 'all', timeoutMs);
@@ -341,18 +340,13 @@ export class NodePoller {
     const reported = this.sentinels?.reported() ?? null;
     let isComplete = false;
     for (let step = 0; step < MAX_STEPS && !isComplete; step += 1) {
-      const lines = this.#group.next(this.#lines, this.#answers(startMs), wasRead, reported);
+      const lines = this.#group.next(this.#lines, freshInfoByNode(this.#watches, startMs), wasRead, reported);
       isComplete = this.#adopt(lines, askedAt).length === 0;
       if (isComplete && step < MAX_STEPS - 1)
         isComplete = this.#adopt(this.#group.withSeeds(lines), askedAt).length === 0;
       // All again: a replica has to be asked after its primary, or its lag is not known.
       if (!isComplete) await this.#askAll(this.#lines, 'all', Math.min(leftMs(), MEETING_MS));
     }
-  }
-
-  #answers(startMs: number): RedisInfoByNode {
-    const live = [...this.#watches].filter(([, watch]) => watch.presence(startMs) === 'live');
-    return new Map(live.flatMap(([id, { answer }]) => (answer === null ? [] : [[id, answer.info] as const])));
   }
 
   /** Opens and closes sockets as the map says. Returns the lines of those that are new. */
@@ -384,7 +378,7 @@ export class NodePoller {
 
   #observe(startMs: number, maps: ClusterMaps): ObservedNode[] {
     const isCluster = this.#mode === 'cluster';
-    const answers: RedisInfoByNode = isCluster ? new Map() : this.#answers(startMs);
+    const answers: RedisInfoByNode = isCluster ? new Map() : freshInfoByNode(this.#watches, startMs);
     const wordOfGroup = (line: ClusterNodeLine): PeerReachabilityReport | null =>
       this.sentinels?.wordOn(formatAddress(line)) ?? replicationPeerReport(line, this.#lines, answers);
     return this.#lines.map((reported) => {
@@ -398,14 +392,5 @@ export class NodePoller {
       const hasMoved = own === 'live' && watch && this.#moved.hasMoved(line.id, watch, maps, this.#endpointOf);
       return hasMoved ? { ...node, presence: own, hasMoved: true } : node;
     });
-  }
-
-  /** Only maps of this tick say who is up now. */
-  #maps(startMs: number): ClusterMaps {
-    const maps = new Map<string, ClusterMap>();
-    this.#watches.forEach((watch, id) => {
-      if (watch.answer?.map && watch.presence(startMs) === 'live') maps.set(id, watch.answer.map);
-    });
-    return maps;
   }
 }

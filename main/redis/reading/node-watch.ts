@@ -11,7 +11,8 @@ import type { RedisExporterSample } from '../exporter/exported-servers.ts';
 import { parseClusterNodes, type ClusterNodeLine } from './parse-cluster-nodes.ts';
 import { parseNodeSelfReport, type NodeSelfReport } from './self-report.ts';
 import { LazyRedisInfo, type RedisInfo } from './parse-info.ts';
-import type { ClusterMap } from './peer-views.ts';
+import type { ClusterMap, ClusterMaps } from './peer-views.ts';
+import type { RedisInfoByNode } from './replication-group.ts';
 import { parseErrorStats } from '../health/refusal-counter.ts';
 import { NodeServingCheck, type NodeServingStatus } from '../health/service-check.ts';
 import type { AclUsers } from '../acl/user-differences.ts';
@@ -173,4 +174,18 @@ function orEmpty(part: string | AppError | undefined): string {
 
 function mapOf(part: string | AppError | undefined): ClusterMap | null {
   return typeof part === 'string' ? new Map(parseClusterNodes(part).map((line) => [line.id, line])) : null;
+}
+
+/** Only the maps of this tick say who is up now. */
+export function freshClusterMaps(watches: ReadonlyMap<string, RedisNodeWatch>, sinceMs: number): ClusterMaps {
+  const maps = new Map<string, ClusterMap>();
+  watches.forEach((watch, id) => {
+    if (watch.answer?.map && watch.presence(sinceMs) === 'live') maps.set(id, watch.answer.map);
+  });
+  return maps;
+}
+
+export function freshInfoByNode(watches: ReadonlyMap<string, RedisNodeWatch>, sinceMs: number): RedisInfoByNode {
+  const live = [...watches].filter(([, watch]) => watch.presence(sinceMs) === 'live');
+  return new Map(live.flatMap(([id, { answer }]) => (answer === null ? [] : [[id, answer.info] as const])));
 }

@@ -28,7 +28,7 @@ const Stored = z.looseObject({ runs: z.array(z.custom<WorkerRun>((run) => Summar
 
 const MAX_RUNS = 500;
 
-export function openWorkerRunCache(dataFolder: string, report: (error: unknown) => void): WorkerRunCache {
+export function openKnownRuns(dataFolder: string, report: (error: unknown) => void): WorkerRunCache {
   const file = createJsonFileStore({
     path: join(dataFolder, 'worker-runs.json'),
     schema: Stored,

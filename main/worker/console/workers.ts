@@ -18,7 +18,7 @@ import { toClientSafeError } from '../../kit/handlers.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
 import type { Log } from '../../kit/log.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
-import { openWorkerRunCache } from './known-runs.ts';
+import { openKnownRuns } from './known-runs.ts';
 import {
   openWorkerClient,
   type WorkerClientContext,
@@ -61,7 +61,7 @@ const REST_AFTER_FAILURE_MS = 15_000;
 export async function createWorkers(options: WorkerManagerOptions): Promise<WorkerManager> {
   const { host, fleet, clock, log, report } = options;
   const lifetime = options.lifetime.child('workers');
-  const known = openWorkerRunCache(host.paths.data, report);
+  const known = openKnownRuns(host.paths.data, report);
   lifetime.add(known.idle);
   const state = createLiveState<WorkersState>({ runs: await known.read(), contacts: {} }, WORKERS_TABLES);
   const links = new Map<string, Link>();

@@ -15,7 +15,7 @@ import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import { saveSettings, useSettings } from '../shell/use-settings.ts';
 import en from './en.json';
-import styles from './PromisePanel.module.css';
+import styles from './BackupReliabilityPanel.module.css';
 
 const DAYS = [1, 3, 7, 14, 30, 90];
 

@@ -13,7 +13,7 @@ import { useViewWords } from '../../views/view-words.ts';
 import { ViewTable } from '../../views/ViewTable.tsx';
 import { useRestoreLeftovers } from '../../stores/use-asked-again.ts';
 import en from './en.json';
-import styles from './RestoresLeftPanel.module.css';
+import styles from './RestoreLeftoversPanel.module.css';
 
 export function RestoreLeftoversPanel() {
   const t = useWords(en);

@@ -16,7 +16,7 @@ import { SearchablePagedList } from '../../views/SearchablePagedList.tsx';
 import { timeRangeAround, recorderHref } from '../recorder/range.ts';
 import { mergeSlotMigrationEvents } from './event-lines.ts';
 import en from './en.json';
-import styles from './EventList.module.css';
+import styles from './FleetEventList.module.css';
 
 type Filter = FleetSubsystem | 'all';
 const FILTERS: readonly Filter[] = ['all', 'redis', 'mongo', 'backup'];

@@ -7,7 +7,7 @@ import { TextField } from '../../components/Field.tsx';
 import { useWords } from '../../words/words.ts';
 import { parseInteger } from '../../../shared/input/numbers.ts';
 import en from './en.json';
-import styles from './KeyFinder.module.css';
+import styles from './KeySlotLookup.module.css';
 
 export const KeySlotLookup = memo(function KeyFinder({ onFound }: { readonly onFound: (slot: number) => void }) {
   const t = useWords(en);

@@ -7,7 +7,7 @@ import { shardColour } from '../../charts/shard-colour.ts';
 import { ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
-import styles from './OwnersTable.module.css';
+import styles from './SlotOwnersTable.module.css';
 
 export interface SlotOwnersTableProps {
   readonly fleet: FleetState;

@@ -10,7 +10,7 @@ import type {
 import type { ExportedDocument } from '../../model/run.ts';
 import { defineRpcCall, ProfileIdInput } from '../define.ts';
 
-/** By the names of `USUAL_ANSWERS`. What is left out has its usual value. */
+/** By the names of `DEFAULT_PROVISIONING_INPUTS`. What is left out has its usual value. */
 const answers = z.record(z.string().max(100), z.string().max(20_000)).default({});
 const profileId = z.string().max(100).nullable().default(null);
 

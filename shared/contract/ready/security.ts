@@ -9,7 +9,7 @@ import { defineRpcCall, ProfileIdInput } from '../define.ts';
 export interface SecurityState {
   /** Null: nothing was probed yet, or the profile has named other servers since. */
   readonly report: SecurityReport | null;
-  /** For the file at `PROOF_PATH`. It opens nothing, and is meant to be published. */
+  /** For the file at `SITE_OWNERSHIP_PROOF_PATH`. It opens nothing, and is meant to be published. */
   readonly proofToken: string;
   readonly loginPaths: readonly string[];
   /** Of the profile's site and load balancer. */

@@ -65,9 +65,6 @@ test('every reading says something of servers that are well', async () => {
     const which = of === 'needed' ? (name.startsWith('redis') ? node : member) : null;
     const other = { 'redis.config': 'maxmemory-policy', 'mongo.index': 'local.startup_log _id' }[name];
     const found = await read({ ...bench.context }, other ?? (which && `${which.host}:${which.port}`));
-    console.log(
-      `${name.padEnd(28)} ${String(found.value)} ${JSON.stringify(found.why ?? '')} ${JSON.stringify(found.lines ?? [])}`,
-    );
     const mayBeUnknown = ['backup.last.age', 'backup.last.verified-age', 'redis.hit-rate'].includes(name);
     if (name.startsWith('apps.')) assert.equal(found.value, null, 'this profile has no application servers');
     else if (!mayBeUnknown) assert.notEqual(found.value, null, `${name}: ${found.why}`);

@@ -145,8 +145,8 @@ test("without an authority in the file, the system's count", async () => {
     join(folder, 'system'),
     JSON.stringify({ clusters, contexts: [{ name: 'x', context: { cluster: 'c' } }] }),
   );
-  const script = `const { KubeClient, PODS } = await import('./main/kubernetes/client.ts');
-    await new KubeClient({ context: 'x', namespace: 'shop' }).list(PODS);`;
+  const script = `const { KubeClient, KUBE_PODS_RESOURCE } = await import('./main/kubernetes/client.ts');
+    await new KubeClient({ context: 'x', namespace: 'shop' }).list(KUBE_PODS_RESOURCE);`;
   const env = { KUBECONFIG: join(folder, 'system'), SSL_CERT_FILE: join(folder, 'root.pem') };
   const { error } = await observe(() => run(process.execPath, ['--input-type=module', '-e', script], { env }));
   assert.equal(error, null);

@@ -93,7 +93,7 @@ export function commonClusterTime(segments: readonly CollectionSegment[]): strin
     : null;
 }
 
-/** Throws `CollectionGone`. */
+/** Throws `CollectionDroppedError`. */
 export async function dumpCollection(
   found: ListedCollection,
   options: DumpCollectionOptions,

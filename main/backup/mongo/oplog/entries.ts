@@ -153,3 +153,9 @@ export function partOfTransaction(entry: OplogEntry): PartOfTransaction | null {
     count: bsonNumberField(own, 'count'),
   };
 }
+
+/** Only their end counts, or they do not change documents. */
+export const NO_OP_OPLOG_COMMANDS = /^(startIndexBuild|commitTransaction|abortTransaction|dbCheck)$/;
+
+/** Operations before them would otherwise meet nothing, or another collection of that name. */
+export const BARRIER_OPLOG_COMMANDS = new Set(['drop', 'dropDatabase', 'renameCollection']);

@@ -28,6 +28,8 @@ import {
   type ScratchCollectionContext,
 } from './catalogue-model.ts';
 import {
+  BARRIER_OPLOG_COMMANDS,
+  NO_OP_OPLOG_COMMANDS,
   oplogCommandName,
   operationsInApplyOps,
   partOfTransaction,
@@ -71,12 +73,6 @@ export interface OplogReplayOptions {
   readonly signal: AbortSignal;
   readonly onOperations: (count: number) => void;
 }
-
-/** Only their end counts, or they do not change documents. */
-const WITHOUT_EFFECT = /^(startIndexBuild|commitTransaction|abortTransaction|dbCheck)$/;
-
-/** Operations before them would otherwise meet nothing, or another collection of that name. */
-const MUST_STAND_ALONE = new Set(['drop', 'dropDatabase', 'renameCollection']);
 
 /** Some of what it returns may be left out. Throws `unsupported` for an unknown entry, and `ReplayNotResumable`. */
 export async function replayOplog(options: OplogReplayOptions): Promise<readonly ReplayCollectionState[]> {
@@ -223,8 +219,8 @@ class Replaying {
       return;
     }
     const database = databaseOfNamespace(operation.namespace);
-    if (!this.#isWanted(database) || WITHOUT_EFFECT.test(command)) return;
-    if (MUST_STAND_ALONE.has(command)) await this.#points.alone(isInside);
+    if (!this.#isWanted(database) || NO_OP_OPLOG_COMMANDS.test(command)) return;
+    if (BARRIER_OPLOG_COMMANDS.has(command)) await this.#points.alone(isInside);
     else await this.#batch.flush();
     this.#points.collectionsChanged();
     const o = decodeCopy(operation.o);

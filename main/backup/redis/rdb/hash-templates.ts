@@ -7,7 +7,8 @@ import { damaged } from '../../set/errors.ts';
 import { RdbValueWriter } from './older-form.ts';
 import type { RdbCursor } from './rdb-cursor.ts';
 import { type RdbValuePart, RDB_HASH_TEMPLATE_TYPE } from './rdb-grammar.ts';
-import { listpackElements, readHashTemplateFields, readHashTemplateValues } from './value-elements.ts';
+import { readHashTemplateFields, readHashTemplateValues } from './value-elements.ts';
+import { listpackElements } from './packed-elements.ts';
 
 /** For all templates of a file, which stay in memory while it is read. */
 const MAX_TEMPLATE_BYTES = 64 * 1024 * 1024;

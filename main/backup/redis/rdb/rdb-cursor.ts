@@ -1,4 +1,4 @@
-// Reads the basic parts of an RDB from a window of its bytes. If the window ends too early it throws NEED_MORE, and `needed` says how far
+// Reads the basic parts of an RDB from a window of its bytes. If the window ends too early it throws RDB_NEED_MORE_BYTES_ERROR, and `needed` says how far
 // the window must reach. The record is then read again from its start.
 
 import { damaged, type CorruptionErrorKey } from '../../set/errors.ts';

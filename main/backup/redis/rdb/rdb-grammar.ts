@@ -138,7 +138,7 @@ const OLD_MODULE_TYPE = 6;
 
 /**
  * Finds where a value ends. Its bytes stay as they are, because RESTORE takes them unchanged. The whole value must be in the window. Throws
- * NEED_MORE, `damaged`, `unsupported`.
+ * RDB_NEED_MORE_BYTES_ERROR, `damaged`, `unsupported`.
  */
 export function skipRdbValueParts(cursor: RdbCursor, parts: readonly RdbValuePart[]): void {
   for (const part of parts) {
@@ -217,7 +217,7 @@ export class LargeRdbValueSkipper {
   }
 
   /**
-   * Moves on by one part, or as far as its bytes are there. Returns true at the end of the value. Throws NEED_MORE if it could not move.
+   * Moves on by one part, or as far as its bytes are there. Returns true at the end of the value. Throws RDB_NEED_MORE_BYTES_ERROR if it could not move.
    */
   step(cursor: RdbCursor): boolean {
     if (this.#bytesLeft > 0) {

@@ -7,7 +7,7 @@ export interface KeyCommand<Note> {
   /** Copied at once, so it may be borrowed. */
   readonly key: Buffer;
   readonly database: number;
-  /** What stands before the key: see `commandHead`. */
+  /** What stands before the key: see `respCommandHeader`. */
   readonly head: Buffer;
   /** Writes the arguments behind the key. It is called at once. */
   readonly rest?: (out: RespCommandWriter) => void;

@@ -29,7 +29,7 @@ export interface ShardFollowerContext {
   untilRoom(): Promise<void> | null;
   /** The stream has begun anew, so a full backup may be needed. */
   onBreak(): void;
-  /** The primary does not continue what the record has. See `RedisBranch` for `sharedMs`. */
+  /** The primary does not continue what the record has. See `RedisHistoryBranch` for `sharedMs`. */
   onFork(record: ShardReplicationBuffer, sharedMs: number | null): void;
   /** A connection was lost, perhaps to a failover. */
   onDetached(): void;

@@ -159,13 +159,11 @@ async function runDefinition(
   command: string,
   options: Document,
 ): Promise<readonly UnrevertedSchemaChange[]> {
-  const running = client
-    .db(at.database)
-    .command({
-      [command]: at.name,
-      ...options,
-      writeConcern: { w: 'majority', wtimeout: MEMBER_RECONNECT_TIMEOUT_MS },
-    });
+  const running = client.db(at.database).command({
+    [command]: at.name,
+    ...options,
+    writeConcern: { w: 'majority', wtimeout: MEMBER_RECONNECT_TIMEOUT_MS },
+  });
   return (await isAcceptedByServer(running)) ? [] : Object.keys(options).map((name) => refusal(at, name));
 }
 

@@ -78,7 +78,7 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
   }[] = [];
   #nextLookMs = 0;
 
-  /** `index` must have the tables `KEY_TABLES`. */
+  /** `index` must have the tables `REVERT_KEY_TABLES_SQL`. */
   constructor(history: RedisRevertSource, selection: RedisRevertSelection, index: RevertWriteIndex) {
     this.#history = history;
     this.#index = index;

@@ -43,7 +43,7 @@ export class SmallFileCache {
 export interface BucketFilesOptions {
   readonly signal?: AbortSignal | undefined;
   readonly cache?: SmallFileCache | undefined;
-  /** See `DraftOptions`. */
+  /** See `BackupDraftOptions`. */
   readonly defersWrites?: boolean | undefined;
   /** True for a copy: parts of a large file survive a failure, and are not sent again. */
   readonly resumes?: boolean;

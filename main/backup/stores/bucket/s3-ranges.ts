@@ -17,7 +17,7 @@ interface Range {
   readonly reservedBytes: number;
 }
 
-/** See `SetFiles.read`. Nothing is read ahead until the second piece is asked for, because many callers need only the first. */
+/** See `BackupFiles.read`. Nothing is read ahead until the second piece is asked for, because many callers need only the first. */
 export async function* readS3ObjectRanges(
   bucket: S3Bucket,
   path: string,

@@ -47,11 +47,11 @@ test('a due time is taken once, and known to everybody afterwards', async (conte
 test('processes that race for the same times: each time has one winner', async (context) => {
   const folder = await dataFolder(context);
   const script = `
-    import { createClaims, outcomeId } from ${JSON.stringify(join(import.meta.dirname, 'claims.ts'))};
-    const claims = createClaims(process.argv[1]);
+    import { createScheduleClaims, scheduleOutcomeId } from ${JSON.stringify(join(import.meta.dirname, 'claims.ts'))};
+    const claims = createScheduleClaims(process.argv[1]);
     const won = [];
     for (let dueMs = 1; dueMs <= 60; dueMs += 1) {
-      const claim = { id: outcomeId('nightly', dueMs), scheduleId: 'nightly', dueMs, claimedMs: 0, endedMs: null, kind: 'due',
+      const claim = { id: scheduleOutcomeId('nightly', dueMs), scheduleId: 'nightly', dueMs, claimedMs: 0, endedMs: null, kind: 'due',
         result: 'claimed', skipped: null, runId: null, missedBefore: 0, error: null, process: { pid: process.pid, started: 'x' } };
       if (await claims.take(claim)) won.push(dueMs);
     }

@@ -1,4 +1,4 @@
-// A backup whose bytes are copied by other processes, where the engine has a `PartRunner`: both ends of that.
+// A backup whose bytes are copied by other processes, where the engine has a `BackupPartRunner`: both ends of that.
 
 import { z } from 'zod';
 import { Lifetime } from '../../../../shared/lifetime.ts';

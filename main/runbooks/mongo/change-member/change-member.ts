@@ -220,7 +220,7 @@ const mayStayPrimary = ({ member, wanted }: ChangeData): CheckStep => ({
   },
 });
 
-/** Who gets a vote may lead only after a second change: see `votesFirst`. */
+/** Who gets a vote may lead only after a second change: see `grantVotesBeforePriority`. */
 function commandsOf({ memberId, wanted, tags, isNewVoter }: ChangeData): readonly string[] {
   const steps = isNewVoter && wanted.priority > 0 ? [{ ...wanted, priority: 0 }, wanted] : [wanted];
   return steps.map(({ delaySeconds, ...rest }) => {

@@ -11,7 +11,7 @@ import type { Reading, RunbookContext, StepContext } from '../../../runbook/runb
 import { readUnjoinedNode, type ClusterMeetAddress } from './outsider.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 
-/** A node id, or the name that `serverAt` gives; and `host:port`. */
+/** A node id, or the name that `unjoinedNodeId` gives; and `host:port`. */
 export interface ServerName {
   readonly id: string;
   readonly label: string;

@@ -7,7 +7,7 @@ import { HealthIcon } from '../../../components/Health.tsx';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
 import en from '../en.json';
-import styles from './SetChecks.module.css';
+import styles from './BackupCheckResults.module.css';
 
 export function BackupCheckResults({ set: { verified, proven, drill } }: { readonly set: BackupSet }) {
   const t = useWords(en);

@@ -23,7 +23,7 @@ import { BackupCheckResults } from './BackupCheckResults.tsx';
 import { BackupWarnings } from './BackupWarnings.tsx';
 import { BackupStatusLabel } from './BackupTable.tsx';
 import en from '../en.json';
-import styles from './SetInspector.module.css';
+import styles from './BackupInspector.module.css';
 
 export interface BackupInspectorProps {
   readonly set: BackupSet | undefined;

@@ -10,7 +10,7 @@ import { formatDateTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import { backupChartBars, type BackupChartBar } from './set-strip.ts';
 import en from '../en.json';
-import styles from './Glance.module.css';
+import styles from './BackupSummaryPanel.module.css';
 
 export interface BackupSummaryPanelProps {
   /** Newest first. */

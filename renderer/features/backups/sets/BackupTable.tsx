@@ -11,7 +11,7 @@ import { ViewTable } from '../../../views/ViewTable.tsx';
 import { formatTimeOrDateTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import en from '../en.json';
-import styles from './SetTable.module.css';
+import styles from './BackupTable.module.css';
 
 export interface BackupTableProps {
   readonly sets: readonly BackupSet[];

@@ -9,7 +9,7 @@ import { href } from '../../../route.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import en from '../en.json';
-import styles from './SetChecks.module.css';
+import styles from './BackupCheckResults.module.css';
 
 export function BackupWarnings({ set }: { readonly set: BackupSet }) {
   const say = useViewWords();

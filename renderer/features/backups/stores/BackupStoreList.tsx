@@ -15,7 +15,7 @@ import { AcceptBackupSizeLink } from '../sets/BackupWarnings.tsx';
 import { RemovePartialBackupDialog, type UnfinishedBackupFolder } from './RemovePartialBackupDialog.tsx';
 import { UnfinishedBackupList } from './UnfinishedBackupList.tsx';
 import en from '../en.json';
-import styles from './StoreList.module.css';
+import styles from './BackupStoreList.module.css';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { href } from '../../../route.ts';
 

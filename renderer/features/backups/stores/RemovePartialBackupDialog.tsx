@@ -12,7 +12,7 @@ import { call, toAppError } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import en from '../en.json';
 import commonEn from '../../../words/en.json';
-import styles from './RemoveUnfinishedDialog.module.css';
+import styles from './RemovePartialBackupDialog.module.css';
 
 export interface UnfinishedBackupFolder {
   readonly store: string;

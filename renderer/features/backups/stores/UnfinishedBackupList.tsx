@@ -10,7 +10,7 @@ import { useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
 import { useRunningBackup } from '../RunningBackup.tsx';
 import en from '../en.json';
-import styles from './UnfinishedList.module.css';
+import styles from './UnfinishedBackupList.module.css';
 
 export interface UnfinishedBackupListProps {
   readonly store: BackupStoreState;

@@ -21,7 +21,7 @@ import { useViewWords } from '../../../views/view-words.ts';
 import { formatDateTime, formatDay, formatExactTime, formatMinute, formatRate } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import en from './en.json';
-import styles from './TimelineChart.module.css';
+import styles from './BackupTimelineChart.module.css';
 
 const DAY_MS = 86_400_000;
 const MOST_TICKS = 7;

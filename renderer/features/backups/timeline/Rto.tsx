@@ -11,7 +11,7 @@ import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { usePolledQuery } from '../../../stores/use-asked-again.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
-import styles from '../PromisePanel.module.css';
+import styles from '../BackupReliabilityPanel.module.css';
 import en from './en.json';
 
 const PERIOD_MS = 30_000;
