@@ -15,7 +15,7 @@ export interface HistoryView {
   readonly stepMs: number | null;
   readonly servers: readonly FigureHistoryRow[];
   /** Oldest first; times in which nobody watched are among them. */
-  readonly events: readonly EventRow[];
+  readonly events: readonly HistoryEventTableRow[];
 }
 
 export interface FigureHistoryRow {
@@ -28,7 +28,7 @@ export interface FigureHistoryRow {
   readonly values: readonly (number | null)[];
 }
 
-export interface EventRow {
+export interface HistoryEventTableRow {
   readonly atMs: number;
   readonly health: Health;
   readonly event: Wording;
@@ -42,7 +42,7 @@ export function historyView(
   figure: RecordedFigure | null = null,
   lines: RecordedSeriesSet | null = null,
 ): HistoryView {
-  const reported = events.map(({ atMs, health, title }): EventRow => ({
+  const reported = events.map(({ atMs, health, title }): HistoryEventTableRow => ({
     atMs,
     health,
     event: engineTextToWording(title),
@@ -72,7 +72,7 @@ export function recordingGapTitle({ fromMs, toMs }: Gap): Text {
   return engineText('event.unwatched', { tookMs: toMs - fromMs });
 }
 
-function gapRow(gap: Gap): EventRow {
+function gapRow(gap: Gap): HistoryEventTableRow {
   return { atMs: gap.fromMs, health: 'unknown', event: engineTextToWording(recordingGapTitle(gap)), untilMs: gap.toMs };
 }
 
@@ -87,7 +87,7 @@ function meanOf(values: readonly (number | null)[]): number | null {
   return reported.length === 0 ? null : reported.reduce((sum, value) => sum + value, 0) / reported.length;
 }
 
-export const EVENT_COLUMNS: readonly NamedColumn<EventRow>[] = [
+export const EVENT_COLUMNS: readonly NamedColumn<HistoryEventTableRow>[] = [
   { id: 'atMs', title: 'history.at', as: 'when' },
   {
     id: 'event',

@@ -3,7 +3,7 @@
 import type { incidentsContract } from '../../../shared/contract/incidents.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
-import type { IncidentChanges } from './incident-journal.ts';
+import type { IncidentEdits } from './incident-journal.ts';
 import { getIncidentService } from './start-incidents.ts';
 
 export async function incidentsHandlers(engine: Engine): Promise<Handlers<typeof incidentsContract>> {
@@ -13,7 +13,7 @@ export async function incidentsHandlers(engine: Engine): Promise<Handlers<typeof
     'incident.watch': ({ incidentId }) => ({ live: incidents.incident(incidentId) }),
     'incidents.open': async (declaration) => ({ incidentId: await incidents.open(declaration) }),
     'incidents.update': async ({ incidentId, ...changes }) => {
-      await incidents.update(incidentId, changes as IncidentChanges); // JSON knows no undefined
+      await incidents.update(incidentId, changes as IncidentEdits); // JSON knows no undefined
       return null;
     },
     'incidents.advance': async ({ incidentId, to }) => {

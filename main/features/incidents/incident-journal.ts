@@ -21,7 +21,7 @@ import { parseFailure } from '../../../shared/input/fault.ts';
 import { damagedFileError } from '../../settings/stored-file.ts';
 
 /** What of an incident people may correct. */
-export interface IncidentChanges {
+export interface IncidentEdits {
   readonly title?: string;
   readonly severity?: IncidentSeverity;
   readonly impact?: string;
@@ -61,7 +61,7 @@ export type IncidentEvent =
       readonly startedMs: number;
       readonly by: string;
     }
-  | { readonly type: 'changed'; readonly changes: IncidentChanges; readonly by: string }
+  | { readonly type: 'changed'; readonly changes: IncidentEdits; readonly by: string }
   | { readonly type: 'phase'; readonly to: IncidentPhase; readonly by: string }
   | { readonly type: 'task'; readonly task: string; readonly done: boolean; readonly by: string }
   | { readonly type: 'note'; readonly text: string; readonly by: string }

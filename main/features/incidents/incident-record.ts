@@ -14,7 +14,7 @@ import {
 } from '../../../shared/model/alerting/incident.ts';
 import type { RunStatus } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
-import type { IncidentChanges, IncidentEntry, IncidentSubject } from './incident-journal.ts';
+import type { IncidentEdits, IncidentEntry, IncidentSubject } from './incident-journal.ts';
 import { engineText } from '../../../shared/texts/texts.ts';
 import { appError } from '../../kit/app-error.ts';
 
@@ -140,7 +140,7 @@ function phaseChange(
 
 function applyChanges(
   record: IncidentRecord,
-  changes: IncidentChanges,
+  changes: IncidentEdits,
   entry: IncidentEntry & { by: string },
 ): IncidentRecord {
   const { state } = record;
@@ -165,7 +165,7 @@ function applyChanges(
 /** One line per thing that is really another now; the post-mortem's texts are no events of the incident. */
 function changeLines(
   { incident, impact, people }: IncidentState,
-  changes: IncidentChanges,
+  changes: IncidentEdits,
   entry: IncidentEntry & { by: string },
 ): Line[] {
   const tell = (title: Text, more?: Partial<Line>): Line => line(entry, 'incident', title, entry.by, more);

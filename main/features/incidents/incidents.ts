@@ -19,7 +19,7 @@ import {
   appendIncidentEntries,
   listIncidents,
   readIncidentEntries,
-  type IncidentChanges,
+  type IncidentEdits,
   type IncidentEvent,
   type ObservedIncidentEvent,
 } from './incident-journal.ts';
@@ -44,7 +44,7 @@ export interface Incidents {
   /** Resolves with its id when it is on the disk. */
   open(declaration: IncidentDeclaration): Promise<string>;
   /** Also after it was closed: post-mortems take their time. Nothing is written where nothing changes. */
-  update(id: string, changes: IncidentChanges): Promise<void>;
+  update(id: string, changes: IncidentEdits): Promise<void>;
   advance(id: string, to: IncidentPhase): Promise<void>;
   tick(id: string, task: string, done: boolean): Promise<void>;
   note(id: string, text: string): Promise<void>;
@@ -222,7 +222,7 @@ async function followJournals(clock: Clock, over: AbortSignal, look: () => Promi
   }
 }
 
-function isSame({ incident, impact, people, postMortem }: IncidentState, changes: IncidentChanges): boolean {
+function isSame({ incident, impact, people, postMortem }: IncidentState, changes: IncidentEdits): boolean {
   const now = { title: incident.title, severity: incident.severity, startedMs: incident.startedMs, impact, people };
   const { postMortem: written, ...rest } = changes;
   const same = <T extends object>(before: T, after: Partial<T>): boolean =>

@@ -13,8 +13,8 @@ import { findRedundantIndexes } from '../../mongo/queries/ask-planner.ts';
 import {
   indexBuildParameters,
   matchDeclaredIndexes,
-  parseIndexCatalogue,
-  type IndexCatalogue,
+  parseDeclaredIndexes,
+  type DeclaredIndexFile,
 } from '../../mongo/queries/declared-indexes.ts';
 import {
   hasIndexPrefix,
@@ -182,9 +182,9 @@ async function usesOn(
   return new Map(found);
 }
 
-function declaredOf({ profile }: Session): { readonly catalogue: IndexCatalogue; readonly fault: Wording | null } {
+function declaredOf({ profile }: Session): { readonly catalogue: DeclaredIndexFile; readonly fault: Wording | null } {
   try {
-    const { value = {}, fault } = parseIndexCatalogue(profile.mongo?.indexes ?? '');
+    const { value = {}, fault } = parseDeclaredIndexes(profile.mongo?.indexes ?? '');
     return { catalogue: value, fault: fault ? describeParseError(fault) : null };
   } catch (error) {
     return { catalogue: {}, fault: errorWording(error as Error) };

@@ -16,7 +16,7 @@ export interface ConnectionsWatcherOptions {
   readonly onReading: (profileId: string, state: FleetState) => void;
 }
 
-export interface ConnectionsWatcher {
+export interface AllProfilesMonitor {
   /** Looks for connections that came, opened or closed. */
   look(): void;
   /** Those that are open, by the id of their profile. */
@@ -32,7 +32,7 @@ interface Held {
   readonly release: () => void;
 }
 
-export function watchAllConnections({ fleet, clock, onReading }: ConnectionsWatcherOptions): ConnectionsWatcher {
+export function watchAllConnections({ fleet, clock, onReading }: ConnectionsWatcherOptions): AllProfilesMonitor {
   const held = new Map<string, Held>();
   /** Closed by the user, as they were then: one that was changed since is opened again. */
   const closed = new Map<string, Profile>();

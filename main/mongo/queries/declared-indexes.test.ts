@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { indexBuildParameters, parseIndexCatalogue } from './declared-indexes.ts';
+import { indexBuildParameters, parseDeclaredIndexes } from './declared-indexes.ts';
 import { supersedingIndexes, parseLiveIndex } from './live-index.ts';
 import { differingIndexOptions, formatIndexDifferences, differsOnlyInTtl, isSameIndexKey } from './same-index.ts';
 
 test('the example that Marsad ships can be read, and no index of it is redundant', () => {
-  const catalogue = parseIndexCatalogue(
+  const catalogue = parseDeclaredIndexes(
     readFileSync(new URL('../../../assets/wanted-indexes.yaml', import.meta.url), 'utf8'),
   ).value!;
   assert.ok(Object.keys(catalogue).length >= 10);
@@ -38,7 +38,7 @@ test('only another expiry is corrected without a build', () => {
 });
 
 test('what is missing is built as it is declared: with its name, its order of fields and every digit', () => {
-  const catalogue = parseIndexCatalogue(`
+  const catalogue = parseDeclaredIndexes(`
 shop.a:
   - keys: { b: 1, 2: -1 }
     name: mine

@@ -44,10 +44,10 @@ const Catalogue = z.record(z.string().regex(/^[^.\s]+\..+$/), z.array(Declared),
 });
 
 /** By namespace. */
-export type IndexCatalogue = Readonly<Record<string, readonly IndexDefinition[]>>;
+export type DeclaredIndexFile = Readonly<Record<string, readonly IndexDefinition[]>>;
 
 /** Throws `bad_request` for a value that is no BSON. */
-export function parseIndexCatalogue(text: string): ParseResult<IndexCatalogue> {
+export function parseDeclaredIndexes(text: string): ParseResult<DeclaredIndexFile> {
   const yaml = parseYamlText(text);
   if (yaml.fault) return yaml;
   const [issue] = Catalogue.safeParse(yaml.value.data ?? {}, { reportInput: true }).error?.issues ?? [];

@@ -2,7 +2,7 @@
 
 import { isCooldownOver } from '../../../../shared/clock.ts';
 import type { FleetEvent } from '../../../../shared/model/health.ts';
-import type { ConnectionsWatcher } from '../watch-all.ts';
+import type { AllProfilesMonitor } from '../watch-all.ts';
 import { createServerLogEventReader } from './log-events.ts';
 
 interface Cursor {
@@ -14,7 +14,7 @@ interface Cursor {
 export function createServerLogCollector(
   signal: AbortSignal,
   onEvents: (profileId: string, events: readonly FleetEvent[]) => void,
-): (sessions: ReturnType<ConnectionsWatcher['sessions']>, nowMs: number) => Promise<void> {
+): (sessions: ReturnType<AllProfilesMonitor['sessions']>, nowMs: number) => Promise<void> {
   const cursors = new Map<string, Cursor>();
   return async (sessions, nowMs) => {
     const due = sessions.filter(([profileId]) => {
