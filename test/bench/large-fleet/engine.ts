@@ -65,7 +65,7 @@ const { app } = await startConsole({
         servers.send('move on');
         await once(servers, 'message');
         const reading = await access.read();
-        const readMs = nowMs();
+        const times = { repliedMs, readMs: nowMs() };
         const digits = (id: string, figure: RedisFigure): number =>
           Math.round(redisFigure(reading.figures[id], figure) ?? Number.NaN) % 1000;
         const markers = {
@@ -77,7 +77,7 @@ const { app } = await startConsole({
           const live = Object.values(reading.nodes).filter(({ presence }) => presence === 'live');
           const lagMs = Math.max(...live.map(({ id }) => redisFigure(reading.figures[id], 'lagMs') ?? 0));
           const largestLag = Number.parseFloat(formatDuration(Math.round(lagMs)));
-          tell({ repliedMs, readMs, markers: { ...markers, largestLag } });
+          tell({ ...times, markers: { ...markers, largestLag } });
         }, TOLD_AFTER_MS);
         return reading;
       },
