@@ -26,5 +26,5 @@ trouble:
     ar: الشهادة تخص Redis. استبدل ملفاتها ثم استخدم **إعادة تشغيل عقد Redis واحدة تلو الأخرى**.
   - en: The Redis certificate has already expired, so Marsad cannot connect. Replace its files and restart the nodes manually, one at a time, replicas first.
     ar: انتهت شهادة Redis فعلًا فلا يستطيع مرصد الاتصال. استبدل ملفاتها وأعد تشغيل العقد يدويًا واحدة تلو الأخرى، بدءًا بعقد replica.
-more: [docs/mongodb.md#members, docs/connecting.md#tls]
+more: [docs/connecting.md#tls]
 keywords: [TLS, rotateCertificates, expiry]

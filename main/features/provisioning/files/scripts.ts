@@ -13,7 +13,7 @@ import { provisionedMongoUsers } from './mongod-conf.ts';
 /** The rules of Marsad are those of docs/connecting.md, and those of Sentinel are from the manual of Redis. */
 const REDIS_USERS = {
   app: '~* &* +@all -@dangerous +info',
-  marsad: '~* &* +@all -acl +acl|list +acl|whoami -debug -shutdown -flushall -flushdb',
+  marsad: '~* &* +@all -acl +acl|list +acl|whoami +acl|dryrun +acl|log -debug -shutdown -flushall -flushdb',
   replication: '+psync +replconf +ping',
   sentinel:
     '&* +multi +slaveof +replicaof +ping +exec +subscribe +config|rewrite +role +publish +info +client|setname +client|kill +script|kill',
