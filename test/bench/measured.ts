@@ -1,16 +1,17 @@
 // How long something took, what processor time it used and how much memory at most: of the engine in a process of its own, and of
-// the tools it is held against. Memory and a tool's processor time are told on Linux only.
+// the tools it is held against. Memory and processor time are told on Linux only.
 
-import { fork, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ENGINE_FLAGS, ENGINE_MEMORY } from '../../main/kit/engine-memory.mjs';
+import { programsFolder } from '../../main/lab/programs/programs.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
+import { connectTestProfile, runRunbook, type TestProfileOptions } from '../fixtures/console.ts';
 import { findTestServer } from '../fixtures/test-servers.ts';
 import { median, type BenchRow } from './bench.ts';
-import type { EngineAnswer, EngineOrder } from './engine-child.ts';
+import { startDesktopEngine } from './desktop-engine.ts';
 
 export interface Measured {
   readonly ms: number;
@@ -28,47 +29,40 @@ export interface BenchEngine {
   run(
     runbookId: string,
     parameters?: Readonly<Record<string, string>>,
-  ): Promise<Measured & Extract<EngineAnswer, { kind: 'ran' }>>;
+  ): Promise<Measured & { readonly outputs: Record<string, string>; readonly stepMs: Record<string, number> }>;
 }
 
-export async function openEngine(
-  lifetime: Lifetime,
-  options: Extract<EngineOrder, { kind: 'open' }>['options'],
-): Promise<BenchEngine> {
-  const child = fork(new URL('engine-child.ts', import.meta.url), {
-    execArgv: [...ENGINE_FLAGS, '--no-warnings'], // as main/cli/marsad.mjs starts it
-    env: { ...ENGINE_MEMORY, ...process.env, NODE_COMPILE_CACHE: COMPILE_CACHE },
+export async function openEngine(lifetime: Lifetime, options: TestProfileOptions): Promise<BenchEngine> {
+  const homes = ['CONFIG', 'DATA', 'STATE', 'CACHE'].map((name) => [`XDG_${name}_HOME`, join(options.folder, name)]);
+  const {
+    pid,
+    page: app,
+    stop,
+  } = startDesktopEngine({
+    ...process.env,
+    ...Object.fromEntries(homes),
+    MARSAD_PROGRAMS_DIR: programsFolder(),
+    NODE_COMPILE_CACHE: COMPILE_CACHE,
   });
-  lifetime.add(async () => {
-    const gone = once(child, 'exit');
-    child.disconnect();
-    await gone;
-  });
-  const ask = async (order: EngineOrder): Promise<EngineAnswer> => {
-    const over = new AbortController();
-    const answered = Promise.race([
-      once(child, 'message', over).then(([message]) => message as EngineAnswer),
-      once(child, 'exit', over).then(() => ({ kind: 'failed', reason: 'the engine ended' }) as const),
-    ]);
-    child.send(order);
-    const answer = await answered;
-    over.abort();
-    if (answer.kind === 'failed') throw new Error(answer.reason);
-    return answer;
-  };
-  await ask({ kind: 'open', options });
-  const forgetPeak = () => writeFile(`/proc/${child.pid}/clear_refs`, '5').catch(() => undefined);
+  lifetime.add(stop);
+  const { profileId } = await connectTestProfile(app, options);
+  const forgetPeak = () => writeFile(`/proc/${pid}/clear_refs`, '5').catch(() => undefined);
   return {
     async saving() {
-      const answer = await ask({ kind: 'continuous' });
-      if (answer.kind !== 'saving') throw new Error(`the engine answered ${answer.kind}`);
-      return { rpoMs: answer.rpoMs, ...(await look(child.pid!)) };
+      const { enabled, sides } = await app.call('continuous.status', { profileId });
+      if (!enabled) await app.call('continuous.set', { profileId, enabled: true });
+      return { rpoMs: sides[0]!.rpoMs, ...(await look(pid)) };
     },
     async run(runbookId, parameters = {}) {
       await forgetPeak();
-      const answer = await ask({ kind: 'run', runbookId, parameters });
-      if (answer.kind !== 'ran') throw new Error(`the engine answered ${answer.kind}`);
-      return { ...answer, peakBytes: (await look(child.pid!))?.peakBytes ?? null };
+      const [before, startMs] = [await look(pid), performance.now()];
+      const { outputs, steps } = await runRunbook({ app, profileId }, runbookId, parameters);
+      const [ms, after] = [performance.now() - startMs, await look(pid)];
+      const stepMs = Object.fromEntries(
+        Object.values(steps).map(({ id, startedMs, endedMs }) => [id, endedMs! - startedMs!]),
+      );
+      const cpuSeconds = before && after && after.cpuSeconds - before.cpuSeconds;
+      return { ms, cpuSeconds, peakBytes: after?.peakBytes ?? null, outputs, stepMs };
     },
   };
 }
