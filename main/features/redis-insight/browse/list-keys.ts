@@ -43,6 +43,8 @@ const KEYS_PER_MS = 100;
 const MIN_PAUSE_MS = 2;
 /** Shards begin one after the other, because several nodes often share the processors of one machine. */
 const STAGGER = { ms: 4, shards: 8 } as const;
+/** TYPE goes out in portions, so that neither the node nor this process holds a processor for long. */
+const TYPES = { perPipeline: 25, everyMs: 6 } as const;
 /** GETKEYSINSLOT has no cursor, so a larger slot is found by a scan of its shard. */
 const MAX_SLOT_KEYS = 2000;
 
@@ -156,13 +158,26 @@ async function scanNames(
   }
 }
 
-/** SCAN also names keys that the user's ACL does not cover. Their type is unknown. */
+/** A portion does not wait for the reply to the one before, so a distant node still costs one round trip. */
 async function withTypes(
+  keyspace: KeyBrowserContext,
+  node: RedisNode,
+  names: readonly Buffer[],
+): Promise<readonly ListedKey[]> {
+  const { perPipeline, everyMs } = TYPES;
+  const portions = Array.from({ length: Math.ceil(names.length / perPipeline) }, async (_, index) => {
+    await delay(index * everyMs);
+    return readTypes(keyspace, node, names.slice(index * perPipeline, (index + 1) * perPipeline));
+  });
+  return (await Promise.all(portions)).flat();
+}
+
+/** SCAN also names keys that the user's ACL does not cover. Their type is unknown. */
+async function readTypes(
   { redis, signal }: KeyBrowserContext,
   node: RedisNode,
   names: readonly Buffer[],
 ): Promise<readonly ListedKey[]> {
-  if (names.length === 0) return [];
   const [, ...types] = await redis.pipeline(node.id, [['READONLY'], ...names.map((name) => ['TYPE', name])], {
     signal,
   });
