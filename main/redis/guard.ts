@@ -18,6 +18,8 @@ export interface RedisCommandInfo {
 const READING: ReadonlyMap<string, readonly string[] | null> = new Map([
   ...['ASKING', 'AUTH', 'COMMAND', 'DBSIZE', 'ECHO', 'HELLO', 'INFO', 'LASTSAVE'].map((name) => [name, null] as const),
   ...['PING', 'QUIT', 'READONLY', 'READWRITE', 'ROLE', 'SELECT', 'TIME'].map((name) => [name, null] as const),
+  // Their flags say so too, but the key browser sends them too often to consult those.
+  ...['SCAN', 'TYPE'].map((name) => [name, null] as const),
   ['ACL', ['CAT', 'DRYRUN', 'GETUSER', 'LIST', 'USERS', 'WHOAMI']],
   ['CLIENT', ['GETNAME', 'ID', 'INFO', 'LIST', 'SETINFO', 'SETNAME']],
   [
