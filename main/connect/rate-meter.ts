@@ -9,9 +9,13 @@ interface Reading<Name extends string> {
   readonly counts: CounterValues<Name>;
 }
 
+/** Several readers share a meter, so one reading may follow another at once. Traffic comes in bursts, and so short a time has one or none. */
+const MIN_RATE_MS = 750;
+
 export class RateMeter<Name extends string> {
   readonly #windowMs: number;
-  #before: Reading<Name> | undefined;
+  /** Back to the newest one that is `MIN_RATE_MS` old. */
+  #recent: Reading<Name>[] = [];
   /** The newest last. */
   #readings: Reading<Name>[] = [];
 
@@ -30,17 +34,21 @@ export class RateMeter<Name extends string> {
       last?.life === life &&
       last.atMs < atMs &&
       (Object.keys(counts) as Name[]).every((name) => (counts[name] ?? 0) >= (last.counts[name] ?? 0));
-    this.#before = goesOn ? last : undefined;
-    if (!goesOn) this.#readings = [];
+    if (!goesOn) [this.#readings, this.#recent] = [[], []];
+    this.#recent.push(reading);
+    while (atMs - (this.#recent[1] ?? reading).atMs >= MIN_RATE_MS) this.#recent.shift();
     this.#readings.push(reading);
     while (this.#readings[0]!.atMs < atMs - this.#windowMs) this.#readings.shift();
   }
 
-  /** Since the reading before. */
+  /** Over about the last second, or since the reading before where that is older. */
   perSecond(name: Name): number | null {
-    const now = this.#readings.at(-1);
-    const grown = difference(this.#before, now, name);
-    return grown === null ? null : (grown * 1000) / (now!.atMs - this.#before!.atMs);
+    return rateOver(this.#recent, name);
+  }
+
+  /** Since the reading before. */
+  lastChange(name: Name): number | null {
+    return difference(this.#recent.at(-2), this.#recent.at(-1), name);
   }
 
   /** Since the oldest reading in the window. */
@@ -50,10 +58,14 @@ export class RateMeter<Name extends string> {
 
   /** Per second over the window, so that one busy tick does not decide. */
   average(name: Name): number | null {
-    const grown = this.change(name);
-    const tookMs = (this.#readings.at(-1)?.atMs ?? 0) - (this.#readings[0]?.atMs ?? 0);
-    return grown === null || tookMs === 0 ? null : (grown * 1000) / tookMs;
+    return rateOver(this.#readings, name);
   }
+}
+
+function rateOver<Name extends string>(readings: readonly Reading<Name>[], name: Name): number | null {
+  const [from, to] = [readings[0], readings.at(-1)];
+  const grown = difference(from, to, name);
+  return grown === null || from === to ? null : (grown * 1000) / (to!.atMs - from!.atMs);
 }
 
 function difference<Name extends string>(

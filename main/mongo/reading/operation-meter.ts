@@ -12,6 +12,8 @@ export interface OperationRates {
 export class OpcounterRateMeter {
   readonly #all = new RateMeter<Opcounter | 'uptimeMs'>();
   readonly #own = new RateMeter<Opcounter>();
+  readonly #others = new RateMeter<Opcounter>();
+  readonly #otherCounts = { ...ZERO_OPCOUNTERS };
   #lastMs: number | null = null;
   #rates: OperationRates | null = null;
   /** Operations that were sent before the last reading, and that the server had not counted yet. */
@@ -20,19 +22,22 @@ export class OpcounterRateMeter {
   /** `uptimeMs` falls with every start of the process. */
   take(atMs: number, counts: CounterValues<Opcounter | 'uptimeMs'>, own: OpcounterValues): OperationRates {
     if (this.#rates !== null && atMs === this.#lastMs) return this.#rates;
-    const seconds = (atMs - (this.#lastMs ?? atMs)) / 1000;
     this.#lastMs = atMs;
     this.#all.take(atMs, '', counts);
     this.#own.take(atMs, '', own);
+    for (const counter of OPCOUNTERS) {
+      const [all, sent] = [this.#all.lastChange(counter), this.#own.lastChange(counter) ?? 0];
+      const rest = all === null ? 0 : all - sent - this.#inFlight[counter];
+      // A command that failed is never counted, so nothing is carried further than one reading.
+      this.#inFlight[counter] = Math.min(Math.max(0, -rest), sent);
+      this.#otherCounts[counter] += Math.max(0, rest);
+    }
+    this.#others.take(atMs, '', { ...this.#otherCounts });
     const others: Record<Opcounter, number | null> = { ...ZERO_OPCOUNTERS };
     const ownRates = { ...ZERO_OPCOUNTERS };
     for (const counter of OPCOUNTERS) {
-      const all = this.#all.perSecond(counter);
-      const sent = (ownRates[counter] = this.#own.perSecond(counter) ?? 0);
-      const rest = all === null ? 0 : all - sent - this.#inFlight[counter] / seconds;
-      // A command that failed is never counted, so nothing is carried further than one reading.
-      this.#inFlight[counter] = Math.min(Math.max(0, -rest), sent) * seconds;
-      others[counter] = all === null ? null : Math.max(0, Math.round(rest * 1000) / 1000);
+      ownRates[counter] = this.#own.perSecond(counter) ?? 0;
+      others[counter] = this.#all.lastChange(counter) === null ? null : this.#others.perSecond(counter);
     }
     return (this.#rates = { others, own: ownRates });
   }
