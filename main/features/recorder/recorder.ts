@@ -116,10 +116,11 @@ export function createRecorder(engine: Engine): Recorder {
 
   /** Of all servers of all connections; what one of them lacks is said on its board. */
   const readLogs = createServerLogCollector(over.signal, (profileId, events) => {
-    if (givePen === undefined) return;
+    if (givePen === undefined) return false;
     let news = events;
     attempt((file) => (news = file.addEvents(profileId, events)));
     alerts.hearLog(profileId, news); // also where the disk is full
+    return true;
   });
   const writeServerLogs = (): Promise<void> => readLogs(watching.sessions(), clock.now());
 

@@ -9,7 +9,7 @@ import type { Fleet } from '../../fleet/fleet.ts';
 import { BACKUP_SECRET_NAMES } from '../../fleet/profiles/profile-secrets.ts';
 import type { Session } from '../../fleet/session.ts';
 
-export interface ConnectionsWatcherOptions {
+export interface AllProfilesMonitorOptions {
   readonly fleet: Fleet;
   readonly clock: Clock;
   /** Hears of every reading. */
@@ -32,7 +32,7 @@ interface Held {
   readonly release: () => void;
 }
 
-export function watchAllConnections({ fleet, clock, onReading }: ConnectionsWatcherOptions): AllProfilesMonitor {
+export function watchAllConnections({ fleet, clock, onReading }: AllProfilesMonitorOptions): AllProfilesMonitor {
   const held = new Map<string, Held>();
   /** Closed by the user, as they were then: one that was changed since is opened again. */
   const closed = new Map<string, Profile>();

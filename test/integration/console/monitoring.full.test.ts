@@ -80,16 +80,20 @@ test('the programs that read the files find nothing wrong, and each rule is sile
 });
 
 test('what was slow is kept with its cause and without its values', async () => {
-  const fromMs = Date.now() - 1000;
   const client = await MongoClient.connect(set.uri, { appName: 'night-export' });
   lifetime.add(() => client.close());
   const orders = client.db('shop').collection('orders');
   await orders.insertMany([{ buyer: 'Salma' }, { buyer: 'Omar' }, { buyer: 'Huda' }]);
+  // Only the five worst kinds of a period are listed, and on a busy machine the servers' own work is slow too.
+  const fromMs = Date.now();
   for (const buyer of ['Salma', 'Omar']) await orders.find({ buyer, $where: 'sleep(1100) || true' }).toArray();
+  const toMs = Date.now() + 100;
   const { worst, why } = await waitFor(
     async () => {
-      const { kinds } = await app.call('recorder.slow', { profileId, fromMs, toMs: Date.now() });
-      return kinds.find((kind) => kind.count === 2 && kind.worst.title.values?.['operation'] === 'find');
+      const { kinds } = await app.call('recorder.slow', { profileId, fromMs, toMs });
+      const found = kinds.find((kind) => kind.count === 2 && kind.worst.title.values?.['sender'] === 'night-export');
+      assert.equal(found?.worst.title.values?.['operation'], 'find', JSON.stringify(kinds));
+      return found;
     },
     { intervalMs: 1000 },
   );

@@ -11,9 +11,10 @@ interface Cursor {
   readonly restMs: number;
 }
 
+/** `onEvents` returns false if it cannot record them now. The logs are then read from their beginning again. */
 export function createServerLogCollector(
   signal: AbortSignal,
-  onEvents: (profileId: string, events: readonly FleetEvent[]) => void,
+  onEvents: (profileId: string, events: readonly FleetEvent[]) => boolean,
 ): (sessions: ReturnType<AllProfilesMonitor['sessions']>, nowMs: number) => Promise<void> {
   const cursors = new Map<string, Cursor>();
   return async (sessions, nowMs) => {
@@ -26,7 +27,7 @@ export function createServerLogCollector(
         const read = cursors.get(profileId)?.read ?? createServerLogEventReader();
         const { events, restMs } = await read(session, nowMs, AbortSignal.any([signal, session.ended]));
         cursors.set(profileId, { read, atMs: nowMs, restMs });
-        if (events.length > 0) onEvents(profileId, events);
+        if (events.length > 0 && !onEvents(profileId, events)) cursors.delete(profileId);
       }),
     );
   };
