@@ -23,3 +23,16 @@ test('120 operations a second in bursts are about that, whenever somebody else h
     }
   }
 });
+
+test('a batch of Marsad is its own while the server works it off, and is forgotten if it never does', () => {
+  const meter = new OpcounterRateMeter();
+  const othersAt = (second: number, counted: number, sent: number) =>
+    meter.take(
+      second * 1000,
+      { ...ZERO_OPCOUNTERS, insert: counted, uptimeMs: second },
+      { ...ZERO_OPCOUNTERS, insert: sent },
+    ).others.insert;
+  othersAt(0, 0, 0);
+  for (let second = 1; second < 60; second += 1) assert.equal(othersAt(second, Math.min(second, 5) * 1000, 9000), 0);
+  assert.equal(othersAt(60, 5007, 9000), 7);
+});

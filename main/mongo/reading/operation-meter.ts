@@ -9,9 +9,12 @@ export interface OperationRates {
   readonly own: OpcounterValues;
 }
 
+/** A busy server takes several readings for one batch. A command that failed is never counted, so it is not waited for longer than this. */
+const MAX_IN_FLIGHT_MS = 30_000;
+
 export class OpcounterRateMeter {
   readonly #all = new RateMeter<Opcounter | 'uptimeMs'>();
-  readonly #own = new RateMeter<Opcounter>();
+  readonly #own = new RateMeter<Opcounter>(MAX_IN_FLIGHT_MS);
   readonly #others = new RateMeter<Opcounter>();
   readonly #otherCounts = { ...ZERO_OPCOUNTERS };
   #lastMs: number | null = null;
@@ -28,8 +31,7 @@ export class OpcounterRateMeter {
     for (const counter of OPCOUNTERS) {
       const [all, sent] = [this.#all.lastChange(counter), this.#own.lastChange(counter) ?? 0];
       const rest = all === null ? 0 : all - sent - this.#inFlight[counter];
-      // A command that failed is never counted, so nothing is carried further than one reading.
-      this.#inFlight[counter] = Math.min(Math.max(0, -rest), sent);
+      this.#inFlight[counter] = Math.min(Math.max(0, -rest), Math.max(sent, this.#own.change(counter) ?? 0));
       this.#otherCounts[counter] += Math.max(0, rest);
     }
     this.#others.take(atMs, '', { ...this.#otherCounts });
