@@ -104,7 +104,8 @@ export function createRecorder(engine: Engine): Recorder {
 
   async function writeOwnEvents(): Promise<void> {
     const news = Map.groupBy(await own.read(), ([profileId]) => profileId);
-    if (givePen === undefined || news.size === 0) return;
+    if (news.size === 0) return;
+    // Also if the lock was lost meanwhile: alerts are read only once, and an event that is there is not added again.
     attempt((file) => {
       for (const [profileId, events] of news)
         file.addEvents(
