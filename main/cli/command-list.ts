@@ -94,7 +94,7 @@ const GROUPS: Readonly<Record<string, readonly (() => Promise<RegisterCommand>)[
     async () => (await import('./school/classroom/command.ts')).registerClass,
   ],
   Setup: [
-    async () => (await import('../features/fleet/connections-command.ts')).registerConnections,
+    async () => (await import('../features/fleet/connections/connections-command.ts')).registerConnections,
     async () => (await import('../features/about/command.ts')).registerAbout,
     async () => (await import('./commands/completion.ts')).registerPaths,
     async () => (await import('./commands/completion.ts')).registerCompletion,

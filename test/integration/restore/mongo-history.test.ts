@@ -15,6 +15,7 @@ import { serialiseManifest, parseManifestJson } from '../../../main/backup/set/m
 import { createBackupTimelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import { restoreParamsBeforeEvents } from '../../../shared/timeline/marks.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
+import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import {
@@ -187,23 +188,39 @@ test('an index that was only being built is not restored, and a TTL that caused 
   assert.deepEqual((await invoices.indexes()).at(-1), { v: 2, key: { at: 1 }, name: 'at_1' });
 });
 
-test('with nothing but the store, its own guide leads to the last saved write @full', async () => {
-  const lost = await bench({ mongo: other.mongo });
-  await write('rescued', 1, other.client);
-  await take(lost);
-  await write('rescued', 2, other.client);
-  await slice(lost);
+for (const kind of ['folder', 'bucket'])
+  test(`with nothing but a ${kind}, its own guide leads to the last saved write @full`, async (t) => {
+    const root = await servers.newFolder('buckets');
+    const s3 = kind === 'bucket' ? await s3Server(servers, { root }) : undefined;
+    if (s3 && 'unavailable' in s3) return t.skip(s3.unavailable);
+    const lost = await bench({
+      mongo: other.mongo,
+      ...(s3 && { withoutLocal: true, stores: [s3.target], storeKeys: { offsite: s3.keys } }),
+    });
+    await write(kind, 1, other.client);
+    await take(lost);
+    await write(kind, 2, other.client);
+    await slice(lost);
 
-  const home = await servers.newFolder('home');
-  const follow = async (line: string): Promise<string> => {
-    const words = line.match(/(?:[^\s']+|'[^']*')+/g)!.map((word) => word.replaceAll("'", ''));
-    const env = environmentOf(home, join(home, 'lab'));
-    return (await promisify(execFile)(process.execPath, [MAIN, ...words], { env })).stdout;
-  };
-  const commandsIn = (text: string): string[] => [...text.matchAll(/\bmarsad (.+)/g)].map(([, line]) => line!);
-  const [add, list] = commandsIn(await readFile(join(lost.storeFolder, RESTORE_GUIDE_FILE), 'utf8'));
-  await follow(add!.replace(/<address[^>]*>/, one.set.uri).replace('<this folder>', `'${lost.storeFolder}'`));
-  const [restore] = commandsIn(await follow(list!));
-  await follow(`${restore} --yes`);
-  assert.deepEqual(await client.db('rescued').collection('orders').distinct('n'), [1, 2]);
-});
+    const home = await servers.newFolder('home');
+    const env = {
+      ...environmentOf(home, join(home, 'lab')),
+      AWS_PROFILE: '',
+      AWS_ACCESS_KEY_ID: s3?.keys.accessKeyId,
+      AWS_SECRET_ACCESS_KEY: s3?.keys.secretAccessKey,
+    };
+    const follow = async (line: string): Promise<string> => {
+      const words = line.match(/(?:[^\s']+|'[^']*')+/g)!.map((word) => word.replaceAll("'", ''));
+      return (await promisify(execFile)(process.execPath, [MAIN, ...words], { env })).stdout;
+    };
+    const commandsIn = (text: string): string[] => [...text.matchAll(/\bmarsad (.+)/g)].map(([, line]) => line!);
+    const files = s3 ? join(root, 'backups/marsad/orders') : lost.storeFolder;
+    const [add, list] = commandsIn(await readFile(join(files, RESTORE_GUIDE_FILE), 'utf8'));
+    const addStore = (store: string) =>
+      follow(add!.replace(/<address[^>]*>/, one.set.uri).replace('<this store>', store));
+    if (s3) await assert.rejects(addStore(`${s3.target.endpoint}/backups`), /A bucket is given as/);
+    await addStore(s3 ? `s3://backups/marsad/orders/ --s3-endpoint ${s3.target.endpoint}` : `'${files}'`);
+    const [restore] = commandsIn(await follow(list!));
+    await follow(`${restore} --yes`);
+    assert.deepEqual(await client.db(kind).collection('orders').distinct('n'), [1, 2]);
+  });

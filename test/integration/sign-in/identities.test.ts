@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { createS3Client } from '../../../main/backup/stores/bucket/s3-client.ts';
 import { awsCredentialsProvider } from '../../../main/connect/sign-in/aws.ts';
-import { resolveAmbiguousUrlLogin } from '../../../main/features/fleet/bare-login.ts';
+import { resolveAmbiguousUrlLogin } from '../../../main/features/fleet/connections/bare-login.ts';
 import { followSignInPrompts, signInPrompts } from '../../../main/kit/sign-in-prompts.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { probePodServer } from '../../../main/kubernetes/ask-servers.ts';

@@ -1,15 +1,14 @@
 // `marsad connections`: which there are, and a new one from the addresses of its servers. Everything else about them is edited in the console.
 
-import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
-import type { ProfileTestResult, ServerTestResult } from '../../../shared/contract/fleet.ts';
-import type { Environment, Profile, Secrets } from '../../../shared/model/profile.ts';
-import { translateEngineText } from '../../../shared/texts/say-server.ts';
-import { appError, errorWordingWithHint } from '../../kit/app-error.ts';
-import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
-import { hasTerminal, readSecrets, profileSecretsFromEnv } from '../../terminal/passwords.ts';
-import { escapeForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
-import { styleTerminalText } from '../../terminal/printer.ts';
+import type { ProfileTestResult, ServerTestResult } from '../../../../shared/contract/fleet.ts';
+import type { Environment, Profile, Secrets } from '../../../../shared/model/profile.ts';
+import { translateEngineText } from '../../../../shared/texts/say-server.ts';
+import { appError, errorWordingWithHint } from '../../../kit/app-error.ts';
+import { EXIT, type ExitCode } from '../../../terminal/exit-codes.ts';
+import { hasTerminal, readSecrets, profileSecretsFromEnv } from '../../../terminal/passwords.ts';
+import { escapeForTerminal, escapeMessageForTerminal } from '../../../terminal/printable.ts';
+import { styleTerminalText } from '../../../terminal/printer.ts';
 import {
   addCommonCliOptions,
   runWithApp,
@@ -17,9 +16,9 @@ import {
   awaitStreamState,
   type AppSession,
   type CommonCliOptions,
-} from '../../terminal/session.ts';
-import { formatTable } from '../../terminal/table.ts';
-import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
+} from '../../../terminal/session.ts';
+import { formatTable } from '../../../terminal/table.ts';
+import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
 import {
   addSignInOptions,
   confirmSignIns,
@@ -35,8 +34,9 @@ import {
   type KubernetesOptions,
 } from './kubernetes-command.ts';
 import { resolveAmbiguousUrlLogin } from './bare-login.ts';
-import ar from './ar.json' with { type: 'json' };
-import en from './en.json' with { type: 'json' };
+import { addStoreOptions, storesFromOptions, type StoreOptions } from './store-options.ts';
+import ar from '../ar.json' with { type: 'json' };
+import en from '../en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
@@ -54,9 +54,8 @@ const COLOURS: Readonly<Record<Environment, string>> = {
   production: '#ef6461',
 };
 
-interface AddOptions extends CommonCliOptions, SignInOptions, KubernetesOptions {
+interface AddOptions extends CommonCliOptions, SignInOptions, StoreOptions, KubernetesOptions {
   readonly environment: Environment;
-  readonly backups?: string;
   readonly untested?: boolean;
   readonly confirm: string;
   readonly reason: string;
@@ -78,7 +77,6 @@ export function registerConnections(program: Command): void {
         .choices(Object.keys(COLOURS))
         .default('production'),
     )
-    .option('--backups <folder>', t('help.connections.add.backups'))
     .option('--untested', t('help.connections.add.untested'))
     .option('--confirm <name>', t('help.connections.add.confirm'), '')
     .option('--reason <text>', t('help.connections.add.reason'), '')
@@ -86,7 +84,7 @@ export function registerConnections(program: Command): void {
     .action((name: string, addresses: readonly string[], options: AddOptions) =>
       runWithApp(options, (session) => add(session, name, addresses, options)),
     );
-  addKubernetesOptions(adding);
+  addKubernetesOptions(addStoreOptions(adding));
   addCommonCliOptions(connections.command('trust'))
     .description(t('help.connections.trust'))
     .option('--yes', t('help.connections.trust.yes'))
@@ -134,10 +132,10 @@ async function add(
   addresses: readonly string[],
   options: AddOptions,
 ): Promise<ExitCode> {
-  const { environment, backups, untested, confirm, reason, passwordFile: file } = options;
+  const { environment, untested, confirm, reason, passwordFile: file } = options;
   const { app, printer, signal } = session;
   const taken = Object.keys((await awaitStreamState(session, 'profiles.watch', {})).profiles);
-  const { freeId } = await import('../../../shared/model/profile.ts');
+  const { freeId } = await import('../../../../shared/model/profile.ts');
   const { servers, passwords, unused, bareLogin } = await resolveServerArguments(session, addresses, options);
   if (unused.length > 0) printer.note(t('connections.unused', { options: escapeForTerminal(unused.join(', ')) }));
   const named: Profile = {
@@ -146,7 +144,7 @@ async function add(
     environment,
     colour: COLOURS[environment],
     ...servers,
-    stores: backups === undefined ? [] : [{ kind: 'local', id: 'local', folder: resolve(backups) }],
+    stores: await storesFromOptions(options),
   };
   const typed = await withSecrets(await applySignInOptions(named, options), passwords, file, signal);
   const { profile, secrets } = bareLogin ? await resolveAmbiguousUrlLogin(session, typed, bareLogin, !untested) : typed;
@@ -176,7 +174,7 @@ async function withSecrets(
   file: string | undefined,
   signal: AbortSignal,
 ): Promise<{ readonly profile: Profile; readonly secrets: Secrets }> {
-  const { neededSecrets } = await import('../../fleet/profiles/profile-secrets.ts');
+  const { neededSecrets } = await import('../../../fleet/profiles/profile-secrets.ts');
   const needed = neededSecrets(profile).filter((name) => name !== 'redisPassword' || hasTerminal());
   const secrets = await readSecrets(needed, {
     file,

@@ -1,17 +1,17 @@
 // How `marsad connections add` is told to authenticate, and `marsad connections trust`, the only place where a stored sign-in is confirmed.
 
 import type { Command } from 'commander';
-import type { CredentialPlugin } from '../../../shared/model/places/kubernetes.ts';
-import type { Profile } from '../../../shared/model/profile.ts';
-import { appError } from '../../kit/app-error.ts';
-import { quoteShellCommand } from '../../kit/process/shell-words.ts';
-import { findProfile } from '../../terminal/choose-profile.ts';
-import { escapeForTerminal } from '../../terminal/printable.ts';
-import type { AppSession } from '../../terminal/session.ts';
-import { withTerminalPrompt, canPromptUser } from '../../terminal/terminal.ts';
-import { terminalWords } from '../../terminal/words.ts';
-import ar from './ar.json' with { type: 'json' };
-import en from './en.json' with { type: 'json' };
+import type { CredentialPlugin } from '../../../../shared/model/places/kubernetes.ts';
+import type { Profile } from '../../../../shared/model/profile.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { quoteShellCommand } from '../../../kit/process/shell-words.ts';
+import { findProfile } from '../../../terminal/choose-profile.ts';
+import { escapeForTerminal } from '../../../terminal/printable.ts';
+import type { AppSession } from '../../../terminal/session.ts';
+import { withTerminalPrompt, canPromptUser } from '../../../terminal/terminal.ts';
+import { terminalWords } from '../../../terminal/words.ts';
+import ar from '../ar.json' with { type: 'json' };
+import en from '../en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
@@ -36,8 +36,8 @@ export function addSignInOptions(command: Command): Command {
 
 /** Throws `bad_request` for an option that has no server to apply to, or that contradicts another. */
 export async function applySignInOptions(profile: Profile, options: SignInOptions): Promise<Profile> {
-  const { MongoSignIn, RedisSignIn } = await import('../../../shared/model/access/sign-in.ts');
-  const { splitShellWords } = await import('../../fleet/profiles/address/command-lines.ts');
+  const { MongoSignIn, RedisSignIn } = await import('../../../../shared/model/access/sign-in.ts');
+  const { splitShellWords } = await import('../../../fleet/profiles/address/command-lines.ts');
   const { redisCredentials, mongoCredentials, redisCertificateUser, elasticache, serverless, awsProfile } = options;
   const { redis, mongo } = profile;
   const byCommand = (line: string | undefined) =>
@@ -52,7 +52,8 @@ export async function applySignInOptions(profile: Profile, options: SignInOption
   const isMongoAws = mongo?.signIn?.method === 'aws';
   const ofMongo = [...byCommand(mongoCredentials), ...(mongo?.signIn ? [isMongoAws ? aws : mongo.signIn] : [])];
   const [forRedis, forMongo] = [RedisSignIn.safeParse(ofRedis[0]).data, MongoSignIn.safeParse(ofMongo[0]).data];
-  const isStray = elasticache === undefined && (serverless || (awsProfile !== undefined && !isMongoAws));
+  const hasBucket = profile.stores.some(({ kind }) => kind === 's3');
+  const isStray = elasticache === undefined && (serverless || (awsProfile !== undefined && !isMongoAws && !hasBucket));
   if (isStray || ofRedis.length > (redis && forRedis ? 1 : 0) || ofMongo.length > (mongo && forMongo ? 1 : 0))
     throw appError('bad_request', 'sign-in.options');
   return {
@@ -63,13 +64,13 @@ export async function applySignInOptions(profile: Profile, options: SignInOption
 }
 
 export async function confirmSignIns({ host }: AppSession, profile: Profile): Promise<void> {
-  const { confirmSignIn, signInsToConfirm } = await import('../../fleet/profiles/sign-ins.ts');
+  const { confirmSignIn, signInsToConfirm } = await import('../../../fleet/profiles/sign-ins.ts');
   for (const part of signInsToConfirm(profile)) await confirmSignIn(host.paths.data, profile, part);
 }
 
 export async function trustStoredSignIns(session: AppSession, isAgreed: boolean): Promise<void> {
   const { printer, signal } = session;
-  const { signInsToConfirm } = await import('../../fleet/profiles/sign-ins.ts');
+  const { signInsToConfirm } = await import('../../../fleet/profiles/sign-ins.ts');
   const { profile } = await findProfile(session);
   const parts = signInsToConfirm(profile);
   for (const part of parts) {
@@ -93,14 +94,16 @@ export async function trustStoredSignIns(session: AppSession, isAgreed: boolean)
   }
   await confirmSignIns(session, profile);
   if (plugin)
-    await (await import('../../kubernetes/trusted-plugins.ts')).trustCredentialPlugin(session.host.paths.data, plugin);
+    await (
+      await import('../../../kubernetes/trusted-plugins.ts')
+    ).trustCredentialPlugin(session.host.paths.data, plugin);
   printer.result({ id: profile.id, trusted }, () => [t(trusted.length > 0 ? 'trust.done' : 'trust.nothing')]);
 }
 
 async function pluginOf({ kubernetes }: Profile): Promise<CredentialPlugin | null> {
   if (kubernetes === undefined) return null;
   const contexts = await (
-    await import('../../kubernetes/kubeconfig.ts')
+    await import('../../../kubernetes/kubeconfig.ts')
   ).describeKubeconfigContexts(kubernetes.kubeconfig);
   return contexts.find(({ name }) => name === kubernetes.context)?.plugin ?? null;
 }

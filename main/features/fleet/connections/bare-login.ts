@@ -1,9 +1,9 @@
 // In `redis://word@host`, redis-cli takes the word for the password and most libraries for the user. A user name is stored in the clear, so
 // `connections add` takes it for one only with evidence.
 
-import type { Profile, Secrets } from '../../../shared/model/profile.ts';
-import { appError } from '../../kit/app-error.ts';
-import type { AppSession } from '../../terminal/session.ts';
+import type { Profile, Secrets } from '../../../../shared/model/profile.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { AppSession } from '../../../terminal/session.ts';
 
 interface Connection {
   readonly profile: Profile;

@@ -2,16 +2,16 @@
 
 import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
-import type { RestartTarget } from '../../../shared/model/profile.ts';
-import { isJsonEqual } from '../../../shared/wire/same.ts';
-import { appError } from '../../kit/app-error.ts';
-import { findProfile } from '../../terminal/choose-profile.ts';
-import { escapeForTerminal } from '../../terminal/printable.ts';
-import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
-import { formatTable } from '../../terminal/table.ts';
-import { terminalWords } from '../../terminal/words.ts';
-import ar from './ar.json' with { type: 'json' };
-import en from './en.json' with { type: 'json' };
+import type { RestartTarget } from '../../../../shared/model/profile.ts';
+import { isJsonEqual } from '../../../../shared/wire/same.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { findProfile } from '../../../terminal/choose-profile.ts';
+import { escapeForTerminal } from '../../../terminal/printable.ts';
+import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from '../../../terminal/session.ts';
+import { formatTable } from '../../../terminal/table.ts';
+import { terminalWords } from '../../../terminal/words.ts';
+import ar from '../ar.json' with { type: 'json' };
+import en from '../en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
@@ -95,7 +95,7 @@ async function placesIn(options: RestartsOptions): Promise<readonly RestartTarge
   const isHostWhole = ssh === undefined ? (sshKey ?? hostKey) === undefined : hostKey !== undefined;
   if ((systemd ?? compose) === undefined || !isHostWhole) throw appError('bad_request', 'machines.flags-incomplete');
   const [, username, bracketed, plain, port] = /^(.+)@(?:\[([^\]]+)\]|([^:]+))(?::(\d+))?$/.exec(ssh ?? '') ?? [];
-  const { RestartTarget } = await import('../../../shared/model/profile.ts');
+  const { RestartTarget } = await import('../../../../shared/model/profile.ts');
   const { data, error } = RestartTarget.safeParse({
     ...(systemd === undefined
       ? { manager: 'compose', project: compose }

@@ -3,14 +3,14 @@
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
 import { addAbortSignal } from 'node:stream';
-import type { Profile, Secrets, TlsSettings } from '../../../shared/model/profile.ts';
-import { appError } from '../../kit/app-error.ts';
-import { quoteShellCommand } from '../../kit/process/shell-words.ts';
-import { promptWithoutEcho, hasTerminal } from '../../terminal/passwords.ts';
-import type { AppSession } from '../../terminal/session.ts';
-import { terminalWords } from '../../terminal/words.ts';
-import ar from './ar.json' with { type: 'json' };
-import en from './en.json' with { type: 'json' };
+import type { Profile, Secrets, TlsSettings } from '../../../../shared/model/profile.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { quoteShellCommand } from '../../../kit/process/shell-words.ts';
+import { promptWithoutEcho, hasTerminal } from '../../../terminal/passwords.ts';
+import type { AppSession } from '../../../terminal/session.ts';
+import { terminalWords } from '../../../terminal/words.ts';
+import ar from '../ar.json' with { type: 'json' };
+import en from '../en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 

@@ -3,17 +3,17 @@
 
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
-import { kubeSecretKeyPaths, type DiscoveredKubeDeployment } from '../../../shared/model/places/found-servers.ts';
-import type { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
-import type { Profile, TlsSettings } from '../../../shared/model/profile.ts';
-import { appError } from '../../kit/app-error.ts';
-import { escapeForTerminal } from '../../terminal/printable.ts';
-import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
-import { formatTable } from '../../terminal/table.ts';
-import { terminalWords } from '../../terminal/words.ts';
+import { kubeSecretKeyPaths, type DiscoveredKubeDeployment } from '../../../../shared/model/places/found-servers.ts';
+import type { KubernetesTarget } from '../../../../shared/model/places/kubernetes.ts';
+import type { Profile, TlsSettings } from '../../../../shared/model/profile.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { escapeForTerminal } from '../../../terminal/printable.ts';
+import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from '../../../terminal/session.ts';
+import { formatTable } from '../../../terminal/table.ts';
+import { terminalWords } from '../../../terminal/words.ts';
 import { parseServerAddressArgs } from './typed-addresses.ts';
-import ar from './ar.json' with { type: 'json' };
-import en from './en.json' with { type: 'json' };
+import ar from '../ar.json' with { type: 'json' };
+import en from '../en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
@@ -135,7 +135,7 @@ async function placeOf({ app, host }: AppSession, options: KubernetesOptions): P
   if (fingerprint !== undefined) {
     if (plugin?.fingerprint !== fingerprint)
       throw appError('bad_request', 'kubernetes.other-plugin', { context, fingerprint });
-    await (await import('../../kubernetes/trusted-plugins.ts')).trustCredentialPlugin(host.paths.data, plugin);
+    await (await import('../../../kubernetes/trusted-plugins.ts')).trustCredentialPlugin(host.paths.data, plugin);
   }
   return { ...file, context, namespace: options.namespace ?? chosen.namespace };
 }
