@@ -226,7 +226,7 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
     },
   };
 
-  async function judge(): Promise<number> {
+  const judge: Scene['judge'] = async (retain) => {
     await live.stop();
     if (random() < 0.5) await tidy(live.bench, 'redis', REDIS_SLICE_ADAPTER);
     await waitFor(() => Date.now() > ttlsEndMs);
@@ -246,6 +246,7 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
     const spare = version === undefined && seed % 4 === 2 && (await servers.redisNode());
     if (spare) await saveSpare(rescue, spare.port);
     for (const [index, { until, contents }] of notes.entries()) {
+      await retain(live.bench, Date.parse(until));
       await runRunbook(rescue, 'backup.restore', {
         until,
         ...WHOLE,
@@ -255,7 +256,7 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
       await requireContents(client, contents, `at note ${index + 1} of ${notes.length}`);
     }
     return notes.length;
-  }
+  };
 
   return { events, note, judge };
 }

@@ -171,7 +171,7 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
     },
   };
 
-  async function judge(): Promise<number> {
+  const judge: Scene['judge'] = async (retain) => {
     await tidy(live.bench, 'mongo', OPLOG_SLICE_ADAPTER);
     const isRenamed = seed % 5 === 4;
     const profile = {
@@ -192,6 +192,7 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
       return contentsOf(live.shop.client.db(`shop__restore_${outputs['restored']}`));
     };
     for (const [index, { until, contents }] of notes.entries()) {
+      await retain(live.bench, Number.parseInt(until, 10) * 1000 - 1);
       const found: unknown[] = [];
       try {
         found.push(await restore({ until }));
@@ -207,7 +208,7 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
       );
     }
     return notes.length;
-  }
+  };
 
   await write().then(take);
   return { events, note, judge };

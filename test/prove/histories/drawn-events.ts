@@ -4,6 +4,7 @@ import { runSliceHousekeeping } from '../../../main/backup/continuous/housekeepi
 import type { BackupSliceAdapter } from '../../../main/backup/continuous/slice-kind.ts';
 import { withWorkerPool } from '../../../main/backup/workers/worker-pool.ts';
 import { createBackupTimelineReader } from '../../../main/features/timeline/read-timeline.ts';
+import { readRetentionDecisions } from '../../../main/runbooks/backup/retain/decision.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { restoreParamsBeforeEvents } from '../../../shared/timeline/marks.ts';
 import type { BackupBench, Parameters } from '../../integration/backup-bench.ts';
@@ -14,11 +15,12 @@ export interface Scene {
   readonly events: Readonly<Record<string, () => Promise<unknown>>>;
   /** Writes, saves, and records what the server says it holds. */
   note(): Promise<unknown>;
-  /** Resolves with the number of restores. Throws at the first that differs from its record. */
-  judge(): Promise<number>;
+  /** Resolves with the number of restores, and throws at the first that differs from its record. It calls `retain` before each. */
+  judge(retain: (bench: BackupBench, fromMs: number) => Promise<void>): Promise<number>;
 }
 
 const EVENTS = 3;
+const DAY_MS = 86_400_000;
 
 /** `only`: a pattern of the events' names. */
 export function proveDrawn(
@@ -28,7 +30,7 @@ export function proveDrawn(
   return async (count, { seed: first = 0, only = '' } = {}) => {
     const rows = [['seed', 'events', 'wrong']];
     const notRun = new Set<string>();
-    let [restores, holding] = [0, 0];
+    let [restores, holding, expired] = [0, 0, 0];
     for (let seed = first; seed < first + count; seed += 1) {
       const [lifetime, random] = [new Lifetime(`seed ${seed}`), seededRandom(seed)];
       const drawn: string[] = [];
@@ -40,7 +42,9 @@ export function proveDrawn(
           await events[drawn.at(-1)!]!();
           await note();
         }
-        restores += await judge();
+        restores += await judge(async (bench, fromMs) => {
+          if (seed % 7 > 2) expired += await retainFrom(bench, fromMs);
+        });
         holding += 1;
         console.error(`${seed} | ${drawn.join(', ')} | holds`);
       } catch (error) {
@@ -51,7 +55,7 @@ export function proveDrawn(
       }
       await lifetime.dispose();
     }
-    const closing = `${holding} of ${count} ${what} are restored as they were, in ${restores} restores.`;
+    const closing = `${holding} of ${count} ${what} are restored as they were, in ${restores} restores. Retention removed ${expired} backups and slices between them.`;
     return { rows, closing, ...verdictOf(restores, rows.length - 1, [...notRun]) };
   };
 }
@@ -63,12 +67,24 @@ export async function tidy(
   kind: BackupSliceAdapter,
 ): Promise<void> {
   for (const days of [2, 3]) {
-    const clock = { ...context.clock, now: () => Date.now() + days * 86_400_000 };
+    const clock = { ...context.clock, now: () => Date.now() + days * DAY_MS };
     const about = { profileId: 'bench', operator: 'tester', storeId: 'here', copyTo: [], signal: context.signal };
     await withWorkerPool((pool) =>
       runSliceHousekeeping({ ...about, side, pool, clock, backups, kind, mayRemove: () => true }),
     );
   }
+}
+
+/** Retention on the day when its period begins at `fromMs`. Resolves with the number of backups and slices that it removed. */
+async function retainFrom({ catalogue: backups, context }: BackupBench, fromMs: number): Promise<number> {
+  const clock = { ...context.clock, now: () => fromMs + DAY_MS };
+  const stores = context.profile.stores.map((store) => ({ ...store, keep: { days: 1 } }));
+  const profile = { ...context.profile, stores };
+  const { goes, slices, redisSlices } = (await readRetentionDecisions({ backups, clock, profile }, ['here'], 7))[0]!;
+  for (const { set } of goes) await (await backups.find('here')).remove(set.id);
+  for (const { id } of slices) await (await backups.oplog.find('here')).remove(id);
+  for (const { id } of redisSlices) await (await backups.stream.find('here')).remove(id);
+  return goes.length + slices.length + redisSlices.length;
 }
 
 /** What the timeline offers for its newest mark. */
