@@ -5,6 +5,7 @@ import { getPriority } from 'node:os';
 import { test } from 'node:test';
 import { Redis, Cluster } from 'ioredis';
 import { readRedisPitrCoverage } from '../../../main/backup/redis/stream/read-stream.ts';
+import { verifyReplayToNewestBackup } from '../../../main/features/continuous/assurance.ts';
 import { requireRestorable } from '../../../main/features/continuous/restorable.ts';
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { createRunbookLibrary, type Runbook } from '../../../main/runbook/runbook.ts';
@@ -190,6 +191,15 @@ test('a key that differs after a restore is no fault only if the saved stream sh
   await requireRestorable(bench.context, 'redis', true);
   await client.acl('SETUSER', 'default', '-restore');
   await assert.rejects(requireRestorable(bench.context, 'redis', false), /lacks: RESTORE/);
+});
+
+test('the board says why a backup by SCAN proves nothing @full', async () => {
+  const { bench, open, stop } = await site((own) => own.set('a', 1));
+  await stop();
+  await bench.take({ redisBy: 'scan' });
+  const engine = { clock: { now: () => Date.now() + 3_600_000 } };
+  await verifyReplayToNewestBackup({ engine, session: bench.context }, 'redis');
+  assert.match(JSON.stringify(await problemOn(await open(), /replay-unproven/)), /it was taken by SCAN/);
 });
 
 test('the plan of a point in time is blocked where live keys would be evicted @full', async () => {
