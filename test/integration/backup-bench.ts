@@ -32,6 +32,7 @@ import { createRunbookLibrary, type RunbookContext } from '../../main/runbook/ru
 import { createPasswordFiles } from '../../main/kit/files/password-files.ts';
 import { systemClock } from '../../main/kit/system-clock.ts';
 import type { BackupSet } from '../../shared/model/backup.ts';
+import type { Clock } from '../../shared/clock.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { Profile, RetentionPolicy, S3AccessKeys, BackupStoreConfig } from '../../shared/model/profile.ts';
 import type { RunState } from '../../shared/model/run.ts';
@@ -73,6 +74,11 @@ export interface BackupBenchOptions {
   readonly key?: { readonly keyId: string; readonly recoveryText?: string };
   /** Collections of MongoDB of twice this size are read by several cursors. */
   readonly rangeBytes?: number;
+  /** The act whose return is not noted, so that a run cannot get past it before it is killed or cancelled. */
+  readonly standsAt?: string;
+  /** Ends that wait. Default: nothing does. */
+  readonly standsUntil?: Promise<void>;
+  readonly clock?: Clock;
   readonly mongo?: { readonly seeds: readonly string[]; readonly replicaSet?: string };
 }
 
@@ -87,7 +93,7 @@ export async function backupBench({
   key,
   ...options
 }: BackupBenchOptions): Promise<BackupBench> {
-  const clock = systemClock;
+  const { clock = systemClock, standsAt, standsUntil = new Promise<void>(() => undefined) } = options;
   const storeFolder = options.storeFolder ?? join(dataFolder, 'store');
   const profile: Profile = {
     id: 'bench',
@@ -172,6 +178,10 @@ export async function backupBench({
     operator: () => 'tester',
     contextOf,
     openRun: createOpenLeasedRun({ contextOf, isReadOnly: () => false }),
+    ...(standsAt !== undefined && {
+      onJournal: (entry, phase) =>
+        entry.type === 'act' && entry.step === standsAt && phase === 'before' ? standsUntil : undefined,
+    }),
   });
 
   const start = async (runbookId: string, parameters: Parameters = {}): Promise<string> => {

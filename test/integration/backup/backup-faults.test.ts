@@ -57,20 +57,20 @@ function randomText(length: number): string {
   return randomBytes(length).toString('base64').slice(0, length);
 }
 
-async function newBench(storeFolder?: string): Promise<BackupBench> {
+async function newBench(more: Partial<BackupBenchOptions> = {}): Promise<BackupBench> {
   const dataFolder = await servers.newFolder('data');
   return backupBench({
     ...options,
     dataFolder,
     lifetime: servers.lifetime,
-    ...(storeFolder === undefined ? {} : { storeFolder }),
+    ...more,
   });
 }
 
 test('a disk that fills up during the backup: an error with a way out, no set, nothing left', async (t) => {
   const disk = await smallDisk(servers.lifetime, join(servers.folder, 'small'), 1_500_000);
   if ('unavailable' in disk) return t.skip(disk.unavailable);
-  const bench = await newBench(disk.folder);
+  const bench = await newBench({ storeFolder: disk.folder });
   const plan = await bench.engine.plan('bench', 'backup.take', {});
   assert.equal(plan.blocked, true, 'the space check sees it coming');
   assert.match(JSON.stringify(plan.steps), /space\.short/);
@@ -103,7 +103,7 @@ test('a disk that fills up during the backup: an error with a way out, no set, n
 test('a disk that fills up while backup.take runs: it stops while there is room for others, says so, and leaves nothing', async (t) => {
   const disk = await smallDisk(servers.lifetime, join(servers.folder, 'filling'), 100_000_000);
   if ('unavailable' in disk) return t.skip(disk.unavailable);
-  const bench = await newBench(disk.folder);
+  const bench = await newBench({ storeFolder: disk.folder });
   // The server sends nothing until the disk is filled, which is after the space was checked.
   await redis.config('SET', 'repl-diskless-sync-delay', '60');
   try {
@@ -158,7 +158,8 @@ test('a backup at a rate names what is under way, is paused in the middle of Mon
 });
 
 test('a restore that is cancelled while it loads leaves the database as it was', async () => {
-  const bench = await newBench();
+  const cancelled = Promise.withResolvers<void>();
+  const bench = await newBench({ standsAt: 'mongo-load', standsUntil: cancelled.promise });
   const set = await bench.take();
   const earlier = await describeDatabase(client, 'shop');
   const runId = await bench.start('backup.restore', { set: set.id, mode: 'in-place' });
@@ -166,6 +167,7 @@ test('a restore that is cancelled while it loads leaves the database as it was',
     [...(await readCollectionsByName(client, 'shop')).keys()].some((name) => name.startsWith('__restore_')),
   );
   await bench.engine.cancel(runId);
+  cancelled.resolve();
   const state = await bench.engine.settled(runId);
   assert.equal(state.run.status, 'cancelled', JSON.stringify(state.run.error));
   assert.deepEqual(await describeDatabase(client, 'shop'), earlier);
@@ -182,7 +184,7 @@ for (const part of ['redis', 'mongo']) {
       dataFolder: await servers.newFolder('data'),
       storeFolder: await servers.newFolder('store'),
     };
-    await killWhen(startChild(target, 'backup.take', {}), async () => {
+    await killWhen(startChild({ ...target, standsAt: part }, 'backup.take', {}), async () => {
       const [partial] = await readdir(target.storeFolder);
       return (
         partial !== undefined &&
@@ -203,7 +205,10 @@ for (const part of ['redis', 'mongo']) {
   });
 }
 
-for (const moment of ['__restore_', '__before_']) {
+for (const [moment, standsAt] of [
+  ['__restore_', 'mongo-load'],
+  ['__before_', 'mongo-place'],
+] as const) {
   test(`kill -9 of a restore in place once ${moment} collections exist: nothing is lost, and the run can be finished @full`, async () => {
     const target = {
       ...options,
@@ -216,7 +221,11 @@ for (const moment of ['__restore_', '__before_']) {
     const earlier = await describeDatabase(client, 'shop');
     await redis.set('key:1', 'changed');
     await killWhen(
-      startChild(target, 'backup.restore', { set: set.id, mode: 'in-place', redisConflict: 'replace' }),
+      startChild({ ...target, standsAt }, 'backup.restore', {
+        set: set.id,
+        mode: 'in-place',
+        redisConflict: 'replace',
+      }),
       async () => [...(await readCollectionsByName(client, 'shop')).keys()].some((name) => name.startsWith(moment)),
     );
     const { bench, interrupted } = await nextConsole(target);
@@ -252,8 +261,13 @@ test('an interrupted restore can be given up: what it made beside is removed @fu
   const set = await taking.bench.take();
   await taking.lifetime.dispose();
   const earlier = await describeDatabase(client, 'shop');
-  await killWhen(startChild(target, 'backup.restore', { set: set.id, mode: 'in-place', what: 'mongo' }), async () =>
-    [...(await readCollectionsByName(client, 'shop')).keys()].some((name) => name.startsWith('__restore_')),
+  await killWhen(
+    startChild({ ...target, standsAt: 'mongo-load' }, 'backup.restore', {
+      set: set.id,
+      mode: 'in-place',
+      what: 'mongo',
+    }),
+    async () => [...(await readCollectionsByName(client, 'shop')).keys()].some((name) => name.startsWith('__restore_')),
   );
   const { bench, interrupted } = await nextConsole(target);
   assert.ok(interrupted);

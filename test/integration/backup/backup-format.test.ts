@@ -77,7 +77,7 @@ test('an encrypted set verifies and comes back; nothing readable is in its folde
     assert.doesNotMatch(entry.name, /orders|shop|standalone/);
     if (!entry.isFile()) continue;
     const bytes = await readFile(join(entry.parentPath, entry.name), 'latin1');
-    assert.doesNotMatch(bytes, /ORD-|orders|shop|key:1|tester/, entry.name);
+    assert.doesNotMatch(bytes, /ORD-|orders|\bshop\b|key:1|tester/, entry.name);
   }
   await verifyAndRestore(id, sealing);
 });

@@ -182,7 +182,12 @@ test('fields that expire are named where the server has none, and all else goes 
 });
 
 test('a cluster in the middle of an upgrade is backed up and restored @full', async () => {
-  const cluster = await servers.redisCluster({ primaries: 2, replicasPerPrimary: 0, versions: ['redis-6.2', null] });
+  const cluster = await servers.redisCluster({
+    primaries: 2,
+    replicasPerPrimary: 0,
+    nodeTimeoutMs: 60_000,
+    versions: ['redis-6.2', null],
+  });
   const bench = await benchOn(cluster.seeds);
   const client = new Cluster(cluster.nodes.map(({ port }) => ({ host: '127.0.0.1', port })));
   servers.lifetime.add(() => client.disconnect());

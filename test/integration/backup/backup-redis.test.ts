@@ -135,7 +135,7 @@ test('verification of an unharmed set finds nothing', async () => {
 });
 
 test('the keys come back on a cluster of two shards, byte for byte, with their TTLs', async () => {
-  const cluster = await servers.redisCluster({ primaries: 2, replicasPerPrimary: 0 });
+  const cluster = await servers.redisCluster({ primaries: 2, replicasPerPrimary: 0, nodeTimeoutMs: 60_000 });
   const target = await backupBench({
     dataFolder: await servers.newFolder('data'),
     lifetime: servers.lifetime,
@@ -206,7 +206,7 @@ test('a standalone server with several databases comes back as it was', async ()
   assert.ok((await restored.pttl('three')) > 0);
   restored.disconnect();
 
-  const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 0 });
+  const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 0, nodeTimeoutMs: 60_000 });
   const other = await backupBench({
     ...options,
     dataFolder: await servers.newFolder('data'),

@@ -18,7 +18,7 @@ import { backupBench, inStore } from '../backup-bench.ts';
 const servers = await testServers();
 
 test('MOVED and ASK are followed', async () => {
-  const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 0 });
+  const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 0, nodeTimeoutMs: 60_000 });
   const reading = createRedisAccess({
     target: { seeds: [...cluster.seeds] },
     lifetime: servers.lifetime,
@@ -73,7 +73,7 @@ test('MOVED and ASK are followed', async () => {
 });
 
 test('a slot that is on its way blocks a backup; one that moves while shards are copied fails it', async () => {
-  const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 0 });
+  const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 0, nodeTimeoutMs: 60_000 });
   const bench = await backupBench({
     dataFolder: await servers.newFolder('data'),
     lifetime: servers.lifetime,
@@ -104,9 +104,14 @@ test('a slot that is on its way blocks a backup; one that moves while shards are
   };
   await wait('60');
   const runId = await bench.start('backup.take');
-  const copying = bench.engine.run(runId);
-  await waitFor(() => copying.get().state.steps['redis']?.reading !== null, { what: 'the shards are asked' });
   await waitFor(async () => (await inStore(bench)).length > 0);
+  await waitFor(
+    async () => {
+      const told = await Promise.all([from!, to!].map(({ id }) => redis.command(id, ['INFO', 'replication'])));
+      return told.join().includes('state=wait_bgsave');
+    },
+    { what: 'the shards are asked' },
+  );
   for (const { id } of [to!, from!]) await setSlot(id, 'NODE', to!.id);
   await wait('0');
   const state = await bench.engine.settled(runId);

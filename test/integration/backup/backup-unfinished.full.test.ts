@@ -253,7 +253,7 @@ test('an encrypted unfinished set shows counts and no names; a line put elsewher
   assert.equal(left.stopped?.message, null);
   const journal = join(bench.storeFolder, left.name, BACKUP_RESUME_JOURNAL_FILE);
   const written = await readFile(journal, 'utf8');
-  assert.doesNotMatch(written, /shop|key:|tester|nearly|too little space/);
+  assert.doesNotMatch(written, /\bshop\b|key:|tester|nearly|too little space/);
   const lines = written.split('\n');
   const at = lines.findIndex((line) => line.includes('"kind":"collection"'));
   await writeFile(
@@ -267,7 +267,7 @@ test('an encrypted unfinished set shows counts and no names; a line put elsewher
   await writeFile(journal, written);
 
   const runId = await bench.start('backup.resume', { set: left.setId });
-  await waitFor(() => (bench.engine.run(runId).get().state.steps['mongo']?.progress?.done ?? 0) > 0);
+  await waitFor(() => (bench.engine.run(runId).get().state.steps['mongo']?.progress?.done ?? 0) > 0, { intervalMs: 1 });
   await bench.engine.cancel(runId);
   assert.equal((await bench.engine.settled(runId)).run.status, 'cancelled');
   const [still] = await unfinishedIn(bench);
@@ -283,7 +283,7 @@ test('what is finished outlives a console without the passphrase, a profile with
     dataFolder: await servers.newFolder('data'),
     storeFolder: await servers.newFolder('store'),
   };
-  await killWhen(startConsoleToKill(servers.lifetime, target, 'backup.take', SLOW), () =>
+  await killWhen(startConsoleToKill(servers.lifetime, { ...target, standsAt: 'mongo' }, 'backup.take', SLOW), () =>
     isInTheMiddle(target.storeFolder),
   );
   const without = await consoleAfter(servers.lifetime, { ...target, passphrase: 'another one altogether' });

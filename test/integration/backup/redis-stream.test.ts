@@ -88,7 +88,7 @@ describe('the replication stream of Redis', { concurrency: 3 }, () => {
 
   it('drops saved writes that a failover rolled back, and leaves no entry at a Sentinel', async (t) => {
     const servers = await serversOf(t);
-    const setup = await servers.redisSentinel({ replicas: 1, sentinels: 1 });
+    const setup = await servers.redisSentinel({ replicas: 1, sentinels: 1, downAfterMs: 60_000 });
     const [primary, replica, sentinel] = [...setup.nodes, ...setup.sentinels].map((each) => clientOf(servers, each));
     const following = await follow(servers, setup.seeds, { sentinel: { master: setup.name } });
     void following.start();

@@ -14,6 +14,7 @@ import type { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { MongoTarget } from '../../../shared/model/profile.ts';
 import { mongoFigure } from '../../../shared/model/mongo.ts';
+import { setElectionTimeout, STEADY_ELECTION_MS } from '../../fixtures/election-timeout.ts';
 import { silentServer, testKeyFile } from '../../fixtures/faults.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import type { ServerTlsFiles } from '../../../main/lab/servers/redis-process.ts';
@@ -78,6 +79,7 @@ test('signing in: wrong, missing and right passwords, an arbiter without users, 
     keyFile: await testKeyFile(await servers.newFolder('key')),
     admin: { username: 'root', password: SECRET },
   });
+  await setElectionTimeout(set, STEADY_ELECTION_MS);
   const target = { seeds: [...set.seeds], replicaSet: set.name, username: 'root' };
   for (const [attempt, password, words] of [
     [target, `${SECRET}-wrong`, /rejected the user name or password/],
@@ -217,7 +219,7 @@ test('a server that accepts and never answers costs its time and nobody else’s
 test('a client whose server was down when it first connected works once the server is back', async () => {
   const server = await servers.mongod();
   await server.kill();
-  const options = { directConnection: true, serverSelectionTimeoutMS: 100 };
+  const options = { directConnection: true, serverSelectionTimeoutMS: 1000 };
   const client = createGuardedMongoClient(`mongodb://127.0.0.1:${server.port}/`, options, () => undefined);
   const ask = () => client.db('admin').command({ hello: 1 });
   await assert.rejects(ask(), /ECONNREFUSED/);

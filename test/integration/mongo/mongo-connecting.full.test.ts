@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
 import type { MongoAccess, MongoReading } from '../../../main/mongo/mongo-access.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
+import { setElectionTimeout, STEADY_ELECTION_MS } from '../../fixtures/election-timeout.ts';
 import { mongodAmong } from '../../fixtures/faults.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -22,6 +23,7 @@ const set = await servers.mongoSet({
   admin: { username: 'admin', password: PASSWORD },
   members: [{ priority: 5 }, {}, { arbiterOnly: true }, { hidden: true, votes: 0 }],
 });
+await setElectionTimeout(set, STEADY_ELECTION_MS);
 const admin = await set.connect();
 servers.lifetime.add(() => admin.close());
 for (const [name, role] of [
@@ -73,11 +75,20 @@ test('a user without clusterMonitor is told what is not known, and by which role
 test('with an arbiter, the loss of the secondary stops majority writes, though there is a primary', async () => {
   await set.members[2]!.restart();
   const monitor = accessOf('monitor');
-  const whole = await seen(monitor, 'the whole set', (reading) => reading.summary.votersUp === 3);
+  const whole = await seen(
+    monitor,
+    'the whole set',
+    (reading) =>
+      reading.summary.votersUp === 3 && Object.values(reading.members).every(({ presence }) => presence === 'live'),
+  );
   assert.deepEqual([whole.summary.voters, whole.summary.writeMajority], [3, { up: 2, needed: 2 }]);
   assert.equal(Object.keys(whole.members).length, 4);
   await set.members[1]!.kill();
-  const { summary } = await seen(monitor, 'the loss', ({ members }) => members['test-rs/1']!.state === 'DOWN');
+  const { summary } = await seen(
+    monitor,
+    'the loss',
+    ({ members }) => members['test-rs/1']!.state === 'DOWN' && members['test-rs/0']!.presence === 'live',
+  );
   assert.deepEqual(
     [summary.primary, summary.writeMajority, summary.health],
     ['test-rs/0', { up: 1, needed: 2 }, 'critical'],

@@ -2,12 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { waitFor } from '../../fixtures/wait-for.ts';
+import { QUICK_ELECTION_MS, setElectionTimeout, STEADY_SET } from '../../fixtures/election-timeout.ts';
+import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, readingOf, runbookBench } from '../runbook-bench.ts';
 
 const servers = await testServers();
-const set = await servers.mongoSet({ members: [{}, {}, {}, { hidden: true, priority: 0, votes: 0 }] });
+const set = await servers.mongoSet({ ...STEADY_SET, members: [{}, {}, {}, { hidden: true, priority: 0, votes: 0 }] });
 const bench = await runbookBench({
   dataFolder: await servers.newFolder('data'),
   lifetime: servers.lifetime,
@@ -15,7 +16,7 @@ const bench = await runbookBench({
 });
 
 async function roles() {
-  const { members, summary } = await bench.context.mongo!.read();
+  const { members, summary } = await bench.context.mongo!.read({ timeoutMs: PATIENCE_MS });
   const electable = Object.values(members).filter((member) => member.priority! > 0);
   return {
     members,
@@ -70,10 +71,11 @@ test('who can never be elected, a stranger, the primary itself, and an election 
 });
 
 test('without a successor the set elects one', async () => {
-  const before = await roles();
+  await setElectionTimeout(set, QUICK_ELECTION_MS);
   await waitFor(async () => !(await bench.plan('mongo.failover')).blocked, {
     what: 'the set is quiet',
   });
+  const before = await roles();
   assertDone(await bench.run('mongo.failover'));
   assert.notEqual((await roles()).primary, before.primary);
 });

@@ -4,12 +4,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MongoClient } from 'mongodb';
 import { suggestedIndexParameters } from '../../../shared/views/mongo/insight.ts';
+import { STEADY_SET } from '../../fixtures/election-timeout.ts';
 import { startConsole, runRunbook } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
 const servers = await testServers();
-const set = await servers.mongoSet();
+const set = await servers.mongoSet(STEADY_SET);
 const client = await set.connect();
 servers.lifetime.add(() => client.close());
 const orders = client.db('shop').collection('orders');
@@ -65,8 +66,9 @@ test('who was elected is told, and so are lines that a member dropped before any
   await stranger.close();
   await waitFor(() => told('event.log.line', 'uthenticat'), { what: 'the login that was refused' });
   await client.db('shop').command({ profile: 0, slowms: -1 });
-  for (let round = 0; round < 30; round += 1)
-    await Promise.all(Array.from({ length: 100 }, () => orders.findOne({ user: round })));
+  // Each statement is a line. In one command they outrun the recorder on a slow machine, too.
+  const deletes = Array.from({ length: 3000 }, (_, _id) => ({ q: { _id }, limit: 1 }));
+  await client.db('shop').command({ delete: 'orders', deletes });
   await client.db('shop').command({ profile: 0, slowms: 100 });
   const lost = await waitFor(() => told('event.log.lost'), { what: 'the lost lines' });
   assert.ok(Number(lost.title.values!['count']) > 0, JSON.stringify(lost));
@@ -298,13 +300,15 @@ test('operations and connections', async () => {
   await runRunbook(console, 'mongo.kill-operation', { opid: running.opid, member: running.server });
   await slow;
 
-  const blocking = orders.updateOne({ $where: 'sleep(6000) || true' }, { $set: { touched: 1 } });
-  await waitFor(async () => (await app.call('mongo.operations', { profileId })).rows.length > 0);
+  const blocking = assert.rejects(orders.updateOne({ $where: 'sleep(100000) || true' }, { $set: { touched: 1 } }));
+  const update = async () =>
+    (await app.call('mongo.operations', { profileId })).rows.find(
+      ({ kind, namespace }) => kind === 'update' && namespace === 'shop.orders',
+    );
+  const { opid } = await waitFor(update);
   const waiting = client.db('shop').command({ collMod: 'orders', validationLevel: 'moderate' });
-  await waitFor(async () => {
-    const { rows } = await app.call('mongo.operations', { profileId });
-    return rows.find(({ kind }) => kind === 'update')?.reason === 'blocks';
-  });
+  await waitFor(async () => (await update())?.reason === 'blocks');
+  await client.db('admin').command({ killOp: 1, op: Number(opid) });
   await Promise.all([blocking, waiting]);
   const pools = await app.call('mongo.pools', { profileId });
   assert.ok(pools.rows.some(({ driver }) => driver.startsWith('nodejs')));

@@ -3,11 +3,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
+import { STEADY_SET } from '../../fixtures/election-timeout.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, readingOf, runbookBench } from '../runbook-bench.ts';
 
 const servers = await testServers();
-const set = await servers.mongoSet();
+const set = await servers.mongoSet(STEADY_SET);
 const client = await set.connect();
 servers.lifetime.add(() => client.close());
 const bench = await runbookBench({

@@ -7,6 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { runInThisContext } from 'node:vm';
 import type { Document } from 'mongodb';
 import { startMongod, type MongodHandle } from '../../../main/lab/servers/mongod.ts';
+import { STEADY_SET } from '../../fixtures/election-timeout.ts';
 import { allRead, redisReading, stateAfter } from '../../fixtures/fleet-rows.ts';
 import { problemsOf } from '../../fixtures/fleet-problems.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -17,13 +18,16 @@ import { assertDone, readingOf, runbookBench } from '../runbook-bench.ts';
 import { defaultMongod } from '../../fixtures/test-servers.ts';
 
 const servers = await testServers();
-const set = await servers.mongoSet();
+const set = await servers.mongoSet(STEADY_SET);
 const bench = await runbookBench({
   dataFolder: await servers.newFolder('data'),
   lifetime: servers.lifetime,
   mongo: { seeds: set.seeds, replicaSet: set.name },
 });
 const addressOf = ({ port }: MongodHandle): string => `127.0.0.1:${port}`;
+
+/** A reading waits one second by default, and a slow member would be missing from it. */
+const readSet = () => bench.context.mongo!.read({ timeoutMs: PATIENCE_MS });
 
 let sent = 0;
 
@@ -73,7 +77,7 @@ function ignoreTwin(error: { readonly code?: unknown }): void {
 }
 
 async function memberAt(address: string) {
-  const { members } = await bench.context.mongo!.read();
+  const { members } = await readSet();
   return Object.values(members).find(({ host, port }) => `${host}:${port}` === address);
 }
 
@@ -108,11 +112,11 @@ test('who does not answer, runs alone or belongs elsewhere cannot join', async (
 });
 
 test('a member is hidden, delayed and shown again; the primary cannot lose its office this way, nor be removed', async () => {
-  const { members, summary } = await bench.context.mongo!.read();
+  const { members, summary } = await readSet();
   const secondary = Object.values(members).find(({ state, priority }) => state === 'SECONDARY' && priority === 1)!;
   const member = secondary.key;
   assertDone(await bench.run('mongo.change-member', { member, hidden: 'yes', votes: 'no' }));
-  const hidden = (await bench.context.mongo!.read()).members[member]!;
+  const hidden = (await readSet()).members[member]!;
   assert.deepEqual([hidden.hidden, hidden.priority, hidden.votes], [true, 0, 0]);
   await assert.rejects(bench.plan('mongo.change-member', { member, priority: '2' }), { code: 'bad_request' });
   assertDone(await bench.run('mongo.change-member', { member, delaySeconds: '3600' }));
@@ -126,7 +130,7 @@ test('a member is hidden, delayed and shown again; the primary cannot lose its o
     delays.filter(([, seconds]) => seconds > 0),
     [[secondary.memberId, 3600]],
   );
-  await waitFor(async () => (await bench.context.mongo!.read()).members[member]!.delaySeconds === 3600);
+  await waitFor(async () => (await readSet()).members[member]!.delaySeconds === 3600);
   const back = { member, hidden: 'no', votes: 'yes', priority: '1', delaySeconds: '0' };
   assertDone(await bench.run('mongo.change-member', back));
   await client
@@ -156,7 +160,7 @@ test('an arbiter does not change silently what writes wait for; then it leaves',
 });
 
 async function isOnBoard(kind: string): Promise<boolean> {
-  const problems = problemsOf(stateAfter(allRead(redisReading(), await bench.context.mongo!.read())));
+  const problems = problemsOf(stateAfter(allRead(redisReading(), await readSet())));
   return problems.some((id) => id.split('/')[0] === kind);
 }
 
@@ -221,7 +225,7 @@ test('a primary that is locked or blocks writes is on the board for as long as i
 test('the oplog of every member grows', async () => {
   await besideWriter(async () => assertDone(await bench.run('mongo.resize-oplog', { sizeMb: '1200' })));
   const summary = await waitFor(async () => {
-    const { summary: now } = await bench.context.mongo!.read();
+    const { summary: now } = await readSet();
     return now.primary !== null && now;
   });
   const stats = await bench.context.mongo!.member(summary.primary!).db('local').command({ collStats: 'oplog.rs' });
@@ -229,7 +233,7 @@ test('the oplog of every member grows', async () => {
 });
 
 test('a rolling restart ends with the primary, which steps down first', async () => {
-  const { version } = (await bench.context.mongo!.read()).summary;
+  const { version } = (await readSet()).summary;
   const leap = await bench.plan('mongo.restart-members', { version: `${Number.parseInt(version, 10) + 2}.0` });
   assert.deepEqual(readingOf(leap, 'check-upgrade'), { ok: false, key: 'upgrade.leap' });
   const runId = await waitFor(() => bench.start('mongo.restart-members', { version }));
@@ -316,7 +320,7 @@ test('an index is built member by member, each outside the set, and a later run 
 
 test('a member whose folder was emptied copies everything anew', async () => {
   const { members, summary } = await waitFor(async () => {
-    const now = await bench.context.mongo!.read();
+    const now = await readSet();
     return now.summary.primary !== null && now;
   });
   const { key, port } = Object.values(members).find(({ state }) => state === 'SECONDARY')!;

@@ -116,6 +116,7 @@ test('figures move with the work, lag is small, the delayed member is as late as
     orders.insertOne({ number: (count += 1) }).catch(() => undefined); // the last one may outlive the test
     const lagMs = figure(reading, 'test-rs/3', 'lagMs') ?? 0;
     const isWorking =
+      isWhole(reading) &&
       (figure(reading, 'test-rs/0', 'insertsPerSecond') ?? 0) > 0 &&
       (figure(reading, 'test-rs/0', 'appliedAtMs') ?? 0) >= beganMs;
     return lagMs > 3000 && lagMs <= 6000 && isWorking && (figure(reading, 'test-rs/1', 'lagMs') ?? Infinity) < 1000;
@@ -129,11 +130,13 @@ test('figures move with the work, lag is small, the delayed member is as late as
 });
 
 test('the machine of a member, without an agent, is as the system itself says', async () => {
-  const reading = await seen('the machine', (read) => figure(read, 'test-rs/0', 'diskShare') !== null);
-  const { blocks, bavail, bsize } = statfsSync(servers.folder);
-  const freeBytes = figure(reading, 'test-rs/0', 'diskFreeBytes')!;
-  assert.ok(Math.abs(freeBytes / (bavail * bsize) - 1) < 0.05, `${freeBytes} of ${bavail * bsize}`);
-  assert.ok(Math.abs(figure(reading, 'test-rs/0', 'diskShare')! - (1 - bavail / blocks)) < 0.05);
+  // The figures are up to ten seconds old, and other tests fill and free the same disk.
+  const reading = await seen('the disk as the system has it', (read) => {
+    const { blocks, bavail, bsize } = statfsSync(servers.folder);
+    const freeBytes = figure(read, 'test-rs/0', 'diskFreeBytes') ?? NaN;
+    const share = figure(read, 'test-rs/0', 'diskShare') ?? NaN;
+    return Math.abs(freeBytes / (bavail * bsize) - 1) < 0.05 && Math.abs(share - (1 - bavail / blocks)) < 0.05;
+  });
   const memory = figure(reading, 'test-rs/0', 'machineMemoryShare')!;
   assert.ok(memory > 0 && memory < 1);
 });
@@ -198,7 +201,12 @@ test('a paused member is late, then down without a lag; the others are read as b
 test('a step-down is seen: another primary, another term', async () => {
   const { summary } = await seen('the whole set', isWhole);
   await admin(set.members[0]!, { replSetStepDown: 10, secondaryCatchUpPeriodSecs: 5 }).catch(() => undefined);
-  const after = await seen('the other primary', (reading) => reading.summary.primary === 'test-rs/1');
+  const after = await seen(
+    'the other primary',
+    (reading) =>
+      reading.summary.primary === 'test-rs/1' &&
+      Object.values(reading.members).every(({ presence }) => presence === 'live'),
+  );
   assert.ok(after.summary.term > summary.term);
   assert.equal(after.members['test-rs/1']!.state, 'PRIMARY');
   assert.ok(after.members['test-rs/1']!.electionId);
@@ -223,7 +231,11 @@ test('a killed primary is down at once and stays on screen; with no primary ther
       assert.equal(none.summary.health, 'critical');
       assert.ok(Object.keys(none.members).every((key) => figure(none, key, 'lagMs') === null));
     }
-    const over = await seen('the next primary', ({ summary }) => summary.primary === 'test-rs/1');
+    const over = await seen(
+      'the next primary',
+      ({ summary, members: now }) =>
+        summary.primary === 'test-rs/1' && Object.values(now).every(({ presence }) => presence !== 'late'),
+    );
     assert.deepEqual([over.summary.votersUp, over.summary.health], [2, 'critical']);
     assert.equal(over.members['test-rs/0']!.state, 'DOWN');
 

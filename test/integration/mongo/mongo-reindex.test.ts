@@ -8,13 +8,14 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { BSON, Long, type Collection, type Document } from 'mongodb';
 import { readRawCursorDocuments } from '../../../main/backup/mongo/bson/raw-batches.ts';
+import { STEADY_SET } from '../../fixtures/election-timeout.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { assertDone, readingOf, runbookBench, type BenchTarget, type RunbookBench } from '../runbook-bench.ts';
 
 const servers = await testServers();
-const set = await servers.mongoSet();
+const set = await servers.mongoSet(STEADY_SET);
 const target = { mongo: { seeds: set.seeds, replicaSet: set.name } };
 const bench = await runbookBench({
   ...target,
@@ -229,8 +230,19 @@ test('a cancel in the middle of building shields ends that build on the server',
 });
 
 /** Runs a reindex in a child console and kills it with -9 once its journal has that many lines. Null: it had ended. */
-async function runAndKill(dataFolder: string, namespace: string, lines: number): Promise<string | null> {
-  const order = JSON.stringify({ ...target, dataFolder, runbookId: 'mongo.reindex', parameters: { namespace } });
+async function runAndKill(
+  dataFolder: string,
+  namespace: string,
+  lines: number,
+  standsAt?: string,
+): Promise<string | null> {
+  const order = JSON.stringify({
+    ...target,
+    dataFolder,
+    runbookId: 'mongo.reindex',
+    parameters: { namespace },
+    standsAt,
+  });
   const child = spawn(process.execPath, [new URL('../runbook-child.ts', import.meta.url).pathname, order], {
     stdio: 'inherit',
   });
@@ -276,7 +288,7 @@ test('an interrupted reindex can be cleaned up instead: every index is there, no
   const collection = client.db('shop').collection('killed');
   const before = await specsOf(collection);
   const dataFolder = await servers.newFolder('killed');
-  const runId = await runAndKill(dataFolder, 'shop.killed', 17);
+  const runId = await runAndKill(dataFolder, 'shop.killed', 17, 'rebuild-2');
   assert.ok(runId);
   const next = await nextConsole(dataFolder);
   await takeWay(next.engine, runId, 'undo');
@@ -288,7 +300,7 @@ test('a console that could not write cleaned up without a word: going on builds 
   const collection = client.db('shop').collection('killed');
   const before = await specsOf(collection);
   const dataFolder = await servers.newFolder('killed');
-  const runId = await runAndKill(dataFolder, 'shop.killed', 17);
+  const runId = await runAndKill(dataFolder, 'shop.killed', 17, 'rebuild-2');
   assert.ok(runId);
   const names = (await collection.indexes()).map(({ name }) => name!);
   const shields = names.filter((name) => name.startsWith('__marsad_'));

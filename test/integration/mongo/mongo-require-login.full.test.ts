@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { MongoClient } from 'mongodb';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
+import { STEADY_SET } from '../../fixtures/election-timeout.ts';
 import { askUnauthenticated, followRestarts, mongoMachines } from '../../fixtures/mongo-machines.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
@@ -15,7 +16,7 @@ import { killAfterIntent } from '../killed-run.ts';
 import { assertDone, runbookBench } from '../runbook-bench.ts';
 
 const servers = await testServers();
-const set = await servers.mongoSet();
+const set = await servers.mongoSet(STEADY_SET);
 const tls = await makeCertificates(await servers.newFolder('certificates'));
 const restart = mongoMachines(servers.lifetime, set, tls);
 const mongo = { seeds: set.seeds, replicaSet: set.name };

@@ -6,6 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { MongoClient, type MongoClientOptions } from 'mongodb';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
+import { setElectionTimeout, STEADY_ELECTION_MS } from '../../fixtures/election-timeout.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
 import { askUnauthenticated, followRestarts, mongoMachines, type Restart } from '../../fixtures/mongo-machines.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -18,6 +19,7 @@ const admin = { username: 'keeper', password: 'of a test' };
 const servers = await testServers();
 const keyFile = await testKeyFile(await servers.newFolder('key'));
 const set = await servers.mongoSet({ keyFile, admin });
+await setElectionTimeout(set, STEADY_ELECTION_MS);
 const tls = await makeCertificates(await servers.newFolder('certificates'));
 const machines = mongoMachines(servers.lifetime, set, tls, {
   security: { keyFile },
@@ -26,7 +28,7 @@ const machines = mongoMachines(servers.lifetime, set, tls, {
 
 async function restart(asked: Restart): Promise<void> {
   await machines(asked);
-  await assert.rejects(askUnauthenticated(asked.node, tls, { hostInfo: 1 }), /requires authentication/);
+  await assert.rejects(askUnauthenticated(asked.node, tls, { hostInfo: 1 }, PATIENCE_MS), /requires authentication/);
 }
 
 const consoleWith = async (more: { readonly tls?: { readonly caFile: string } }) =>

@@ -4,12 +4,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AppError } from '../../../shared/errors.ts';
+import { STEADY_SET } from '../../fixtures/election-timeout.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, readingOf, runbookBench } from '../runbook-bench.ts';
 
 const servers = await testServers();
-const set = await servers.mongoSet({ members: [{}, {}, { arbiterOnly: true }] });
+const set = await servers.mongoSet({ ...STEADY_SET, members: [{}, {}, { arbiterOnly: true }] });
 const target = { seeds: [...set.seeds], replicaSet: set.name };
 const dataFolder = await servers.newFolder('data');
 const bench = await runbookBench({

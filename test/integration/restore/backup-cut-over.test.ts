@@ -10,6 +10,7 @@ import { readCollectionsByName } from '../../../main/backup/mongo/in-place/put-i
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { backupCutOverRunbook } from '../../../main/runbooks/backup/cut-over/cut-over.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
+import { QUICK_ELECTION_MS, setElectionTimeout, STEADY_SET } from '../../fixtures/election-timeout.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -26,7 +27,7 @@ let set: BackupSet;
 let storeFolder: string;
 
 before(async () => {
-  mongo = await servers.mongoSet();
+  mongo = await servers.mongoSet(STEADY_SET);
   client = await mongo.connect();
   servers.lifetime.add(() => client.close());
   const shop = client.db('shop');
@@ -243,7 +244,9 @@ for (const way of ['resume', 'undo'] as const) {
     const id = await restoreBeside('many');
     const dataFolder = await servers.newFolder('killed');
     const consoleTarget = { ...target(), dataFolder };
-    const child = startConsoleToKill(servers.lifetime, consoleTarget, 'backup.cut-over', { restored: id });
+    const child = startConsoleToKill(servers.lifetime, { ...consoleTarget, standsAt: 'place' }, 'backup.cut-over', {
+      restored: id,
+    });
     await killWhen(child, async () => (await keptIn('many')) > 0);
     const done = await keptIn('many');
     console.log(`killed after ${done} of ${MANY.length} names`);
@@ -267,7 +270,12 @@ test('kill -9 of a restore in place amid the renames, then undo: what clients wr
   for (const name of MANY) await many.collection(name).updateMany({}, { $set: { state: 'now' } });
   const consoleTarget = { ...target(), dataFolder: await servers.newFolder('killed') };
   const parameters = { set: set.id, databases: 'many', mode: 'in-place', what: 'mongo' };
-  const child = startConsoleToKill(servers.lifetime, consoleTarget, 'backup.restore', parameters);
+  const child = startConsoleToKill(
+    servers.lifetime,
+    { ...consoleTarget, standsAt: 'mongo-place' },
+    'backup.restore',
+    parameters,
+  );
   await killWhen(child, async () => (await keptIn('many')) > 0);
   const done = await keptIn('many');
   console.log(`killed after ${done} of ${MANY.length} names`);
@@ -305,6 +313,7 @@ test('an election in the middle is waited for, and all names change @full', asyn
   const many = client.db('many');
   for (const name of MANY) await many.collection(name).updateMany({}, { $set: { state: 'now' } });
   const id = await restoreBeside('many');
+  await setElectionTimeout(mongo, QUICK_ELECTION_MS);
   const runId = await bench.start('backup.cut-over', { restored: id });
   await waitFor(async () => (await keptIn('many')) > 0, { intervalMs: 1 });
   await client.db('admin').command({ replSetStepDown: 5, force: true });

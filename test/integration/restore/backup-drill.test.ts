@@ -18,7 +18,7 @@ import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
 import { testServers } from '../../fixtures/servers.ts';
-import { waitFor } from '../../fixtures/wait-for.ts';
+import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, backupBench, type BackupBench, type BackupBenchOptions } from '../backup-bench.ts';
 import { drilledServers } from '../backup-drilled-servers.ts';
 
@@ -106,7 +106,7 @@ test('a set that is not what it says is found out and named; the console opens a
   assert.equal(found.proven, null);
   assert.doesNotMatch(JSON.stringify(found.drill), /orders|users/);
   assert.deepEqual(await leftOf(own), []);
-  const seen = { late: 'late.servers' as const, timeoutMs: 10_000, signal: new AbortController().signal };
+  const seen = { late: 'late.servers' as const, timeoutMs: PATIENCE_MS, signal: new AbortController().signal };
   const { incidents } = await waitForStreamState(
     console.app,
     'incidents.watch',

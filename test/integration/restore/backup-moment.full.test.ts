@@ -17,6 +17,7 @@ import { WorkerPool } from '../../../main/backup/workers/worker-pool.ts';
 import { createRateLimiter } from '../../../main/backup/workers/pace.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
+import { STEADY_SET } from '../../fixtures/election-timeout.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { backupFilesInFolder } from '../../../main/backup/set/set-files.ts';
@@ -30,7 +31,7 @@ let client: MongoClient;
 const DOCUMENTS = 12_000;
 
 before(async () => {
-  set = await servers.mongoSet();
+  set = await servers.mongoSet(STEADY_SET);
   client = await set.connect();
   servers.lifetime.add(() => client.close());
   for (const name of ['a', 'b', 'c']) await fill(name, DOCUMENTS);
@@ -194,10 +195,12 @@ test('_ids of every kind in one collection: each document once, also where a ran
 });
 
 test('cursors that are killed while they are read: each range goes on behind its last document', async () => {
+  // The command may end its own session, or that of the one before it.
+  const ignoreInterrupted = ({ codeName }: { codeName?: string }): void => assert.equal(codeName, 'Interrupted');
   let kills = 0;
   let killing: Promise<unknown> = Promise.resolve();
   const onBatch = (): void => {
-    if ((kills += 1) % 4 === 1) killing = client.db('admin').command({ killAllSessions: [] });
+    if ((kills += 1) % 4 === 1) killing = client.db('admin').command({ killAllSessions: [] }).catch(ignoreInterrupted);
   };
   const dumped = await dump({ onBatch });
   await killing;

@@ -3,6 +3,7 @@
 
 import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { Double, Int32, Long, type Document, type MongoClient } from 'mongodb';
 import {
   isCutoverComplete,
@@ -102,10 +103,14 @@ test('an election while a collection is put in place is waited for', async () =>
   const placements: CutoverEntry[] = [
     { database: 'elected', name: 'orders', restored, was: collectionIdentityOf(names.get('orders')!) },
   ];
-  await client.db('admin').command({ replSetStepDown: 2, force: true });
+  await client.db('admin').command({ replSetStepDown: 600, force: true });
   const hello = await client.db('admin').command({ hello: 1 }, { readPreference: 'secondaryPreferred' });
   assert.equal(hello['isWritablePrimary'], false);
-  await swapInRestoredCollections({ client, id: 'x', placements, settle: () => awaitMajority(client, 'x') });
+  const thaw = () => client.db('admin').command({ replSetFreeze: 0 }, { readPreference: 'secondaryPreferred' });
+  await Promise.all([
+    swapInRestoredCollections({ client, id: 'x', placements, settle: () => awaitMajority(client, 'x') }),
+    delay(1000).then(thaw),
+  ]);
   assert.equal((await db.collection('orders').findOne())?.['restored'], true);
   assert.equal((await db.collection('__before_x.orders').findOne())?.['old'], true);
   await db.dropDatabase();

@@ -211,7 +211,12 @@ test('kill -9 in the middle of a replay: the next console goes on where it was',
   const expected = await describeDatabase(client, 'work');
   const parameters = { set: base, what: 'mongo', until: await sliced(), databases: 'work' };
   const dataFolder = await servers.newFolder('data');
-  const child = startConsoleToKill(servers.lifetime, { ...target, dataFolder }, 'backup.restore', parameters);
+  const child = startConsoleToKill(
+    servers.lifetime,
+    { ...target, dataFolder, standsAt: 'mongo-replay' },
+    'backup.restore',
+    parameters,
+  );
   await killWhen(child, async () => (await journalOf(dataFolder)).includes('"replay-further"'));
   const next = await consoleAfter(servers.lifetime, { ...target, dataFolder });
   assert.ok(next.interrupted, 'the run is known as interrupted');

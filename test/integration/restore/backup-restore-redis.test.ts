@@ -20,11 +20,12 @@ import { compileKeyPattern } from '../../../main/redis/keys/key-pattern.ts';
 
 const servers = await testServers();
 
-async function benchOn(seeds: readonly string[], storeFolder?: string): Promise<BackupBench> {
+async function benchOn(seeds: readonly string[], storeFolder?: string, clock = systemClock): Promise<BackupBench> {
   return backupBench({
     dataFolder: await servers.newFolder('data'),
     lifetime: servers.lifetime,
     redisSeeds: seeds,
+    clock,
     ...(storeFolder === undefined ? {} : { storeFolder }),
   });
 }
@@ -101,12 +102,13 @@ test('a family of keys, one database, and times that are shifted', async () => {
   const client = connect(from);
   await client.config('SET', 'repl-diskless-sync-delay', '0');
   await client.mset({ 'user:1': 'a', 'user:2': 'b', 'session:1': 'c' });
-  await client.set('session:2', 'd', 'PX', 1500);
+  await client.set('session:2', 'd', 'PX', 3_600_000);
   await client.select(3);
   await client.set('user:3', 'e');
   const source = await benchOn([seedOf(from)]);
   const set = await source.take();
-  const target = await benchOn([seedOf(to)], source.storeFolder);
+  let passedMs = 0;
+  const target = await benchOn([seedOf(to)], source.storeFolder, { ...systemClock, now: () => Date.now() + passedMs });
   const restored = connect(to);
   const restore = async (parameters: Readonly<Record<string, string>>): Promise<string[]> => {
     await restored.flushall();
@@ -123,9 +125,10 @@ test('a family of keys, one database, and times that are shifted', async () => {
   assert.deepEqual(await restore({ redisDatabase: '3' }), ['3 user:3']);
   assert.deepEqual(await restore({ redisKeys: 'user:[^2]', redisDatabase: '0' }), ['0 user:1']);
   assert.equal((await target.catalogue.list())[0]?.proven, null, 'a part proves nothing of the whole');
-  await waitFor(async () => (await client.select(0), (await client.exists('session:2')) === 0));
+  passedMs = 7_200_000;
   assert.deepEqual(await restore({ redisKeys: 'session:*' }), ['0 session:1']);
   assert.deepEqual(await restore({ redisKeys: 'session:*', redisTimes: 'shift' }), ['0 session:1', '0 session:2']);
+  assert.ok((await restored.pttl('session:2')) > passedMs);
 
   const cluster = await servers.sharedCluster({ replicasPerPrimary: 0 });
   const other = await benchOn(cluster.seeds, source.storeFolder);
@@ -153,7 +156,7 @@ test('functions come back on every primary: where they are missing, in place of 
   await client.set('key', 'v');
   const source = await benchOn([seedOf(from)]);
   const set = await source.take();
-  const cluster = await servers.redisCluster({ primaries: 2, replicasPerPrimary: 0 });
+  const cluster = await servers.redisCluster({ primaries: 2, replicasPerPrimary: 0, nodeTimeoutMs: 60_000 });
   const nodes = cluster.nodes.map(connect);
   const target = await benchOn(cluster.seeds, source.storeFolder);
   const answers = async (): Promise<unknown[]> =>
@@ -222,7 +225,7 @@ test('a pattern names the keys that KEYS names', async () => {
 });
 
 test('a primary that dies in the middle: its replica takes over, and no key is missing @full', async () => {
-  const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 1, nodeTimeoutMs: 1000 });
+  const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 1, nodeTimeoutMs: 60_000 });
   const client = new Cluster(cluster.seeds.map((seed) => ({ host: '127.0.0.1', port: Number(seed.split(':')[1]) })));
   servers.lifetime.add(() => client.disconnect());
   const pending: Promise<unknown>[] = [];
@@ -244,6 +247,8 @@ test('a primary that dies in the middle: its replica takes over, and no key is m
     ({ role, ranges }) =>
       role === 'primary' && ranges.some(({ from, to }) => from <= slotOfKey('key:1') && slotOfKey('key:1') <= to),
   )!;
+  // Only now, so that no stall has brought a failover before.
+  for (const node of cluster.nodes) await connect(node).config('SET', 'cluster-node-timeout', '1000');
   let killing: Promise<void> | undefined;
   let rounds = 1;
   let read = 0;

@@ -234,8 +234,12 @@ async function expiryBeside(id: string): Promise<readonly number[]> {
 }
 
 test('in the middle of a transaction of several entries: nothing of it', async () => {
-  const first = await client.db('local').collection('oplog.rs').findOne({ op: 'c', 'o.partialTxn': true });
-  const at: Timestamp = first!['ts'];
+  // The oplog of a shared set also has the transactions of earlier files.
+  const partial = await client
+    .db('local')
+    .collection('oplog.rs')
+    .findOne({ op: 'c', 'o.partialTxn': true }, { sort: { $natural: -1 } });
+  const at: Timestamp = partial!['ts'];
   const until = `${at.getHighBitsUnsigned()}.${at.getLowBitsUnsigned()}`;
   assertDone(await bench.run('backup.restore', { set: base, what: 'mongo', until, databases: 'shop' }));
   const { databases } = await client.db('admin').admin().listDatabases({ nameOnly: true });

@@ -164,7 +164,9 @@ test('an index that was only being built is not restored, and a TTL that caused 
   await invoices.insertMany(Array.from({ length: 5000 }, () => ({ at: new Date(0) })));
   await holdBuild('alwaysOn');
   const build = invoices.createIndex({ at: 1 }, { expireAfterSeconds: 90 });
-  await waitFor(() => client.db('local').collection('oplog.rs').findOne({ 'o.startIndexBuild': 'invoices' }));
+  await waitFor(
+    async () => (await client.db('local').collection('oplog.rs').findOne({ 'o.startIndexBuild': 'invoices' })) !== null,
+  );
   const { id } = await take(own).finally(() => holdBuild('off'));
   await build;
   const { collections } = (await own.catalogue.manifestOf(id)).mongo!;

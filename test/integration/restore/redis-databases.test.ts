@@ -134,7 +134,12 @@ test('a standalone server: everything about keys works in the chosen database, a
 
 test('a Valkey 9 cluster: the same @full', async () => {
   const settings = { 'cluster-databases': '8' };
-  const { nodes } = await servers.redisCluster({ version: 'valkey-9.1', replicasPerPrimary: 0, settings });
+  const { nodes } = await servers.redisCluster({
+    version: 'valkey-9.1',
+    replicasPerPrimary: 0,
+    nodeTimeoutMs: 60_000,
+    settings,
+  });
   await exercise(
     nodes.map(({ port }) => port),
     SEED + 1,

@@ -89,7 +89,7 @@ test('one server goes back to a time and forward again, whole or by one key', as
 
 test('a flushed cluster and a collection dropped later both come back, and a drill restores a random second', async () => {
   const [nodes, set] = await Promise.all([
-    servers.redisCluster({ replicasPerPrimary: 0, settings }),
+    servers.redisCluster({ replicasPerPrimary: 0, nodeTimeoutMs: 60_000, settings }),
     servers.sharedSet(),
   ]);
   const mongo = await set.connect();
