@@ -1,4 +1,5 @@
-// A reading gives up after a second, as the board needs it. A backup must not be refused for that: it waits until a silent server counts as down.
+// A reading gives up after a second, as the board needs it. A backup or restore must not fail or leave a server out for that: it waits
+// until a silent server counts as down.
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { AppError } from '../../shared/errors.ts';
@@ -21,9 +22,9 @@ export async function readWithRetry<Reading>(
   }
 }
 
-export function readRedisWithRetry(redis: RedisAccess, signal: AbortSignal): Promise<RedisReading> {
+export function readRedisWithRetry(redis: RedisAccess, signal?: AbortSignal): Promise<RedisReading> {
   return readWithRetry(
-    () => redis.read({ signal }),
+    () => redis.read(signal && { signal }),
     ({ nodes }) => Object.values(nodes).some(({ presence }) => presence === 'late'),
   );
 }

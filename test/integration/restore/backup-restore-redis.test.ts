@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import { Cluster, Redis } from 'ioredis';
+import { primariesOf } from '../../../main/backup/redis/restore/target.ts';
 import { LARGE_VALUE_BYTES } from '../../../main/backup/redis/rdb/rdb-reader.ts';
 import { restoreKeys } from '../../../main/backup/redis/restore/restore-keys.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
@@ -179,6 +180,15 @@ test('functions come back on every primary: where they are missing, in place of 
   assertDone(await target.run('backup.restore', { set: set.id, redisConflict: 'replace', redisFunctions: 'replace' }));
   assert.deepEqual(await answers(), [1, 1, 1, 1]);
   assert.ok((await target.catalogue.list())[0]?.proven);
+});
+
+test('a primary that is late for one reading is still restored into', async () => {
+  const { seeds, nodes } = await servers.sharedCluster({ replicasPerPrimary: 0 });
+  const redis = (await benchOn(seeds)).context.redis!;
+  await redis.read();
+  nodes[1]!.pause();
+  const read: typeof redis.read = (options) => redis.read(options).finally(() => nodes[1]!.resume());
+  assert.equal((await primariesOf({ ...redis, read })).length, 3);
 });
 
 test('a pattern names the keys that KEYS names', async () => {

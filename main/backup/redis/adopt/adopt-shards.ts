@@ -18,6 +18,7 @@ import { redisValueDigest } from '../rdb/value-digest.ts';
 import type { ShardImportFiles } from './find-shards.ts';
 import { loadAof } from './load-aof.ts';
 import { readDecompressed } from '../../dumps/decompress.ts';
+import { readRedisWithRetry } from '../../read-with-retry.ts';
 import { withPathInErrors, type RdbOrAofSummary, scanRdbOrAofFile } from './read-part.ts';
 import { type ImportedKeysAnalysis, type ShardKeyIterator, analyseImportedKeys } from './survey-keys.ts';
 
@@ -137,7 +138,7 @@ function convertAof(
 ) {
   const { clock, signal } = options;
   return options.withServer(async (redis): Promise<ShardDumpResult> => {
-    const [node] = Object.keys((await redis.read()).nodes) as [string];
+    const [node] = Object.keys((await readRedisWithRetry(redis)).nodes) as [string];
     await loadAof(shard, { redis, node, clock, signal, onBytes: (bytes) => options.onBytes(bytes, shard.path) });
     const socket = redis.socketOptions(node);
     const copy = await dumpShard({ socket, format, path, signal, pace: NO_RATE_LIMIT, onBytes: () => undefined });

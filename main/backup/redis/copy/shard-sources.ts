@@ -7,6 +7,7 @@ import { type RedisNode, type Shard, shardsInUse } from '../../../../shared/mode
 import { countSlots, formatSlotRanges, SLOT_COUNT } from '../../../../shared/slots.ts';
 import type { RedisAccess, RedisReading } from '../../../redis/redis-access.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { readRedisWithRetry } from '../../read-with-retry.ts';
 
 /** `auto`: a replica that is in step, which spares the primary the fork; otherwise the primary. */
 export const REDIS_BACKUP_SOURCE_ROLES = ['auto', 'primary', 'replica'] as const;
@@ -86,7 +87,7 @@ export async function readSlotLayout(redis: RedisAccess, { summary, nodes }: Red
 
 /** Throws `conflict` if slots moved since then. */
 export async function requireSameSlotLayout(redis: RedisAccess, before: SlotLayout): Promise<void> {
-  const now = await readSlotLayout(redis, await redis.read()).catch((error: unknown) => {
+  const now = await readSlotLayout(redis, await readRedisWithRetry(redis)).catch((error: unknown) => {
     if (error instanceof AppError && error.code === 'blocked') return null;
     throw error;
   });

@@ -22,6 +22,7 @@ import { finishAof, type ShardAof, writeAof } from './write-aof.ts';
 import { readInDatabase, databasesInUse } from '../restore/keys.ts';
 import { REPLAY_EXPIRY_OFFSET_MS, replayShardOverNetwork } from './send-shard.ts';
 import { scanShard } from '../scan/scan-shard.ts';
+import { readRedisWithRetry } from '../../read-with-retry.ts';
 
 export interface ReplayShardsOptions {
   readonly time: RedisPitrTarget;
@@ -124,7 +125,7 @@ async function loadEach(
   const load = async (redis: RedisAccess): Promise<void> => {
     await writing;
     const settlements = reconcileKeyMigrations(aofs);
-    const [node] = Object.keys((await redis.read()).nodes) as [string];
+    const [node] = Object.keys((await readRedisWithRetry(redis)).nodes) as [string];
     const flushed = new Set(aofs.flatMap((aof) => [...aof.flushed]));
     if (time.stop === 'flushdb' && flushed.size === 0) throw appError('bad_request', 'backup.no-flushdb-there');
     for (const [index, aof] of aofs.entries()) {

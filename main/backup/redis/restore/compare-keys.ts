@@ -14,6 +14,7 @@ import { KeyCommandBatcher } from './key-batches.ts';
 import { hasExpired, shortRedisErrorMessage, printableKeyName } from './keys.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { readRedisWithRetry } from '../../read-with-retry.ts';
 
 const EXISTS = respCommandHeader('EXISTS', 2);
 const DUMP = respCommandHeader('DUMP', 2);
@@ -202,7 +203,7 @@ const NEVER_EXPIRES = -1;
 const TICK_MS = 2;
 
 export async function chooseKeyExpiryQuery(redis: RedisAccess, clock: Clock): Promise<KeyExpiryQuery> {
-  const { nodes } = await redis.read();
+  const { nodes } = await readRedisWithRetry(redis);
   const primaries = Object.values(nodes).filter(({ role, presence }) => role === 'primary' && presence === 'live');
   if (primaries.every(({ version }) => Number.parseInt(version, 10) >= 7))
     return {

@@ -7,6 +7,7 @@ import type { OpenedBackup } from '../../set/open-set.ts';
 import { readBackupFile } from '../../set/read-file.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { readRedisWithRetry } from '../../read-with-retry.ts';
 
 export interface FunctionLibrary {
   readonly name: string;
@@ -67,7 +68,7 @@ export async function loadFunctionLibraries(
   libraries: readonly FunctionLibrary[],
   { replaces, signal }: { readonly replaces: boolean; readonly signal: AbortSignal },
 ): Promise<LoadedFunctionLibraries> {
-  const { nodes } = await redis.read();
+  const { nodes } = await readRedisWithRetry(redis);
   const primaries = Object.values(nodes).filter(({ role, presence }) => role === 'primary' && presence === 'live');
   const loaded = new Set<string>();
   const left = new Set<string>();

@@ -3,6 +3,7 @@
 import { SLOT_COUNT, slotOfKey } from '../../../../shared/slots.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { readWithRetry } from '../../read-with-retry.ts';
 
 export class SlotOwners {
   readonly #redis: RedisAccess;
@@ -14,7 +15,7 @@ export class SlotOwners {
   }
 
   async refresh(): Promise<void> {
-    const { summary, nodes } = await this.#redis.read();
+    const { summary, nodes } = await readWithRetry(() => this.#redis.read());
     this.isCluster = summary.mode === 'cluster';
     const primaries = Object.values(nodes).filter(({ role }) => role === 'primary');
     if (!this.isCluster) {

@@ -9,10 +9,11 @@ import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { isOlderVersion } from '../../mongo/collections/needed-version.ts';
 import type { SupportedRdbVersion } from '../rdb/older-form.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { readRedisWithRetry } from '../../read-with-retry.ts';
 
 /** The nodes that take keys. */
 export async function primariesOf(redis: RedisAccess): Promise<readonly RedisNode[]> {
-  const shards = shardsInUse(await redis.read());
+  const shards = shardsInUse(await readRedisWithRetry(redis));
   return shards.flatMap(({ primary }) => (primary.presence === 'live' ? [primary] : []));
 }
 
@@ -65,7 +66,7 @@ const PIECE_BYTES = 512 * 1024 * 1024;
 /** A user who may not ask gets what is usual. */
 export async function readRestoreTargetLimits(redis: RedisAccess): Promise<RestoreTargetLimits> {
   const primaries = await primariesOf(redis);
-  const isCluster = (await redis.read()).summary.mode === 'cluster';
+  const isCluster = (await readRedisWithRetry(redis)).summary.mode === 'cluster';
   const counts = await Promise.all(primaries.map(({ id }) => databaseCount(redis, id, isCluster)));
   const pieces = await Promise.all(
     primaries.map(async ({ id }) => {

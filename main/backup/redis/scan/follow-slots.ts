@@ -8,6 +8,7 @@ import { isJsonEqual } from '../../../../shared/wire/same.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { PackedKeyNames } from '../../../redis/keys/key-names.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
+import { readWithRetry } from '../../read-with-retry.ts';
 import type { KeyCopier } from './key-copier.ts';
 
 /** By the nodes' own word. A slot has two owners, or none, for the moment in which it is handed over. */
@@ -34,7 +35,9 @@ export const expandSlotRanges = (ranges: readonly SlotRange[]): number[] =>
   ranges.flatMap(({ from, to }) => Array.from({ length: to - from + 1 }, (_, index) => from + index));
 
 export async function readSlotHolders(redis: RedisAccess): Promise<HoldersOf> {
-  const primaries = Object.values((await redis.read()).nodes).filter(({ role }) => role === 'primary');
+  const primaries = Object.values((await readWithRetry(() => redis.read())).nodes).filter(
+    ({ role }) => role === 'primary',
+  );
   const lines = await Promise.all(
     // A primary that does not answer moves no slots. What the others know of it holds.
     primaries.map(

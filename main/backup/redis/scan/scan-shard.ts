@@ -17,6 +17,7 @@ import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { BackupFileWriter } from '../../set/file-writer.ts';
 import type { ShardDumpResult, DumpShardOptions } from '../copy/dump-shard.ts';
 import { rdbFormatFromInfo } from '../restore/target.ts';
+import { readRedisWithRetry } from '../../read-with-retry.ts';
 import { copyKeysBySlot, readSlotHolders, expandSlotRanges, slotsMovedError } from './follow-slots.ts';
 import { KeyCopier } from './key-copier.ts';
 import { RdbWriter } from './rdb-writer.ts';
@@ -109,7 +110,7 @@ export async function scanShard(options: ScanShardOptions): Promise<ShardDumpRes
 
 /** A cluster of Valkey may have several, and the keys of one may all have left this shard. */
 async function databasesOf(redis: RedisAccess, own: RedisInfo): Promise<ReadonlySet<number>> {
-  const primaries = Object.values((await redis.read()).nodes).filter(
+  const primaries = Object.values((await readRedisWithRetry(redis)).nodes).filter(
     ({ role, presence }) => role === 'primary' && presence === 'live',
   );
   const others = await Promise.all(

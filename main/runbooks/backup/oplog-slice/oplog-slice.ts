@@ -43,6 +43,7 @@ import { copyTargetStoreCheck, createByteProgress } from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { oplogSliceEndLink } from '../../../../shared/backups/branches.ts';
 import type { SavedOplogHistory } from '../../../backup/mongo/oplog/lineage.ts';
+import { readWithRetry } from '../../../backup/read-with-retry.ts';
 
 /** `store`: where it is made. */
 interface SliceData extends NewBackupPlanData {
@@ -70,7 +71,7 @@ export const backupOplogSliceRunbook = defineRunbook({
   ],
   parameters: Parameters,
   async plan(context, { store, mongoFrom, compression }) {
-    const { summary } = await mongoOf(context).read();
+    const { summary } = await readWithRetry(() => mongoOf(context).read());
     if (summary.mode === 'standalone') {
       throw appError('unsupported', 'backup.standalone-mongodb-no-oplog-could');
     }

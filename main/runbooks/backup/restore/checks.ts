@@ -40,6 +40,7 @@ import {
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { compileKeyPattern } from '../../../redis/keys/key-pattern.ts';
+import { readRedisWithRetry } from '../../../backup/read-with-retry.ts';
 
 const READ_AT_ONCE = 8;
 
@@ -88,8 +89,9 @@ const manifestOf = ({ backups }: RunbookContext, { set, fetchFrom }: RestorePlan
 export const redisRestoreTargetCheck = (): CheckStep =>
   check('redis', async (context) => {
     const redis = context.redis!;
-    const { summary } = await redis.read();
-    const refusal = whyNotThere(await redis.read(), context.profile.redis?.seeds ?? []) ?? (await whyNoWrites(redis));
+    const reading = await readRedisWithRetry(redis);
+    const { summary } = reading;
+    const refusal = whyNotThere(reading, context.profile.redis?.seeds ?? []) ?? (await whyNoWrites(redis));
     if (refusal !== null) return failedCheckResult(refusal);
     if (summary.state !== 'ok') return failedCheckFromErrorKey('backup.cluster-not-ok');
     if (summary.mode === 'cluster' && summary.slotsCovered < SLOT_COUNT)
@@ -109,7 +111,7 @@ function whyNotThere({ nodes }: RedisReading, seeds: readonly string[]): AppErro
 
 /** By the word of each node itself. One that does not tell is believed to take them: it says so when it is asked to. */
 async function whyNoWrites(redis: RedisAccess): Promise<AppError | null> {
-  const { nodes } = await redis.read();
+  const { nodes } = await readRedisWithRetry(redis);
   const primaries = await primariesOf(redis);
   for (const { id, host, port } of primaries.length > 0 ? primaries : Object.values(nodes)) {
     const info = parseInfo(String(await redis.command(id, ['INFO']).catch(() => '')));

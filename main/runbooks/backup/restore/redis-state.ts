@@ -29,6 +29,7 @@ import {
   type ReplayServerContext,
 } from './spare-server.ts';
 import { requireNoHashFieldTtls } from '../../../backup/redis/replay/send-shard.ts';
+import { readRedisWithRetry } from '../../../backup/read-with-retry.ts';
 
 export type RedisReplayContext = Pick<RunbookContext, 'backups' | 'clock'> & ReplayServerContext;
 
@@ -212,7 +213,7 @@ export function readKeyAtPointInTime<Result>(
       const chosen = { filter: (name: Uint8Array) => key.equals(name), database, shiftsToMs: context.clock.now() };
       const how = { form: null, conflict: 'replace', onAgain: () => undefined } as const;
       await restoreKeys({ ...allKeysOf(context, redis, set), ...chosen, ...how });
-      return read(redis, Object.keys((await redis.read()).nodes)[0]!);
+      return read(redis, Object.keys((await readRedisWithRetry(redis)).nodes)[0]!);
     }),
   );
 }

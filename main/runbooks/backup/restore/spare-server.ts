@@ -14,6 +14,7 @@ import type { RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { NEVER_ABORTED_SIGNAL } from '../../../runbook/step-context.ts';
 import { isReplayCompatibleRelease, type RedisRelease } from '../../../scratch/redis-programs.ts';
 import { readDrillTarget, requireUsableDrillTarget } from '../drill/named-checks.ts';
+import { readRedisWithRetry } from '../../../backup/read-with-retry.ts';
 
 export type ReplayServerContext = Pick<
   RunbookContext,
@@ -37,7 +38,7 @@ export function requireReplayServer(
     const use = { into: { id, name: id }, mongo: null, redis: wanted };
     const named = await readDrillTarget(context, use);
     await requireUsableDrillTarget({ ...context, mongo: null }, named, use);
-    const { summary, nodes } = await named.redis!.read();
+    const { summary, nodes } = await readRedisWithRetry(named.redis!);
     const [node, ...others] = Object.keys(nodes);
     if (summary.mode === 'cluster' || others.length > 0) throw appError('blocked', 'backup.spare-not-standalone');
     const info = parseInfo(String(await named.redis!.command(node!, ['INFO'])));
@@ -76,7 +77,7 @@ export async function withReplayServer<Result>(
   try {
     await requireReplayServer(context, id, release);
     const redis = held.context.redis!;
-    const [node] = Object.keys((await redis.read()).nodes);
+    const [node] = Object.keys((await readRedisWithRetry(redis)).nodes);
     await removePath(folder);
     await mkdir(folder, { recursive: true, mode: 0o700 });
     onFolder?.(folder);

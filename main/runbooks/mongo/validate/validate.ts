@@ -14,6 +14,7 @@ import { check, choiceField, field, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
 import { runLongMemberCommand } from '../long-command.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
+import { readWithRetry } from '../../../backup/read-with-retry.ts';
 
 interface ValidateData {
   readonly collections: readonly Namespace[];
@@ -89,7 +90,7 @@ export const mongoValidateRunbook = defineRunbook({
             detail: text('at', { name }),
           });
           // Somebody may have made it the primary meanwhile, whose clients would wait.
-          if (isSet && (await mongoOf(context).read()).summary.primary === member.key)
+          if (isSet && (await readWithRetry(() => mongoOf(context).read())).summary.primary === member.key)
             throw appError('blocked', 'mongo.became-primary', { label: member.label });
           const reported = await runLongMemberCommand(context, member, { validate: collection, full }, database);
           if (reported['valid'] !== true) {
