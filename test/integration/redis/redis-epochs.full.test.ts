@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { parseInfo } from '../../../main/redis/reading/parse-info.ts';
 import { readClusterSlotViews, findSlotOwner } from '../../../main/runbooks/redis/slots/cluster-views.ts';
 import { waitForReceiverEpoch } from '../../../main/runbooks/redis/slots/epochs.ts';
-import { assignUnservedSlots } from '../../../main/runbooks/redis/slots/give-slots.ts';
+import { assignDroppedSlots } from '../../../main/runbooks/redis/slots/give-slots.ts';
 import { moveSlots } from '../../../main/runbooks/redis/slots/move.ts';
 import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
 import { startRelay, type Relay } from '../../fixtures/network/relay.ts';
@@ -114,7 +114,15 @@ test('redis-6.2: a node that is given a slot keeps its keys, whomever replicas r
     await tell(by, 'SETSLOT', String(SLOT), 'STABLE');
     await tell(former, 'DELSLOTS', String(SLOT));
     await overtake(former, by);
-    await assignUnservedSlots(redis, { slots: [SLOT], by }, primaries);
+    const pipeline: typeof redis.pipeline = async (node, commands, options) => {
+      if (commands[0]?.[1] === 'ADDSLOTS') {
+        const lines = [...(await readClusterSlotViews(redis)).maps.values()].flat();
+        const stale = lines.filter(({ id, ranges }) => id === former && hasSlot(ranges, SLOT));
+        assert.equal(stale.length, 0, 'a node would answer the new claim with an UPDATE for the former owner');
+      }
+      return redis.pipeline(node, commands, options);
+    };
+    await assignDroppedSlots({ ...redis, pipeline }, { slots: [SLOT], by }, primaries);
     await assertKeptBy(by);
   }
   await cluster.stop();

@@ -24,7 +24,7 @@ import { classifySlotProblem, slotMigrationStage, type SlotProblemKind } from '.
 import { findInconsistentSlots } from './examine.ts';
 import { nodesFromStaleSnapshots } from './old-copies.ts';
 import { bumpEpochForSlots } from '../slots/epochs.ts';
-import { assignUnservedSlots } from '../slots/give-slots.ts';
+import { assignDroppedSlots } from '../slots/give-slots.ts';
 import { sortedClusterPrimaries, toSlotMoveNode, type SlotMoveNode } from '../slots/plan.ts';
 import { withRaisedNodeTimeout, withNodeTimeoutCleanup } from '../large-keys/node-timeout.ts';
 import { reportOverwrittenKeys, reportSkippedSlots, SKIPPED_SLOTS_JOURNAL_KEY } from '../slots/steps.ts';
@@ -318,7 +318,7 @@ async function mend(
   };
   context.signal.throwIfAborted();
   if (repair.kind === 'close') await mark(repair.at, 'STABLE');
-  if (repair.kind === 'own') await assignUnservedSlots(redis, { slots, by: repair.by }, Object.keys(nodes));
+  if (repair.kind === 'own') await assignDroppedSlots(redis, { slots, by: repair.by }, Object.keys(nodes));
   if (repair.kind === 'strays')
     for (const slot of slots) {
       context.signal.throwIfAborted();

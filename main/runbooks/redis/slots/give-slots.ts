@@ -14,13 +14,34 @@ export async function assignUnservedSlots(
   { slots, by }: SlotAssignment,
   primaries: readonly string[],
 ): Promise<void> {
-  const each = (...words: readonly string[]): readonly RedisCommand[] =>
-    slots.map((slot): RedisCommand => ['CLUSTER', words[0]!, String(slot), ...words.slice(1)]);
+  const each = (verb: string) => slots.map((slot): RedisCommand => ['CLUSTER', verb, String(slot)]);
   await redis.pipeline(by, each('DELSLOTS')); // refused where it knows of no owner
   // This comes first. Cut off in between, the new owner would believe in itself, and the others in one with a higher epoch.
   await bumpEpochForSlots(redis, by, slots);
   const refusal = (await redis.pipeline(by, each('ADDSLOTS'))).find((reply) => reply instanceof Error);
   if (refusal) throw refusal;
+  await announceOwner(redis, { slots, by }, primaries);
+}
+
+/**
+ * For slots that a running node has dropped. Its epoch may be higher than the new owner knows. A primary that still names it would answer the
+ * new claim with an UPDATE, and the new owner would delete its keys. So the primaries are told before the claim, too.
+ */
+export async function assignDroppedSlots(
+  redis: RedisAccess,
+  assignment: SlotAssignment,
+  primaries: readonly string[],
+): Promise<void> {
+  await announceOwner(redis, assignment, primaries);
+  await assignUnservedSlots(redis, assignment, primaries);
+}
+
+async function announceOwner(
+  redis: RedisAccess,
+  { slots, by }: SlotAssignment,
+  primaries: readonly string[],
+): Promise<void> {
+  const commands = slots.map((slot): RedisCommand => ['CLUSTER', 'SETSLOT', String(slot), 'NODE', by]);
   const others = primaries.filter((id) => id !== by);
-  await Promise.allSettled(others.map((id) => redis.pipeline(id, each('SETSLOT', 'NODE', by))));
+  await Promise.allSettled(others.map((id) => redis.pipeline(id, commands)));
 }
