@@ -6,7 +6,7 @@ import type { LeaseName } from '../../main/lease/lease.ts';
 import type { CheckAndSet } from '../fixtures/processes/check-and-set.ts';
 import { startLeaseConsole, type LeaseConsole } from '../fixtures/processes/lease-consoles.ts';
 import type { ChildTarget } from '../fixtures/processes/lease-child.ts';
-import { serversIn } from '../fixtures/servers.ts';
+import { serversIn, STEADY_CLUSTER } from '../fixtures/servers.ts';
 import type { ProofResult } from './proof.ts';
 
 const SKEW_MS = 5 * 60_000;
@@ -29,7 +29,10 @@ export async function prove(count: number): Promise<ProofResult> {
   const lifetime = new Lifetime('race');
   try {
     const servers = await serversIn(lifetime);
-    const [cluster, set] = await Promise.all([servers.redisCluster(), servers.mongoSet()]);
+    const [cluster, set] = await Promise.all([
+      servers.redisCluster(STEADY_CLUSTER),
+      servers.mongoSet({ settings: { electionTimeoutMillis: 60_000 } }),
+    ]);
     const redis = await raceFor('redis', { redisSeeds: cluster.seeds }, count, lifetime);
     const mongo = await raceFor('mongo', { mongo: { seeds: set.seeds, replicaSet: set.name } }, count, lifetime);
     const overlaps = redis.overlaps + mongo.overlaps;

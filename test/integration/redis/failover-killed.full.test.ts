@@ -34,17 +34,22 @@ test('Redis: interrupted, what the nodes say is shown, and the run goes on to it
     const node = Object.values(nodes).find(({ role }) => role === 'replica')!;
     return !(await bench.plan('redis.failover', { replica: node.id })).blocked && node.id;
   });
+  const isPrimary = async () =>
+    (await bench.context.redis!.viewOf(replica)).some(({ isMyself, role }) => isMyself && role === 'primary');
+  let wasPrimary = false;
   const { next, runId } = await killAfterIntent(servers, {
     target,
     runbookId: 'redis.failover',
     parameters: { replica },
+    async reached() {
+      wasPrimary = await isPrimary();
+      return true;
+    },
   });
   const verdict = await verdictOf(next, runId, 'failover');
-  const isPrimary = (await bench.context.redis!.viewOf(replica)).some(
-    ({ isMyself, role }) => isMyself && role === 'primary',
-  );
   console.log(`killed in a Redis failover: ${verdict}`);
-  assert.equal(verdict === 'done', isPrimary);
+  // A failover that was just sent may end at any moment between the two looks.
+  assert.ok([wasPrimary, await isPrimary()].includes(verdict === 'done'), verdict);
   await takeWay(next.engine, runId, 'resume');
   assertDone(await next.engine.settled(runId));
   assert.equal((await bench.context.redis!.read()).nodes[replica]?.role, 'primary');

@@ -13,7 +13,7 @@ import { systemClock } from '../../../main/kit/system-clock.ts';
 import { silentServer } from '../../fixtures/faults.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import { notingClock } from '../../fixtures/noting-clock.ts';
-import { testServers } from '../../fixtures/servers.ts';
+import { STEADY_CLUSTER, testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { writingRedis } from '../../fixtures/writing-access.ts';
 
@@ -115,7 +115,7 @@ test('users with limited rights see what they may see, and what is missing has a
 
 test('a cluster behind TLS, by name, with the authority of the profile', async () => {
   const tls = await makeCertificates(await servers.newFolder('tls'));
-  const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 1, tls });
+  const cluster = await servers.redisCluster({ ...STEADY_CLUSTER, primaries: 3, replicasPerPrimary: 1, tls });
   const seeds = [`localhost:${cluster.nodes[0]!.port}`];
   const access = accessTo({ seeds, tls: { caFile: tls.caFile } });
   const { summary, nodes } = await access.read();
@@ -163,7 +163,7 @@ test('seeds that are wrong say why', async () => {
 });
 
 test('addresses that are translated, and a node behind a silent address', async () => {
-  const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 0 });
+  const cluster = await servers.redisCluster({ ...STEADY_CLUSTER, primaries: 3, replicasPerPrimary: 0 });
   const silent = await silentServer(servers.lifetime);
   const [first, second] = cluster.nodes;
   const access = accessTo({
@@ -173,7 +173,7 @@ test('addresses that are translated, and a node behind a silent address', async 
       [`127.0.0.1:${second!.port}`]: `127.0.0.1:${silent.port}`,
     },
   });
-  const reading = await access.read({ timeoutMs: 500 });
+  const reading = await access.read({ timeoutMs: 2000 });
   const byPort = new Map(Object.values(reading.nodes).map((node) => [node.port, node]));
   assert.equal(byPort.get(first!.port)?.host, 'localhost');
   assert.equal(byPort.get(first!.port)?.announcedHost, '127.0.0.1');

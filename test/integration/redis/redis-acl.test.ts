@@ -9,7 +9,7 @@ import { aclPasswordHash, parseAclList } from '../../../main/redis/acl/acl-user.
 import type { RedisReply } from '../../../main/redis/redis-access.ts';
 import { redisAclUserRunbook } from '../../../main/runbooks/redis/acl-user/acl-user.ts';
 import type { StepContext } from '../../../main/runbook/runbook.ts';
-import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
+import { STEADY_CLUSTER, testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { onServer, SERVER_VERSIONS } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -20,7 +20,7 @@ const servers = await testServers();
 const OLD = 'the-old-password';
 
 async function benchOn(options: TestClusterOptions = {}, redisPassword?: string) {
-  const cluster = await servers.redisCluster(options);
+  const cluster = await servers.redisCluster({ ...STEADY_CLUSTER, ...options });
   const bench = await runbookBench({
     dataFolder: await servers.newFolder('bench'),
     lifetime: servers.lifetime,

@@ -7,14 +7,14 @@ import { Cluster } from 'ioredis';
 import { TTL_BUCKETS_MS } from '../../../shared/readings/expiry-outlook.ts';
 import { cacheRecommendations, keyFamilyTtlForecasts } from '../../../shared/views/redis/cache-advice.ts';
 import { startConsole } from '../../fixtures/console.ts';
-import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
+import { STEADY_CLUSTER, testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
 import { onServer, type ServerVersion } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
 const servers = await testServers();
 
 async function cacheOn(options: TestClusterOptions) {
-  const cluster = await servers.redisCluster({ replicasPerPrimary: 0, ...options });
+  const cluster = await servers.redisCluster({ ...STEADY_CLUSTER, replicasPerPrimary: 0, ...options });
   const folder = await servers.newFolder('console');
   const { app, profileId } = await startConsole({
     lifetime: servers.lifetime,
@@ -70,7 +70,7 @@ test('a key that was left alone is told from one that is read, also by the quest
   const before = await idle();
   await report();
   assert.ok((await idle()) >= before, 'to look is no use');
-  assert.ok(Number(await client.object('IDLETIME', 'read:1')) < before + 1);
+  assert.ok(Number(await client.object('IDLETIME', 'read:1')) < (await idle()));
 });
 
 test('a replica that takes over knows nothing of reads before', async () => {

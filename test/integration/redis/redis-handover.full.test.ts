@@ -5,8 +5,9 @@ import { test } from 'node:test';
 import { parseInfo } from '../../../main/redis/reading/parse-info.ts';
 import { supportsSetslotInMulti } from '../../../main/runbooks/redis/slots/handover.ts';
 import { moveSlots } from '../../../main/runbooks/redis/slots/move.ts';
-import { testServers } from '../../fixtures/servers.ts';
+import { STEADY_CLUSTER, testServers } from '../../fixtures/servers.ts';
 import { lacksTestServer } from '../../fixtures/test-servers.ts';
+import { PATIENCE_MS } from '../../fixtures/wait-for.ts';
 import { assertDone, clusterBench } from '../runbook-bench.ts';
 
 const servers = await testServers();
@@ -18,6 +19,7 @@ for (const version of [undefined, 'redis-6.2'] as const)
     { skip: version && (await lacksTestServer(version)) },
     async () => {
       const { cluster, client, bench } = await clusterBench(servers, {
+        ...STEADY_CLUSTER,
         replicasPerPrimary: 0,
         ...(version && { version }),
       });
@@ -51,7 +53,7 @@ for (const version of [undefined, 'redis-6.2'] as const)
   );
 
 test('a receiver that is full, or a user who may not end a transaction, takes slots one by one', async () => {
-  const { cluster, bench } = await clusterBench(servers, { replicasPerPrimary: 0 });
+  const { cluster, bench } = await clusterBench(servers, { ...STEADY_CLUSTER, replicasPerPrimary: 0 });
   const redis = bench.context.redis!;
   const to = Object.values((await redis.read()).nodes).find(({ ranges }) => ranges[0]!.from > 0)!;
   const receiver = cluster.byId.get(to.id)!.connect();
@@ -62,7 +64,7 @@ test('a receiver that is full, or a user who may not end a transaction, takes sl
       {
         redis,
         clock: bench.context.clock,
-        signal: AbortSignal.timeout(20_000),
+        signal: AbortSignal.timeout(PATIENCE_MS),
         movesLarge: false,
         untilContinued: async () => undefined,
         onMoved: () => undefined,

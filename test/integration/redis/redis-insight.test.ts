@@ -8,14 +8,14 @@ import type { App } from '../../../main/app.ts';
 import type { KeyDetails, KeyScanState } from '../../../shared/contract/redis/insight.ts';
 import { ttlQuantileMs } from '../../../shared/readings/expiry-outlook.ts';
 import { startConsole } from '../../fixtures/console.ts';
-import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
+import { STEADY_CLUSTER, testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
 import { onServer, type ServerVersion } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
 const servers = await testServers();
 
 async function consoleOn(options: TestClusterOptions = {}) {
-  const cluster = await servers.redisCluster(options);
+  const cluster = await servers.redisCluster({ ...STEADY_CLUSTER, ...options });
   const folder = await servers.newFolder('console');
   const console = await startConsole({
     lifetime: servers.lifetime,
@@ -174,7 +174,7 @@ test('outside a cluster a primary and its replica are one shard', async () => {
 });
 
 test('who may not read replicas has the primaries asked, and is told of every key', async () => {
-  const cluster = await servers.redisCluster();
+  const cluster = await servers.redisCluster(STEADY_CLUSTER);
   const client = new Cluster([{ host: '127.0.0.1', port: cluster.nodes[0]!.port }]);
   servers.lifetime.add(() => client.disconnect());
   await fill(client, 1000);

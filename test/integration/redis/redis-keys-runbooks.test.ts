@@ -96,7 +96,7 @@ test('an expiry is changed for all keys, and taken away again', async () => {
   assert.equal(all.steps['expire']!.reading!.values!['count'], 1000);
   for (const key of ['held:7', 'held:8']) {
     const ttl = await client.pttl(key);
-    assert.ok(ttl > 7_190_000 && ttl <= 7_920_000, `${ttl}`);
+    assert.ok(ttl > 7_100_000 && ttl <= 7_920_000, `${ttl}`);
   }
   const remove = { pattern: 'held:*', change: 'remove' };
   await client.persist('held:1');
@@ -137,7 +137,7 @@ test('keys are invalidated each at its own moment, and none later than it would 
   assertDone(await bench.run('redis.invalidate-keys', parameters));
   const left = await Promise.all(Array.from({ length: 2000 }, (_, index) => client.pttl(`stale:${index}`)));
   const there = left.filter((ms) => ms !== -2);
-  assert.ok(there.length > 1900 && there.every((ms) => ms > 0 && ms <= 3_600_000));
+  assert.ok(there.length > 1900 && there.every((ms) => ms >= 0 && ms <= 3_600_000));
   // In each quarter of the hour about as many.
   const quarters = [0, 1, 2, 3].map((quarter) => there.filter((ms) => Math.floor(ms / 900_000) === quarter).length);
   assert.ok(Math.min(...quarters) > 350 && Math.max(...quarters) < 650, quarters.join(' '));

@@ -3,8 +3,9 @@
 import assert from 'node:assert/strict';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { afterEach, beforeEach, test } from 'node:test';
 import type { AppError } from '../../../shared/errors.ts';
+import { Lifetime } from '../../../shared/lifetime.ts';
 import { countSlots, hasSlot, SLOT_COUNT, slotOfKey } from '../../../shared/slots.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
@@ -15,14 +16,19 @@ import { redisCreateClusterRunbook } from '../../../main/runbooks/redis/create-c
 import type { StepContext } from '../../../main/runbook/runbook.ts';
 import { readUnjoinedNode } from '../../../main/runbooks/redis/nodes/outsider.ts';
 import { startLedger } from '../../fixtures/cluster-ledger.ts';
-import { testServers } from '../../fixtures/servers.ts';
+import { serversIn, type TestServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { killAfterIntent } from '../killed-run.ts';
 import { assertDone, readingOf, runbookBench, type RunbookBench } from '../runbook-bench.ts';
 import { nodeNamedIn, restartByHand } from './rolling-restart.ts';
 
-const servers = await testServers();
+// Left running, a hundred nodes would gossip beside the last test.
+let servers: TestServers;
+beforeEach(async () => {
+  servers = await serversIn(new Lifetime('servers of one test'));
+});
+afterEach(() => servers.lifetime.dispose());
 
 const emptyNode = () => servers.redisNode({ cluster: { nodeTimeoutMs: 2000 } });
 const addressOf = ({ host, port }: { readonly host: string; readonly port: number }): string => `${host}:${port}`;
@@ -149,13 +155,15 @@ test('killed while it makes a cluster, and undone: all servers are empty again',
 });
 
 test('a dead node stays while it owns slots, and leaves when its replica has taken over', async () => {
-  const cluster = await servers.redisCluster();
+  const cluster = await servers.redisCluster({ settings: { 'cluster-replica-no-failover': 'yes' } });
   const bench = await benchOn(cluster.seeds);
   const dead = cluster.nodes[0]!;
   const [id] = [...cluster.byId].find(([, node]) => node === dead)!;
   await dead.stop();
   const owning = await bench.plan('redis.remove-node', { node: id });
   assert.ok(owning.blocked, 'while it owns slots it stays');
+  const heir = cluster.nodes[3]!.connect();
+  await heir.config('SET', 'cluster-replica-no-failover', 'no').finally(() => heir.disconnect());
   await waitFor(async () => (await bench.context.redis!.read()).nodes[id]?.ranges.length === 0);
   // The news of the takeover is still on its way: what changes between plan and start is planned again.
   const runId = await waitFor(() => bench.start('redis.remove-node', { node: id }));
@@ -261,7 +269,8 @@ test('a replica changes its primary; a primary that leaves hands its replica on'
   assertDone(await bench.run('redis.add-node', { server: addressOf(extra), role: 'primary' }));
   const leaving = Object.values((await redis.read()).nodes).find(({ port }) => port === extra.port)!;
   await redis.command(spare, ['CLUSTER', 'REPLICATE', leaving.id]);
-  await waitFor(async () => (await redis.read()).nodes[spare]?.primary === leaving.id);
+  for (const asked of [...cluster.byId.keys(), leaving.id])
+    await waitFor(async () => (await redis.viewOf(asked)).find(({ id }) => id === spare)?.primary === leaving.id);
   assertDone(await bench.run('redis.remove-node', { node: leaving.id }));
   // Each reading asks another node, and the news of whom the replica follows travels from node to node.
   const nodes = await waitFor(async () => {

@@ -21,7 +21,8 @@ const run = promisify(execFile);
 const TICK_MS = 100;
 
 const servers = await testServers();
-const cluster = await servers.redisCluster();
+// A FAIL flag outlasts the pause that caused it, so no node gets one until a test asks for that.
+const cluster = await servers.redisCluster({ nodeTimeoutMs: 60_000 });
 const access = createRedisAccess({
   target: { seeds: [`localhost:${cluster.nodes[0]!.port}`] },
   lifetime: servers.lifetime,
@@ -34,6 +35,9 @@ const { path: cli } = await findProgram('redis-cli');
 
 async function redisCli(node: RedisNodeHandle, ...command: string[]): Promise<string> {
   return (await run(cli, ['-h', node.host, '-p', String(node.port), ...command])).stdout;
+}
+async function shortenNodeTimeout(nodes: readonly RedisNodeHandle[]): Promise<void> {
+  await Promise.all(nodes.map((node) => redisCli(node, 'config', 'set', 'cluster-node-timeout', '2000')));
 }
 function handleOf(id: string): RedisNodeHandle {
   return cluster.byId.get(id)!;
@@ -61,6 +65,10 @@ async function wholeShard(): Promise<{ primary: RedisNode; replica: RedisNode }>
 test('a reading says what redis-cli says', async () => {
   await redisCli(cluster.nodes[0]!, '-c', 'set', '{tag}a', '1');
   await redisCli(cluster.nodes[0]!, '-c', 'set', '{tag}b', '1', 'EX', '1000');
+  await seen(
+    'both keys on the replica, too',
+    ({ figures }) => Object.values(figures).filter((row) => redisFigure(row, 'keys') === 2).length === 2,
+  );
   const { summary, nodes, figures } = await access.read();
   const clusterInfo = await redisCli(cluster.nodes[0]!, 'cluster', 'info');
   assert.equal(summary.currentEpoch, Number(/cluster_current_epoch:(\d+)/.exec(clusterInfo)![1]));
@@ -195,6 +203,7 @@ test('a paused replica is late with its lag, then down without; the others are r
     assert.equal(figure(late, replica.id, 'usedMemoryBytes'), null, 'never guessed');
     assert.ok(figure(late, replica.id, 'lagBytes')! >= 50_000, 'as its primary says it');
     for (const node of Object.values(late.nodes)) if (node.id !== replica.id) assert.equal(node.presence, 'live');
+    await shortenNodeTimeout(cluster.nodes.filter((node) => node !== handle));
     const down = await seen('the failed replica', ({ nodes }) => nodes[replica.id]!.presence === 'down');
     assert.deepEqual([figure(down, replica.id, 'lagBytes'), figure(down, replica.id, 'lagMs')], [null, null]);
     assert.equal(down.summary.health, 'attention');
@@ -212,6 +221,7 @@ test('a paused replica is late with its lag, then down without; the others are r
 });
 
 test('a killed primary is down at once, its replica takes over, and the node stays on screen', async () => {
+  await shortenNodeTimeout(cluster.nodes);
   const { primary, replica } = await wholeShard();
   const handle = handleOf(primary.id);
   await handle.kill();

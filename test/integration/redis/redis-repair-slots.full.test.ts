@@ -6,7 +6,7 @@ import { Cluster } from 'ioredis';
 import { readClusterSlotViews } from '../../../main/runbooks/redis/slots/cluster-views.ts';
 import { rewriteAofAfterSlotMove } from '../../../main/runbooks/redis/slots/remove-copies.ts';
 import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
-import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
+import { STEADY_CLUSTER, testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { isNothingLeft } from '../../prove/slots/doctor-rows.ts';
 import { assertDone, runbookBench } from '../runbook-bench.ts';
@@ -18,7 +18,7 @@ const KEYS = Array.from({ length: 6 }, (_, index) => `{tag}:${index}`);
 const SLOT = slotOfKey('{tag}');
 
 async function clusterWithSlot(options: TestClusterOptions = {}) {
-  const cluster = await servers.redisCluster({ replicasPerPrimary: 0, ...options });
+  const cluster = await servers.redisCluster({ ...STEADY_CLUSTER, replicasPerPrimary: 0, ...options });
   const client = new Cluster(cluster.nodes.map(({ port }) => ({ host: '127.0.0.1', port })));
   client.on('error', () => undefined); // a node is killed
   servers.lifetime.add(() => client.disconnect());
@@ -115,9 +115,11 @@ test('Redis 6.2: others learn of an owner that never raised its epoch', async ()
   const { bench, redis, owner, other, third, tell } = await clusterWithSlot({ version: 'redis-6.2' });
   const empty = String(owner.ranges[0]!.from === SLOT ? SLOT + 1 : owner.ranges[0]!.from);
   const epochAt = async (id: string) => (await redis.viewOf(id)).find((node) => node.id === owner.id)!.configEpoch;
-  await tell(owner.id, 'BUMPEPOCH');
+  // A ping that still claims the slot would take it back. So the former owner gives it up first, and its new epoch shows that all have heard since.
+  await tell(owner.id, 'SETSLOT', empty, 'NODE', other.id);
+  assert.match(String(await tell(owner.id, 'BUMPEPOCH')), /^BUMPED/);
   for (const { id } of [other, third]) await waitFor(async () => (await epochAt(id)) === (await epochAt(owner.id)));
-  for (const { id } of [other, owner]) await tell(id, 'SETSLOT', empty, 'NODE', other.id);
+  await tell(other.id, 'SETSLOT', empty, 'NODE', other.id);
   assert.equal((await bench.plan('redis.repair-slots')).changes[0]?.now.key, 'now.tell');
   assertDone(await bench.run('redis.repair-slots'));
   const seen = (await redis.viewOf(third.id)).find(({ ranges }) => hasSlot(ranges, Number(empty)));

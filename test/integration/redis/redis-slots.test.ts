@@ -11,7 +11,7 @@ import { moveSlots } from '../../../main/runbooks/redis/slots/move.ts';
 import { countSlots, hasSlot, slotOfKey } from '../../../shared/slots.ts';
 import { startLedger } from '../../fixtures/cluster-ledger.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
-import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
+import { STEADY_CLUSTER, testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
 import { lacksTestServer } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, clusterBench, type RunbookBench } from '../runbook-bench.ts';
@@ -90,7 +90,7 @@ test('slots go to another primary while clients write, also where a replica is d
 });
 
 test('balancing by memory shares out the large values that a scan has seen', async () => {
-  const { cluster, client } = await clusterWithKeys(6000, { replicasPerPrimary: 0 });
+  const { cluster, client } = await clusterWithKeys(6000, { ...STEADY_CLUSTER, replicasPerPrimary: 0 });
   // They lie in half of the slots of one node: its average key does not tell where.
   const names = Array.from({ length: 6000 }, (_, index) => `key:${index}`);
   const large = names.filter((name) => slotOfKey(name) > 2730 && slotOfKey(name) < 5461);
@@ -194,7 +194,7 @@ for (const { server, options, at, log } of [
   });
 
 test('a slot with a very large key stays where it is until it is allowed to travel, and the run says so', async () => {
-  const { client, bench } = await clusterWithKeys(500, { replicasPerPrimary: 0 });
+  const { client, bench } = await clusterWithKeys(500, { ...STEADY_CLUSTER, replicasPerPrimary: 0 });
   await client.set('{large}:1', Buffer.alloc(51_000_000));
   const slot = slotOfKey('{large}');
   const primaries = await primariesOf(bench);

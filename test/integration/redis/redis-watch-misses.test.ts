@@ -2,12 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { testServers } from '../../fixtures/servers.ts';
+import { STEADY_CLUSTER, testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, clusterBench, runbookBench } from '../runbook-bench.ts';
 
 const servers = await testServers();
 const { client, bench } = await clusterBench(servers, {
+  ...STEADY_CLUSTER,
   replicasPerPrimary: 0,
   settings: { 'notify-keyspace-events': 'Kx' },
 });

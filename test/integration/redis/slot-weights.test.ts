@@ -5,13 +5,13 @@ import { test } from 'node:test';
 import { Cluster, Redis } from 'ioredis';
 import { slotOfKey } from '../../../shared/slots.ts';
 import { startConsole } from '../../fixtures/console.ts';
-import { testServers } from '../../fixtures/servers.ts';
+import { STEADY_CLUSTER, testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
 const servers = await testServers();
 
 async function consoleWithKeys(version?: 'valkey-9.1') {
-  const cluster = await servers.redisCluster({ replicasPerPrimary: 0, ...(version && { version }) });
+  const cluster = await servers.redisCluster({ ...STEADY_CLUSTER, replicasPerPrimary: 0, ...(version && { version }) });
   const client = new Cluster(cluster.nodes.map(({ port }) => ({ host: '127.0.0.1', port })));
   client.on('error', () => undefined); // a node is killed
   servers.lifetime.add(() => client.disconnect());

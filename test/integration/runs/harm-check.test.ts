@@ -268,7 +268,7 @@ test('MongoDB: a long bulk insert is no rejection, and hides none @full', async 
   const rows = await database.createCollection('rows', { validator: slowly });
   const bulk = Array.from({ length: 90_000 }, () => ({ cost: 100_000 }));
   const inserting = rows.insertMany(bulk).catch(() => undefined);
-  await waitFor(() => rows.findOne(), { what: 'the first document' });
+  await waitFor(async () => (await rows.findOne()) !== null, { what: 'the first document' });
   const declared = { intends: () => ['changes-settings'] as const };
   const beside = await runBeside(MONGO, () => delay(2500), declared);
   const { inprog } = await mongo.db('admin').command({ currentOp: 1, ns: 'imports.rows', op: 'insert' });

@@ -76,6 +76,7 @@ test(
       if (noted >= 20) child.kill('SIGKILL');
     }
     await gone;
+    const goneMs = Date.now();
 
     const next = await startConsole({ ...options, lifetime: servers.lifetime.child('next') });
     const found = await whenIncident(next, incidentId, 'it is there', () => true);
@@ -85,12 +86,8 @@ test(
 
     const other = await startConsole({ ...options, lifetime: servers.lifetime.child('other') });
     const began = `incident unknown: ${translateEngineText({ key: 'incident.watching' })}`;
-    const before = lines(found).filter((line) => line === began).length;
-    await whenIncident(
-      next,
-      incidentId,
-      'a console watches again',
-      (state) => lines(state).filter((line) => line === began).length > before,
+    await whenIncident(next, incidentId, 'a console watches again', ({ timeline }) =>
+      sortedIncidentTimeline(timeline).some((entry) => entry.atMs > goneMs && said(entry) === began),
     );
     const replica = cluster.nodes.at(-1)!;
     const down = `Redis node ${replica.host}:${replica.port} went down`;

@@ -16,6 +16,8 @@ import { waitFor } from '../../fixtures/wait-for.ts';
 const servers = await testServers();
 const LIMIT_MS = 180_000;
 const emptyNode = () => servers.redisNode({ cluster: { nodeTimeoutMs: 2000 } });
+/** No stall brings an election, which would be taken for the rehearsal's doing. */
+const steadySet = () => servers.mongoSet({ settings: { electionTimeoutMillis: 60_000 } });
 
 function rehearsalEnd({ app }: TestConsole, rehearsalId: string): Promise<RehearsalState> {
   return new Promise((resolve, reject) => {
@@ -167,7 +169,12 @@ test(
       assert.deepEqual([state.rehearsal.status, state.rehearsal.result], ['done', 'done'], story(state));
       return state;
     };
-    await waitFor(async () => String(await first.call('CLUSTER', 'NODES')).includes(`:${empty.port}@`));
+    for (const node of [...cluster.nodes, empty]) {
+      const client = node.connect();
+      // A node in a handshake has no role yet.
+      await waitFor(async () => String(await client.cluster('NODES')).match(/\b(master|slave)\b/g)?.length === 5);
+      client.disconnect();
+    }
     await rehearse('redis.repair-slots', {});
     await first.call('CLUSTER', 'SETSLOT', '7', 'STABLE');
     first.disconnect();
@@ -183,7 +190,7 @@ test(
 );
 
 test('mongo.failover is rehearsed on a set of three', { timeout: LIMIT_MS }, async () => {
-  const set = await servers.mongoSet();
+  const set = await steadySet();
   const console = await startConsole({
     lifetime: servers.lifetime.child('mongo'),
     folder: await servers.newFolder('mongo-console'),
@@ -209,7 +216,7 @@ test(
   'a rehearsal that is cancelled, and one that cannot be planned, leave nothing',
   { timeout: LIMIT_MS },
   async () => {
-    const set = await servers.mongoSet();
+    const set = await steadySet();
     const console = await startConsole({
       lifetime: servers.lifetime.child('cancelled'),
       folder: await servers.newFolder('cancelled-console'),

@@ -19,7 +19,10 @@ import { assertDone, runbookBench } from '../runbook-bench.ts';
 
 const servers = await testServers();
 const { lifetime } = servers;
-const set = await servers.mongoSet({ members: [{}, { priority: 0 }, { priority: 0 }] });
+const set = await servers.mongoSet({
+  members: [{}, { priority: 0 }, { priority: 0 }],
+  settings: { electionTimeoutMillis: 20_000 },
+});
 const { folder, changes, odd } = await standInsFor(set.members, lifetime);
 const ssh = await sshHostWithShell(folder, lifetime);
 const units = set.members.map(serviceOf);
@@ -161,5 +164,6 @@ test('a resync over SSH copies the data again, and keeps the old files', async (
   assert.ok((await readdir(join(data, aside))).includes('WiredTiger.wt'));
   const copy = await secondary.connect();
   lifetime.add(() => copy.close());
-  await waitFor(() => copy.db('shop').collection('orders').findOne({}, { readPreference: 'secondary' }));
+  const orders = copy.db('shop').collection('orders');
+  await waitFor(async () => (await orders.findOne({ paid: true }, { readPreference: 'secondary' })) !== null);
 });

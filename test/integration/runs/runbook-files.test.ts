@@ -253,6 +253,8 @@ test('mongo.profiler sets it, its readings follow, and the way back is the forme
   assertDone(await bench.run('mongo.profiler', { level: 'slow', slowMs: '20', for: '0' }));
   const read = (name: string) => READING_DEFINITIONS.get(name)!.read({ ...bench.context }, null);
   assert.equal((await read('mongo.profiler')).value, 'slow');
+  // On a busy machine, commands of the run itself may have been slow.
+  const before = Number((await read('mongo.slow-queries')).value);
   await bench.context
     .mongo!.client()
     .db('shop')
@@ -261,7 +263,7 @@ test('mongo.profiler sets it, its readings follow, and the way back is the forme
     .limit(1)
     .toArray();
   const slow = await read('mongo.slow-queries');
-  assert.equal(slow.value, 1, JSON.stringify(slow));
+  assert.equal(slow.value, before + 1, JSON.stringify(slow));
   const plan = await bench.plan('mongo.profiler', { level: 'off', slowMs: '100' });
   assert.deepEqual(plan.wayBack!.values, { level: 'slow', slowMs: 20 });
   const { key: member } = Object.values((await bench.context.mongo!.read()).members)[0]!;

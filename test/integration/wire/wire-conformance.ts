@@ -168,13 +168,19 @@ export function runConformance(name: string, connect: Connect): void {
 
     it('answers the first of two calls with one id, once', () =>
       onWire(async ({ wire, frames }) => {
-        const frame = { t: 'call', id: 9, name: 'test.echo' };
-        wire.send(JSON.stringify({ ...frame, input: { word: 'first', waitMs: 20 } }));
-        wire.send(JSON.stringify({ ...frame, input: { word: 'second' } }));
-        await until(() => frames.length > 0, 'an answer comes');
-        await clientOf(wire).call('test.echo', { word: 'later' });
-        assert.deepEqual(frames[0], { t: 'ok', id: 9, output: { word: 'first', times: 1 } });
-        assert.equal(frames.filter(({ id }) => id === 9).length, 1);
+        const client = clientOf(wire);
+        // The first stays open until it is cancelled, however late the second arrives.
+        wire.send(JSON.stringify({ t: 'call', id: 9, name: 'test.forever', input: {} }));
+        wire.send(JSON.stringify({ t: 'call', id: 9, name: 'test.echo', input: { word: 'second' } }));
+        await client.call('test.echo', { word: 'after both' });
+        wire.send(JSON.stringify({ t: 'cancel', id: 9 }));
+        const answers = () => frames.filter(({ id }) => id === 9);
+        await until(() => answers().length > 0, 'an answer comes');
+        await client.call('test.echo', { word: 'later' });
+        assert.deepEqual(
+          answers().map((frame) => frame.t === 'err' && frame.error.code),
+          ['cancelled'],
+        );
       }));
 
     it('lives through garbage, and closes the wire of who goes on', () =>

@@ -183,7 +183,7 @@ describe('hostile frames', () => {
         ),
         { minLength: 20, maxLength: 40 },
       ),
-      150,
+      { numRuns: 150, seed: 1 },
     )) {
       const { client: hostile, server } = createInMemoryWirePair();
       const answers: string[] = [];
