@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
+import { MessageChannel } from 'node:worker_threads';
 import { AppError } from '../../shared/errors.ts';
 import { allRead, redisReading, stateAfter } from '../../test/fixtures/fleet-rows.ts';
 import { systemClock } from '../kit/system-clock.ts';
+import { withTimeout } from '../kit/within-time.ts';
 import { createProcessStallFilter } from './own-stall.ts';
 
 const before = stateAfter(allRead());
@@ -38,4 +42,14 @@ test('the clock notices that the machine slept, and forgets it', async (context)
   assert.ok(clock.stalledMs!(5000) >= 60_000);
   context.mock.timers.tick(1000);
   assert.equal(clock.stalledMs!(500), 0);
+});
+
+test('a reply that arrived during a stall is read before its timeout counts', async (context) => {
+  const { port1, port2 } = new MessageChannel();
+  context.after(() => port1.close());
+  await turn(); // from here, timers come before the next read
+  const reply = withTimeout(once(port1, 'message'), { clock: systemClock, timeoutMs: 500 });
+  port2.postMessage('PONG');
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 550);
+  assert.deepEqual(await reply, ['PONG']);
 });

@@ -8,6 +8,8 @@ const STALL_MS = 1500;
 /** The beat ends when nobody has asked for so many beats. */
 const IDLE_BEATS = 120;
 const STALLS_KEPT = 20;
+/** A sleep of this length may be the timeout of a request. */
+const LONG_SLEEP_MS = 500;
 
 let stalls: readonly { readonly endedMs: number; readonly lastedMs: number }[] = [];
 let beating: { readonly timer: NodeJS.Timeout; lastMs: number; unasked: number } | undefined;
@@ -39,10 +41,12 @@ export const systemClock: Clock = {
         clearTimeout(timer);
         reject(signal!.reason);
       };
-      const timer = setTimeout(() => {
+      const wake = (): void => {
         signal?.removeEventListener('abort', giveUp);
         resolve();
-      }, ms);
+      };
+      // After a stall, Node runs timers before it reads sockets. Replies that arrived in time are read first.
+      const timer = setTimeout(ms < LONG_SLEEP_MS ? wake : () => setImmediate(wake), ms);
       if (signal?.aborted) giveUp();
       else signal?.addEventListener('abort', giveUp, { once: true });
     }),
