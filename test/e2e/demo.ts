@@ -2,7 +2,8 @@
 // here; one demo serves the whole run and ends with it.
 
 import { spawn, type ChildProcess } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,8 +12,10 @@ import { MongoClient } from 'mongodb';
 import { expect, test as base, type Browser, type BrowserContext, type Page } from 'playwright/test';
 import { withFileLock } from '../../main/kit/files/file-lock.ts';
 import { labStatus } from '../../main/lab/lab.ts';
+import type { Settings } from '../../shared/model/settings.ts';
 import { launchChromium } from '../fixtures/page/chromium.ts';
 import { commandRunner } from '../fixtures/processes/command-runner.ts';
+import { PATIENCE_MS } from '../fixtures/wait-for.ts';
 
 export { expect };
 
@@ -40,6 +43,8 @@ export interface Demo {
   /** A client that follows the primary. */
   readonly mongo: MongoClient;
   marsad(...words: readonly string[]): Promise<CommandResult>;
+  /** As they are on disk, where the next story finds them. A page shows a choice before it is saved. */
+  settings(): Promise<Partial<Settings>>;
 }
 
 export interface CommandResult {
@@ -48,7 +53,7 @@ export interface CommandResult {
   readonly errors: string;
 }
 
-export const test = base.extend<{ readonly open: OpenPage }, { readonly demo: Demo }>({
+export const test = base.extend<{ readonly open: OpenPage; readonly steadyLab: void }, { readonly demo: Demo }>({
   demo: [
     // oxlint-disable-next-line no-empty-pattern
     async ({}, use) => {
@@ -83,6 +88,14 @@ export const test = base.extend<{ readonly open: OpenPage }, { readonly demo: De
     },
     { scope: 'worker', timeout: 240_000 },
   ],
+  steadyLab: [
+    async ({ demo }, use) => {
+      await expect(() => expectSteadyLab(demo)).toPass({ timeout: PATIENCE_MS });
+      await use();
+    },
+    { auto: true },
+  ],
+
   open: async ({ demo }, use) => {
     const contexts: BrowserContext[] = [];
     const troubles: string[] = [];
@@ -112,6 +125,29 @@ export type OpenPage = (
   address: string,
   look?: { readonly width?: number; readonly height?: number; readonly theme?: 'dark' | 'light' },
 ) => Promise<Page>;
+
+/** After a story's failover or outage, the servers take seconds to agree again. The next story picks its servers by their roles. */
+async function expectSteadyLab(demo: Demo): Promise<void> {
+  const views = new Set<string>();
+  for (const { port } of (await demo.servers()).filter(({ kind }) => kind === 'redis')) {
+    const view = String(await demo.redis(port, 'CLUSTER', 'NODES'));
+    expect(view).not.toContain('fail');
+    expect(String(await demo.redis(port, 'CLUSTER', 'INFO'))).toContain('cluster_state:ok');
+    expect(String(await demo.redis(port, 'ROLE'))).toMatch(/^master|,connected,/);
+    views.add(
+      String(
+        view
+          .replace('myself,', '')
+          .match(/@\S+ (?:master|slave) \S+/g)!
+          .toSorted(),
+      ),
+    );
+  }
+  expect([...views], 'the roles as each node knows them').toHaveLength(1);
+  const { members } = await demo.mongo.db('admin').command({ replSetGetStatus: 1 });
+  const states = (members as readonly { readonly stateStr: string }[]).map(({ stateStr }) => stateStr);
+  expect(states.toSorted()).toEqual(['PRIMARY', 'SECONDARY', 'SECONDARY']);
+}
 
 /** Folders of its own, whatever else runs on this machine. */
 export function environmentIn(folder: string): NodeJS.ProcessEnv {
@@ -170,6 +206,10 @@ async function enter(
     async marsad(...words) {
       const { code, stdout, stderr } = await run(words);
       return { code: code ?? -1, output: stdout, errors: stderr };
+    },
+    async settings() {
+      const file = join(environment['XDG_CONFIG_HOME']!, 'marsad', 'settings.json');
+      return existsSync(file) ? (JSON.parse(await readFile(file, 'utf8')) as Settings) : {};
     },
     async redis(port, name, ...rest) {
       const client = new Redis({ host: '127.0.0.1', port });

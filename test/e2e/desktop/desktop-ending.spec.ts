@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import type { Page } from 'playwright/test';
 import en from '../../../electron/en.json' with { type: 'json' };
 import { CONSOLE_START_URL } from '../../../electron/origin.ts';
+import { PATIENCE_MS } from '../../fixtures/wait-for.ts';
 import { expect, type Demo } from '../demo.ts';
 import { callEngine, enginesOf, isGone, test } from '../desktop.ts';
 
@@ -66,7 +67,7 @@ test('closing the window asks first about an unsaved draft and about a run, and 
   await expect.poll(async () => (await asked()).at(-1)).toContain(en.unsaved);
 
   const [engine] = enginesOf(app);
-  const ended = app.waitForEvent('close');
+  const ended = app.waitForEvent('close', { timeout: PATIENCE_MS });
   await app.evaluate(() => Object.assign(globalThis, { answer: 1 }));
   await close();
   await ended;
@@ -77,7 +78,7 @@ test('closing the window asks first about an unsaved draft and about a run, and 
 test('ended from outside, it asks nobody and cancels the run', async ({ demo, desktop: { app, page } }) => {
   await expect(page.getByText('16 384 / 16 384')).toBeVisible();
   const pids = [app.process().pid!, ...enginesOf(app)];
-  const ended = app.waitForEvent('close');
+  const ended = app.waitForEvent('close', { timeout: PATIENCE_MS });
   await startLongRun(page);
   for (const pid of pids) process.kill(pid, 'SIGINT'); // as Ctrl-C does
   await ended;
@@ -88,7 +89,7 @@ test('the shell killed with -9: the engine cancels the run and ends', async ({ d
   await expect(page.getByText('16 384 / 16 384')).toBeVisible();
   const [engine] = enginesOf(app);
   await startLongRun(page);
-  const ended = app.waitForEvent('close'); // until then the next story would be handed this shell
+  const ended = app.waitForEvent('close', { timeout: PATIENCE_MS }); // until then the next story would be handed this shell
   app.process().kill('SIGKILL');
   await ended;
   await expect.poll(() => isGone(engine!)).toBe(true);
@@ -104,7 +105,7 @@ test('the engine killed with -9: the shell says so and ends', async ({ desktop: 
       (process as unknown as { mainModule: NodeJS.Module }).mainModule.require('node:fs');
     dialog.showErrorBox = (title: string) => writeFileSync(file, title);
   }, notice);
-  const ended = app.waitForEvent('close');
+  const ended = app.waitForEvent('close', { timeout: PATIENCE_MS });
   process.kill(enginesOf(app)[0]!, 'SIGKILL');
   await ended;
   expect(await readFile(notice, 'utf8')).toMatch(/stopped unexpectedly/);

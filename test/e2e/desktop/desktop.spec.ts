@@ -2,14 +2,14 @@
 // of the other stories run in it, playwright.config.ts says.
 
 import { spawnSync } from 'node:child_process';
+import { goByLetter } from '../controls.ts';
 import { expect } from '../demo.ts';
 import { enginesOf, test } from '../desktop.ts';
 
 test('the desktop shows the fleet over its own scheme, and opens no port', async ({ desktop: { app, page } }) => {
   await expect(page.getByText('16 384 / 16 384')).toBeVisible();
   expect(page.url()).toMatch(/^marsad:\/\/console\//);
-  await page.keyboard.press('g');
-  await page.keyboard.press('s');
+  await goByLetter(page, 's');
   await expect(page.getByText('All 16 384 slots are served by 3 shards')).toBeVisible();
   const listening = spawnSync('ss', ['-ltnp'], { encoding: 'utf8' }).stdout ?? '';
   const own = listening.split('\n').filter((line) => line.includes(`pid=${app.process().pid},`));

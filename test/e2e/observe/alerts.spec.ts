@@ -2,8 +2,13 @@ import { expect, test } from '../demo.ts';
 import { boardDrawn } from '../page-checks.ts';
 
 test('a rule of one’s own is tried on the past, added, seen on the board, and removed', async ({ open }) => {
-  const page = await open('#/alerts');
+  const page = await open('#/fleet');
   const show = (screen: string): Promise<void> => page.evaluate((name) => void (location.hash = name), `#/${screen}`);
+  await boardDrawn(page); // the past is asked for once, and must have a reading by then
+  await show('alerts');
+  const problem = page
+    .getByRole('region', { name: 'What needs attention' })
+    .getByText(/^Redis: keys: .* on 127\.0\.0\.1/);
   const rules = page.getByRole('region', { name: 'Your own rules' });
   await rules.getByRole('button', { name: /Metric/ }).click();
   await page.getByRole('option', { name: 'Redis: keys', exact: true }).click();
@@ -17,11 +22,11 @@ test('a rule of one’s own is tried on the past, added, seen on the board, and 
   await expect(remove).toBeVisible();
 
   await show('fleet');
-  await expect(page.getByText(/^Redis: keys: .* on 127\.0\.0\.1/)).toBeVisible();
+  await expect(problem).toBeVisible();
   await show('alerts');
   await remove.click();
   await expect(remove).toBeHidden();
   await show('fleet');
   await boardDrawn(page);
-  await expect(page.getByText(/^Redis: keys: .* on 127\.0\.0\.1/)).toBeHidden();
+  await expect(problem).toBeHidden();
 });

@@ -4,6 +4,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import type { Page } from 'playwright/test';
 import { SCREENS } from '../../../renderer/route.ts';
+import { chooseInPalette } from '../controls.ts';
 import { expect, test } from '../demo.ts';
 import { loaded, overflows, settled, violations } from '../page-checks.ts';
 
@@ -41,16 +42,13 @@ const TABS = ['redis', 'mongo', 'cache'].flatMap((screen) =>
     .map((tab) => `${screen}?tab=${tab}`),
 );
 
-test.afterEach(async ({ demo }) => {
-  await demo.browser.newContext({ storageState: demo.door }).then(async (context) => {
-    const page = await context.newPage();
-    await page.goto(`${demo.origin}/#/fleet`);
-    const back = page.getByRole('button', { name: /English/ });
-    await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
-    if ((await page.locator('html').getAttribute('lang')) === 'ar') await back.click();
-    await expect(page.locator('html')).toHaveAttribute('lang', 'en');
-    await context.close();
-  });
+// A new page is English until the settings and the Arabic words have arrived, so only the file tells what the next story would get.
+test.afterEach(async ({ demo, open }) => {
+  if ((await demo.settings()).language !== 'ar') return;
+  const page = await open('#/fleet');
+  await expect(page.locator('html')).toHaveAttribute('lang', 'ar');
+  await page.getByRole('button', { name: /English/ }).click();
+  await expect.poll(demo.settings).toMatchObject({ language: 'en' });
 });
 
 test('every screen speaks Arabic from right to left @full', async ({ open }) => {
@@ -76,8 +74,10 @@ test('every screen speaks Arabic from right to left @full', async ({ open }) => 
 
 test('the choice of language is remembered, and figures and addresses keep their direction', async ({ open, demo }) => {
   const page = await open('');
+  await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible();
   await page.getByRole('button', { name: 'العربية' }).click();
   await expect(page.getByRole('heading', { name: 'نظرة عامة', level: 1 })).toBeVisible();
+  await expect.poll(demo.settings).toMatchObject({ language: 'ar' });
   await page.reload();
   await expect(page.getByRole('heading', { name: 'نظرة عامة', level: 1 })).toBeVisible();
   await page.goto(page.url().replace(/#.*|$/, '#/lag'));
@@ -85,11 +85,10 @@ test('the choice of language is remembered, and figures and addresses keep their
   const address = page.getByText(`127.0.0.1:${member.port}`, { exact: true }).first();
   await expect(address).toBeVisible();
   expect(await address.evaluate((element) => getComputedStyle(element).direction)).toBe('ltr');
-  await page.keyboard.press('Control+k');
-  await page.keyboard.type('English');
-  await page.keyboard.press('Enter');
+  await chooseInPalette(page, 'English');
   await expect(page.getByRole('heading', { name: 'Replication lag', level: 1 })).toBeVisible();
   await expect(page.locator('html')).toHaveAttribute('dir', 'ltr');
+  await expect.poll(demo.settings).toMatchObject({ language: 'en' });
 });
 
 /** What stands on the page and what it is called for a screen reader, line by line, without isolates. */

@@ -1,6 +1,7 @@
 import { SCREENS } from '../../../renderer/route.ts';
+import { chooseInPalette, goByLetter } from '../controls.ts';
 import { expect, test } from '../demo.ts';
-import { overflows, settled, violations } from '../page-checks.ts';
+import { boardDrawn, overflows, settled, violations } from '../page-checks.ts';
 import { startButton } from '../runbook-page.ts';
 
 /** Of a cluster, `redis` shows the slot map once more. */
@@ -85,30 +86,22 @@ test('no screen lacks contrast in the light theme or is wider than the window @f
 
 test('the palette finds a node, a screen and a runbook by keyboard alone', async ({ demo, open }) => {
   const page = await open('');
-  await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible();
-  await page.keyboard.press('Control+k');
-  await page.keyboard.type('slot map');
-  await page.keyboard.press('Enter');
+  await boardDrawn(page);
+  await chooseInPalette(page, 'slot map');
   await expect(page.getByRole('heading', { name: 'Slot map', level: 1 })).toBeVisible();
   // A replica's port also finds the failover to it.
   const servers = (await demo.servers()).filter(({ kind }) => kind === 'redis');
   const roles = await Promise.all(servers.map(async ({ port }) => String(await demo.redis(port, 'ROLE'))));
   const node = servers[roles.findIndex((role) => role.startsWith('master'))]!;
-  await page.keyboard.press('Control+k');
-  await page.keyboard.type(String(node.port));
-  await expect(page.getByRole('option', { name: new RegExp(String(node.port)) }).first()).toBeVisible();
-  await page.keyboard.press('Enter');
+  await chooseInPalette(page, String(node.port));
   await expect(page.getByRole('heading', { name: 'Topology', level: 1 })).toBeVisible();
-  await page.keyboard.press('Control+k');
-  await page.keyboard.type('take a backup');
-  await page.keyboard.press('Enter');
+  await chooseInPalette(page, 'take a backup');
   await expect(page).toHaveURL(/runbooks\/backup\.take/);
 });
 
 test('g and a letter go to a screen', async ({ open }) => {
   const page = await open('#/cache');
   await expect(page.getByRole('heading', { name: 'Cache', level: 1 })).toBeVisible();
-  await page.keyboard.press('g');
-  await page.keyboard.press('t');
+  await goByLetter(page, 't');
   await expect(page.getByRole('heading', { name: 'Topology', level: 1 })).toBeVisible();
 });

@@ -1,5 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { searchPalette } from '../controls.ts';
 import { expect, test } from '../demo.ts';
 import { withOwnConsole } from '../own-console.ts';
 import { violations } from '../page-checks.ts';
@@ -64,8 +65,7 @@ test('the help offers the tasks of the screen, and stays open while one is follo
   await page.keyboard.press('Escape');
   await expect(help).toBeHidden();
 
-  await page.keyboard.press('Control+k');
-  await page.keyboard.type('who changed');
+  await searchPalette(page, 'who changed');
   await page.getByRole('option', { name: 'See who changed what' }).click();
   await help.getByRole('link', { name: 'Go there' }).click();
   await page.getByRole('navigation', { name: 'History' }).getByRole('link', { name: 'Recorder' }).click();

@@ -71,6 +71,7 @@ test('a production profile starts read-only, and every change asks for its name'
   await page.getByRole('button', { name: /^Connection:/ }).click();
   await page.getByRole('menuitem', { name: /^Lab/ }).click();
   await expect(page.getByRole('button', { name: /^Connection:.* Lab/ })).toBeVisible();
+  await expect.poll(demo.settings).toMatchObject({ lastProfile: 'lab' });
 });
 
 test('a pasted address fills the form, and its password is in no file', async ({ demo }) => {

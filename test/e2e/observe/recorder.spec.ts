@@ -1,8 +1,10 @@
+import { pickRadio } from '../controls.ts';
 import { expect, test } from '../demo.ts';
+import { boardDrawn } from '../page-checks.ts';
 
 test('from a failover on the board to the figures of that minute, and closer', async ({ demo, open }) => {
   const page = await open('');
-  await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible();
+  await boardDrawn(page); // a failover is an event only after a reading of the roles before it
   const servers = (await demo.servers()).filter(({ kind }) => kind === 'redis');
   const roles = await Promise.all(servers.map(async ({ port }) => String(await demo.redis(port, 'ROLE'))));
   const replica = servers[roles.findIndex((role) => role.startsWith('slave'))]!;
@@ -11,7 +13,7 @@ test('from a failover on the board to the figures of that minute, and closer', a
   await event.getByRole('link').first().click();
 
   await expect(page.getByRole('heading', { name: 'Recorder', level: 1 })).toBeVisible();
-  const line = page.getByRole('listitem').filter({ hasText: `→ 127.0.0.1:${replica.port}` });
+  const line = event.first(); // an earlier story may have promoted the same node
   await expect(line).toBeVisible();
   const chart = page.getByRole('img', { name: 'Redis: commands per second, over time' });
   await expect(chart.locator('path[stroke^="var(--shard"]').first()).toBeAttached();
@@ -25,7 +27,7 @@ test('from a failover on the board to the figures of that minute, and closer', a
   await page.mouse.up();
   await expect(page).not.toHaveURL(before);
   await page.getByRole('button', { name: 'Zoom out' }).click();
-  await page.getByRole('radio', { name: '1 h', exact: true }).click({ force: true });
+  await pickRadio(page.getByRole('radio', { name: '1 h', exact: true }));
   await expect(page).toHaveURL(/last=3600000/);
   await expect(line).toBeVisible();
 

@@ -1,3 +1,4 @@
+import { pickRadio } from '../controls.ts';
 import { expect } from '../demo.ts';
 import { test } from '../desktop.ts';
 
@@ -77,6 +78,6 @@ test('slots are selected by keyboard, and the plan of their move shows the map b
   await expect(page.getByText('2 049 slots selected: 0–2048')).toBeVisible();
   await page.getByRole('link', { name: 'Reshard these slots…' }).first().click();
   await expect(page.getByLabel('Slots', { exact: true })).toHaveValue('0-2048');
-  await page.getByRole('radio').last().check({ force: true });
+  await pickRadio(page.getByRole('radio').last());
   await expect(page.getByRole('figure').filter({ hasText: 'After' })).toBeVisible();
 });

@@ -3,6 +3,7 @@
 
 import { join } from 'node:path';
 import type { Page } from 'playwright/test';
+import { pickRadio } from '../controls.ts';
 import { expect, test } from '../demo.ts';
 
 /** Pictures for whoever looks at the screens; nothing is compared. */
@@ -36,7 +37,7 @@ test('write one, mend it, save it, find it among the runbooks, remove it and bri
   ).toBe('belwo');
   await page.keyboard.type('below');
   await expect(page.getByText('No errors')).toBeVisible();
-  await page.getByRole('radio', { name: 'العربية' }).check({ force: true });
+  await pickRadio(page.getByRole('radio', { name: 'العربية' }));
   await expect(page.getByRole('heading', { name: 'تفقّد الخوادم' })).toBeVisible();
   await picture(page, 'editor-arabic-preview');
 

@@ -1,6 +1,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Page } from 'playwright/test';
+import { pickRadio } from '../controls.ts';
 import { expect, test, type Demo } from '../demo.ts';
 import { expectDone, startButton } from '../runbook-page.ts';
 
@@ -43,8 +44,10 @@ async function startStory(page: Page): Promise<void> {
   const start = page.getByRole('button', { name: 'Start: Follow me' });
   await expect(async () => {
     await page.reload();
-    await expect(start).toBeEnabled({ timeout: 5_000 });
+    await start.or(page.getByText('There is no runbook')).waitFor();
+    expect(await start.count(), 'the engine has read the file').toBe(1);
   }).toPass();
+  await expect(start).toBeEnabled();
   await page.getByLabel('Reason').fill('an end-to-end story');
   await page.keyboard.press('Control+Enter');
   await expect(page).toHaveURL(/#\/runs\//);
@@ -107,6 +110,7 @@ test('a guided runbook is followed to its end by keyboard, with notes, a pause, 
   // Ending the run is asked once more, and can be thought over.
   await page.keyboard.press('2');
   await page.getByRole('alertdialog').getByRole('button', { name: 'Keep running' }).click();
+  await expect(page.getByRole('alertdialog')).toHaveCount(0); // keys answer nothing while it is there
   await page.keyboard.press('1');
   await expectDone(page);
   await expect(page).not.toHaveTitle(/^Waiting for you/);
@@ -140,7 +144,7 @@ test('an offered runbook is linked to the run whose step offered it', async ({ d
   await expect(page.getByRole('main').getByRole('link', { name: /Hourly performance/ })).toHaveCount(2);
 
   // All steps at once, and the choice is remembered.
-  await page.getByRole('radio', { name: 'All steps' }).check({ force: true });
+  await pickRadio(page.getByRole('radio', { name: 'All steps' }));
   await expect(page.getByRole('region', { name: 'Steps' })).toContainText('Look at the graphs');
   await page.reload();
   await expect(page.getByRole('radio', { name: 'All steps' })).toBeChecked();

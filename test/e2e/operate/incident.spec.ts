@@ -2,6 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import type { Page } from 'playwright/test';
+import { pickRadio } from '../controls.ts';
 import { expect, test, type Demo } from '../demo.ts';
 import { withOwnConsole } from '../own-console.ts';
 import { violations } from '../page-checks.ts';
@@ -48,7 +49,7 @@ test('an incident is declared, keeps its own timeline, and ends in a post-mortem
     await startPlan(page);
     await page.getByRole('status').filter({ hasText: 'A replica is gone' }).getByRole('link').click();
     await expect(page).toHaveURL(incident);
-    await page.getByRole('radio', { name: 'Runs and audit' }).check({ force: true });
+    await pickRadio(page.getByRole('radio', { name: 'Runs and audit' }));
     await expect(timeline).toContainText('Performance degradation');
     await expect(timeline).not.toContainText('looking at the machine');
     await expect(timeline.getByRole('link', { name: 'Open the run' }).first()).toBeVisible();
@@ -69,7 +70,7 @@ test('an incident is declared, keeps its own timeline, and ends in a post-mortem
     const markdown = (await saved(page, 'Markdown')).toString();
     for (const words of ['A replica is gone', 'nobody notices yet', 'looking at the machine', String(replica.port)])
       expect(markdown).toContain(words);
-    await page.getByRole('radio', { name: 'العربية' }).check({ force: true });
+    await pickRadio(page.getByRole('radio', { name: 'العربية' }));
     await expect(paper).toContainText('السبب الجذري');
     expect((await saved(page, 'PDF')).subarray(0, 5).toString()).toBe('%PDF-');
   });

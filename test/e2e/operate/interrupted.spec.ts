@@ -39,7 +39,7 @@ test('a backup that was cut short is undone: nothing of it is left', async ({ de
     await open('#/runbooks/backup.take?rate=0.1'); // slow enough to be cut short
     await startPlan(page);
     await expect(page.locator('[aria-current="step"]').first()).toContainText(/ of |\d/); // checks run side by side
-    await expect(page.getByRole('progressbar', { name: /^Copy / })).toBeVisible();
+    await expect(page.getByRole('progressbar', { name: /^Copy / }).first()).toBeVisible();
     await killAndStart();
 
     await expect(page.getByText('Marsad stopped during this run')).toBeVisible();

@@ -1,3 +1,4 @@
+import { MongoClient } from 'mongodb';
 import { expect, test } from '../demo.ts';
 import { startAndFinish } from '../runbook-page.ts';
 
@@ -12,8 +13,9 @@ test('the primary of the set steps down for a chosen member', async ({ demo, ope
   await page.getByRole('link', { name: 'Make this member primary…' }).click();
   await expect(page.getByRole('region', { name: 'Exact commands' })).toContainText('replSetStepDown');
   await startAndFinish(page);
-  const after = await demo.mongo.db('admin').command({ hello: 1 });
-  expect(after['primary']).toBe(successor);
+  // The successor itself is asked: the driver may still take the former primary for the present one.
+  await using member = new MongoClient(`mongodb://${successor}/?directConnection=true`);
+  expect(await member.db('admin').command({ hello: 1 })).toMatchObject({ isWritablePrimary: true });
 });
 
 test('indexes are built again, and are the same afterwards', async ({ demo, open }) => {

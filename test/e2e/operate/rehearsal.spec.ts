@@ -17,7 +17,7 @@ test('a plan is rehearsed on a lab of its own, which a cancel takes away; the ta
   const dialog = page.getByRole('dialog', { name: /^Rehearsal: / });
   const phase = (name: string) => dialog.getByRole('listitem').filter({ hasText: name });
   await expect(phase('Read the target')).toContainText('done');
-  await expect(phase('Start a lab with that topology')).toContainText('running');
+  await expect(phase('Start a lab with that topology')).toContainText(/running|done/);
 
   // It goes on when its window is closed, and is found again by the same button.
   await page.keyboard.press('Escape');

@@ -2,6 +2,7 @@
 
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Page } from 'playwright/test';
 import type { BackupTimeline } from '../../../shared/model/timeline.ts';
 import { expect, test, type Demo } from '../demo.ts';
 import { violations } from '../page-checks.ts';
@@ -39,7 +40,7 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
     await expect(panel.getByLabel('Now', { exact: true })).toHaveText('It does not exist.');
     expect(await violations(page)).toEqual([]);
 
-    await page.goto(page.url().replace(/#.*/, '#/fleet'));
+    await showLosses(page, [/Collection dropped/, /FLUSHALL on Redis/]);
     await page.getByRole('link', { name: 'Restore both databases…' }).click();
     await expect(page.getByText(/those that have expired since are not restored/)).toBeVisible();
     await expect(page.getByRole('region', { name: 'Parameters' }), 'a plan from a mark is filled in').toHaveCount(0);
@@ -82,16 +83,18 @@ test('two clicks revert the accident, and keep what was written since @full', as
     await orders.insertOne({ _id: 43 });
     await products.updateOne({ _id: product._id }, { $set: { price: 77 } });
 
-    await page.goto(page.url().replace(/#.*/, '#/fleet'));
-    await expect(panel).toHaveCount(0);
-    for (const event of [/Bulk update of \W?almashooq.products \(price\)/, /Collection dropped/, /FLUSHALL on Redis/])
-      await expect(page.getByText(event)).toBeVisible();
+    await showLosses(page, [
+      /Bulk update of \W?almashooq.products \(price\)/,
+      /Collection dropped/,
+      /FLUSHALL on Redis/,
+    ]);
     await page.getByRole('link', { name: 'Revert all…' }).click();
     await expect(page.getByRole('region', { name: 'What will change in MongoDB' })).toContainText(
       /1\s*with a newer value/,
     );
     expect(await violations(page)).toEqual([]);
     await startPlan(page);
+    await expect(page.locator('[data-run-status]')).toHaveAttribute('data-run-status', /^(?:done|incomplete)$/);
     await expect(page.getByRole('table', { name: 'Values that were not reverted' })).toContainText(
       product._id.toHexString(),
     );
@@ -113,6 +116,14 @@ test('two clicks revert the accident, and keep what was written since @full', as
     await tidy(demo);
   }
 });
+
+/** Goes to the Overview, and waits until its notice has these events: its buttons undo only those that it lists. */
+async function showLosses(page: Page, events: readonly RegExp[]): Promise<void> {
+  await page.goto(page.url().replace(/#.*/, '#/fleet'));
+  await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible();
+  const notice = page.locator('section', { hasText: 'Data was deleted or overwritten, and can be brought back' });
+  for (const event of events) await expect(notice.getByText(event)).toBeVisible();
+}
 
 async function primariesOf(demo: Demo): Promise<readonly number[]> {
   const ports = (await demo.servers()).filter(({ kind }) => kind === 'redis').map(({ port }) => port);

@@ -31,7 +31,7 @@ test('the security probes run when asked, show their evidence, lead to a runbook
     await dialog.getByRole('button', { name: 'Run the probes' }).click();
 
     const login = page.getByRole('listitem').filter({ hasText: 'Redis: Login without a password' });
-    await login.locator('summary').press('Enter', { timeout: 60_000 });
+    await login.locator('summary').press('Enter');
     await expect(login.getByText('+PONG').first()).toBeVisible();
     await expect(page.getByText('Site: Rate limit')).toBeVisible();
     expect(await violations(page)).toEqual([]);
