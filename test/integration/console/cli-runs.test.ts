@@ -160,7 +160,8 @@ describe('backups', () => {
   it('a run that is cancelled stops where it is safe and ends with 5', async () => {
     const earlier = await json<{ sets: object[] }>('backups');
     let asked = false;
-    const { code, stdout, stderr } = await marsad(['run', 'backup.take', '--json'], {
+    // At this rate it is still copying when the signal arrives.
+    const { code, stdout, stderr } = await marsad(['run', 'backup.take', 'rate=0.1', '--json'], {
       onStderr(text, kill) {
         if (asked || !/^done .*space/m.test(text)) return;
         asked = true;

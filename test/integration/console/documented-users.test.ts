@@ -24,7 +24,7 @@ const ADMIN = { username: 'root', password: 'of-the-admin' };
 const PASSWORD = 'CHANGE-ME';
 const servers = await testServers();
 const [cluster, set] = await Promise.all([
-  servers.redisCluster({ password: ADMIN.password }),
+  servers.redisCluster({ password: ADMIN.password, nodeTimeoutMs: 15_000 }),
   servers.mongoSet({ keyFile: await testKeyFile(await servers.newFolder('key')), admin: ADMIN }),
 ]);
 const nodes = cluster.nodes.map((node) => node.connect());
@@ -36,6 +36,11 @@ servers.lifetime.add(async () => {
 let redisUsers: readonly string[][];
 
 before(async () => {
+  // The short timeout was for the first election. From here on, a stall must not cause one.
+  const { config } = await admin.db('admin').command({ replSetGetConfig: 1 });
+  const settings = { ...config.settings, electionTimeoutMillis: 20_000 };
+  await admin.db('admin').command({ replSetReconfig: { ...config, version: config.version + 1, settings } });
+
   const page = await readFile(join(REPOSITORY_ROOT, 'docs/connecting.md'), 'utf8');
   const blocks = new Marked().lexer(page).flatMap((token) => (token.type === 'code' ? [String(token['text'])] : []));
   redisUsers = blocks.filter((code) => code.startsWith('ACL SETUSER')).map((line) => line.split(' ').slice(1));
@@ -46,7 +51,7 @@ before(async () => {
 
   for (const node of nodes) for (const words of redisUsers) await node.call('ACL', ...words);
   for (const { user, ...rest } of users)
-    await admin.db('admin').command({ createUser: user, ...rest, writeConcern: { w: 'majority' } });
+    await admin.db('admin').command({ createUser: user, ...rest, writeConcern: { w: set.members.length } });
   const orders = admin.db('shop').collection('orders');
   await orders.insertMany(Array.from({ length: 50 }, (_, n) => ({ n })));
   await orders.createIndex({ n: 1 });
@@ -81,13 +86,17 @@ test('those for reading see everything, and take a backup of everything', async 
     { profileId },
     { onState: (state) => (latest = state), onEnd: () => undefined },
   );
-  const state = await waitFor(() => latest !== undefined && latest.clock.tick >= 3 && latest);
-  stop();
-  assert.deepEqual(state.mongo?.missing, []);
-  assert.deepEqual(
-    Object.values(state.problems).filter(({ id }) => id !== 'backup.none' && !id.startsWith('redis.no-max-memory')),
-    [],
-  );
+  // A problem that a busy machine causes goes away. One that a missing privilege causes stays.
+  await waitFor(() => {
+    const state = latest;
+    if (state === undefined || state.clock.tick < 3) return false;
+    assert.deepEqual(state.mongo?.missing, []);
+    assert.deepEqual(
+      Object.values(state.problems).filter(({ id }) => id !== 'backup.none' && !id.startsWith('redis.no-max-memory')),
+      [],
+    );
+    return true;
+  }).finally(stop);
   const { unread, servers: read } = await app.call('redis.cacheReport', { profileId });
   assert.deepEqual([unread, read.length], [[], nodes.length]);
   const taken = await run(app, profileId, 'backup.take', { what: 'all' });

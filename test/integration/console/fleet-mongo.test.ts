@@ -18,7 +18,7 @@ let session: Session;
 let stop: () => void;
 
 before(async () => {
-  set = await servers.mongoSet();
+  set = await servers.mongoSet({ settings: { electionTimeoutMillis: 20_000 } }); // a step-down does not wait for it
   const client = await set.connect();
   await client
     .db('shop')
@@ -54,7 +54,10 @@ const state = (): FleetState => session.fleet.get().state;
 const sentences = (): string[] => Object.values(state().events).map(({ title }) => say(ENGLISH_ENGINE_TEXTS, title));
 
 test('all three members are live, one is primary, and the collections follow', async () => {
-  await waitFor(() => Object.keys(state().problems).length === 0 && state().clock.tick > 1, { what: 'a calm set' });
+  const isRead = (): boolean =>
+    state().clock.tick > 1 &&
+    Object.values(state().mongoMembers).filter(({ presence }) => presence === 'live').length === 3;
+  await waitFor(() => isRead() && Object.keys(state().problems).length === 0, { what: 'a calm set' });
   const members = Object.values(state().mongoMembers);
   assert.deepEqual(
     members.map(({ presence }) => presence),
@@ -72,7 +75,7 @@ test('an election is told with the new primary and its term', async () => {
   const client = await primary.connect();
   await client
     .db('admin')
-    .command({ replSetStepDown: 30, secondaryCatchUpPeriodSecs: 5 })
+    .command({ replSetStepDown: 90, secondaryCatchUpPeriodSecs: 60 })
     .catch(() => undefined); // it may cut this very connection
   await client.close();
   await waitFor(

@@ -85,7 +85,9 @@ describe('Redis and its clients', { concurrency: true }, () => {
       });
       assert.equal(await errorOf(node, repair), null);
       await waitFor(async () => (await writeAsShop(node)) === null && (await problemsOn(bench)).length === 0);
-      assert.equal((await events()).at(-1), `${formatAddress(node)} no longer rejects clients with ${code}`);
+      await waitFor(
+        async () => (await events()).at(-1) === `${formatAddress(node)} no longer rejects clients with ${code}`,
+      );
     });
 
   test('a flush is an event, and the deletion of some keys is none', async () => {

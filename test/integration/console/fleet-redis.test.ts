@@ -23,7 +23,7 @@ let fleet: TestFleet;
 let session: Session;
 
 before(async () => {
-  cluster = await servers.redisCluster();
+  cluster = await servers.redisCluster({ nodeTimeoutMs: 60_000 }); // no node is suspected until a test wants it
   fleet = await testFleet();
   await fleet.fleet.saveProfile(
     {
@@ -85,11 +85,15 @@ test('patches lead a watcher to the same state, and an idle tick costs at most 2
   let copy = start.state;
   let rev = start.rev;
   const sizes: number[] = [];
+  // A tick in which a node is late, or back, has more to tell.
+  const isIdle = ({ redisNodes, problems }: FleetState): boolean =>
+    Object.keys(problems).length === 0 && Object.values(redisNodes).every(({ presence }) => presence === 'live');
   const stop = session.fleet.subscribe((next, patch: StreamStatePatch) => {
     assert.equal(next, rev + 1);
     rev = next;
+    const wasIdle = isIdle(copy);
     copy = applyStreamPatch(copy, JSON.parse(JSON.stringify(patch)) as StreamStatePatch);
-    sizes.push(Buffer.byteLength(JSON.stringify({ t: 'patch', id: 1, rev: next, patch })));
+    if (wasIdle && isIdle(copy)) sizes.push(Buffer.byteLength(JSON.stringify({ t: 'patch', id: 1, rev: next, patch })));
   });
   try {
     await waitFor(() => sizes.length >= 12, { what: 'twelve ticks' });
@@ -166,6 +170,10 @@ test('a killed primary is a critical problem that resolves when its replica has 
     assert.match(translateEngineText(problem.cause), new RegExp(`${shard.replicas[0]!.port} takes over automatically`));
     assert.equal(state().redis?.health, 'critical');
     const seenMs = state().redisNodes[shard.primary.id]!.lastSeenMs;
+    for (const node of cluster.nodes.filter(({ running }) => running)) {
+      const client = node.connect();
+      await client.config('SET', 'cluster-node-timeout', 2000).finally(() => client.disconnect());
+    }
     await waitFor(() => !state().problems[`redis.primary-down/${shard.primary.id}`], {
       what: 'the replica to take over',
     });
@@ -192,8 +200,13 @@ test('a replica that takes over without the last writes of its primary: the loss
     await heir.call('CONFIG', 'SET', 'masterauth', 'half-rotated');
     await heir.call('CLIENT', 'KILL', 'TYPE', 'master');
     await old.set(key, Buffer.alloc(300_000));
-    const { tick } = state().clock;
-    await waitFor(() => state().clock.tick >= tick + 2, { what: 'a reading after the write' });
+    // The first answer may be to a question from before the write. A tick alone may pass without any.
+    for (let answers = 0; answers < 2; answers += 1) {
+      const sinceMs = Date.now();
+      await waitFor(() => state().clock.atMs > sinceMs && state().redisNodes[primary.id]!.presence === 'live', {
+        what: 'a reading after the write',
+      });
+    }
     old.disconnect();
     await cluster.byId.get(primary.id)!.kill();
     await heir.call('CLUSTER', 'FAILOVER', 'TAKEOVER');

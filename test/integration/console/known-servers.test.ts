@@ -9,6 +9,7 @@ import type { KnownAddresses } from '../../../main/fleet/profiles/known-servers.
 import type { Session } from '../../../main/fleet/session.ts';
 import { testFleet } from '../../fixtures/fleets.ts';
 import { testServers } from '../../fixtures/servers.ts';
+import { waitFor } from '../../fixtures/wait-for.ts';
 
 const servers = await testServers();
 const [cluster, set] = await Promise.all([servers.redisCluster({ replicasPerPrimary: 0 }), servers.mongoSet()]);
@@ -28,8 +29,11 @@ async function withNewConsole(look: (session: Session) => Promise<void>): Promis
 
 /** Readings until it is so: a set elects a new primary, a late server answers. */
 async function readUntil(session: Session, isSo: (state: FleetState) => boolean): Promise<void> {
-  for (let count = 0; count < 60; count += 1) if (isSo(await session.reading())) return;
-  assert.fail(JSON.stringify(session.fleet.get().state.trouble));
+  await waitFor(async () => {
+    const state = await session.reading();
+    assert.ok(isSo(state), JSON.stringify(state.trouble));
+    return true;
+  });
 }
 
 const liveIn = (rows: Readonly<Record<string, { readonly presence: string }>>): number =>

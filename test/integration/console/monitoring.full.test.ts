@@ -31,9 +31,15 @@ const servers = await testServers();
 const { lifetime } = servers;
 const [cluster, set, { url: webhook, told }] = await Promise.all([
   servers.redisCluster(),
-  servers.mongoSet({ members: [{}, {}] }),
+  servers.mongoSet({ members: [{}, {}], settings: { electionTimeoutMillis: 60_000 } }),
   startWebhook<Group>(lifetime),
 ]);
+// Only the slowest operations are kept. One stall of a member would fill those places with heartbeats and polls.
+for (const member of set.members) {
+  await using client = await member.connect();
+  for (const name of ['admin', 'config', 'local'])
+    await client.db(name).command({ profile: 0, filter: { appName: 'night-export' } });
+}
 const about = {
   lifetime,
   redisSeeds: cluster.seeds,

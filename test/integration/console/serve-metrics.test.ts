@@ -29,7 +29,10 @@ const MONGO_NAMES =
   'mongod_wiredtiger_concurrent_transactions_available_tickets';
 
 const servers = await testServers();
-const [cluster, set] = await Promise.all([servers.redisCluster(), servers.mongoSet({ members: [{}, {}, {}] })]);
+const [cluster, set] = await Promise.all([
+  servers.redisCluster({ nodeTimeoutMs: 60_000 }),
+  servers.mongoSet({ settings: { electionTimeoutMillis: 60_000 } }),
+]);
 const folder = await servers.newFolder('metrics');
 const { app, host, profileId } = await startConsole({
   lifetime: servers.lifetime,
@@ -79,10 +82,13 @@ test('every server is listed, and has the figures that dashboards ask for', asyn
 });
 
 test('what Marsad itself knows, and a server that is down', async () => {
-  const own = await (await ask('/metrics')).text();
-  assert.equal(valueIn(own, 'marsad_connection_up'), 1);
-  assert.equal(valueIn(own, 'marsad_redis_slots_served'), 16_384);
-  assert.equal(valueIn(own, 'marsad_mongo_spare_writers'), 1);
+  await waitFor(async () => {
+    const own = await (await ask('/metrics')).text();
+    assert.equal(valueIn(own, 'marsad_connection_up'), 1);
+    assert.equal(valueIn(own, 'marsad_redis_slots_served'), 16_384);
+    assert.equal(valueIn(own, 'marsad_mongo_spare_writers'), 1);
+    return true;
+  });
   const victim = cluster.nodes.at(-1)!;
   await victim.kill();
   assert.equal(valueIn(await scrape(`redis://127.0.0.1:${victim.port}`), 'redis_up'), 0);

@@ -277,7 +277,7 @@ test('runbooks that need a command which the servers lack are named before any p
 });
 
 test('in a cluster, leases, MIGRATE and a restore all use the login that a command printed', async () => {
-  const cluster = await servers.redisCluster();
+  const cluster = await servers.redisCluster({ nodeTimeoutMs: 15_000 });
   const owners = cluster.nodes.map(({ port }) => new Redis({ port }));
   lifetime.add(() => owners.forEach((owner) => owner.disconnect()));
   for (const owner of owners) {
