@@ -14,7 +14,7 @@ import type { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { MongoTarget } from '../../../shared/model/profile.ts';
 import { mongoFigure } from '../../../shared/model/mongo.ts';
-import { setElectionTimeout, STEADY_ELECTION_MS } from '../../fixtures/election-timeout.ts';
+import { setElectionTimeout, STEADY_ELECTION_MS } from '../../fixtures/clocks/election-timeout.ts';
 import { silentServer, testKeyFile } from '../../fixtures/faults.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import type { ServerTlsFiles } from '../../../main/lab/servers/redis-process.ts';

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
 import type { MongoAccess, MongoReading } from '../../../main/mongo/mongo-access.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
-import { setElectionTimeout, STEADY_ELECTION_MS } from '../../fixtures/election-timeout.ts';
+import { setElectionTimeout, STEADY_ELECTION_MS } from '../../fixtures/clocks/election-timeout.ts';
 import { mongodAmong } from '../../fixtures/faults.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';

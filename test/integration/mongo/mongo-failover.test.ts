@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { QUICK_ELECTION_MS, setElectionTimeout, STEADY_SET } from '../../fixtures/election-timeout.ts';
+import { QUICK_ELECTION_MS, setElectionTimeout, STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, readingOf, runbookBench } from '../runbook-bench.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MongoClient } from 'mongodb';
 import { suggestedIndexParameters } from '../../../shared/views/mongo/insight.ts';
-import { STEADY_SET } from '../../fixtures/election-timeout.ts';
+import { STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { startConsole, runRunbook } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';

@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { runInThisContext } from 'node:vm';
 import type { Document } from 'mongodb';
 import { startMongod, type MongodHandle } from '../../../main/lab/servers/mongod.ts';
-import { STEADY_SET } from '../../fixtures/election-timeout.ts';
+import { STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { allRead, redisReading, stateAfter } from '../../fixtures/fleet-rows.ts';
 import { problemsOf } from '../../fixtures/fleet-problems.ts';
 import { testServers } from '../../fixtures/servers.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { BSON, Long, type Collection, type Document } from 'mongodb';
 import { readRawCursorDocuments } from '../../../main/backup/mongo/bson/raw-batches.ts';
-import { STEADY_SET } from '../../fixtures/election-timeout.ts';
+import { STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';

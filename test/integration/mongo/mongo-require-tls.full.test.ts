@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { MongoClient, type MongoClientOptions } from 'mongodb';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
-import { setElectionTimeout, STEADY_ELECTION_MS } from '../../fixtures/election-timeout.ts';
+import { setElectionTimeout, STEADY_ELECTION_MS } from '../../fixtures/clocks/election-timeout.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
 import { askUnauthenticated, followRestarts, mongoMachines, type Restart } from '../../fixtures/mongo-machines.ts';
 import { testServers } from '../../fixtures/servers.ts';

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AppError } from '../../../shared/errors.ts';
-import { STEADY_SET } from '../../fixtures/election-timeout.ts';
+import { STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, readingOf, runbookBench } from '../runbook-bench.ts';

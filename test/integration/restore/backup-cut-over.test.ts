@@ -10,7 +10,7 @@ import { readCollectionsByName } from '../../../main/backup/mongo/in-place/put-i
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { backupCutOverRunbook } from '../../../main/runbooks/backup/cut-over/cut-over.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
-import { QUICK_ELECTION_MS, setElectionTimeout, STEADY_SET } from '../../fixtures/election-timeout.ts';
+import { QUICK_ELECTION_MS, setElectionTimeout, STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';

@@ -17,7 +17,7 @@ import { WorkerPool } from '../../../main/backup/workers/worker-pool.ts';
 import { createRateLimiter } from '../../../main/backup/workers/pace.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
-import { STEADY_SET } from '../../fixtures/election-timeout.ts';
+import { STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { backupFilesInFolder } from '../../../main/backup/set/set-files.ts';
