@@ -8,8 +8,8 @@ import { programsFolder } from '../../main/lab/programs/programs.ts';
 const MAX_CACHED_FILES = 50_000;
 
 /** Makes the folder, and points this process and its children at it. */
-export function enterScratch(): string {
-  const scratch = mkdtempSync(join(memoryFolder() ?? tmpdir(), 'marsad-test-'));
+export function enterScratch(parent = memoryFolder() ?? tmpdir()): string {
+  const scratch = mkdtempSync(join(parent, 'marsad-test-'));
   Object.assign(process.env, {
     MARSAD_PROGRAMS_DIR: programsFolder(),
     XDG_CONFIG_HOME: join(scratch, 'config'),
