@@ -273,3 +273,24 @@ test('the days of a store keep the set that leads beyond a cut-back, too', () =>
     ['10 days'],
   );
 });
+
+test('a backup that was under way when the days began stays, if nothing else leads into them', () => {
+  const msOf = (daysAgo: number): number => NOW_MS - daysAgo * DAY_MS;
+  const at = (daysAgo: number): string => `${msOf(daysAgo) / 1000}.1`;
+  const ofMongo = (daysAgo: number) => ({ mongo: { ...MONGO, moment: at(daysAgo) } });
+  const ofRedis = (daysAgo: number) => ({
+    positions: { atMs: msOf(daysAgo), shards: [{ replicationId: 'a', offset: 20 - daysAgo }] },
+  });
+  const piece = { replicationId: 'a', from: 14, to: 20, fromMs: msOf(6), toMs: NOW_MS };
+  const plain = { fork: null, blind: [], slots: [], emptyAt: null, gap: null, isLast: false };
+  const stream = [{ id: 's', upToMs: NOW_MS, pieces: [{ ...piece, ...plain }] }];
+  const profile = { id: 'orders', stores: [local('here', { days: 7 })] };
+  for (const endingAt of [ofMongo, ofRedis]) {
+    const sets = [2, 8, 12].map((daysAgo) => ({ ...setOf({ daysAgo }), ...endingAt(daysAgo - 2) }));
+    const [{ fates }] = evaluateRetention(profile, sets, sliceChain('s', at(6), at(0)), NOW_MS, stream);
+    assert.deepEqual(
+      fates.filter(isBackupExpired).map(({ set }) => set.id),
+      ['12 days'],
+    );
+  }
+});

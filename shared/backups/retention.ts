@@ -11,7 +11,7 @@ import {
 import type { OplogSlice } from '../model/coverage.ts';
 import type { Profile, RetentionPolicy } from '../model/profile.ts';
 import { findBackupInconsistency, DATABASE_KINDS, type DatabaseKind } from './marks.ts';
-import { compareClusterTimes, minClusterTime, msToClusterTime, nextClusterTime } from './moment.ts';
+import { compareClusterTimes, msToClusterTime, nextClusterTime, type ClusterTime } from './moment.ts';
 import type { ReplStreamSlice } from '../model/redis-coverage.ts';
 import { redisBaseBackups, computeRedisPitrCoverage, unneededRedisSliceIds } from './redis-coverage.ts';
 import { findRetentionHolds, isBackupSizeAccepted, flagShrunkenBackups, type RetentionHold } from './shrink.ts';
@@ -98,12 +98,9 @@ export function expiredOplogSlices(
     const base = toMongoBaseBackup(set);
     return base === null ? [] : [{ moment: base.moment, keptBy }];
   });
-  const ofDays = rule.days === undefined ? undefined : msToClusterTime(nowMs - rule.days * DAY_MS);
-  const staying = bases.filter((base) => !isBackupExpired(base)).map(({ moment }) => moment);
-  const first =
-    bases.filter(({ keptBy }) => keptBy.includes('needed')).at(-1)?.moment ??
-    ofDays ??
-    (staying.length === 0 ? undefined : staying.reduce(minClusterTime));
+  const ofDays = rule.days === undefined ? [] : [msToClusterTime(nowMs - rule.days * DAY_MS)];
+  const staying = bases.filter((base) => (ofDays.length > 0 ? base.keptBy.includes('needed') : !isBackupExpired(base)));
+  const [first] = [...ofDays, ...staying.map(({ moment }) => moment)].sort(compareClusterTimes);
   return first === undefined ? [] : inOrder.slice(0, -1).filter(({ upTo }) => compareClusterTimes(upTo, first) < 0);
 }
 
@@ -141,17 +138,24 @@ export function restorePointMs({ mongo, startedMs }: BackupSet): number {
 
 /**
  * The sets that a store's days cannot be restored without: any moment of them is restored from the last set before it, with the
- * slices of the oplog in between. One for each branch whose slices lead from a set to where those days begin.
+ * slices of the oplog in between. That holds for every branch.
  */
 function setsNeededFor(sets: readonly BackupSet[], slices: readonly OplogSlice[], fromMs: number): readonly string[] {
   const bases = sets.flatMap((set) => toMongoBaseBackup(set) ?? []);
   const coverage = computeOplogCoverage(bases, slices);
-  const first = mongoRestorePointsAt(coverage, msToClusterTime(fromMs));
-  // Beyond a cut-back, only a set from before the restore leads on.
-  const beyond = first.flatMap(({ set: { upTo }, branch }) =>
-    upTo ? mongoRestorePointsAt(coverage, nextClusterTime(upTo), { branch }) : [],
-  );
-  return [...first, ...beyond].map(({ set }) => set.id);
+  const from = msToClusterTime(fromMs);
+  const setsAt = (moment: ClusterTime): string[] => mongoRestorePointsAt(coverage, moment).map(({ set }) => set.id);
+  // Another set takes over at its own moment, which may lie hours after its start. Beyond a cut-back, one from before the restore does.
+  const takeovers = coverage.spans
+    .flatMap((span) => span.sets)
+    .flatMap(({ moment, upTo }) => (upTo ? [moment, nextClusterTime(upTo)] : moment))
+    .filter((moment) => compareClusterTimes(moment, from) > 0);
+  return [...setsAt(from), ...begunBy(fromMs, sets, takeovers.flatMap(setsAt))];
+}
+
+/** Later ones stay for the days anyway. */
+function begunBy(fromMs: number, sets: readonly BackupSet[], ids: readonly string[]): readonly string[] {
+  return sets.flatMap(({ id, startedMs }) => (startedMs <= fromMs && ids.includes(id) ? id : []));
 }
 
 function redisSetsNeededFor(
@@ -161,7 +165,8 @@ function redisSetsNeededFor(
 ): readonly string[] {
   const { reaches } = computeRedisPitrCoverage(redisBaseBackups(sets, sets[0]?.profileId ?? ''), stream);
   const live = reaches.filter(({ base, toMs }) => base.atMs <= fromMs && fromMs <= toMs);
-  return [...new Map(live.map(({ branch, base }) => [branch, base.id])).values()];
+  const later = reaches.flatMap(({ base }) => (base.atMs > fromMs ? base.id : []));
+  return [...new Map(live.map(({ branch, base }) => [branch, base.id])).values(), ...begunBy(fromMs, sets, later)];
 }
 
 interface Held {

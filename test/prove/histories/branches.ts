@@ -148,7 +148,7 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
       await hold('alwaysOn');
       // Every document lacks the field, so a unique index fails.
       const build = orders.createIndex({ [name]: 1 }, { name, unique: random() < 0.7 }).catch(() => undefined);
-      await waitFor(() => live.oplog.findOne({ 'o.indexes.name': name }));
+      await waitFor(() => live.oplog.findOne({ 'o.indexes.name': name }).then(Boolean));
       await take().finally(() => hold('off'));
       await build;
     },
