@@ -5,9 +5,13 @@ import { flushCompileCache } from 'node:module';
 import { mock, run, type EventData } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
+import { configureGlobal } from 'fast-check';
 import { Unavailable } from './unavailable.ts';
 import type { Result } from './report.ts';
 import { filterOf, type Suite } from './suites.ts';
+
+// A suite gives the same answer every time. `npm run test:file` draws new cases, and a failure prints its seed.
+configureGlobal({ seed: 1 });
 
 /** Only this object reaches the process: through a copy, setting TZ changes nothing. */
 const realEnvironment = process.env;
