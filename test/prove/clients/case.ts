@@ -42,6 +42,8 @@ export interface Fault {
   /** The board has to name it even while the application is served. */
   readonly isAlwaysShown?: boolean;
   readonly remedy?: readonly Order[];
+  /** Puts back the settings that only the fault needed. */
+  readonly afterRemedy?: () => Promise<void>;
 }
 
 /** A line resolves with `undefined` where it does not apply, such as a failover without a replica. */

@@ -203,12 +203,13 @@ class Game {
   }
 
   async #judgeRemedy(): Promise<void> {
-    const remedy = this.#fault?.remedy;
+    const { remedy, afterRemedy } = this.#fault ?? {};
     if (remedy === undefined || this.#site.isRisky || this.#wasRunStopped) return;
     for (const order of remedy) await this.#judgeRun(order, true);
     await this.#judgeServed(remedy[0]!.runbookId, 'the remedy is done', []);
     this.#fault = undefined;
     await this.judgeBoard();
+    await afterRemedy?.();
   }
 
   /** Resolves with `undefined` as soon as `look` finds nothing wrong, or else with what it found last. */

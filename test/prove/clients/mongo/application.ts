@@ -15,6 +15,7 @@ export const DAY_MS = 86_400_000;
 
 const WRITE_TIMEOUT_MS = 3000;
 const LOG_COUNT = 200;
+const CUSTOMERS = 7;
 
 export interface Log {
   readonly _id: bigint;
@@ -79,7 +80,7 @@ export class MongoApplication implements Application {
 
   async #write(client: MongoClient): Promise<readonly string[]> {
     const number = (this.#written += 1);
-    const order: Document = { _id: number, number, customer: number % 7, state: 'open', at: new Date() };
+    const order: Document = { _id: number, number, customer: number % CUSTOMERS, state: 'open', at: new Date() };
     try {
       await client.db(DATABASE).collection('orders').insertOne(order);
       this.#orders.set(number, order);
@@ -99,6 +100,11 @@ export class MongoApplication implements Application {
     }));
     await this.#keeper.db(DATABASE).collection<Log>('logs').insertMany(logs);
     for (const log of logs) this.#logs.set(log['_id'], log);
+  }
+
+  /** Until then, nothing in the data tells that a unique index on `customer` would refuse orders. */
+  hasRepeatCustomer(): boolean {
+    return this.#orders.size > CUSTOMERS;
   }
 
   hasLog(matches: (log: Log) => boolean): boolean {

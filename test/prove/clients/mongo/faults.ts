@@ -3,6 +3,7 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { MongodHandle } from '../../../../main/lab/servers/mongod.ts';
+import { waitFor } from '../../../fixtures/wait-for.ts';
 import { fault, harmless, type Fault, type Generator } from '../case.ts';
 import { APP } from './application.ts';
 import { addressOf, SET_NAME, type MongoSite, type Shape } from './site.ts';
@@ -87,7 +88,10 @@ const notInitiated = withPrimary('the only member restarts with an empty disk', 
   site.application.expectLogsGone(() => true);
   for (const id of ['mongo.archive', 'mongo.validate']) site.past.add(id); // there are no logs to run them on
   const remedy = [harmless('mongo.initiate', { name: SET_NAME, servers: addressOf(member) })];
-  return { cause: /initiat/i, isAlwaysShown: true, remedy };
+  const afterRemedy = async (): Promise<void> => {
+    await waitFor(() => site.application.hasRepeatCustomer(), { what: 'new orders' });
+  };
+  return { cause: /initiat/i, isAlwaysShown: true, remedy, afterRemedy };
 });
 
 export function faultsOf({ topology, hasLogin }: Shape): Faults[] {

@@ -9,7 +9,7 @@ import type { Lifetime } from '../../../../shared/lifetime.ts';
 import type { Secrets } from '../../../../shared/model/profile.ts';
 import { serversIn, type TestServers } from '../../../fixtures/servers.ts';
 import { findTestServer } from '../../../fixtures/test-servers.ts';
-import { waitFor } from '../../../fixtures/wait-for.ts';
+import { PATIENCE_MS, waitFor } from '../../../fixtures/wait-for.ts';
 import { startRouter } from '../../deployments/mongo/router.ts';
 import type { Site } from '../case.ts';
 import { reservePorts } from '../ports.ts';
@@ -80,7 +80,7 @@ export class MongoSite implements Site {
     }
     site.application = new MongoApplication(lifetime, uri, shape.hasLogin, site.keeper);
     await site.application.load();
-    await waitFor(async () => (await site.application.refusals()).length === 0, { what: 'the first order' });
+    await waitFor(() => site.application.hasRepeatCustomer(), { what: 'the first orders' });
     return site;
   }
 
@@ -103,6 +103,7 @@ export class MongoSite implements Site {
     const client = new MongoClient(`mongodb://${addressOf(member)}/`, {
       directConnection: true,
       ...KEEPER_TIMEOUTS,
+      serverSelectionTimeoutMS: PATIENCE_MS,
       ...login,
     });
     return client

@@ -51,8 +51,7 @@ const failedSave = atPrimary('a snapshot cannot be saved', async (node) => {
 
 const busyScript = atPrimary('a Lua script does not end', async (node, site) => {
   // A failover would end the fault before the operator can.
-  for (const each of site.running)
-    if (site.shape.topology === 'cluster') await each.set('cluster-node-timeout', 600_000);
+  await site.setNodeTimeout(600_000);
   for (const each of site.sentinels)
     await each.send('SENTINEL', 'SET', MASTER_NAME, 'down-after-milliseconds', 600_000);
   await node.set('lua-time-limit', 100);
@@ -60,7 +59,11 @@ const busyScript = atPrimary('a Lua script does not end', async (node, site) => 
   site.lifetime.add(() => client.disconnect());
   client.eval('while true do end', 0).catch(() => undefined); // it ends only by being killed
   await waitFor(async () => (await node.send('PING').catch(String)).includes('BUSY'), { what: 'the script runs' });
-  return { cause: /BUSY|SCRIPT KILL/, remedy: [command(node, 'SCRIPT KILL')] };
+  const afterRemedy = async (): Promise<void> => {
+    await node.set('lua-time-limit', 5000);
+    await site.setNodeTimeout(); // it also paces the gossip that later runs wait for
+  };
+  return { cause: /BUSY|SCRIPT KILL/, remedy: [command(node, 'SCRIPT KILL')], afterRemedy };
 });
 
 const pausedWrites = atPrimary('CLIENT PAUSE WRITE was left on', async (node) => {
@@ -96,7 +99,7 @@ const unownedSlot: Faults = () => [
 ];
 
 async function noticeDeathsSoon(site: RedisSite): Promise<void> {
-  if (site.shape.topology === 'cluster') for (const node of site.running) await node.set('cluster-node-timeout', 4000);
+  await site.setNodeTimeout(4000);
   for (const each of site.sentinels) await each.send('SENTINEL', 'SET', MASTER_NAME, 'down-after-milliseconds', 4000);
 }
 
@@ -160,7 +163,12 @@ const newAddresses: Faults = (draw) => {
     const [first, ...others] = site.nodes as [Node, ...Node[]];
     await waitFor(async () => (await first.send('CLUSTER', 'NODES')).includes('fail?'), { intervalMs: 200 });
     const remedy = others.map((node) => command(first, `CLUSTER MEET ${HOST} ${node.port}`));
-    return { cause: /CLUSTER MEET|(new|other) address/, isAlwaysShown: true, remedy };
+    return {
+      cause: /CLUSTER MEET|(new|other) address/,
+      isAlwaysShown: true,
+      remedy,
+      afterRemedy: () => site.setNodeTimeout(),
+    };
   });
   // Every server runs, so nothing is "lost for good", and the application expects to keep all its keys.
   const giveUp = run<RedisSite>('redis.give-up-shard of a former address', () =>

@@ -7,7 +7,7 @@ import { findProgram } from '../../../../main/lab/programs/programs.ts';
 import { startRedisProcess, type RedisProcess } from '../../../../main/lab/servers/redis-process.ts';
 import type { Lifetime } from '../../../../shared/lifetime.ts';
 import type { Secrets } from '../../../../shared/model/profile.ts';
-import { serversIn, type TestServers } from '../../../fixtures/servers.ts';
+import { serversIn, STEADY_CLUSTER, type TestServers } from '../../../fixtures/servers.ts';
 import { findTestServer } from '../../../fixtures/test-servers.ts';
 import { PATIENCE_MS, waitFor } from '../../../fixtures/wait-for.ts';
 import type { Site } from '../case.ts';
@@ -105,6 +105,8 @@ export class RedisSite implements Site {
     const family = (name: string, count: number): string[] => Array.from({ length: count }, (_, n) => `${name}:${n}`);
     await site.application.load(family('session', 240), 500, ['EX', 86_400]);
     await site.application.load([...family('cart', 40), ...family('cart:{c}', 10), ...family('carton', 10)], 50);
+    // A primary sends no writes to a new replica for a moment after its link is up.
+    for (const replica of await site.withRole('slave')) await site.caughtUp(replica);
     return site;
   }
 
@@ -149,6 +151,10 @@ export class RedisSite implements Site {
     });
   }
 
+  async setNodeTimeout(ms: number = STEADY_CLUSTER.nodeTimeoutMs): Promise<void> {
+    if (this.shape.topology === 'cluster') for (const node of this.running) await node.set('cluster-node-timeout', ms);
+  }
+
   /** Restarts every node with its files at another port, as happens to pods. */
   async moveAllNodes(): Promise<void> {
     // A write that was acknowledged after the SAVE would be lost by this fault, and not by Marsad.
@@ -171,7 +177,10 @@ export class RedisSite implements Site {
       'repl-diskless-sync-delay': '0',
       // The backlog counts against maxmemory, and Valkey's default of 10 MB would leave a small cache no room.
       'repl-backlog-size': '1mb',
-      ...(topology === 'cluster' && { 'cluster-enabled': 'yes', 'cluster-node-timeout': former ? '3000' : '15000' }),
+      ...(topology === 'cluster' && {
+        'cluster-enabled': 'yes',
+        'cluster-node-timeout': String(former ? 3000 : STEADY_CLUSTER.nodeTimeoutMs),
+      }),
       ...(topology === 'cluster' && version === 'valkey-9.1' && { 'cluster-databases': '16' }),
       ...(hasLogin && { requirepass: DEFAULT_PASSWORD, masterauth: DEFAULT_PASSWORD }),
     };
@@ -214,7 +223,8 @@ export class RedisSite implements Site {
       const folder = await this.#servers.newFolder('sentinel');
       const sentinel = new Node(await this.#spawn({ folder, settings: {}, lines, args: ['--sentinel'] }), true);
       // Otherwise a Sentinel reads INFO every 10 s, and misses all that a short case does.
-      if (version !== 'redis-6.2') await sentinel.send('SENTINEL', 'DEBUG', 'INFO-PERIOD', 500);
+      // A stall of 2 s would also put it into TILT mode, in which it does nothing for 30 s.
+      if (version !== 'redis-6.2') await sentinel.send('SENTINEL', 'DEBUG', 'INFO-PERIOD', 500, 'TILT-TRIGGER', 15_000);
       await waitFor(async () => (await sentinel.info('master0'))?.endsWith(`slaves=${replicas},sentinels=3`), {
         what: 'the Sentinels know each other',
         intervalMs: 200,
