@@ -6,7 +6,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, wr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ensureInstalled, nodeOf } from '../install.mjs';
+import { ensureInstalled, isNewEnough, nodeOf } from '../install.mjs';
 import { runNpm } from './npm.mjs';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -64,7 +64,10 @@ function installBuildTools(copy) {
     join(copy, 'package.json'),
     JSON.stringify({ ...manifest, scripts: {}, devDependencies: Object.fromEntries(needed) }),
   );
-  if (runNpm(copy, ['ci', '--include=dev']).status !== 0) throw new Error('npm could not install the build tools.');
+  // Of the install scripts, a build needs at most the one that fetches Node. The others compile the optional addons of ssh2.
+  const scripts = isNewEnough() ? ['--ignore-scripts'] : [];
+  if (runNpm(copy, ['ci', '--include=dev', ...scripts]).status !== 0)
+    throw new Error('npm could not install the build tools.');
 }
 
 function buildIn(folder, parts) {
