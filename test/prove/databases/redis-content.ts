@@ -3,6 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Redis } from 'ioredis';
+import { waitFor } from '../../fixtures/wait-for.ts';
 
 /**
  * `database name` → what the server says of it. Functions stand under `functions`. `digests`: false where the server does not let
@@ -24,15 +25,29 @@ export async function contentOf(client: Redis, digests = true): Promise<Readonly
 }
 
 async function describe(client: Redis, key: Buffer, digests: boolean): Promise<readonly unknown[]> {
-  const [type, [digest], ttl, time] = await Promise.all([
+  const [type, [digest], expiryMs] = await Promise.all([
     client.type(key),
     digests ? (client.call('DEBUG', 'DIGEST-VALUE', key) as Promise<string[]>) : [],
-    client.pttl(key),
-    client.time(),
+    expiryOf(client, key),
   ]);
-  // To the second: the server's clock goes on between the two, and older ones do not tell the moment itself.
-  const expires = ttl < 0 ? ttl : Math.round((Number(time[0]) * 1000 + Number(time[1]) / 1000 + ttl) / 2000);
+  // To two seconds: a backup by SCAN cannot tell the exact time on Redis 6.
+  const expires = expiryMs < 0 ? expiryMs : Math.round(expiryMs / 2000);
   return [type, digest, expires, await readPlainly(client, key, type)];
+}
+
+/** Exactly what PEXPIRETIME returns. Redis 6 lacks it, so there PTTL is read between two times of the same millisecond. */
+async function expiryOf(client: Redis, key: Buffer): Promise<number> {
+  const told = await client.pexpiretime(key).catch(() => null);
+  if (told !== null) return told;
+  const nowMs = async (): Promise<number> => {
+    const [seconds, microseconds] = await client.time();
+    return Number(seconds) * 1000 + Math.floor(Number(microseconds) / 1000);
+  };
+  const read = async (): Promise<number | false> => {
+    const [beforeMs, ttl, afterMs] = await Promise.all([nowMs(), client.pttl(key), nowMs()]);
+    return ttl < 0 ? ttl : beforeMs === afterMs && beforeMs + ttl;
+  };
+  return waitFor(read, { what: 'the expiry of a key', intervalMs: 1 });
 }
 
 /** By type: the content as clients see it. */
