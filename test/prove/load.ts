@@ -13,6 +13,7 @@ import { isBackupId } from '../../main/backup/set/set-folder.ts';
 import type { MongoSetHandle } from '../../main/lab/servers/mongo-set.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { runRunbook, startConsole, type TestConsole } from '../fixtures/console.ts';
+import { STEADY_SET } from '../fixtures/clocks/election-timeout.ts';
 import { serversIn, type TestServers } from '../fixtures/servers.ts';
 import { shiftedClocks, type ShiftedClocks } from '../fixtures/processes/shifted-clock.ts';
 import { waitFor } from '../fixtures/wait-for.ts';
@@ -48,13 +49,15 @@ export async function prove(count: number): Promise<ProofResult> {
     const clocks = await shiftedClocks(servers.folder);
     const conditions = CONDITIONS.filter(({ clocksApart }) => !(clocksApart && 'unavailable' in clocks));
     const isApartDue = CONDITIONS.slice(0, count).some(({ clocksApart }) => clocksApart);
+    const isSteady = conditions.slice(0, count).every(({ fault }) => fault !== 'primary cut off');
     const worlds = new Map<boolean, Promise<World>>();
     const counts = new Map<Condition, Counts>();
     for (let round = 0; round < count; round += 1) {
       const condition = conditions[round % conditions.length]!;
       const { clocksApart } = condition;
       const world =
-        worlds.get(clocksApart) ?? startWorld(servers, clocksApart && !('unavailable' in clocks) ? clocks : null);
+        worlds.get(clocksApart) ??
+        startWorld(servers, clocksApart && !('unavailable' in clocks) ? clocks : null, isSteady);
       worlds.set(clocksApart, world);
       const of = counts.get(condition) ?? { backups: 0, transfers: 0, numbers: 0, slowestMs: 0, violations: [] };
       counts.set(condition, of);
@@ -77,11 +80,14 @@ export async function prove(count: number): Promise<ProofResult> {
   }
 }
 
-/** `clocks`: the members' are apart. */
-async function startWorld(servers: TestServers, clocks: ShiftedClocks | null): Promise<World> {
+/** `clocks`: the members' are apart. `isSteady`: no fault waits for the election timeout. */
+async function startWorld(servers: TestServers, clocks: ShiftedClocks | null, isSteady: boolean): Promise<World> {
   const { lifetime } = servers;
   const programs = clocks && (await Promise.all(CLOCKS_APART_SECONDS.map((seconds) => clocks.mongod(seconds))));
-  const set = await servers.mongoSet(programs ? { members: programs.map((program) => ({ program })) } : {});
+  const set = await servers.mongoSet({
+    ...(isSteady && STEADY_SET),
+    ...(programs && { members: programs.map((program) => ({ program })) }),
+  });
   const client = await set.connect();
   lifetime.add(() => client.close());
   const bulk = Array.from({ length: BULK_DOCUMENTS }, (_, index) => ({ index, text: 'x'.repeat(1000) }));

@@ -12,8 +12,8 @@ import { findProgramsOnPath } from '../../main/lab/programs/on-path.ts';
 import { quantile } from '../bench/bench.ts';
 import { openConsolePage, type ConsolePage } from '../fixtures/page/console-page.ts';
 import { runRunbook, startConsole, type TestConsole } from '../fixtures/console.ts';
-import { serversIn } from '../fixtures/servers.ts';
-import { waitFor } from '../fixtures/wait-for.ts';
+import { serversIn, STEADY_CLUSTER } from '../fixtures/servers.ts';
+import { PATIENCE_MS, waitFor } from '../fixtures/wait-for.ts';
 import { beginRun, takeWayOut, untilEnded } from './crash/drive.ts';
 import { seededRandom, type ProofOptions, type ProofResult } from './proof.ts';
 
@@ -31,7 +31,7 @@ interface World {
 
 interface Counts {
   readonly recoveriesMs: number[];
-  /** Readings of the servers from their return to a live page: what a slow machine does not change. */
+  /** Readings of the servers from their return until all are live. A slow browser does not change their number. */
   readonly readings: number[];
   wentOn: number;
   finished: number;
@@ -110,7 +110,7 @@ function connectionOf(round: number, count: number): Connection {
 
 async function startServers(lifetime: Lifetime, isFew: boolean) {
   const servers = await serversIn(lifetime);
-  const cluster = await servers.redisCluster({ replicasPerPrimary: isFew ? 0 : 1 });
+  const cluster = await servers.redisCluster(isFew ? { ...STEADY_CLUSTER, replicasPerPrimary: 0 } : {});
   const set = await servers.mongoSet({ members: isFew ? [{}] : [{}, {}, {}] });
   const client = await set.connect();
   const documents = Array.from({ length: DOCUMENTS }, (_, index) => ({ index, text: 'x'.repeat(1000) }));
@@ -156,7 +156,7 @@ async function proveOnce(world: World, fault: Fault, { afterMs, silenceMs }: Tim
     counts.violations.push(`${fault} for ${seconds(silenceMs)}: the page showed all servers as live meanwhile`);
   await recover(world, fault);
   const backMs = performance.now();
-  const stop = watchReadings(console);
+  const stop = watchReadings(world);
   const late = setTimeout(
     () => void missing(world).then((what) => counts.late.push(`${fault} for ${seconds(silenceMs)}: ${what}`)),
     MAX_MS,
@@ -201,7 +201,7 @@ async function cut(servers: readonly ServerHandle[]): Promise<void> {
 
 /** Every server is shown with an answer, and the page says that it is live. */
 async function live({ servers, view }: World): Promise<void> {
-  await view.page.waitForFunction(isLive, servers.length, { polling: 50, timeout: 60_000 });
+  await view.page.waitForFunction(isLive, servers.length, { polling: 50, timeout: PATIENCE_MS });
 }
 
 /** What the page lacks to be live. */
@@ -216,23 +216,22 @@ function isLive(servers: number): boolean {
   return isFresh && document.querySelectorAll('[data-presence="live"]').length === servers;
 }
 
-/** Counts the readings from now on; the returned function ends that and gives their number. */
-function watchReadings({ app, profileId }: TestConsole): () => number {
-  let first: number | undefined;
-  let last = 0;
+/** Counts the readings in which a server is not live, from the present one on; the returned function ends that and gives their number. */
+function watchReadings({ console: { app, profileId }, servers }: World): () => number {
+  const ticks = new Set<number>();
   const stop = app.watch(
     'fleet.watch',
     { profileId },
     {
-      onState: ({ clock }) => {
-        first ??= clock.tick;
-        last = clock.tick;
+      onState: ({ clock, redisNodes, mongoMembers }) => {
+        const rows = [...Object.values(redisNodes), ...Object.values(mongoMembers)];
+        if (rows.filter(({ presence }) => presence === 'live').length < servers.length) ticks.add(clock.tick);
       },
     },
   );
   return () => {
     stop();
-    return last - (first ?? last);
+    return ticks.size;
   };
 }
 

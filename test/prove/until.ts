@@ -10,6 +10,7 @@ import type { MongoSetHandle } from '../../main/lab/servers/mongo-set.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { compareClusterTimes, type ClusterTime } from '../../shared/backups/moment.ts';
 import { runRunbook, startConsole, type TestConsole } from '../fixtures/console.ts';
+import { STEADY_SET } from '../fixtures/clocks/election-timeout.ts';
 import { serversIn } from '../fixtures/servers.ts';
 import { waitFor } from '../fixtures/wait-for.ts';
 import { openBank, violations, type Bank } from './load/bank.ts';
@@ -59,7 +60,7 @@ export async function prove(count: number, { seed = Date.now() % 1_000_000 }: Pr
 
 async function startWorld(lifetime: Lifetime, random: () => number): Promise<World> {
   const servers = await serversIn(lifetime);
-  const set = await servers.mongoSet();
+  const set = await servers.mongoSet(STEADY_SET);
   const client = await set.connect();
   lifetime.add(() => client.close());
   const folder = join(servers.folder, 'console');

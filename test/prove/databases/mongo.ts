@@ -19,7 +19,8 @@ export async function proveMongo(count: number): Promise<ProofResult> {
   const lifetime = new Lifetime('databases of MongoDB');
   try {
     const servers = await serversIn(lifetime);
-    const set = await servers.mongoSet({ members: [{}] });
+    // Set later, it would take effect only after the TTL monitor's first sleep of a minute.
+    const set = await servers.mongoSet({ members: [{}], args: ['--setParameter', 'ttlMonitorSleepSecs=1'] });
     const client = await set.connect();
     lifetime.add(() => client.close());
     const bench = await backupBench({
@@ -90,7 +91,6 @@ async function run(bench: BackupBench, parameters: Parameters): Promise<RunState
 /** On: waits until the server has gone over all collections twice. */
 async function letExpire(client: MongoClient, isOn: boolean): Promise<void> {
   const admin = client.db('admin');
-  await admin.command({ setParameter: 1, ttlMonitorSleepSecs: 1 });
   await admin.command({ setParameter: 1, ttlMonitorEnabled: isOn });
   const passes = async (): Promise<number> => Number((await admin.command({ serverStatus: 1 }))['metrics'].ttl.passes);
   const begun = await passes();

@@ -14,7 +14,10 @@ export async function injectFault(fault: Fault, set: MongoSetHandle): Promise<Mo
     case 'election': {
       const client = await (await set.primary()).connect();
       try {
-        await client.db('admin').command({ replSetStepDown: 5, secondaryCatchUpPeriodSecs: 5 });
+        // The primary refuses until a secondary has caught up.
+        await waitFor(() => client.db('admin').command({ replSetStepDown: 5, secondaryCatchUpPeriodSecs: 5 }), {
+          what: 'the primary to step down',
+        });
       } finally {
         await client.close();
       }

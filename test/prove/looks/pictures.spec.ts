@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { test as base, expect, type Browser } from 'playwright/test';
+import { test as base, expect, type Browser, type Page } from 'playwright/test';
 import { launchChromium } from '../../fixtures/page/chromium.ts';
 import { PLACES } from './places.ts';
 import { answerFrom, readRecording } from './recording.ts';
@@ -37,6 +37,19 @@ const LOOKS = [
   ['en', 'dark', 1024],
 ] as const;
 
+/** The first picture that equals the one before it. */
+async function stillPicture(page: Page): Promise<Buffer> {
+  let picture: Buffer = Buffer.alloc(0);
+  const isStill = async (): Promise<boolean> => {
+    const before = picture;
+    await page.evaluate(() => document.fonts.ready.then(() => undefined));
+    picture = await page.screenshot({ animations: 'disabled' });
+    return picture.equals(before);
+  };
+  await expect.poll(isStill, { intervals: [DRAWN_MS] }).toBe(true);
+  return picture;
+}
+
 for (const [name, { act }] of Object.entries(PLACES)) {
   if (!wanted.has(name)) continue;
   test(name, async ({ chromium }) => {
@@ -50,6 +63,7 @@ for (const [name, { act }] of Object.entries(PLACES)) {
     });
     const { speak, unknown } = await answerFrom(recording, page);
     await page.goto(`${ORIGIN}/${recording.address}`);
+    await expect(page.getByRole('heading', { level: 1 }).first()).toBeVisible();
     await act?.(page);
     await page.waitForLoadState('networkidle');
     for (const [language, colorScheme, width] of LOOKS.slice(0, Number(process.env['LOOKS_COUNT']))) {
@@ -59,9 +73,7 @@ for (const [name, { act }] of Object.entries(PLACES)) {
       await page.setViewportSize({ width, height: HEIGHT });
       // On a busy machine the first picture would be of a page that still loads.
       await expect(page.locator('.animate-breathe')).toHaveCount(0);
-      await page.evaluate(() => document.fonts.ready.then(() => undefined));
-      await page.waitForTimeout(DRAWN_MS);
-      const picture = await page.screenshot({ animations: 'disabled' });
+      const picture = await stillPicture(page);
       expect.soft(picture).toMatchSnapshot([name, `${language}-${colorScheme}-${width}.png`]);
     }
     expect([...unknown], 'asked, but not recorded').toEqual([]);

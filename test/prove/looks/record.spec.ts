@@ -5,7 +5,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Page } from 'playwright/test';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { expect, test, type Demo } from '../../e2e/demo.ts';
+import { expect, test, type Demo, type OpenPage } from '../../e2e/demo.ts';
 import { labProfile, withOwnConsole } from '../../e2e/own-console.ts';
 import { settled } from '../../e2e/page-checks.ts';
 import { startAndFinish, startButton, startPlan } from '../../e2e/runbook-page.ts';
@@ -50,8 +50,10 @@ const WRONG = GUIDED.replace('looks.guided', 'looks.wrong')
 /** Those that looks.ts has no recording of. */
 const WANTED = process.env['LOOKS_PLACES']!.split(',');
 const needsOwnConsole = (name: string): boolean => name.startsWith('shop') || name === 'run-interrupted';
+const showsHistory = (name: string): boolean => name !== 'slots';
 
-test('every screen, as a real console shows it', async ({ demo, open }) => {
+/** Makes runs, an incident and a schedule. Returns the ids that the addresses of places name. */
+async function makeHistory(demo: Demo, open: OpenPage): Promise<Record<string, string>> {
   const folder = join(demo.environment['XDG_CONFIG_HOME']!, 'marsad', 'runbooks');
   await mkdir(folder, { recursive: true });
   for (const [name, source] of Object.entries({ guided: GUIDED, failing: FAILING, wrong: WRONG }))
@@ -85,7 +87,11 @@ test('every screen, as a real console shows it', async ({ demo, open }) => {
   await page.getByRole('dialog').getByRole('textbox', { name: 'Name' }).fill('Morning');
   await page.getByRole('dialog').getByRole('button', { name: 'Save schedule' }).click();
   await expect(page.getByRole('row', { name: /Morning/ })).toBeVisible();
+  return known;
+}
 
+test('every screen, as a real console shows it', async ({ demo, open }) => {
+  const known = WANTED.some(showsHistory) ? await makeHistory(demo, open) : {};
   const failures: string[] = [];
   for (const name of WANTED.filter((each) => !needsOwnConsole(each)))
     await record(name, known, () => open('')).catch((error: unknown) => failures.push(`${name}: ${String(error)}`));

@@ -8,6 +8,7 @@ import { Lifetime } from '../../../shared/lifetime.ts';
 import type { RestartTarget } from '../../../shared/model/profile.ts';
 import { sshHostWithShell } from '../../fixtures/network/ssh-host.ts';
 import { PROJECT, serviceOf, standInsFor } from '../../fixtures/processes/service-managers.ts';
+import { STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { killAfterIntent, type CutRun } from '../../integration/killed-run.ts';
@@ -38,7 +39,7 @@ async function redis(servers: TestServers): Promise<Deployment> {
 }
 
 async function mongo(servers: TestServers): Promise<Deployment> {
-  const set = await servers.mongoSet({ members: [{}, {}, { priority: 0 }] });
+  const set = await servers.mongoSet({ ...STEADY_SET, members: [{}, {}, { priority: 0 }] });
   const client = await set.connect();
   const last = await set.members.at(-1)!.connect();
   servers.lifetime.add(() => client.close());

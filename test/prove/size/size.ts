@@ -13,6 +13,7 @@ import type { RunState } from '../../../shared/model/run.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { s3Server, type S3Server } from '../../fixtures/backup/s3-server.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
+import { STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -58,7 +59,7 @@ export const prove: Prove = async (count, { seed: first = 0, only = '' } = {}) =
   try {
     const servers = await serversIn(lifetime);
     const args = isLong ? [] : ['--setParameter', `minSnapshotHistoryWindowInSeconds=${HISTORY_SECONDS}`];
-    const [set, found] = await Promise.all([servers.mongoSet({ args }), s3Server(servers)]);
+    const [set, found] = await Promise.all([servers.mongoSet({ ...STEADY_SET, args }), s3Server(servers)]);
     const client = await set.connect();
     lifetime.add(() => client.close());
     if ('unavailable' in found) notRun.add(`a bucket: ${found.unavailable}`);
