@@ -46,9 +46,7 @@ export async function readSlowLog(client: MongoClient): Promise<SlowLog> {
   const logged = lines.flatMap((line) => parseSlowQueryLine(line) ?? []);
   const isWhole = Number(log['totalLinesWritten'] ?? 0) <= lines.length;
   return {
-    entries: withoutTwins(profiles.flat(), logged).filter(
-      ({ namespace, application }) => isNonSystemNamespace(namespace) && application !== OWN,
-    ),
+    entries: withoutTwins(profiles.flat(), logged).filter(isApplicationQuery),
     sinceMs: isWhole ? null : timeOfLine(lines[0] ?? ''),
     slowMs: profiled.slowMs,
   };
@@ -72,6 +70,11 @@ function withoutTwins(
     return index === -1;
   });
   return [...profiled, ...onlyLogged];
+}
+
+/** False for Marsad's own polls and the members' heartbeats, which every stall of a server makes slow. */
+export function isApplicationQuery({ namespace, application }: SlowQueryEntry): boolean {
+  return isNonSystemNamespace(namespace) && application !== OWN;
 }
 
 export function isNonSystemNamespace(namespace: string): boolean {

@@ -34,12 +34,6 @@ const [cluster, set, { url: webhook, told }] = await Promise.all([
   servers.mongoSet({ members: [{}, {}], settings: { electionTimeoutMillis: 60_000 } }),
   startWebhook<Group>(lifetime),
 ]);
-// Only the slowest operations are kept. One stall of a member would fill those places with heartbeats and polls.
-for (const member of set.members) {
-  await using client = await member.connect();
-  for (const name of ['admin', 'config', 'local'])
-    await client.db(name).command({ profile: 0, filter: { appName: 'night-export' } });
-}
 const about = {
   lifetime,
   redisSeeds: cluster.seeds,
@@ -90,7 +84,6 @@ test('what was slow is kept with its cause and without its values', async () => 
   lifetime.add(() => client.close());
   const orders = client.db('shop').collection('orders');
   await orders.insertMany([{ buyer: 'Salma' }, { buyer: 'Omar' }, { buyer: 'Huda' }]);
-  // Only the five worst kinds of a period are listed, and on a busy machine the servers' own work is slow too.
   const fromMs = Date.now();
   for (const buyer of ['Salma', 'Omar']) await orders.find({ buyer, $where: 'sleep(1100) || true' }).toArray();
   const toMs = Date.now() + 100;

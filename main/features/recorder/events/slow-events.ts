@@ -7,7 +7,7 @@ import type { FleetEvent } from '../../../../shared/model/health.ts';
 import type { Text } from '../../../../shared/text.ts';
 import { engineText } from '../../../../shared/texts/texts.ts';
 import { queryShapeOf } from '../../../mongo/queries/query-shape.ts';
-import { parseSlowQueryLine } from '../../../mongo/queries/slow-log.ts';
+import { isApplicationQuery, parseSlowQueryLine } from '../../../mongo/queries/slow-log.ts';
 import type { NodeReplies } from '../../redis-insight/each-node.ts';
 import { redisReplyRows } from '../../server-logs/redis-log.ts';
 import type { HistoryFile } from '../history-file.ts';
@@ -26,7 +26,7 @@ const MAX_READ = 10_000;
 export function slowQueryEvents(lines: readonly string[], server: string): FleetEvent[] {
   return lines
     .flatMap((line) => parseSlowQueryLine(line) ?? [])
-    .filter(({ tookMs }) => tookMs >= SLOW_QUERY_MS)
+    .filter((query) => query.tookMs >= SLOW_QUERY_MS && isApplicationQuery(query))
     .sort((a, b) => b.tookMs - a.tookMs)
     .slice(0, MAX_QUERIES)
     .map(({ atMs, tookMs, namespace, command, plan, examined, returned, application }): FleetEvent => {
