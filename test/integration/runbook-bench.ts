@@ -61,6 +61,8 @@ export interface BenchTarget {
   /** Default: those in code. */
   readonly runbooks?: () => readonly Runbook[];
   readonly profile?: Partial<Profile>;
+  /** The time as runbooks see it. */
+  readonly now?: () => number;
   readonly onJournal?: NonNullable<RunbookEngineOptions['onJournal']>;
 }
 
@@ -105,7 +107,7 @@ export async function runbookBench(target: BenchTarget): Promise<RunbookBench> {
     }),
     scratch: createScratchTargets({ cacheFolder: dataFolder, clock }),
     passwords: createPasswordFiles(join(dataFolder, 'passwords')),
-    clock,
+    clock: target.now ? { ...clock, now: target.now } : clock,
     operator: 'tester',
     proofDays: 7,
     signal: new AbortController().signal,
@@ -162,7 +164,11 @@ export function readingOf(plan: Plan, stepId: string): { readonly ok: boolean; r
 }
 
 /** A cluster of its own with a console on it, and a client that follows the slots. */
-export async function clusterBench(servers: TestServers, options: TestClusterOptions = {}) {
+export async function clusterBench(
+  servers: TestServers,
+  options: TestClusterOptions = {},
+  more: Partial<BenchTarget> = {},
+) {
   const cluster = await servers.redisCluster(options);
   const client = new Cluster(cluster.nodes.map(({ port }) => ({ host: '127.0.0.1', port })));
   servers.lifetime.add(() => client.disconnect());
@@ -170,6 +176,7 @@ export async function clusterBench(servers: TestServers, options: TestClusterOpt
     dataFolder: await servers.newFolder('data'),
     lifetime: servers.lifetime,
     redisSeeds: cluster.seeds,
+    ...more,
   });
   return { cluster, client, bench };
 }

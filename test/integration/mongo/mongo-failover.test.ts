@@ -9,10 +9,12 @@ import { assertDone, readingOf, runbookBench } from '../runbook-bench.ts';
 
 const servers = await testServers();
 const set = await servers.mongoSet({ ...STEADY_SET, members: [{}, {}, {}, { hidden: true, priority: 0, votes: 0 }] });
+let stoppedAtMs: number | null = null;
 const bench = await runbookBench({
   dataFolder: await servers.newFolder('data'),
   lifetime: servers.lifetime,
   mongo: { seeds: set.seeds, replicaSet: set.name },
+  now: () => stoppedAtMs ?? Date.now(),
 });
 
 async function roles() {
@@ -44,13 +46,19 @@ test('the chosen successor is elected, clients wait shortly, nothing acknowledge
   );
   assert.equal((await roles()).primary, before.primary, 'planning changes nothing');
 
+  // It is frozen like a former primary to which somebody fails back within a minute.
+  await using successor = await set.members.find(({ port }) => port === chosen.port)!.connect();
+  await successor.db('admin').command({ replSetFreeze: 60 });
   const state = await bench.run('mongo.failover', { successor: chosen.key });
   assertDone(state);
   await waitFor(async () => (await roles()).primary === chosen.key);
   const figures = Object.entries(state.measures).map(([name, { value }]) => `${name} ${value}`);
   console.log(`failover: ${figures.join(', ')}; whole run ${state.run.endedMs! - state.run.startedMs} ms`);
   assert.equal(state.measures['lost']!.value, 0);
-  assert.ok(state.measures['writeGap']!.value < 10_000);
+  const gapMs = state.measures['writeGap']!.value;
+  assert.ok(gapMs > 0 && gapMs <= state.run.endedMs! - state.run.startedMs, `${gapMs}`);
+  const { electionCandidateMetrics } = await successor.db('admin').command({ replSetGetStatus: 1 });
+  assert.match(electionCandidateMetrics.lastElectionReason, /^stepUpRequest/, 'no election timeout was waited for');
   const own = await bench.context.mongo!.client().db('marsad').listCollections({}, { nameOnly: true }).toArray();
   assert.deepEqual(
     own.map(({ name }) => name).filter((name) => name !== 'leases'),
@@ -62,7 +70,8 @@ test('the chosen successor is elected, clients wait shortly, nothing acknowledge
 test('who can never be elected, a stranger, the primary itself, and an election just over are refused', async () => {
   const { members, primary } = await roles();
   const hidden = Object.values(members).find((member) => member.hidden)!;
-  const plan = await bench.plan('mongo.failover', { successor: hidden.key });
+  stoppedAtMs = members[primary]!.electedMs! + 1000;
+  const plan = await bench.plan('mongo.failover', { successor: hidden.key }).finally(() => (stoppedAtMs = null));
   assert.deepEqual(readingOf(plan, 'successor'), { ok: false, key: 'successor.notElectable' });
   assert.equal(plan.blocked, true);
   assert.equal(readingOf(plan, 'calm').key, 'calm.fresh');

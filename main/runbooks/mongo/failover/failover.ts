@@ -44,6 +44,7 @@ export const mongoFailoverRunbook = defineRunbook({
       id: 'step-down',
       title: text('act.stepDown', { primary: data.primary.label }),
       commands: [
+        ...(data.successor ? [{ where: data.successor.label, command: shell({ replSetFreeze: 0 }) }] : []),
         ...data.frozen.map(({ label }) => ({
           where: label,
           command: shell({ replSetFreeze: ELECTION_FREEZE_SECONDS }),
@@ -124,6 +125,8 @@ async function stepDown(context: StepContext, data: StepDownPlanData): Promise<T
   let sentAtMs = performance.now();
   try {
     await probe.warm(WARM_MS);
+    // A former primary is frozen for a minute. With the others frozen too, the set could elect nobody.
+    if (data.successor) await runMemberCommand(context, data.successor, { replSetFreeze: 0 });
     await freeze(context, data, ELECTION_FREEZE_SECONDS);
     sentAtMs = performance.now();
     await runMemberCommand(context, data.primary, STEP_DOWN);
