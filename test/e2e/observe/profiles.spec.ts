@@ -141,7 +141,11 @@ test('servers behind an SSH host: its key is shown, trusted and saved, and the b
         .getByRole('menuitem', { name: /Behind a host/ })
         .first()
         .click();
-      await expect(page.getByRole('button', { name: /^Connection: healthy Behind a host/ })).toBeVisible();
+      // Earlier stories may have left a warning on the lab.
+      await expect(
+        page.getByRole('button', { name: /^Connection: (?:healthy|attention) Behind a host/ }),
+      ).toBeVisible();
+      await expect(page.getByText('16 384 / 16 384')).toBeVisible();
     });
   } finally {
     await lifetime.dispose();

@@ -1,3 +1,4 @@
+import { promoteReplica } from '../../fixtures/faults.ts';
 import { pickRadio } from '../controls.ts';
 import { expect, test } from '../demo.ts';
 import { boardDrawn } from '../page-checks.ts';
@@ -8,7 +9,7 @@ test('from a failover on the board to the figures of that minute, and closer', a
   const servers = (await demo.servers()).filter(({ kind }) => kind === 'redis');
   const roles = await Promise.all(servers.map(async ({ port }) => String(await demo.redis(port, 'ROLE'))));
   const replica = servers[roles.findIndex((role) => role.startsWith('slave'))]!;
-  await demo.redis(replica.port, 'CLUSTER', 'FAILOVER');
+  await promoteReplica((...words) => demo.redis(replica.port, ...words));
   const event = page.getByRole('listitem').filter({ hasText: `→ 127.0.0.1:${replica.port}` });
   await event.getByRole('link').first().click();
 

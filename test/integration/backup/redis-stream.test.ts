@@ -10,6 +10,7 @@ import type { RedisProcess } from '../../../main/lab/servers/redis-process.ts';
 import { findRedisRestorePoint } from '../../../shared/backups/redis-coverage.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
+import { promoteReplica } from '../../fixtures/faults.ts';
 import { redisFollowing, type RedisFollowing } from '../../fixtures/backup/redis-following.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -217,7 +218,7 @@ describe('the replication stream of Redis', { concurrency: 3 }, () => {
     void following.start();
     await following.saved();
     await third!.set('a', '<before>'); // slot 15495
-    await replica!.call('CLUSTER', 'FAILOVER');
+    await promoteReplica((...words) => replica!.call(...words));
     await waitFor(() => replica!.set('a', '<promoted>'));
 
     const { port, busPort } = cluster.nodes[0]!;

@@ -13,6 +13,7 @@ import { applyStreamPatch, type StreamStatePatch } from '../../../shared/wire/pa
 import type { Session } from '../../../main/fleet/session.ts';
 import type { RedisClusterHandle } from '../../../main/lab/servers/redis-cluster.ts';
 import type { RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
+import { promoteReplica } from '../../fixtures/faults.ts';
 import { testFleet, type TestFleet } from '../../fixtures/fleets.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -145,7 +146,7 @@ test('a manual failover is told as an event, with both ends', async () => {
     const shard = shardsOf(state().redisNodes)[0]!;
     const replica = shard.replicas[0]!;
     const client = cluster.byId.get(replica.id)!.connect();
-    await client.call('CLUSTER', 'FAILOVER');
+    await promoteReplica((...words) => client.call(...words));
     client.disconnect();
     await waitFor(() => sentences().some((one) => one.startsWith('Shard 1 failed over')), {
       what: 'the failover event',

@@ -111,9 +111,18 @@ test('while an index is away queries have one to use, and duplicates are refused
   const collection = await fill('orders', 20_000);
   await collection.createIndex({ email: 1 }, { unique: true, name: 'email_unique' });
   const before = await specsOf(collection);
+  // The server kills a query whose index is dropped while it is being planned.
+  const explain = (): Promise<Document> =>
+    collection
+      .find({ email: 'user5@example.org' })
+      .explain('queryPlanner')
+      .catch((error: { codeName?: string }) => {
+        if (error.codeName !== 'QueryPlanKilled') throw error;
+        return explain();
+      });
   const look = async () => {
     const [explained, insert] = await Promise.all([
-      collection.find({ email: 'user5@example.org' }).explain('queryPlanner'),
+      explain(),
       collection.insertOne({ email: 'user5@example.org' }).then(
         () => 'accepted',
         (error: { code: number }) => error.code,

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { Cluster } from 'ioredis';
 import { TTL_BUCKETS_MS } from '../../../shared/readings/expiry-outlook.ts';
 import { cacheRecommendations, keyFamilyTtlForecasts } from '../../../shared/views/redis/cache-advice.ts';
+import { promoteReplica } from '../../fixtures/faults.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { STEADY_CLUSTER, testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
 import { onServer, type ServerVersion } from '../../fixtures/test-servers.ts';
@@ -80,7 +81,7 @@ test('a replica that takes over knows nothing of reads before', async () => {
   const replica = nodes.at(-1)!;
   await waitFor(async () => Number(/uptime_in_seconds:(\d+)/.exec(await replica.info('server'))![1]) >= 10);
   const beganMs = performance.now();
-  await replica.call('CLUSTER', 'FAILOVER');
+  await promoteReplica((...words) => replica.call(...words));
   await waitFor(async () => {
     const [own, ...others] = await Promise.all(nodes.toReversed().map((node) => node.role()));
     return own![0] === 'master' && others.filter(([role]) => role === 'master').length === 2;

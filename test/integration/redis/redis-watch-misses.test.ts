@@ -2,16 +2,38 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Runbook, StepContext } from '../../../main/runbook/runbook.ts';
+import { redisWatchMissesRunbook } from '../../../main/runbooks/redis/watch-misses/watch-misses.ts';
 import { STEADY_CLUSTER, testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, clusterBench, runbookBench } from '../runbook-bench.ts';
 
 const servers = await testServers();
-const { client, bench } = await clusterBench(servers, {
-  ...STEADY_CLUSTER,
-  replicasPerPrimary: 0,
-  settings: { 'notify-keyspace-events': 'Kx' },
-});
+let stoppedAtMs: number | null = null;
+const now = (): number => stoppedAtMs ?? Date.now();
+/** The watch does not end while its clock is stopped. The rest of the run keeps the real time. */
+const runbooks = (): Runbook[] => [
+  {
+    ...redisWatchMissesRunbook,
+    steps: (data) =>
+      redisWatchMissesRunbook
+        .steps(data)
+        .map((step) =>
+          step.kind === 'act'
+            ? { ...step, act: (context: StepContext) => step.act({ ...context, clock: { ...context.clock, now } }) }
+            : step,
+        ),
+  },
+];
+const { client, bench } = await clusterBench(
+  servers,
+  {
+    ...STEADY_CLUSTER,
+    replicasPerPrimary: 0,
+    settings: { 'notify-keyspace-events': 'Kx' },
+  },
+  { runbooks },
+);
 
 async function settings(): Promise<readonly string[]> {
   const replies = await Promise.all(
@@ -24,12 +46,17 @@ const isWatching = async (): Promise<boolean> => (await settings()).every((value
 
 test('every lookup in vain is counted for its family, and the setting is put back', async () => {
   await client.set('there:1', 'x');
-  const runId = await bench.start('redis.watch-misses', { for: '4 s' });
+  stoppedAtMs = Date.now();
+  const runId = await bench.start('redis.watch-misses', { for: '1 s' });
   await waitFor(isWatching);
   await Promise.all(Array.from({ length: 90 }, (_, index) => client.get(`session:${index}`)));
   await Promise.all(Array.from({ length: 10 }, (_, index) => client.hgetall(`cart:${index}`)));
   await Promise.all(Array.from({ length: 100 }, () => client.get('there:1')));
   await client.set('brief:1', 'x', 'PX', 1);
+  // A lookup of that key would be one more miss.
+  const stats = () => Promise.all(client.nodes('master').map((node) => node.info('stats')));
+  await waitFor(async () => /^expired_keys:1/m.test((await stats()).join()));
+  stoppedAtMs = null;
   const state = await bench.engine.settled(runId);
   assertDone(state);
   const { key, values } = state.steps['watch']!.reading!;
@@ -52,11 +79,12 @@ test('whoever stops it gets the old setting back', async () => {
 });
 
 async function anotherCluster() {
-  const own = await servers.redisCluster({ replicasPerPrimary: 0 });
+  const own = await servers.redisCluster({ ...STEADY_CLUSTER, replicasPerPrimary: 0 });
   const console = await runbookBench({
     dataFolder: await servers.newFolder('data'),
     lifetime: servers.lifetime,
     redisSeeds: own.seeds,
+    runbooks,
   });
   return { nodes: own.nodes, console };
 }
@@ -76,9 +104,11 @@ test('a node that goes down meanwhile is named, and what was heard is told @full
   const { nodes, console } = await anotherCluster();
   const [first, last] = [nodes[0]!.connect(), nodes.at(-1)!];
   servers.lifetime.add(() => first.disconnect());
+  stoppedAtMs = Date.now();
   const runId = await console.start('redis.watch-misses', { for: '4 s' });
   await waitFor(() => console.engine.run(runId).get().state.steps['watch']!.reading !== null);
   await last.kill();
+  stoppedAtMs = null;
   const state = await console.engine.settled(runId);
   assert.equal(state.run.status, 'incomplete', JSON.stringify(state.run.error));
   const named = Object.values(state.missing).map(({ key, values }) => [key, values!['node']]);

@@ -1,13 +1,12 @@
 // Restore drills on real servers: what is proven, what is found, and that nothing of a drill stays whatever ends it.
 
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { readdir, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { before as beforeAll, test } from 'node:test';
-import { promisify } from 'node:util';
 import type { Document } from 'mongodb';
 import { readLabRecord } from '../../../main/lab/lab-folder.ts';
 import { readManifestJson, serialiseManifest } from '../../../main/backup/set/manifest.ts';
@@ -182,9 +181,10 @@ test('a disk that fills up stops a drill, which says nothing of the set', async 
   const before = (await full.catalogue.list())[0];
   const runId = await full.start('backup.drill', { set: set.id });
   const stepOf = () => full.engine.run(runId).get().state.steps['drill'];
-  await waitFor(() => stepOf()?.status === 'running', { what: 'the drill begins' });
+  await waitFor(() => stepOf()?.status === 'running', { what: 'the drill begins', intervalMs: 1 });
   const filler = join(disk.folder, 'filler');
-  await promisify(execFile)('fallocate', ['-l', '200M', filler]);
+  // The drill runs in this process, so it starts no server until the space is taken.
+  execFileSync('fallocate', ['-l', '200M', filler]);
   const { run } = await full.engine.settled(runId);
   assert.equal(run.status, 'failed');
   assert.equal(run.error?.code, 'limited');

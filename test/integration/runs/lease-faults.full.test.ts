@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
+import { promoteReplica } from '../../fixtures/faults.ts';
 import { namesOf, open, refusal, twoConsoles } from '../../fixtures/processes/lease-consoles.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -68,7 +69,8 @@ test('redis: a failover, a lost node and a cluster that is down do not cost the 
     return reading.summary.health === 'healthy' && reading;
   });
   const replica = Object.values(nodes).find(({ role }) => role === 'replica')!;
-  await own.byId.get(replica.id)!.connect().call('CLUSTER', 'FAILOVER');
+  const heir = own.byId.get(replica.id)!.connect();
+  await promoteReplica((...words) => heir.call(...words)).finally(() => heir.disconnect());
   await waitFor(async () => (await access.read()).nodes[replica.id]!.role === 'primary');
   assert.equal((await ada.ask({ do: 'held' })).error, null);
   // Nodes the lease is kept by: the first five in order.

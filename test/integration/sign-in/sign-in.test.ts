@@ -229,7 +229,7 @@ test('the board blames a failing command, and offers no recovery of servers', as
   let problem: Problem | undefined;
   const onState = ({ problems }: FleetState): void => void (problem = problems['mongo.unreachable']);
   lifetime.add(app.watch('fleet.watch', { profileId }, { onState, onEnd: () => undefined }));
-  const { title, cause, runbook } = await waitFor(() => problem, 'the problem');
+  const { title, cause, runbook } = await waitFor(() => problem, { what: 'the problem' });
   assert.deepEqual([title.key, runbook], ['problem.mongo.unreachable.title.sign-in', undefined]);
   assert.match(JSON.stringify(cause), /credential command .* failed \(2\)/);
 });
