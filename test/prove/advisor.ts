@@ -3,6 +3,7 @@
 
 import { systemClock } from '../../main/kit/system-clock.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
+import { STEADY_SET } from '../fixtures/clocks/election-timeout.ts';
 import { startConsole } from '../fixtures/console.ts';
 import { serversIn } from '../fixtures/servers.ts';
 import { judgeCatalogues } from './advisor/catalogues.ts';
@@ -19,7 +20,7 @@ export async function prove(count: number, { seed = 1 }: ProofOptions = {}): Pro
   const lifetime = new Lifetime('advisor');
   try {
     const servers = await serversIn(lifetime);
-    const set = await servers.mongoSet();
+    const set = await servers.mongoSet(STEADY_SET);
     const client = await set.connect();
     lifetime.add(() => client.close());
     const { app, profileId } = await startConsole({

@@ -13,6 +13,7 @@ import { Unavailable } from '../runner/unavailable.ts';
 import { BREAKS_STREAM, explains, faultsAt } from './any-second/faults.ts';
 import { openSite, type Setup, type Site } from './any-second/site.ts';
 import * as written from './any-second/writes.ts';
+import { setNodeTimeout } from './crash/node-timeout.ts';
 import { verdictOf, seededRandom, type Prove, joined } from './proof.ts';
 import { provePasts } from './any-second/pasts.ts';
 
@@ -108,6 +109,9 @@ const proveFaults: Prove = async (count, { seed: first = 0, only = '' } = {}) =>
 
 async function trySite(site: Site, random: () => number, only: RegExp, outcome: Outcome): Promise<void> {
   const { app, profileId } = site.console;
+  // Only that fault waits for the node timeout. Without it, a stall must not cause a failover.
+  if (site.setup.shape === 'cluster' && !only.test('primary killed'))
+    await setNodeTimeout(site.nodes.map(({ server }) => `127.0.0.1:${server.port}`));
   await written.fill(site.redis, site.mongo);
   const first = await contentsOf(site);
   const writes = await writeThroughFaults(site, random, only, outcome);

@@ -76,7 +76,12 @@ async function search(
   const files = (await readdir(folder, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile());
   for (const { parentPath, name } of files) {
     const path = join(parentPath, name);
-    look('files on disk', path, (await readFile(path)).toString('latin1'));
+    // The console still runs, so a lock or a temporary file may be gone by now.
+    const text = await readFile(path, 'latin1').catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ENOENT') throw error;
+      return null;
+    });
+    if (text !== null) look('files on disk', path, text);
   }
   for (const wanted of WRITTEN) if (!files.some(({ name }) => name === wanted)) faults.push(`no ${wanted} was written`);
 }

@@ -8,6 +8,7 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { serversIn } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
+import { setNodeTimeout } from '../crash/node-timeout.ts';
 import type { ProofResult } from '../proof.ts';
 import { listen } from './told.ts';
 
@@ -28,6 +29,7 @@ export async function prove(minutes: number): Promise<ProofResult> {
     });
     lifetime.add(() => lab.stop());
     const { redis, mongo } = lab.profile;
+    await setNodeTimeout(redis!.seeds);
     const console = await startConsole({
       lifetime,
       folder: join(folder, 'console'),

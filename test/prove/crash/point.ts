@@ -4,12 +4,14 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
+import { QUICK_ELECTION_MS, setElectionTimeout, STEADY_ELECTION_MS } from '../../fixtures/clocks/election-timeout.ts';
 import type { TestConsole } from '../../fixtures/console.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
 import { available } from '../../fixtures/systems/needs.ts';
 import { FILLER } from './child.ts';
 import { openConsole } from './console.ts';
 import { beginRun, newestRun, planWhenPossible, takeWayOut, untilEnded } from './drive.ts';
+import { QUICK_NODE_TIMEOUT_MS, setNodeTimeout } from './node-timeout.ts';
 import { harmAt, type Entry, type Harm, type OtherHarm } from './points.ts';
 import type { Desk } from './desk.ts';
 import type { Victims } from './victim.ts';
@@ -61,12 +63,28 @@ export function trierOf(bench: Bench, its: Case): Trier {
         await world.settle();
       }
     },
-    tryPoint: (harm, wish) => tryPoint(bench, its, harm, wish),
+    tryPoint(harm, wish) {
+      const attempt = (): Promise<Outcome> => tryPoint(bench, its, harm, wish);
+      return harm.kind === 'server' ? withQuickFailovers(world, attempt) : attempt();
+    },
     async planAgain() {
       await planWhenPossible(desk, runbook.id, await scenario.parameters(world));
       await scenario.tidy?.(world);
     },
   };
+}
+
+/** A killed server has to be replaced within `DOWN_MS`. At any other time, a stall must not cause a failover. */
+async function withQuickFailovers({ cluster, set, settle }: World, attempt: () => Promise<Outcome>): Promise<Outcome> {
+  await setElectionTimeout(set, QUICK_ELECTION_MS);
+  await setNodeTimeout(cluster.seeds, QUICK_NODE_TIMEOUT_MS);
+  try {
+    return await attempt();
+  } finally {
+    await settle();
+    await setNodeTimeout(cluster.seeds);
+    await setElectionTimeout(set, STEADY_ELECTION_MS);
+  }
 }
 
 export async function journalOf(

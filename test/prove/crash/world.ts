@@ -15,11 +15,13 @@ import { describeUnfinishedBackup } from '../../../main/backup/unfinished/journa
 import { isStagingCollection } from '../../../main/backup/mongo/in-place/restore-names.ts';
 import { readRestoredRecords } from '../../../main/backup/mongo/in-place/restored-record.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
+import { STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { runRunbook } from '../../fixtures/console.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { describeDatabase } from '../../integration/backup-mongo-data.ts';
 import { describeKeys } from '../../integration/backup-redis-data.ts';
+import { setNodeTimeout } from './node-timeout.ts';
 import { RESTORED_ID } from './restored-beside.ts';
 import { openConsole, type ConsoleOrder } from './console.ts';
 
@@ -73,7 +75,8 @@ export interface Scenario {
 
 export async function createWorld(lifetime: Lifetime): Promise<World> {
   const servers = await serversIn(lifetime);
-  const [cluster, set] = await Promise.all([servers.redisCluster(), servers.mongoSet()]);
+  const [cluster, set] = await Promise.all([servers.redisCluster(), servers.mongoSet(STEADY_SET)]);
+  await setNodeTimeout(cluster.seeds);
   const client = await set.connect();
   lifetime.add(() => client.close());
   const redis = new Cluster(

@@ -155,6 +155,8 @@ export interface MongoServers {
   readonly withRouter?: boolean;
   /** Default: three plain ones. `alone`: a server outside a set. An `announcedHost` is known to the members alone. */
   readonly members?: readonly MongoMemberOptions[] | 'alone';
+  /** The election timeout is MongoDB's default, so that a stall does not cost the set its primary. */
+  readonly isSteady?: boolean;
   /** People must sign in. */
   readonly withLogin?: boolean;
   readonly withTls?: boolean;

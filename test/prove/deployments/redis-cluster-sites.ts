@@ -5,12 +5,22 @@ import { AUTOMATIC_FAILOVER, DOWN, naming } from './shown.ts';
 import { SAMPLE } from './redis-sites.ts';
 
 const SLOT = 200; // of node 1
+/** For a row that waits for no FAIL flag, so that a stall causes no failover. */
+const STEADY = 'all: CONFIG SET cluster-node-timeout 15000';
+const QUICK = 'all: CONFIG SET cluster-node-timeout 2000';
 
 export const REDIS_CLUSTER_SITES: readonly Site[] = [
   {
     servers: { kind: 'redis', steps: SAMPLE },
     deployments: [
-      { name: 'a cluster of Redis 7.0', board: 'healthy', backup: 'whole', inSample: true },
+      {
+        name: 'a cluster of Redis 7.0',
+        steps: [STEADY],
+        undo: [QUICK],
+        board: 'healthy',
+        backup: 'whole',
+        inSample: true,
+      },
       {
         name: 'a replica whose link is up, but which takes no writes',
         steps: ['4: CLIENT PAUSE 120000 WRITE', '1: SET b acknowledged'],
@@ -66,8 +76,8 @@ export const REDIS_CLUSTER_SITES: readonly Site[] = [
       {
         name: 'a slot left half open by a resharding that broke off',
         met: 'redis/redis#9421',
-        steps: [`2: CLUSTER SETSLOT ${SLOT} IMPORTING {id 1}`],
-        undo: [`2: CLUSTER SETSLOT ${SLOT} STABLE`],
+        steps: [STEADY, `2: CLUSTER SETSLOT ${SLOT} IMPORTING {id 1}`],
+        undo: [`2: CLUSTER SETSLOT ${SLOT} STABLE`, QUICK],
         board: 'attention',
         shows: ['redis.slots-open'],
         backup: { ends: 'blocked', says: [/is migrating to another shard/] },

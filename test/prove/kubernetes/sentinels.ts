@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { runRunbook } from '../../fixtures/console.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
+import { planWhenPossible } from '../crash/drive.ts';
 import { replacesEach } from './restarts.ts';
 import type { Part } from './rig.ts';
 import { addAndOpen, live, RESTART_RULES, rulesFor } from './user.ts';
@@ -18,12 +19,14 @@ export const proveSentinels: Part = async (rig, held) => {
   await console.shows('three servers', ({ redisNodes }) => live(redisNodes).length === 3);
   held('the servers are found through their Sentinels, with both passwords from a mounted Secret');
 
+  // After a stall of 2 s a Sentinel is in TILT mode for 30 s, which rightly blocks a plan.
+  await planWhenPossible(console, 'redis.sentinel-failover', {});
   await runRunbook(console, 'redis.sentinel-failover');
   await waitFor(() => at('sessions-node-0', async (redis) => (await redis.role())[0] === 'slave'), { intervalMs: 250 });
-  const { redisNodes } = await console.shows(
-    'one primary',
-    (state) => live(state.redisNodes).filter(({ role }) => role === 'primary').length === 1,
-  );
+  const { redisNodes } = await console.shows('one new primary', (state) => {
+    const primaries = live(state.redisNodes).filter(({ role }) => role === 'primary');
+    return primaries.length === 1 && !primaries[0]!.host.startsWith('sessions-node-0');
+  });
   const pod = live(redisNodes)
     .find(({ role }) => role === 'primary')!
     .host.split('.')[0]!;
@@ -31,6 +34,7 @@ export const proveSentinels: Part = async (rig, held) => {
   held('a failover');
 
   await at(pod, (redis) => redis.set('kept', 'yes'));
+  await planWhenPossible(console, 'redis.restart-nodes', {});
   await replacesEach(rig, pods, () => runRunbook(console, 'redis.restart-nodes'));
   for (const each of pods) assert.equal(await at(each, (redis) => redis.get('kept')), 'yes');
   held('a rolling restart, in which each Sentinel goes with its server');

@@ -9,6 +9,7 @@ import { environmentOf, storeProfiles } from '../../fixtures/processes/command-l
 import { runMarsad } from '../../fixtures/processes/command-runner.ts';
 import { serversIn } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
+import { QUICK_NODE_TIMEOUT_MS, setNodeTimeout } from '../crash/node-timeout.ts';
 import type { Prove } from '../proof.ts';
 
 const WRITERS = 6;
@@ -18,6 +19,7 @@ export const prove: Prove = async () => {
   try {
     const servers = await serversIn(lifetime);
     const cluster = await servers.redisCluster();
+    await setNodeTimeout(cluster.seeds);
     const own = await startConsole({ lifetime, folder: join(servers.folder, 'console'), redisSeeds: cluster.seeds });
     const { app, profileId } = own;
     const rows: string[][] = [];
@@ -39,6 +41,7 @@ export const prove: Prove = async () => {
     await expect('a new cluster', 'mongo-set', 'not-used');
     await runRunbook(own, 'redis.failover', { replica: cluster.seeds.at(-1)! });
     await expect('a failover', 'redis-failover', 'proven');
+    await setNodeTimeout(cluster.seeds, QUICK_NODE_TIMEOUT_MS);
     const dying = cluster.nodes[0]!;
     await dying.kill();
     await expect('a node dies', 'redis-nodes', 'lost');

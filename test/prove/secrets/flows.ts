@@ -8,6 +8,7 @@ import type { ExportedDocument, RunState } from '../../../shared/model/run.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Secrets } from '../../../shared/model/profile.ts';
 import { computeBackupKeyId } from '../../../main/backup/keys/recovery-text.ts';
+import { runRunbook } from '../../fixtures/console.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import type { Canaries } from './canaries.ts';
 import type { SecretsWorld } from './world.ts';
@@ -41,9 +42,10 @@ export const FLOWS: Readonly<Record<string, Flow>> = {
     });
     await client.call('profiles.save', { profile, secrets, keepSecrets: false });
     await client.call('profiles.connect', { profileId: profile.id, secrets });
-    const { trouble } = await fleetState(world, ({ trouble: now }) => now.redis !== null && now.mongo !== null);
-    assert.match(trouble.redis?.message ?? '', /password|user/i);
-    assert.match(trouble.mongo?.message ?? '', /password|user/i);
+    // The first trouble of a slow server may be a timeout.
+    await untilFleet(world, 'both passwords are refused', ({ trouble }) =>
+      [trouble.redis, trouble.mongo].every((each) => /password|user/i.test(each?.message ?? '')),
+    );
     await assert.rejects(
       client.call('runbooks.plan', { profileId: profile.id, runbookId: 'mongo.failover', parameters: {} }),
     );
@@ -55,8 +57,9 @@ export const FLOWS: Readonly<Record<string, Flow>> = {
     const { client, profile } = world;
     const secrets = right(canaries);
     await client.call('profiles.connect', { profileId: profile.id, secrets });
-    await fleetState(
+    await untilFleet(
       world,
+      'both databases are read',
       ({ trouble, redis, mongo }) =>
         trouble.redis === null && trouble.mongo === null && redis !== null && mongo !== null,
     );
@@ -219,51 +222,23 @@ export const FLOWS: Readonly<Record<string, Flow>> = {
   },
 };
 
-/** The first state of the fleet for which it holds. */
-function fleetState({ client, profile }: SecretsWorld, isWanted: (state: FleetState) => boolean): Promise<FleetState> {
-  return new Promise((resolve, reject) => {
-    const stop = client.watch(
-      'fleet.watch',
-      { profileId: profile.id },
-      {
-        onState(state) {
-          if (!isWanted(state)) return;
-          queueMicrotask(() => stop());
-          resolve(state);
-        },
-        onEnd: (error) => reject(error ?? new Error('the stream ended')),
-      },
-    );
-  });
+async function untilFleet(
+  { client, profile }: SecretsWorld,
+  what: string,
+  holds: (state: FleetState) => boolean,
+): Promise<void> {
+  let latest: FleetState | undefined;
+  const onState = (state: FleetState): void => void (latest = state);
+  const stop = client.watch('fleet.watch', { profileId: profile.id }, { onState, onEnd: () => undefined });
+  await waitFor(() => latest !== undefined && holds(latest), { what }).finally(stop);
 }
 
-async function runToEnd(
+function runToEnd(
   { client, profile }: SecretsWorld,
   runbookId: string,
   parameters: Readonly<Record<string, string>>,
 ): Promise<RunState> {
-  const request = { profileId: profile.id, runbookId, parameters };
-  const { hash } = await client.call('runbooks.plan', request);
-  const { runId } = await client.call('runbooks.start', {
-    ...request,
-    planHash: hash,
-    confirmation: '',
-    reason: 'a canary',
-  });
-  return new Promise((resolve, reject) => {
-    const stop = client.watch(
-      'run.watch',
-      { runId },
-      {
-        onState(state) {
-          if (state.run.endedMs === null) return;
-          queueMicrotask(() => stop());
-          resolve(state);
-        },
-        onEnd: (error) => reject(error ?? new Error('the stream ended')),
-      },
-    );
-  });
+  return runRunbook({ app: client, profileId: profile.id }, runbookId, parameters);
 }
 
 /** The command line with a password file; what it says is kept. */

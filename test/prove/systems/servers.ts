@@ -4,6 +4,7 @@ import { Cluster } from 'ioredis';
 import { MongoClient } from 'mongodb';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { testLab } from '../../fixtures/lab.ts';
+import { setNodeTimeout } from '../crash/node-timeout.ts';
 
 /** Names that a server on Linux allows, and that mean something else as file names on Windows or macOS. */
 const COLLECTIONS: Readonly<Record<string, readonly string[]>> = {
@@ -17,6 +18,7 @@ export type Servers = Awaited<ReturnType<typeof startServers>>;
 
 export async function startServers(lifetime: Lifetime) {
   const { profile } = await testLab(lifetime, { size: { documents: 2_000, keys: 1_000 }, load: 'off' });
+  await setNodeTimeout(profile.redis!.seeds);
   const [redisSeed = ''] = profile.redis!.seeds;
   const mongoAddress = `mongodb://${profile.mongo!.seeds.join(',')}/?replicaSet=${profile.mongo!.replicaSet}`;
   const mongo = await new MongoClient(mongoAddress).connect();

@@ -9,7 +9,7 @@ const INDEX = { namespace: 'shop.orders', keys: '{paid: 1}' };
 
 export const MONGO_MEMBER_SITES: readonly Site[] = [
   {
-    servers: { kind: 'mongo', members: ARBITER, steps: SHOP },
+    servers: { kind: 'mongo', members: ARBITER, steps: SHOP, isSteady: true },
     deployments: [
       {
         name: 'the kit beside a set whose third vote is an arbiter',

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { BSON, type CollectionInfo, type Document, type MongoClient } from 'mongodb';
 import type { MongodHandle } from '../../../../main/lab/servers/mongod.ts';
 import type { TestServers } from '../../../fixtures/servers.ts';
+import { STEADY_SET } from '../../../fixtures/clocks/election-timeout.ts';
 import { mongodAmong } from '../../../fixtures/faults.ts';
 import { findTestServer } from '../../../fixtures/test-servers.ts';
 import { waitFor } from '../../../fixtures/wait-for.ts';
@@ -38,7 +39,13 @@ export async function startMongoServers(servers: TestServers, wanted: MongoServe
   const set =
     members === 'alone'
       ? null
-      : await servers.mongoSet({ name: 'shop-rs', members, ...options, ...(withLogin && { keyFile, admin: ADMIN }) });
+      : await servers.mongoSet({
+          name: 'shop-rs',
+          members,
+          ...options,
+          ...(wanted.isSteady && STEADY_SET),
+          ...(withLogin && { keyFile, admin: ADMIN }),
+        });
   const handles: readonly MongodHandle[] = set?.members ?? [await servers.mongod(options)];
   const reachable = wanted.withRouter ? [...handles, await startRouter(servers, set!, program!)] : handles;
   const processes = new Processes(handles);
