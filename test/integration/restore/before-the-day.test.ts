@@ -25,15 +25,15 @@ const servers = await testServers();
 const { lifetime } = servers;
 const iso = (atMs: number): string => new Date(atMs).toISOString();
 
-async function node() {
-  const server = await servers.redisNode({ settings: { appendonly: 'no' } });
+async function node(options = {}) {
+  const server = await servers.redisNode({ settings: { appendonly: 'no' }, ...options });
   const client = new Redis({ port: server.port, maxRetriesPerRequest: null }).on('error', () => undefined);
   lifetime.add(() => client.disconnect());
   return { server, client };
 }
 
-async function site(fill?: (client: Redis) => Promise<unknown>) {
-  const { server, client } = await node();
+async function site(fill?: (client: Redis) => Promise<unknown>, options = {}) {
+  const { server, client } = await node(options);
   await fill?.(client);
   const redisSeeds = [`127.0.0.1:${server.port}`];
   const bench = await backupBench({ dataFolder: await servers.newFolder('data'), lifetime, redisSeeds });
@@ -160,6 +160,22 @@ test('a spare server replays by the clock of the past, and only an empty one tha
   await restore();
   assert.deepEqual([await read(), await spare.client.dbsize()], [then, 0]);
   assert.match(await spare.client.info('commandstats'), /cmdstat_incr/);
+});
+
+test('a spare server gets the stream commands that only a replica accepts @full', async () => {
+  const newer = { version: 'redis-8.8' };
+  const { client, open, settledMs, stop } = await site(undefined, newer);
+  for (const options of ['IDMP p 1', 'IDMP p 1', 'IDMPAUTO p', 'IDMPAUTO p', 'KEEPREF IDMP p 2 MAXLEN ~ 9 LIMIT 5'])
+    await client.call('XADD', 'events', ...options.split(' '), '*', 'limit', 1);
+  await client.multi().xadd('trimmed', '*', 'a', 1).xtrim('trimmed', 'MAXLEN', '~', 0, 'LIMIT', 5).exec();
+  const read = () => Promise.all(['events', 'trimmed'].map((key) => client.xrange(key, '-', '+')));
+  const [then, until] = [await read(), iso(await settledMs())];
+  await stop();
+  await client.flushall();
+  const [marsad, spare] = await Promise.all([open(), node(newer)]);
+  await saveSpare(marsad, spare.server.port);
+  await runRunbook(marsad, 'backup.restore', { until, replayOn: 'spare' });
+  assert.deepEqual(await read(), then);
 });
 
 test('a key that differs after a restore is no fault only if the saved stream shows who wrote it @full', async () => {

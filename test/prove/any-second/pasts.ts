@@ -27,13 +27,20 @@ const WHOLE = { redisConflict: 'replace', redisNewer: 'remove' };
 
 export const provePasts = proveDrawn('pasts of Redis', openScene);
 
+/** The digest of a sorted set is of its scores as text, which Redis 7.0 prints with more digits than later versions. */
+async function digestOf(client: Redis, key: string): Promise<unknown> {
+  if ((await client.type(key)) !== 'zset') return client.call('DEBUG', 'DIGEST-VALUE', key);
+  const pairs = await client.zrange(key, 0, -1, 'WITHSCORES');
+  return pairs.map((word, index) => (index % 2 === 0 || word.endsWith('inf') ? word : Number(word)));
+}
+
 /** One line for each key: its database, name, digest and expiry. */
 async function contentsOf(client: Redis): Promise<string[]> {
   const lines: string[] = [];
   for (const database of DATABASES) {
     await client.select(database);
     const lineOf = async (key: string) =>
-      [database, key, await client.call('DEBUG', 'DIGEST-VALUE', key), await client.pexpiretime(key)].join(' ');
+      [database, key, await digestOf(client, key), await client.pexpiretime(key)].join(' ');
     lines.push(...(await Promise.all((await client.keys('*')).map(lineOf))));
   }
   return lines.sort();
