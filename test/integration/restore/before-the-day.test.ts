@@ -162,20 +162,26 @@ test('a spare server replays by the clock of the past, and only an empty one tha
   assert.match(await spare.client.info('commandstats'), /cmdstat_incr/);
 });
 
-test('a spare server gets the stream commands that only a replica accepts @full', async () => {
+test('idempotent adds and trims give the entries of the past, on a spare server too @full', async () => {
   const newer = { version: 'redis-8.8' };
   const { client, open, settledMs, stop } = await site(undefined, newer);
+  const add = (options: string) => client.call('XADD', 'events', ...options.split(' '), '*', 'limit', 1);
   for (const options of ['IDMP p 1', 'IDMP p 1', 'IDMPAUTO p', 'IDMPAUTO p', 'KEEPREF IDMP p 2 MAXLEN ~ 9 LIMIT 5'])
-    await client.call('XADD', 'events', ...options.split(' '), '*', 'limit', 1);
+    await add(options);
+  await client.call('XCFGSET', 'events', 'IDMP-DURATION', 1);
+  const first = await add('IDMP p 3');
+  await waitFor(async () => (await add('IDMP p 3')) !== first, { what: 'the idempotency id to expire' });
   await client.multi().xadd('trimmed', '*', 'a', 1).xtrim('trimmed', 'MAXLEN', '~', 0, 'LIMIT', 5).exec();
   const read = () => Promise.all(['events', 'trimmed'].map((key) => client.xrange(key, '-', '+')));
   const [then, until] = [await read(), iso(await settledMs())];
   await stop();
-  await client.flushall();
   const [marsad, spare] = await Promise.all([open(), node(newer)]);
   await saveSpare(marsad, spare.server.port);
-  await runRunbook(marsad, 'backup.restore', { until, replayOn: 'spare' });
-  assert.deepEqual(await read(), then);
+  for (const where of [{}, { replayOn: 'spare' }]) {
+    await client.flushall();
+    await runRunbook(marsad, 'backup.restore', { until, ...where });
+    assert.deepEqual(await read(), then);
+  }
 });
 
 test('a key that differs after a restore is no fault only if the saved stream shows who wrote it @full', async () => {

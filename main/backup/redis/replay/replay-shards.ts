@@ -116,7 +116,7 @@ async function loadEach(
   const aofs: ShardAof[] = [];
   const hasOtherShards = histories.length > 1;
   const failed = new AbortController();
-  const options = { time, hasOtherShards, withoutBase: isSpare, signal: AbortSignal.any([signal, failed.signal]) };
+  const options = { time, hasOtherShards, isForSpare: isSpare, signal: AbortSignal.any([signal, failed.signal]) };
   let writing = Promise.resolve();
   const write = async (place: string): Promise<void> => {
     for (const [index, history] of histories.entries())

@@ -16,7 +16,6 @@ import { ReplicationCommandCursor } from './command-cursor.ts';
 import type { ShardHistory } from './history.ts';
 import type { ShardAof } from './write-aof.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { STREAM_WRITES, streamWriteForClient } from './stream-options.ts';
 
 /** About 127 years, in whole seconds. */
 export const REPLAY_EXPIRY_OFFSET_MS = 4e12;
@@ -124,9 +123,7 @@ async function lossesOf(names: readonly string[], { redis, node }: Receiver): Pr
 
 async function sendCommands(path: string, { redis, node, signal }: Receiver): Promise<void> {
   await redis.command(node, ['CLIENT', 'REPLY', 'ON']); // throws where it is refused
-  const cursor = new ReplicationCommandCursor(
-    new Set([...LEFT_OUT, ...STREAM_WRITES, ...Object.keys({ ...TIME_UNITS, ...OPTIONS_AT })]),
-  );
+  const cursor = new ReplicationCommandCursor(new Set([...LEFT_OUT, ...Object.keys({ ...TIME_UNITS, ...OPTIONS_AT })]));
   const pipe = await redis.openPipe(node);
   try {
     for await (const portion of streamRegularFile(path, { signal })) {
@@ -135,8 +132,7 @@ async function sendCommands(path: string, { redis, node, signal }: Receiver): Pr
       let kept = 0;
       for (; cursor.next(); kept = cursor.to) {
         parts.push(bytes.subarray(kept, cursor.from));
-        if (STREAM_WRITES.includes(cursor.name)) parts.push(encodeRespCommand(streamWriteForClient(cursor.words())));
-        else if (!LEFT_OUT.includes(cursor.name)) parts.push(encodeRespCommand(postponed(cursor.name, cursor.words())));
+        if (!LEFT_OUT.includes(cursor.name)) parts.push(encodeRespCommand(postponed(cursor.name, cursor.words())));
       }
       await pipe.exchange(Buffer.concat([...parts, bytes.subarray(kept, cursor.from), ANSWERING]), 1);
     }

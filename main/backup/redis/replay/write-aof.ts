@@ -4,6 +4,7 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { truncateRegularFile } from '../../../kit/files/plain-file.ts';
 import { encodeRespCommand } from '../../../redis/wire/resp.ts';
+import { isOlderVersion } from '../../mongo/collections/needed-version.ts';
 import { toBackupStoreError } from '../../set/errors.ts';
 import { readBackupFile } from '../../set/read-file.ts';
 import type { ReplicationFrame } from '../stream/frames.ts';
@@ -20,6 +21,7 @@ import {
 } from './history.ts';
 import { KeyMigrations, type KeyMigrationFixes } from './migrations.ts';
 import { EVENT_MERGE_WINDOW_MS } from '../../../../shared/timeline/activity.ts';
+import { IDMP_SINCE_VERSION, replayableStreamWrite, STREAM_WRITES } from './stream-options.ts';
 
 export interface ShardAof {
   readonly path: string;
@@ -36,8 +38,8 @@ interface WriteOptions {
   readonly time: RedisPitrTarget;
   /** Keys can migrate. */
   readonly hasOtherShards: boolean;
-  /** The file holds only the commands. */
-  readonly withoutBase?: boolean;
+  /** The file holds only the commands, which a spare server gets from a client. */
+  readonly isForSpare?: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -53,7 +55,7 @@ export async function writeAof(history: ShardHistory, path: string, options: Wri
   const origin = await readRdbSourceServer(history);
   return withFile(path, 'wx', async (file) => {
     let baseBytes = 0;
-    for await (const bytes of history.base && !options.withoutBase
+    for await (const bytes of history.base && !options.isForSpare
       ? readBackupFile(history.set, history.base.file)
       : []) {
       signal.throwIfAborted();
@@ -130,19 +132,32 @@ class StreamCutter {
   readonly #flushed = new Set<number>();
   readonly #hasRelativeTtl: boolean;
   readonly #isRedis: boolean;
+  readonly #streamWrites: readonly string[];
   readonly #options: WriteOptions;
   readonly #cursor: ReplicationCommandCursor;
   readonly #names = new Set(['SELECT', 'DEL']);
   readonly #migrations = new KeyMigrations();
 
-  constructor(baseBytes: number, { server, hasRelativeTtl, database }: RdbSourceServer, options: WriteOptions) {
+  constructor(
+    baseBytes: number,
+    { server, version, hasRelativeTtl, database }: RdbSourceServer,
+    options: WriteOptions,
+  ) {
     this.#size = baseBytes;
     this.#database = database;
     this.#hasRelativeTtl = hasRelativeTtl;
     this.#isRedis = server === 'Redis';
     this.#options = options;
+    const hasIdmp = this.#isRedis && !isOlderVersion(version, IDMP_SINCE_VERSION);
+    this.#streamWrites = hasIdmp || options.isForSpare ? STREAM_WRITES : [];
     this.#cursor = new ReplicationCommandCursor(
-      new Set([...NO_WRITES, ...WATCHED, 'HPERSIST', ...(this.#hasRelativeTtl ? RELATIVE_TTL_COMMANDS : [])]),
+      new Set([
+        ...NO_WRITES,
+        ...WATCHED,
+        'HPERSIST',
+        ...this.#streamWrites,
+        ...(this.#hasRelativeTtl ? RELATIVE_TTL_COMMANDS : []),
+      ]),
     );
     this.#hold(encodeRespCommand(['SELECT', String(database)]));
   }
@@ -177,6 +192,11 @@ class StreamCutter {
         if (name === 'HPERSIST' && this.#isRedis) {
           const words = cursor.words();
           instead = Buffer.concat([encodeRespCommand(hpersistWorkaroundCommand(words)), encodeRespCommand(words)]);
+        }
+        if (this.#streamWrites.includes(name)) {
+          const words = cursor.words();
+          const replayable = replayableStreamWrite(words);
+          if (replayable !== words) instead = replayable ? encodeRespCommand(replayable) : Buffer.alloc(0);
         }
         if (cursor.isRenamed) instead ??= encodeRespCommand(cursor.words());
         if (name === 'MULTI') this.#transaction = this.#cutAt(at);
