@@ -36,18 +36,28 @@ export async function readRedisHarmSample(
   const isCounted =
     primaries.length > 0 &&
     nodes.every(({ role, ranges }, at) => role !== 'primary' || ranges.length === 0 || samples[at]);
+  const isCluster = outcome.kind === 'read' && outcome.reading.summary.mode === 'cluster';
   return {
     area: 'redis',
     atMs: context.clock.now(),
     board: fleetStateFromReadings(context, { redis: outcome }),
     servers,
-    stock: isCounted ? stockOf(primaries) : null,
+    stock: isCounted ? stockOf(oneOfEachShard(primaries, isCluster)) : null,
   };
 }
 
 interface NodeSample extends ServerHarmSample {
+  /** The id of its primary, or its own, as the topology was read. */
+  readonly shard: string;
+  readonly keys: number;
   /** The lines of INFO keyspace. */
   readonly keyspace: readonly (readonly [database: string, line: string])[];
+}
+
+/** During a failover, the old and the new primary both have that role, and the same keys. */
+function oneOfEachShard(primaries: readonly NodeSample[], isCluster: boolean): readonly NodeSample[] {
+  const shards = Map.groupBy(primaries, ({ shard }) => (isCluster ? shard : ''));
+  return [...shards.values()].map((all) => all.reduce((a, b) => (b.keys > a.keys ? b : a)));
 }
 
 function stockOf(primaries: readonly NodeSample[]): ReadonlyMap<string, KeyOrDocumentCount> {
@@ -80,6 +90,7 @@ async function sampleNode(redis: RedisAccess, node: RedisNode): Promise<NodeSamp
     isFull: figure('maxmemory') > 0 && figure('used_memory') >= figure('maxmemory') * FULL_SHARE,
     keys: sum(keyspace.map(([, line]) => partOf(line, 'keys'))),
     keyspace,
+    shard: node.primary ?? node.id,
     counters: {
       evicted: figure('evicted_keys'),
       expired: figure('expired_keys') + figure('expired_subkeys') + figure('expired_fields'),

@@ -7,6 +7,7 @@ import { Redis } from 'ioredis';
 import { sentinelAgreedPrimary, sentinelMasterReports, sentinelPreferredReplicas } from '../../../shared/sentinel.ts';
 import type { SentinelSetupHandle } from '../../../main/lab/servers/redis-sentinel.ts';
 import type { RedisReading } from '../../../main/redis/redis-access.ts';
+import { readRedisHarmSample } from '../../../main/runbook/harm/redis-sample.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
@@ -254,3 +255,23 @@ for (const [version, how] of [
     await theirs.stop();
   });
 }
+
+test('the harm check counts each key once while two servers are primaries @full', async () => {
+  const own = await servers.redisSentinel({ downAfterMs: 60_000 });
+  const { context } = await runbookBench({
+    dataFolder: await servers.newFolder('data'),
+    lifetime: servers.lifetime,
+    redisSeeds: own.seeds,
+    sentinel: { master: own.name },
+  });
+  const [primary, replica] = own.nodes.slice(0, 2).map((node) => node.connect());
+  servers.lifetime.add(() => [primary, replica].forEach((client) => client.disconnect()));
+  await primary.mset('a', 1, 'b', 2);
+  await waitFor(async () => (await replica.dbsize()) === 2);
+  const { stock } = await waitFor(async () => {
+    await replica.replicaof('NO', 'ONE');
+    const sample = await readRedisHarmSample(context, context.redis);
+    return sample.stock !== null && sample.servers.filter(({ isPrimary }) => isPrimary).length === 2 && sample;
+  });
+  assert.equal(stock.get('0').count, 2);
+});
