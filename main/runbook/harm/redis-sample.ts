@@ -49,7 +49,6 @@ export async function readRedisHarmSample(
 interface NodeSample extends ServerHarmSample {
   /** The id of its primary, or its own, as the topology was read. */
   readonly shard: string;
-  readonly keys: number;
   /** The lines of INFO keyspace. */
   readonly keyspace: readonly (readonly [database: string, line: string])[];
 }
