@@ -18,6 +18,13 @@ test('the exceptions are the shards that are not healthy, the worst first', () =
   );
 });
 
+test('a dead replica comes before a slot that migrates', () => {
+  const [first, second] = shardsOf(redisReading(3).nodes);
+  const migrating = { ...first, primary: { ...first.primary, health: 'attention' } };
+  const exposed = { ...second, replicas: [{ ...second.replicas[0], health: 'attention', presence: 'down' }] };
+  assert.deepEqual(unhealthyShards([migrating, exposed]), [exposed, migrating]);
+});
+
 test('slots are shaded against the busiest part of the cluster, and not at all without traffic', () => {
   const shards = shardsOf(redisReading(3).nodes);
   const weights = Array<number | null>(16_384).fill(null);

@@ -12,10 +12,11 @@ export function healthOfShard({ primary, replicas }: Shard): Health {
   return replicas.reduce((worst, { health }) => worseHealth(worst, health), primary.health);
 }
 
-/** Those that are not healthy: the worst first, and a dead primary before all else of its rank. */
+/** Those that are not healthy: the worst first, and within a rank a dead primary, then a dead replica. */
 export function unhealthyShards(shards: readonly Shard[]): readonly Shard[] {
   const rank = (shard: Shard): number =>
-    WORST_FIRST.indexOf(healthOfShard(shard)) * 2 + (shard.primary.presence === 'down' ? 0 : 1);
+    WORST_FIRST.indexOf(healthOfShard(shard)) * 3 +
+    (shard.primary.presence === 'down' ? 0 : shard.replicas.some(({ presence }) => presence === 'down') ? 1 : 2);
   return shards.filter((shard) => healthOfShard(shard) !== 'healthy').sort((a, b) => rank(a) - rank(b));
 }
 
