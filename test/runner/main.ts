@@ -17,10 +17,15 @@ import { endLeftovers, enterScratch } from './scratch.ts';
 import type { StoriesMessage } from './stories.ts';
 import { isIntegration, testFilesOf } from './suites.ts';
 
+const typeCheck = (project: string): string[] => [
+  ...['typescript/bin/tsc', '-p', project],
+  ...['--incremental', '--tsBuildInfoFile', `node_modules/.cache/marsad-types/${project}`],
+];
+
 const CHECKS = {
-  'types of shared': ['typescript/bin/tsc', '-p', 'shared'],
-  'types of main and electron': ['typescript/bin/tsc', '-p', 'electron'],
-  'types of renderer': ['typescript/bin/tsc', '-p', 'renderer'],
+  'types of shared': typeCheck('shared'),
+  'types of main and electron': typeCheck('electron'),
+  'types of renderer': typeCheck('renderer'),
   lint: ['oxlint/bin/oxlint', '--quiet'],
   formatting: ['oxfmt/bin/oxfmt', '--check'],
 };

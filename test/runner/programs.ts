@@ -32,9 +32,8 @@ const QUICK: readonly Finders[] = [
     ...ofLab('mongodump', 'mongorestore', 'chromium', 'nginx'),
     openssh: findOpenSsh,
     nss_wrapper: findNssWrapper,
-    ...ofLab('versitygw'),
   },
-  { 'mongod 6.0': defaultMongod },
+  { 'mongod 6.0': defaultMongod, minio: findMinio },
 ];
 
 const FULL: readonly Finders[] = [
@@ -48,10 +47,9 @@ const FULL: readonly Finders[] = [
   {
     ...QUICK[1],
     ...Object.fromEntries(SERVER_VERSIONS.map((name) => [name, () => findTestServer(name)])),
-    minio: findMinio,
     'docker-compose': findCompose,
   },
-  { electron: electronRuntime },
+  { ...ofLab('versitygw'), electron: electronRuntime },
 ];
 
 /** Resolves with the servers that could not be had. */

@@ -32,8 +32,9 @@ export function testFilesOf(suite: Suite): string[] {
 /** A long file that begins last leaves a core idle. */
 const LONGEST = [
   /proofs/,
-  /\/(?:redis-nodes|mongo-members|rehearsal|examples|shop-and-faults|apps|road|package)\.full/,
-  /\/(?:cli|redis-until|mongo-insight|redis-sentinel|backup-drill|backup-cut-over|mongo-reindex|edge|alerts|schedules)\.test/,
+  /\/(?:redis-nodes|mongo-(?:members|reindex|insight)|rehearsal|examples|shop-and-faults|apps|road|package)\.full/,
+  /\/(?:redis-until|redis-acl|redis-rename-keys|backup-drill|backup-cut-over|before-the-day)\.full/,
+  /\/(?:cli|redis-sentinel|edge|alerts|schedules)\.test/,
 ];
 
 export const isIntegration = (file: string): boolean => file.startsWith('test/integration/');

@@ -66,7 +66,7 @@ test('a set from elsewhere is verified, copied, listed and restored; a damaged o
 });
 
 test('the stores alone tell what there is: a console without its data folder, and without its cache, lists the same sets', async (context) => {
-  const server = await s3Server(servers);
+  const server = await s3Server(servers, { program: 'minio' });
   if ('unavailable' in server) return context.skip(server.unavailable);
   await seeded();
   const storeFolder = await servers.newFolder('store');

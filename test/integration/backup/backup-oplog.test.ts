@@ -203,7 +203,7 @@ test('what an interrupted slice left is removed by the next one, also where noth
 });
 
 test('slices go to a bucket too; what a store lacks is made up for, and the bucket alone restores a moment', async (context) => {
-  const server = await s3Server(servers);
+  const server = await s3Server(servers, { program: 'minio' });
   if ('unavailable' in server) return context.skip(server.unavailable);
   const dataFolder = await servers.newFolder('data');
   const s3 = { stores: [server.target], storeKeys: { [server.target.id]: server.keys } };

@@ -116,7 +116,7 @@ test('of several stores only those with a rule are gone through', async () => {
 });
 
 test('7 days here, 30 in a bucket: each store by its own rule; a right that is revoked in the middle leaves no half set', async (context) => {
-  const server = await s3Server(servers);
+  const server = await s3Server(servers, { program: 'minio' });
   if ('unavailable' in server) return context.skip(server.unavailable);
   const target = { ...server.target, keep: { days: 30 } };
   const bucket = join(server.folder, 'buckets', 'backups', target.prefix);
@@ -174,7 +174,7 @@ test('7 days here, 30 in a bucket: each store by its own rule; a right that is r
 });
 
 test('what an object lock keeps is said with its end, and what is free of it goes with every version', async (context) => {
-  const server = await s3Server(servers, { withObjectLock: true });
+  const server = await s3Server(servers, { program: 'minio', withObjectLock: true });
   if ('unavailable' in server) return context.skip(server.unavailable);
   const target = { ...server.target, keep: { count: 1 }, objectLock: { mode: 'governance' as const, days: 1 } };
   const made = await servers.newFolder('made');

@@ -33,7 +33,7 @@ async function redisBench(options: object): Promise<{ bench: BackupBench; node: 
 }
 
 test('one encrypted backup goes to a folder and a bucket; either copy verifies, and the bucket’s restores after the folder is lost', async (context) => {
-  const server = await s3Server(servers);
+  const server = await s3Server(servers, { program: 'minio' });
   if ('unavailable' in server) return context.skip(server.unavailable);
   const target = { ...server.target, prefix: 'both' };
   const { bench, node } = await redisBench({

@@ -247,7 +247,7 @@ async function everyBucket(context: TestContext, server: S3Server): Promise<void
 test('a folder', (context) => everyStore(context, () => folderStore(servers)));
 
 for (const program of ['versitygw', 'minio'] as const) {
-  test(program === 'minio' ? 'minio @full' : program, async (context) => {
+  test(program === 'versitygw' ? 'versitygw @full' : program, async (context) => {
     const server = await s3Server(servers, { program, withVersions: true });
     if ('unavailable' in server) return context.skip(server.unavailable);
     await everyStore(context, async () => bucketStore(servers, await server.newBucket(), server.keys));

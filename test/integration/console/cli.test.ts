@@ -200,7 +200,7 @@ describe('reading', () => {
     assert.equal(about.running.lab, join(folder, 'lab'));
   });
 
-  it('every figure there is, in lines of plain text', async () => {
+  it('every figure there is, in lines of plain text @full', async () => {
     const commands = [
       ...['fleet', 'slots', 'lag', 'cache', 'keys', 'slowlog', 'clients', 'commands', 'settings', 'cache-advice'],
       ...[

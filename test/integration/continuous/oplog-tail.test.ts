@@ -138,7 +138,7 @@ test('a slice that is lost is saved again while the oplog has its writes', async
 });
 
 test('encrypted slices are merged in a bucket with object lock, and a second store alone restores', async (context) => {
-  const server = await s3Server(servers, { withObjectLock: true });
+  const server = await s3Server(servers, { program: 'minio', withObjectLock: true });
   if ('unavailable' in server) return context.skip(server.unavailable);
   const locked = { ...server.target, objectLock: { mode: 'compliance', days: 1 } } as const;
   const folder = await servers.newFolder('second');

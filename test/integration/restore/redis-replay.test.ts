@@ -1,5 +1,5 @@
 // The replay of Redis on streams that are written out here, for what a live server does not produce on demand: a cut inside a transaction
-// or a migration, and a command that fails. redis-until.test.ts replays what real servers have sent.
+// or a migration, and a command that fails. redis-until.full.test.ts replays what real servers have sent.
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

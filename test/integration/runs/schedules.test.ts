@@ -150,7 +150,7 @@ test(
 );
 
 test(
-  'killed with -9 in the middle: the next console says interrupted, and the schedule goes on',
+  'killed with -9 in the middle: the next console says interrupted, and the schedule goes on @full',
   { timeout: 120_000 },
   async () => {
     const everyMinute: Schedule = { ...dueNow('minutely'), cron: '* * * * *', sinceMs: Date.now() - MINUTE_MS };

@@ -7,7 +7,7 @@ const CUT_ELSEWHERE: ReadonlySet<string> = new Set([
   ...['redis.move-slots', 'redis.rebalance', 'redis.repair-slots'], // test/prove/slots.ts, test/integration/redis/redis-repair-slots.full.test.ts
   ...['redis.create-cluster', 'redis.add-node', 'redis.remove-node', 'redis.give-up-shard'], // test/integration/redis/redis-nodes.full.test.ts
   ...['redis.follow', 'redis.restart-nodes', 'redis.configure'], // the same
-  ...['redis.acl-user', 'redis.node-password'], // test/integration/redis/redis-acl.test.ts
+  ...['redis.acl-user', 'redis.node-password'], // test/integration/redis/redis-acl.full.test.ts
   ...['redis.sentinel-failover', 'redis.sentinel-monitor', 'redis.sentinel-set', 'redis.sentinel-reset'], // test/integration/redis/redis-sentinel.test.ts
   ...['mongo.initiate', 'mongo.force-reconfigure', 'mongo.resize-oplog', 'mongo.set-validator'], // one command that a server does whole or not at all
   ...['mongo.restart-members', 'mongo.resync-member', 'mongo.roll-index', 'mongo.renew-certificates'], // a person does the work

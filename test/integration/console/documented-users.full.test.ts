@@ -153,7 +153,7 @@ test('those for runbooks back up, restore, fail over and rebuild an index', asyn
   }
 });
 
-test('the daily check names the roles of a replay, and they are enough for one @full', async () => {
+test('the daily check names the roles of a replay, and they are enough for one', async () => {
   const { app, profileId } = await consoleOf('marsad');
   await run(app, profileId, 'backup.take', { what: 'mongo' });
   const { operationTime } = await admin.db('shop').command({ insert: 'orders', documents: [{}] });
@@ -176,7 +176,7 @@ test('the daily check names the roles of a replay, and they are enough for one @
   assert.equal(ended, 'done', words);
 });
 
-test('every supported Redis and Valkey takes these users @full', async () => {
+test('every supported Redis and Valkey takes these users', async () => {
   for (const version of SERVER_VERSIONS) {
     const client = (await servers.redisNode({ version })).connect();
     for (const words of redisUsers) assert.equal(await client.call('ACL', ...words), 'OK', version);

@@ -71,7 +71,7 @@ test('a primary that goes back begins a branch, and the one that it left is rest
   assert.equal(await client.get('lost'), '1');
 });
 
-test('a cluster begins one branch, whether one shard goes back or all are replaced @full', async () => {
+test('a cluster begins one branch, whether one shard goes back or all are replaced', async () => {
   const options = { replicasPerPrimary: 0, nodeTimeoutMs: 60_000, settings: { appendonly: 'no' } };
   const [first, second] = await Promise.all([servers.redisCluster(options), servers.redisCluster(options)]);
   const storeFolder = await servers.newFolder('store');
@@ -108,7 +108,7 @@ test('a cluster begins one branch, whether one shard goes back or all are replac
   }
 });
 
-test('a clone with the same replication id, and an upgrade, are restored as they were @full', async (context) => {
+test('a clone with the same replication id, and an upgrade, are restored as they were', async (context) => {
   for (const only of ['memory', 'upgrade']) {
     const { holds, rows, notRun } = await provePasts(1, { seed: 0, only });
     if (holds === null) return context.skip(notRun!.join());
@@ -129,7 +129,7 @@ test('a FAILOVER that waits for continuous backup is named, and the offer ends i
   await stop();
 });
 
-test('a spare server replays by the clock of the past, and only an empty one that is not the source @full', async () => {
+test('a spare server replays by the clock of the past, and only an empty one that is not the source', async () => {
   const library = "#!lua name=shop\nredis.register_function('one', function() return 1 end)";
   const { server, client, open, settledMs, stop } = await site((own) => own.set('old', 1, 'EX', 86_400));
   await client
@@ -162,7 +162,7 @@ test('a spare server replays by the clock of the past, and only an empty one tha
   assert.match(await spare.client.info('commandstats'), /cmdstat_incr/);
 });
 
-test('idempotent adds and trims give the entries of the past, on a spare server too @full', async () => {
+test('idempotent adds and trims give the entries of the past, on a spare server too', async () => {
   const newer = { version: 'redis-8.8' };
   const { client, open, settledMs, stop } = await site(undefined, newer);
   const add = (options: string) => client.call('XADD', 'events', ...options.split(' '), '*', 'limit', 1);
@@ -184,7 +184,7 @@ test('idempotent adds and trims give the entries of the past, on a spare server 
   }
 });
 
-test('a key that differs after a restore is no fault only if the saved stream shows who wrote it @full', async () => {
+test('a key that differs after a restore is no fault only if the saved stream shows who wrote it', async () => {
   const { client, bench, open, stop } = await site((own) => own.mset('a', 1, 'b', 2, 'c', 3));
   let meanwhile = (): Promise<unknown> => client.multi().incr('a').del('b').expire('c', 3600).exec();
   const hook = journalledAct('hook', {
@@ -215,7 +215,7 @@ test('a key that differs after a restore is no fault only if the saved stream sh
   await assert.rejects(requireRestorable(bench.context, 'redis', false), /lacks: RESTORE/);
 });
 
-test('the board says why a backup by SCAN proves nothing @full', async () => {
+test('the board says why a backup by SCAN proves nothing', async () => {
   const { bench, open, stop } = await site((own) => own.set('a', 1));
   await stop();
   await bench.take({ redisBy: 'scan' });
@@ -224,7 +224,7 @@ test('the board says why a backup by SCAN proves nothing @full', async () => {
   assert.match(JSON.stringify(await problemOn(await open(), /replay-unproven/)), /it was taken by SCAN/);
 });
 
-test('the plan of a point in time is blocked where live keys would be evicted @full', async () => {
+test('the plan of a point in time is blocked where live keys would be evicted', async () => {
   const { client, bench, settledMs, stop } = await site();
   await client.mset(Array.from({ length: 200 }, (_, n) => [`old:${n}`, 'x'.repeat(20_000)]).flat());
   const [full] = [iso(await settledMs()), await client.flushall()];
@@ -235,7 +235,7 @@ test('the plan of a point in time is blocked where live keys would be evicted @f
   assert.deepEqual([await isBlocked(full), await isBlocked(empty)], [true, false]);
 });
 
-test('background work runs at low priority, gives way, and begins again @full', async () => {
+test('background work runs at low priority, gives way, and begins again', async () => {
   const { context } = await backupBench({ dataFolder: await servers.newFolder('data'), lifetime });
   const kinds = { redis: true, mongo: false, onWaiting: () => undefined };
   const order: string[] = [];

@@ -132,7 +132,7 @@ test('a standalone server: everything about keys works in the chosen database, a
   await exercise([(await servers.redisNode()).port], SEED);
 });
 
-test('a Valkey 9 cluster: the same @full', async () => {
+test('a Valkey 9 cluster: the same', async () => {
   const settings = { 'cluster-databases': '8' };
   const { nodes } = await servers.redisCluster({
     version: 'valkey-9.1',

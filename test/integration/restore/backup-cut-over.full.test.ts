@@ -238,7 +238,7 @@ test('where there was nothing of that name, there is nothing again on the way ba
 });
 
 for (const way of ['resume', 'undo'] as const) {
-  test(`kill -9 in the middle of the renames, then ${way}: all of it or nothing of it @full`, async () => {
+  test(`kill -9 in the middle of the renames, then ${way}: all of it or nothing of it`, async () => {
     const many = client.db('many');
     for (const name of MANY) await many.collection(name).updateMany({}, { $set: { state: 'now' } });
     const id = await restoreBeside('many');
@@ -265,7 +265,7 @@ for (const way of ['resume', 'undo'] as const) {
   });
 }
 
-test('kill -9 of a restore in place amid the renames, then undo: what clients wrote since is kept until it is released, which may be interrupted @full', async () => {
+test('kill -9 of a restore in place amid the renames, then undo: what clients wrote since is kept until it is released, which may be interrupted', async () => {
   const many = client.db('many');
   for (const name of MANY) await many.collection(name).updateMany({}, { $set: { state: 'now' } });
   const consoleTarget = { ...target(), dataFolder: await servers.newFolder('killed') };
@@ -309,7 +309,7 @@ test('kill -9 of a restore in place amid the renames, then undo: what clients wr
   for (const name of MANY) await many.collection(name).deleteMany({ late: true });
 });
 
-test('an election in the middle is waited for, and all names change @full', async () => {
+test('an election in the middle is waited for, and all names change', async () => {
   const many = client.db('many');
   for (const name of MANY) await many.collection(name).updateMany({}, { $set: { state: 'now' } });
   const id = await restoreBeside('many');

@@ -66,7 +66,7 @@ test('one key is renamed, and a narrower name is given once', async () => {
 });
 
 for (const version of ['redis-6.2', 'redis-8.8', 'valkey-9.1'] as const) {
-  test(`a family changes its slots and keeps its expiry on ${version} @full`, async () => {
+  test(`a family changes its slots and keeps its expiry on ${version}`, async () => {
     const own = await servers.redisCluster({ version, replicasPerPrimary: 0 });
     const there = new Cluster(own.nodes.map(({ port }) => ({ host: '127.0.0.1', port })));
     servers.lifetime.add(() => there.disconnect());
@@ -104,7 +104,7 @@ test('outside a cluster a rename is a rename', async () => {
 });
 
 for (const harm of ['nothing else happens', 'a node fails over'] as const) {
-  test(`no write is lost that comes under the old name, while ${harm} @full`, async () => {
+  test(`no write is lost that comes under the old name, while ${harm}`, async () => {
     const COUNTERS = 2000;
     const [old, next] = harm === 'a node fails over' ? ['tally', 'result'] : ['count', 'total'];
     const written = new Array<number>(COUNTERS).fill(0);
@@ -173,7 +173,7 @@ function cut(redis: RedisAccess, moment: 'before' | 'after'): RedisAccess {
 
 for (const moment of ['before', 'after'] as const)
   for (const way of ['resumed', 'undone'] as const) {
-    test(`a run that is cut off ${moment} an original is deleted is ${way}, and no value is lost @full`, async () => {
+    test(`a run that is cut off ${moment} an original is deleted is ${way}, and no value is lost`, async () => {
       const family = `${way}-${moment}`;
       const [from, to] = [`${family}:old:*`, `${family}:new:*`];
       const newName = (name: string): string => name.replace(':old:', ':new:');

@@ -234,7 +234,7 @@ test('a pattern names the keys that KEYS names', async () => {
   }
 });
 
-test('a primary that dies in the middle: its replica takes over, and no key is missing @full', async () => {
+test('a primary that dies in the middle: its replica takes over, and no key is missing', async () => {
   const cluster = await servers.redisCluster({ primaries: 3, replicasPerPrimary: 1, nodeTimeoutMs: 60_000 });
   const client = new Cluster(cluster.seeds.map((seed) => ({ host: '127.0.0.1', port: Number(seed.split(':')[1]) })));
   servers.lifetime.add(() => client.disconnect());

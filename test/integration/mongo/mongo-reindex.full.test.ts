@@ -271,7 +271,7 @@ async function nextConsole(dataFolder: string): Promise<RunbookBench> {
   return runbookBench({ ...target, dataFolder, lifetime: servers.lifetime.child('console') });
 }
 
-test('killed with -9 at any point, the next console lists it as interrupted and brings it to the same end @full', async () => {
+test('killed with -9 at any point, the next console lists it as interrupted and brings it to the same end', async () => {
   const collection = await fill('killed', 4000);
   await collection.createIndexes([{ key: { email: 1 }, unique: true }, { key: { group: 1 } }]);
   const before = await specsOf(collection);
@@ -293,7 +293,7 @@ test('killed with -9 at any point, the next console lists it as interrupted and 
   assert.ok(new Set(interrupted).size > 1, interrupted.join()); // where it meets each kill is chance
 });
 
-test('an interrupted reindex can be cleaned up instead: every index is there, no shield is left @full', async () => {
+test('an interrupted reindex can be cleaned up instead: every index is there, no shield is left', async () => {
   const collection = client.db('shop').collection('killed');
   const before = await specsOf(collection);
   const dataFolder = await servers.newFolder('killed');
@@ -305,7 +305,7 @@ test('an interrupted reindex can be cleaned up instead: every index is there, no
   assert.deepEqual(await specsOf(collection), before);
 });
 
-test('a console that could not write cleaned up without a word: going on builds the shields again @full', async () => {
+test('a console that could not write cleaned up without a word: going on builds the shields again', async () => {
   const collection = client.db('shop').collection('killed');
   const before = await specsOf(collection);
   const dataFolder = await servers.newFolder('killed');
@@ -320,7 +320,7 @@ test('a console that could not write cleaned up without a word: going on builds 
   assert.deepEqual(await specsOf(collection), before);
 });
 
-test('a member that dies while an index is away is named, waited for, and left out; it has the index when it is back @full', async () => {
+test('a member that dies while an index is away is named, waited for, and left out; it has the index when it is back', async () => {
   const collection = client.db('shop').collection('killed');
   const before = await specsOf(collection);
   const { primary } = await client.db('admin').command({ hello: 1 });

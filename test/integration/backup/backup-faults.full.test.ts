@@ -178,7 +178,7 @@ const startChild = (target: ConsoleTarget, runbookId: string, parameters: Parame
 const nextConsole = (target: ConsoleTarget) => consoleAfter(servers.lifetime, target);
 
 for (const part of ['redis', 'mongo']) {
-  test(`kill -9 while a backup copies ${part}: no set is listed, and the run can be finished @full`, async () => {
+  test(`kill -9 while a backup copies ${part}: no set is listed, and the run can be finished`, async () => {
     const target = {
       ...options,
       dataFolder: await servers.newFolder('data'),
@@ -209,7 +209,7 @@ for (const [moment, standsAt] of [
   ['__restore_', 'mongo-load'],
   ['__before_', 'mongo-place'],
 ] as const) {
-  test(`kill -9 of a restore in place once ${moment} collections exist: nothing is lost, and the run can be finished @full`, async () => {
+  test(`kill -9 of a restore in place once ${moment} collections exist: nothing is lost, and the run can be finished`, async () => {
     const target = {
       ...options,
       dataFolder: await servers.newFolder('data'),
@@ -251,7 +251,7 @@ for (const [moment, standsAt] of [
   });
 }
 
-test('an interrupted restore can be given up: what it made beside is removed @full', async () => {
+test('an interrupted restore can be given up: what it made beside is removed', async () => {
   const target = {
     ...options,
     dataFolder: await servers.newFolder('data'),

@@ -99,7 +99,7 @@ for (const [form, options] of Object.entries(FORMS)) {
   });
 }
 
-test('a dump is taken as people keep it @full', async (t) => {
+test('a dump is taken as people keep it', async (t) => {
   const mongodump = await toolOrReason('mongodump');
   if ('unavailable' in mongodump) return t.skip(mongodump.unavailable);
   const cwd = await servers.newFolder('kept');
@@ -162,7 +162,7 @@ test('users and roles in the dump of one database come back', async (t) => {
   assert.equal(users.length, 1);
 });
 
-test('taken while clients write, with its oplog: up to its end all of it is of one moment, as mongorestore makes it @full', async (t) => {
+test('taken while clients write, with its oplog: up to its end all of it is of one moment, as mongorestore makes it', async (t) => {
   const [mongodump, mongorestore] = [await toolOrReason('mongodump'), await toolOrReason('mongorestore')];
   if ('unavailable' in mongodump) return t.skip(mongodump.unavailable);
   if ('unavailable' in mongorestore) return t.skip(mongorestore.unavailable);

@@ -139,7 +139,7 @@ test('an encrypted set is drilled with its passphrase, and not without', async (
   await assert.rejects(without.run('backup.drill', { set: id }), { code: 'denied' });
 });
 
-test('a console that is killed takes the servers of its drill along @full', async () => {
+test('a console that is killed takes the servers of its drill along', async () => {
   const dataFolder = await servers.newFolder('killed');
   const options = { dataFolder, storeFolder: bench.storeFolder, ...target };
   const child = spawn(

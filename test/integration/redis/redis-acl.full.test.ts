@@ -114,7 +114,7 @@ for (const version of [undefined, ...SERVER_VERSIONS]) {
   });
 }
 
-test('a node dies in the middle: every other has exactly what it had, and the dead one gets it back later @full', async () => {
+test('a node dies in the middle: every other has exactly what it had, and the dead one gets it back later', async () => {
   const { context, cluster, onAll } = await benchOn();
   const ids = [...cluster.byId.keys()];
   // Each node has the user in its own way.
@@ -212,7 +212,7 @@ for (const [act, way] of [
   ['save', 'resume'],
   ['save', 'undo'],
 ] as const) {
-  test(`the console is killed while it changes a user (${act}): ${way} @full`, async () => {
+  test(`the console is killed while it changes a user (${act}): ${way}`, async () => {
     const { cluster, versionsOf, onAll } = await benchOn({ replicasPerPrimary: 0 });
     await onAll('ACL', 'SETUSER', 'shop', 'on', `>${OLD}`, '~cart:*', '+get');
     const before = await versionsOf('shop');
@@ -257,7 +257,7 @@ test('replicas go on copying after the password of their user has changed, and n
 });
 
 for (const way of ['resume', 'undo'] as const) {
-  test(`the console is killed while the nodes get a new password: ${way} @full`, async () => {
+  test(`the console is killed while the nodes get a new password: ${way}`, async () => {
     const { cluster, onAll, copiesAnew } = await benchOn({
       users: [{ name: 'copier', password: OLD, rules: '+psync +replconf +ping' }],
       settings: { masteruser: 'copier', masterauth: OLD },
@@ -277,7 +277,7 @@ for (const way of ['resume', 'undo'] as const) {
   });
 }
 
-test('Sentinels keep the user by which they watch @full', async () => {
+test('Sentinels keep the user by which they watch', async () => {
   const { plan, cluster, onAll } = await benchOn({ replicasPerPrimary: 0 });
   await onAll('ACL', 'SETUSER', 'watcher', 'on', `>${OLD}`, '+@all', '&*');
   const sentinel = cluster.nodes[0]!.connect();
