@@ -30,24 +30,41 @@ FIXED_BYTES[0x13] = 16; // decimal
 const int32At = (bytes: Buffer, at: number): number =>
   bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
 
-/** Checks the document in `bytes[from, to)`. Throws `damaged`. */
-export function validateBsonDocument(bytes: Buffer, from: number, to: number, depth = 0): void {
-  if (depth > MAX_DEPTH) throw damaged('damage.document-nested-deeper-server-allows');
+/** By depth, the last byte of each document around the one that is being checked. */
+const OUTER_ENDS = new Int32Array(MAX_DEPTH + 1);
+
+/**
+ * Checks the document in `bytes[from, to)`. Throws `damaged`. It runs for every field of a backup, so the usual types and nested documents
+ * are handled in one loop, without calls.
+ */
+export function validateBsonDocument(bytes: Buffer, from: number, to: number, firstDepth = 0): void {
+  if (firstDepth > MAX_DEPTH) throw damaged('damage.document-nested-deeper-server-allows');
   if (to - from < SMALLEST_DOCUMENT_BYTES || int32At(bytes, from) !== to - from)
     throw damaged('damage.document-length-wrong');
-  const last = to - 1;
+  let last = to - 1;
   if (bytes[last] !== 0) throw damaged('damage.document-has-no-end');
-  let at = from + 4;
-  while (at < last) {
+  for (let at = from + 4, depth = firstDepth; ;) {
+    if (at >= last) {
+      if (at > last) throw damaged('damage.value-reaches-beyond-document');
+      if (depth === firstDepth) return;
+      at += 1;
+      last = OUTER_ENDS[--depth]!;
+      continue;
+    }
     const type = bytes[at++]!;
     while (bytes[at++] !== 0); // the name; the last byte ends the search
     if (at > last) throw damaged('damage.name-has-no-end');
-    // The usual types are told apart here, which takes half the time.
-    if (type === 0x02) at = endOfString(bytes, at, last);
-    else if (type === 0x03 || type === 0x04) at = endOfDocument(bytes, at, last, depth);
-    else at = FIXED_BYTES[type] === 0 ? endInside(bytes, type, at, last, depth) : at + FIXED_BYTES[type]!;
+    const fixedBytes = FIXED_BYTES[type]!;
+    if (fixedBytes !== 0) at += fixedBytes;
+    else if (type === 0x02) at = endOfString(bytes, at, last);
+    else if (type === 0x03 || type === 0x04) {
+      OUTER_ENDS[depth++] = last;
+      last = at + lengthAt(bytes, at, last, SMALLEST_DOCUMENT_BYTES) - 1;
+      if (depth > MAX_DEPTH) throw damaged('damage.document-nested-deeper-server-allows');
+      if (bytes[last] !== 0) throw damaged('damage.document-has-no-end');
+      at += 4;
+    } else at = endInside(bytes, type, at, last, depth);
   }
-  if (at !== last) throw damaged('damage.value-reaches-beyond-document');
 }
 
 /** Where the value of this type ends that begins at `at`. `last`: the last byte of its document. Throws `damaged`. */
