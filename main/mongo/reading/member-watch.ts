@@ -20,6 +20,7 @@ import {
 import { closeMongoClient, createGuardedMongoClient } from '../wire/guarded-client.ts';
 import { marsadOpcounters, type OpcounterValues } from '../wire/own-operations.ts';
 import { HostMetricsPoller, EMPTY_HOST_METRICS, type HostMetrics } from './machine.ts';
+import { decodeLazily } from './lazy-reply.ts';
 import { SERVER_STATUS_COMMAND } from './member-figures.ts';
 import { ClientRefusalWatch } from './refusals.ts';
 import {
@@ -88,7 +89,7 @@ export class MongoMemberWatch extends ServerPoller<MemberPollResult, { readonly 
       });
     this.client = this.#open();
     this.#isArbiter = isArbiter;
-    this.#machine = new HostMetricsPoller((command) => this.#run(command), clock);
+    this.#machine = new HostMetricsPoller((command) => this.#runLarge(command), clock);
     this.#wayFailure = wayFailure;
     this.client.on('serverDescriptionChanged', ({ newDescription: { topologyVersion } }) => {
       if (topologyVersion) this.#processId = String(topologyVersion.processId);
@@ -191,8 +192,8 @@ export class MongoMemberWatch extends ServerPoller<MemberPollResult, { readonly 
       const command = { ...SERVER_STATUS_COMMAND, metrics: takesWrites ? 1 : 0 };
       const engine = this.answer?.serverStatus?.['wiredTiger'] as Document | undefined;
       if (engine !== undefined && !isCooldownOver(this.#engineReadMs + ENGINE_EVERY_MS, ENGINE_EVERY_MS, nowMs))
-        return { ...(await this.#run({ ...command, wiredTiger: 0 })), wiredTiger: engine };
-      const status = await this.#run(command);
+        return { ...(await this.#runLarge({ ...command, wiredTiger: 0 })), wiredTiger: engine };
+      const status = await this.#runLarge(command);
       this.#engineReadMs = nowMs;
       return status;
     } catch (error) {
@@ -238,9 +239,13 @@ export class MongoMemberWatch extends ServerPoller<MemberPollResult, { readonly 
     return this.client.connect();
   }
 
-  async #run(command: Document): Promise<Document> {
+  async #runLarge(command: Document): Promise<Document> {
+    return decodeLazily(await this.#run(command, true));
+  }
+
+  async #run(command: Document, raw = false): Promise<Document> {
     const client = await this.#connected();
-    return client.db('admin').command(command, { maxTimeMS: SERVER_DOWN_AFTER_MS });
+    return client.db('admin').command(command, { maxTimeMS: SERVER_DOWN_AFTER_MS, raw });
   }
 
   async close(): Promise<void> {
