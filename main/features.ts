@@ -64,7 +64,8 @@ type Answered = NamesIn<Awaited<ReturnType<(typeof FEATURES)[FeatureName]>>>;
 
 /** Starts the background features, and returns what finds the feature of a call or stream and starts it once. */
 export async function startFeatures(engine: SchoolEngine): Promise<RpcDispatcherOptions['serviceOf']> {
-  const featureOf = new Map<string, FeatureName>(await cacheUntilCodeChanges('calls', null, listCalls));
+  const calls = await cacheUntilCodeChanges('calls', null, listCalls);
+  const featureOf = new Map<string, FeatureName>(calls());
   const services = new Map<FeatureName, Promise<RpcService>>();
 
   async function start(name: FeatureName): Promise<RpcService> {

@@ -37,7 +37,7 @@ export async function createCliProgramForArgs(words: readonly string[]): Promise
   const allHeadings = await cacheUntilCodeChanges('commands', spokenLanguage(), readHeadings);
   for (const [index, { group, load }] of CLI_COMMAND_LOADERS.entries()) {
     program.commandsGroup(group);
-    const headings = allHeadings[index]!;
+    const headings = allHeadings()[index]!;
     if (headings.some(({ name, aliases }) => [name, ...aliases].some((each) => words.includes(each))))
       (await load())(program);
     else for (const heading of headings) addHeading(program, heading);

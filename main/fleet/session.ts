@@ -144,6 +144,7 @@ export function createSession(options: SessionOptions): Session {
   const ended = new AbortController();
   const fleet = createLiveState<FleetState>(initialFleetState(profile, options.readOnly, intervalMs()), FLEET_TABLES);
   const backupSets = createLiveState<BackupsState>({ stores: {}, sets: {} }, BACKUPS_TABLES);
+  let isQuickStart = false;
   let eventCount = 0;
   let onlookers = 0;
   const recorders = new Set<(state: FleetState) => void>();
@@ -197,7 +198,8 @@ export function createSession(options: SessionOptions): Session {
       readers.backups.read(deadlineMs, signal),
       // Slow: a tick starts them, a later one takes the answer. Whoever reads but once is told of the slices all the same.
       readers.oplog.read(isFirst ? deadlineMs : 0, signal),
-      readers.collections.read(0, signal),
+      // A command in a hurry ends before the collections are measured, so the servers are spared that.
+      isQuickStart && before.clock.tick < 2 ? ({ kind: 'same' } as const) : readers.collections.read(0, signal),
       readers.apps.read(isFirst ? deadlineMs : APPS_DEADLINE_MS, signal),
       readers.heartbeat.read(isFirst ? deadlineMs : APPS_DEADLINE_MS, signal),
     ]);
@@ -249,7 +251,6 @@ export function createSession(options: SessionOptions): Session {
   }
 
   lifetime.add(() => ended.abort());
-  let isQuickStart = false;
   function nextTickMs(): number {
     const { tick: count, tookMs } = fleet.get().state.clock;
     return isQuickStart && count === 1 ? tookMs + QUICK_START_MS : paceMs();

@@ -73,10 +73,10 @@ export async function openLazyRunbookLibrary(options: LazyLibraryOptions): Promi
   });
 
   return {
-    infos: () => loaded?.library.infos() ?? index.infos,
+    infos: () => loaded?.library.infos() ?? index().infos,
     info(id) {
-      const info = loaded?.library.info(id) ?? findRunbook(index.infos, id);
-      if (info === undefined) throw missingRunbookError(id, index.infos, index.ownFiles);
+      const info = loaded?.library.info(id) ?? findRunbook(index().infos, id);
+      if (info === undefined) throw missingRunbookError(id, index().infos, index().ownFiles);
       return info;
     },
     loaded: () => loaded?.library,

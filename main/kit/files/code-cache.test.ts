@@ -25,7 +25,7 @@ test('a value is computed again after a change of the code or its inputs, and wh
   let [starts, computed] = [0, 0];
   async function inNewProcess(input: string): Promise<number> {
     const { cacheUntilCodeChanges } = await import(`${pathToFileURL(module).href}?${(starts += 1)}`);
-    return cacheUntilCodeChanges('count', input, async () => (computed += 1));
+    return (await cacheUntilCodeChanges('count', input, async () => (computed += 1)))();
   }
   assert.deepEqual([await inNewProcess('a'), await inNewProcess('a'), await inNewProcess('b')], [1, 1, 2]);
   writeFileSync(join(root, 'shared/limit.ts'), '1');
@@ -33,8 +33,14 @@ test('a value is computed again after a change of the code or its inputs, and wh
   writeFileSync(join(root, 'shared/limit.ts'), '22');
   assert.equal(await inNewProcess('a'), 4);
   const entries = join(root, 'cache/marsad');
-  for (const entry of readdirSync(entries)) writeFileSync(join(entries, entry), '');
-  assert.deepEqual([await inNewProcess('a'), await inNewProcess('a')], [5, 5]);
+  for (const [torn, next] of [
+    ['', 5],
+    ['1', 6],
+    ['\0\n', 7],
+  ]) {
+    for (const entry of readdirSync(entries)) writeFileSync(join(entries, entry), torn);
+    assert.deepEqual([await inNewProcess('a'), await inNewProcess('a')], [next, next]);
+  }
   process.env['NODE_COMPILE_CACHE'] = join(root, 'package.json'); // no folder can be made there
-  assert.deepEqual([await inNewProcess('a'), await inNewProcess('a')], [6, 7]);
+  assert.deepEqual([await inNewProcess('a'), await inNewProcess('a')], [8, 9]);
 });

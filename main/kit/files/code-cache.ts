@@ -17,24 +17,40 @@ declare const BUNDLE_FILE: string | undefined;
 
 let codeStamp: string | undefined;
 
-/** The value of `compute`, which must be JSON and depend on nothing but the code and `inputs`. */
+/**
+ * Resolves with a getter for the value of `compute`, which must be JSON and depend on nothing but the code and `inputs`. An entry is parsed
+ * at the first call: that of the runbooks is large, and most commands never read it.
+ */
 export async function cacheUntilCodeChanges<Value>(
   name: string,
   inputs: unknown,
   compute: () => Promise<Value>,
-): Promise<Value> {
+): Promise<() => Value> {
   const compileCache = process.env['NODE_COMPILE_CACHE'];
-  if (!compileCache) return compute();
+  if (!compileCache) return compute().then((value) => () => value);
   codeStamp ??= typeof BUNDLE_FILE === 'string' ? stampOfFiles([BUNDLE_FILE]) : stampOfSources(ROOT);
   const folder = join(compileCache, 'marsad');
   const key = createHash('sha256').update(JSON.stringify([codeStamp, inputs]));
   const path = join(folder, `${name}-${key.digest('hex').slice(0, 32)}.json`);
-  try {
-    return JSON.parse(readFileSync(path, 'utf8')) as Value;
-  } catch {
-    const value = await compute(); // the entry is missing or torn
-    await store(folder, path, JSON.stringify(value)).catch(() => undefined); // a full or read-only disk only costs time
+  let entry = readEntry(path);
+  let value: Value;
+  if (entry === null) {
+    value = await compute();
+    await store(folder, path, `${JSON.stringify(value)}\n`).catch(() => undefined); // a full or read-only disk only costs time
+  }
+  return () => {
+    if (entry !== null) [value, entry] = [JSON.parse(entry.toString()) as Value, null];
     return value;
+  };
+}
+
+/** Null if it is missing or torn. A power cut leaves a file too short, or with blocks of zeros. */
+function readEntry(path: string): Buffer | null {
+  try {
+    const entry = readFileSync(path);
+    return entry.subarray(-1).includes('\n') && !entry.includes(0) ? entry : null;
+  } catch {
+    return null;
   }
 }
 
