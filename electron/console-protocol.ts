@@ -21,7 +21,10 @@ const TYPES: Readonly<Record<string, string>> = {
 /** Must run before the app is ready. */
 export function registerConsoleScheme(): void {
   protocol.registerSchemesAsPrivileged([
-    { scheme: CONSOLE_URL_SCHEME, privileges: { standard: true, secure: true, supportFetchAPI: true } },
+    {
+      scheme: CONSOLE_URL_SCHEME,
+      privileges: { standard: true, secure: true, supportFetchAPI: true, codeCache: true },
+    },
   ]);
 }
 

@@ -4,6 +4,7 @@ import { lazy, Suspense, type ComponentType } from 'react';
 import { I18nProvider } from 'react-aria-components';
 import { ScreenBody } from './components/Screen.tsx';
 import { Skeleton } from './components/States.tsx';
+import { FleetScreen } from './features/fleet/FleetScreen.tsx';
 import { AppShell } from './features/shell/AppShell.tsx';
 import { useRoute, type Route } from './route.ts';
 import { SCREEN_DEFINITIONS } from './screens.ts';
@@ -35,6 +36,8 @@ export function App() {
 }
 
 function ScreenOf({ screen, id, parameters }: Route) {
+  // Nearly every start opens it, and React shows a lazy screen no sooner than 300 ms after its placeholder.
+  if (screen === 'fleet') return <FleetScreen />;
   const { All, One } = SCREENS.get(screen)!;
   return id !== undefined && One ? <One key={id} id={id} parameters={parameters} /> : <All />;
 }

@@ -13,9 +13,14 @@ export default defineConfig({
     emptyOutDir: true,
     license: { fileName: 'licenses.json' }, // for packages: the texts of what is bundled
     target: 'es2023',
-    chunkSizeWarningLimit: 700, // the Arabic texts are one chunk, which is loaded only for that language
+    chunkSizeWarningLimit: 1200, // the page comes from this machine
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
+    // What every start needs is one file instead of eighty, each of which is a round trip through the desktop's main process.
+    rolldownOptions: {
+      checks: { ineffectiveDynamicImport: false },
+      output: { codeSplitting: { groups: [{ name: 'start', tags: ['$initial'] }] } },
+    },
   },
   server: { fs: { allow: ['..'] } },
 });

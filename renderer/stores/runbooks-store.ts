@@ -19,13 +19,16 @@ export interface RunbooksState {
 
 export const runbooksStore = createStore<RunbooksState>(() => ({ status: 'idle', runbooks: [], error: undefined }));
 
-/** The runbooks, asked for on first use and again when a connection comes back after a failure. */
-export function useRunbooks(): RunbooksState {
+/**
+ * The runbooks, asked for on first use and again when a connection comes back after a failure. Their texts are megabytes, so what is always
+ * mounted says whether it needs them.
+ */
+export function useRunbooks(isNeeded = true): RunbooksState {
   const connection = useStore(engineConnectionStore, (state) => state.status);
   useEffect(() => {
     const { status } = runbooksStore.getState();
-    if (connection === 'open' && (status === 'idle' || status === 'failed')) void loadRunbooks();
-  }, [connection]);
+    if (isNeeded && connection === 'open' && (status === 'idle' || status === 'failed')) void loadRunbooks();
+  }, [connection, isNeeded]);
   return useStore(runbooksStore);
 }
 

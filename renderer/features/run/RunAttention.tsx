@@ -7,7 +7,7 @@ import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { showToast } from '../../components/toasts.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { parseRoute, href, useRoute } from '../../route.ts';
-import { useRunbooks } from '../../stores/runbooks-store.ts';
+import { runbooksStore, useRunbooks } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { newlyWaitingRuns, runsNeedingAttention } from './run-list.ts';
 import { RelativeTime } from '../../components/RelativeTime.tsx';
@@ -31,31 +31,31 @@ const MESSAGE_AFTER_MS = 1_000;
 /** Says once that a run began to wait, unless its screen is open. */
 export function useWaitingRunToast(): void {
   const t = useWords(en);
-  const { runbooks } = useRunbooks();
+  useRunbooks(useRunsNeedingAttention().length > 0);
   const runs = useStream('runs.watch', {}, ({ data }) => data?.runs);
   const before = useRef<Readonly<Record<string, RunSummary>> | null>(null);
   useEffect(() => {
     if (runs === undefined) return;
     for (const run of newlyWaitingRuns(before.current, runs)) {
-      const texts = findRunbook(runbooks, runbookIdOfRun(run))?.texts;
       setTimeout(() => {
+        const texts = findRunbook(runbooksStore.getState().runbooks, runbookIdOfRun(run))?.texts;
         const { screen, id } = parseRoute(window.location.hash);
         if (screen === 'runs' && id === run.id) return;
         showToast({ health: 'attention', text: t('attention.waiting', { title: sayText(run.title, texts) }) });
       }, MESSAGE_AFTER_MS);
     }
     before.current = runs;
-  }, [runs, runbooks, t]);
+  }, [runs, t]);
 }
 
 /** A run that waits, was interrupted or is paused, seen from every screen, with the way to it. */
 export function RunAttentionBanner() {
   const t = useWords(en);
   const route = useRoute();
-  const { runbooks } = useRunbooks();
   // Its own screen says it larger.
   const standing = useRunsNeedingAttention().filter((run) => !(route.screen === 'runs' && route.id === run.id));
   const [run, ...others] = standing;
+  const { runbooks } = useRunbooks(run !== undefined);
   if (run === undefined || (run.status !== 'waiting' && run.status !== 'interrupted' && run.status !== 'paused'))
     return null;
   const texts = findRunbook(runbooks, runbookIdOfRun(run))?.texts;
