@@ -18,7 +18,7 @@ export const ENGINE_FLAGS = ['--max-semi-space-size=4', '--expose-gc', `--heap-g
 export const ENGINE_MEMORY = {
   MALLOC_ARENA_MAX: '2',
   MALLOC_MMAP_THRESHOLD_: '5000000',
-  MALLOC_TRIM_THRESHOLD_: '12000000',
+  MALLOC_TRIM_THRESHOLD_: '1000000',
 };
 
 /** Commands that print a little and end. */

@@ -8,7 +8,6 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { ExportedDocument } from '../../../shared/model/run.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { say, type Language, inBothLanguages } from '../../../shared/text.ts';
-import { pdfOfMarkdown } from '../../evidence/pdf-of-markdown.ts';
 import type { Engine } from '../feature.ts';
 import type { EmailAttachment } from '../../alerting/notifications/email.ts';
 import { readSlowQueries } from '../mongo-insight/slow-queries.ts';
@@ -34,7 +33,7 @@ export async function makeReport(
   const name = `report-${profileId}-${new Date(fromMs).toISOString().slice(0, 10)}`;
   if (format === 'markdown')
     return { fileName: `${name}.md`, mediaType: 'text/markdown', encoding: 'utf8', content: markdown };
-  const pdf = await pdfOfMarkdown(markdown, { title: reportTitle(data, language), language });
+  const pdf = await reportPdf(markdown, data, language);
   return { fileName: `${name}.pdf`, mediaType: 'application/pdf', encoding: 'base64', content: pdf.toString('base64') };
 }
 
@@ -174,8 +173,14 @@ async function reportsIn(engine: Engine, { profile, fromMs, toMs, path }: Wanted
   const attachments: EmailAttachment[] = [];
   for (const [place, language] of languages.entries()) {
     const ending = languages.length === 1 ? '.pdf' : `-${language}.pdf`;
-    const content = await pdfOfMarkdown(texts[place]!, { title: reportTitle(data, language), language });
+    const content = await reportPdf(texts[place]!, data, language);
     attachments.push({ fileName: basename(path).replace(/\.md$/, ending), mediaType: 'application/pdf', content });
   }
   return { data, markdown: texts.join('\n\n'), attachments };
+}
+
+/** Every open console loads this file, and needs the typesetter once a week at most. */
+async function reportPdf(markdown: string, data: ReportData, language: Language): Promise<Buffer> {
+  const { pdfOfMarkdown } = await import('../../evidence/pdf-of-markdown.ts');
+  return pdfOfMarkdown(markdown, { title: reportTitle(data, language), language });
 }
