@@ -124,9 +124,14 @@ export const areLagsMeasured: FleetStatePredicate = ({ clock, redisFigures, prob
   Object.values(redisFigures).every((row) => redisFigure(row, 'leastLagMs') === null) &&
   Object.values(problems).every((problem) => problem.sinceMs < clock.atMs && problemKindOf(problem) !== 'mongo.lag');
 
-/** Also, no refusal or eviction can have fallen outside that short time. */
-export const isProblemListComplete: FleetStatePredicate = (state) =>
-  areLagsMeasured(state) && !state.redis?.hasFailureCounts && !state.mongo?.hasFailureCounts;
+/** Also, no refusal or eviction can have fallen outside that short time, and the traffic has not. */
+export const isBoardComplete: FleetStatePredicate = (state) =>
+  areLagsMeasured(state) && !state.redis?.hasFailureCounts && !state.mongo?.hasFailureCounts && !isBetweenBursts(state);
+
+export function isBetweenBursts({ redis, redisNodes, redisFigures }: FleetState): boolean {
+  const primaries = Object.values(redisNodes).filter(({ role }) => role === 'primary');
+  return redis?.isBusy === true && primaries.every(({ id }) => !redisFigure(redisFigures[id], 'opsPerSecond'));
+}
 
 function allAnswer({ clock, trouble, redisNodes, mongoMembers }: FleetState): boolean {
   const isTroubled = trouble.redis !== null || trouble.mongo !== null;

@@ -42,6 +42,8 @@ export interface RedisSummary {
   readonly isUndecided?: true;
   /** A node has refused a client or evicted a key since it started. Two readings close together could miss that it goes on. */
   readonly hasFailureCounts?: true;
+  /** A node has served clients just now. Two readings close together could fall between their bursts. */
+  readonly isBusy?: true;
   /** The node CLUSTER NODES was read from in this tick (it rotates). */
   readonly askedNode: string;
 }

@@ -31,7 +31,7 @@ import {
 } from '../../terminal/json-shape.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
 import { styleTerminalText } from '../../terminal/printer.ts';
-import { isProblemListComplete, readFleet } from '../../terminal/choose-profile.ts';
+import { isBoardComplete, readFleet } from '../../terminal/choose-profile.ts';
 import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
 import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { errorLines, spokenLanguage, terminalWords } from '../../terminal/words.ts';
@@ -114,10 +114,7 @@ export function registerFleet(program: Command): void {
       return watch ? watchBoard(session) : undefined;
     },
     read: async (session, _options, _words, preview) =>
-      boardOf(
-        session,
-        await readFleet(session, isProblemListComplete, (first) => boardOf(session, first).then(preview)),
-      ),
+      boardOf(session, await readFleet(session, isBoardComplete, (first) => boardOf(session, first).then(preview))),
     exitCode: ({ fleet }) => (isCriticalOrUnread(fleet) ? EXIT.critical : EXIT.done),
     lines: boardLines,
   })
@@ -132,7 +129,7 @@ async function boardOf(session: AppSession, fleet: FleetState) {
 }
 
 async function watchBoard(session: AppSession): Promise<ExitCode> {
-  let fleet = await readFleet(session, isProblemListComplete);
+  let fleet = await readFleet(session, isBoardComplete);
   return repeatUntilInterrupted(session, async () => {
     const board = await boardOf(session, fleet);
     const draw = createTerminalRenderer(spokenLanguage());

@@ -28,12 +28,16 @@ import {
   isFailingOver,
 } from './server-state.ts';
 
+const MIN_BUSY_OPS_PER_SECOND = 20;
+
 export interface NodeServingStatus {
   readonly refusals: readonly RedisClientRejection[];
   /** Clients were refused just now, and the next readings tell whether that goes on. */
   readonly isUndecided: boolean;
   /** It has refused a client or evicted a key since it started. */
   readonly hasFailureCounts: boolean;
+  /** By its own count over the last 1.6 s, it serves more commands than monitoring sends. */
+  readonly isBusy: boolean;
   /** A cluster replica whose link has been down for longer than `cluster-replica-validity-factor` allows. */
   readonly isPastValidity: boolean;
   /** The server takes no snapshots, so a failed one was a copy for a replica and says nothing of now. */
@@ -92,6 +96,7 @@ export class NodeServingCheck {
       refusals: [...byState, ...(await this.#withUsers(counted))],
       isUndecided: byState.length === 0 && (this.#counter.isUndecided || isPaused),
       hasFailureCounts: hasClientRefusalErrors(errors) || (numericInfoField(info, 'evicted_keys') ?? 0) > 0,
+      isBusy: (numericInfoField(info, 'instantaneous_ops_per_sec') ?? 0) >= MIN_BUSY_OPS_PER_SECOND,
       isPastValidity: isReplicaValidityExpired(info, settings),
       deniedWork: this.#counter.deniedWork,
       isSavingOff: settings.get('save') === '',

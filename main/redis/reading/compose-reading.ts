@@ -336,6 +336,7 @@ function summaryOf(
       isUndecided: true,
     }),
     ...(nodes.some(({ answer }) => answer?.service?.hasFailureCounts) && { hasFailureCounts: true }),
+    ...(nodes.some(({ answer }) => answer?.service?.isBusy) && { isBusy: true }),
     health: overallRedisHealth(facts, rows),
     currentEpoch,
     agreeing,

@@ -13,6 +13,7 @@ import { applyStreamPatch, type StreamStatePatch } from '../../../shared/wire/pa
 import type { Session } from '../../../main/fleet/session.ts';
 import type { RedisClusterHandle } from '../../../main/lab/servers/redis-cluster.ts';
 import type { RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
+import { isBetweenBursts } from '../../../main/terminal/choose-profile.ts';
 import { promoteReplica } from '../../fixtures/faults.ts';
 import { testFleet, type TestFleet } from '../../fixtures/fleets.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -79,6 +80,18 @@ test('one reading shows all six nodes live, every slot owned, and no problem', a
   assert.deepEqual(Object.keys(reading.problems), []);
   assert.deepEqual(Object.keys(reading.events), []);
   assert.equal(reading.redis?.health, 'healthy');
+});
+
+test('a reading that fell between two bursts of commands is told from that of an idle cluster', async (t) => {
+  t.after(session.fleet.subscribe(() => undefined));
+  const client = cluster.nodes[0].connect();
+  t.after(() => client.disconnect());
+  await waitFor(async () => {
+    if (!state().redis?.isBusy) await Promise.all(Array.from({ length: 500 }, () => client.echo('burst')));
+    return isBetweenBursts(await session.reading());
+  });
+  await waitFor(() => !state().redis.isBusy);
+  assert.equal(isBetweenBursts(state()), false);
 });
 
 test('patches lead a watcher to the same state, and an idle tick costs at most 2 kB', async (context) => {

@@ -9,7 +9,7 @@ import { translateEngineText } from '../../../../shared/texts/say-server.ts';
 import { CONNECTION_COLUMNS, connectionRow, type ConnectionRow } from '../../../../shared/views/connections.ts';
 import { viewText, type NamedColumn } from '../../../../shared/views/view.ts';
 import { errorWording } from '../../../kit/app-error.ts';
-import { isProblemListComplete, readConnectedFleet } from '../../../terminal/choose-profile.ts';
+import { isBoardComplete, readConnectedFleet } from '../../../terminal/choose-profile.ts';
 import { createTerminalRenderer } from '../../../terminal/draw.ts';
 import { EXIT, type ExitCode } from '../../../terminal/exit-codes.ts';
 import { profileSecretsFromEnv } from '../../../terminal/passwords.ts';
@@ -84,7 +84,7 @@ async function read(row: ProfileRow, reading: () => Promise<FleetState>): Promis
 async function firstReading(session: AppSession, { profile, fromLab }: ProfileRow): Promise<FleetState> {
   const secrets = fromLab ? {} : profileSecretsFromEnv(profile.id);
   await session.app.call('profiles.connect', { profileId: profile.id, secrets }, { signal: session.signal });
-  return readConnectedFleet(session, profile.id, isProblemListComplete);
+  return readConnectedFleet(session, profile.id, isBoardComplete);
 }
 
 const rowsOf = (readings: readonly Reading[]): Row[] =>
