@@ -28,6 +28,8 @@ export interface VerifyBackupOptions extends Pick<VerifyFileTask, 'isJustWritten
    * none.
    */
   readonly onlyBytesOf?: (file: ManifestFileEntry) => boolean;
+  /** On one thread of the lowest priority. */
+  readonly isGentle?: boolean;
   readonly signal: AbortSignal;
   readonly onProgress?: (progress: {
     readonly doneBytes: number;
@@ -60,7 +62,7 @@ export async function verifyBackupSet(options: VerifyBackupOptions): Promise<Ver
   const sizes = await source.sizes(manifest.files.map(({ path }) => path));
   const faults: BackupFileFault[] = [...missingFromManifest(manifest), ...(only ? [] : extraFiles(sizes, manifest))];
   const contents = new Map(documentFilesOf(manifest).map((each) => [each.file, each]));
-  const pool = new WorkerPool();
+  const pool = new WorkerPool(options);
   const stop = (): void => void pool.close();
   signal.addEventListener('abort', stop, { once: true });
   let doneBytes = 0;

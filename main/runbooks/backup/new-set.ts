@@ -271,7 +271,10 @@ export const copyNewBackupStep = (data: Pick<NewBackupPlanData, 'store'>, storeI
 const VERIFIED = 'verified';
 
 /** What it finds stands beside the set, and with every copy: a store takes only files whose hash it has computed itself. */
-export const readBackNewBackupStep = ({ store: storeId }: Pick<NewBackupPlanData, 'store'>): ActStep => ({
+export const readBackNewBackupStep = (
+  { store: storeId }: Pick<NewBackupPlanData, 'store'>,
+  isGentle: boolean,
+): ActStep => ({
   kind: 'act',
   id: 'read',
   title: text('act.read'),
@@ -281,7 +284,7 @@ export const readBackNewBackupStep = ({ store: storeId }: Pick<NewBackupPlanData
     const { id } = backupInProgress(context)!;
     const store = await context.backups.find(storeId);
     const files = await store.files(id, context.signal);
-    const read = await verifyWholeBackup(context, id, files, 'backup.take').catch(unlessArchived);
+    const read = await verifyWholeBackup(context, id, files, 'backup.take', isGentle).catch(unlessArchived);
     if (read === null) {
       await context.record(VERIFIED, null);
       return text('read.archived');

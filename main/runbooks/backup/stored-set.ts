@@ -108,7 +108,7 @@ export function createByteProgress({ progress }: StepContext, expected: number) 
 export function verifyFilesWithProgress(
   context: StepContext,
   files: BackupFiles,
-  options: Pick<VerifyBackupOptions, 'only' | 'onlyBytesOf' | 'isJustWritten'> = {},
+  options: Pick<VerifyBackupOptions, 'only' | 'onlyBytesOf' | 'isJustWritten' | 'isGentle'> = {},
 ): ReturnType<typeof verifyBackupSet> {
   return verifyBackupSet({
     files,
@@ -126,9 +126,11 @@ export async function verifyWholeBackup(
   set: string,
   source: BackupFiles,
   by: 'backup.verify' | 'backup.take' = 'backup.verify',
+  isGentle = false,
 ): Promise<{ readonly verified: NonNullable<BackupVerification['verified']>; readonly reading: Text }> {
   const { faults, files, bytes } = await verifyFilesWithProgress(context, source, {
     isJustWritten: by === 'backup.take',
+    isGentle,
   });
   context.measure('faults', { label: text('measure.faults'), value: faults.length, unit: 'count' });
   const { unconfirmed } = (await context.backups.list()).find(({ id }) => id === set)?.mongo ?? {};

@@ -121,7 +121,7 @@ export const takeBackupSteps = (data: TakeBackupPlanData): readonly Step[] => [
   ...(data.redis ? [backUpRedisStep(data)] : []),
   ...(data.mongo ? [backUpMongoStep(data)] : []),
   finaliseBackupStep(data),
-  ...(data.verifies ? [readBackNewBackupStep(data)] : []),
+  ...(data.verifies ? [readBackNewBackupStep(data, data.isGentle)] : []),
   ...(data.copies ?? []).map((store) => copyNewBackupStep(data, store)),
   verifyBackupListedStep(data),
   compareBackupSizeStep,
