@@ -53,6 +53,7 @@ export async function loadAof(shard: ShardImportFiles, options: LoadAofOptions):
   const contents = await joinParts(shard, await aofPathOf(options.redis, options.node), options);
   const names = new Set(contents.flatMap(({ commands }) => [...commands.names]));
   await loadStagedAof({ path: shard.path, rdbVersion: contents[0]!.rdb?.version ?? 0, names }, options);
+  await removeStagedAof(options.redis, options.node);
 }
 
 /** Where the server looks for an AOF. */
@@ -72,10 +73,9 @@ interface AofContent {
 
 type LoadOptions = Omit<LoadAofOptions, 'onBytes'>;
 
-/** Replaces the server's data with that of the file at `aofPathOf`, and removes the file. Throws as `loadAof` does. */
+/** Replaces the server's data with that of the file at `aofPathOf`. Throws as `loadAof` does. */
 export async function loadStagedAof({ path, rdbVersion: version, names }: AofContent, options: LoadOptions) {
   const { redis, node } = options;
-  const copy = await aofPathOf(redis, node);
   const form = rdbFormatFromInfo(parseInfo(String(await redis.command(node, ['INFO', 'server']))))!;
   const values = { path, server: form.name };
   const isOtherKind =
@@ -98,6 +98,10 @@ export async function loadStagedAof({ path, rdbVersion: version, names }: AofCon
   const failed = infoFieldsWithPrefix(stats, 'cmdstat_').filter(([, stat]) => /failed_calls=[1-9]/.test(stat));
   if (failed.length > 0 || infoFieldsWithPrefix(errors, 'errorstat_').length > 0)
     throw appError('unsupported', 'backup.aof-not-loaded', values);
+}
+
+export async function removeStagedAof(redis: RedisAccess, node: string): Promise<void> {
+  const copy = await aofPathOf(redis, node);
   await rm(copy, { force: true });
   await removePath(join(dirname(copy), 'appendonlydir')); // since 7.0 a server moves the file there
 }

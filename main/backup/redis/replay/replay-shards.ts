@@ -14,7 +14,7 @@ import type { OpenedBackup } from '../../set/open-set.ts';
 import { backupFilesInFolder } from '../../set/set-files.ts';
 import { NO_RATE_LIMIT } from '../../workers/pace.ts';
 import { withWorkerPool } from '../../workers/worker-pool.ts';
-import { aofPathOf, loadStagedAof } from '../adopt/load-aof.ts';
+import { aofPathOf, loadStagedAof, removeStagedAof } from '../adopt/load-aof.ts';
 import { dumpShard, shardManifestFields } from '../copy/dump-shard.ts';
 import type { RedisPitrTarget, ShardHistory } from './history.ts';
 import { reconcileKeyMigrations } from './migrations.ts';
@@ -137,7 +137,10 @@ async function loadEach(
         signal,
       });
       if (time.stop === 'flushdb') await keepOnly(flushed, redis, node);
-      await onLoaded(redis, node, index);
+      // To delete a large AOF takes about as long as to copy the result.
+      const both = [onLoaded(redis, node, index), isSpare ? null : removeStagedAof(redis, node)];
+      await Promise.allSettled(both);
+      await Promise.all(both);
       onShards?.(index + 1, aofs.length);
     }
   };
