@@ -31,8 +31,8 @@ const MESSAGE_AFTER_MS = 1_000;
 /** Says once that a run began to wait, unless its screen is open. */
 export function useWaitingRunToast(): void {
   const t = useWords(en);
-  useRunbooks(useRunsNeedingAttention().length > 0);
   const runs = useStream('runs.watch', {}, ({ data }) => data?.runs);
+  useRunbooks(Object.values(runs ?? {}).some(({ endedMs }) => endedMs === null));
   const before = useRef<Readonly<Record<string, RunSummary>> | null>(null);
   useEffect(() => {
     if (runs === undefined) return;
