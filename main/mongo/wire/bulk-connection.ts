@@ -27,6 +27,8 @@ interface DriverConnection {
   /** The reply to the handshake. */
   readonly hello: Document | null;
   on(event: 'clusterTimeReceived', listener: (time: { readonly signature?: { readonly hash?: Binary } }) => void): this;
+  on(event: 'close', listener: () => void): this;
+  off(event: 'close', listener: () => void): this;
   command(namespace: MongoDriverNamespace, command: Document, ...rest: unknown[]): Promise<Document>;
   exhaustCommand(namespace: MongoDriverNamespace, command: Document, ...rest: unknown[]): void;
   writeCommand(message: Message, options: WriteOptions): Promise<void>;
@@ -105,7 +107,8 @@ export class MongoBulkConnection extends Connection {
   override async writeCommand(message: Message, options: WriteOptions): Promise<void> {
     const { command = NO_DOCUMENT } = message;
     const field = Object.keys(command).find((name) => command[name] instanceof DocumentSequence);
-    if (field === undefined || options.agreedCompressor !== 'none') return super.writeCommand(message, options);
+    if (field === undefined || options.agreedCompressor !== 'none')
+      return this.#untilClosed(super.writeCommand(message, options));
     const { chunks } = command[field] as DriverSequence;
     delete command[field];
     const parts = [...message.toBin(), ...chunks];
@@ -114,5 +117,15 @@ export class MongoBulkConnection extends Connection {
     this.socket.cork();
     for (const part of parts) this.socket.write(part);
     this.socket.uncork();
+  }
+
+  /**
+   * The driver waits for ever for a closed socket to drain, and a member would never be polled again. Once the wait ends, the driver throws
+   * the connection's error.
+   */
+  #untilClosed(written: Promise<void>): Promise<void> {
+    const { promise: closed, resolve } = Promise.withResolvers<void>();
+    this.on('close', resolve);
+    return Promise.race([written, closed]).finally(() => this.off('close', resolve));
   }
 }

@@ -8,6 +8,7 @@ import { canFreeReplyBuffers, rawDocumentSequence } from '../../../main/mongo/wi
 import { createGuardedMongoClient } from '../../../main/mongo/wire/guarded-client.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
 import { testServers } from '../../fixtures/servers.ts';
+import { PATIENCE_MS } from '../../fixtures/wait-for.ts';
 
 const servers = await testServers();
 const auth = { username: 'root', password: 'canary-secret' };
@@ -82,3 +83,22 @@ test('raw commands that a former primary refuses all fail with "not primary" @fu
   await admin.command({ replSetFreeze: 0 });
   await set.primary();
 });
+
+// Node destroys a socket that its peer has closed, and says so only later in the same turn of the event loop.
+test(
+  'a command that meets a socket as it closes fails, and the next one works',
+  { timeout: PATIENCE_MS },
+  async (t) => {
+    const db = open();
+    await db.command({ ping: 1 });
+    const { write } = Socket.prototype;
+    t.mock.method(Socket.prototype, 'write', function (bytes, ...rest) {
+      if (bytes.includes('too late')) this.destroy();
+      return write.call(this, bytes, ...rest);
+    });
+    for (const command of [{ ping: 1 }, { insert: 'late', documents: rawDocumentSequence('documents', parts) }]) {
+      await assert.rejects(db.command({ ...command, comment: 'too late' }), { name: 'MongoNetworkError' });
+      assert.equal((await db.command({ ping: 1 })).ok, 1);
+    }
+  },
+);
