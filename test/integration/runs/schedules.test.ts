@@ -115,7 +115,7 @@ const outcomesOf = (state: StreamStateOf<'schedules.watch'> | undefined): Schedu
   Object.values(state?.outcomes ?? {});
 
 test(
-  'two consoles and `schedule run` meet the same due times: each is run exactly once',
+  'two consoles and `schedule run` meet the same due times: each is run exactly once @full',
   { timeout: 120_000 },
   async () => {
     const ids = Array.from({ length: 6 }, (_, index) => `race-${index}`);
