@@ -15,6 +15,7 @@ import { jsonOutputFields, type JsonOutputShape } from '../../terminal/json-shap
 import { escapeForTerminal } from '../../terminal/printable.ts';
 import {
   addCommonCliOptions,
+  awaitStreamState,
   requireReadableSettings,
   type AppSession,
   type CommonCliOptions,
@@ -124,7 +125,10 @@ async function readOrSetRto(
   const objectiveMs = typed === 'off' ? null : Math.round(parseDuration(typed) ?? 0);
   if (objectiveMs !== null && (objectiveMs < RTO_LIMITS.leastMs || objectiveMs > RTO_LIMITS.mostMs))
     throw appError('bad_request', 'continuous.bad-rto', { typed });
-  return session.app.call('continuous.setRto', { profileId: await confirmed(session, options), objectiveMs });
+  const profileId = await confirmed(session, options);
+  const { profileIds: enabled } = await awaitStreamState(session, 'continuous.watch', {});
+  if (objectiveMs !== null && !enabled.includes(profileId)) session.printer.note(t('rtoWhileOff'));
+  return session.app.call('continuous.setRto', { profileId, objectiveMs });
 }
 
 async function setEnabled(

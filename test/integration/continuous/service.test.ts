@@ -35,6 +35,7 @@ test('it takes its own first backup, saves the last write on SIGTERM, and tells 
   const consent = ['--confirm', 'Shop', '--reason', 'a test'];
 
   assert.match((await continuous('run')).stderr, /not turned on/);
+  assert.match((await continuous('rto', '1h', ...consent)).stderr, /kept only while continuous backup runs/);
   assert.notEqual((await continuous('on')).code, 0, 'production asks for its name');
   assert.equal((await continuous('on', ...consent)).code, 0);
   assert.notEqual((await continuous('status')).code, 0, 'nothing is saved yet');
