@@ -9,8 +9,13 @@ const LOOPBACK = '127.0.0.1';
 const FIRST = 20_000;
 const BLOCKS = 240;
 const BLOCK = 50;
-/** Servers have taken the ports of older blocks by now, or never will. */
-const BLOCKS_HELD = 3;
+/**
+ * A port can look free long after it was handed out: its server is stopped, or opens its cluster bus only after a restart.
+ * So a process releases a block only after hundreds of newer ports.
+ */
+const BLOCKS_HELD = 12;
+/** Labs take the default ports of Sentinel and MongoDB, and those above them, without holding the block. */
+const DEFAULT_PORTS = [26_379, 27_017];
 
 /** A process holds a block as long as it listens on the first port of it. */
 const held: Server[] = [];
@@ -44,6 +49,7 @@ async function claimBlock(): Promise<readonly number[]> {
   const start = randomInt(BLOCKS);
   for (let turn = 0; turn < BLOCKS; turn += 1) {
     const first = FIRST + ((start + turn) % BLOCKS) * BLOCK;
+    if (DEFAULT_PORTS.some((port) => port >= first && port < first + BLOCK)) continue;
     const guard = await listen(first);
     if (guard === null) continue;
     held.push(guard.unref());

@@ -37,9 +37,8 @@ export interface RedisNodeHandle extends RedisProcess {
 }
 
 export async function startRedisNode(options: RedisNodeOptions): Promise<RedisNodeHandle> {
-  const [freePort, freeBusPort] = await freePorts(2);
-  const port = options.port ?? freePort!;
-  const busPort = options.cluster ? (options.cluster.busPort ?? freeBusPort!) : null;
+  const port = options.port ?? (await freePorts(1))[0]!;
+  const busPort = options.cluster ? (options.cluster.busPort ?? (await freePorts(1))[0]!) : null;
   const { folder, password, users = [], tls, onSpawn } = options;
   const node = await startRedisProcess({
     kind: 'redis',

@@ -31,6 +31,7 @@ export async function startRedisServers(servers: TestServers, wanted: RedisServe
       ...wanted.settings,
     },
   });
+  const isCluster = wanted.alone === undefined || wanted.settings?.['cluster-enabled'] === 'yes';
   const nodes: readonly RedisNodeHandle[] =
     wanted.alone === undefined
       ? (
@@ -43,12 +44,15 @@ export async function startRedisServers(servers: TestServers, wanted: RedisServe
       : await Promise.all([
           ...Array.from({ length: wanted.alone }, (_, index) => {
             const version = versions[index] ?? wanted.version;
-            return servers.redisNode({ ...optionsOf([version]), ...(version && { version }) });
+            return servers.redisNode({
+              ...optionsOf([version]),
+              ...(version && { version }),
+              ...(isCluster && { cluster: {} }),
+            });
           }),
           ...(await sentinelsOf(servers, wanted.sentinels ?? 0)),
         ]);
   const processes = new Processes(nodes);
-  const isCluster = wanted.alone === undefined || wanted.settings?.['cluster-enabled'] === 'yes';
   const cli = (node: RedisNodeHandle, lines: readonly string[], mayBeRefused = false): Promise<string> =>
     redisCli(node, lines, { tls, follows: false, mayBeRefused });
   const ids = isCluster ? await Promise.all(nodes.map(async (node) => (await cli(node, ['CLUSTER MYID'])).trim())) : [];

@@ -72,7 +72,7 @@ export async function chooseClassLabPorts(
   return chosen;
 }
 
-/** Some ports of the course lie among those that are handed out as free, and a later shape may want them. */
+/** With an offset, ports of the course can lie among those that are handed out as free, and a later shape may want them. */
 async function otherPorts(count: number): Promise<number[]> {
   const course = new Set(
     Object.values(CLASS_LAB_TOPOLOGIES).flatMap((shape) =>
