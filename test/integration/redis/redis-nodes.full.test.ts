@@ -9,7 +9,6 @@ import { countSlots, hasSlot, SLOT_COUNT, slotOfKey } from '../../../shared/slot
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { unjoinedNodeId } from '../../../main/redis/redis-access.ts';
-import type { RedisConfigurePlanData } from '../../../main/runbooks/redis/configure/plan.ts';
 import { redisCreateClusterRunbook } from '../../../main/runbooks/redis/create-cluster/create-cluster.ts';
 import { readUnjoinedNode } from '../../../main/runbooks/redis/nodes/outsider.ts';
 import { startLedger } from '../../fixtures/cluster-ledger.ts';
