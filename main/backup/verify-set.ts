@@ -9,6 +9,7 @@ import { MANIFEST_FILE, type BsonFileEntry, type Manifest, type ManifestFileEntr
 import { BACKUP_VERIFICATION_FILE } from './set/verification.ts';
 import type { VerifyFileResult, BackupFileKind, VerifyFileTask } from './workers/tasks.ts';
 import { verifyBackupFile } from './workers/check-file.ts';
+import type { ThreadPriority } from './workers/thread-priority.ts';
 import { WorkerPool } from './workers/worker-pool.ts';
 import { formatCountWithNoun, type CountableNoun, type Wording } from '../../shared/text.ts';
 import type { BackupFileFault } from '../../shared/model/backup.ts';
@@ -28,8 +29,7 @@ export interface VerifyBackupOptions extends Pick<VerifyFileTask, 'isJustWritten
    * none.
    */
   readonly onlyBytesOf?: (file: ManifestFileEntry) => boolean;
-  /** On one thread of the lowest priority. */
-  readonly isGentle?: boolean;
+  readonly priority?: ThreadPriority;
   readonly signal: AbortSignal;
   readonly onProgress?: (progress: {
     readonly doneBytes: number;
@@ -62,7 +62,7 @@ export async function verifyBackupSet(options: VerifyBackupOptions): Promise<Ver
   const sizes = await source.sizes(manifest.files.map(({ path }) => path));
   const faults: BackupFileFault[] = [...missingFromManifest(manifest), ...(only ? [] : extraFiles(sizes, manifest))];
   const contents = new Map(documentFilesOf(manifest).map((each) => [each.file, each]));
-  const pool = new WorkerPool(options);
+  const pool = new WorkerPool(options.priority);
   const stop = (): void => void pool.close();
   signal.addEventListener('abort', stop, { once: true });
   let doneBytes = 0;

@@ -2,6 +2,7 @@
 // backup wrote is read back at once. They keep no process from ending.
 
 import { Worker } from 'node:worker_threads';
+import type { ThreadPriority } from './thread-priority.ts';
 
 const WORKER = new URL('./worker.ts', import.meta.url);
 /** Workers allocate little but buffers. With a small nursery their memory is freed sooner. */
@@ -9,26 +10,31 @@ const SMALL_NURSERY = { maxYoungGenerationSizeMb: 8 };
 const KEPT_MS = 10_000;
 
 /** Each with the timer that ends it. */
-const spare = new Map<Worker, NodeJS.Timeout>();
+const spare = new Map<Worker, { readonly timer: NodeJS.Timeout; readonly priority: ThreadPriority }>();
 
 /** Not all listeners: some are its own. */
 function forget(worker: Worker): void {
   for (const event of ['message', 'error', 'exit']) worker.removeAllListeners(event);
 }
 
+function end(worker: Worker): Promise<number> {
+  clearTimeout(spare.get(worker)?.timer);
+  spare.delete(worker);
+  return worker.terminate();
+}
+
 export const idleWorkerThreads = {
   /** Frees their memory now, before long work that needs none of them. */
   async endAll(): Promise<void> {
-    const workers = [...spare];
-    spare.clear();
-    for (const [, timer] of workers) clearTimeout(timer);
-    await Promise.all(workers.map(([worker]) => worker.terminate()));
+    await Promise.all([...spare.keys()].map(end));
   },
-  /** `isGentle`: a thread of the lowest priority, which it keeps for good. */
-  take(isGentle: boolean): Worker {
-    const [found] = isGentle ? [] : spare.entries();
-    if (found === undefined) return new Worker(WORKER, { resourceLimits: SMALL_NURSERY, workerData: { isGentle } });
-    const [worker, timer] = found;
+
+  take(priority: ThreadPriority): Worker {
+    // A thread keeps its priority for good, so the others would only hold memory.
+    for (const [worker, kept] of spare) if (kept.priority !== priority) void end(worker);
+    const [found] = spare.entries();
+    if (found === undefined) return new Worker(WORKER, { resourceLimits: SMALL_NURSERY, workerData: priority });
+    const [worker, { timer }] = found;
     clearTimeout(timer);
     spare.delete(worker);
     forget(worker);
@@ -37,15 +43,11 @@ export const idleWorkerThreads = {
   },
 
   /** Takes over a thread that has nothing to do. */
-  give(worker: Worker): void {
-    const end = (): void => {
-      clearTimeout(spare.get(worker));
-      spare.delete(worker);
-      void worker.terminate();
-    };
+  give(worker: Worker, priority: ThreadPriority): void {
+    const drop = (): void => void end(worker);
     forget(worker);
-    worker.once('error', end).once('exit', end);
+    worker.once('error', drop).once('exit', drop);
     worker.unref();
-    spare.set(worker, setTimeout(end, KEPT_MS).unref());
+    spare.set(worker, { timer: setTimeout(drop, KEPT_MS).unref(), priority });
   },
 };

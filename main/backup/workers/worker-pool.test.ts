@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { readdirSync } from 'node:fs';
+import { getPriority } from 'node:os';
 import { test } from 'node:test';
 import { BSON } from 'mongodb';
+import { waitFor } from '../../../test/fixtures/wait-for.ts';
 import { hashDocuments } from '../mongo/bson/content-hash.ts';
 import { WorkerPool } from './worker-pool.ts';
 
@@ -31,6 +34,20 @@ test('threads serve one pool after the other, and those that were cut off are no
   const third = new WorkerPool();
   await Promise.all([digestOne(third), digestOne(third), digestOne(third)]);
   await third.close();
+});
+
+test('a restore does not inherit the lowered threads of a backup', { skip: process.platform !== 'linux' }, async () => {
+  const own = getPriority();
+  const highest = () => Math.max(...readdirSync('/proc/self/task').map((id) => getPriority(Number(id))));
+  for (const [priority, nice] of [
+    ['below-normal', Math.min(own + 5, 19)],
+    ['low', 19],
+    ['normal', own],
+  ]) {
+    const pool = new WorkerPool(priority);
+    await digestOne(pool);
+    await waitFor(() => highest() === nice).finally(() => pool.close());
+  }
 });
 
 const PACKED_SLOWLY = { compression: 'gzip', place: { index: 0, isLast: true }, seal: null } as const;

@@ -15,6 +15,7 @@ import type {
 import { appError } from '../../kit/app-error.ts';
 import { runDocumentHashTask, encodeBackupChunk } from './slab-tasks.ts';
 import { idleWorkerThreads } from './spare-workers.ts';
+import type { ThreadPriority } from './thread-priority.ts';
 
 const MAX_WORKERS = 4;
 /** So few bytes take less time than the way to a worker and back, and thousands of small collections start no thread. */
@@ -40,7 +41,7 @@ export async function withWorkerPool<Result>(work: (pool: WorkerPool) => Promise
 export class WorkerPool {
   readonly size: number;
   readonly slabs = new Slabs();
-  readonly #isGentle: boolean;
+  readonly #priority: ThreadPriority;
   readonly #idle: Worker[] = [];
   readonly #all: Worker[] = [];
   readonly #busy = new Map<Worker, Job>();
@@ -49,10 +50,9 @@ export class WorkerPool {
   #sharers = 0;
   #isClosed = false;
 
-  /** `isGentle`: one worker with the lowest priority. */
-  constructor({ isGentle = false }: { readonly isGentle?: boolean } = {}) {
-    this.#isGentle = isGentle;
-    this.size = isGentle ? 1 : Math.min(availableParallelism(), MAX_WORKERS);
+  constructor(priority: ThreadPriority = 'normal') {
+    this.#priority = priority;
+    this.size = priority === 'low' ? 1 : Math.min(availableParallelism(), MAX_WORKERS);
   }
 
   /** How many workers each of those who are `sharing` the pool should keep busy. More would only hold memory. */
@@ -86,9 +86,9 @@ export class WorkerPool {
     const ended = appError('cancelled', 'backup.backups-workers-were-stopped');
     for (const job of [...this.#busy.values(), ...this.#queue.splice(0)]) job.reject(ended);
     this.#busy.clear();
-    const rested = this.#isGentle ? [] : this.#idle.splice(0);
+    const rested = this.#idle.splice(0);
     const others = this.#all.splice(0).filter((worker) => !rested.includes(worker));
-    for (const worker of rested) idleWorkerThreads.give(worker);
+    for (const worker of rested) idleWorkerThreads.give(worker, this.#priority);
     await Promise.all(others.map(endWorker));
     this.slabs.free();
   }
@@ -105,7 +105,7 @@ export class WorkerPool {
 
   #start(): Worker | undefined {
     if (this.#all.length >= this.size) return undefined;
-    const worker = idleWorkerThreads.take(this.#isGentle);
+    const worker = idleWorkerThreads.take(this.#priority);
     this.#all.push(worker);
     worker.on('message', (message: MessageFromWorkerThread) => this.#onMessage(worker, message));
     worker.on('error', (error) => {

@@ -1,6 +1,5 @@
 // Runs in a worker thread: takes tasks and answers with results. It keeps nothing between tasks.
 
-import { constants, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { AppError } from '../../../shared/errors.ts';
 import { freeChunk } from '../set/compression.ts';
@@ -16,12 +15,11 @@ import type {
   MessageToWorkerThread,
 } from './tasks.ts';
 import { appError } from '../../kit/app-error.ts';
-import { currentOs } from '../../kit/platform/system.ts';
+import { lowerThreadPriority, type ThreadPriority } from './thread-priority.ts';
 
 const port = parentPort!;
 
-// On Linux a priority belongs to the thread. Elsewhere it would slow down the whole console.
-if ((workerData as { isGentle: boolean }).isGentle && currentOs.isLinux) setPriority(constants.priority.PRIORITY_LOW);
+lowerThreadPriority(workerData as ThreadPriority);
 
 port.on('message', (message: MessageToWorkerThread) => {
   if (message === 'end') return port.close();

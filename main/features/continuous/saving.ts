@@ -120,7 +120,7 @@ async function keepTidy(
     const { profile, backups } = session;
     const [storeId = '', ...copyTo] = profile.stores.map(({ id }) => id);
     const kind = await CONTINUOUS_BACKUP_ADAPTERS[database].slices();
-    const pool = new WorkerPool({ isGentle: true });
+    const pool = new WorkerPool('low');
     const target = { storeId, profileId: profile.id, operator: engine.operator(), clock, pool, signal };
     await runSliceHousekeeping({ ...target, backups, side: database, kind, copyTo, mayRemove: isHeld }).finally(() =>
       pool.close(),

@@ -34,6 +34,7 @@ import { check } from '../parts.ts';
 import { copyBackupToStore, damagedBackupError, verifyWholeBackup } from './stored-set.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import { writeRestoreGuide } from '../../backup/recovery/restore-guide.ts';
+import { backupThreadPriority } from '../../backup/workers/thread-priority.ts';
 
 export const ALL_BACKUP_STORES = 'all';
 
@@ -284,7 +285,8 @@ export const readBackNewBackupStep = (
     const { id } = backupInProgress(context)!;
     const store = await context.backups.find(storeId);
     const files = await store.files(id, context.signal);
-    const read = await verifyWholeBackup(context, id, files, 'backup.take', isGentle).catch(unlessArchived);
+    const priority = backupThreadPriority(isGentle);
+    const read = await verifyWholeBackup(context, id, files, 'backup.take', priority).catch(unlessArchived);
     if (read === null) {
       await context.record(VERIFIED, null);
       return text('read.archived');

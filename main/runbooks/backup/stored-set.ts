@@ -12,6 +12,7 @@ import type { BackupVerification } from '../../backup/set/verification.ts';
 import { filesToCopy } from '../../backup/stores/copy-files.ts';
 import type { BackupSetStore } from '../../backup/stores/set-store.ts';
 import { type VerifyBackupOptions, verifyBackupSet } from '../../backup/verify-set.ts';
+import type { ThreadPriority } from '../../backup/workers/thread-priority.ts';
 import { createRateLimiter } from '../../backup/workers/pace.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from '../../runbook/runbook.ts';
 import { failedCheckFromErrorKey, failedCheckResult, check, checkStep, field, journalledAct } from '../parts.ts';
@@ -108,7 +109,7 @@ export function createByteProgress({ progress }: StepContext, expected: number) 
 export function verifyFilesWithProgress(
   context: StepContext,
   files: BackupFiles,
-  options: Pick<VerifyBackupOptions, 'only' | 'onlyBytesOf' | 'isJustWritten' | 'isGentle'> = {},
+  options: Pick<VerifyBackupOptions, 'only' | 'onlyBytesOf' | 'isJustWritten' | 'priority'> = {},
 ): ReturnType<typeof verifyBackupSet> {
   return verifyBackupSet({
     files,
@@ -126,11 +127,11 @@ export async function verifyWholeBackup(
   set: string,
   source: BackupFiles,
   by: 'backup.verify' | 'backup.take' = 'backup.verify',
-  isGentle = false,
+  priority: ThreadPriority = 'normal',
 ): Promise<{ readonly verified: NonNullable<BackupVerification['verified']>; readonly reading: Text }> {
   const { faults, files, bytes } = await verifyFilesWithProgress(context, source, {
     isJustWritten: by === 'backup.take',
-    isGentle,
+    priority,
   });
   context.measure('faults', { label: text('measure.faults'), value: faults.length, unit: 'count' });
   const { unconfirmed } = (await context.backups.list()).find(({ id }) => id === set)?.mongo ?? {};

@@ -10,6 +10,7 @@ import { COMPRESSIONS } from '../../../backup/set/compression.ts';
 import type { BackupWriteContext } from '../../../backup/set/file-writer.ts';
 import { MANIFEST_TOOL_VERSION } from '../../../backup/set/manifest.ts';
 import { createRateLimiter } from '../../../backup/workers/pace.ts';
+import { backupThreadPriority } from '../../../backup/workers/thread-priority.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RunbookContext, StepContext } from '../../../runbook/runbook.ts';
@@ -75,7 +76,7 @@ export async function copyBackupPart(context: RunbookContext, ticket: BackupPart
   const draft = await store.begin(ticket.setId, { signal });
   await runBackupPart({ files: draft.files, seal }, ticket, index, async (given, files) => {
     const { work, mongoFrom, compression, expectedBytes: fileBytes, ...speed } = Order.parse(given);
-    const pool = new WorkerPool(speed);
+    const pool = new WorkerPool(backupThreadPriority(speed.isGentle));
     const how = { format: { files, compression, pool, seal, fileBytes }, pace: createRateLimiter(speed), signal };
     const lifetime = new Lifetime('part');
     lifetime.add(() => pool.close());

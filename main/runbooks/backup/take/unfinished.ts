@@ -17,6 +17,7 @@ import {
   type BackupJournalWriter,
 } from '../../../backup/unfinished/journal.ts';
 import { resumePartialBackup, type ResumableBackupParts } from '../../../backup/unfinished/take-over.ts';
+import { backupThreadPriority } from '../../../backup/workers/thread-priority.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import {
@@ -64,7 +65,7 @@ async function openAndTake(
   const { folder, files, watchRoom } = await store.begin(set.id, { signal, defersWrites: true });
   const header = { format: 'marsad-unfinished', formatVersion: 1, ...set, profileId: profile.id } as const;
   const { kept, writer } = await resumePartialBackup({ folder, files, begin: header, seal, isOwn, signal });
-  const pool = new WorkerPool(data);
+  const pool = new WorkerPool(backupThreadPriority(data.isGentle));
   try {
     await writer.append('asked', { atMs: clock.now(), runId }, { operator, parameters: data.parameters });
     const reading = await work({
