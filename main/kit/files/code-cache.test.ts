@@ -37,10 +37,12 @@ test('a value is computed again after a change of the code or its inputs, and wh
     ['', 5],
     ['1', 6],
     ['\0\n', 7],
+    ['{\n', 8],
+    ['\0\0\0\0', 9],
   ]) {
     for (const entry of readdirSync(entries)) writeFileSync(join(entries, entry), torn);
     assert.deepEqual([await inNewProcess('a'), await inNewProcess('a')], [next, next]);
   }
   process.env['NODE_COMPILE_CACHE'] = join(root, 'package.json'); // no folder can be made there
-  assert.deepEqual([await inNewProcess('a'), await inNewProcess('a')], [8, 9]);
+  assert.deepEqual([await inNewProcess('a'), await inNewProcess('a')], [10, 11]);
 });

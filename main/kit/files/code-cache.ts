@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { stampOfFiles, stampOfSources } from './source-stamp.mjs';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
@@ -31,12 +32,12 @@ export async function cacheUntilCodeChanges<Value>(
   codeStamp ??= typeof BUNDLE_FILE === 'string' ? stampOfFiles([BUNDLE_FILE]) : stampOfSources(ROOT);
   const folder = join(compileCache, 'marsad');
   const key = createHash('sha256').update(JSON.stringify([codeStamp, inputs]));
-  const path = join(folder, `${name}-${key.digest('hex').slice(0, 32)}.json`);
+  const path = join(folder, `${name}-${key.digest('hex').slice(0, 32)}`);
   let entry = readEntry(path);
   let value: Value;
   if (entry === null) {
     value = await compute();
-    await store(folder, path, `${JSON.stringify(value)}\n`).catch(() => undefined); // a full or read-only disk only costs time
+    await store(folder, path, JSON.stringify(value)).catch(() => undefined); // a full or read-only disk only costs time
   }
   return () => {
     if (entry !== null) [value, entry] = [JSON.parse(entry.toString()) as Value, null];
@@ -44,11 +45,13 @@ export async function cacheUntilCodeChanges<Value>(
   };
 }
 
-/** Null if it is missing or torn. A power cut leaves a file too short, or with blocks of zeros. */
+/** Null if it is missing, or does not match the checksum in its first line. */
 function readEntry(path: string): Buffer | null {
   try {
     const entry = readFileSync(path);
-    return entry.subarray(-1).includes('\n') && !entry.includes(0) ? entry : null;
+    const start = entry.indexOf('\n') + 1;
+    const json = entry.subarray(start);
+    return entry.toString('latin1', 0, start) === `${crc32(json)}\n` ? json : null;
   } catch {
     return null;
   }
@@ -57,7 +60,7 @@ function readEntry(path: string): Buffer | null {
 /** Writes the entry whole, and removes the oldest ones. */
 async function store(folder: string, path: string, text: string): Promise<void> {
   await mkdir(folder, { recursive: true });
-  await writeFile(`${path}.${process.pid}`, text, { mode: 0o600 });
+  await writeFile(`${path}.${process.pid}`, `${crc32(text)}\n${text}`, { mode: 0o600 });
   const { renamePath } = await import('../platform/files.ts'); // it loads a library, which reading an entry does not need
   await renamePath(`${path}.${process.pid}`, path);
   const paths = (await readdir(folder)).map((entry) => join(folder, entry));
