@@ -4,7 +4,6 @@ import type { MongoClient } from 'mongodb';
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { cacheTotals } from '../../../../shared/readings/cache-totals.ts';
-import { SLOT_COUNT } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
 import { groupDatabasesByAccess, listUserDatabases } from '../../../backup/mongo/collections/list-collections.ts';
 import { hasMajority } from '../../../backup/mongo/copy/moment.ts';
@@ -52,12 +51,12 @@ export const redisBackupCoverageCheck = ({ redisFrom, redisBy, parameters }: Tak
     const reading = await readRedisWithRetry(redis!, signal);
     const nodes = chooseShardBackupSources(reading, redisFrom).map(({ node }) => node);
     if (redisBy !== 'scan') await readSlotLayout(redis!, reading);
-    const slots = reading.summary.mode === 'cluster' ? reading.summary.slotsCovered : SLOT_COUNT;
-    const figures = { shards: nodes.length, slots };
+    const key = reading.summary.mode === 'cluster' ? 'redis.ok' : 'redis.single';
+    const figures = { shards: nodes.length, slots: reading.summary.slotsCovered };
     if (redisBy === 'scan') {
       await Promise.all(nodes.map((node) => requireScanAndDumpSupport(redis!, node)));
       const disturbed = await Promise.all(nodes.map((node) => wouldDumpAffectEviction(redis!, node)));
-      return { ok: true, text: text(disturbed.includes(true) ? 'redis.ok.touches' : 'redis.ok', figures) };
+      return { ok: true, text: text(disturbed.includes(true) ? `${key}.touches` : key, figures) };
     }
     try {
       await Promise.all(
@@ -68,7 +67,7 @@ export const redisBackupCoverageCheck = ({ redisFrom, redisBy, parameters }: Tak
       const offers = [runbookOffer('scan', 'backup.take', { ...parameters, redisBy: 'scan' })];
       return { ...failedCheckResult(errorWordingWithHint(error)), offers };
     }
-    return { ok: true, text: text('redis.ok', figures) };
+    return { ok: true, text: text(key, figures) };
   });
 
 export const backupSpaceCheck = (data: TakeBackupPlanData): CheckStep =>
