@@ -64,6 +64,8 @@ for (const version of ['redis-6.2', 'valkey-9.1'] as const)
     const expected = await contentOf(client, false);
     const { steps } = await bench.engine.plan('bench', 'backup.take', {});
     assert.equal(steps.find(({ id }) => id === 'check-redis')!.reading!.offers![0]!.parameters['redisBy'], 'scan');
+    const byScan = await bench.engine.plan('bench', 'backup.take', { redisBy: 'scan' });
+    assert.equal(byScan.steps.find(({ id }) => id === 'check-redis')!.reading!.text.key, 'redis.single');
 
     await client.acl('SETUSER', 'default', '-config');
     const set = await bench.take({ redisBy: 'scan' });
