@@ -8,6 +8,7 @@ import { awaitStreamState, type AppSession } from './session.ts';
 import { appError, errorWording } from '../kit/app-error.ts';
 import { fleetReadErrorToAppError, type FleetState } from '../../shared/model/fleet.ts';
 import { redisFigure } from '../../shared/model/redis.ts';
+import { formatNumber } from '../../shared/text.ts';
 import { problemKindOf } from '../../shared/texts/problem-order.ts';
 import { terminalWords } from './words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -115,7 +116,12 @@ export function readConnectedFleet(
   const isRead = (state: FleetState): boolean =>
     isComplete(state, quickStart ? 3 : 2) || (quickStart && allAnswer(state) && isEnough(state));
   const input = { profileId, quickStart };
-  return awaitStreamState(session, 'fleet.watch', input, (state) => isRead(state) && isDecided(state));
+  return awaitStreamState(session, 'fleet.watch', input, (state) => {
+    if (isRead(state) && isDecided(state)) return true;
+    // The first number that is formatted loads ICU's data, which takes up to 50 ms. The pause between two readings has that time to spare.
+    if (state.clock.tick === 1) setImmediate(() => formatNumber(0, 'en'));
+    return false;
+  });
 }
 
 /** There are rates, every lag is measured, and no problem rests on the short time between the two readings alone. */
