@@ -13,5 +13,9 @@ export const backupThreadPriority = (isGentle: boolean): ThreadPriority => (isGe
 /** Only root can raise it again. Only on Linux does a priority belong to the thread: elsewhere it would slow down the whole console. */
 export function lowerThreadPriority(priority: ThreadPriority): void {
   if (priority === 'normal' || !currentOs.isLinux) return;
-  setPriority(Math.min(getPriority() + NICE_INCREMENT[priority], constants.priority.PRIORITY_LOW));
+  try {
+    setPriority(Math.min(getPriority() + NICE_INCREMENT[priority], constants.priority.PRIORITY_LOW));
+  } catch {
+    // A seccomp filter may refuse the call. The backup matters more than its priority.
+  }
 }
