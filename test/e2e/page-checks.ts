@@ -62,6 +62,16 @@ const RULES = {
  * a place nobody sees, and names a button that may be gone by then.
  */
 export async function violations(page: Page, rules: keyof typeof RULES = 'all'): Promise<string[]> {
+  // Text that fades in, or a card that glides over another, has no contrast to measure.
+  const hasMotion = await page.evaluate(() => !matchMedia('(prefers-reduced-motion: reduce)').matches);
+  if (hasMotion) await page.emulateMedia({ reducedMotion: 'reduce' });
+  await page.evaluate(() => document.getAnimations().forEach((animation) => animation.finish()));
+  const found = await runAxe(page, rules);
+  if (hasMotion) await page.emulateMedia({ reducedMotion: null });
+  return found;
+}
+
+async function runAxe(page: Page, rules: keyof typeof RULES): Promise<string[]> {
   if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(axe);
   return page.evaluate(async (options: Axe.RunOptions) => {
     const { axe: checker } = globalThis as unknown as { readonly axe: typeof Axe };

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { formatAddress } from '../../shared/address.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
-import { overflows, violations } from '../e2e/page-checks.ts';
+import { loaded, overflows, violations } from '../e2e/page-checks.ts';
 import { openConsolePage } from '../fixtures/page/console-page.ts';
 import { startConsole } from '../fixtures/console.ts';
 import { PATIENCE_MS } from '../fixtures/wait-for.ts';
@@ -59,6 +59,15 @@ test('the Overview draws only the worst shards, and counts the others', async ()
   assert.ok((await panel.getByRole('heading', { name: /^Shard/ }).count()) <= 3);
 });
 
+test('the card of a node that is down hides the cards that it glides over', async () => {
+  await open('fleet');
+  const colour = await page.waitForFunction(() => {
+    const card = document.querySelector('[data-card][data-presence="down"]');
+    return card?.getAnimations().length === 0 && getComputedStyle(card).backgroundColor;
+  });
+  assert.doesNotMatch(String(await colour.jsonValue()), /rgba|\//, 'it has an alpha channel');
+});
+
 test('a link to a node opens the list where it stands', async () => {
   const last = nodes[SHARDS - 1]!;
   await open('fleet');
@@ -91,7 +100,7 @@ test('every screen of nodes can be read by a machine, and fits a small window', 
   for (const screen of ['fleet', 'topology', 'slots', 'lag', 'cache']) {
     await open(screen);
     await page.getByRole('heading', { level: 1 }).waitFor();
-    await page.waitForFunction(() => document.querySelector('.animate-breathe') === null);
+    await loaded(page);
     assert.deepEqual(await violations(page), [], screen);
     assert.deepEqual(await overflows(page, [1024, 1440]), [0, 0], screen);
   }

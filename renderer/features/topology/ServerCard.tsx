@@ -12,7 +12,8 @@ const PRESENCES: Readonly<Record<RedisNode['presence'], string>> = {
   live: 'bg-raised',
   unread: 'bg-raised',
   late: 'bg-raised text-muted',
-  down: 'bg-critical/14 ring-2 ring-critical ring-inset',
+  // Opaque, because cards glide over each other.
+  down: 'bg-[color-mix(in_srgb,var(--critical)_14%,var(--panel))] ring-2 ring-critical ring-inset',
   gone: 'border-dashed text-muted',
 };
 
