@@ -6,13 +6,13 @@ import { mkdtemp, readFile as readBytes, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { gunzipSync, zstdDecompressSync } from 'node:zlib';
+import { gunzipSync, gzipSync, zstdDecompressSync } from 'node:zlib';
 import { WorkerPool } from '../workers/worker-pool.ts';
 import { BACKUP_CHUNK_BYTES, COMPRESSIONS } from './compression.ts';
 import { BackupFileWriter, writeBackupTextFile } from './file-writer.ts';
 import { CURRENT_MANIFEST_FORMAT, type ManifestFileEntry } from './manifest.ts';
 import type { OpenedBackup } from './open-set.ts';
-import { readBackupFile } from './read-file.ts';
+import { borrowBackupFile, readBackupFile } from './read-file.ts';
 import { backupFilesInFolder } from './set-files.ts';
 
 const pool = new WorkerPool();
@@ -90,6 +90,31 @@ test('a small file gives back the memory it was written in, and is read into lit
   );
   assert.deepEqual([take.mock.callCount(), give.mock.callCount()], [1, 1]);
   for await (const { buffer } of readBackupFile(setOf(file), file.path)) assert.ok(buffer.byteLength < 100_000);
+});
+
+async function borrow(file) {
+  const [portions, copies] = [[], []];
+  for await (const portion of borrowBackupFile(setOf(file), file.path)) {
+    portions.push(portion);
+    copies.push(Buffer.from(portion));
+  }
+  return { portions, bytes: Buffer.concat(copies) };
+}
+
+test('a borrowed chunk is freed when the next one is read', async () => {
+  const format = { files: backupFilesInFolder(folder), compression: 'zstd', pool, seal: null };
+  const writer = await BackupFileWriter.create(format, 'borrowed.bson');
+  await writer.write(CONTENT);
+  const { portions, bytes } = await borrow(await writer.finish());
+  assert.ok(bytes.equals(CONTENT));
+  assert.ok(portions[0].buffer.detached);
+});
+
+test('a file of format 1 can be borrowed, though its portions share their memory', async () => {
+  const stored = gzipSync(CONTENT);
+  await writeFile(join(folder, 'old.bson.gz'), stored);
+  const { bytes } = await borrow({ path: 'old.bson.gz', sizeBytes: stored.length });
+  assert.ok(bytes.equals(CONTENT));
 });
 
 test('a damaged chunk is named, and none of its bytes are handed out', async () => {

@@ -53,6 +53,16 @@ export async function* readBackupFile(set: OpenedBackup, path: string, firstChun
   }
 }
 
+/** Each portion lasts only until the next one is asked for, which frees its memory long before the garbage collector would. */
+export async function* borrowBackupFile(set: OpenedBackup, path: string): AsyncGenerator<Buffer> {
+  // In format 1 the portions share the memory that gunzip still writes to.
+  const isInChunks = fileAt(set, path)?.chunks !== undefined;
+  for await (const portion of readBackupFile(set, path)) {
+    yield portion;
+    if (isInChunks) freeChunk(portion);
+  }
+}
+
 /** The plain bytes from `from` to `to`. Earlier chunks are not read. */
 export async function* readBackupFileRange(
   set: OpenedBackup,

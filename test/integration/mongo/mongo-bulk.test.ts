@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { Socket } from 'node:net';
 import { test } from 'node:test';
 import { BSON, MongoClient, type MongoClientOptions } from 'mongodb';
+import { readRawBatches } from '../../../main/backup/mongo/bson/raw-batches.ts';
 import { canFreeReplyBuffers, rawDocumentSequence } from '../../../main/mongo/wire/bulk-connection.ts';
 import { createGuardedMongoClient } from '../../../main/mongo/wire/guarded-client.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
@@ -50,6 +51,18 @@ test('a raw reply may be freed: the next commands do not need it', async () => {
   const { cursor } = await db.command({ find: 'plain', batchSize: 500, singleBatch: true }, { raw: true });
   ((cursor as Buffer).buffer as ArrayBuffer).transfer(0);
   assert.equal(await db.collection('plain').countDocuments(), documents.length);
+});
+
+test('batches shrink while documents are larger than expected, and grow again after them', async (t) => {
+  const db = open();
+  const uneven = Array.from({ length: 1200 }, (_, _id) => ({ _id, text: 'x'.repeat(_id < 200 ? 100_000 : 10) }));
+  await db.collection('uneven').insertMany(uneven);
+  const reading = { client: db.client, database: 'bulk', collection: 'uneven', level: 'local', signal: t.signal };
+  const arrays = await Array.fromAsync(readRawBatches({ ...reading, batchSize: 100 }), ({ array }) => array);
+  const batches = arrays.map((array) => Object.values(BSON.deserialize(array)));
+  assert.deepEqual(batches.flat(), uneven);
+  for (const { length } of arrays.slice(1)) assert.ok(length <= 2 * 1024 * 1024, `a batch has ${length} bytes`);
+  assert.equal(batches.at(-2).length, 100);
 });
 
 test('text that is not UTF-8 fails no command, no cursor and no error reply', async () => {

@@ -243,6 +243,23 @@ test('odd and large documents, and shifted unique values, come back byte for byt
   assert.ok(before.equals(await bytes()));
 });
 
+test('a transaction whose entries lie in different chunks of a slice is reverted whole @full', async () => {
+  const ledger = named('ledger');
+  await ledger.insertOne({ _id: 1, text: 'right' });
+  await bench.take({ verify: 'false' });
+  const window = await windowOf(() =>
+    client.withSession((session) =>
+      session.withTransaction(async () => {
+        await ledger.updateOne({ _id: 1 }, { $set: { text: 'x'.repeat(200_000) } }, { session });
+        // Too large to share an entry with the update.
+        await ledger.insertOne({ _id: 2, text: 'x'.repeat(16_700_000) }, { session });
+      }),
+    ),
+  );
+  assertDone(await bench.run('backup.revert', { ...window, collections: 'shop.ledger' }));
+  assert.deepEqual(await all('ledger'), [{ _id: 1, text: 'right' }]);
+});
+
 test('fields and a filter keep the good writes of the window, and the old value can win @full', async () => {
   const items = named('items');
   await items.insertMany([1, 2, 3].map((_id) => ({ _id, price: _id, stock: 9 })));

@@ -35,6 +35,7 @@ export interface ReadRawBatchesOptions {
   readonly filter?: Document | undefined;
   /** Reads in the order of _id. Default: all, in the order they are stored. */
   readonly range?: IdRange;
+  /** At most: batches of large documents get fewer. */
   readonly batchSize: number;
   readonly signal: AbortSignal;
 }
@@ -45,6 +46,20 @@ const BATCH_BYTES = 1024 * 1024;
 /** Documents that make about one batch. */
 export function batchSizeOf(averageDocumentBytes: number, maxBytes = BATCH_BYTES): number {
   return Math.max(10, Math.floor(Math.min(maxBytes, BATCH_BYTES) / Math.max(averageDocumentBytes, 50)));
+}
+
+const MAX_BATCH_BYTES = 2 * BATCH_BYTES;
+
+/**
+ * A server counts a batch in documents, and fills it up to 16 MB. But an entry of the oplog may hold hundreds of inserts, and a
+ * collection's large documents may lie together. The size at most doubles, since more large ones may follow.
+ */
+function nextBatchSize(last: Buffer, size: number, most: number): number {
+  if (last.length <= BATCH_BYTES) return Math.min(most, 2 * size);
+  if (last.length <= MAX_BATCH_BYTES) return size;
+  let documents = 0;
+  eachBsonDocument(last, () => (documents += 1));
+  return Math.max(1, Math.floor((documents * MAX_BATCH_BYTES) / last.length));
 }
 
 export function readRawBatches({
@@ -91,17 +106,18 @@ async function* rawBatchesOf(
     trackBufferBytesForGc((cursor as Buffer).length);
     return parseReply(cursor as Buffer);
   };
-  const size = batchSize === undefined ? {} : { batchSize };
+  let size = batchSize === undefined ? undefined : { batchSize };
   try {
-    const first = { ...command, ...('find' in command ? size : { cursor: size }) };
+    const first = { ...command, ...('find' in command ? size : { cursor: { ...size } }) };
     let reply = await withCollectionNameFallback(first, orByName, ask);
     name = reply.name;
     const more = (id: bigint): Promise<Reply> => ask({ getMore: id, collection: name, ...size });
     for (;;) {
+      const { array } = reply;
       cursorId = reply.cursorId;
+      size &&= { batchSize: nextBatchSize(array, size.batchSize, batchSize!) };
       const next = cursorId === 0n ? undefined : more(cursorId);
       next?.catch(() => undefined); // it is awaited below, or given up together with the cursor
-      const { array } = reply;
       yield { array, isLast: !next, free: () => void (canFreeReplyBuffers(client) && freeChunk(array)) };
       if (!next) return;
       reply = await next;

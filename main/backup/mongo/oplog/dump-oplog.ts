@@ -70,13 +70,14 @@ async function dumpOnce(options: DumpOplogOptions): Promise<DumpedOplog> {
       batchSize: BATCH_ENTRIES,
       signal,
     });
-    for await (const { array } of batches) {
+    for await (const { array, free } of batches) {
       const [first, end] = endsOf(array);
       if (last === undefined && first) requireSame(first, from);
       last = end ?? last;
       // The first entry belongs to the slice before.
       eachBsonDocument(array, (start, stop) => seen++ > 0 && activity.entry(array.subarray(start, stop)));
       onBytes((await file.write(array)).bytes);
+      free();
     }
     if (last === undefined) throw new OplogGap('rollback');
     if (last.at !== upTo.at || last.term !== upTo.term)

@@ -1,9 +1,8 @@
 // Reads several slices as one oplog: in order, each entry once, up to a moment.
 
 import { compareClusterTimes, type ClusterTime } from '../../../../shared/backups/moment.ts';
-import { freeChunk } from '../../set/compression.ts';
 import { damaged } from '../../set/errors.ts';
-import { readBackupFile } from '../../set/read-file.ts';
+import { borrowBackupFile } from '../../set/read-file.ts';
 import {
   bsonDocumentField,
   BsonFieldCursor,
@@ -32,13 +31,12 @@ export interface OplogEntry extends OplogOperation {
 }
 
 /**
- * Each slice begins with the last entry of the one before it. A set alone, made of a dump with its oplog, works too. `isLent`: the bytes of an
- * entry last only until the next one is asked for, which frees their memory long before the garbage collector would.
+ * Each slice begins with the last entry of the one before it. A set alone, made of a dump with its oplog, works too. The bytes of an
+ * entry last only until the next one is asked for: copy what you keep.
  */
 export async function* readOplogEntries(
   slices: readonly OpenOplogSlice[],
   upTo: ClusterTime,
-  { isLent = false } = {},
 ): AsyncGenerator<OplogEntry> {
   let last: ClusterTime = '0.0';
   const toRead = slices.toReversed();
@@ -47,7 +45,7 @@ export async function* readOplogEntries(
     const { oplog, mongo } = slice.manifest;
     if (oplog && compareClusterTimes(oplog.upTo, last) <= 0) continue; // it was in a merged one
     try {
-      for await (const chunk of readBackupFile(slice, (oplog ?? mongo!.dump!.oplog!).file)) {
+      for await (const chunk of borrowBackupFile(slice, (oplog ?? mongo!.dump!.oplog!).file)) {
         const documents: Buffer[] = [];
         splitter.push(chunk, (bytes, from, to) => documents.push(bytes.subarray(from, to)));
         for (const document of documents) {
@@ -58,7 +56,6 @@ export async function* readOplogEntries(
           last = entry.at;
           yield entry;
         }
-        if (isLent && slice.manifest.formatVersion > 1) freeChunk(chunk); // format 1 has no chunks of their own
       }
       splitter.end();
     } catch (error) {

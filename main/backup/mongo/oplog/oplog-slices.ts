@@ -12,7 +12,7 @@ import { pitrBaseBackups, oplogSlicesOf } from '../../read-coverage.ts';
 import { damaged } from '../../set/errors.ts';
 import { buildOplogSliceHeader } from '../../set/manifest-figures.ts';
 import type { OplogSliceManifest } from '../../set/manifest.ts';
-import { readBackupFile } from '../../set/read-file.ts';
+import { borrowBackupFile } from '../../set/read-file.ts';
 import { DocumentSplitter } from '../bson/split-documents.ts';
 import { BsonFileWriter } from '../copy/write-documents.ts';
 import { OPLOG_FOLDER } from './dump-oplog.ts';
@@ -75,7 +75,7 @@ async function merge(target: BackupSliceTarget, ids: readonly string[]): Promise
       for (const id of ids) {
         const slice = await catalogue.open(id, { storeId, signal });
         const part = slice.manifest.oplog!;
-        await append(out, readBackupFile(slice, part.file), all !== undefined, signal);
+        await append(out, borrowBackupFile(slice, part.file), all !== undefined, signal);
         const endsAs = oplogSliceEndLink({ id, ...buildOplogSliceHeader(id, part, slice.manifest.files) });
         const { after, previous, gap } = all ?? part;
         const activity = mergeWriteActivity([all?.activity, part.activity]);

@@ -3,10 +3,9 @@
 import type { Clock } from '../../../../shared/clock.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { freeChunk } from '../../set/compression.ts';
 import { RedisShardManifest, type RedisManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
-import { readBackupFile } from '../../set/read-file.ts';
+import { borrowBackupFile } from '../../set/read-file.ts';
 import { idleWorkerThreads } from '../../workers/spare-workers.ts';
 import { type LargeRdbEntry, type RdbEntry, RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
@@ -142,11 +141,9 @@ export async function readRdbFile(
   onKeys: (entries: readonly (RdbEntry | LargeRdbEntry)[], rdbVersion: number) => Promise<void>,
 ): Promise<RdbSummary> {
   const entries: (RdbEntry | LargeRdbEntry)[] = [];
-  // The portions of an older file may share their memory.
-  const isInChunks = set.manifest.files.some((file) => file.path === path && file.chunks !== undefined);
   let sliceBytes = MIN_SLICE_BYTES;
   const reader = new RdbReader({ onKey: (entry) => entries.push(entry) });
-  for await (const plain of readBackupFile(set, path)) {
+  for await (const plain of borrowBackupFile(set, path)) {
     for (let at = 0; at < plain.length;) {
       reader.push(plain.subarray(at, (at += sliceBytes)));
       const fitting = (sliceBytes * SLICE_KEYS) / Math.max(entries.length, SLICE_KEYS / 2);
@@ -154,7 +151,6 @@ export async function readRdbFile(
       await onKeys(entries, reader.version);
       entries.length = 0;
     }
-    if (isInChunks) freeChunk(plain);
   }
   const summary = reader.end();
   await onKeys(entries, reader.version);

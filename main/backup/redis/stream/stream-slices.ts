@@ -10,7 +10,7 @@ import { writeBackupSlice, type BackupSliceTarget } from '../../continuous/write
 import { BackupFileWriter, type BackupWriteContext } from '../../set/file-writer.ts';
 import type { Manifest, ManifestFileEntry } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
-import { readBackupFile } from '../../set/read-file.ts';
+import { borrowBackupFile, readBackupFile } from '../../set/read-file.ts';
 import { RedisSliceHeaderSchema } from './slice-schema.ts';
 import { ReplicationFrameReader } from './frames.ts';
 import { isSameReplicationStream } from '../../../../shared/backups/stream-runs.ts';
@@ -187,7 +187,7 @@ async function concatenate(format: BackupWriteContext, name: string, parts: Join
   const out = await BackupFileWriter.create(format, name);
   try {
     for (const { set, file } of parts) {
-      for await (const bytes of readBackupFile(set, file)) {
+      for await (const bytes of borrowBackupFile(set, file)) {
         signal.throwIfAborted();
         await out.write(bytes);
       }

@@ -11,13 +11,13 @@ import { updatedFieldPaths } from '../../activity/write-shapes.ts';
 import type { RawBsonField } from '../../mongo/bson/bson.ts';
 import { compareDocumentIds, findDocumentId } from '../../mongo/bson/id-order.ts';
 import { DocumentSplitter } from '../../mongo/bson/split-documents.ts';
+import { collectionDataFiles } from '../../mongo/collections/data-files.ts';
 import { namespaceOf } from '../../mongo/collections/names.ts';
 import type { ReplayCollectionState } from '../../mongo/oplog/catalogue-model.ts';
 import { oplogCommandName, type OplogOperation } from '../../mongo/oplog/entries.ts';
 import { needsOplogReplay, readCapturedOplogWrites } from '../../mongo/oplog/saved-writes.ts';
-import { readBackupDocuments } from '../../mongo/restore/load-collection.ts';
-import { freeChunk } from '../../set/compression.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
+import { borrowBackupFile } from '../../set/read-file.ts';
 import type { ChangeToRevert, RevertSubject, LaterWritesByField, RevertChangeSet } from '../merge.ts';
 import { ROOT_FIELD_PATH, pathsOverlap, type FieldPath } from '../paths.ts';
 import { matchesRevertRule, type MongoRevertRule, type MongoRevertSelection } from '../selection.ts';
@@ -253,14 +253,14 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer> {
         this.#index.addWrite(subject, { ...OF_BACKUP, operation: KINDS[op]!, body: op === 'd' ? null : body });
     };
     const splitter = new DocumentSplitter();
-    for await (const chunk of readBackupDocuments(set, inBackup)) {
-      signal.throwIfAborted();
-      splitter.push(chunk, (bytes, from, to) => {
-        const document = bytes.subarray(from, to);
-        add(findDocumentId(document), 'i', document);
-      });
-      freeChunk(chunk);
-    }
+    for (const { file } of collectionDataFiles(inBackup))
+      for await (const chunk of borrowBackupFile(set, file)) {
+        signal.throwIfAborted();
+        splitter.push(chunk, (bytes, from, to) => {
+          const document = bytes.subarray(from, to);
+          add(findDocumentId(document), 'i', document);
+        });
+      }
     splitter.end();
     for await (const { id, op, o, isInFiles } of readCapturedOplogWrites(set, [inBackup].filter(needsOplogReplay)))
       if (!isInFiles) add(id, op, o);

@@ -8,7 +8,6 @@ import {
   type ClusterTime,
 } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { trackBufferBytesForGc } from '../../../kit/garbage.ts';
 import { mongoWriteShape, updatedFieldPaths } from '../../activity/write-shapes.ts';
 import { eachBsonDocument, BsonFieldCursor } from '../../mongo/bson/bson.ts';
 import { readRawBatches } from '../../mongo/bson/raw-batches.ts';
@@ -51,7 +50,7 @@ export class OplogReader {
   readonly #after: ClusterTime;
   #last: ClusterTime = '0.0';
   #hasReadSlices = false;
-  /** The parts of transactions that have not ended yet. */
+  /** Copies of the parts of transactions that have not ended yet. */
   readonly #open = new Map<string, OplogOperation[]>();
 
   constructor(source: OplogSource, after: ClusterTime) {
@@ -59,7 +58,7 @@ export class OplogReader {
     this.#after = after;
   }
 
-  /** Without `upTo` it can be called again, for what has come since. */
+  /** Without `upTo` it can be called again, for what has come since. The bytes of an operation last only while `onOperation` runs. */
   async read(onOperation: (operation: CommittedOperation) => void, upTo = END_OF_OPLOG): Promise<void> {
     const { slices, client, signal } = this.#source;
     for await (const entry of this.#hasReadSlices ? [] : readOplogEntries(slices, upTo)) this.#take(entry, onOperation);
@@ -68,15 +67,17 @@ export class OplogReader {
     const readLive = async (): Promise<void> => {
       const from = maxClusterTime(this.#last, this.#after);
       const filter = { ts: { $gt: toBsonTimestamp(from), $lte: toBsonTimestamp(upTo) } };
-      for await (const { array } of readRawBatches({
+      for await (const { array, free } of readRawBatches({
         client,
         ...OPLOG_NAMESPACE,
         level: 'local',
         filter,
         batchSize: BATCH_ENTRIES,
         signal,
-      }))
+      })) {
         eachBsonDocument(array, (start, end) => this.#take(parseOplogEntry(array.subarray(start, end)), onOperation));
+        free();
+      }
       if (compareClusterTimes((await oldestOplogEntry(client)).at, from) > 0)
         throw appError('conflict', 'revert.oplog-outrun');
     };
@@ -89,7 +90,7 @@ export class OplogReader {
     this.#last = at;
     const part = partOfTransaction(entry);
     const parts = [...((part && this.#open.get(part.id)) ?? []), entry];
-    if (part?.isOpen) return void this.#open.set(part.id, parts);
+    if (part?.isOpen) return void this.#open.set(part.id, parts.with(-1, parseOplogEntry(Buffer.from(entry.bytes))));
     if (part) this.#open.delete(part.id);
     if (
       entry.op === 'n' ||
@@ -104,7 +105,6 @@ export class OplogReader {
       if (field.isNamed('wall')) atMs = Number(field.value.readBigInt64LE(0));
       else hasSession ||= field.isNamed('lsid');
     }
-    trackBufferBytesForGc(entry.bytes.length);
     const emit = (operation: OplogOperation): void => {
       const { op, namespace, o, o2 } = operation;
       if (op === 'c' && oplogCommandName(operation) === 'applyOps') operationsInApplyOps(operation).forEach(emit);

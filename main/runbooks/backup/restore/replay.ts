@@ -170,7 +170,7 @@ export const verifyOplogSlicesStep = (data: RestorePlanData, replayOf: Replay): 
       const { only } = data.mongo!;
       if (only !== undefined) {
         const opened = await Promise.all(slices.map((slice) => openPlannedOplogSlice(context, replayOf, slice)));
-        const { renames } = await surveyOplog(readOplogEntries(opened, upTo, { isLent: true }), after);
+        const { renames } = await surveyOplog(readOplogEntries(opened, upTo), after);
         await recordReplayNamespaces(context, [...namespacesAcrossRenames(only, renames)]);
       }
       return text('verifyOplog.done', { slices: slices.length, bytes });
@@ -259,7 +259,7 @@ async function replayFrom(context: StepContext, data: RestorePlanData, replayOf:
     ? [set]
     : await Promise.all(slices.map((slice) => openPlannedOplogSlice(context, replayOf, slice)));
   const paced = opened.map((slice) => ({ ...slice, ...(set.pace && { pace: set.pace }) }));
-  const found = await surveyOplog(readOplogEntries(opened, upTo, { isLent: true }), after);
+  const found = await surveyOplog(readOplogEntries(opened, upTo), after);
   const own = await readInternalNamespaces(client, found.restores);
   const isWanted = (database: string): boolean =>
     data.mongo!.databases.includes(database) || (everyDatabase && !own.hasDatabase(database));
@@ -267,7 +267,7 @@ async function replayFrom(context: StepContext, data: RestorePlanData, replayOf:
   let operations = from?.operations ?? 0;
   const collections = await replayOplog({
     client,
-    entries: readOplogEntries(paced, upTo, { isLent: true }),
+    entries: readOplogEntries(paced, upTo),
     survey: found,
     after,
     collections: [
