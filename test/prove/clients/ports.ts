@@ -9,8 +9,8 @@ import { waitFor } from '../../fixtures/wait-for.ts';
 /** As in free-ports.ts, whoever listens on the first port of a block holds the block. */
 const FIRST = 20_000;
 const BLOCK = 50;
-/** So many blocks keep the servers below the ports of the class lab. */
-const BLOCKS = 140;
+/** So many blocks keep the servers below the ports of the class lab, and their buses below Sentinel's default port. */
+const BLOCKS = 127;
 /** Redis 6.2 has no setting for the port of the cluster bus. So the block is for the buses, and the servers listen this far below. */
 const BUS_OFFSET = 10_000;
 
