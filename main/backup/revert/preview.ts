@@ -40,7 +40,8 @@ export async function previewRevertChangeSet<Value>(
   const counts = { ...ZERO_REVERT_COUNTS };
   const [sample, conflicts]: [RevertRow[], RevertRow[]] = [[], []];
   await mistake.catchUp();
-  for await (const { subjects, done } of revertSubjectBatches(mistake, 0, REVERT_BATCH_SIZE)) {
+  for await (const { subjects, done, readAhead } of revertSubjectBatches(mistake, 0, REVERT_BATCH_SIZE)) {
+    readAhead();
     for (const [index, now] of (await live.read(subjects)).entries()) {
       const subject = subjects[index]!;
       const options = {

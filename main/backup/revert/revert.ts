@@ -78,8 +78,7 @@ export async function revertChangeSet<Value>(
   const [reached] = options.from.done === 0 ? [] : await mistake.batchAfter(options.from.done - 1, 1);
   const from = reached && crc32(reached.id) === options.from.checksum ? options.from : INITIAL_REVERT_CHECKPOINT;
   const startedAt = await mistake.catchUp();
-  const write = (subjects: readonly RevertSubject<Value>[]) =>
-    writeBatch(subjects, { mistake, live, log, forcedUpTo: options.oldWins ? startedAt : undefined });
+  const work = { mistake, live, log, forcedUpTo: options.oldWins ? startedAt : undefined };
   const counts = { ...from.counts };
   let { done, conflictPages } = from;
   let postponed: SettledRevertMerge<Value>[] = [];
@@ -101,9 +100,9 @@ export async function revertChangeSet<Value>(
     );
     if (rows.length > 0) await log.saveConflicts((conflictPages += 1), rows);
   };
-  const settle = async (subjects: readonly RevertSubject<Value>[]): Promise<void> => {
+  const settle = async (subjects: readonly RevertSubject<Value>[], onWrite?: () => void): Promise<void> => {
     await options.beforeBatch(subjects.length, done);
-    const batch = await write(subjects);
+    const batch = await writeBatch(subjects, work, onWrite);
     postponed.push(...batch.filter(({ refusal }) => refusal?.mayPass));
     await report(batch.filter(({ refusal }) => !refusal?.mayPass));
   };
@@ -118,7 +117,7 @@ export async function revertChangeSet<Value>(
   };
 
   for await (const batch of revertSubjectBatches(mistake, done, batchSize)) {
-    await settle(batch.subjects);
+    await settle(batch.subjects, batch.readAhead);
     done = batch.done;
     if (done === mistake.size || postponed.length > MAX_POSTPONED) await retryPostponed();
     if (postponed.length === 0)
@@ -135,24 +134,27 @@ export async function* revertSubjectBatches<Value>(
   readonly subjects: readonly RevertSubject<Value>[];
   readonly done: number;
   readonly lastId: Buffer;
+  /** Begins to read the next batch. Call it just before the longest wait for the live server. */
+  readonly readAhead: () => void;
 }> {
   let next: Promise<readonly RevertSubject<Value>[]> | undefined;
   try {
     for (let done = after, sinceCollected = 0; done < mistake.size;) {
       const batch = await (next ?? mistake.batchAfter(done, size));
       done = batch.at(-1)!.number;
-      // After a turn of the event loop, so that the live server has this batch to work on meanwhile.
-      next =
-        mistake.readsAhead && done < mistake.size
-          ? setImmediate().then(() => mistake.batchAfter(done, size))
-          : undefined;
-      next?.catch(() => undefined); // the next round throws it
+      next = undefined;
+      const readAhead = (): void => {
+        if (!mistake.readsAhead || done >= mistake.size) return;
+        // After a turn of the event loop, so that the caller's command reaches the live server first.
+        next ??= setImmediate().then(() => mistake.batchAfter(done, size));
+        next.catch(() => undefined); // the next round throws it
+      };
       // The buffers of a batch outlive the nursery, and V8 hardly counts their bytes.
       if ((sinceCollected += batch.length) >= COLLECT_EVERY_SUBJECTS) {
         collectGarbageNow();
         sinceCollected = 0;
       }
-      yield { subjects: batch.filter(({ changes }) => changes.length > 0), done, lastId: batch.at(-1)!.id };
+      yield { subjects: batch.filter(({ changes }) => changes.length > 0), done, lastId: batch.at(-1)!.id, readAhead };
     }
   } finally {
     await next?.catch(() => undefined);
@@ -169,6 +171,7 @@ interface BatchWork<Value> {
 async function writeBatch<Value>(
   subjects: readonly RevertSubject<Value>[],
   { mistake, live, log, forcedUpTo }: BatchWork<Value>,
+  onWrite: (() => void) | undefined,
 ): Promise<readonly SettledRevertMerge<Value>[]> {
   const { model } = live;
   const settled = new Map<RevertSubject<Value>, SettledRevertMerge<Value>>();
@@ -189,6 +192,7 @@ async function writeBatch<Value>(
     if (edits.length === 0) break;
 
     const page = await log.saveEdits(model, edits);
+    onWrite?.();
     const results = await live.write(edits, tries);
     const written = edits.filter((_, index) => results[index] === 'written');
     const unsure = edits.filter((_, index) => results[index] === 'unsure');

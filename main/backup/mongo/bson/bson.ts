@@ -245,10 +245,18 @@ const momentAt = (bytes: Buffer, at: number): string => `${int32At(bytes, at + 4
 
 /** Makes a document of fields. */
 export function buildBsonDocument(fields: Iterable<readonly [name: string, field: RawBsonField]>): Buffer {
-  const parts: Buffer[] = [Buffer.alloc(4)];
-  for (const [name, { type, bytes }] of fields) parts.push(Buffer.from([type]), Buffer.from(`${name}\0`), bytes);
-  const document = Buffer.concat([...parts, Buffer.alloc(1)]);
-  document.writeInt32LE(document.length);
+  const all = [...fields];
+  const document = Buffer.allocUnsafe(
+    all.reduce((sum, [name, { bytes }]) => sum + 2 + Buffer.byteLength(name) + bytes.length, SMALLEST_DOCUMENT_BYTES),
+  );
+  let at = document.writeInt32LE(document.length);
+  for (const [name, { type, bytes }] of all) {
+    document[at++] = type;
+    at += document.write(`${name}\0`, at);
+    document.set(bytes, at);
+    at += bytes.length;
+  }
+  document[at] = 0;
   return document;
 }
 
