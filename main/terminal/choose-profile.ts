@@ -148,9 +148,15 @@ function allAnswer({ clock, trouble, redisNodes, mongoMembers }: FleetState): bo
 /** Where Redis has just refused clients, a few more ticks tell an outage from a mistyped password. */
 const MAX_DECISION_MS = 7000;
 
-/** So many ticks read, or an area that cannot be read and says why. */
-function isComplete({ clock, trouble }: FleetState, ticks: number): boolean {
-  return clock.tick >= ticks || (clock.tick >= 1 && [trouble.redis, trouble.mongo].some((each) => each !== null));
+/** So many ticks read, or all areas say why they cannot be read. One that can be read still needs its rates. */
+function isComplete(state: FleetState, ticks: number): boolean {
+  const { clock, trouble } = state;
+  const isTroubled = trouble.redis !== null || trouble.mongo !== null;
+  return clock.tick >= (isTroubled && !isAnyRead(state, ['redis', 'mongo']) ? 1 : ticks);
+}
+
+function isAnyRead(state: FleetState, areas: readonly ('redis' | 'mongo')[]): boolean {
+  return areas.some((area) => state[area] !== null && state.trouble[area] === null);
 }
 
 /**
@@ -165,9 +171,8 @@ export async function readFleetAreas(
 ): Promise<FleetState> {
   const state = await readFleet(session, isEnough, onFirst);
   const troubles = areas.flatMap((area) => state.trouble[area] ?? []);
-  const isAnyRead = areas.some((area) => state[area] !== null && state.trouble[area] === null);
   const [first] = troubles;
-  if (first !== undefined && !isAnyRead) throw fleetReadErrorToAppError(first);
+  if (first !== undefined && !isAnyRead(state, areas)) throw fleetReadErrorToAppError(first);
   for (const trouble of troubles) session.printer.note(t('leftOut', { message: errorWording(trouble) }));
   return state;
 }

@@ -114,6 +114,19 @@ it('figures of servers that cannot be read are an error, never an empty answer',
     assert.match((await run([command, '--profile', 'dark'])).stderr, /يرفض الاتصال[^]*هل الخادم يعمل/, command);
 });
 
+it('Redis has its rates while MongoDB cannot be read', async () => {
+  const home = join(folder, 'half');
+  const [{ host, port }] = (await json('fleet')).redis.nodes;
+  const run = commandRunner(environmentOf(home, join(folder, 'no-lab')), after);
+  const servers = { redis: { seeds: [`${host}:${port}`] }, mongo: { seeds: ['127.0.0.1:1'] } };
+  const profiles = [{ id: 'half', name: 'Half', environment: 'staging', colour: '#aa3344', stores: [], ...servers }];
+  await mkdir(join(home, 'config', 'marsad'), { recursive: true });
+  await writeFile(join(home, 'config', 'marsad', 'profiles.json'), JSON.stringify({ version: 1, profiles }));
+  const { code, stdout, stderr } = await run(['fleet', '--json']);
+  assert.equal(code, 8, stderr);
+  assert.match(stdout, /"opsPerSecond": ?\d/);
+});
+
 describe('reading', () => {
   it('fleet', async () => {
     type Fleet = {
