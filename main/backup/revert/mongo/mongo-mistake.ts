@@ -18,6 +18,7 @@ import { oplogCommandName, type OplogOperation } from '../../mongo/oplog/entries
 import { needsOplogReplay, readCapturedOplogWrites } from '../../mongo/oplog/saved-writes.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { borrowBackupFile } from '../../set/read-file.ts';
+import { idleWorkerThreads } from '../../workers/spare-workers.ts';
 import type { ChangeToRevert, RevertSubject, LaterWritesByField, RevertChangeSet } from '../merge.ts';
 import { ROOT_FIELD_PATH, pathsOverlap, type FieldPath } from '../paths.ts';
 import { matchesRevertRule, type MongoRevertRule, type MongoRevertSelection } from '../selection.ts';
@@ -95,6 +96,7 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer> {
 
   /** Call it once, before anything else. Throws `unsupported` for a collection that cannot be merged, unless it is only looked at. */
   async load({ isHistory = false } = {}): Promise<void> {
+    await idleWorkerThreads.endAll();
     await this.#findSelected(isHistory);
     for (const number of this.#affected.keys()) await this.#loadBackup(this.#collections.all[number]);
     await this.#reader.read((operation) => this.#take(operation));

@@ -22,6 +22,7 @@ import { openOplogSlice, type OpenOplogSlice, type PlannedOplogSlice } from '../
 import { buildOplogSliceHeader } from '../../../backup/set/manifest-figures.ts';
 import type { MongodumpManifest, Manifest, UnreadableNamespace } from '../../../backup/set/manifest.ts';
 import { backupFileFault, verifyBackupSet } from '../../../backup/verify-set.ts';
+import { idleWorkerThreads } from '../../../backup/workers/spare-workers.ts';
 import { readInternalNamespaces } from '../../../mongo/own-names.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { withPrimaryClient, withMongoErrors } from '../../mongo/primary.ts';
@@ -46,6 +47,9 @@ import { reapplyBackupOplog } from './own-oplog.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { planMongoPitr } from '../../../backup/recovery/planner.ts';
 import { hashOplogEntry } from '../../../backup/mongo/oplog/lineage.ts';
+
+/** With more the heap grows to its full size, and the idle workers that verified the slices should not add their memory to it. */
+const MANY_OPERATIONS = 50_000;
 
 /** The form says it where the moment is typed. */
 const OF_MOMENT = { field: 'until' } as const;
@@ -264,6 +268,7 @@ async function replayFrom(context: StepContext, data: RestorePlanData, replayOf:
   const isWanted = (database: string): boolean =>
     data.mongo!.databases.includes(database) || (everyDatabase && !own.hasDatabase(database));
   await recordReplayDatabases(context, [...found.databases].filter(isWanted));
+  if (found.operations > MANY_OPERATIONS) await idleWorkerThreads.endAll();
   let operations = from?.operations ?? 0;
   const collections = await replayOplog({
     client,
