@@ -154,12 +154,13 @@ export async function backupBench({
       backupRevertRunbook,
     ],
   ]);
+  const scratch = createScratchTargets({ cacheFolder: join(dataFolder, 'cache'), clock });
   const contextOf = (_profileId: string, signal: AbortSignal): RunbookContext => ({
     profile,
     redis,
     mongo: mongoAccess,
     backups: catalogue,
-    scratch: createScratchTargets({ cacheFolder: join(dataFolder, 'cache'), clock }),
+    scratch,
     passwords: createPasswordFiles(join(dataFolder, 'passwords')),
     clock,
     operator: 'tester',

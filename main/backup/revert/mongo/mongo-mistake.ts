@@ -226,7 +226,7 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer> {
       affected.options = definition.options;
     }
     // It starts while the backup is read. Whoever uses it hears of a failure.
-    if (needsServer) this.#server().catch(() => undefined);
+    if (needsServer) this.#server(() => Promise.resolve()).catch(() => undefined);
   }
 
   #requireInPlace(): void {

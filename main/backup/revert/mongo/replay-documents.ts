@@ -10,8 +10,14 @@ import { withoutIcuVersion } from '../../mongo/collections/metadata.ts';
 import { PendingOplogWrites } from '../../mongo/restore/pending-writes.ts';
 import type { IndexedWrite } from '../write-index.ts';
 
-/** Starts the server when it is first needed. Work that stores nothing may be given the live one instead. */
-export type TemporaryMongo = (work?: { readonly stores: true }) => Promise<MongoClient>;
+/**
+ * Starts the server when it is first needed. Work that stores nothing may be given the live one instead. `work` is repeated while the
+ * server does not answer.
+ */
+export type TemporaryMongo = <Result>(
+  work: (client: MongoClient) => Promise<Result>,
+  options?: { readonly stores: true },
+) => Promise<Result>;
 
 export interface DocumentReplayJob {
   readonly container: string;
@@ -53,15 +59,17 @@ export async function replayDocuments(
         (bytes += updates.slice(0, MAX_STAGES).reduce((sum, { length }) => sum + length, document!.length)) <=
         MAX_COMMAND_BYTES,
     );
-    await (fitting.length > 0
-      ? applyTogether(await server(), fitting)
-      : applyAlone(await server({ stores: true }), open[0]!));
+    await (fitting.length > 0 ? applyTogether(server, fitting) : applyAlone(server, open[0]!));
   }
   return all.map(({ document }) => document);
 }
 
+function aggregate(server: TemporaryMongo, command: Document): Promise<readonly Buffer[]> {
+  return server((client) => readRawCursorDocuments(client, WORK.database, { aggregate: 1, ...command }));
+}
+
 /** The documents become the fields of one, so a single stage applies an update to each of them, and nothing is stored. */
-async function applyTogether(client: MongoClient, group: readonly Pending[]): Promise<void> {
+async function applyTogether(server: TemporaryMongo, group: readonly Pending[]): Promise<void> {
   const diffs: (readonly [string, RawBsonField])[][] = [];
   for (const [index, { updates }] of group.entries())
     for (const [stage, update] of updates.splice(0, MAX_STAGES).entries())
@@ -75,18 +83,22 @@ async function applyTogether(client: MongoClient, group: readonly Pending[]): Pr
       $_internalApplyOplogUpdate: { oplogUpdate: { $v: 2, diff: rawBsonDocument(buildBsonDocument(diff)) } },
     })),
   ];
-  const [result] = await readRawCursorDocuments(client, WORK.database, { aggregate: 1, pipeline });
+  const [result] = await aggregate(server, { pipeline });
   for (const [name, { bytes }] of eachBsonField(result!)) group[Number(name.slice(1))]!.document = bytes;
 }
 
 /** For a document that does not fit into one command together with its updates. */
-async function applyAlone(client: MongoClient, pending: Pending): Promise<void> {
-  const [writes, id] = [new PendingOplogWrites(true), requireDocumentId(pending.document!)];
-  writes.add({ op: 'i', id, o: pending.document! });
-  writes.add({ op: 'u', id, o: pending.updates.shift()! });
-  await client.db(WORK.database).collection(WORK.name).deleteMany({});
-  if ((await writes.send(client, WORK)) > 0) throw appError('unsupported', 'revert.not-replayed');
-  pending.document = (await readRawCursorDocuments(client, WORK.database, { find: WORK.name }))[0]!;
+async function applyAlone(server: TemporaryMongo, pending: Pending): Promise<void> {
+  const update = pending.updates.shift()!;
+  const apply = async (client: MongoClient): Promise<Buffer> => {
+    const [writes, id] = [new PendingOplogWrites(true), requireDocumentId(pending.document!)];
+    writes.add({ op: 'i', id, o: pending.document! });
+    writes.add({ op: 'u', id, o: update });
+    await client.db(WORK.database).collection(WORK.name).deleteMany({});
+    if ((await writes.send(client, WORK)) > 0) throw appError('unsupported', 'revert.not-replayed');
+    return (await readRawCursorDocuments(client, WORK.database, { find: WORK.name }))[0]!;
+  };
+  pending.document = await server(apply, { stores: true });
 }
 
 /** Those of the documents that match. */
@@ -104,11 +116,7 @@ export async function matchingDocuments(
       .slice(from)
       .filter(({ length }, index) => (bytes += length) <= MAX_COMMAND_BYTES || index === 0);
     const pipeline = [{ $documents: { $literal: group.map(rawBsonDocument) } }, { $match: filter }];
-    for (const match of await readRawCursorDocuments(await server(), WORK.database, {
-      aggregate: 1,
-      pipeline,
-      ...(collation && { collation }),
-    }))
+    for (const match of await aggregate(server, { pipeline, ...(collation && { collation }) }))
       found.add(match.toString('latin1'));
     from += group.length;
   }

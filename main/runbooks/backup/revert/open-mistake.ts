@@ -117,10 +117,14 @@ export async function withTemporaryMongo<Result>(
 ): Promise<Result> {
   let opening: Promise<ScratchTarget> | undefined;
   const isInstalled = (await installedMongoVersion(scratch)) !== null;
-  const server: TemporaryMongo = async (work) =>
-    !isInstalled && !work?.stores
-      ? mongo!.client()
-      : (await (opening ??= scratch.open({ mongo: true, redis: false, signal, onWaiting }))).mongo!.client();
+  const server: TemporaryMongo = async (work, options) => {
+    if (!isInstalled && !options?.stores) return retryReadAfterElection(() => work(mongo!.client()), signal);
+    const target = await (opening ??= scratch.open({ mongo: true, redis: false, signal, onWaiting }));
+    // It has no elections, but on a busy machine it may miss the driver's timeouts.
+    return withMongoErrors(errorPart('server.temporary'), () =>
+      retryReadAfterElection(() => work(target.mongo!.client()), signal),
+    );
+  };
   try {
     return await withMongoErrors(errorPart('server.primary'), () => use(server));
   } finally {
