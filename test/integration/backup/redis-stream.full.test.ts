@@ -10,6 +10,7 @@ import type { RedisProcess } from '../../../main/lab/servers/redis-process.ts';
 import { findRedisRestorePoint } from '../../../shared/backups/redis-coverage.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
+import { commandCalls } from '../../fixtures/command-calls.ts';
 import { promoteReplica } from '../../fixtures/faults.ts';
 import { redisFollowing, type RedisFollowing } from '../../fixtures/backup/redis-following.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
@@ -128,9 +129,7 @@ describe('the replication stream of Redis', { concurrency: 3 }, () => {
     await setup.nodes[0]!.restart();
     // Reading the counter is one more INFO, so only the others' calls count.
     let own = 0;
-    await waitFor(
-      async () => Number(/info:calls=(\d+)/.exec(await primary!.info('commandstats'))?.[1]) - (own += 1) > 20,
-    );
+    await waitFor(async () => (await commandCalls(primary!, 'info')) - (own += 1) > 20);
     await sentinel!.call('SENTINEL', 'REMOVE', setup.name);
     await sentinel!.call('SENTINEL', 'MONITOR', setup.name, '127.0.0.1', setup.nodes[1]!.port, 1);
     await replica!.set('a', '<after>');

@@ -14,6 +14,7 @@ import type { Session } from '../../../main/fleet/session.ts';
 import type { RedisClusterHandle } from '../../../main/lab/servers/redis-cluster.ts';
 import type { RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
 import { isBetweenBursts } from '../../../main/terminal/choose-profile.ts';
+import { commandCalls } from '../../fixtures/command-calls.ts';
 import { promoteReplica } from '../../fixtures/faults.ts';
 import { testFleet, type TestFleet } from '../../fixtures/fleets.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -63,8 +64,7 @@ async function watching<Result>(work: () => Promise<Result>): Promise<Result> {
 async function infoCalls(node: RedisNodeHandle): Promise<number> {
   const client = node.connect();
   try {
-    const stats = String(await client.call('INFO', 'commandstats'));
-    return Number(/cmdstat_info:calls=(\d+)/.exec(stats)?.[1] ?? 0);
+    return await commandCalls(client, 'info');
   } finally {
     client.disconnect();
   }

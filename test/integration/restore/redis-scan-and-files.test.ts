@@ -9,6 +9,7 @@ import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { Cluster, type Redis } from 'ioredis';
 import { encodeRespCommands } from '../../../main/redis/wire/resp.ts';
 import type { AppError } from '../../../shared/errors.ts';
+import { commandCalls } from '../../fixtures/command-calls.ts';
 import { testServers, type TestNodeOptions } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { contentOf } from '../../prove/databases/redis-content.ts';
@@ -100,8 +101,8 @@ test('a scan of a cluster holds every lasting key once while its tables shrink, 
 
   const runId = await bench.start('backup.take', { redisBy: 'scan', rate: '0.3' });
   await waitFor(async () => {
-    const stats = await Promise.all(nodes.map((node) => node.info('commandstats')));
-    return stats.some((text) => Number(/cmdstat_dump:calls=(\d+)/.exec(text)?.[1]) > 1900);
+    const dumps = await Promise.all(nodes.map((node) => commandCalls(node, 'dump')));
+    return dumps.some((calls) => calls > 1900);
   });
   await churn(`'DEL', KEYS[1] .. i`);
   assertDone(await bench.engine.settled(runId));

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { cacheTotals } from '../../../shared/readings/cache-totals.ts';
+import { commandCalls } from '../../fixtures/command-calls.ts';
 import { PROFILE_ID as profileId, runRunbook, startConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -22,8 +23,7 @@ const consoleIn = (name: string) =>
   });
 const send = (count: number, command: (index: number) => string[]) =>
   redis.pipeline(Array.from({ length: count }, (_, index) => command(index))).exec();
-const callsOf = async (name: string): Promise<number> =>
-  Number(new RegExp(`^cmdstat_${name}\\S*?:calls=(\\d+)`, 'm').exec(await redis.info('commandstats'))?.[1] ?? 0);
+const callsOf = (name: string): Promise<number> => commandCalls(redis, name);
 
 await send(KEYS, (index) => ['set', `cart:${index}`, 'x']);
 const [watcher, worker] = [await consoleIn('watcher'), await consoleIn('worker')];
