@@ -58,6 +58,16 @@ test('the next file has the same process, without the variables of the last', as
   assert.partialDeepStrictEqual(results, [{ status: 'passed' }, { status: 'passed', name: results[0]!.name }]);
 });
 
+test('the hooks of a `describe` apply to its tests alone', async () => {
+  const results = await run([
+    `import { before, describe } from 'node:test'; describe('a', () => { before(fail); test('inside', () => {}) }); test('outside', () => {});`,
+  ]);
+  assert.partialDeepStrictEqual(results, [
+    { name: 'inside', status: 'failed' },
+    { name: 'outside', status: 'passed' },
+  ]);
+});
+
 test('every test belongs to exactly one suite', async () => {
   const long = ['long', 'full'].join(' @'); // written out, it would take this file to the full suite
   const source = `test('plain', () => {}); test('${long}', (t) => t.test('part', () => {}));`;

@@ -10,7 +10,7 @@ import type { RedisProcess } from '../../../main/lab/servers/redis-process.ts';
 import { findRedisRestorePoint } from '../../../shared/backups/redis-coverage.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import { commandCalls } from '../../fixtures/command-calls.ts';
+import { commandCalls } from '../../fixtures/network/command-calls.ts';
 import { promoteReplica } from '../../fixtures/faults.ts';
 import { redisFollowing, type RedisFollowing } from '../../fixtures/backup/redis-following.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
@@ -49,7 +49,7 @@ async function wordsAt(following: RedisFollowing, atMs: number): Promise<string[
   return [...text.matchAll(/<(\w+)>/g)].map(([, word]) => word!);
 }
 
-describe('the replication stream of Redis', { concurrency: 3 }, () => {
+describe('the replication stream of Redis', () => {
   it('is saved from a single server, resumed after a pause, and begun anew after an overrun', async (t) => {
     const servers = await serversOf(t);
     const server = await servers.redisNode({ password: 'secret', settings: { 'repl-backlog-size': '16384' } });

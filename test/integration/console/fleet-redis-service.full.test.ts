@@ -68,7 +68,7 @@ const FAULTS = [
   ['NOPERM', 'ACL SETUSER shop -set', 'ACL SETUSER shop +set'],
 ] as const;
 
-describe('Redis and its clients', { concurrency: true }, () => {
+describe('Redis and its clients', () => {
   for (const [code, fault, repair] of FAULTS)
     test(`the board names ${code} for as long as the application gets it`, async () => {
       const node = await servers.redisNode({ users: [SHOP] });

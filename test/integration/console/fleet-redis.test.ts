@@ -14,7 +14,7 @@ import type { Session } from '../../../main/fleet/session.ts';
 import type { RedisClusterHandle } from '../../../main/lab/servers/redis-cluster.ts';
 import type { RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
 import { isBetweenBursts } from '../../../main/terminal/choose-profile.ts';
-import { commandCalls } from '../../fixtures/command-calls.ts';
+import { commandCalls } from '../../fixtures/network/command-calls.ts';
 import { promoteReplica } from '../../fixtures/faults.ts';
 import { testFleet, type TestFleet } from '../../fixtures/fleets.ts';
 import { testServers } from '../../fixtures/servers.ts';

@@ -9,7 +9,7 @@ import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { Cluster, type Redis } from 'ioredis';
 import { encodeRespCommands } from '../../../main/redis/wire/resp.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import { commandCalls } from '../../fixtures/command-calls.ts';
+import { commandCalls } from '../../fixtures/network/command-calls.ts';
 import { testServers, type TestNodeOptions } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { contentOf } from '../../prove/databases/redis-content.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { cacheTotals } from '../../../shared/readings/cache-totals.ts';
-import { commandCalls } from '../../fixtures/command-calls.ts';
+import { commandCalls } from '../../fixtures/network/command-calls.ts';
 import { PROFILE_ID as profileId, runRunbook, startConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
