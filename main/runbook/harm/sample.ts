@@ -3,6 +3,7 @@
 import { AppError } from '../../../shared/errors.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Wording } from '../../../shared/text.ts';
+import { isMongoDriverError } from '../../connect/server-error.ts';
 import type { ReadingOutcome } from '../../fleet/area-reader.ts';
 import type { PollTick } from '../../fleet/areas/area.ts';
 import { initialFleetState, applyPollToFleetState, withFleetProblems } from '../../fleet/state.ts';
@@ -73,7 +74,7 @@ export async function toReadingOutcome<Reading>(reading: Promise<Reading>): Prom
 
 /** For `catch`: a server that refuses a question or does not answer has no figure. */
 export function nullIfUnreadable(error: unknown): null {
-  if (error instanceof AppError || (error instanceof Error && error.name.startsWith('Mongo'))) return null;
+  if (error instanceof AppError || isMongoDriverError(error)) return null;
   throw error;
 }
 

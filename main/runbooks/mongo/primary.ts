@@ -5,6 +5,7 @@ import type { Document, MongoClient } from 'mongodb';
 import { isCancelled } from '../../../shared/errors.ts';
 import { joinWordings, text, type Wording } from '../../../shared/text.ts';
 import { hasMajority } from '../../backup/mongo/copy/moment.ts';
+import { isMongoDriverError } from '../../connect/server-error.ts';
 import { toMongoError } from '../../mongo/errors.ts';
 import type { MemberName } from '../../mongo/member-name.ts';
 import { MARSAD_DATABASE } from '../../mongo/mongo-access.ts';
@@ -22,8 +23,7 @@ export async function withMongoErrors<Result>(where: string | Wording, work: () 
   try {
     return await work();
   } catch (error) {
-    const isOfDriver = error instanceof Error && error.name.startsWith('Mongo');
-    throw isOfDriver && !isCancelled(error) ? toMongoError(error, where) : error;
+    throw isMongoDriverError(error) && !isCancelled(error) ? toMongoError(error, where) : error;
   }
 }
 
