@@ -47,6 +47,8 @@ export interface MongoAccessOptions extends MongoAuthSecrets {
   readonly tunnel?: Tunnel | null;
   readonly lifetime: Lifetime;
   readonly clock: Clock;
+  /** Raises every shorter timeout of a reading or of the driver to this. */
+  readonly minTimeoutMs?: number;
   /** How PEM files are read; default: from disk. */
   readonly readFile?: ReadFile;
 }
@@ -59,7 +61,7 @@ const CONNECT_MS = 5000;
 
 /** Connects when first asked. */
 export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
-  const { target, known = {}, tunnel = null, lifetime, clock, readFile } = options;
+  const { target, known = {}, tunnel = null, lifetime, clock, readFile, minTimeoutMs = 0 } = options;
   const credentials = options.credentials ?? options.awsKeys;
   const own = lifetime.child('mongo');
   const addresses = new MemberAddresses(target.addressMap);
@@ -84,7 +86,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   ready.catch(() => undefined); // whoever waits for it hears
   let loaded: MongoClientSettings | undefined;
   const settings = (): MongoClientSettings => {
-    loaded ??= mongoClientSettings(target, options, readFile);
+    loaded ??= mongoClientSettings(target, options, readFile, minTimeoutMs);
     return needsProxy() ? withProxySettings(loaded, proxy.place) : loaded;
   };
   const poller = new ReplicaSetPoller({
@@ -131,7 +133,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     // A program may take longer than a tick waits for a member.
     if (!hasRead && credentials) await credentials.current();
     running ??= poller
-      .read(timeoutMs ?? (hasRead ? READ_TIMEOUT_MS : FIRST_READ_TIMEOUT_MS))
+      .read(Math.max(minTimeoutMs, timeoutMs ?? (hasRead ? READ_TIMEOUT_MS : FIRST_READ_TIMEOUT_MS)))
       .catch((error: unknown) => {
         throw tunnel?.trouble ?? credentials?.causeOf(error) ?? error; // the driver only knows that its connections end
       })

@@ -54,6 +54,8 @@ export interface RedisAccessOptions {
   readonly clock: Clock;
   /** Of a Prometheus that may know the nodes; null while none is set. */
   readonly prometheus?: (() => string | null) | undefined;
+  /** Raises every shorter timeout of a reading or a command to this. */
+  readonly minTimeoutMs?: number;
   /** See the poller. */
   readonly limits?: NodePollerOptions['limits'];
   /** How PEM files are read; default: from disk. */
@@ -78,7 +80,7 @@ const READ_ONLY: WriteGuard = {
 /** Connects when first asked. Everything it opens ends with `lifetime`. */
 export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
   const { target, known = {}, password, sentinelPassword, tunnel = null, lifetime, clock, readFile } = options;
-  const { credentials } = options;
+  const { credentials, minTimeoutMs = 0 } = options;
   let tlsOptions: TlsMaterial | undefined;
   const tls = (): TlsMaterial | null =>
     target.tls === undefined ? null : (tlsOptions ??= loadTlsOptions(target.tls, readFile));
@@ -99,7 +101,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
       tunnel,
     };
   };
-  const settings = (): NodeConnectionSettings => ({ ...login(), clock, safety: READ_ONLY });
+  const settings = (): NodeConnectionSettings => ({ ...login(), clock, minTimeoutMs, safety: READ_ONLY });
   const sentinelSettings = (): NodeConnectionSettings => ({ ...login(sentinelNodeId('')), clock, safety: READ_ONLY });
   const own = lifetime.child('redis');
   const exported = options.prometheus && new RedisExporterCache(options.prometheus, clock);
@@ -141,7 +143,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     const timeoutMs = options.timeoutMs ?? (hasRead ? READ_TIMEOUT_MS : FIRST_READ_TIMEOUT_MS);
     const isUnderWay = running !== undefined;
     running ??= poller
-      .read(timeoutMs, isExact)
+      .read(Math.max(timeoutMs, minTimeoutMs), isExact)
       .catch((error: unknown) => {
         throw tunnel?.trouble ?? credentials?.causeOf(error) ?? error; // while it opens, nodes only seem to be silent
       })
@@ -197,7 +199,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     const name = run === null || run.connectionName === null ? {} : { name: run.connectionName };
     const owner = run === null ? own : run.lifetime;
     const actors = new NodeCommandConnections((place, nodeId) =>
-      openNodeConnection(place, { ...login(nodeId), ...name, database, clock, safety }, owner),
+      openNodeConnection(place, { ...login(nodeId), ...name, database, clock, minTimeoutMs, safety }, owner),
     );
     if (run === null && database === 0) watchers = actors;
 

@@ -7,7 +7,9 @@ import { join } from 'node:path';
 import lockfile from 'proper-lockfile';
 import type { Clock } from '../../shared/clock.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
+import { appError } from '../kit/app-error.ts';
 import { removePath } from '../kit/platform/files.ts';
+import { mayProcessBeAlive } from '../kit/process/process-identity.ts';
 import { readLabRecord, removeLab } from '../lab/lab-folder.ts';
 import type { Lab } from '../lab/lab.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
@@ -29,6 +31,8 @@ export interface ScratchCapacity {
 export interface ScratchTarget {
   readonly redis: RedisAccess | null;
   readonly mongo: MongoAccess | null;
+  /** The error to report for work that failed, before `close`. If a server has exited, the work's own would blame "the primary". */
+  causeOf(error: unknown): unknown;
   /** Ends the servers and removes their folder. A second call does nothing. */
   close(): Promise<void>;
 }
@@ -71,6 +75,8 @@ const LOOK_EVERY_MS = 500;
 const WANTED_FILE = '../scratch-wanted';
 const WANTED_MS = 3000;
 const STALE_MS = 10_000;
+/** They share this machine's disk and processors, so a silence of seconds is no failure, and there is no other server to turn to. */
+const MIN_TIMEOUT_MS = 60_000;
 const WORK_KEPT_MS = 86_400_000;
 /** Leaves a part of the free memory to the rest of the machine. */
 const REDIS_SHARE = 0.7;
@@ -112,9 +118,15 @@ export function createScratchTargets({
       ...(onFolder && { onFolder }),
       signal,
     });
-    if (onWanted)
-      for (const { pid } of (await readLabRecord(lab.folder))?.servers ?? []) await lowerProcessPriority(pid);
-    return connect(lab, clock);
+    const servers = (await readLabRecord(lab.folder))?.servers ?? [];
+    if (onWanted) for (const { pid } of servers) await lowerProcessPriority(pid);
+    return {
+      ...(await connect(lab, clock)),
+      causeOf: (cause) =>
+        signal.aborted || servers.every(mayProcessBeAlive)
+          ? cause
+          : appError('unreachable', 'backup.temporary-server-exited', {}, { cause }),
+    };
   }
 
   return {
@@ -166,22 +178,23 @@ export function createScratchTargets({
   };
 }
 
-async function connect(lab: Lab, clock: Clock): Promise<ScratchTarget> {
+async function connect(lab: Lab, clock: Clock): Promise<Omit<ScratchTarget, 'causeOf'>> {
   const { createRedisAccess } = await import('../redis/create-redis-access.ts');
   const { createMongoAccess } = await import('../mongo/create-mongo-access.ts');
   const { redis, mongo } = lab.profile;
   const lifetime = new Lifetime('scratch');
+  const options = { lifetime, clock, minTimeoutMs: MIN_TIMEOUT_MS };
   const anything = (): void => undefined;
   return {
     redis: redis
-      ? createRedisAccess({ target: redis, lifetime, clock }).forRun({
+      ? createRedisAccess({ ...options, target: redis }).forRun({
           lifetime,
           connectionName: null,
           permit: anything,
           confirm: () => Promise.resolve(),
         })
       : null,
-    mongo: mongo ? createMongoAccess({ target: mongo, lifetime, clock }).forRun({ lifetime, permit: anything }) : null,
+    mongo: mongo ? createMongoAccess({ ...options, target: mongo }).forRun({ lifetime, permit: anything }) : null,
     close: async () => {
       await lifetime.dispose();
       await lab.stop();

@@ -52,11 +52,13 @@ export function mongoClientSettings(
   target: MongoTarget,
   parts: MongoAuthSecrets,
   readFile?: ReadFile,
+  minTimeoutMs = 0,
 ): MongoClientSettings {
+  const timeoutMs = Math.max(5000, minTimeoutMs);
   const common: MongoClientOptions = {
     appName: 'marsad',
-    serverSelectionTimeoutMS: 5000,
-    connectTimeoutMS: 5000,
+    serverSelectionTimeoutMS: timeoutMs,
+    connectTimeoutMS: timeoutMs,
     minPoolSize: 0,
     maxIdleTimeMS: 60_000,
     ...(target.tls === undefined ? {} : { tls: true, ...loadTlsOptions(target.tls, readFile) }),

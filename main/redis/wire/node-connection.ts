@@ -35,6 +35,8 @@ export interface WriteGuard {
 export interface NodeConnectionSettings extends RedisClientSettings {
   readonly clock: Clock;
   readonly safety: WriteGuard;
+  /** Raises every shorter timeout to this. */
+  readonly minTimeoutMs?: number;
 }
 
 export interface SendCommandsOptions {
@@ -62,7 +64,7 @@ export function openNodeConnection(
   settings: NodeConnectionSettings,
   lifetime: Lifetime,
 ): NodeConnection {
-  const { clock, safety } = settings;
+  const { clock, safety, minTimeoutMs = 0 } = settings;
   let opening: Promise<Redis> | undefined;
   let client: Redis | undefined;
   let isClosed = false;
@@ -167,9 +169,10 @@ export function openNodeConnection(
 
   async function send(
     commands: readonly RedisCommand[],
-    { timeoutMs, signal }: SendCommandsOptions,
+    { timeoutMs: askedMs, signal }: SendCommandsOptions,
   ): Promise<(RedisBufferReply | AppError)[]> {
     if (commands.length === 0) return [];
+    const timeoutMs = Math.max(askedMs, minTimeoutMs);
     const exchanged = exchange(commands);
     try {
       return await withTimeout(exchanged, { clock, timeoutMs, signal, late: () => timeoutError(endpoint, timeoutMs) });

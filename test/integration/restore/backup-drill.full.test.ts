@@ -15,6 +15,7 @@ import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import type { IncidentState } from '../../../shared/model/alerting/incident.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
+import { onTemporaryServers, stallTemporaryServers } from '../../fixtures/backup/temporary-servers.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
@@ -137,6 +138,28 @@ test('an encrypted set is drilled with its passphrase, and not without', async (
   assert.equal((await sealed.catalogue.list())[0]?.drill?.ok, true);
   const without = await backupBench({ ...options, dataFolder });
   await assert.rejects(without.run('backup.drill', { set: id }), { code: 'denied' });
+});
+
+for (const what of ['redis', 'mongo'])
+  test(`a drill waits for a temporary server that stalls: ${what}`, async (t) => {
+    const own = await backupBench({ dataFolder: await servers.newFolder(), lifetime: servers.lifetime, ...target });
+    const { id } = await own.take({ what });
+    const opened = stallTemporaryServers(t, own.context.scratch);
+    assertDone(await own.run('backup.drill', { set: id }));
+    assert.equal(opened.mock.callCount(), 1);
+  });
+
+test('a temporary server that exits is named as the cause, and the set gets no verdict', async (t) => {
+  const own = await backupBench({ dataFolder: await servers.newFolder(), lifetime: servers.lifetime, ...target });
+  const { id } = await own.take({ what: 'redis' });
+  onTemporaryServers(t, own.context.scratch, async (pid) => {
+    process.kill(pid, 'SIGKILL');
+    await waitFor(() => (assert.throws(() => process.kill(pid, 0)), true));
+  });
+  const { run } = await own.run('backup.drill', { set: id });
+  assert.equal(run.error?.text?.key, 'backup.temporary-server-exited');
+  assert.equal((await own.catalogue.list())[0]?.drill, null);
+  assert.deepEqual(await leftOf(own), []);
 });
 
 test('a console that is killed takes the servers of its drill along', async () => {

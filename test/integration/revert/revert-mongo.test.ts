@@ -5,13 +5,14 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { zstdDecompressSync } from 'node:zlib';
-import { BSON, Decimal128, Long, MongoClient, Timestamp, type Document } from 'mongodb';
+import { BSON, Decimal128, Long, Timestamp, type Document } from 'mongodb';
 import { createLiveDocumentAccess } from '../../../main/backup/revert/mongo/live-documents.ts';
 import { createBackupTimelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import { previewOfRevert, readRevertConflicts } from '../../../main/features/timeline/revert.ts';
 import { valueHistory } from '../../../main/features/timeline/value-history.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { revertParamsForEvents } from '../../../shared/timeline/marks.ts';
+import { stallTemporaryServers } from '../../fixtures/backup/temporary-servers.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, backupBench } from '../backup-bench.ts';
 
@@ -264,17 +265,7 @@ test('a temporary server that stalls does not fail the revert @full', async (t) 
   const stalls = named('stalls');
   await stalls.insertOne({ _id: 1, price: 5 });
   const window = await windowOf(() => stalls.updateOne({ _id: 1 }, { $set: { price: 0 } }));
-  const { scratch } = bench.context;
-  const { open } = scratch;
-  const opened = t.mock.method(scratch, 'open', async (options) => {
-    const target = await open(options);
-    const other = new MongoClient(`mongodb://${target.mongo.client().options.hosts[0]}/`);
-    const { pid } = await other.db('admin').command({ serverStatus: 1 });
-    await other.close();
-    process.kill(pid, 'SIGSTOP');
-    target.mongo.client().once('topologyClosed', () => process.kill(pid, 'SIGCONT')); // the driver has given up
-    return target;
-  });
+  const opened = stallTemporaryServers(t, bench.context.scratch);
   assertDone(await bench.run('backup.revert', window));
   assert.equal(opened.mock.callCount(), 1);
   assert.deepEqual(await all('stalls'), [{ _id: 1, price: 5 }]);

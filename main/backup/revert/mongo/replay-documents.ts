@@ -11,8 +11,8 @@ import { PendingOplogWrites } from '../../mongo/restore/pending-writes.ts';
 import type { IndexedWrite } from '../write-index.ts';
 
 /**
- * Starts the server when it is first needed. Work that stores nothing may be given the live one instead. `work` is repeated while the
- * server does not answer.
+ * Starts the server when it is first needed. Work that stores nothing may be given the live one instead, and is then repeated after
+ * an election.
  */
 export type TemporaryMongo = <Result>(
   work: (client: MongoClient) => Promise<Result>,

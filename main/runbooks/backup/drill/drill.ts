@@ -257,8 +257,9 @@ async function restoreAndCompare(
     };
   };
   try {
-    const drilled = await attempt().catch((error: unknown): Drilled => {
+    const drilled = await attempt().catch((thrown: unknown): Drilled => {
       if (signal.aborted) throw signal.reason;
+      const error = 'causeOf' in servers ? servers.causeOf(thrown) : thrown;
       // Servers with settings and clients of their own can also cause a conflict, or lack a feature.
       if (!(error instanceof AppError) || !(named ? error.code === 'damaged' : FAULTS_OF_THE_SET.has(error.code)))
         throw error;

@@ -36,7 +36,7 @@ export function isPartialDrillRestore(inside: StepContext): boolean {
 const PARAMETERS = { what: 'all', mode: 'beside', redisConflict: 'replace' } as const;
 
 /** Scratch servers, or those that the user has named. */
-export interface DrillServers extends ScratchTarget, Pick<RunbookContext, 'profile'> {}
+export interface DrillServers extends Pick<ScratchTarget, 'redis' | 'mongo'>, Pick<RunbookContext, 'profile'> {}
 
 interface DrilledCopy {
   readonly set: string;

@@ -3,7 +3,7 @@
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import type { ScratchServerKinds } from '../../../scratch/scratch-targets.ts';
+import type { ScratchServerKinds, ScratchTarget } from '../../../scratch/scratch-targets.ts';
 import type { DrillServers } from './scratch.ts';
 
 const LOOK_EVERY_MS = 1000;
@@ -15,7 +15,7 @@ export async function startDrillServers(
   context: StepContext,
   kinds: ScratchServerKinds,
   stop: AbortController,
-): Promise<DrillServers> {
+): Promise<DrillServers & ScratchTarget> {
   context.note(text('drill.starting'));
   const scratch = await context.scratch.open({
     ...kinds,
@@ -26,6 +26,7 @@ export async function startDrillServers(
   return {
     ...scratch,
     profile: context.profile,
+    causeOf: (error) => (stop.signal.aborted ? stop.signal.reason : scratch.causeOf(error)),
     async close() {
       stop.abort();
       await watching;

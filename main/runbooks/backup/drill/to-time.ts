@@ -107,6 +107,8 @@ async function restoreTo(context: StepContext, atMs: number, kinds: ScratchServe
     const [first] = [...incompleteNamespaces(inside), ...(redis?.differences ?? [])];
     if (first !== undefined) throw appError('damaged', 'drill.time-differs', { moment: formatUtcTime(atMs), first });
     return redis?.compared.keys ?? 0;
+  } catch (error) {
+    throw servers.causeOf(error);
   } finally {
     await servers.close();
   }

@@ -113,6 +113,8 @@ export async function compareMongoReplay(
         ...extra.map((each) => errorPart('backup.only-in-replay', { where: namespaceOf(each) })),
       ],
     };
+  } catch (error) {
+    throw servers.causeOf(error);
   } finally {
     await servers.close();
   }

@@ -29,6 +29,8 @@ export async function withScratchMongoRestore<Result>(
       if (step.kind === 'act' && STEPS.has(step.id)) await step.act(inside);
     }
     return await use(inside);
+  } catch (error) {
+    throw scratch.causeOf(error);
   } finally {
     await scratch.close();
   }

@@ -120,10 +120,7 @@ export async function withTemporaryMongo<Result>(
   const server: TemporaryMongo = async (work, options) => {
     if (!isInstalled && !options?.stores) return retryReadAfterElection(() => work(mongo!.client()), signal);
     const target = await (opening ??= scratch.open({ mongo: true, redis: false, signal, onWaiting }));
-    // It has no elections, but on a busy machine it may miss the driver's timeouts.
-    return withMongoErrors(errorPart('server.temporary'), () =>
-      retryReadAfterElection(() => work(target.mongo!.client()), signal),
-    );
+    return withMongoErrors(errorPart('server.temporary'), () => work(target.mongo!.client()));
   };
   try {
     return await withMongoErrors(errorPart('server.primary'), () => use(server));

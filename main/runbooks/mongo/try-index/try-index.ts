@@ -111,6 +111,8 @@ async function tryOut(context: StepContext, data: TryData) {
       ? text(times >= 1.2 ? 'tried.faster' : 'tried.same', { times, before: without.tookMs, after: withIt.tookMs })
       : text('tried.unused');
     return uncopied.length === 0 ? result : text('tried.incomplete', { names: uncopied.join(', ') });
+  } catch (error) {
+    throw scratch.causeOf(error);
   } finally {
     await scratch.close();
   }
