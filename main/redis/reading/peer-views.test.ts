@@ -39,7 +39,7 @@ const CUT = 'master - 99 1 1 disconnected 5-9';
 const SUSPECTED = 'master,fail? - 99 1 1 disconnected 5-9';
 const FAILED = 'master,fail - 99 1 1 disconnected 5-9';
 
-test('a former primary is the replica that it says it is, before its peers have heard of it', () => {
+test('a node follows the primary that it names itself, before its peers have heard of it', () => {
   const demoted = `myself,slave ${a} 0 1 1 connected`;
   const seen = (about: string) => {
     const [own] = parseClusterNodes(`${d} 10.0.0.4:7000@17000 ${demoted}`);
@@ -47,7 +47,8 @@ test('a former primary is the replica that it says it is, before its peers have 
     const { role, primary } = withSelfReportedRole(maps.get(a)!.get(d)!, maps);
     return [role, primary];
   };
-  assert.deepEqual(seen('master - 0 1 1 connected'), ['replica', a]);
+  for (const outdated of ['master -', `slave ${IDS[1]}`, 'slave -'])
+    assert.deepEqual(seen(`${outdated} 0 1 1 connected`), ['replica', a], outdated);
   assert.deepEqual(seen(WELL), ['primary', null], 'in this map nobody else would own its slots');
 });
 

@@ -30,12 +30,12 @@ export function nodeAsSeenByPeers(line: ClusterNodeLine, maps: ClusterMaps, open
 
 /**
  * After a failover the new primary announces its slots to all nodes at once, but the old one tells of its new role only with its next
- * ping. For those seconds its peers list it as a primary without slots.
+ * ping. For those seconds its peers list it as a primary without slots. A replica that follows another primary now is as late to tell.
  */
 export function withSelfReportedRole(line: ClusterNodeLine, maps: ClusterMaps): ClusterNodeLine {
-  if (line.role !== 'primary' || line.ranges.length > 0) return line;
+  if (line.ranges.length > 0) return line;
   const own = maps.get(line.id)?.get(line.id);
-  if (own?.role !== 'replica') return line;
+  if (own?.role !== 'replica' || (line.role === 'replica' && line.primary === own.primary)) return line;
   const flags = line.flags.map((flag) => (flag === 'master' ? 'slave' : flag));
   return { ...line, role: 'replica', primary: own.primary, flags };
 }

@@ -31,6 +31,18 @@ test('a node that has just joined is not offered under the id of its handshake',
   );
 });
 
+test('replicas of a replica, and those without a known primary, are offered after the shards', () => {
+  const redisNodes = {
+    orphan: node('orphan', 7000, { role: 'replica', primary: null, flags: [] }),
+    chained: node('chained', 7001, { role: 'replica', primary: 'b', flags: [] }),
+    left: node('left', 7002, { role: 'primary', presence: 'gone', flags: [] }),
+    a: node('a', 7003, { role: 'primary', flags: [] }),
+    b: node('b', 7004, { role: 'replica', primary: 'a', flags: [] }),
+  };
+  const offered = redisNodeSelectOptions({ redisNodes, redisFigures: {} } as never).map(({ value }) => value);
+  assert.deepEqual(offered, ['a', 'b', 'orphan', 'chained']);
+});
+
 test('replicas stand under their shard with their own lag', () => {
   const groups = replicaOptionsByShard({
     redisNodes: {

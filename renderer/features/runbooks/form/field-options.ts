@@ -9,7 +9,13 @@ import { sortBackupsNewestFirst, type BackupSet, type BackupStoreState } from '.
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { isStillInTopology, presentIn, type Health } from '../../../../shared/model/health.ts';
 import { isElectable, mongoFigure, type MongoMember } from '../../../../shared/model/mongo.ts';
-import { isInClusterHandshake, redisFigure, shardsOf, type RedisNode } from '../../../../shared/model/redis.ts';
+import {
+  isInClusterHandshake,
+  nodesWithoutShard,
+  redisFigure,
+  shardsOf,
+  type RedisNode,
+} from '../../../../shared/model/redis.ts';
 import { countSlots } from '../../../../shared/slots.ts';
 
 export interface ReplicaOption {
@@ -63,6 +69,7 @@ export function redisNodeSelectOptions(
 ): RedisNodeSelectOption[] {
   return shardsOf(fleet.redisNodes)
     .flatMap(({ primary, replicas }) => [primary, ...replicas])
+    .concat(nodesWithoutShard(fleet.redisNodes))
     .filter((node) => isStillInTopology(node) && !isInClusterHandshake(node)) // in a handshake its id is made up, and soon names nobody
     .map((node) => ({
       value: node.id,
