@@ -6,7 +6,7 @@ import { ScreenBody } from './components/Screen.tsx';
 import { Skeleton } from './components/States.tsx';
 import { FleetScreen } from './features/fleet/FleetScreen.tsx';
 import { AppShell } from './features/shell/AppShell.tsx';
-import { useRoute, type Route } from './route.ts';
+import { useRoute } from './route.ts';
 import { SCREEN_DEFINITIONS } from './screens.ts';
 import { useUi } from './stores/ui-store.ts';
 
@@ -35,11 +35,11 @@ export function App() {
   );
 }
 
-function ScreenOf({ screen, id, parameters }: Route) {
+function ScreenOf({ screen, id, parameters, visit }: ReturnType<typeof useRoute>) {
   // Nearly every start opens it, and React shows a lazy screen no sooner than 300 ms after its placeholder.
   if (screen === 'fleet') return <FleetScreen />;
   const { All, One } = SCREENS.get(screen)!;
-  return id !== undefined && One ? <One key={id} id={id} parameters={parameters} /> : <All />;
+  return id !== undefined && One ? <One key={id} id={id} parameters={parameters} visit={visit} /> : <All />;
 }
 
 function Waiting() {

@@ -1,7 +1,7 @@
 // Where the page is: `#/<screen>/<id>?name=value`. The address is the only place that knows it, so that links, reloads and the
 // back button all work.
 
-import { useSyncExternalStore } from 'react';
+import { useEffect, useSyncExternalStore } from 'react';
 
 /** In the order of the desktop's menu, whose first nine have keys. A new screen is its folder in features/, its word here and in places.ts. */
 export const SCREENS = [
@@ -70,15 +70,25 @@ export function parseRoute(hash: string): Route {
 }
 
 let seen: string | undefined;
-let current: Route;
+let visits = 0;
+let current: Route & { readonly visit: number };
 
-/** Looks at the address itself: it may have changed before anybody listened. */
-export function useRoute(): Route {
+/** Looks at the address itself: it may have changed before anybody listened. `visit` counts the navigations. */
+export function useRoute(): typeof current {
   return useSyncExternalStore(subscribe, () => {
     const { hash } = window.location;
-    if (hash !== seen) current = parseRoute((seen = hash));
+    if (hash !== seen) current = { ...parseRoute((seen = hash)), visit: ++visits };
     return current;
   });
+}
+
+/** Keeps a form's values in the address, for a reload or a sent link. That is no navigation, so the route stays as it is. */
+export function useMirroredAddress(address: string): void {
+  useEffect(() => {
+    if (window.location.hash !== seen) return; // a navigation is under way
+    window.history.replaceState(null, '', address);
+    seen = window.location.hash;
+  }, [address]);
 }
 
 function subscribe(listener: () => void): () => void {

@@ -23,6 +23,8 @@ export interface ScreenDefinition {
 export interface DetailScreenProps {
   readonly id: string;
   readonly parameters: Readonly<Record<string, string>>;
+  /** Changes with each navigation, also with one to the same parameters. */
+  readonly visit: number;
 }
 
 const doors = Object.values(

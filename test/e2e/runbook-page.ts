@@ -11,12 +11,12 @@ export function startButton(page: Page): Locator {
   return page.getByRole('group', { name: 'Start' }).getByRole('button');
 }
 
-/** Presses the one accent button of the plan on screen. */
+/** Presses the one accent button of the plan on screen. A run that does not start fails the story with what the page says. */
 export async function startPlan(page: Page): Promise<void> {
   const start = startButton(page);
   await expect(start).toBeEnabled();
   await start.click();
-  await expect(page).toHaveURL(/#\/runs\//);
+  await expect.poll(async () => `${page.url()} | ${await screenText(page)}`).toMatch(/^\S+#\/runs\//);
 }
 
 /** Presses the one accent button of the plan on screen, and waits until the run it leads to is done. */
@@ -30,8 +30,11 @@ export async function startAndFinish(page: Page): Promise<void> {
 export async function expectDone(page: Page): Promise<void> {
   const ends = ['done', 'incomplete', 'failed', 'blocked', 'cancelled'].map((status) => `[data-run-status=${status}]`);
   await Promise.allSettled([page.locator(ends.join()).waitFor({ timeout: LONGEST_RUN_MS })]);
-  const said = await page.getByRole('main').innerText();
-  expect(said.replaceAll(/\n+/g, ' | ')).toMatch(/\| Done in /);
+  expect(await screenText(page)).toMatch(/\| Done in /);
+}
+
+async function screenText(page: Page): Promise<string> {
+  return (await page.locator('main').innerText()).replaceAll(/\n+/g, ' | ');
 }
 
 /** Chooses from a select of the plan's form. */

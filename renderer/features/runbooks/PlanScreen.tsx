@@ -37,7 +37,7 @@ import commonEn from '../../words/en.json';
 import guidedEn from '../run/guided/en.json';
 import { RevertSample } from '../backups/revert/RevertSample.tsx';
 
-export function PlanScreen({ id: runbookId, parameters }: DetailScreenProps) {
+export function PlanScreen({ id: runbookId, parameters, visit }: DetailScreenProps) {
   const t = useWords(en);
   const profile = useSelectedProfileRow();
   const { status, runbooks, error } = useRunbooks();
@@ -46,7 +46,7 @@ export function PlanScreen({ id: runbookId, parameters }: DetailScreenProps) {
     <ScreenBody>
       {runbook !== undefined && profile !== undefined ? (
         <PlanWorkspace
-          key={`${profile.profile.id} ${JSON.stringify(parameters)}`}
+          key={`${profile.profile.id} ${visit}`}
           runbook={runbook}
           profile={profile}
           asked={parsePlanRouteParams(parameters)}

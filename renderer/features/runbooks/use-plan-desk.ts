@@ -14,7 +14,7 @@ import type { AppError } from '../../../shared/errors.ts';
 import { canRunOnWorker, workerLocationOf, type WorkerLocation } from '../../../shared/model/places/worker.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
-import { goTo } from '../../route.ts';
+import { goTo, useMirroredAddress } from '../../route.ts';
 import { sayText } from '../../words/words.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
@@ -83,11 +83,13 @@ export function usePlanScreenState(runbook: RunbookInfo, profile: ProfileRow, as
   );
   const values = { ...initialParameters(fields, named, offered), ...touched };
   const missing = missingFields(fields, values);
-  const parameters = parametersToSubmit(fields, values);
+  // Built-in runbooks take `host:port` too. Resolved here, it would change with the board, and each change disables the start button.
+  const unresolved = runbook.origin === 'code' && { ...asked.parameters, ...touched };
+  const parameters = parametersToSubmit(fields, { ...values, ...unresolved });
   const live = usePlan(profileId, runbook.id, missing.length === 0 ? parameters : null, asked.from, on);
   const starter = useStart(live.readAgain);
   const address = { ...asked, parameters, on };
-  useAddress(planHref(runbook.id, address));
+  useMirroredAddress(planHref(runbook.id, address));
 
   const plan = missing.length === 0 ? live.plan : null;
   const approval = plan !== null && given?.planHash === plan.hash ? given.approval : null;
@@ -141,13 +143,6 @@ export function usePlanScreenState(runbook: RunbookInfo, profile: ProfileRow, as
         ? null
         : () => starter.start({ ...common, plan, dryRun: true, takeOver: null }),
   };
-}
-
-/** Keeps the address in step with the form, so that a reload and a sent link show the same plan. */
-function useAddress(address: string): void {
-  useEffect(() => {
-    if (window.location.hash !== address) window.history.replaceState(null, '', address);
-  }, [address]);
 }
 
 export interface RunStartRequest {

@@ -4,7 +4,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import type { Page } from 'playwright/test';
 import { SCREENS } from '../../../renderer/route.ts';
-import { chooseInPalette } from '../controls.ts';
+import { chooseInPalette, pickRadio } from '../controls.ts';
 import { expect, test } from '../demo.ts';
 import { loaded, overflows, settled, violations } from '../page-checks.ts';
 
@@ -101,3 +101,20 @@ async function shownLines(page: Page): Promise<ReadonlySet<string>> {
   });
   return new Set(lines.map((line) => line.replace(/[\u2066-\u2069]/g, '').trim()));
 }
+
+test('a plan keeps what was typed when the language changes, and a link starts it anew @full', async ({
+  open,
+  demo,
+}) => {
+  const page = await open('#/runbooks/redis.failover');
+  const replica = page.getByRole('radio').first();
+  await pickRadio(replica);
+  await expect(page).toHaveURL(/replica=/);
+  await page.getByLabel('Reason').fill('ticket 4711');
+  await page.getByRole('button', { name: 'العربية' }).click();
+  await expect.poll(demo.settings).toMatchObject({ language: 'ar' });
+  expect(await page.getByLabel('السبب').inputValue()).toBe('ticket 4711');
+
+  await page.goto(page.url().replace(/\?.*/, ''));
+  await expect(replica).not.toBeChecked();
+});

@@ -56,6 +56,9 @@ test('from six empty nodes to a balanced cluster of eight and back to six: each 
     await follow(`Remove ${primary} from the cluster…`);
     await startAndFinish(page);
     await open(`#/runbooks/redis.remove-node?node=${replica}`);
+    await page.getByRole('button', { name: 'Options' }).click();
+    await expect(page.getByRole('radio', { name: replica })).toBeChecked();
+    expect(page.url(), 'the plan does not change when the board names the node').toContain(encodeURIComponent(replica));
     await startAndFinish(page);
     await expect.poll(told).toEqual(made);
   });
