@@ -26,6 +26,7 @@ export abstract class ServerPoller<Answer, Question> {
   protected giveUp: () => void = () => undefined;
   readonly #name: TextPlaceholderValue;
   #retryAtMs = 0;
+  #asked = { atMs: 0, settled: Promise.resolve() };
 
   /** `name`: `Redis at 10.0.0.4:7000`. */
   constructor(name: TextPlaceholderValue, clock: Clock) {
@@ -60,16 +61,20 @@ export abstract class ServerPoller<Answer, Question> {
     if (this.lastError?.code !== 'denied') this.#retryAtMs = 0;
   }
 
-  /** Asks once and waits for at most `timeoutMs`. Still waiting for an earlier answer, or resting after a failure: does nothing. */
+  /** Asks, unless an answer is pending, and waits until that question is `timeoutMs` old. Does nothing while it rests after a failure. */
   async ask(question: Question, timeoutMs: number): Promise<void> {
     const { clock } = this;
     const nowMs = clock.now();
     if (this.lastSeenMs > nowMs) this.lastSeenMs = nowMs - 1; // the clock was set back: an old answer is not one of now
-    if (this.pending !== undefined || !isCooldownOver(this.#retryAtMs, AUTH_FAILURE_BACKOFF_MS, nowMs)) return;
     const patienceMs = this.lastError === null ? timeoutMs : Math.min(timeoutMs, PATIENCE_WITH_DOWN_MS);
-    this.pending = this.#take(question).finally(() => (this.pending = undefined));
-    const givenUp = new Promise<void>((resolve) => (this.giveUp = resolve));
-    await withTimeout(Promise.race([this.pending, givenUp]), { clock, timeoutMs: patienceMs }).catch(() => undefined);
+    if (this.pending === undefined) {
+      if (!isCooldownOver(this.#retryAtMs, AUTH_FAILURE_BACKOFF_MS, nowMs)) return;
+      this.pending = this.#take(question).finally(() => (this.pending = undefined));
+      const givenUp = new Promise<void>((resolve) => (this.giveUp = resolve));
+      this.#asked = { atMs: nowMs, settled: Promise.race([this.pending, givenUp]) };
+    }
+    const leftMs = patienceMs - Math.abs(nowMs - this.#asked.atMs);
+    if (leftMs > 0) await withTimeout(this.#asked.settled, { clock, timeoutMs: leftMs }).catch(() => undefined);
   }
 
   /** Also for an answer that came another way. */

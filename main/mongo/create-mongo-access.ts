@@ -101,6 +101,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   own.add(() => poller.close());
   let hasRead = false;
   let running: Promise<MongoReading> | undefined;
+  let runningTimeoutMs = 0;
 
   /** Opened when first asked for, closed with its owner. */
   function openedOnce(owner: Lifetime, permit: (database: string) => void) {
@@ -128,12 +129,17 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   const leaseClient = (): MongoClient => lease(poller.seeds, { ...settings().follower, maxPoolSize: 3 });
   const collections = new CollectionStatsReader(follower, target.replicaSet ?? target.seeds[0]!);
 
-  async function read({ timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<MongoReading> {
+  async function read(limits: { readonly timeoutMs?: number } = {}): Promise<MongoReading> {
     if (own.ended) throw closedError();
     // A program may take longer than a tick waits for a member.
     if (!hasRead && credentials) await credentials.current();
+    const timeoutMs = limits.timeoutMs ?? (hasRead ? READ_TIMEOUT_MS : FIRST_READ_TIMEOUT_MS);
+    // A tick gives up on a slow member sooner than a plan may.
+    if (running !== undefined && runningTimeoutMs < timeoutMs)
+      return Promise.allSettled([running]).then(() => read(limits));
+    if (running === undefined) runningTimeoutMs = timeoutMs;
     running ??= poller
-      .read(Math.max(minTimeoutMs, timeoutMs ?? (hasRead ? READ_TIMEOUT_MS : FIRST_READ_TIMEOUT_MS)))
+      .read(Math.max(minTimeoutMs, timeoutMs))
       .catch((error: unknown) => {
         throw tunnel?.trouble ?? credentials?.causeOf(error) ?? error; // the driver only knows that its connections end
       })

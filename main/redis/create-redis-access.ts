@@ -120,6 +120,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
   let readAtMs = 0;
   let lastExact: { readonly reading: RedisReading; readonly atMs: number } | undefined;
   let running: Promise<RedisReading> | undefined;
+  let runningTimeoutMs = 0;
 
   function endpoint(nodeId: string): RedisEndpoint {
     const sentinel = sentinelAddressFromId(nodeId);
@@ -139,9 +140,12 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     // A program may take longer than a tick waits for a node.
     if (!hasRead && credentials) await abortable(credentials.current(), options.signal);
     const startMs = performance.now();
-    while (isExact && poller.usesExported && running !== undefined) await running.catch(() => undefined);
     const timeoutMs = options.timeoutMs ?? (hasRead ? READ_TIMEOUT_MS : FIRST_READ_TIMEOUT_MS);
+    // A tick gives up on a slow node sooner than a plan may, and takes figures from a Prometheus.
+    const mayShare = (): boolean => runningTimeoutMs >= timeoutMs && !(isExact && poller.usesExported);
+    while (running !== undefined && !mayShare()) await running.catch(() => undefined);
     const isUnderWay = running !== undefined;
+    if (!isUnderWay) runningTimeoutMs = timeoutMs;
     running ??= poller
       .read(Math.max(timeoutMs, minTimeoutMs), isExact)
       .catch((error: unknown) => {
