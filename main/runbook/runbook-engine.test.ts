@@ -325,6 +325,16 @@ test('every entry of the journal is told before and after it is on the disk', ()
     assert.deepEqual(told.slice(0, 2), ['before plan', 'after plan']);
   }));
 
+test('the next run can start as soon as one is shown as done, also while that releases its leases', () =>
+  engineBench(async ({ server, open }) => {
+    const { openRun } = fakeLeases();
+    const engine = await open(fileRunbook(server), {
+      openRun: async (request) => ({ ...(await openRun(request)), close: () => systemClock.sleep(300) }),
+    });
+    await waitForRun(engine, await startRun(engine), ({ run }) => run.status === 'done');
+    assert.equal((await engine.settled(await startRun(engine))).run.status, 'done');
+  }));
+
 /** Leases without a server: what was asked, and a way to lose them. */
 function fakeLeases({ silentFor = 0 } = {}): {
   readonly openRun: OpenLeasedRun<RunbookContext>;

@@ -1,5 +1,6 @@
 // The runs of this process. Each works in the background until its end is in the journal, and then gives its servers back.
 
+import { isRunActive } from '../../shared/model/run.ts';
 import type { LeasedRun } from '../lease/lease.ts';
 import type { RunbookEngineOptions } from './engine-options.ts';
 import { CONSOLE_CLOSED_ERROR, runFailureCause, type RunOutcome } from './execute.ts';
@@ -43,6 +44,7 @@ export function createRunbookRunner(options: RunbookEngineOptions, locks: Target
 
   async function begin({ target, prepare, show, work }: RunToBegin): Promise<void> {
     const { runId, runbook, takeOver } = target;
+    await untilEndedRunsReleased(target.profileId);
     const { opened, controller, release } = await locks.hold(target);
     let journal: Journal | undefined;
     try {
@@ -88,6 +90,15 @@ export function createRunbookRunner(options: RunbookEngineOptions, locks: Target
       await release();
       throw error;
     }
+  }
+
+  /** A run shows its end before it has released its locks and leases. Whoever acts on that end must not be refused. */
+  async function untilEndedRunsReleased(profileId: string): Promise<void> {
+    const releasing = [...running.values()].filter(({ view }) => {
+      const { run } = view.record().state;
+      return run.profileId === profileId && !isRunActive(run.status);
+    });
+    await Promise.allSettled(releasing.map(({ ended }) => ended));
   }
 
   /** Runs the steps and writes the end. Never rejects. */
