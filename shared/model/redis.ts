@@ -372,3 +372,15 @@ function byFirstSlot(a: RedisNode, b: RedisNode): number {
 function byPort(a: RedisNode, b: RedisNode): number {
   return a.port - b.port || (a.id < b.id ? -1 : 1);
 }
+
+/** Replicas under their primary, in the order of the slots; last those that follow nobody who is known. */
+export function nodesInShardOrder(
+  nodes: Readonly<Record<string, RedisNode>>,
+): readonly { readonly node: RedisNode; readonly shard: number | null }[] {
+  const placed: { readonly node: RedisNode; readonly shard: number | null }[] = [];
+  for (const { index: shard, primary, replicas } of shardsOf(nodes)) {
+    placed.push({ node: primary, shard });
+    for (const node of replicas) placed.push({ node, shard });
+  }
+  return [...placed, ...nodesWithoutShard(nodes).map((node) => ({ node, shard: null }))];
+}

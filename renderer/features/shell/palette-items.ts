@@ -5,7 +5,7 @@ import { runbookKeywords } from '../../../shared/manual/keywords.ts';
 import { slotOfKey, SLOT_COUNT } from '../../../shared/slots.ts';
 import type { BackupsState } from '../../../shared/model/backup.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { shardsOf } from '../../../shared/model/redis.ts';
+import { nodesInShardOrder, shardsOf } from '../../../shared/model/redis.ts';
 import type { RunbookInfo, RunsState } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
 import { href } from '../../route.ts';
@@ -149,16 +149,14 @@ function failoverItems(
 }
 
 function nodeItems(fleet: FleetState | undefined, words: CommandPaletteLabels): CommandPaletteItem[] {
-  return shardsOf(fleet?.redisNodes ?? {}).flatMap(({ index, primary, replicas }) =>
-    [primary, ...replicas].map((node) => ({
-      id: `node ${node.id}`,
-      group: words.group('nodes'),
-      label: formatAddress(node),
-      detail: `${words.role(node.role)}, ${words.shard(index + 1)}, ${node.id}`,
-      isCode: true,
-      href: href('topology', undefined, { node: node.id }),
-    })),
-  );
+  return nodesInShardOrder(fleet?.redisNodes ?? {}).map(({ node, shard }) => ({
+    id: `node ${node.id}`,
+    group: words.group('nodes'),
+    label: formatAddress(node),
+    detail: [words.role(node.role), ...(shard === null ? [] : [words.shard(shard + 1)]), node.id].join(', '),
+    isCode: true,
+    href: href('topology', undefined, { node: node.id }),
+  }));
 }
 
 function newest<Item extends { readonly startedMs: number }>(items: readonly Item[]): Item[] {

@@ -1,5 +1,6 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
+import { commandPaletteItems } from './palette-items.ts';
 import { searchCommandPalette, type CommandPaletteItem } from './palette-search.ts';
 
 const items: readonly CommandPaletteItem[] = [
@@ -40,4 +41,11 @@ test('words in a label come before words in a detail, and no sentence is found b
 
 test('letters in order find a label, below real matches', () => {
   assert.deepEqual(found('tplgy'), ['topology']);
+});
+
+test('a Redis node without a shard is found too', () => {
+  const orphan = { id: 'a1', host: '127.0.0.1', port: 7006, role: 'replica', primary: null };
+  const sources = { fleet: { redisNodes: { a1: orphan } }, runbooks: [] };
+  const all = commandPaletteItems(sources as never, { group: String, role: String } as never);
+  assert.equal(searchCommandPalette(all, '7006')[0]?.detail, 'replica, a1');
 });

@@ -5,8 +5,7 @@ import type { FleetState } from '../../model/fleet.ts';
 import {
   redisFigure,
   redisFiguresByName,
-  shardsOf,
-  nodesWithoutShard,
+  nodesInShardOrder,
   type FiguresRow,
   type RedisNode,
 } from '../../model/redis.ts';
@@ -27,22 +26,12 @@ export type RedisNodeRow = ReturnType<typeof rowOf>;
 export type RedisLagRow = ReturnType<typeof lagRowOf>;
 
 export const redisNodeRows = memoiseByObject((fleet: View): readonly RedisNodeRow[] =>
-  inOrder(fleet.redisNodes).map(({ node, shard }) => rowOf(fleet, node, shard)),
+  nodesInShardOrder(fleet.redisNodes).map(({ node, shard }) => rowOf(fleet, node, shard)),
 );
 
 /** The same with no more than the lag needs, for a screen that makes a thousand of them every second. */
 export function redisLagRows(fleet: View): readonly RedisLagRow[] {
-  return inOrder(fleet.redisNodes).map(({ node, shard }) => lagRowOf(fleet, node, shard));
-}
-
-/** Replicas under their primary, in the order of the slots; last those that follow nobody who is known. */
-function inOrder(nodes: View['redisNodes']): readonly { readonly node: RedisNode; readonly shard: number | null }[] {
-  const placed: { readonly node: RedisNode; readonly shard: number | null }[] = [];
-  for (const { index: shard, primary, replicas } of shardsOf(nodes)) {
-    placed.push({ node: primary, shard });
-    for (const node of replicas) placed.push({ node, shard });
-  }
-  return [...placed, ...nodesWithoutShard(nodes).map((node) => ({ node, shard: null }))];
+  return nodesInShardOrder(fleet.redisNodes).map(({ node, shard }) => lagRowOf(fleet, node, shard));
 }
 
 function rowOf(fleet: View, node: RedisNode, shard: number | null) {

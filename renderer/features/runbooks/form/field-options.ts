@@ -11,7 +11,7 @@ import { isStillInTopology, presentIn, type Health } from '../../../../shared/mo
 import { isElectable, mongoFigure, type MongoMember } from '../../../../shared/model/mongo.ts';
 import {
   isInClusterHandshake,
-  nodesWithoutShard,
+  nodesInShardOrder,
   redisFigure,
   shardsOf,
   type RedisNode,
@@ -67,9 +67,8 @@ export interface RedisNodeSelectOption {
 export function redisNodeSelectOptions(
   fleet: Pick<FleetState, 'redisNodes' | 'redisFigures'>,
 ): RedisNodeSelectOption[] {
-  return shardsOf(fleet.redisNodes)
-    .flatMap(({ primary, replicas }) => [primary, ...replicas])
-    .concat(nodesWithoutShard(fleet.redisNodes))
+  return nodesInShardOrder(fleet.redisNodes)
+    .map(({ node }) => node)
     .filter((node) => isStillInTopology(node) && !isInClusterHandshake(node)) // in a handshake its id is made up, and soon names nobody
     .map((node) => ({
       value: node.id,
