@@ -34,18 +34,18 @@ const NEARLY = 1.5;
 const A_FEW = 30;
 
 export async function judgeWorkloads(bench: AdvisorBench, count: number) {
-  const { client, app, profileId, random } = bench;
+  const { client, set, app, profileId, random } = bench;
   const workloads = Array.from({ length: count }, (_, index) => drawWorkload(random, `w${index}`));
   const collectionOf = ({ name }: Workload): Collection => client.db(DATABASE).collection(name);
   for (const workload of workloads) {
     await collectionOf(workload).insertMany(
       Array.from({ length: DOCUMENTS }, (_, _id) => ({ _id, ...drawDocument(random) })) as never[],
+      { writeConcern: { w: set.members.length } },
     );
     if (random() < 0.4) await collectionOf(workload).createIndex({ [oneOf(random, Object.keys(FIELDS))]: 1 });
   }
-  const listen = (slowms: number) =>
-    client.db(DATABASE).command({ profile: slowms < 0 ? 2 : 0, slowms: Math.abs(slowms) });
-  await listen(-1);
+  const listen = (slowms: number) => client.db(DATABASE).command({ profile: 0, slowms });
+  await listen(-1); // every query is slow, on any machine
   for (const workload of workloads)
     for (let turn = 0; turn < EXECUTIONS; turn += 1) await run(collectionOf(workload), workload, turn);
   await listen(100);
