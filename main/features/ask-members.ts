@@ -1,18 +1,21 @@
-// Asks every member that holds data the same.
+// Which members a read goes to: the primary, one secondary, or all that hold data.
 
 import type { MongoClient } from 'mongodb';
 import { formatAddress } from '../../shared/address.ts';
 import type { FleetState } from '../../shared/model/fleet.ts';
 import { presentIn } from '../../shared/model/health.ts';
-import type { MongoMember } from '../../shared/model/mongo.ts';
+import { isReadableSecondary, type MongoMember } from '../../shared/model/mongo.ts';
 import type { Session } from '../fleet/session.ts';
 import { appError } from '../kit/app-error.ts';
 import { toMongoError } from '../mongo/errors.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import { queryEachServer, type ServerFanOutResult } from './server-lists.ts';
 
-/** The driver tells the server of the limit, so that it does not go on working for somebody who has left. */
-export const MONGO_INSPECT_READ_OPTIONS = { readPreference: 'secondaryPreferred', maxTimeMS: 8_000 } as const;
+/**
+ * The driver's choice of a secondary ignores replication lag, so these read from the primary, or from the member of a direct connection. The
+ * driver tells the server of the time limit, so that it does not go on working for somebody who has left.
+ */
+export const MONGO_INSPECT_READ_OPTIONS = { readPreference: 'primaryPreferred', maxTimeMS: 8_000 } as const;
 
 /** Throws `not_found` where the connection has no MongoDB. */
 export async function requireMongoWithState(
@@ -22,6 +25,15 @@ export async function requireMongoWithState(
   if (mongo === null) throw appError('not_found', 'readings.profile-no-mongodb', { name: session.profile.name });
   const { state } = session.fleet.get();
   return { mongo, fleet: state.mongo === null ? await session.reading() : state };
+}
+
+/** For samples and scans: a healthy secondary, or else the set. Always the same one, because each has its documents in another order. */
+export async function mongoScanClient(session: Session): Promise<MongoClient> {
+  const { mongo, fleet } = await requireMongoWithState(session);
+  const [secondary] = Object.values(fleet.mongoMembers)
+    .filter(isReadableSecondary)
+    .toSorted((a, b) => a.memberId - b.memberId);
+  return secondary ? mongo.member(secondary.key) : mongo.client();
 }
 
 export async function queryEachMongoMember<Answer>(

@@ -94,6 +94,11 @@ export function memberReachability({
   return presence === 'down' && cutOffHere !== false ? 'unread' : presence;
 }
 
+/** A member that lags is not healthy. */
+export function isReadableSecondary({ state, presence, health, hidden, delaySeconds }: MongoMember): boolean {
+  return state === 'SECONDARY' && presence === 'live' && health === 'healthy' && !hidden && delaySeconds === 0;
+}
+
 /** True if it could be elected, as far as is known: what nobody may read does not speak against it. */
 export function isElectable(member: Pick<MongoMember, 'arbiter' | 'priority' | 'votes' | 'hidden'>): boolean {
   return !member.arbiter && member.priority !== 0 && member.votes !== 0 && member.hidden !== true;

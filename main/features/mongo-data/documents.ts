@@ -30,7 +30,7 @@ import {
   formatMongoshIndented,
   formatMongosh,
 } from '../../mongo/values/print.ts';
-import { readQueryPlan, DIRECT_READ_PREFERENCE, openCursor, parseMongoQuery, type ParsedMongoQuery } from './query.ts';
+import { readQueryPlan, openCursor, parseMongoQuery, type ParsedMongoQuery } from './query.ts';
 
 const COUNT_MS = 3_000;
 const OTHER_TYPES_MS = 1_000;
@@ -97,10 +97,7 @@ export async function requireCollectionExists({
   namespace,
 }: Collection): Promise<string | undefined> {
   const [found] = await db
-    .listCollections(
-      { name },
-      { ...MONGO_INSPECT_READ_OPTIONS, ...DIRECT_READ_PREFERENCE, nameOnly: true, authorizedCollections: true },
-    )
+    .listCollections({ name }, { ...MONGO_INSPECT_READ_OPTIONS, nameOnly: true, authorizedCollections: true })
     .toArray();
   if (!found) throw appError('not_found', 'mongo.no-collection', { name: namespace });
   return found.type;

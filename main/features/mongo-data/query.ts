@@ -4,14 +4,13 @@ import type { AbstractCursor, Collection, Document, Sort } from 'mongodb';
 import type { z } from 'zod';
 import type { ReadPreferenceRole } from '../../../shared/contract/define.ts';
 import type { MongoQueryInput } from '../../../shared/contract/mongo/data.ts';
-import type { MongoMember } from '../../../shared/model/mongo.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { isWriteStage, parsePipeline, type PipelineStage } from '../../mongo/queries/pipeline.ts';
 import { documentEntries } from '../../mongo/values/documents.ts';
 import { parseDocument } from '../../mongo/values/parse.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
-import { requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
+import { mongoScanClient, requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 
 export interface ParsedMongoQuery {
   readonly collection: Collection;
@@ -22,23 +21,16 @@ export interface ParsedMongoQuery {
   readonly stages: readonly PipelineStage[] | null;
 }
 
-/** The driver would choose another secondary for each page, and each has its documents in another order. So one is chosen here. */
 export async function openCollection(
   session: Session,
   namespace: string,
   readFrom: ReadPreferenceRole = 'replica',
 ): Promise<Collection> {
-  const { mongo, fleet } = await requireMongoWithState(session);
+  const { mongo } = await requireMongoWithState(session);
   const { database, collection } = parseNamespace(namespace);
-  const [secondary] = Object.values(readFrom === 'replica' ? fleet.mongoMembers : {})
-    .filter(isReadable)
-    .toSorted((a, b) => a.memberId - b.memberId);
-  return (secondary ? mongo.member(secondary.key) : mongo.client()).db(database).collection(collection);
+  const client = readFrom === 'replica' ? await mongoScanClient(session) : mongo.client();
+  return client.db(database).collection(collection);
 }
-
-/** A member that lags is not healthy. */
-const isReadable = ({ state, presence, health, hidden, delaySeconds }: MongoMember): boolean =>
-  state === 'SECONDARY' && presence === 'live' && health === 'healthy' && !hidden && delaySeconds === 0;
 
 /** On a connection to one member, this reads from that member. */
 export const DIRECT_READ_PREFERENCE = { readPreference: 'primaryPreferred' } as const;
@@ -97,7 +89,7 @@ export function readQueryPlan(
   { collection, filter, stages, sort, projection }: ParsedMongoQuery,
   signal: AbortSignal,
 ): Promise<Document> {
-  const options = { ...MONGO_INSPECT_READ_OPTIONS, ...DIRECT_READ_PREFERENCE, signal };
+  const options = { ...MONGO_INSPECT_READ_OPTIONS, signal };
   if (stages === null) return collection.find(filter, { ...options, sort, projection }).explain('queryPlanner');
   const reading = stages.filter((stage) => !isWriteStage(stage)).map(({ document }) => document);
   return collection.aggregate(reading, options).explain('queryPlanner');

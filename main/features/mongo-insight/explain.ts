@@ -13,7 +13,7 @@ import {
 import { decodeDocument } from '../../mongo/values/documents.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
-import { requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
+import { mongoScanClient, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 import { explainQuerySection, sortsInMemory, winningPlanStages } from '../../mongo/queries/plan-stages.ts';
 
 export async function explainQuery(
@@ -21,9 +21,9 @@ export async function explainQuery(
   { namespace, shape: query }: { readonly namespace: string; readonly shape: string },
   atMs: number,
 ): Promise<ExplainedQuery> {
-  const { mongo } = await requireMongoWithState(session);
+  const client = await mongoScanClient(session);
   const { database, collection: name } = parseNamespace(namespace);
-  const collection = mongo.client().db(database).collection(name);
+  const collection = client.db(database).collection(name);
   const operator = unfillableQueryOperator(query);
   if (operator !== null) throw appError('unsupported', 'mongo.not-to-try', { operator });
   const shape = parseQueryShape(query);

@@ -34,7 +34,12 @@ import {
 } from '../../mongo/queries/same-index.ts';
 import { bsonToNumber } from '../../mongo/reading/set-status.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
-import { queryEachMongoMember, requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
+import {
+  mongoScanClient,
+  queryEachMongoMember,
+  requireMongoWithState,
+  MONGO_INSPECT_READ_OPTIONS,
+} from '../ask-members.ts';
 import { buildRankedList } from '../server-lists.ts';
 import { findIneffectiveTtlIndexes, detectStoppedTtlMonitor } from './expiry.ts';
 import { describeParseError } from '../../../shared/input/fault.ts';
@@ -101,7 +106,7 @@ export async function readIndexes(
       sizes: (stats?.['storageStats']?.['indexSizes'] ?? {}) as Document,
       // A member that did not tell may be the one that uses it.
       uses: [...uses, ...asked.unread.map(() => null), ...unseen],
-      idle: await findIneffectiveTtlIndexes(collection, specs),
+      idle: await findIneffectiveTtlIndexes(collectionOf(await mongoScanClient(session), namespace), specs),
       shardKey: shardKeys.get(namespace) ?? null,
       stopped,
       nowMs: atMs,
@@ -131,7 +136,7 @@ async function shardKeysOf(client: MongoClient): Promise<ReadonlyMap<string, Liv
   const found = await client
     .db('config')
     .collection<{ _id: string; key: Document }>('cache.collections')
-    .find({}, { projection: { key: 1 }, ...MONGO_INSPECT_READ_OPTIONS, readPreference: 'primaryPreferred' })
+    .find({}, { projection: { key: 1 }, ...MONGO_INSPECT_READ_OPTIONS })
     .toArray()
     .catch(() => []); // where nobody may look there, it is mostly no shard
   return new Map(found.map(({ _id, key }) => [_id, parseLiveIndex({ key }).key]));

@@ -16,7 +16,12 @@ import { collationText, listLiveIndexes } from '../../mongo/queries/live-index.t
 import { queryShapeOf, type QueryShape } from '../../mongo/queries/query-shape.ts';
 import { defaultCollationIn } from '../../mongo/queries/same-index.ts';
 import { parseDocument } from '../../mongo/values/parse.ts';
-import { queryEachMongoMember, requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
+import {
+  mongoScanClient,
+  queryEachMongoMember,
+  requireMongoWithState,
+  MONGO_INSPECT_READ_OPTIONS,
+} from '../ask-members.ts';
 import { buildRankedList } from '../server-lists.ts';
 import { readSlowLog, type RunningQueryEntry, type SlowQueryEntry } from '../../mongo/queries/slow-log.ts';
 import { readSlowRunningOperations } from './operations.ts';
@@ -107,7 +112,7 @@ export async function readSlowQueries(session: Session, atMs: number, signal: Ab
   for (const { server, answer } of asked.answered) for (const entry of answer.entries) found.add(entry, server);
   const client = (await requireMongoWithState(session)).mongo.client();
   const choices = await choicesOf(client, found.groups);
-  const advised = await suggestIndexes(client, found.groups, choices);
+  const advised = await suggestIndexes(await mongoScanClient(session), found.groups, choices);
   const rows = found.groups.map(([id, group]) => rowOf(id, group, advised.get(id) ?? null, choices.get(id)));
   const sinces = asked.answered.flatMap(({ answer: { sinceMs } }) => sinceMs ?? []);
   const limits = asked.answered.flatMap(({ answer: { slowMs } }) => slowMs ?? []);

@@ -1,7 +1,7 @@
-// Sizes and indexes of all user collections. Read from a secondary where there is one, a few collections at a time, so that
+// Sizes and indexes of all user collections. Measured on a secondary where there is one, a few collections at a time, so that
 // a database with thousands of them is not felt. Views and time-series buckets are left out: they store nothing themselves.
 
-import type { Collection, Document, MongoClient } from 'mongodb';
+import type { Collection, CommandOperationOptions, Document, MongoClient } from 'mongodb';
 import type { MongoCollection, MongoSummary } from '../../../shared/model/mongo.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { isUnauthorized, toMongoError } from '../errors.ts';
@@ -13,7 +13,8 @@ type Index = MongoCollection['indexes'][number];
 
 const AT_ONCE = 4;
 const TIMEOUT_MS = 10_000;
-const OPTIONS = { readPreference: 'secondaryPreferred', maxTimeMS: TIMEOUT_MS } as const;
+const ON_SECONDARY = { readPreference: 'secondaryPreferred', maxTimeMS: TIMEOUT_MS } as const;
+const ON_PRIMARY = { readPreference: 'primaryPreferred', maxTimeMS: TIMEOUT_MS } as const;
 
 export class CollectionStatsReader {
   readonly #client: () => MongoClient;
@@ -72,7 +73,7 @@ export class CollectionStatsReader {
   ): Promise<Collection[]> {
     const client = this.#client();
     const reply = await allowed('listDatabases', refused, () =>
-      client.db('admin').command({ listDatabases: 1, nameOnly: true, authorizedDatabases: true }, OPTIONS),
+      client.db('admin').command({ listDatabases: 1, nameOnly: true, authorizedDatabases: true }, ON_PRIMARY),
     );
     const names = ((reply?.['databases'] ?? []) as Document[]).map((database) => String(database['name']));
     const own = await readInternalNamespaces(client);
@@ -80,7 +81,7 @@ export class CollectionStatsReader {
     for (const name of names.filter((database) => isWanted(own, database))) {
       const database = client.db(name);
       const list = await allowed('listCollections', refused, () =>
-        database.listCollections({}, { nameOnly: false, ...OPTIONS }).toArray(),
+        database.listCollections({}, { nameOnly: true, ...ON_PRIMARY }).toArray(),
       );
       for (const { name: collection, type } of list ?? []) {
         const isOfUser = !collection.startsWith('system.') && !own.hasCollection(collection);
@@ -95,11 +96,15 @@ export class CollectionStatsReader {
 const READ_STATS = { count: 1, size: 1, storageSize: 1, indexSizes: 1, wiredTiger: { 'block-manager': 1 } };
 
 /** Null for a collection that was dropped meanwhile. */
-async function readCollection(collection: Collection, refused: Set<string>): Promise<MongoCollection | null> {
-  const ask = (...stages: Document[]): Promise<Document[]> => collection.aggregate(stages, OPTIONS).toArray();
+async function readCollection(
+  collection: Collection,
+  refused: Set<string>,
+  options: CommandOperationOptions = ON_SECONDARY,
+): Promise<MongoCollection | null> {
+  const ask = (...stages: Document[]): Promise<Document[]> => collection.aggregate(stages, options).toArray();
   try {
     const [specs, stats, uses] = await Promise.all([
-      allowed('listIndexes', refused, () => collection.listIndexes(OPTIONS).toArray()),
+      allowed('listIndexes', refused, () => collection.listIndexes(options).toArray()),
       allowed('collStats', refused, () =>
         ask({ $collStats: { storageStats: {} } }, { $project: { storageStats: READ_STATS } }),
       ),
@@ -118,8 +123,9 @@ async function readCollection(collection: Collection, refused: Set<string>): Pro
       indexes: (specs ?? []).map((spec) => indexOf(spec, sizes, uses)),
     };
   } catch (error) {
-    if (toMongoError(error, collection.namespace).code === 'not_found') return null;
-    throw error;
+    if (toMongoError(error, collection.namespace).code !== 'not_found') throw error;
+    // A secondary that lags does not have a new collection yet.
+    return options === ON_PRIMARY ? null : readCollection(collection, refused, ON_PRIMARY);
   }
 }
 

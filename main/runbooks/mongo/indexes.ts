@@ -1,8 +1,9 @@
 // The few things a reindex asks of the server: list, build and drop. Each can be repeated: building
 // what is there, or is being built, waits for it; dropping what is gone is no error.
 
-import type { AggregateOptions, Collection, Db, Document } from 'mongodb';
+import type { AggregateOptions, Collection, Db, Document, ReadPreferenceMode } from 'mongodb';
 import { AppError } from '../../../shared/errors.ts';
+import { isReadableSecondary } from '../../../shared/model/mongo.ts';
 import { readRawCursorDocuments } from '../../backup/mongo/bson/raw-batches.ts';
 import { withoutIndexNamespace } from '../../backup/mongo/collections/list-collections.ts';
 import { parseMetadataEjson } from '../../backup/mongo/collections/metadata.ts';
@@ -11,7 +12,7 @@ import { parseLiveIndex, type LiveIndex } from '../../mongo/queries/live-index.t
 import { withExplicitCollation } from '../../mongo/queries/same-index.ts';
 import { decodeDocument, documentFromBase64, documentToBase64 } from '../../mongo/values/documents.ts';
 import { formatMongosh } from '../../mongo/values/print.ts';
-import { mongoOf } from '../../readings/shared-reading.ts';
+import { mongoOf, mongoReading } from '../../readings/shared-reading.ts';
 import type { RunbookContext, StepContext } from '../../runbook/runbook.ts';
 import type { IndexSpec } from './reindex/shield.ts';
 import { COMMIT_QUORUM_WAIT_MS, watchIndexBuild, type Namespace } from './watch-build.ts';
@@ -57,7 +58,16 @@ export async function withNamespaceErrors<T>({ database, collection }: Namespace
 }
 
 /** For a look at a large collection that no index may help. */
-export const COLLECTION_SCAN_OPTIONS = { maxTimeMS: 30_000, readPreference: 'secondaryPreferred' } as const;
+export const COLLECTION_SCAN_OPTIONS = { maxTimeMS: 30_000, readPreference: 'primaryPreferred' } as const;
+
+/** Spares the primary, unless the driver could choose a secondary that lags. */
+async function scanReadPreference(context: RunbookContext): Promise<ReadPreferenceMode> {
+  const { members } = await mongoReading(context);
+  const candidates = Object.values(members).filter(
+    ({ state, presence, hidden }) => state === 'SECONDARY' && presence === 'live' && !hidden,
+  );
+  return candidates.every(isReadableSecondary) ? 'secondaryPreferred' : 'primaryPreferred';
+}
 
 /** Null: it takes too long. */
 export async function queryOrNullOnTimeout<Result>(
@@ -82,7 +92,7 @@ export function queryCaughtUpSecondary<Result>(
   return queryOrNullOnTimeout(namespace, () =>
     database.client.withSession({ causalConsistency: true }, async (session) => {
       await database.command({ ping: 1 }, { session, readPreference: 'primaryPreferred' });
-      return look({ ...COLLECTION_SCAN_OPTIONS, session });
+      return look({ ...COLLECTION_SCAN_OPTIONS, readPreference: await scanReadPreference(context), session });
     }),
   );
 }

@@ -12,7 +12,7 @@ import { readInternalNamespaces } from '../../../mongo/own-names.ts';
 import { parseLiveIndex, type LiveIndex } from '../../../mongo/queries/live-index.ts';
 import { bsonToNumber, subdocumentOf } from '../../../mongo/reading/set-status.ts';
 import { withMongoErrors } from '../../../runbooks/mongo/primary.ts';
-import { requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../../ask-members.ts';
+import { mongoScanClient, MONGO_INSPECT_READ_OPTIONS } from '../../ask-members.ts';
 import { pointUnknown, type ScorecardContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -95,7 +95,7 @@ export async function queryEachCollection<Each extends Listed, Answer>(
 
 /** Null: this user may not list the databases. */
 async function listAll({ session, signal }: ScorecardContext): Promise<readonly Listed[] | null> {
-  const client = (await requireMongoWithState(session)).mongo.client();
+  const client = await mongoScanClient(session);
   // Without the right the server would list some databases in silence, and a point would be earned on those alone.
   const listing = { listDatabases: 1, nameOnly: true, authorizedDatabases: false };
   const reply = await adminCommand(client, listing).catch((error: unknown) => {

@@ -19,13 +19,7 @@ import { parseDocument, parseDocumentFields } from '../../../mongo/values/parse.
 import { formatFieldsForPlan, formatMongosh } from '../../../mongo/values/print.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, choiceField, field, wordsIn, DurationParameter } from '../../parts.ts';
-import {
-  type Namespace,
-  queryOrNullOnTimeout,
-  mongoCollectionHandle,
-  COLLECTION_SCAN_OPTIONS,
-  queryCaughtUpSecondary,
-} from '../indexes.ts';
+import { type Namespace, mongoCollectionHandle, queryCaughtUpSecondary } from '../indexes.ts';
 import { majorityWriteCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import { checkArchiveDestination } from './destination.ts';
@@ -189,9 +183,10 @@ const SAMPLE_LENGTH = 200;
 
 /** What the rule finds, so that nobody deletes something else by mistake. Empty: finding them takes too long. */
 async function samplesOf(context: RunbookContext, from: Namespace, filter: Document): Promise<string> {
-  const options = { ...COLLECTION_SCAN_OPTIONS, raw: true, limit: SAMPLES };
-  const found = await queryOrNullOnTimeout(from, () =>
-    mongoCollectionHandle(context, from).find(filter, options).toArray(),
+  const found = await queryCaughtUpSecondary(context, from, (options) =>
+    mongoCollectionHandle(context, from)
+      .find(filter, { ...options, raw: true, limit: SAMPLES })
+      .toArray(),
   );
   return (found ?? []).map((raw) => sampleText(decodeDocument(Buffer.from(raw as unknown as Uint8Array)))).join(' · ');
 }
@@ -211,8 +206,8 @@ function sampleText(document: Document): string {
 
 /** Null: it would take too long. */
 function countOf(context: RunbookContext, from: Namespace, filter: Document): Promise<number | null> {
-  return queryOrNullOnTimeout(from, () =>
-    mongoCollectionHandle(context, from).countDocuments(filter, COLLECTION_SCAN_OPTIONS),
+  return queryCaughtUpSecondary(context, from, (options) =>
+    mongoCollectionHandle(context, from).countDocuments(filter, options),
   );
 }
 
@@ -220,9 +215,10 @@ function countOf(context: RunbookContext, from: Namespace, filter: Document): Pr
 async function areDates(context: RunbookContext, { from, date }: ArchiveData): Promise<Reading> {
   if (date === null) return { ok: true, text: text('dates.none') };
   const isThere = (filter: Document) =>
-    queryOrNullOnTimeout(
+    queryCaughtUpSecondary(
+      context,
       from,
-      async () => (await mongoCollectionHandle(context, from).findOne(filter, COLLECTION_SCAN_OPTIONS)) !== null,
+      async (options) => (await mongoCollectionHandle(context, from).findOne(filter, options)) !== null,
     );
   const isDated = await isThere({ [date]: { $type: 'date' } });
   if (isDated === null) return { ok: true, text: text('dates.unknown', { date }) };

@@ -69,7 +69,7 @@ export const mongoUpdateDocumentsRunbook = defineRunbook({
     const changes = sample.map(async (document, index) => {
       const { before, after } = await update.preview(document, async (stages) => {
         const pipeline = [{ $limit: 1 }, { $replaceWith: { $literal: rawBsonDocument(document) } }, ...stages];
-        const options = { ...COLLECTION_SCAN_OPTIONS, readPreference: 'primaryPreferred', raw: true } as const;
+        const options = { ...COLLECTION_SCAN_OPTIONS, raw: true } as const;
         const [result] = await withNamespaceErrors(namespace, () =>
           mongoCollectionHandle(context, namespace).aggregate<Buffer>(pipeline, options).toArray(),
         );
