@@ -7,7 +7,7 @@ import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError, type ErrorData } from '../../shared/errors.ts';
-import { isRunFinished, type RunSummary } from '../../shared/model/run.ts';
+import { isRunActive, type RunSummary } from '../../shared/model/run.ts';
 import { readRegularFile } from '../kit/files/plain-file.ts';
 import type { RunbookEngineOptions } from './engine-options.ts';
 import { addToJournal, auditRun, runsFolder, type JournalEvent, type WriteJournal } from './records/journal.ts';
@@ -31,7 +31,7 @@ const RunControlCommand = z.discriminatedUnion('kind', [
 export type RunControlCommand = z.infer<typeof RunControlCommand>;
 
 /** A run of this process. */
-export interface ActiveRun {
+interface ActiveRun {
   readonly view: RunView;
   readonly write: WriteJournal;
   readonly control: RunControl;
@@ -39,12 +39,17 @@ export interface ActiveRun {
   readonly controller: AbortController;
 }
 
+export interface BackgroundRun extends ActiveRun {
+  /** Resolves when the end is in the journal and the servers are given back. */
+  readonly ended: Promise<void>;
+}
+
 /** The parts of the engine that help to find a run. */
 interface Finders {
   readonly options: RunbookEngineOptions;
   readonly list: RunList;
   readonly locks: TargetLocks;
-  readonly runner: { active(runId: string): ActiveRun | undefined };
+  readonly runner: { active(runId: string): BackgroundRun | undefined };
 }
 
 /** Throws `conflict` when the run cannot take the command now. */
@@ -57,9 +62,10 @@ export async function sendRunControlCommand(
   const { state, isDamaged } = view.record();
   const { status, operator } = state.run;
   const active = runner.active(runId);
-  if (active) return applyCommand(options, active, command, operator);
+  if (active && isRunActive(status)) return applyCommand(options, active, command, operator);
+  await active?.ended; // it has closed its journal, or is about to, and still holds its lock
   const by = options.operator();
-  if (!isRunFinished(status) && status !== 'interrupted') return askOwner(options, runId, by, command);
+  if (isRunActive(status)) return askOwner(options, runId, by, command);
   const isPossible = command.kind === 'note' || (command.kind === 'handOver' && status === 'interrupted');
   if (!isPossible || isDamaged) {
     throw appError(

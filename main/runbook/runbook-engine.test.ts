@@ -335,6 +335,26 @@ test('the next run can start as soon as one is shown as done, also while that re
     assert.equal((await engine.settled(await startRun(engine))).run.status, 'done');
   }));
 
+test('a run takes a note while it releases its leases', () =>
+  engineBench(async ({ server, open }) => {
+    const { openRun } = fakeLeases();
+    const releasing = Promise.withResolvers<void>();
+    const close = () => {
+      releasing.resolve();
+      return systemClock.sleep(300);
+    };
+    const engine = await open(fileRunbook(server), {
+      openRun: async (request) => ({ ...(await openRun(request)), close }),
+    });
+    const runId = await startRun(engine);
+    await releasing.promise;
+    await engine.note(runId, { stepId: null, text: 'as planned' });
+    assert.deepEqual(
+      Object.values((await engine.settled(runId)).notes).map(({ text }) => text),
+      ['as planned'],
+    );
+  }));
+
 /** Leases without a server: what was asked, and a way to lose them. */
 function fakeLeases({ silentFor = 0 } = {}): {
   readonly openRun: OpenLeasedRun<RunbookContext>;

@@ -5,7 +5,7 @@ import type { LeasedRun } from '../lease/lease.ts';
 import type { RunbookEngineOptions } from './engine-options.ts';
 import { CONSOLE_CLOSED_ERROR, runFailureCause, type RunOutcome } from './execute.ts';
 import { auditRun, openJournal, type Journal, type JournalEntry, type WriteJournal } from './records/journal.ts';
-import { createRunControl, serveRunControlFiles, type ActiveRun } from './operator-commands.ts';
+import { createRunControl, serveRunControlFiles, type BackgroundRun } from './operator-commands.ts';
 import { stepsOfRun } from './planning.ts';
 import type { RunView } from './records/run-list.ts';
 import type { RunbookContext } from './runbook.ts';
@@ -21,11 +21,6 @@ interface RunToBegin {
   /** Called once the first entries are on disk. */
   show(entries: readonly JournalEntry[]): RunView;
   readonly work: (execution: RunExecutionContext) => Promise<RunOutcome>;
-}
-
-interface BackgroundRun extends ActiveRun {
-  /** Resolves when the end is in the journal and the servers are given back. */
-  readonly ended: Promise<void>;
 }
 
 export interface RunbookRunner {
