@@ -3,7 +3,7 @@
 import type { Plan, PlannedStep } from '../../shared/model/run.ts';
 import type { Text } from '../../shared/text.ts';
 import { engineText } from '../../shared/texts/texts.ts';
-import { runbookIdOfRun } from '../../shared/runbook-id.ts';
+import { qualifiedRunbookId, runbookIdOfRun } from '../../shared/runbook-id.ts';
 import type { RunbookEngineOptions } from './engine-options.ts';
 import { databaseOfPlan, directShardWriteCheck } from './harm/plan-scope.ts';
 import type { RunList } from './records/run-list.ts';
@@ -60,7 +60,10 @@ async function planRun(
 ): Promise<PlannedRun> {
   const { profile, clock } = context;
   await requireRunbookAvailable(context, runbook);
-  const draft = await runbook.plan(context, parseRunbookParameters(runbook, parameters));
+  const earlier = Object.values(list.runs.get().state.runs)
+    .filter((run) => runbookIdOfRun(run) === qualifiedRunbookId(runbook) && run.profileId === profile.id && !run.dryRun)
+    .map(({ id }) => list.view(id).record());
+  const draft = await runbook.plan(context, parseRunbookParameters(runbook, parameters), earlier);
   const { data } = draft;
   const needed = stepsFrom(runbook.steps(data), from).filter(({ isLeftOut }) => !isLeftOut);
   const steps = [...(await directShardWriteCheck(runbook, data, context)), ...needed];

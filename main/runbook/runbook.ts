@@ -14,6 +14,7 @@ import type {
   PlannedChange,
   PlannedCommand,
   RunbookInfo,
+  RunState,
   SuggestedRunbook,
   StepGuide,
 } from '../../shared/model/run.ts';
@@ -227,6 +228,12 @@ export interface PlanDraft<Data> {
   readonly data: Data;
 }
 
+/** A run of the same runbook on the same profile, for what the servers do not remember. Never a dry run. */
+export interface EarlierRun<Data> {
+  readonly state: RunState;
+  readonly data: Data;
+}
+
 export interface Runbook<Parameters extends z.ZodType = z.ZodType, Data = unknown> extends RunbookInfo {
   /** The servers that a plan is about, if the runbook's area does not tell. Pure, like `steps`. */
   holds?(data: Data): readonly FleetSubsystem[];
@@ -268,7 +275,11 @@ export interface Runbook<Parameters extends z.ZodType = z.ZodType, Data = unknow
   /** True if it is given servers that are not the connection's yet: a rehearsal needs others in their place, or is refused. */
   readonly namesNewServers?: boolean;
   /** Reads the servers and changes nothing. Throws `bad_request` or `not_found` when the parameters name nothing real. */
-  plan(context: RunbookContext, parameters: z.output<Parameters>): Promise<PlanDraft<Data>>;
+  plan(
+    context: RunbookContext,
+    parameters: z.output<Parameters>,
+    earlier?: readonly EarlierRun<Data>[],
+  ): Promise<PlanDraft<Data>>;
   /** Makes the steps of that plan, in order. Pure: it reads nothing and changes nothing. */
   steps(data: Data): readonly Step[];
 }

@@ -9,6 +9,7 @@ import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.t
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
 import { checkStepsByName, majorityOf } from '../../parts.ts';
+import { electionRetryWaitMs } from './election-retry.ts';
 import { failoverClientImpact, findNode, isNodeConfirmedDown, slotOwners, type RedisFailoverPlanData } from './plan.ts';
 
 type Look = (reading: RedisReading, data: RedisFailoverPlanData, context: RunbookContext) => Reading | Promise<Reading>;
@@ -167,9 +168,12 @@ function epoch(reading: RedisReading): Reading {
 }
 
 /** `cluster-replica-no-failover yes` says that the operator does not want it as primary; in an emergency that yields. */
-function wanted(reading: RedisReading, data: RedisFailoverPlanData): Reading {
+async function wanted(reading: RedisReading, data: RedisFailoverPlanData, context: RunbookContext): Promise<Reading> {
   const isUnwanted = findNode(reading, data.replica.id).flags.includes('nofailover');
   const values = { node: data.replica.label };
-  if (!isUnwanted) return { ok: true, text: text('wanted.ok', values) };
-  return { ok: data.mode !== 'plain', text: text(data.mode === 'plain' ? 'wanted.not' : 'wanted.yields', values) };
+  if (data.mode !== 'plain') return { ok: true, text: text(isUnwanted ? 'wanted.yields' : 'wanted.ok', values) };
+  if (isUnwanted) return { ok: false, text: text('wanted.not', values) };
+  const waitMs = await electionRetryWaitMs(context, data);
+  if (waitMs > 0) return { ok: false, text: text('wanted.recentlyElected', { ...values, waitMs }) };
+  return { ok: true, text: text('wanted.ok', values) };
 }

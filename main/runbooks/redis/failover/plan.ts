@@ -8,7 +8,7 @@ import { countSlots, formatSlotRanges, type SlotRange } from '../../../../shared
 import { text } from '../../../../shared/text.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import type { RedisNodeView, RedisReading } from '../../../redis/redis-access.ts';
-import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
+import type { EarlierRun, PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { majorityOf } from '../../parts.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
@@ -35,6 +35,8 @@ export interface RedisFailoverPlanData extends WithClientImpactPolicy {
   readonly liveNodes: number;
   /** The replica was known to lack so much of its lost primary's stream. */
   readonly lacksBytes?: number;
+  /** When an earlier run last had this replica elected. */
+  readonly electedMs?: number;
 }
 
 /** A node by its id or by `host:port`. */
@@ -90,6 +92,7 @@ export const failoverClientImpact = defineClientImpactCheck(
 export async function planRedisFailover(
   context: RunbookContext,
   parameters: z.output<typeof RedisFailoverParameters>,
+  earlier: readonly EarlierRun<RedisFailoverPlanData>[] = [],
 ): Promise<PlanDraft<RedisFailoverPlanData>> {
   const reading = await clusterReading(context);
   if (reading.summary.mode !== 'cluster') {
@@ -102,6 +105,12 @@ export async function planRedisFailover(
   const isPrimaryLost = isNodeConfirmedDown(primary);
   const { lacksBytes } = replica;
   const members = Object.values(reading.nodes);
+  const elections = earlier.flatMap(({ state: { steps }, data }) => {
+    const step = steps['failover'];
+    return step?.status === 'done' && data.replica.id === replica.id && data.mode !== 'takeover'
+      ? (step.startedMs ?? [])
+      : [];
+  });
   const data: RedisFailoverPlanData = {
     mode: parameters.mode,
     replica: { id: replica.id, label: names.replica },
@@ -111,6 +120,7 @@ export async function planRedisFailover(
     nodes: members.map((node) => ({ id: node.id, label: formatAddress(node) })),
     liveNodes: members.filter((node) => node.presence === 'live').length,
     ...(lacksBytes !== undefined && { lacksBytes }),
+    ...(elections.length > 0 && { electedMs: Math.max(...elections) }),
     impact: parameters.impact,
   };
   return {

@@ -22,7 +22,7 @@ export async function withRaisedNodeTimeout(context: Context, bytes: number, wor
   const redis = redisOf(context);
   const wantedMs = Math.min(MAX_MS, MIN_MS + Math.round(bytes / BYTES_PER_MS));
   const ids = await redis.leases.nodeIds();
-  const had = await Promise.all(ids.map(async (id) => [id, await timeoutOf(context, id)] as const));
+  const had = await Promise.all(ids.map(async (id) => [id, await readNodeTimeoutMs(context, id)] as const));
   const raised = had.filter(([, ms]) => ms !== null && ms < wantedMs);
   const owed = (context.recorded(BEFORE) ?? {}) as Readonly<Record<string, number>>; // of nodes that refused to take it back
   await context.record(BEFORE, { ...Object.fromEntries(raised), ...owed });
@@ -47,7 +47,7 @@ export const withNodeTimeoutCleanup = (step: ActStep): ActStep => ({
   cleanUp: resetNodeTimeouts,
 });
 
-async function timeoutOf(context: Context, id: string): Promise<number | null> {
+export async function readNodeTimeoutMs(context: RunbookContext, id: string): Promise<number | null> {
   const reply = await redisOf(context)
     .command(id, ['CONFIG', 'GET', SETTING])
     .catch(() => null);
