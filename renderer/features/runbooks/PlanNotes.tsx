@@ -52,13 +52,14 @@ export function PlanRollbackNote({
 
 /** Each check that blocks, with what it read and what clears the way. */
 export function PlanBlockingChecks({ plan, fields, texts }: RunbookFormInfo & { readonly plan: Plan }) {
+  const t = useWords(en);
   return plan.steps.map(
     ({ id, title, reading }) =>
       reading?.ok === false && (
         <Notice
           key={id}
           health="critical"
-          title={sayText(title, texts)}
+          title={t('plan.checkFailed', { title: sayText(title, texts) })}
           action={<OfferedRunbookLinks offers={reading.offers ?? []} texts={texts} />}
         >
           <p className="whitespace-pre-line wrap-anywhere">

@@ -27,9 +27,11 @@ for (const version of [undefined, 'redis-8.8', 'valkey-9.1'] as const) {
     await client.config('SET', 'cluster-node-timeout', '600000'); // no slow machine outlasts the retry time
 
     if (version !== 'valkey-9.1') {
-      const { steps } = await bench.plan('redis.failover', { replica });
-      const { ok, text } = steps.find(({ id }) => id === 'wanted')!.reading!;
-      assert.deepEqual([ok, text.key], [false, 'wanted.recentlyElected']);
+      for (const mode of ['plain', 'force']) {
+        const { steps } = await bench.plan('redis.failover', { replica, mode });
+        const { ok, text } = steps.find(({ id }) => id === 'wanted')!.reading!;
+        assert.deepEqual([ok, text.key], [mode === 'force', 'wanted.recentlyElected']);
+      }
       await client.config('SET', 'cluster-node-timeout', '2000');
     }
     await promote(replica);

@@ -171,9 +171,9 @@ function epoch(reading: RedisReading): Reading {
 async function wanted(reading: RedisReading, data: RedisFailoverPlanData, context: RunbookContext): Promise<Reading> {
   const isUnwanted = findNode(reading, data.replica.id).flags.includes('nofailover');
   const values = { node: data.replica.label };
-  if (data.mode !== 'plain') return { ok: true, text: text(isUnwanted ? 'wanted.yields' : 'wanted.ok', values) };
-  if (isUnwanted) return { ok: false, text: text('wanted.not', values) };
-  const waitMs = await electionRetryWaitMs(context, data);
-  if (waitMs > 0) return { ok: false, text: text('wanted.recentlyElected', { ...values, waitMs }) };
-  return { ok: true, text: text('wanted.ok', values) };
+  const isEmergency = data.mode !== 'plain';
+  if (isUnwanted && !isEmergency) return { ok: false, text: text('wanted.not', values) };
+  const waitMs = data.mode === 'takeover' ? 0 : await electionRetryWaitMs(context, data);
+  if (waitMs > 0) return { ok: isEmergency, text: text('wanted.recentlyElected', { ...values, waitMs }) };
+  return { ok: true, text: text(isUnwanted ? 'wanted.yields' : 'wanted.ok', values) };
 }

@@ -22,5 +22,5 @@ export async function electionRetryWaitMs(
   const info = parseInfo(String(await redisOf(context).command(replica.id, ['INFO', 'server'])));
   const hasRestarted = ((numericInfoField(info, 'uptime_in_seconds') ?? 0) + 1) * 1000 < ageMs;
   const resetsElections = Number.parseFloat(info.get('valkey_version') ?? '0') >= 8.1;
-  return hasRestarted || resetsElections ? 0 : retryMs - ageMs;
+  return hasRestarted || resetsElections ? 0 : Math.ceil((retryMs - ageMs) / 1000) * 1000;
 }
