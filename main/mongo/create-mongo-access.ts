@@ -8,6 +8,7 @@ import type { Clock } from '../../shared/clock.ts';
 import { socketConnectOptions, formatAddress, isSocketPath, parseAddress } from '../../shared/address.ts';
 import { AppError } from '../../shared/errors.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
+import { scanReadPreference } from '../../shared/model/mongo.ts';
 import type { MongoTarget } from '../../shared/model/profile.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
 import { loadTlsOptions, type CertificateValidity, type ReadFile } from '../connect/tls-files.ts';
@@ -122,7 +123,9 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
 
   const readOnly = openedOnce(own, refuse);
   const strangers = openedOnce(own, refuse);
-  const follower = (): MongoClient => readOnly(poller.seeds, settings().follower);
+  // The driver connects only once a member fits the client's read preference, whatever the first read asks for.
+  const follower = (): MongoClient =>
+    readOnly(poller.seeds, { ...settings().follower, readPreference: 'primaryPreferred' });
   const lease = openedOnce(own, (database) => {
     if (database !== MARSAD_DATABASE) throw readOnlySessionError();
   });
@@ -146,6 +149,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
       .finally(() => (running = undefined));
     const reading = await running;
     hasRead = true;
+    collections.readPreference = scanReadPreference(reading);
     const missing = [...reading.summary.missing, ...collections.missing];
     return { ...reading, summary: { ...reading.summary, missing } };
   }

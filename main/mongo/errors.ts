@@ -1,7 +1,7 @@
 // What the MongoDB driver and server say when something fails, as AppErrors that name the server and what to do.
 // Never passes on a URI, a command or a document: only words of this file, the server's error name, and its short message.
 
-import { BSON } from 'mongodb';
+import { BSON, MongoServerSelectionError } from 'mongodb';
 import { AppError, type ErrorCode } from '../../shared/errors.ts';
 import { serverError, classifyConnectionError, type ServerErrorSpec } from '../connect/server-error.ts';
 import { parseDeniedPrivilege } from './rights.ts';
@@ -58,9 +58,16 @@ export function toMongoError(error: unknown, where: string | Wording): AppError 
     ...(fault !== undefined && { fault: fault.key }),
     ...(missing && { missing: missing.right }),
   };
+  if (fault !== undefined && !HERE.has(fault.key) && reachesOnlySecondaries(error))
+    return serverError({ ...fault, key: 'mongo.no-primary-reached' }, {}, details);
   if (fault !== undefined) return serverError(fault, { server, ...missing }, details);
   const code = serverCode === undefined ? 'internal' : 'bad_request';
   return appError(code, 'mongo.answered', { server, shortMessage: shortMessage(error) }, { details });
+}
+
+function reachesOnlySecondaries(error: unknown): boolean {
+  if (!(error instanceof MongoServerSelectionError) || error.reason?.type !== 'ReplicaSetNoPrimary') return false;
+  return [...error.reason.servers.values()].some(({ type }) => type === 'RSSecondary');
 }
 
 /** By the server's error code, or by the words of the driver and the socket. */

@@ -99,6 +99,16 @@ export function isReadableSecondary({ state, presence, health, hidden, delaySeco
   return state === 'SECONDARY' && presence === 'live' && health === 'healthy' && !hidden && delaySeconds === 0;
 }
 
+/** Spares the primary, unless the driver could choose a secondary that lags. */
+export function scanReadPreference(set: {
+  readonly members: Readonly<Record<string, MongoMember>>;
+}): 'secondaryPreferred' | 'primaryPreferred' {
+  const candidates = Object.values(set.members).filter(
+    ({ state, presence, hidden }) => state === 'SECONDARY' && presence === 'live' && !hidden,
+  );
+  return candidates.every(isReadableSecondary) ? 'secondaryPreferred' : 'primaryPreferred';
+}
+
 /** True if it could be elected, as far as is known: what nobody may read does not speak against it. */
 export function isElectable(member: Pick<MongoMember, 'arbiter' | 'priority' | 'votes' | 'hidden'>): boolean {
   return !member.arbiter && member.priority !== 0 && member.votes !== 0 && member.hidden !== true;

@@ -1,7 +1,7 @@
-// Sizes and indexes of all user collections. Measured on a secondary where there is one, a few collections at a time, so that
+// Sizes and indexes of all user collections. Measured on a secondary while none lags, a few collections at a time, so that
 // a database with thousands of them is not felt. Views and time-series buckets are left out: they store nothing themselves.
 
-import type { Collection, CommandOperationOptions, Document, MongoClient } from 'mongodb';
+import type { Collection, Document, MongoClient, ReadPreferenceMode } from 'mongodb';
 import type { MongoCollection, MongoSummary } from '../../../shared/model/mongo.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { isUnauthorized, toMongoError } from '../errors.ts';
@@ -13,7 +13,6 @@ type Index = MongoCollection['indexes'][number];
 
 const AT_ONCE = 4;
 const TIMEOUT_MS = 10_000;
-const ON_SECONDARY = { readPreference: 'secondaryPreferred', maxTimeMS: TIMEOUT_MS } as const;
 const ON_PRIMARY = { readPreference: 'primaryPreferred', maxTimeMS: TIMEOUT_MS } as const;
 
 export class CollectionStatsReader {
@@ -22,6 +21,8 @@ export class CollectionStatsReader {
   #refused: ReadonlySet<string> = new Set();
   #known: Readonly<Record<string, MongoCollection>> = {};
   #turn = 0;
+  /** Follows the newest reading of the members. */
+  readPreference: ReadPreferenceMode = 'secondaryPreferred';
 
   constructor(client: () => MongoClient, where: string) {
     this.#client = client;
@@ -41,7 +42,10 @@ export class CollectionStatsReader {
       const turn = collections.map(({ namespace }) => namespace).sort()[this.#turn++ % collections.length];
       const rows = await mapConcurrently(collections, AT_ONCE, async (collection) => {
         const isDue = which === 'all' || collection.namespace === turn;
-        return (isDue ? undefined : this.#known[collection.namespace]) ?? readCollection(collection, refused);
+        return (
+          (isDue ? undefined : this.#known[collection.namespace]) ??
+          readCollection(collection, refused, this.readPreference)
+        );
       });
       this.#known = Object.fromEntries(rows.flatMap((row) => (row === null ? [] : [[row.namespace, row]])));
       return this.#known;
@@ -60,7 +64,9 @@ export class CollectionStatsReader {
         refused,
         (own, name) => own.hasDatabase(name) && restoreIdOfDatabase(name) !== null,
       );
-      const rows = await mapConcurrently(collections, AT_ONCE, (collection) => readCollection(collection, refused));
+      const rows = await mapConcurrently(collections, AT_ONCE, (collection) =>
+        readCollection(collection, refused, this.readPreference),
+      );
       return rows.filter((row) => row !== null);
     } catch (error) {
       throw toMongoError(error, this.#where);
@@ -99,8 +105,9 @@ const READ_STATS = { count: 1, size: 1, storageSize: 1, indexSizes: 1, wiredTige
 async function readCollection(
   collection: Collection,
   refused: Set<string>,
-  options: CommandOperationOptions = ON_SECONDARY,
+  readPreference: ReadPreferenceMode,
 ): Promise<MongoCollection | null> {
+  const options = { readPreference, maxTimeMS: TIMEOUT_MS };
   const ask = (...stages: Document[]): Promise<Document[]> => collection.aggregate(stages, options).toArray();
   try {
     const [specs, stats, uses] = await Promise.all([
@@ -124,8 +131,8 @@ async function readCollection(
     };
   } catch (error) {
     if (toMongoError(error, collection.namespace).code !== 'not_found') throw error;
-    // A secondary that lags does not have a new collection yet.
-    return options === ON_PRIMARY ? null : readCollection(collection, refused, ON_PRIMARY);
+    // A secondary may not have a new collection yet.
+    return readPreference === 'primaryPreferred' ? null : readCollection(collection, refused, 'primaryPreferred');
   }
 }
 

@@ -15,7 +15,7 @@ declare module 'mongodb' {
 
 export class TimeLimitedClient extends MongoClient {
   override db(name?: string, options?: DbOptions): Db {
-    const db = super.db(name, options);
+    const db = super.db(name, { readPreference: 'primary', ...options }); // the client's own is only for connecting
     const run = db.command.bind(db);
     db.command = (command: Document, { maxTimeMS, ...others }: LimitedOptions = {}) =>
       run(maxTimeMS === undefined ? command : { ...command, maxTimeMS }, others);

@@ -1,9 +1,9 @@
 // The few things a reindex asks of the server: list, build and drop. Each can be repeated: building
 // what is there, or is being built, waits for it; dropping what is gone is no error.
 
-import type { AggregateOptions, Collection, Db, Document, ReadPreferenceMode } from 'mongodb';
+import type { AggregateOptions, Collection, Db, Document } from 'mongodb';
 import { AppError } from '../../../shared/errors.ts';
-import { isReadableSecondary } from '../../../shared/model/mongo.ts';
+import { scanReadPreference } from '../../../shared/model/mongo.ts';
 import { readRawCursorDocuments } from '../../backup/mongo/bson/raw-batches.ts';
 import { withoutIndexNamespace } from '../../backup/mongo/collections/list-collections.ts';
 import { parseMetadataEjson } from '../../backup/mongo/collections/metadata.ts';
@@ -60,15 +60,6 @@ export async function withNamespaceErrors<T>({ database, collection }: Namespace
 /** For a look at a large collection that no index may help. */
 export const COLLECTION_SCAN_OPTIONS = { maxTimeMS: 30_000, readPreference: 'primaryPreferred' } as const;
 
-/** Spares the primary, unless the driver could choose a secondary that lags. */
-async function scanReadPreference(context: RunbookContext): Promise<ReadPreferenceMode> {
-  const { members } = await mongoReading(context);
-  const candidates = Object.values(members).filter(
-    ({ state, presence, hidden }) => state === 'SECONDARY' && presence === 'live' && !hidden,
-  );
-  return candidates.every(isReadableSecondary) ? 'secondaryPreferred' : 'primaryPreferred';
-}
-
 /** Null: it takes too long. */
 export async function queryOrNullOnTimeout<Result>(
   namespace: Namespace,
@@ -92,7 +83,8 @@ export function queryCaughtUpSecondary<Result>(
   return queryOrNullOnTimeout(namespace, () =>
     database.client.withSession({ causalConsistency: true }, async (session) => {
       await database.command({ ping: 1 }, { session, readPreference: 'primaryPreferred' });
-      return look({ ...COLLECTION_SCAN_OPTIONS, readPreference: await scanReadPreference(context), session });
+      const readPreference = scanReadPreference(await mongoReading(context));
+      return look({ ...COLLECTION_SCAN_OPTIONS, readPreference, session });
     }),
   );
 }

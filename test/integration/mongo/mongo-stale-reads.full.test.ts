@@ -55,7 +55,7 @@ test('documents that are read from the primary are counted there', async () => {
   assert.equal(count, 50);
 });
 
-test('advice, explain and plans avoid a secondary that the board shows as lagging', async () => {
+test('advice, explain, plans and sizes avoid a secondary that the board shows as lagging', async () => {
   let isLagging = false;
   servers.lifetime.add(
     app.watch(
@@ -81,4 +81,24 @@ test('advice, explain and plans avoid a secondary that the board shows as laggin
   const parameters = { namespace: 'shop.orders', only: '{user: 1}' };
   const { changes } = await app.call('runbooks.plan', { profileId, runbookId: 'mongo.archive', parameters });
   assert.equal(changes[0]?.seen?.values?.['count'], 2);
+  const { rows: collections } = await app.call('mongo.collections', { profileId });
+  assert.equal(collections.find(({ namespace }) => namespace === 'shop.orders')?.documents, 50);
+});
+
+test('without a primary, a new console lists the indexes of the secondary, and a plan says what is missing', async () => {
+  await set.members[0]!.kill();
+  const { app: late } = await startConsole({
+    lifetime: servers.lifetime,
+    folder: await servers.newFolder('late'),
+    profile: {
+      mongo: { seeds: [...set.seeds], replicaSet: set.name, indexes: 'shop.orders: [{ keys: { user: 1 } }]' },
+    },
+  });
+  const { rows } = await late.call('mongo.indexes', { profileId });
+  assert.deepEqual(rows.map(({ name }) => name).toSorted(), ['_id_', 'user_1', 'user_1_at_1']);
+  const parameters = { namespace: 'shop.orders', only: '{user: 1}' };
+  await assert.rejects(
+    late.call('runbooks.plan', { profileId, runbookId: 'mongo.archive', parameters }),
+    /has no primary that Marsad can reach/,
+  );
 });
