@@ -57,6 +57,7 @@ describe('plan and run', () => {
     const { code, stderr, stdout } = await marsad(['run', ...args, '--json']);
     assert.equal(code, 3, stderr);
     assert.equal(stdout, '');
+    assert.match(stderr, /Check failed: The mode fits/);
     assert.equal((await aReplica()).primary, primary);
   });
 
