@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
 import { commandRunner, shellWords, type Result } from '../../fixtures/processes/command-runner.ts';
-import { MAIN } from '../../fixtures/processes/engine-file.ts';
+import { COMPILE_CACHE, MAIN } from '../../fixtures/processes/engine-file.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import type { Side } from './facts.ts';
 
@@ -35,7 +35,7 @@ export async function openDesk(
   profiles: readonly ('live' | 'spare')[],
 ): Promise<Desk> {
   const folder = await mkdtemp(join(tmpdir(), 'desk-'));
-  const env = { ...environmentOf(folder, join(folder, 'lab')), TZ: 'UTC' };
+  const env = { NODE_COMPILE_CACHE: COMPILE_CACHE, ...environmentOf(folder, join(folder, 'lab')), TZ: 'UTC' };
   const run = commandRunner(env, (end) => lifetime.add(end));
   const marsad: Desk['marsad'] = (profile, ...words) => run([...words, '--profile', profile]);
   for (const name of profiles) {
