@@ -31,11 +31,11 @@ import {
   collectionsToRestore,
   missingFromBackup,
   restoreTargetNamespace,
-  type MongoRestoreSelection,
   type RestoredCollectionSpec,
   type RestorePlanData,
 } from '../plan/choice.ts';
 import { incompleteNamespaces, isCollectionSkipped, namespacesToReplay, replayedCollections } from './journal.ts';
+import { withRenamedSources } from './renamed-view.ts';
 import { withSuspendedTtl } from './ttl.ts';
 
 export interface MongoRestoreContext {
@@ -79,7 +79,7 @@ export async function openMongoRestoreContext(
       loaded.map((each) => ({ ...each, metadata: () => readCollectionMetadata(set, each) }))
     )
       .filter((collection) => !isCollectionSkipped(context, collection))
-      .map((collection) => withRenamedSource(mongo, withSuspendedTtl(context, collection))),
+      .map((collection) => withRenamedSources(mongo, withSuspendedTtl(context, collection))),
     loaded,
     stored: loaded.filter(({ type }) => type !== 'view'),
     direct: all.filter(isDirect),
@@ -94,18 +94,6 @@ export async function openMongoRestoreContext(
         : sideBySideNamespace(id, target);
     },
   };
-}
-
-/** A view that kept the old name of its collection would show the live data. */
-function withRenamedSource(choice: MongoRestoreSelection, view: RestoredCollectionSpec): RestoredCollectionSpec {
-  if (view.type !== 'view' || choice.names === undefined) return view;
-  const metadata: RestoredCollectionSpec['metadata'] = async () => {
-    const own = await view.metadata();
-    const source = restoreTargetNamespace(choice, { ...view, name: String(own.options['viewOn']) });
-    const isBeside = source.database === restoreTargetNamespace(choice, view).database;
-    return isBeside ? { ...own, options: { ...own.options, viewOn: source.name } } : own;
-  };
-  return { ...view, metadata };
 }
 
 /** In place a view is only tried, under a name that no collection waits under: what a server refuses must not hold up the exchange. */
