@@ -31,6 +31,15 @@ before(async () => {
   await client.db('other').collection('things').insertOne({ a: 1 });
   await client.db('odd').collection('view').insertOne({ then: true });
   await client.db('odd').createCollection('seen', { viewOn: 'view', pipeline: [] });
+  const joined = client.db('joined');
+  for (const name of ['left', 'right']) await joined.collection(name).insertOne({ key: 1 });
+  const found = { localField: 'key', foreignField: 'key', as: 'found' };
+  const graph = { from: 'right', startWith: 1, connectFromField: 'next', connectToField: 'key', as: 'graph' };
+  const pipeline = [
+    { $lookup: { from: 'right', ...found, pipeline: [{ $unionWith: 'right' }] } },
+    { $facet: { both: [{ $graphLookup: graph }, { $unionWith: { coll: 'right' } }] } },
+  ];
+  await joined.createCollection('both', { viewOn: 'left', pipeline });
   bench = await startBench({
     dataFolder: await servers.newFolder('data'),
     lifetime: servers.lifetime,
@@ -93,6 +102,22 @@ test('a whole database under another name, in place and beside, with its views',
   const side = made.find((name) => name.startsWith('copy__restore_'))!;
   assert.deepEqual(await namesOf(side), ['audit_1', 'audit_2', 'orders', 'people', 'recent', 'system.views']);
   await client.db(side).dropDatabase();
+});
+
+test('a view follows each collection that its pipeline reads, and the plan names what rename leaves under its own name', async () => {
+  const joined = client.db('joined');
+  const shown = await joined.collection('both').findOne();
+  await joined.collection('right').deleteMany({});
+  const rename = 'joined.right=joined.right_then, joined.both=joined.both_then';
+  const wanted = { set: set.id, databases: 'joined', rename, mode: 'in-place' };
+  const unrenamed = async (more) =>
+    (await bench.engine.plan('bench', 'backup.restore', { ...wanted, ...more })).warnings
+      .filter(({ key }) => key.endsWith('warning.notRenamed'))
+      .map(({ values }) => values.names);
+  assert.deepEqual([await unrenamed({}), await unrenamed({ collections: 'joined.*' })], [['joined.left'], []]);
+  assertDone(await bench.run('backup.restore', wanted));
+  assert.deepEqual(await joined.collection('both_then').findOne(), shown);
+  await joined.dropDatabase();
 });
 
 test('a collection may have the name of whatever a restore makes on its way', async () => {

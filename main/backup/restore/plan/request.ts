@@ -57,6 +57,8 @@ export type RestoreRemark =
   | 'leaves-redis'
   /** Only a part of MongoDB was named, and all keys come with it. */
   | 'all-keys-too'
+  /** In place, `rename` was given without `collections`, so the collections that it does not mention are replaced. */
+  | 'renames-some'
   /** No stream of Redis is saved, so its keys come from the backup and not from the time. */
   | 'redis-without-time'
   /** One typed time stands for both databases, whose clocks differ. */
@@ -161,6 +163,7 @@ export function resolveRestoreRequest(typed: RestoreParameters, setting: Restore
   const remarks: readonly (RestoreRemark | false)[] = [
     leavesRedis && inBackup !== null && 'leaves-redis',
     mongo !== null && redis !== null && saysNothingOfRedis && namesCollections && 'all-keys-too',
+    mongo !== null && mode === 'in-place' && typed.rename !== undefined && !typed.collections && 'renames-some',
     when?.kind === 'backup' && until !== undefined && 'redis-without-time',
     mongo?.when.kind === 'time' && time !== null && redisUntil === undefined && 'one-time',
   ];

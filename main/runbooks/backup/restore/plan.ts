@@ -15,7 +15,7 @@ import {
 } from '../../../backup/restore.ts';
 import { resolveBackupCopy, type Manifest, type CollectionManifest } from '../../../backup/sets.ts';
 import { readCollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
-import { parseNamespace } from '../../../servers/mongo/collections/names.ts';
+import { namespaceOf, parseNamespace } from '../../../servers/mongo/collections/names.ts';
 import { isRefused, withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { readInternalNamespaces } from '../../../servers/mongo/own-names.ts';
 import type { PlanDraft, RunbookContext } from '../../engine/runbook.ts';
@@ -62,6 +62,7 @@ export async function planRestoreFromBackup(
       ...(redis?.functions ? [functionsChange(manifest, redis.functions)] : []),
     ],
     warnings: [
+      ...(mongo && remarks.has('renames-some') ? notRenamed(manifest, mongo) : []),
       ...(redis && remarks.has('all-keys-too') ? [text('warning.redisToo')] : []),
       ...(await backupQualityWarnings(context, manifest, data, { ...expects, allOfMongo })),
       ...(await warnings(context, manifest, data)),
@@ -78,6 +79,12 @@ export async function planRestoreFromBackup(
     onlyAdds: mongo?.mode === 'beside' && redis === null,
     data,
   };
+}
+
+function notRenamed(manifest: Manifest, mongo: NonNullable<RestorePlanData['mongo']>): readonly Text[] {
+  const chosen = mongo.only ?? collectionsToRestore(manifest, mongo).map(namespaceOf);
+  const others = chosen.filter((namespace) => mongo.names?.[namespace] === undefined);
+  return others.length === 0 ? [] : [text('warning.notRenamed', { names: someOf(others) })];
 }
 
 function wayBackKey({ mongo, redis }: RestorePlanData): Parameters<typeof text>[0] {
