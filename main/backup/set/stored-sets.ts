@@ -29,7 +29,7 @@ import {
 /** A remote store is not asked again sooner. What this console changes shows at once. */
 const READING_LASTS_MS = 60_000;
 const VERIFICATION_LASTS_MS = 10 * 60_000;
-const DAMAGED_SUFFIX = '.damaged';
+export const DAMAGED_SUFFIX = '.damaged';
 export const STORE_REQUEST_CONCURRENCY = 8;
 
 export interface StoredBackupsOptions {

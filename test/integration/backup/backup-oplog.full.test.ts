@@ -247,4 +247,10 @@ test('slices go to a bucket too; what a store lacks is made up for, and the buck
     [],
     'every console sees the damage',
   );
+  const store = await another.catalogue.oplog.find();
+  await store.remove(id);
+  assert.deepEqual(
+    (await store.objects.folders()).filter((name) => name.startsWith(id)),
+    [],
+  );
 });

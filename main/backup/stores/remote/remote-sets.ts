@@ -30,7 +30,12 @@ import {
 import type { RemoveBackupOptions, BackupSetStore, UnfinishedBackup } from '../set-store.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { removePath } from '../../../kit/platform/files.ts';
-import { STORE_REQUEST_CONCURRENCY, createStoredBackups, type StoredBackupsOptions } from '../../set/stored-sets.ts';
+import {
+  DAMAGED_SUFFIX,
+  STORE_REQUEST_CONCURRENCY,
+  createStoredBackups,
+  type StoredBackupsOptions,
+} from '../../set/stored-sets.ts';
 import { unlessRefused, type RemoteObject, type RemoteStore } from './remote-store.ts';
 import { requireSafeObjectName, type ObjectStore } from '../object-store.ts';
 
@@ -119,7 +124,8 @@ export function createRemoteSetStore(
     );
     const removal = await remote.remove(manifest);
     forget(setId); // from here on it is no set any more, whatever happens to the rest
-    await remote.remove(rest);
+    const notes = learnsNothing ? [...(await remote.list(`${setId}${DAMAGED_SUFFIX}/`)).keys()] : [];
+    await remote.remove([...rest, ...notes.map((path) => ({ path }))]);
     await remote.uploads?.abort(`${setId}/`);
     await dropFetched(setId);
     return removal;
