@@ -17,7 +17,6 @@ import type { RawBsonField } from '../../../servers/mongo/raw/bson.ts';
 import { compareDocumentIds } from '../../mongo/bson/id-order.ts';
 import type { CollectionDefinition } from '../../mongo/oplog/model/catalogue.ts';
 import { unknownOperationError } from '../../mongo/oplog/model/decode.ts';
-import { idleWorkerThreads } from '../../workers/spare-workers.ts';
 import {
   NO_LATER_WRITES,
   type ChangeToRevert,
@@ -104,7 +103,6 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
 
   /** Call it once, before anything else. Throws `unsupported` if no selected collection can be merged. */
   async load({ oldWins }: { readonly oldWins: boolean }): Promise<void> {
-    await idleWorkerThreads.endAll();
     await this.#findSelected();
     await this.#gone.indexWrittenDocuments(this.#collections);
     for (const number of this.#affected.keys()) await this.#loadBackup(this.#collections.all[number]);
@@ -140,6 +138,12 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
       if (lost) throw lost;
     }
     return this.#reader.position;
+  }
+
+  /** The indexed documents have had their turn by now, so the inserts into this collection need not even be decoded. */
+  forget(written: readonly RevertSubject<Buffer>[]): void {
+    const last = written.at(-1);
+    if (last?.isGone && this.#gone.ignoresInserts) this.#reader.skipsInsertsInto = last.container;
   }
 
   touchesOf({ number, container, id, isGone }: RevertSubject<Buffer>): LaterWritesByField {

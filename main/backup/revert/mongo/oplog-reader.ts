@@ -14,7 +14,12 @@ import { eachBsonDocument } from '../../../servers/mongo/raw/bson.ts';
 import { readRawBatches } from '../../../servers/mongo/raw/raw-batches.ts';
 import { readOplogEntries } from '../../mongo/oplog/entries.ts';
 import { OPLOG_NAMESPACE, oldestOplogEntry, toBsonTimestamp } from '../../mongo/oplog/find-entry.ts';
-import { decodeOplogEntry, type OplogOperation, type OplogWrite } from '../../mongo/oplog/model/decode.ts';
+import {
+  decodeOplogEntry,
+  holdsOnlyInserts,
+  type OplogOperation,
+  type OplogWrite,
+} from '../../mongo/oplog/model/decode.ts';
 import { OplogEntry } from '../../mongo/oplog/model/oplog-entry.ts';
 import { originOf, TransactionAssembler, type OplogOrigin } from '../../mongo/oplog/model/transactions.ts';
 import type { OpenOplogSlice } from '../../mongo/oplog/open-slice.ts';
@@ -46,6 +51,8 @@ export const END_OF_OPLOG: ClusterTime = '4294967295.0';
 
 export class OplogReader {
   position = 0;
+  /** The entries that only insert into this namespace are passed over. */
+  skipsInsertsInto: string | undefined;
   readonly #source: OplogSource;
   readonly #after: ClusterTime;
   #last: ClusterTime = '0.0';
@@ -90,6 +97,7 @@ export class OplogReader {
     this.#source.signal.throwIfAborted();
     const { at } = entry;
     this.#last = at;
+    if (this.skipsInsertsInto !== undefined && holdsOnlyInserts(entry, this.skipsInsertsInto)) return;
     const operations = this.#transactions.take(entry);
     if (operations.length === 0) return;
     const origin = originOf(entry);

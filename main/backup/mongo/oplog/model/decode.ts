@@ -6,8 +6,13 @@ import type { AppError } from '../../../../../shared/errors.ts';
 import { appError, errorPart } from '../../../../kit/app-error.ts';
 import { damaged } from '../../../../kit/damage.ts';
 import { SYSTEM_DATABASES } from '../../../../servers/mongo/mongo-access.ts';
-import { decodeDocument } from '../../../../servers/mongo/values/documents.ts';
-import { BsonFieldCursor, bsonStringField, parseBsonFields } from '../../../../servers/mongo/raw/bson.ts';
+import { decodeDocument, encodeDocument } from '../../../../servers/mongo/values/documents.ts';
+import {
+  BsonFieldCursor,
+  bsonStringField,
+  eachBsonDocument,
+  parseBsonFields,
+} from '../../../../servers/mongo/raw/bson.ts';
 import { timeSeriesOptions } from '../../../../servers/mongo/collections/metadata.ts';
 import {
   namespaceOf,
@@ -101,6 +106,20 @@ export function decodeOplogEntry(raw: OplogEntry, isAsSent = false): readonly Op
     for (const inner of decodeOplogEntry(new OplogEntry(document), isOfClient)) operations.push(inner);
   }
   return operations;
+}
+
+/** True if the entry only inserts into that namespace, and is no part of a longer transaction. It is much faster than decoding. */
+export function holdsOnlyInserts({ op, namespace: own, o }: OplogEntry, namespace: string): boolean {
+  if (op !== 'c') return op === 'i' && own === namespace;
+  const command = new BsonFieldCursor(o);
+  if (!command.next() || !command.isNamed('applyOps')) return false;
+  // The server begins each operation with these two fields.
+  const [items, head] = [command.value, encodeDocument({ op: 'i', ns: namespace }).subarray(4, -1)];
+  let isAll = !command.next();
+  eachBsonDocument(items, (start, end) => {
+    isAll &&= head.compare(items, start + 4, Math.min(end, start + 4 + head.length)) === 0;
+  });
+  return isAll;
 }
 
 const userNamespace = (stored: string): string => namespaceOf(parseUserNamespace(stored));

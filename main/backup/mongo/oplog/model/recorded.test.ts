@@ -11,7 +11,7 @@ import { namespaceOf } from '../../../../servers/mongo/collections/names.ts';
 import { collectionsCreatedAfter } from '../new-names.ts';
 import { surveyOplog } from '../survey.ts';
 import { applyCatalogueEdits, asAppliedByVersion, catalogueEdits, type CollectionDefinition } from './catalogue.ts';
-import { decodeOplogEntry, findUnreplayableOperation, type OplogOperation } from './decode.ts';
+import { decodeOplogEntry, findUnreplayableOperation, holdsOnlyInserts, type OplogOperation } from './decode.ts';
 import { OplogEntry } from './oplog-entry.ts';
 import { originOf, TransactionAssembler, transactionPartOf } from './transactions.ts';
 
@@ -103,6 +103,18 @@ for (const version of RECORDED_VERSIONS)
           .slice(1)
           .every(({ grouping }) => grouping === 'transaction'),
       );
+    });
+
+    test('an entry that only inserts into one collection is known without decoding', () => {
+      for (const entry of Object.values(recording).flatMap(entriesOf)) {
+        const operations = decodeOplogEntry(entry);
+        const namespace = operations[0]?.raw.namespace ?? 'none.none';
+        const isOfInserts = operations.every(({ raw }) => raw.op === 'i' && raw.namespace === namespace);
+        const isAsSent = operations.some((each) => each.isAsSent);
+        const expected = operations.length > 0 && isOfInserts && !isAsSent && transactionPartOf(entry) === null;
+        assert.equal(holdsOnlyInserts(entry, namespace), expected, entry.at);
+        assert.equal(holdsOnlyInserts(entry, namespace.slice(0, -1)), false);
+      }
     });
 
     test('a transaction takes effect whole and at its commit, and is refused without its beginning', () => {
