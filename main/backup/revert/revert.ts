@@ -4,7 +4,12 @@
 import { setImmediate } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { collectGarbageNow } from '../../kit/garbage.ts';
-import { ZERO_REVERT_COUNTS, type RevertCounts, type RevertOutcome } from '../../../shared/model/revert.ts';
+import {
+  ZERO_REVERT_COUNTS,
+  type RevertCounts,
+  type RevertOutcome,
+  type RevertRow,
+} from '../../../shared/model/revert.ts';
 import { limits } from '../../../shared/limits.ts';
 import {
   revertConflictKind,
@@ -102,23 +107,18 @@ export async function revertChangeSet<Value>(
   let postponed: SettledRevertMerge<Value>[] = [];
 
   const report = async (batch: readonly SettledRevertMerge<Value>[]): Promise<void> => {
-    const rows = batch.flatMap((settled) =>
-      revertOutcomesOf(settled).flatMap((outcome) => {
+    const rows: RevertRow[] = [];
+    for (const settled of batch)
+      for (const outcome of revertOutcomesOf(settled)) {
         const own = options.familyOf(settled.subject);
         const family = families.has(own) || families.size < MOST_FAMILIES ? own : '*';
         if (!families.has(family)) families.set(family, { ...ZERO_REVERT_COUNTS });
-        for (const each of [counts, families.get(family)!]) each[outcome] += 1;
-        if (outcome === 'reverted' || outcome === 'unchanged') return [];
-        return [
-          ...revertReportRows(
-            live.model,
-            settled,
-            outcome,
-            outcome === 'refused' ? settled.refusal!.reason : undefined,
-          ),
-        ];
-      }),
-    );
+        counts[outcome] += 1;
+        families.get(family)![outcome] += 1;
+        if (outcome === 'reverted' || outcome === 'unchanged') continue;
+        const reason = outcome === 'refused' ? settled.refusal!.reason : undefined;
+        for (const row of revertReportRows(live.model, settled, outcome, reason)) rows.push(row);
+      }
     if (rows.length > 0) await log.saveConflicts((conflictPages += 1), rows);
   };
   /** `onWrite` is given in the first pass, which leaves to the second what a write that is not saved yet may change. */

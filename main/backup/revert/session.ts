@@ -16,6 +16,7 @@ import {
   replayFullShardHistories,
 } from '../scratch/replay-redis.ts';
 import type { ScratchTarget, ScratchTargets } from '../scratch/scratch-servers.ts';
+import { idleWorkerThreads } from '../workers/spare-workers.ts';
 import { ledgersOfMarks, rulesIn } from './ledger/request-ledgers.ts';
 import { planCollectionRecreate, type CollectionRecreatePlan } from './mongo/definitions.ts';
 import { createLiveDocumentAccess } from './mongo/live-documents.ts';
@@ -63,6 +64,7 @@ export async function withRevertSession<Result>(
   use: <Value>(open: RevertSession<Value>) => Promise<Result>,
 ): Promise<Result> {
   const { backups, profile, clock, signal } = context;
+  await idleWorkerThreads.endAll();
   using index = new RevertWriteIndex(REVERT_KEY_TABLES_SQL);
   const undo = async <Value>(
     live: LiveValueAccess<Value>,

@@ -44,7 +44,7 @@ export function revertRows(name: string, most: number, { reverts, restores }: Re
       unit: 's',
       bar: `≤ ${most}×`,
       holds: ours <= most * peer,
-      note: `${reverts.length} runs each; the restore ends just before the mistake; the engine's processor time ${cpu} s against ${peerCpu} s`,
+      note: `${reverts.length} runs each; the restore ends just before the mistake; the engine's processor time ${cpu} s against ${peerCpu} s; memory of the restore ${(Math.max(...restores.map(({ peakBytes }) => peakBytes ?? Number.NaN)) / 1e6).toFixed(0)} MB`,
     },
     memoryRow('memory of that revert', reverts),
   ];

@@ -13,10 +13,19 @@ import { KEY_CONTENT_PATH, KEY_EXPIRY_PATH, memberPath } from './key-paths.ts';
 /** The content is a DUMP in base64. Earlier releases wrote the result of a merge as its members. */
 type LoggedKey = [expiresAtMs: number | null, kind: MemberKind | 'other', content: string | [string, string[]][]];
 
+const isWhollyAlive = ({ content, expiresAtMs }: RedisValueWithExpiry, nowMs: number): boolean =>
+  (expiresAtMs ?? Infinity) > nowMs && content.at(nowMs) === content;
+
 /** `slackMs`: see `KeyMergeTime`. */
 export function keyMergeStrategy(clock: Clock, slackMs: number): RevertMergeStrategy<RedisValueWithExpiry> {
   return {
-    merge: ({ changes }, now, options) => new KeyMerge(changes, options, { nowMs: clock.now(), slackMs }).merge(now),
+    merge({ changes, isGone }, now, options) {
+      const [nowMs, { before }] = [clock.now(), changes[0]!];
+      // A flushed key that nobody has touched, and of which nothing has expired, needs no merge.
+      if (isGone && now === null && !options.touches?.size && isWhollyAlive(before!, nowMs))
+        return { result: before, conflicts: [] };
+      return new KeyMerge(changes, options, { nowMs, slackMs }).merge(now);
+    },
     isSame: (a, b, path = ROOT_FIELD_PATH) => isSameKeyPart(a, b, path, slackMs),
     differences(a, b) {
       const expiry = isSameKeyPart(a, b, KEY_EXPIRY_PATH, slackMs) ? [] : [KEY_EXPIRY_PATH];
