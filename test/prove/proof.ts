@@ -90,7 +90,7 @@ export function seededRandom(seed: number): () => number {
 
 /** Sets a random half of Marsad's limits very small, until the next seed. The name decides, so a new limit changes no other one's draw. */
 export function drawLimits(seed: number): void {
-  const isSmall = (name: string): boolean => hash('sha256', `${seed} ${name}`, 'buffer')[0]! < 128;
+  const isSmall = (name: string): boolean => seed !== 0 && hash('sha256', `${seed} ${name}`, 'buffer')[0]! < 128;
   setSmallLimits((Object.keys(LIMIT_VALUES) as LimitName[]).filter(isSmall));
 }
 
