@@ -175,6 +175,39 @@ test('a copy whose oplog no longer reaches back to its start is finished, and sa
   assert.deepEqual([dumped.inconsistency, dumped.oplog, dumped.apart.length], ['oplog-outrun', undefined, 3]);
 });
 
+test('a collection that comes and goes between two listings is in the backup only if it existed at its point in time', async () => {
+  const [pool, commands, brief] = [new WorkerPool(), admin.db('admin'), admin.db('brief')];
+  await commands.command({ setParameter: 1, minSnapshotHistoryWindowInSeconds: 300 });
+  await brief.createCollection('lasting');
+  let dropped;
+  // The backup asks the primary for its last write between its two listings. The second listing then waits for the drop.
+  const command = async (...words) => {
+    if (dropped === undefined) {
+      await brief.collection('passing').insertOne({});
+      const data = { failCommands: ['listCollections'], blockConnection: true, blockTimeMS: 2000 };
+      const { count } = await commands.command({ configureFailPoint: 'failCommand', mode: { times: 1 }, data });
+      const listing = commands.command({ waitForFailPoint: 'failCommand', timesEntered: count + 1, maxTimeMS: 60_000 });
+      dropped = listing.then(() => brief.collection('passing').drop());
+    }
+    return commands.command(...words);
+  };
+  const { clusterTime, collections } = await dumpMongo({
+    source: { client: () => admin, primary: () => ({ db: () => ({ command }) }), renew: async () => undefined },
+    format: { files: backupFilesInFolder(await servers.newFolder('set')), compression: 'none', pool, seal: null },
+    level: 'snapshot',
+    databases: ['brief'],
+    clock: systemClock,
+    signal: new AbortController().signal,
+    onBatch: () => undefined,
+  }).finally(() => pool.close());
+  await dropped;
+  await commands.command({ setParameter: 1, minSnapshotHistoryWindowInSeconds: 0 });
+  const [t, i] = clusterTime.split('.').map(Number);
+  const logged = { ns: 'brief.$cmd', 'o.drop': 'passing', ts: { $lte: new Timestamp({ t, i }) } };
+  const isDropped = (await admin.db('local').collection('oplog.rs').findOne(logged)) !== null;
+  assert.deepEqual(collections.map(({ name }) => name).sort(), isDropped ? ['lasting'] : ['lasting', 'passing']);
+});
+
 test('_ids are ordered as the index of the server orders them', async () => {
   const { Binary, BSONSymbol, Code, Decimal128, Double, Long, MaxKey, MinKey, ObjectId } = BSON;
   const decimals = ['-Infinity', '-1E+400', '-0.1', '1E-400', '0.1', '9007199254740992.5', '1E+400'];

@@ -108,7 +108,6 @@ export interface MongoDumpResult extends Pick<MongoManifest, 'oplog' | 'inconsis
 }
 
 const MAX_ATTEMPTS = 3;
-const MAX_LISTINGS = 10;
 const MAX_ENDS = 5;
 const METADATA_AT_ONCE = 4;
 
@@ -171,8 +170,7 @@ function look(
 
 async function findStart(options: DumpMongoOptions, hasOplog: boolean): Promise<DumpStartCatalog> {
   const found = await look(options, async (asked) => {
-    // With the oplog, what does not settle now is settled at the end.
-    if (options.level === 'snapshot') return chooseSnapshotTime(asked, hasOplog ? 2 : MAX_LISTINGS);
+    if (options.level === 'snapshot') return chooseSnapshotTime(asked, hasOplog);
     const fromMs = asked.clock.now();
     return {
       ...(await listCollectionsToDump(asked)),

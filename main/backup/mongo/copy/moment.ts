@@ -1,5 +1,5 @@
 // Chooses the moment at which a copy begins, and finds out which collections there were. A server cannot list the past, so it is asked
-// before and after: what is the same in both answers was there in between.
+// before and after. A collection may also come and go between the two answers, which only the oplog shows.
 
 import { type MongoClient, MongoError, type Timestamp } from 'mongodb';
 import { requireLastWrite, awaitMajorityCommitTime } from '../../../servers/mongo/majority.ts';
@@ -11,9 +11,16 @@ import {
   listCollections,
   listUserDatabases,
 } from '../../../servers/mongo/collections/list-collections.ts';
-import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
+import { namespaceOf, parseNamespace } from '../../../servers/mongo/collections/names.ts';
 import { pauseBeforeNextTry } from '../../../servers/mongo/transient-errors.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { limits } from '../../../../shared/limits.ts';
+import { SYSTEM_DATABASES } from '../../../servers/mongo/mongo-access.ts';
+import { eachBsonDocument } from '../../../servers/mongo/raw/bson.ts';
+import { readRawBatches } from '../../../servers/mongo/raw/raw-batches.ts';
+import { OPLOG_NAMESPACE } from '../oplog/find-entry.ts';
+import { decodeOplogEntry } from '../oplog/model/decode.ts';
+import { OplogEntry } from '../oplog/model/oplog-entry.ts';
 
 export interface CollectionsAtSnapshot {
   /** A majority has confirmed it, so no election takes it back. Null if no majority confirms anything now. */
@@ -40,20 +47,27 @@ export interface SnapshotTimeOptions {
 /** How long a secondary may take to catch up with its primary. */
 const CATCH_UP_MS = 3000;
 const PRIMARY_ANSWERS_MS = 3000;
+const MAX_LISTINGS = 10;
+/** With the oplog, what does not settle now is settled at the end of the copy. */
+const MAX_LISTINGS_WITH_OPLOG = 2;
 
+/** `hasOplog`: the user may read the oplog. */
 export async function chooseSnapshotTime(
   options: SnapshotTimeOptions,
-  maxListings: number,
+  hasOplog: boolean,
 ): Promise<CollectionsAtSnapshot> {
+  let since = (await lastWriteOf(options.client)).at;
   let before = await listCollectionsToDump(options);
   for (let listing = 1; ; listing += 1) {
     const { clusterTime, asOf } = await readSnapshotTime(options);
     const after = await listCollectionsToDump(options);
     // Without a common moment each collection is read when its turn comes.
     if (clusterTime === null) return { ...after, clusterTime, asOf, unsettled: new Set() };
-    const unsettled = changedBetween(before.collections, after.collections);
-    if (unsettled.size === 0 || listing === maxListings) return { ...after, clusterTime, asOf, unsettled };
-    before = after;
+    const logged = hasOplog ? await changedInOplog(options, since, clusterTime) : [];
+    const unsettled = new Set([...changedBetween(before.collections, after.collections), ...logged]);
+    if (unsettled.size === 0 || listing === (hasOplog ? MAX_LISTINGS_WITH_OPLOG : MAX_LISTINGS))
+      return { ...after, clusterTime, asOf, unsettled };
+    [before, since] = [after, clusterTime];
   }
 }
 
@@ -84,6 +98,34 @@ function changedBetween(before: readonly ListedCollection[], after: readonly Lis
     else changed.set(namespace, '');
   }
   return new Set(changed.keys());
+}
+
+/** The namespaces whose definitions have changed in that period. */
+async function changedInOplog(
+  { client, only, without, signal }: SnapshotTimeOptions,
+  after: Timestamp,
+  upTo: Timestamp,
+): Promise<readonly string[]> {
+  const filter = { ts: { $gt: after, $lte: upTo }, $or: [{ op: 'c' }, { ns: /\.system\.views$/ }] };
+  const changed: string[] = [];
+  const batchSize = limits.oplogBatchEntries;
+  for await (const { array } of readRawBatches({
+    client,
+    ...OPLOG_NAMESPACE,
+    level: 'local',
+    filter,
+    batchSize,
+    signal,
+  }))
+    eachBsonDocument(array, (from, to) => {
+      for (const operation of decodeOplogEntry(new OplogEntry(array.subarray(from, to))))
+        if (operation.kind !== 'write')
+          changed.push(operation.namespace, ...(operation.kind === 'rename' ? [operation.to] : []));
+    });
+  return changed.filter((namespace) => {
+    const { database } = parseNamespace(namespace);
+    return (only?.includes(database) ?? !SYSTEM_DATABASES.has(database)) && !without?.has(database);
+  });
 }
 
 /**
