@@ -48,6 +48,7 @@ export async function proveMarks(name: keyof typeof DATABASES, first: number, co
     results.filter(({ isPlain }) => isPlain),
     results.filter(({ outcome }) => outcome === 'wrong'),
   ];
+  const tried = results.filter(({ outcome }) => outcome !== 'unmarked').length;
   const marked = plain.filter(({ outcome }) => outcome !== 'unmarked');
   const clean = marked.filter(({ outcome }) => outcome === 'done' || outcome === 'conflicts').length;
   const rowOf = (title: string, some: typeof results): string[] => [
@@ -66,12 +67,8 @@ export async function proveMarks(name: keyof typeof DATABASES, first: number, co
       ),
       ...wrong.map(({ line }) => [line]),
     ],
-    closing: `${name}: ${count - wrong.length} of ${count} accidents are reverted or named, and ${clean} of ${marked.length} plain ones without a doubt.`,
-    ...verdictOf(
-      results.filter(({ outcome }) => outcome !== 'unmarked').length,
-      wrong.length + Number(isShareMissed),
-      [],
-    ),
+    closing: `${name}: ${tried - wrong.length} of ${tried} marked accidents are reverted or named, and ${clean} of ${marked.length} plain ones without a doubt.`,
+    ...verdictOf(tried, wrong.length + Number(isShareMissed), []),
   };
 }
 
