@@ -110,7 +110,8 @@ async function tryScene(side: Side, scene: Scene, lifetime: Lifetime): Promise<O
   const doubts = missing.split('\n').filter((line) => /may belong|good ones|still coming|unsure/.test(line));
   if (left.length === 0 && doubts.length === 0) return [result.code === 0 ? 'done' : 'conflicts'];
   const [, addition] = /(marsad run .*)$/m.exec(missing) ?? [];
-  if (addition === undefined || scene.goodJob || left.length === 0) return ['named', (doubts[0] ?? missing).trim()];
+  if (addition === undefined || scene.hasUnusualGoodWrites || left.length === 0)
+    return ['named', (doubts[0] ?? missing).trim()];
   const added = await desk.paste(addition, '--yes');
   const still = await differences();
   if (still.length === 0) return ['added'];

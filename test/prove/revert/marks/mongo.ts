@@ -191,6 +191,7 @@ export const drawMongoScene: DrawScene = ({ address }, random, lifetime) => {
     },
     accident,
     goodJob: job === undefined ? undefined : jobs[job],
+    hasUnusualGoodWrites: job !== undefined || name === 'a job that ran twice',
     nameOf: (container) => container,
   };
 };

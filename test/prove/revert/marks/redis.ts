@@ -127,6 +127,7 @@ export const drawRedisScene: DrawScene = ({ address }, random, lifetime) => {
     },
     accident,
     goodJob: job === undefined ? undefined : jobs[job],
+    hasUnusualGoodWrites: job !== undefined || name === 'a job that ran twice',
     nameOf: (_, key) => JSON.parse(key).replace(/\d+/, '*'),
   };
 };

@@ -16,6 +16,8 @@ export interface Scene {
   accident(): Promise<unknown>;
   /** Good writes in the same seconds that the application does not usually make. */
   readonly goodJob?: (() => Promise<unknown>) | undefined;
+  /** Its good job, or the first run of a job that ran twice, is rightly unsure. Whoever adds such a group takes good writes back. */
+  readonly hasUnusualGoodWrites: boolean;
   /** How a run names the collection or key of a difference. */
   nameOf(container: string, subject: string): string;
 }
