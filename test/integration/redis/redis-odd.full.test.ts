@@ -226,6 +226,7 @@ test('a primary and its replicas outside a cluster are read from either end, thr
   );
   assert.equal(after.summary.state, 'ok');
   await primary.restart();
+  await waitFor(() => tell(primary, 'PING'), { what: 'the end of its loading' });
   await tell(primary, 'REPLICAOF', '127.0.0.1', String(second.port));
   await seen('the old primary as a replica', reader, (now) => isLinked(now) && now.summary.health === 'healthy');
 
