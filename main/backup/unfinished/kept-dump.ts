@@ -9,7 +9,6 @@ import type { ListedCollection } from '../../servers/mongo/collections/list-coll
 import { namespaceOf } from '../../servers/mongo/collections/names.ts';
 import { stableCollectionKey } from '../mongo/copy/dump-collection.ts';
 import type { DumpCheckpoint, DumpStartCatalog, DumpResumeState } from '../mongo/copy/dump-mongo.ts';
-import { formatClusterTime } from '../mongo/copy/moment.ts';
 import { FULL_ID_RANGE, namespaceToRead, type CollectionSegment } from '../mongo/copy/read-segments.ts';
 import { type DumpSource, isCollectionDropped, isSnapshotRefused } from '../mongo/copy/snapshots.ts';
 import type { OplogPart } from '../mongo/oplog/save-writes.ts';
@@ -17,7 +16,7 @@ import { retryOnTransientError } from '../../servers/mongo/transient-errors.ts';
 import type { ServerDocumentCount, ManifestFileEntry } from '../set/manifest.ts';
 import type { BackupJournalLineContents, BackupJournalWriter } from './journal.ts';
 import type { ResumableMongoJournal } from './take-over.ts';
-import { canReadOplog, findOplogEntry, toBsonTimestamp } from '../mongo/oplog/find-entry.ts';
+import { formatClusterTime, canReadOplog, findOplogEntry, toBsonTimestamp } from '../mongo/oplog/find-entry.ts';
 
 export function appendDumpCheckpoint(
   append: BackupJournalWriter['append'],

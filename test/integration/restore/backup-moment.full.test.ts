@@ -11,7 +11,8 @@ import { collectionDataFiles } from '../../../main/backup/mongo/collections/data
 import { verifyDocumentCountAt } from '../../../main/backup/mongo/copy/count-documents.ts';
 import { type MongoDumpResult, dumpMongo, type DumpMongoOptions } from '../../../main/backup/mongo/copy/dump-mongo.ts';
 import { listCollections } from '../../../main/servers/mongo/collections/list-collections.ts';
-import { requireMajorityCommitTime, formatClusterTime } from '../../../main/backup/mongo/copy/moment.ts';
+import { requireMajorityCommitTime } from '../../../main/backup/mongo/copy/moment.ts';
+import { formatClusterTime } from '../../../main/backup/mongo/oplog/find-entry.ts';
 import { DocumentSplitter } from '../../../main/servers/mongo/raw/split-documents.ts';
 import { WorkerPool } from '../../../main/backup/workers/worker-pool.ts';
 import { createRateLimiter } from '../../../main/backup/workers/pace.ts';

@@ -35,11 +35,10 @@ import {
   listCollectionsToDump,
   type CollectionsAtSnapshot,
   type SnapshotTimeOptions,
-  formatClusterTime,
 } from './moment.ts';
 import { MongoSnapshotReader } from './snapshots.ts';
 import { writeCollectionMetadata } from './write-documents.ts';
-import { canReadOplog } from '../oplog/find-entry.ts';
+import { formatClusterTime, canReadOplog } from '../oplog/find-entry.ts';
 
 export interface DumpMongoOptions extends Omit<CollectionCopierOptions, 'snapshots' | 'kept' | 'onNote'> {
   /** Default: every user database. */

@@ -18,8 +18,8 @@ import {
   listCollectionsToDump,
   type CollectionsAtSnapshot,
   type SnapshotTimeOptions,
-  formatClusterTime,
 } from './moment.ts';
+import { formatClusterTime } from '../oplog/find-entry.ts';
 import type { MongoSnapshotReader } from './snapshots.ts';
 
 type Listed = Pick<CollectionsAtSnapshot, 'databases' | 'collections'>;

@@ -71,11 +71,6 @@ export async function chooseSnapshotTime(
   }
 }
 
-/** `seconds.increment`, as manifests say it. */
-export function formatClusterTime(time: Timestamp): string {
-  return `${time.getHighBitsUnsigned()}.${time.getLowBitsUnsigned()}`;
-}
-
 export async function listCollectionsToDump({
   client,
   only,

@@ -12,7 +12,7 @@ import {
   pauseBeforeNextTry,
   retryOnTransientError,
 } from '../../../servers/mongo/transient-errors.ts';
-import { formatClusterTime } from './moment.ts';
+import { formatClusterTime } from '../oplog/find-entry.ts';
 
 /** The member that is read. It may change. */
 export interface DumpSource {

@@ -3,7 +3,6 @@
 import { type Document, type MongoClient, MongoServerError, Timestamp } from 'mongodb';
 import type { ClusterTime } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { formatClusterTime } from '../copy/moment.ts';
 import { isTransientMongoError } from '../../../servers/mongo/transient-errors.ts';
 
 export const OPLOG_NAMESPACE = { database: 'local', collection: 'oplog.rs' } as const;
@@ -93,4 +92,9 @@ async function find(client: MongoClient, filter: Document, end: 'oldest' | 'newe
 
 function opTimeOf({ ts, t }: Entry): OpTime {
   return { at: formatClusterTime(ts), term: Number(t) };
+}
+
+/** `seconds.increment`, as manifests say it. */
+export function formatClusterTime(time: Timestamp): string {
+  return `${time.getHighBitsUnsigned()}.${time.getLowBitsUnsigned()}`;
 }

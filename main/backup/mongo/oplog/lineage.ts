@@ -15,9 +15,15 @@ import type {
 import { parseRestoreCollectionName, readInternalNamespaces } from '../../../servers/mongo/own-names.ts';
 import { parseBsonFields, bsonNumberField, type RawBsonFields } from '../../../servers/mongo/raw/bson.ts';
 import { readRawCursorDocuments } from '../../../servers/mongo/raw/raw-batches.ts';
-import { formatClusterTime } from '../copy/moment.ts';
 import { isTransientMongoError } from '../../../servers/mongo/transient-errors.ts';
-import { canReadOplog, lastOplogEntryUpTo, oldestOplogEntry, OPLOG_NAMESPACE, toBsonTimestamp } from './find-entry.ts';
+import {
+  formatClusterTime,
+  canReadOplog,
+  lastOplogEntryUpTo,
+  oldestOplogEntry,
+  OPLOG_NAMESPACE,
+  toBsonTimestamp,
+} from './find-entry.ts';
 
 export interface SavedOplogHistory {
   readonly sets: readonly MongoBaseBackup[];
