@@ -1,127 +1,25 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { limits } from '../../../../shared/limits.ts';
-import type { TimePeriod } from '../../../../shared/model/redis-coverage.ts';
-import { ZERO_REVERT_COUNTS, type WriteShape } from '../../../../shared/model/revert.ts';
-import { seededRandom } from '../../../../test/prove/proof.ts';
-import { matchesRevertRule } from '../selection.ts';
-import { eventsOfMark, type CountedLog, type Mark } from './events.ts';
-import { ledgerOfEvent, type LedgerChoice } from './ledger.ts';
+import { type WriteShape } from '../../../../shared/model/revert.ts';
+import { eventsOfMark, type Mark } from './events.ts';
+import { ledgerOfEvent } from './ledger.ts';
 import { withoutOverlaps } from './overlaps.ts';
-import { widerReading } from './reach.ts';
-import { falseRefills } from './refills.ts';
-import { WriteTally } from './tally.ts';
-import { STALL_MS, widened } from './traffic.ts';
-
-const [AT_MS, END_MS] = [60_000, 90_000];
-
-interface Write {
-  readonly shape: WriteShape;
-  readonly atMs: number;
-  readonly id: number;
-  readonly session?: string;
-  readonly unit?: string;
-  readonly members?: number;
-  readonly values?: Readonly<Record<string, unknown>>;
-}
-
-const shapeOf = (
-  container: string,
-  kind: WriteShape['kind'],
-  origin: WriteShape['origin'],
-  ...fields: string[]
-): WriteShape => ({
-  container,
-  kind,
-  origin,
-  fields,
-  operation: '',
-});
-
-/** Ten writes to a millisecond, each to another document. */
-const bulk = (
-  shape: WriteShape,
-  length: number,
-  atMs = AT_MS,
-  more: (index: number) => Partial<Write> = () => ({}),
-): Write[] => Array.from({ length }, (_, id) => ({ shape, id, atMs: atMs + Math.floor(id / 10), ...more(id) }));
-
-function traffic(shape: WriteShape, perSecond: number, seed = 1): Write[] {
-  const random = seededRandom(seed);
-  const times = Array.from({ length: END_MS }, (_, atMs) => atMs).filter(() => random() < perSecond / 1000);
-  return times.map((atMs) => ({ shape, atMs, id: 1e6 + atMs, ...(shape.origin === 'session' && { session: 'pool' }) }));
-}
-
-const SHOP = [
-  ...traffic(shapeOf('orders', 'insert', 'session'), 40),
-  ...traffic(shapeOf('products', 'update', 'session', 'stock'), 20, 2),
-];
-
-function counted(writes: readonly Write[], period: TimePeriod): CountedLog {
-  const tally = new WriteTally([widened(period, STALL_MS)]);
-  for (const { shape, atMs: ms, id, session = null, unit = null, members = 0, values = {} } of writes.toSorted(
-    (a, b) => a.atMs - b.atMs,
-  ))
-    tally.add({
-      shape,
-      atMs: ms,
-      session,
-      unit,
-      isAsked: true,
-      members: Array.from({ length: members }, () => Buffer.alloc(0)),
-      subject: () => Buffer.from(String(id)),
-      ...(shape.operation === ''
-        ? { body: Buffer.from(JSON.stringify(values)) }
-        : { value: values['value'] as number }),
-    });
-  return {
-    series: tally.end(),
-    sessions: writes.some(({ shape }) => shape.operation !== '') ? null : tally.sessions,
-    covered: [{ fromMs: 0, toMs: END_MS }],
-    valuesOf: (body) =>
-      new Map(Object.entries(JSON.parse(String(body))).map(([field, value]) => [field, String(value)])),
-    overwrites: (shape) => shape.kind === 'update',
-    subjectText: String,
-  };
-}
-
-function judge(
-  writes: readonly Write[],
-  kind: Mark['kind'],
-  [atMs, toMs]: [number, number],
-  choice: Partial<LedgerChoice> = {},
-  group?: string,
-  read: TimePeriod = { fromMs: atMs, toMs },
-) {
-  const log = counted(writes, read);
-  const events = eventsOfMark(log, { database: 'mongo', kind, atMs, toMs, ...(group && { group }) });
-  const ledger = ledgerOfEvent(log, events[0]!, { take: [], keep: [], ...choice });
-  const wider = widerReading(read, ledger);
-  if (wider) return judge(writes, kind, [atMs, toMs], choice, group, wider);
-  const inWindow = writes.filter((write) => write.atMs >= ledger.fromMs && write.atMs <= ledger.toMs);
-  const taken = writes.filter((write) =>
-    ledger.rules.some((rule) =>
-      matchesRevertRule(rule, { ...write, offset: 0, kind: write.shape.kind, shape: () => write.shape }),
-    ),
-  );
-  const sum = (groups: typeof ledger.groups): number => groups.reduce((all, { count }) => all + count, 0);
-  assert.equal(sum(ledger.groups), inWindow.length, 'the counts add up to the window');
-  assert.equal(
-    sum(ledger.groups.filter(({ verdict }) => verdict === 'taken')),
-    taken.length,
-    'the rules select what the ledger names',
-  );
-  const named = (verdict: string): string[] =>
-    ledger.groups
-      .filter((each) => each.verdict === verdict)
-      .map(({ container, fields, count }) => `${[container, ...fields].join(' ')}: ${count}`);
-  const mixed = ledger.groups.reduce((all, each) => all + each.mixed, 0);
-  return { events, ledger, taken: named('taken'), unsure: named('unsure'), mixed };
-}
-
-const PRICE = shapeOf('products', 'update', 'command', 'price', 'updatedAt');
-const deletes = (container: string): WriteShape => shapeOf(container, 'delete', 'command');
-const WHOLE: [number, number] = [AT_MS, AT_MS + 300];
+import {
+  AT_MS,
+  shapeOf,
+  bulk,
+  traffic,
+  SHOP,
+  counted,
+  judge,
+  PURGE,
+  PRICE,
+  deletes,
+  WHOLE,
+  ofRedis,
+  type Write,
+} from '../../../../test/fixtures/backup/ledger-writes.ts';
 
 test('one updateMany is taken back, and the application is kept without a doubt, whatever its rate', () => {
   for (let seed = 1; seed <= 5; seed += 1) {
@@ -277,80 +175,6 @@ test('the small last batch of a purge is unsure', () => {
   assert.deepEqual(judge(writes, 'deletes', WHOLE).unsure, ['orders: 4']);
 });
 
-const ofRedis = (container: string, operation: string, origin: WriteShape['origin']): WriteShape => ({
-  ...shapeOf(container, operation === 'DEL' ? 'delete' : 'update', origin),
-  operation,
-});
-
-test('one command on many members, and fixtures after a purge, are unsure', () => {
-  const after = (writes: readonly Write[]) =>
-    judge([...bulk(ofRedis('user:*', 'DEL', 'command'), 3000), ...writes], 'deletes', WHOLE).unsure;
-  assert.deepEqual(after(bulk(ofRedis('gone', 'SADD', 'single'), 1, AT_MS + 400, () => ({ members: 3000 }))), [
-    'gone: 1',
-  ]);
-  const filled = bulk(ofRedis('user:*', 'SET', 'single'), 50, AT_MS + 400);
-  assert.deepEqual(after(filled), ['user:*: 50']);
-  assert.deepEqual(after([...filled, ...traffic(ofRedis('user:*', 'SET', 'single'), 1)]), [], 'a cache fills again');
-});
-
-test('the single keys of a loop over SCAN are unsure in every family that it reached', () => {
-  const writes = [
-    ...traffic(ofRedis('token:*', 'DEL', 'expiry'), 50),
-    ...bulk(ofRedis('page:*', 'DEL', 'command'), 3000),
-    ...bulk(ofRedis('token:*', 'DEL', 'command'), 100, AT_MS + 100),
-  ];
-  assert.equal(judge(writes, 'deletes', WHOLE).unsure.length, 2);
-});
-
-test('like writes to another numbered database are not taken back', () => {
-  const set = ofRedis('price:*', 'SET', 'single');
-  const withFirstIn = (session: string) =>
-    judge(
-      [
-        ...bulk(set, 3000, AT_MS, () => ({ session })),
-        ...bulk(set, 150, AT_MS + 50, (id) => ({ session: '2', id: -1 - id })),
-      ],
-      'updates',
-      WHOLE,
-    );
-  const { taken, unsure } = withFirstIn('0');
-  assert.deepEqual([taken, unsure], [['price:*: 3000'], ['price:*: 150']]);
-  assert.equal(withFirstIn('-1').mixed, 150, 'the stream has not told the first database');
-});
-
-test('a revert of flushes of two numbered databases says that some may have been meant', () => {
-  const shape = { ...shapeOf('*', 'drop', 'command'), operation: 'FLUSHDB' };
-  const flushesIn = (...databases: string[]) =>
-    judge(
-      databases.map((session, id) => ({ shape, id, session, atMs: AT_MS + 100 * id })),
-      'flushdb',
-      WHOLE,
-    );
-  assert.deepEqual([flushesIn('1', '0', '1').mixed, flushesIn('0', '0').mixed], [1, 0]);
-});
-
-test('a later command of the same shape with other values is a doubt, and a further batch is none', () => {
-  const mixedOf = (shape: WriteShape, valuesOf: (id: number) => Record<string, number>) =>
-    judge(
-      [
-        ...bulk(shape, 3000, AT_MS, () => ({ values: { value: 0, updatedAt: 1 } })),
-        ...bulk(shape, 400, AT_MS + 1300, (id) => ({ id: 3000 + id, values: valuesOf(id) })),
-      ],
-      'updates',
-      WHOLE,
-    ).mixed;
-  for (const shape of [PRICE, ofRedis('price:*', 'SET', 'single')]) {
-    assert.equal(
-      mixedOf(shape, (id) => ({ value: 1 + id, updatedAt: 2 })),
-      400,
-    );
-    assert.equal(
-      mixedOf(shape, () => ({ value: 0, updatedAt: 2 })),
-      0,
-    );
-  }
-});
-
 test("a script's next deleteMany is unsure after some seconds too, unless it has a mark of its own", () => {
   const unsureOf = (count: number) =>
     judge(
@@ -370,70 +194,6 @@ test('the last writes of a loop that stalled are known by its session', () => {
     WHOLE,
   );
   assert.deepEqual([unsure, mixed], [['items tax: 7'], 0]);
-});
-
-const PURGE = bulk(ofRedis('user:*', 'DEL', 'command'), 3000);
-
-test("one command on many members is not the application's usual command on one", () => {
-  const srem = ofRedis('users', 'SREM', 'single');
-  const many = bulk(srem, 1, AT_MS + 400, () => ({ members: 3000 }));
-  const unsureOf = (members: number) =>
-    judge([...PURGE, ...many, ...traffic(srem, 5).map((write) => ({ ...write, members }))], 'deletes', WHOLE).unsure;
-  assert.deepEqual([unsureOf(1).length, unsureOf(3000).length], [1, 0]);
-});
-
-test('one command that can remove data is unsure beside an event', () => {
-  const unsureOf = (operation: string) =>
-    judge([...PURGE, ...bulk(ofRedis('queue', operation, 'single'), 1, AT_MS + 400)], 'deletes', WHOLE).unsure;
-  for (const operation of ['LTRIM', 'XTRIM', 'LPOP', 'RENAME', 'MOVE', 'SINTERSTORE', 'PEXPIREAT'])
-    assert.deepEqual(unsureOf(operation), ['queue: 1'], operation);
-  assert.deepEqual(unsureOf('RPUSH'), []);
-});
-
-test('what was written just before a purge is unsure, unless the purge deleted it', () => {
-  const set = ofRedis('user:*', 'SET', 'single');
-  const unsureOf = (purge: Write[], shape: WriteShape, firstId: number, others: Write[] = []) =>
-    judge([...others, ...purge, ...bulk(shape, 500, AT_MS - 200, (id) => ({ id: firstId + id }))], 'deletes', WHOLE)
-      .unsure;
-  for (const [purge, shape] of [
-    [PURGE, set],
-    [bulk(deletes('users'), 3000), shapeOf('users', 'insert', 'session')],
-  ] as const)
-    assert.deepEqual([unsureOf(purge, shape, 3000).length, unsureOf(purge, shape, 0).length], [1, 0]);
-  assert.equal(unsureOf(PURGE, set, 3000, traffic(set, 5)).length, 1, 'the application sets such keys too');
-});
-
-test('FLUSHDB explains no writes to another database', () => {
-  const flush = {
-    shape: { ...ofRedis('*', 'FLUSHDB', 'command'), kind: 'drop' },
-    id: 0,
-    atMs: AT_MS,
-    session: '1',
-  } as const;
-  const unsureOf = (session: string) =>
-    judge([flush, ...bulk(PURGE[0]!.shape, 150, AT_MS + 50, () => ({ session }))], 'flushdb', WHOLE).unsure;
-  assert.deepEqual([unsureOf('0'), unsureOf('1')], [['user:*: 150'], []]);
-});
-
-const FLUSH = { shape: { ...ofRedis('*', 'FLUSHDB', 'command'), kind: 'drop' }, id: 0, atMs: AT_MS } as const;
-
-test("a test suite's fixtures between two flushes are unsure, because the revert would bring them back", () => {
-  const hset = ofRedis('account:*', 'HSET', 'single');
-  const writes = [FLUSH, ...bulk(hset, 2, AT_MS + 100), { ...FLUSH, atMs: AT_MS + 200 }];
-  assert.deepEqual(judge(writes, 'flushdb', WHOLE).unsure, ['account:*: 2']);
-  assert.deepEqual(judge([...writes, ...traffic(hset, 5)], 'flushdb', WHOLE).unsure, []);
-});
-
-test('a refill that is faster than usual is unsure unless the revert finds lost keys written again', () => {
-  const set = ofRedis('item:*', 'SET', 'single');
-  const doubtsOf = (count: number, conflict: number) => {
-    const { ledger } = judge([FLUSH, ...traffic(set, 5), ...bulk(set, count, AT_MS + 50)], 'flushdb', WHOLE);
-    return falseRefills(ledger, { 'item:*': { ...ZERO_REVERT_COUNTS, reverted: 300, conflict } });
-  };
-  assert.deepEqual([doubtsOf(120, 0).length, doubtsOf(120, 90).length, doubtsOf(0, 0).length], [1, 0, 0]);
-  const writes = [FLUSH, ...traffic(set, 5), ...bulk(set, 120, AT_MS + 50)];
-  const { taken } = judge(writes, 'flushdb', WHOLE, { take: [doubtsOf(120, 0)[0]!.id] });
-  assert.equal(taken[1], `item:*: ${doubtsOf(120, 0)[0]!.count}`);
 });
 
 test('an index that is created beside an event is unsure, unless its collection was dropped', () => {
