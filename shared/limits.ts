@@ -90,7 +90,9 @@ export const LIMIT_VALUES = {
   ledgerSampledSubjects: [100_000, 4000],
   revertBatchSubjects: [1000, 4],
   /** Those that come straight from the backup cost so little that the waits of a batch would take most of the time. */
-  revertGoneSubjects: [2000, 6],
+  revertGoneSubjects: [10_000, 6],
+  /** A batch of those packs the ids and values that are smaller than this. */
+  revertPackedBytes: [2 * KIB, 48],
   /** The names of restored keys are held until the stream shows them. That takes a few seconds, unless continuous backup has stopped. */
   revertRestoredKeys: [250_000, 8],
   /** Documents that wait for another try are held in memory. */

@@ -1,5 +1,6 @@
 // The newest writes reach the store a few seconds after they are made.
 
+import { askToSaveWrites } from '../continuous/awaited.ts';
 import type { RecoveryContext } from '../context.ts';
 
 /** Continuous backup saves more often than this. */
@@ -13,12 +14,13 @@ export async function waitForContinuousBackup(
   withinMs: number,
   savedUpTo: () => Promise<number | undefined>,
 ): Promise<void> {
-  const { clock, backups, signal } = context;
+  const { clock, backups, profile, signal } = context;
   const startedMs = clock.now();
   while (atMs <= startedMs && clock.now() < startedMs + withinMs) {
     const savedMs = await savedUpTo();
     if (savedMs === undefined || savedMs >= atMs || savedMs < clock.now() - withinMs - CONTINUOUS_BACKUP_WAIT_MS)
       return;
+    askToSaveWrites(profile.id, atMs);
     await clock.sleep(LOOK_EVERY_MS, signal);
     for (const catalogue of [backups.oplog, backups.stream]) catalogue.expire();
   }

@@ -1,6 +1,7 @@
 // The three-way merge of one document or key: its changes are taken back one by one, the newest first. Pure.
 
 import type { RevertOutcome, RevertRow } from '../../../shared/model/revert.ts';
+import type { LazyList } from './lazy-list.ts';
 import { ROOT_FIELD_PATH, type FieldPath } from './paths.ts';
 
 /** What one selected write did, or several with no other write between them. Null: it did not exist. */
@@ -40,8 +41,8 @@ export interface RevertChangeSet<Value> {
   readonly isStreamComplete: boolean;
   /** `batchAfter` may run while an earlier batch is merged and written. */
   readonly readsAhead?: boolean;
-  /** At least one while `after` is below `size`. Some may have no changes. */
-  batchAfter(after: number, most: number): Promise<readonly RevertSubject<Value>[]>;
+  /** At least one while `after` is below `size`. Some may have no changes. Either all of them are gone, or none. */
+  batchAfter(after: number, most: number): Promise<LazyList<RevertSubject<Value>>>;
   /** Reads the writes that came since the last call, and returns the position of the last one. */
   catchUp(): Promise<number>;
   touchesOf(subject: RevertSubject<Value>): LaterWritesByField;
@@ -51,8 +52,8 @@ export interface RevertChangeSet<Value> {
     touches: LaterWritesByField,
     now: Value | null,
   ): Promise<RepeatedChange<Value> | undefined> | undefined;
-  /** These were written, and are not merged again. */
-  forget?(written: readonly RevertSubject<Value>[]): void;
+  /** This one was gone. It has its old value again, and is not merged any more. */
+  forget?(restored: RevertSubject<Value>): void;
   /** Waits until the writes up to now can be read. Absent where `catchUp` reads them from the server. */
   untilSaved?(): Promise<void>;
 }
@@ -70,6 +71,8 @@ export interface RevertMergeStep {
 /** What the merge needs to know about the values of one database. */
 export interface RevertMergeStrategy<Value> {
   merge(subject: RevertSubject<Value>, now: Value | null, options: RevertMergeOptions<Value>): RevertMergeDraft<Value>;
+  /** For one that is gone and that nobody has touched. True if its merge would give the old value as it is. */
+  comesBackWhole(subject: RevertSubject<Value>, fields: readonly FieldPath[] | undefined): boolean;
   isSame(a: Value | null, b: Value | null, path?: FieldPath): boolean;
   differences(a: Value | null, b: Value | null): readonly FieldPath[];
   valueText(value: Value | null, path: FieldPath): string | null;
@@ -102,12 +105,21 @@ export interface RevertMergeResult<Value> extends RevertMergeDraft<Value> {
   readonly isChanged: boolean;
 }
 
+const NO_CONFLICTS: readonly FieldPath[] = [];
+
+/** The merge of one for which `comesBackWhole` holds. */
+export function wholeComeBack<Value>(subject: RevertSubject<Value>): RevertMergeResult<Value> {
+  return { subject, now: null, result: subject.changes[0]!.before, isChanged: true, conflicts: NO_CONFLICTS };
+}
+
 export function mergeRevertSubject<Value>(
   model: RevertMergeStrategy<Value>,
   subject: RevertSubject<Value>,
   now: Value | null,
   options: RevertMergeOptions<Value> = {},
 ): RevertMergeResult<Value> {
+  if (subject.isGone && now === null && !options.touches?.size && model.comesBackWhole(subject, options.fields))
+    return wholeComeBack(subject);
   const { result, conflicts, isUnexplained = false } = model.merge(subject, now, options);
   return { subject, now, result, isChanged: !model.isSame(now, result), conflicts, isUnexplained };
 }
@@ -134,19 +146,16 @@ export async function mergeRevertBatch<Value>(
   return merged;
 }
 
-const NO_CONFLICTS: readonly FieldPath[] = [];
-
 /** Makes the merge of a database in which a later write decides every path that it touches. */
 export function mergeChangeByChange<Value>(
   takeBack: (change: ChangeToRevert<Value>, now: Value | null, step: RevertMergeStep) => Value | null,
 ): RevertMergeStrategy<Value>['merge'] {
   return function (
     this: RevertMergeStrategy<Value>,
-    { changes, isGone },
+    { changes },
     now,
     { touches = NO_LATER_WRITES, fields = [ROOT_FIELD_PATH], forcedUpTo },
   ) {
-    if (isGone && now === null && touches.size === 0) return { result: changes[0]!.before, conflicts: NO_CONFLICTS };
     const found = new Set<FieldPath>();
     const onConflict = (path: FieldPath): void => void found.add(path);
     let result = now;

@@ -7,6 +7,7 @@ import {
   type ValueChange,
 } from '../../../shared/model/revert.ts';
 import { limits } from '../../../shared/limits.ts';
+import { allItems } from './lazy-list.ts';
 import {
   mergeRevertBatch,
   revertReportRows,
@@ -14,7 +15,8 @@ import {
   type RevertMergeStrategy,
   type RevertChangeSet,
 } from './merge.ts';
-import { revertSubjectBatches, revertOutcomesOf, type LiveValueAccess } from './revert.ts';
+import { revertSubjectBatches, revertOutcomesOf } from './revert.ts';
+import type { LiveValueAccess } from './write-batch.ts';
 
 const SAMPLE_ROWS = 50;
 const CONFLICT_ROWS = 1000;
@@ -41,8 +43,9 @@ export async function previewRevertChangeSet<Value>(
   const counts = { ...ZERO_REVERT_COUNTS };
   const [sample, conflicts]: [RevertRow[], RevertRow[]] = [[], []];
   await mistake.catchUp();
-  for await (const { subjects, done, readAhead } of revertSubjectBatches(mistake, 0, limits.revertBatchSubjects)) {
+  for await (const { subjects: all, done, readAhead } of revertSubjectBatches(mistake, 0, limits.revertBatchSubjects)) {
     readAhead();
+    const subjects = allItems(all).filter(({ changes }) => changes.length > 0);
     const forcedUpTo = oldWins ? Infinity : undefined;
     const open = (await live.read(subjects)).map((now, index) => ({ subject: subjects[index]!, now, forcedUpTo }));
     const batch = await mergeRevertBatch(mistake, live.model, open);

@@ -28,7 +28,7 @@ import { REVERT_KEY_TABLES_SQL } from './redis/key-survey.ts';
 import { createLiveKeyAccess } from './redis/live-keys.ts';
 import { RedisRevertChangeSet, type RedisRevertSource } from './redis/change-set.ts';
 import { readWritesSinceRevert } from './redis/since-revert.ts';
-import type { LiveValueAccess } from './revert.ts';
+import type { LiveValueAccess } from './write-batch.ts';
 import { findUndoLog } from './undo-log.ts';
 import { RevertWriteIndex } from './write-index.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';

@@ -10,6 +10,7 @@ import { appError } from '../../kit/app-error.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { WrappedKey, type StoredWrappedKey } from '../keys/wrapped-key.ts';
 import { SALT_BYTES, decryptChunk, encryptChunk, deriveFileEncryptionKey, type BackupDataKey } from '../set/seal.ts';
+import { allItems, splitList, type LazyList } from './lazy-list.ts';
 import type { ChangeToRevert, RevertMergeResult, RevertMergeStrategy, RevertChangeSet } from './merge.ts';
 import { RevertWriteIndex, type IndexedWrite } from './write-index.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
@@ -19,6 +20,7 @@ const HEADER = 'header.json';
 const MAX_PAGE_BYTES = 500 * 1024 * 1024;
 /** Level 1, as for backups. */
 const ZSTD_PARAMETERS = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 };
+const ROWS_AT_ONCE = 100;
 const NEWEST_SUMMARIES = 20;
 const Header = z.object({ version: z.literal(1), profileId: z.string(), key: WrappedKey.nullable() });
 const Edits = z.array(z.tuple([z.string(), z.string(), z.string().nullable(), z.string().nullable()]));
@@ -144,29 +146,32 @@ export class UndoLog {
   /** Adds a page, or replaces the given one. Returns its number. */
   async saveEdits<Value>(
     model: RevertMergeStrategy<Value>,
-    edits: readonly RevertMergeResult<Value>[],
+    edits: LazyList<RevertMergeResult<Value>>,
     page?: number,
   ): Promise<number> {
     page ??= this.#lastPage = (this.#lastPage ?? (await this.#countPages())) + 1;
     const encoded = (value: Value | null): string | null => (value === null ? null : model.encode(value));
-    await this.#put(
-      `undo-${page}`,
-      edits.map(({ subject, now, result }) => [
+    // The text is made a few rows at a time, so that its strings die young.
+    const parts: Buffer[] = [];
+    for (const part of splitList(edits, ROWS_AT_ONCE)) {
+      const rows = allItems(part).map(({ subject, now, result }) => [
         subject.container,
         subject.id.toString('base64'),
         encoded(now),
         encoded(result),
-      ]),
-    );
+      ]);
+      parts.push(Buffer.from(parts.length === 0 ? '' : ','), Buffer.from(JSON.stringify(rows)).subarray(1, -1));
+    }
+    await this.#put(`undo-${page}`, Buffer.concat([Buffer.from('['), ...parts, Buffer.from(']')]));
     return page;
   }
 
   saveConflicts(page: number, rows: readonly RevertRow[]): Promise<void> {
-    return this.#put(`conflicts-${page}`, rows);
+    return this.#put(`conflicts-${page}`, JSON.stringify(rows));
   }
 
   saveSummary(summary: z.infer<typeof Summary>): Promise<void> {
-    return this.#put('summary', summary);
+    return this.#put('summary', JSON.stringify(summary));
   }
 
   summary(): Promise<z.infer<typeof Summary> | null> {
@@ -225,9 +230,9 @@ export class UndoLog {
     return [...names].reduce((last, name) => Math.max(last, Number(/^undo-(\d+)$/.exec(name)?.[1] ?? 0)), 0);
   }
 
-  async #put(page: string, content: unknown): Promise<void> {
+  async #put(page: string, json: string | Buffer): Promise<void> {
     const [name, salt] = [`${this.#folder}/${page}`, randomBytes(SALT_BYTES)];
-    const packed = zstdCompressSync(JSON.stringify(content), { params: ZSTD_PARAMETERS });
+    const packed = zstdCompressSync(json, { params: ZSTD_PARAMETERS });
     await this.#objects.put(
       name,
       this.#seal

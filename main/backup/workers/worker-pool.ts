@@ -49,9 +49,9 @@ export class WorkerPool {
   #sharers = 0;
   #isClosed = false;
 
-  constructor(priority: ThreadPriority = 'normal') {
+  constructor(priority: ThreadPriority = 'normal', mostWorkers = priority === 'low' ? 1 : MAX_WORKERS) {
     this.#priority = priority;
-    this.size = priority === 'low' ? 1 : Math.min(availableParallelism(), MAX_WORKERS);
+    this.size = Math.min(availableParallelism(), mostWorkers);
   }
 
   /** How many workers each of those who are `sharing` the pool should keep busy. More would only hold memory. */

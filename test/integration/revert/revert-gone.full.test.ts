@@ -3,13 +3,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
+import { Timestamp } from 'mongodb';
 import { setSmallLimits } from '../../../shared/limits.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { previewOfRevert } from '../../../main/features/timeline/revert.ts';
 import { assertDone, startBench } from '../../fixtures/bench/start-bench.ts';
 import { testServers } from '../../fixtures/servers.ts';
 
-setSmallLimits(['revertGoneSubjects', 'revertBatchSubjects', 'revertRestoredKeys']);
+setSmallLimits(['revertGoneSubjects', 'revertBatchSubjects', 'revertRestoredKeys', 'revertPackedBytes']);
 const servers = await testServers();
 const { lifetime } = servers;
 const numbers = Array.from({ length: 60 }, (_, number) => number);
@@ -64,6 +65,35 @@ for (const conflict of ['newer', 'old'])
     await bench.run('backup.revert', { undo: run.id });
     assert.deepEqual(await users.distinct('by'), ['after', 'before', 'during']);
   });
+
+test('dropped documents that a plain insert would refuse or change come back as they were, and an undo removes them', async () => {
+  const set = await servers.sharedSet(1);
+  const client = await set.connect();
+  lifetime.add(() => client.close());
+  const shop = client.db('odd');
+  const [users, notes] = [shop.collection('users'), shop.collection('notes')];
+  await users.insertMany(numbers.map((_id) => ({ _id, mail: `m${_id}`, ...(_id % 7 > 0 && { age: _id }) })));
+  await users.updateOne({ _id: 9 }, [{ $set: { seen: { $literal: new Timestamp({ t: 0, i: 0 }) } } }]);
+  await users.createIndex({ mail: 1 }, { unique: true });
+  await shop.command({ collMod: 'users', validator: { age: { $exists: true } } });
+  await notes.insertMany(numbers.map((_id) => ({ _id, text: 'x'.repeat(_id) })));
+  const all = () => Promise.all([users, notes].map((each) => each.find({}, { raw: true }).sort('_id').toArray()));
+  const [oldUsers, oldNotes] = await all();
+  const { bench, hook } = await benchWith({ mongo: { seeds: set.seeds, replicaSet: set.name } });
+  await bench.take({ verify: 'false' });
+  const from = await clusterTimeOf(client);
+  await shop.dropDatabase();
+  const to = await clusterTimeOf(client);
+  assertDone(await bench.run('backup.oplog-slice'));
+  hook.meanwhile = () => users.insertOne({ _id: 100, mail: 'm50', age: 1 });
+
+  const { run } = await bench.run('backup.revert', { from, to, collections: 'odd.*' });
+  const [nowUsers, nowNotes] = await all();
+  assert.deepEqual([run.status, nowUsers.slice(0, -1), nowNotes], ['incomplete', oldUsers.toSpliced(50, 1), oldNotes]);
+
+  await bench.run('backup.revert', { undo: run.id });
+  assert.deepEqual([await users.distinct('_id'), await notes.countDocuments()], [[100], 0]);
+});
 
 test('the revert of a drop names an index that is new, and a name that the collection has got since', async () => {
   const set = await servers.sharedSet(1);
@@ -133,6 +163,25 @@ test('a flush is reverted around the writes that come before and during the run'
   await bench.run('backup.revert', { undo: run.id });
   assert.deepEqual([await redis.get('session'), await redis.get('count:1')], ['x', null]);
   assert.equal((await redis.mget(keys)).includes('10'), false);
+});
+
+test('the revert of a flush with `fields` brings back only those fields, and does not wait for the next regular slice', async () => {
+  const { port } = await servers.redisNode();
+  const redis = new Redis({ port });
+  lifetime.add(() => redis.disconnect());
+  for (const key of ['as-saved', 'changed']) await redis.hset(key, 'name', 'Ada', 'token', 'revoked');
+  const { bench } = await benchWith({ redisSeeds: [`127.0.0.1:${port}`] });
+  const { settledMs } = await followBench(bench, lifetime, 3_600_000);
+  await redis.hset('changed', 'name', 'Eve');
+  const from = new Date(await settledMs()).toISOString();
+  await redis.flushall();
+  await settledMs();
+
+  assertDone(await bench.run('backup.revert', { from, to: new Date().toISOString(), fields: 'name' }));
+  assert.deepEqual(
+    [await redis.hgetall('as-saved'), await redis.hgetall('changed')],
+    [{ name: 'Ada' }, { name: 'Eve' }],
+  );
 });
 
 test('a wider revert removes the fixtures that the revert of the flushes alone has brought back', async () => {

@@ -42,10 +42,12 @@ export class ReplicatedCommandReader {
   offset: number;
   /** Commands that arrived earlier are passed over. */
   fromMs = 0;
+  /** A RESTORE is passed over if this returns true. `key` is in latin1. */
+  passesOverRestore: ((database: number, key: string) => boolean) | undefined;
   readonly #shard: number;
   #database: number;
   /** All commands of a transaction get the time of its EXEC, so that no window cuts it. */
-  #transaction: { readonly offset: number; readonly commands: Unplaced[] } | null = null;
+  #transaction: { readonly offset: number; readonly commands: (Unplaced | null)[] } | null = null;
   readonly #cursor = new ReplicationCommandCursor();
 
   /** `offset` must be the end of a command. */
@@ -70,7 +72,8 @@ export class ReplicatedCommandReader {
   /** Returns the commands that these bytes complete. Throws `damaged`. */
   push({ atMs, bytes, renamed }: ReplicationFrame): readonly ReplicatedCommand[] {
     const cursor = this.#cursor;
-    const commands: Unplaced[] = [];
+    // Null keeps the position of a RESTORE that is passed over, so that every reading gives the others the same positions.
+    const commands: (Unplaced | null)[] = [];
     if (renamed) cursor.rename(renamed);
     this.offset += bytes.length;
     for (const start = this.offset - cursor.begin(bytes).length; cursor.next();) {
@@ -81,14 +84,19 @@ export class ReplicatedCommandReader {
       else if (name === 'EXEC') {
         for (const command of this.#transaction?.commands ?? []) commands.push(command);
         this.#transaction = null;
-      } else if (!PASSED_OVER.has(kind) && atMs >= this.fromMs)
-        (this.#transaction?.commands ?? commands).push(this.#decode(name, kind, cursor.words(), start + cursor.to));
+      } else if (!PASSED_OVER.has(kind) && atMs >= this.fromMs) {
+        const isPassed = name === 'RESTORE' && this.passesOverRestore?.(this.#database, cursor.firstArgument());
+        const command = isPassed ? null : this.#decode(name, kind, cursor.words(), start + cursor.to);
+        (this.#transaction?.commands ?? commands).push(command);
+      }
     }
     for (const command of commands) {
+      this.position = Math.max(this.position + 1, atMs * POSITIONS_PER_MS);
+      if (command === null) continue;
       command.atMs = atMs;
-      command.position = this.position = Math.max(this.position + 1, atMs * POSITIONS_PER_MS);
+      command.position = this.position;
     }
-    return commands;
+    return commands.filter((command) => command !== null);
   }
 
   #decode(name: string, kind: CommandKind, words: readonly Buffer[], offset: number): Unplaced {

@@ -81,6 +81,10 @@ export class MemoryGuard {
     return guard;
   }
 
+  get hasLimit(): boolean {
+    return this.#freeBytes.size > 0;
+  }
+
   /** Returns whether the key may get that value, and counts it. A value that is no larger than the present one always may. */
   admit({
     key,
@@ -91,7 +95,7 @@ export class MemoryGuard {
     readonly from: RedisValue | null;
     readonly to: RedisValue | null;
   }): boolean {
-    if (this.#freeBytes.size === 0 || to === null) return true;
+    if (to === null) return true;
     const node = this.#owners.of(key);
     const freeBytes = this.#freeBytes.get(node);
     const grownBytes = freeBytes === undefined ? 0 : to.memoryBytes - (from ? from.memoryBytes : -key.length);

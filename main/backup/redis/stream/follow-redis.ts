@@ -9,6 +9,7 @@ import type { ReplStreamSegment } from '../../../../shared/model/redis-coverage.
 import { readOnlySessionError } from '../../../servers/connect/server-error.ts';
 import { unlessAborted } from '../../../kit/within-time.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
+import { awaitedWritesUpToMs } from '../../continuous/awaited.ts';
 import type { ContinuousBackupFollower, BackupFollowerContext } from '../../continuous/follower.ts';
 import { watchForRemovals, type RemovalWatch } from '../../continuous/store-watch.ts';
 import { writeBackupSlice, type BackupSliceContent } from '../../continuous/write-slice.ts';
@@ -27,6 +28,8 @@ import { readReplicationTails, type SavedReplicationTails } from './saved-tails.
 const MOST_UNSAVED_BYTES = 64 * 1024 * 1024;
 const REPORTED_FORKS = 5;
 const TICK_MS = 100;
+/** The shortest slice, while a restore or a revert waits for it. */
+const AWAITED_SLICE_MS = 400;
 const ACKNOWLEDGE_EVERY_MS = 250;
 const READ_EVERY_MS = 1000;
 /** A full backup may be deleted or found damaged at any time. */
@@ -59,7 +62,8 @@ class Capture {
   readonly #shards: ShardFollowerPool;
   readonly #commands: ServerCommands;
   readonly #removals: RemovalWatch;
-  readonly #pool = new WorkerPool();
+  /** One worker packs faster than this thread can read a stream, and each further one would hold 25 MB for good. */
+  readonly #pool = new WorkerPool('normal', 1);
   readonly #stop = new AbortController();
   readonly #signal: AbortSignal;
   readonly #events = new EventEmitter().setMaxListeners(0);
@@ -88,7 +92,7 @@ class Capture {
       watch: (run: Promise<void>) => this.#watch(run),
       untilRoom: () => this.#untilRoom(),
       onBreak: () => void (this.#breaks.all += 1),
-      onDetached: () => void this.#events.emit('detached'),
+      onDetached: () => void this.#events.emit('read'),
     };
     this.#shards = new ShardFollowerPool(options, saved);
   }
@@ -146,7 +150,7 @@ class Capture {
       if (reading && !this.#signal.aborted) shards.update(reading, readMs);
       shards.requireProgress();
       const isUrgent = shards.followers.some(({ isAttached, trouble }) => !isAttached && trouble === null);
-      await this.#rest(isUrgent ? TICK_MS : Math.min(READ_EVERY_MS, this.#following.sliceEveryMs), 'detached');
+      await this.#rest(isUrgent ? TICK_MS : Math.min(READ_EVERY_MS, this.#following.sliceEveryMs), 'read');
     }
   }
 
@@ -158,13 +162,17 @@ class Capture {
   }
 
   async #saveSlices(signal: AbortSignal): Promise<void> {
-    const { clock, sliceEveryMs } = this.#following;
+    const { clock, profile, sliceEveryMs } = this.#following;
     const startedMs = clock.now();
-    let cutMs = startedMs;
+    let [cutMs, awaitedMs] = [startedMs, 0];
     while (!this.#signal.aborted) {
       // The first slice is closed as soon as all shards are attached, because the first full backup waits for it.
       const isFirst = this.#savedMs <= startedMs && this.#shards.upToMs > startedMs;
-      const isDue = Math.abs(clock.now() - cutMs) >= sliceEveryMs;
+      // A slice reaches only as far as the last reading of the shards.
+      if (awaitedMs !== awaitedWritesUpToMs(profile.id)) this.#events.emit('read');
+      awaitedMs = awaitedWritesUpToMs(profile.id);
+      const isAwaited = this.#savedMs < awaitedMs && awaitedMs <= this.#shards.upToMs;
+      const isDue = Math.abs(clock.now() - cutMs) >= Math.min(sliceEveryMs, isAwaited ? AWAITED_SLICE_MS : Infinity);
       if (isFirst || isDue || this.#shards.unsavedBytes >= limits.streamSliceBytes) {
         cutMs = clock.now();
         await this.#save(signal);

@@ -17,6 +17,7 @@ import type { RawBsonField } from '../../../servers/mongo/raw/bson.ts';
 import { compareDocumentIds } from '../../mongo/bson/id-order.ts';
 import type { CollectionDefinition } from '../../mongo/oplog/model/catalogue.ts';
 import { unknownOperationError } from '../../mongo/oplog/model/decode.ts';
+import type { LazyList } from '../lazy-list.ts';
 import {
   NO_LATER_WRITES,
   type ChangeToRevert,
@@ -141,9 +142,8 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
   }
 
   /** The indexed documents have had their turn by now, so the inserts into this collection need not even be decoded. */
-  forget(written: readonly RevertSubject<Buffer>[]): void {
-    const last = written.at(-1);
-    if (last?.isGone && this.#gone.ignoresInserts) this.#reader.skipsInsertsInto = last.container;
+  forget({ container }: RevertSubject<Buffer>): void {
+    if (this.#gone.ignoresInserts) this.#reader.skipsInsertsInto = container;
   }
 
   touchesOf({ number, container, id, isGone }: RevertSubject<Buffer>): LaterWritesByField {
@@ -157,7 +157,7 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
       : touches;
   }
 
-  async batchAfter(after: number, most: number): Promise<readonly RevertSubject<Buffer>[]> {
+  async batchAfter(after: number, most: number): Promise<LazyList<RevertSubject<Buffer>>> {
     // They come last, so that the unique values which the mistake has taken are free again.
     if (after >= this.#index.size) return this.#gone.subjects.batchAfter(after, most, this.#index.size);
     const { filter } = this.#selection;

@@ -128,6 +128,8 @@ export const documentMergeStrategy: RevertMergeStrategy<Buffer> = {
     ({ before, after }, now, step) =>
       takeBack(ROOT_FIELD_PATH, asField(before), asField(after), asField(now), step)?.bytes ?? null,
   ),
+  // A revert of chosen fields selects no drop.
+  comesBackWhole: () => true,
   isSame: (a, b, path = ROOT_FIELD_PATH) => isSame(bsonFieldAtPath(a, path), bsonFieldAtPath(b, path)),
   differences: (a, b) => fieldDifferences(a, b).map(({ path }) => path),
   valueText(document, path) {

@@ -22,7 +22,10 @@ interface SelectedDrop {
 
 /** A collection is named by its number. */
 export class DroppedDocuments {
-  readonly subjects = new GoneSubjects(() => this.#read());
+  readonly subjects = new GoneSubjects(
+    () => this.#read(),
+    (document) => document,
+  );
   /** Set it once the revert may write. Nearly all inserts are its own from then on, and a client's makes its insert fail. */
   ignoresInserts = false;
   readonly #history: MongoRevertSource;
@@ -80,16 +83,15 @@ export class DroppedDocuments {
     return this.#index.follow(collection, packDocumentId(id));
   }
 
-  async *#read(): AsyncGenerator<readonly GoneValue<Buffer>[]> {
+  async *#read(): AsyncGenerator<readonly GoneValue[]> {
     for (const [number, { drop: position, documents }] of this.#drops) {
       if (documents === 0) continue;
       const collection = this.#collections!.all[number]!;
-      yield* pickBackupDocuments(this.#history, collection, (document): GoneValue<Buffer> | void => {
+      yield* pickBackupDocuments(this.#history, collection, (document): GoneValue | void => {
         const found = findDocumentId(document);
         const id = found && packDocumentId(found);
         if (id === undefined || (this.#index.find(number, id) ?? 0) > 0) return;
-        const change = { before: Buffer.from(document), after: null, position };
-        return { container: collection.namespace, id, change, bytes: document.length };
+        return { container: collection.namespace, id, bytes: Buffer.from(document), expiresAtMs: null, position };
       });
     }
   }

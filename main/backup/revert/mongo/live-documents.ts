@@ -1,39 +1,30 @@
 // Reads and writes the live documents of a revert. Every write carries the value that was read as its condition, and none needs more than
 // the role readWrite. A document that a TTL index would delete at once is not written.
 
-import { MongoServerError, UUID, type Document, type MongoClient } from 'mongodb';
+import { UUID, type MongoClient } from 'mongodb';
 import type { UnrevertedSchemaChange } from '../../../../shared/model/revert.ts';
-import { isRefused } from '../../../servers/mongo/errors.ts';
+import { limits } from '../../../../shared/limits.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import { documentEntries, rawBsonValue } from '../../../servers/mongo/values/documents.ts';
 import { requireDocumentId } from '../../mongo/bson/id-order.ts';
+import { hasEmptyTimestamp } from '../../../servers/mongo/raw/insert-raw.ts';
 import { readRawCursorDocuments } from '../../../servers/mongo/raw/raw-batches.ts';
 import { expiresAtMs, ttlRulesOf } from '../../../servers/mongo/collections/expiry.ts';
 import { listCollections, type ListedCollection } from '../../../servers/mongo/collections/list-collections.ts';
 import type { CollectionMetadata } from '../../../servers/mongo/collections/metadata.ts';
 import { parseNamespace, type Namespace } from '../../../servers/mongo/collections/names.ts';
-import {
-  DOCUMENT_VALIDATION_FAILURE,
-  DUPLICATE_KEY,
-  refusalName,
-  sendWrites,
-  type WriteOptions,
-  type WriteReply,
-} from '../../../servers/mongo/raw/write-commands.ts';
-import {
-  MEMBER_RECONNECT_TIMEOUT_MS,
-  isTransientMongoError,
-  pauseBeforeNextTry,
-  retryReadAfterElection,
-} from '../../../servers/mongo/transient-errors.ts';
-import type { LiveValueAccess, RevertWriteResult } from '../revert.ts';
+import { retryReadAfterElection } from '../../../servers/mongo/transient-errors.ts';
+import { allItems, splitList, type LazyList } from '../lazy-list.ts';
+import type { LiveValueAccess, RevertWriteResult } from '../write-batch.ts';
 import { documentMergeStrategy, packDocumentId, unpackDocumentId } from './document-model.ts';
 import { matchingDocuments } from './replay-documents.ts';
-import { buildRevertStatements, type DocumentRevert, type WriteStatement } from './statements.ts';
+import { insertAll, sendBypassingIfOld, type WriteTarget } from './send-statements.ts';
+import { buildRevertStatements, type DocumentRevert } from './statements.ts';
 
 /** Deletes come first and inserts last, so that unique values are free when they are needed. */
 const COMMANDS = ['delete', 'update', 'insert'] as const;
-/** WriteConflict in a transaction, and CollectionUUIDMismatch: a client has changed the document, or dropped or renamed the collection. */
-const OVERTAKEN: ReadonlySet<unknown> = new Set([112, 361]);
+/** Only the inserts of dropped documents are too many for one command. The server works on one while another waits for the majority. */
+const COMMANDS_AT_ONCE = 4;
 
 export interface LiveDocumentAccess extends LiveValueAccess<Buffer> {
   /** The TTL indexes that have kept documents from being reverted so far. */
@@ -64,6 +55,30 @@ export function createLiveDocumentAccess(client: MongoClient, signal: AbortSigna
         }
     return refusals;
   };
+  const targetOf = (namespace: string, definition: ListedCollection | undefined): WriteTarget => ({
+    client,
+    place: parseNamespace(namespace),
+    collectionUUID: definition?.uuid ? new UUID(definition.uuid) : undefined,
+    signal,
+  });
+  const write = async (edits: readonly DocumentRevert[], tries: number): Promise<readonly RevertWriteResult[]> => {
+    const results = new Map<DocumentRevert, RevertWriteResult>(await refusalsOf(edits));
+    const wanted = edits.filter((edit) => !results.has(edit));
+    for (const [namespace, group] of Map.groupBy(wanted, ({ subject }) => subject.container)) {
+      const definition = await definitionOf(namespace);
+      const to = targetOf(namespace, definition);
+      const statements = buildRevertStatements(group, definition?.options['collation'] !== undefined, tries);
+      for (const command of COMMANDS) {
+        const own = statements.filter((each) => each.command === command);
+        for (const sent of Map.groupBy(own, (each) => each.isUnconditional && each).values())
+          for (const [index, result] of (await sendBypassingIfOld(to, sent)).entries()) {
+            for (const edit of sent[index]!.edits) results.set(edit, result);
+            if (result === 'unsure') definitions.delete(namespace);
+          }
+      }
+    }
+    return edits.map((edit) => results.get(edit)!);
+  };
   return {
     model: documentMergeStrategy,
     skipped,
@@ -81,27 +96,17 @@ export function createLiveDocumentAccess(client: MongoClient, signal: AbortSigna
       return subjects.map(({ container, id }) => found.get(keyOf(container, id)) ?? null);
     },
     async write(edits, tries) {
-      const results = new Map<DocumentRevert, RevertWriteResult>(await refusalsOf(edits));
-      const wanted = edits.filter((edit) => !results.has(edit));
-      for (const [namespace, group] of Map.groupBy(wanted, ({ subject }) => subject.container)) {
-        const { options = {}, uuid } = (await definitionOf(namespace)) ?? {};
-        const to = {
-          client,
-          place: parseNamespace(namespace),
-          collectionUUID: uuid ? new UUID(uuid) : undefined,
-          signal,
-        };
-        const statements = buildRevertStatements(group, options['collation'] !== undefined, tries);
-        for (const command of COMMANDS) {
-          const own = statements.filter((each) => each.command === command);
-          for (const sent of Map.groupBy(own, (each) => each.isUnconditional && each).values())
-            for (const [index, result] of (await sendBypassingIfOld(to, sent)).entries()) {
-              for (const edit of sent[index]!.edits) results.set(edit, result);
-              if (result === 'unsure') definitions.delete(namespace);
-            }
-        }
-      }
-      return edits.map((edit) => results.get(edit)!);
+      const writeSome = async (some: LazyList<DocumentRevert>): Promise<readonly RevertWriteResult[]> => {
+        const { container } = some.at(0)!.subject;
+        const definition = await definitionOf(container);
+        const documents =
+          tries === 0 && definition && ttlRulesOf(definition).length === 0 && droppedDocumentsIn(some, container);
+        if (!documents) return write(allItems(some), tries);
+        const results = await insertAll(targetOf(container, definition), documents);
+        if (results.includes('unsure')) definitions.delete(container);
+        return results;
+      };
+      return (await mapConcurrently(splitList(edits, limits.revertBatchSubjects), COMMANDS_AT_ONCE, writeSome)).flat();
     },
   };
 }
@@ -136,94 +141,13 @@ async function findExpired(
   return found;
 }
 
-interface Target {
-  readonly client: MongoClient;
-  readonly place: Namespace;
-  readonly collectionUUID: UUID | undefined;
-  readonly signal: AbortSignal;
-}
-
-/**
- * A document that the collection really held comes back past the validator, as in a restore, if the user may bypass it. A merge of old and
- * newer values has to satisfy the validator.
- */
-async function sendBypassingIfOld(
-  to: Target,
-  statements: readonly WriteStatement[],
-): Promise<readonly RevertWriteResult[]> {
-  const results = [...(await send(to, statements, true))];
-  const isOld = ({ subject, result }: DocumentRevert): boolean =>
-    subject.changes.some(({ before }) => result !== null && before?.equals(result));
-  const invalid = [...statements.keys()].filter((index) => {
-    const result = results[index]!;
-    const isInvalid = typeof result === 'object' && result.reason === refusalName(DOCUMENT_VALIDATION_FAILURE);
-    return isInvalid && statements[index]!.edits.every(isOld);
-  });
-  if (invalid.length === 0) return results;
-  const again = await send(
-    to,
-    invalid.map((index) => statements[index]!),
-    false,
-  ).catch((error: unknown) => {
-    if (!isRefused(error)) throw error;
-    return [];
-  });
-  for (const [nth, result] of again.entries()) results[invalid[nth]!] = result;
-  return results;
-}
-
-/** The statements have one command. An unconditional one comes alone. */
-async function send(
-  to: Target,
-  statements: readonly WriteStatement[],
-  validates: boolean,
-): Promise<readonly RevertWriteResult[]> {
-  const { client, place, collectionUUID, signal } = to;
-  const [{ command, edits, isUnconditional }] = statements as [WriteStatement];
-  const write = (options: WriteOptions): Promise<WriteReply> =>
-    sendWrites(
-      client,
-      place,
-      command,
-      statements.map(({ bytes }) => bytes),
-      { validates, collectionUUID, ...options },
-    );
-  try {
-    const { count, refused } = await (isUnconditional
-      ? writeIfUnchanged(to, edits[0]!, write)
-      : write({ timeoutMs: MEMBER_RECONNECT_TIMEOUT_MS }));
-    // A shared statement stops at the document that is refused, so its documents are read and sent again one by one.
-    const failed = refused.filter(({ index }) => statements[index]!.edits.length === 1);
-    const expected = statements.reduce((sum, each) => sum + each.edits.length, -failed.length);
-    // The reply counts the matches, and does not say which statements had none.
-    const results = statements.map((): RevertWriteResult => (count === expected ? 'written' : 'unsure'));
-    for (const { index, code } of failed)
-      results[index] = OVERTAKEN.has(code) ? 'unsure' : { reason: refusalName(code), mayPass: code === DUPLICATE_KEY };
-    return results;
-  } catch (error) {
-    const isOvertaken = error instanceof MongoServerError && OVERTAKEN.has(error.code);
-    if (!isOvertaken && ![error, (error as Error).cause].some(isTransientMongoError)) throw error;
-    await pauseBeforeNextTry(signal);
-    return statements.map(() => 'unsure');
+/** Null unless all of them are dropped documents of that collection which a plain insert brings back. */
+function droppedDocumentsIn(edits: LazyList<DocumentRevert>, namespace: string): readonly Buffer[] | null {
+  const documents: Buffer[] = [];
+  for (let index = 0; index < edits.length; index += 1) {
+    const { subject, now, result } = edits.at(index)!;
+    if (!subject.isGone || now !== null || subject.container !== namespace || hasEmptyTimestamp(result!)) return null;
+    documents.push(result!);
   }
-}
-
-/** The transaction fails if a client changes the document between the comparison and the write. */
-function writeIfUnchanged(
-  { client, place }: Target,
-  { subject, now }: DocumentRevert,
-  write: (options: WriteOptions) => Promise<WriteReply>,
-): Promise<WriteReply> {
-  return client.withSession(async (session) => {
-    session.startTransaction({ writeConcern: { w: 'majority', wtimeoutMS: MEMBER_RECONNECT_TIMEOUT_MS } });
-    const filter: Document = { _id: { $eq: rawBsonValue(unpackDocumentId(subject.id)) } };
-    const found = await client
-      .db(place.database)
-      .collection(place.name)
-      .findOne<Buffer>(filter, { session, raw: true });
-    if (found === null || !now!.equals(found)) return { count: 0, refused: [] };
-    const reply = await write({ session });
-    if (reply.refused.length === 0) await session.commitTransaction();
-    return reply;
-  });
+  return documents;
 }

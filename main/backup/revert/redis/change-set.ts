@@ -23,13 +23,15 @@ import type { KeyWrite } from '../../redis/decoder/commands.ts';
 import { readRdbSourceServer, type RdbSourceServer, type ShardHistory } from '../../redis/replay/history.ts';
 import type { ReplicationFrame } from '../../redis/stream/frames.ts';
 import { readRdbAsDumpPayloads } from '../../redis/values/read-keys.ts';
+import { RedisValue } from '../../redis/values/redis-value.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
+import type { LazyList } from '../lazy-list.ts';
 import type { ChangeToRevert, RevertSubject, LaterWritesByField, RepeatedChange, RevertChangeSet } from '../merge.ts';
 import type { FieldPath } from '../paths.ts';
 import type { RedisRevertSelection } from '../selection.ts';
 import { RevertWriteIndex, type IndexedWrite } from '../write-index.ts';
 import { GoneSubjects } from '../gone-subjects.ts';
-import { partFlushedKeys, readFlushedKeys } from './flushed-keys.ts';
+import { partFlushedKeys, readFlushedKeys, RestoredKeys } from './flushed-keys.ts';
 import { CLOCK_SLACK_MS } from './key-merge.ts';
 import { databaseOf, type RedisValueWithExpiry } from './key-value.ts';
 import { LaterWriteLog } from './later-write-log.ts';
@@ -87,7 +89,10 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
   #order = new Int32Array();
   #beforeGone = 0;
   #histories: readonly ShardHistory[] = [];
-  readonly #gone = new GoneSubjects(() => readFlushedKeys(this.#histories, this.#survey, this.#history.signal));
+  readonly #gone = new GoneSubjects<RedisValueWithExpiry>(
+    () => readFlushedKeys(this.#histories, this.#survey, this.#history.signal),
+    (dump, expiresAtMs) => ({ content: new RedisValue(dump), expiresAtMs }),
+  );
   readonly #history: RedisRevertSource;
   readonly #index: RevertWriteIndex;
   readonly #survey: RevertKeyCollector;
@@ -100,8 +105,7 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
     /** Null where there is one shard. */
     readonly ranges: readonly SlotRange[] | null;
   }[] = [];
-  /** The flushed keys that the revert has restored, until their RESTORE comes by in the stream. Noting those would cost as much as writing them. */
-  readonly #restored = new Set<string>();
+  readonly #restored = new RestoredKeys();
   #nextLookMs = 0;
 
   /** `index` must have the tables `REVERT_KEY_TABLES_SQL`. */
@@ -175,10 +179,8 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
     });
   }
 
-  forget(written: readonly KeySubject[]): void {
-    if (this.#restored.size > limits.revertRestoredKeys) return;
-    for (const { container, id, isGone } of written)
-      if (isGone) this.#restored.add(`${container} ${id.toString('latin1')}`);
+  forget({ container, id }: KeySubject): void {
+    this.#restored.add(databaseOf(container), id);
   }
 
   async untilSaved(): Promise<void> {
@@ -218,6 +220,7 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
       if (pieces.some(({ fork }) => fork?.replicationId === replicationId && fork.offset < reader.offset))
         followed.reader = new ReplicatedCommandReader(shard.offset, database);
       followed.pieces = pieces;
+      followed.reader.passesOverRestore = (selected, key) => this.#restored.take(selected, key);
       const known = reader.position;
       for await (const commands of followed.reader.read(backups.stream, pieces, signal)) {
         for (const command of commands.filter(({ position }) => position > known)) {
@@ -239,7 +242,7 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
     return touches;
   }
 
-  async batchAfter(after: number, most: number): Promise<readonly KeySubject[]> {
+  async batchAfter(after: number, most: number): Promise<LazyList<KeySubject>> {
     const [isBefore, goneEnd] = [after < this.#beforeGone, this.#beforeGone + this.#gone.size];
     if (!isBefore && after < goneEnd) return this.#gone.batchAfter(after, most, this.#beforeGone);
     const from = isBefore ? after : after - this.#gone.size;
@@ -292,7 +295,6 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
   #touch(command: ReplicatedCommand, write: KeyWrite): void {
     if (command.atMs < this.#fromMs) return;
     const { database, key } = write;
-    if (command.name === 'RESTORE' && this.#restored.delete(`db${database} ${key.toString('latin1')}`)) return;
     const isFollowed = this.#gone.size > 0 && !this.#survey.isNeeded(key);
     const subject = isFollowed ? this.#index.follow(database, key) : this.#index.find(database, key);
     if (subject === undefined) return;

@@ -1,12 +1,11 @@
 // The keys that a selected flush took, and that no command had changed since the backup. They come straight from its RDB files.
 
+import { limits } from '../../../../shared/limits.ts';
 import type { RdbEntry } from '../../redis/rdb/rdb-reader.ts';
 import type { ShardHistory } from '../../redis/replay/history.ts';
 import { readRdbInPortions } from '../../redis/values/read-keys.ts';
-import { RedisValue } from '../../redis/values/redis-value.ts';
 import type { GoneValue } from '../gone-subjects.ts';
 import type { RevertKeyCollector } from './key-survey.ts';
-import type { RedisValueWithExpiry } from './key-value.ts';
 import { mayBeQueue } from './snapshot-script.ts';
 
 /** Ends the survey, and returns the number of these keys. Queues are left to the replay, because they go back after all other keys. */
@@ -42,22 +41,39 @@ export async function* readFlushedKeys(
   histories: readonly ShardHistory[],
   survey: RevertKeyCollector,
   signal: AbortSignal,
-): AsyncGenerator<readonly GoneValue<RedisValueWithExpiry>[]> {
+): AsyncGenerator<readonly GoneValue[]> {
+  const containers: string[] = [];
   for (const [shard, { set, base }] of histories.entries())
     for await (const portion of base
       ? readRdbInPortions(set, base.file, ({ key }) => !survey.isNeeded(key), signal)
       : []) {
-      const gone: GoneValue<RedisValueWithExpiry>[] = [];
+      const gone: GoneValue[] = [];
       for (const { database, key, expiresAtMs, dump } of portion) {
         const flush = survey.selectedFlushOf(shard, database, key);
         if (flush === undefined) continue;
-        const change = {
-          before: { content: new RedisValue(dump), expiresAtMs },
-          after: null,
-          position: flush.position,
-        };
-        gone.push({ container: `db${database}`, id: key, change, bytes: dump.length });
+        const container = (containers[database] ??= `db${database}`);
+        gone.push({ container, id: key, bytes: dump, expiresAtMs, position: flush.position });
       }
       yield gone;
     }
+}
+
+/** The keys that the revert has restored, until their RESTORE comes by in the stream. Decoding and noting it would cost as much as sending it. */
+export class RestoredKeys {
+  /** The names in latin1, by database. */
+  readonly #names: Set<string>[] = [];
+  #size = 0;
+
+  add(database: number, key: Buffer): void {
+    if (this.#size >= limits.revertRestoredKeys) return;
+    this.#size += 1;
+    (this.#names[database] ??= new Set()).add(key.toString('latin1'));
+  }
+
+  /** Returns true once for each key that was added. */
+  take(database: number, name: string): boolean {
+    const isKnown = this.#names[database]?.delete(name) ?? false;
+    this.#size -= Number(isKnown);
+    return isKnown;
+  }
 }

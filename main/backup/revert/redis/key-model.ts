@@ -19,13 +19,8 @@ const isWhollyAlive = ({ content, expiresAtMs }: RedisValueWithExpiry, nowMs: nu
 /** `slackMs`: see `KeyMergeTime`. */
 export function keyMergeStrategy(clock: Clock, slackMs: number): RevertMergeStrategy<RedisValueWithExpiry> {
   return {
-    merge({ changes, isGone }, now, options) {
-      const [nowMs, { before }] = [clock.now(), changes[0]!];
-      // A flushed key that nobody has touched, and of which nothing has expired, needs no merge.
-      if (isGone && now === null && !options.touches?.size && isWhollyAlive(before!, nowMs))
-        return { result: before, conflicts: [] };
-      return new KeyMerge(changes, options, { nowMs, slackMs }).merge(now);
-    },
+    merge: ({ changes }, now, options) => new KeyMerge(changes, options, { nowMs: clock.now(), slackMs }).merge(now),
+    comesBackWhole: ({ changes }, fields) => fields === undefined && isWhollyAlive(changes[0]!.before!, clock.now()),
     isSame: (a, b, path = ROOT_FIELD_PATH) => isSameKeyPart(a, b, path, slackMs),
     differences(a, b) {
       const expiry = isSameKeyPart(a, b, KEY_EXPIRY_PATH, slackMs) ? [] : [KEY_EXPIRY_PATH];

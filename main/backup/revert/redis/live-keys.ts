@@ -17,8 +17,9 @@ import { MemoryGuard } from '../../redis/restore/room-for-keys.ts';
 import { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
 import { readRestoreTargetLimits, readTargetRdbFormat } from '../../redis/restore/target.ts';
 import { RedisValue } from '../../redis/values/redis-value.ts';
+import type { LazyList } from '../lazy-list.ts';
 import type { RevertMergeResult, RevertSubject } from '../merge.ts';
-import type { LiveValueAccess, RevertWriteResult } from '../revert.ts';
+import type { LiveValueAccess, RevertWriteResult } from '../write-batch.ts';
 import { databaseOf, type RedisValueWithExpiry } from './key-value.ts';
 import { keyMergeStrategy } from './key-model.ts';
 import { EXPIRY_SLACK_MS, REVERT_SCRIPT, revertScriptCalls } from './write-steps.ts';
@@ -138,33 +139,38 @@ export async function createLiveKeyAccess(
   }
 
   /** Sends the edits with these indexes, and puts what became of each into `results`. */
-  async function send(edits: readonly Edit[], indexes: readonly number[], results: RevertWriteResult[]): Promise<void> {
-    const calls = new Map<number, { sent: number; written: number; declined: number }>();
+  async function send(edits: LazyList<Edit>, indexes: readonly number[], results: RevertWriteResult[]): Promise<void> {
+    // These count the commands of each edit.
+    const [sent, written, declined] = [1, 2, 3].map(() => new Uint32Array(edits.length)) as [
+      Uint32Array,
+      Uint32Array,
+      Uint32Array,
+    ];
     let isDisturbed = false;
     const onReply = (reply: FlatRespReply, index: number, key: () => Buffer): void => {
-      const own = calls.get(index)!;
-      const word = reply instanceof RespErrorReply ? reply.word : '';
+      if (!(reply instanceof RespErrorReply)) return void ((reply === 0 ? declined : written)[index]! += 1);
+      const { word } = reply;
       isDisturbed ||= PASSING.test(word);
-      if (reply === 0 || word === 'BUSYKEY' || PASSING.test(word)) own.declined += 1;
-      else if (!(reply instanceof RespErrorReply)) own.written += 1;
+      if (word === 'BUSYKEY' || PASSING.test(word)) declined[index]! += 1;
       else if (word !== 'OOM' && stoppingWriteError(reply, key())) throw stoppingWriteError(reply, key());
-      else results[index] = { reason: shortRedisErrorMessage(reply), isInPart: own.sent > 1 };
+      else results[index] = { reason: shortRedisErrorMessage(reply), isInPart: sent[index]! > 1 };
     };
     const batches = await KeyCommandBatcher.create({ redis, clock, signal, owners, sendsOnce: true }, onReply);
     let isKept = false;
     try {
-      if (indexes.some((index) => edits[index]!.now !== null))
-        await batches.sendToPrimaries(['SCRIPT', 'LOAD', REVERT_SCRIPT]);
+      let loading: Promise<void> | undefined;
       for (const index of indexes) {
+        const edit = edits.at(index)!;
+        if (edit.now !== null) await (loading ??= batches.sendToPrimaries(['SCRIPT', 'LOAD', REVERT_SCRIPT]));
         let commands: readonly KeyCommand<number>[];
         try {
-          commands = commandsOf(edits[index]!, index);
+          commands = commandsOf(edit, index);
         } catch (error) {
           if (!(error instanceof RefusedKey)) throw error;
           results[index] = { reason: error.message };
           continue;
         }
-        calls.set(index, { sent: commands.length, written: 0, declined: 0 });
+        sent[index] = commands.length;
         for (const command of commands) {
           const waiting = batches.add(command);
           if (waiting) await waiting;
@@ -178,11 +184,12 @@ export async function createLiveKeyAccess(
     } finally {
       await batches.close();
     }
-    for (const [index, { sent, written, declined }] of calls) {
+    for (const index of indexes) {
       if (typeof results[index] === 'object') continue;
-      if (written === sent && isKept) results[index] = 'written';
+      if (written[index] === sent[index] && isKept) results[index] = 'written';
       // It may have been written, and clients may have gone on from there. Only the stream can tell, so the key waits for it.
-      else if (declined < sent) results[index] = { reason: 'WriteConflict', mayPass: true, isInPart: true };
+      else if (declined[index]! < sent[index]!)
+        results[index] = { reason: 'WriteConflict', mayPass: true, isInPart: true };
     }
     if (isKept && !isDisturbed) return;
     await clock.sleep(PAUSE_MS, signal);
@@ -208,15 +215,14 @@ export async function createLiveKeyAccess(
       }
     },
     async write(edits) {
-      const results = edits.map((): RevertWriteResult => 'changed');
+      const results = new Array<RevertWriteResult>(edits.length).fill('changed');
       try {
         // The need is estimated generously, so the servers are asked again for what did not fit.
-        for (let left = [...edits.keys()]; left.length > 0;) {
+        for (let left = [...results.keys()]; left.length > 0;) {
           const guard = await MemoryGuard.read(redis, owners);
-          const { true: fitting = [], false: others = [] } = Object.groupBy(
-            left,
-            (index) => `${guard.admit(needOf(edits[index]!))}` as const,
-          );
+          const [fitting, others]: [number[], number[]] = [[], []];
+          for (const index of left)
+            (!guard.hasLimit || guard.admit(needOf(edits.at(index)!)) ? fitting : others).push(index);
           if (fitting.length > 0) await send(edits, fitting, results);
           else for (const index of others) results[index] = { reason: 'maxmemory' };
           left = fitting.length > 0 ? others : [];
