@@ -101,9 +101,7 @@ export async function readFleet(
   const input = { profileId: profile.id };
   const [state] = await Promise.all([
     readConnectedFleet(session, profile.id, isEnough),
-    onFirst &&
-      process.stdout.isTTY &&
-      awaitStreamState(session, 'fleet.watch', input, ({ clock }) => clock.tick >= 1).then(onFirst),
+    onFirst && awaitStreamState(session, 'fleet.watch', input, ({ clock }) => clock.tick >= 1).then(onFirst),
   ]);
   return state;
 }

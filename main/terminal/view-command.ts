@@ -55,10 +55,11 @@ export function addView<View, Options extends ViewCommandOptions = ViewCommandOp
       const show = async (session: AppSession): Promise<ExitCode | void> => {
         const other = instead?.(session, options);
         if (other !== undefined) return other;
-        const preview = (first: View): void =>
-          session.printer.preview(() =>
-            [t('firstReading'), lines(first, createTerminalRenderer(spokenLanguage()))].flat(),
-          );
+        const preview = (first: View): void => {
+          // A pipe shows no preview. Drawing it all the same loads the code for the result while the command waits for its second reading.
+          const drawn = [t('firstReading'), lines(first, createTerminalRenderer(spokenLanguage()))].flat();
+          session.printer.preview(() => drawn);
+        };
         const view = await read(session, options, command.args, preview);
         if (view === undefined) return;
         session.printer.result(pickJsonOutputFields(view, json as AnyJsonOutputShape), () =>
