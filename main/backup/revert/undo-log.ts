@@ -7,6 +7,7 @@ import { z } from 'zod';
 import type { RevertRow } from '../../../shared/model/revert.ts';
 import type { TimelineDatabaseKind } from '../../../shared/model/timeline.ts';
 import { appError } from '../../kit/app-error.ts';
+import { freeChunk } from '../../kit/garbage.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { WrappedKey, type StoredWrappedKey } from '../keys/wrapped-key.ts';
 import { SALT_BYTES, decryptChunk, encryptChunk, deriveFileEncryptionKey, type BackupDataKey } from '../set/seal.ts';
@@ -162,7 +163,9 @@ export class UndoLog {
       ]);
       parts.push(Buffer.from(parts.length === 0 ? '' : ','), Buffer.from(JSON.stringify(rows)).subarray(1, -1));
     }
-    await this.#put(`undo-${page}`, Buffer.concat([Buffer.from('['), ...parts, Buffer.from(']')]));
+    const json = Buffer.concat([Buffer.from('['), ...parts.splice(0), Buffer.from(']')]);
+    await this.#put(`undo-${page}`, json);
+    freeChunk(json);
     return page;
   }
 

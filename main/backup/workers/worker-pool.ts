@@ -49,6 +49,7 @@ export class WorkerPool {
   #sharers = 0;
   #isClosed = false;
 
+  /** Without workers it can only pack, and does that in this thread. */
   constructor(priority: ThreadPriority = 'normal', mostWorkers = priority === 'low' ? 1 : MAX_WORKERS) {
     this.#priority = priority;
     this.size = Math.min(availableParallelism(), mostWorkers);
@@ -70,7 +71,7 @@ export class WorkerPool {
     return new Promise((resolve, reject) => {
       if (this.#isClosed) return reject(appError('cancelled', 'backup.backups-workers-were-stopped'));
       const given: WorkerThreadTask = task;
-      if (given.kind === 'pack' && given.bytes <= limits.mainThreadChunkBytes)
+      if (given.kind === 'pack' && (given.bytes <= limits.mainThreadChunkBytes || this.size === 0))
         return resolve(encodeBackupChunk(given) as never);
       if (given.kind === 'digest' && given.bytes <= limits.mainThreadChunkBytes)
         return resolve(runDocumentHashTask(given) as never);

@@ -62,8 +62,8 @@ class Capture {
   readonly #shards: ShardFollowerPool;
   readonly #commands: ServerCommands;
   readonly #removals: RemovalWatch;
-  /** One worker packs faster than this thread can read a stream, and each further one would hold 25 MB for good. */
-  readonly #pool = new WorkerPool('normal', 1);
+  /** A worker would hold 30 MB for good. This thread packs a chunk in about the time in which it has read it. */
+  readonly #pool = new WorkerPool('normal', 0);
   readonly #stop = new AbortController();
   readonly #signal: AbortSignal;
   readonly #events = new EventEmitter().setMaxListeners(0);

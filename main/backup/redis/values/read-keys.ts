@@ -4,7 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { limits } from '../../../../shared/limits.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
-import { readBackupFile, readBackupFileRange } from '../../set/read-file.ts';
+import { borrowBackupFile, readBackupFileRange } from '../../set/read-file.ts';
 import { restorePayloadVersion } from '../rdb/older-form.ts';
 import { RdbReader, type LargeRdbEntry, type RdbEntry } from '../rdb/rdb-reader.ts';
 import { buildRestorePayload, formatExpiryArgument } from '../rdb/restore-payload.ts';
@@ -51,7 +51,7 @@ export async function* readRdbInPortions(
     for (const entry of all)
       if (!('value' in entry)) yield [dumped(entry, await buffer(readBackupFileRange(set, file, entry)))];
   }
-  for await (const chunk of readBackupFile(set, file)) {
+  for await (const chunk of borrowBackupFile(set, file)) {
     signal.throwIfAborted();
     for (let at = 0; at < chunk.length; yield* found())
       reader.push(chunk.subarray(at, (at += limits.revertSnapshotPieceBytes)));
