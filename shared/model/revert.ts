@@ -111,6 +111,7 @@ export interface UnrevertedSchemaChange {
     | 'expired'
     | 'added'
     | 'renamed'
+    | 'flushed'
     | 'unreplayed'
     | 'unmerged';
 }

@@ -18,7 +18,7 @@ import { writeRevertBatch, type LiveValueAccess, type SettledRevertMerge } from 
 export interface RevertCheckpoint {
   /** Subjects up to this number are finished. */
   readonly done: number;
-  /** Of the id with that number. */
+  /** Of the subject with that number, and of the count of all. */
   readonly checksum: number;
   readonly counts: RevertCounts;
   readonly conflictPages: number;
@@ -61,9 +61,13 @@ export async function revertChangeSet<Value>(
   options: RevertOptions,
 ): Promise<Required<Pick<RevertCheckpoint, 'counts' | 'families'>>> {
   const { log, batchSize } = options;
-  // The numbers are others if retention has removed the backup since. Going over everything again is harmless.
-  const reached = options.from.done === 0 ? undefined : (await mistake.batchAfter(options.from.done - 1, 1)).at(0);
-  const from = reached && checksumOf(reached) === options.from.checksum ? options.from : INITIAL_REVERT_CHECKPOINT;
+  // The numbers are others if retention has removed the backup since, or a collection is now left out. Going over everything again is harmless.
+  const reached =
+    options.from.done === 0 || options.from.done > mistake.size
+      ? undefined
+      : (await mistake.batchAfter(options.from.done - 1, 1)).at(0);
+  const from =
+    reached && checksumOf(reached, mistake.size) === options.from.checksum ? options.from : INITIAL_REVERT_CHECKPOINT;
   const startedAt = await mistake.catchUp();
   const work = { mistake, live, log, forcedUpTo: options.oldWins ? startedAt : undefined };
   const counts = { ...from.counts };
@@ -117,13 +121,16 @@ export async function revertChangeSet<Value>(
     done = batch.done;
     if (done === mistake.size || postponed.length > limits.revertPostponedSubjects) await retryPostponed();
     if (postponed.length === 0)
-      await options.onCheckpoint({ done, checksum: checksumOf(batch.last), conflictPages, ...totals() });
+      await options.onCheckpoint({ done, checksum: checksumOf(batch.last, mistake.size), conflictPages, ...totals() });
   }
+  // The last batches were written on a stream that was some seconds behind, and a flush may lie in those seconds.
+  if (mistake.untilSaved && counts.reverted > 0) await mistake.untilSaved().then(() => mistake.catchUp());
   return totals();
 }
 
-/** Earlier releases took the subjects that are gone in another order, so their checkpoints must not match. */
-const checksumOf = ({ id, isGone }: RevertSubject<unknown>): number => crc32(id, isGone ? 1 : 0);
+/** The checkpoints of earlier releases have only the id in it. They must not match, because those releases took the subjects in another order. */
+const checksumOf = ({ container, id }: RevertSubject<unknown>, all: number): number =>
+  crc32(id, crc32(`${all} ${container}`));
 
 export async function* revertSubjectBatches<Value>(
   mistake: RevertChangeSet<Value>,

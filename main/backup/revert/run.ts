@@ -14,6 +14,8 @@ import { type RevertSession, type RevertSessionOptions, withRevertSession } from
 import { beginUndoLog } from './undo-log.ts';
 import { journalKey } from '../../../shared/model/runs/journal-key.ts';
 
+const SUMMARY_AHEAD_MS = 3000;
+
 interface RevertObserver {
   /** The undo log exists, so the run can be undone by its id from now on. */
   onLogBegun(): Promise<void>;
@@ -73,6 +75,7 @@ async function apply<Value>(
   const [began, reached] = [journalKey<number>(`${database}-began`), journalKey<RevertCheckpoint>(database)];
   const fromMs = context.recorded(began) ?? context.clock.now();
   await context.record(began, fromMs);
+  let summaryToMs = 0;
   const { counts, families } = await revertChangeSet(mistake, live, {
     log,
     familyOf: ({ container, id }) => (database === 'mongo' ? container : keyFamilyPattern(id)),
@@ -82,6 +85,10 @@ async function apply<Value>(
     async beforeBatch(size, done) {
       context.progress({ done, total: mistake.size, unit: database === 'mongo' ? 'documents' : 'keys', detail: null });
       await pace.take(size, signal);
+      // An undo tells the revert's writes in the stream from those of clients by this period, also if the run never ends.
+      if (database !== 'redis' || context.clock.now() < summaryToMs - SUMMARY_AHEAD_MS / 2) return;
+      summaryToMs = context.clock.now() + SUMMARY_AHEAD_MS;
+      await log.saveSummary({ fromMs, toMs: summaryToMs, families: {} });
     },
     onCheckpoint: (checkpoint) => skip(open.skipped()).then(() => context.record(reached, checkpoint)),
   });

@@ -88,7 +88,7 @@ export async function withRevertSession<Result>(
     await using mistake = new RedisRevertChangeSet(source, selection, index);
     await mistake.load();
     requireNamedWrite(asked, mistake);
-    return await use({ mistake, live, definitions: [], skipped: () => [] });
+    return await use({ mistake, live, definitions: [], skipped: () => mistake.skipped });
   }
   return await withTemporaryMongo(context, onWaiting, async (server) => {
     const client = context.mongo!.client();

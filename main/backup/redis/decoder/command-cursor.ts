@@ -28,14 +28,15 @@ export class ReplicationCommandCursor {
   isRenamed = false;
   from = 0;
   to = 0;
+  /** Where its first argument lies. It costs much less than `words`. */
+  argumentFrom = 0;
+  argumentTo = 0;
   /** The commands before the current one, including those that were passed over. */
   count = 0;
   #bytes: Buffer = NOTHING;
   #unfinished: Buffer[] = [];
   /** At least so many bytes of the unfinished command are still to come. */
   #missing = 0;
-  #argumentFrom = 0;
-  #argumentTo = 0;
   #nameCount = 0;
   readonly #names = Array.from({ length: NAME_BUCKETS }, (): KnownName | null => null);
   readonly #watched: Pick<ReadonlySet<string>, 'has'>;
@@ -88,11 +89,6 @@ export class ReplicationCommandCursor {
     return this.isRenamed ? words.with(0, Buffer.from(this.name)) : words;
   }
 
-  /** Of the current command, in latin1. It is much faster than `words`. */
-  firstArgument(): string {
-    return this.#bytes.toString('latin1', this.#argumentFrom, this.#argumentTo);
-  }
-
   /** Moves `to` past the command at `from`. Null if the bytes end inside it. */
   #read(words: Buffer[] | null): KnownName | null {
     const bytes = this.#bytes;
@@ -118,7 +114,7 @@ export class ReplicationCommandCursor {
       if (line === 0) count = number;
       else words?.push(bytes.subarray(wordAt, wordAt + number));
       if (line === 1) known = this.#nameAt(wordAt, number);
-      if (line <= 2) this.#argumentTo = (this.#argumentFrom = wordAt) + (line === 2 ? number : 0);
+      if (line <= 2) this.argumentTo = (this.argumentFrom = wordAt) + (line === 2 ? number : 0);
     }
     if (known === null) throw this.#malformed();
     this.to = at;

@@ -42,8 +42,8 @@ export class ReplicatedCommandReader {
   offset: number;
   /** Commands that arrived earlier are passed over. */
   fromMs = 0;
-  /** A RESTORE is passed over if this returns true. `key` is in latin1. */
-  passesOverRestore: ((database: number, key: string) => boolean) | undefined;
+  /** A RESTORE is passed over if this returns true. Its key is `bytes[from, to)`. */
+  passesOverRestore: ((database: number, bytes: Buffer, from: number, to: number) => boolean) | undefined;
   readonly #shard: number;
   #database: number;
   /** All commands of a transaction get the time of its EXEC, so that no window cuts it. */
@@ -76,7 +76,8 @@ export class ReplicatedCommandReader {
     const commands: (Unplaced | null)[] = [];
     if (renamed) cursor.rename(renamed);
     this.offset += bytes.length;
-    for (const start = this.offset - cursor.begin(bytes).length; cursor.next();) {
+    const joined = cursor.begin(bytes);
+    for (const start = this.offset - joined.length; cursor.next();) {
       const { name } = cursor;
       const kind = commandKind(name);
       if (name === 'SELECT') this.#database = Number(cursor.words()[1]);
@@ -85,7 +86,9 @@ export class ReplicatedCommandReader {
         for (const command of this.#transaction?.commands ?? []) commands.push(command);
         this.#transaction = null;
       } else if (!PASSED_OVER.has(kind) && atMs >= this.fromMs) {
-        const isPassed = name === 'RESTORE' && this.passesOverRestore?.(this.#database, cursor.firstArgument());
+        const isPassed =
+          name === 'RESTORE' &&
+          this.passesOverRestore?.(this.#database, joined, cursor.argumentFrom, cursor.argumentTo);
         const command = isPassed ? null : this.#decode(name, kind, cursor.words(), start + cursor.to);
         (this.#transaction?.commands ?? commands).push(command);
       }

@@ -32,6 +32,7 @@ import { CollectionTracker, collectionDefinitionAt, type TrackedCollection } fro
 import { whyNotMergeable } from './definitions.ts';
 import { packDocumentId } from './document-model.ts';
 import { DroppedDocuments } from './dropped-documents.ts';
+import { DeletesOfEqualIds } from './equal-ids.ts';
 import { idOfWrite, indexedWrite, KIND_OF_WRITE, readBackupWrites, type MongoRevertSource } from './indexed-writes.ts';
 import { OplogReader, writtenFieldPaths, type CommittedOperation } from './oplog-reader.ts';
 import { matchingDocuments, replayDocuments, type TemporaryMongo } from './replay-documents.ts';
@@ -69,6 +70,8 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
   /** The collections that cannot be merged, each with the error that refuses a revert of it alone. */
   readonly #leftOut = new Map<number, AppError>();
   readonly #numbers = new Map<string, number>();
+  /** By the number of a collection. */
+  readonly #deletes = new Map<number, DeletesOfEqualIds>();
   readonly #gone: DroppedDocuments;
 
   constructor(
@@ -152,9 +155,8 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
     const touches = own === undefined ? NO_LATER_WRITES : this.#index.touchesOf(own);
     // The first drop of one that is gone is the mistake.
     const drop = collection.drops.findLast((each, nth) => !(isGone && nth === 0) && !this.#isSelected(each, 'drop'));
-    return drop
-      ? new Map(touches).set(ROOT_FIELD_PATH, Math.max(drop.position, touches.get(ROOT_FIELD_PATH) ?? 0))
-      : touches;
+    const deletedAt = Math.max(drop?.position ?? 0, this.#deletes.get(collection.number)?.lastOf(id) ?? 0);
+    return deletedAt > (touches.get(ROOT_FIELD_PATH) ?? 0) ? new Map(touches).set(ROOT_FIELD_PATH, deletedAt) : touches;
   }
 
   async batchAfter(after: number, most: number): Promise<LazyList<RevertSubject<Buffer>>> {
@@ -251,6 +253,7 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
       else if (kind)
         this.#leaveOutCollection(collection, appError('unsupported', 'revert.not-mergeable', { namespace, kind }));
       else affected.options = definition.options;
+      this.#deletes.set(number, new DeletesOfEqualIds(this.#index, number, affected.options['collation']));
       const isWhole = this.#selection.ids === undefined && this.#selection.filter === undefined;
       if (isWhole && this.#affected.has(number) && drops[0] && this.#isSelected(drops[0], 'drop'))
         this.#gone.add(number, { drop: drops[0].position, last: affected.last, end });
@@ -309,6 +312,7 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
     if (isSelected || position < affected.first) return;
     this.laterWrites += 1;
     if (subject !== undefined) this.#index.touch(subject, writtenFieldPaths(operation), position);
+    if (op === 'd' && id && (subject ?? 0) <= 0) this.#deletes.get(collection.number)!.note(id, position);
   }
 
   #withDrops(subject: IndexedRevertSubject): IndexedRevertSubject {

@@ -7,6 +7,7 @@ import type {
   SavedReplStreamSegment,
   ShardReplayPlan,
 } from '../../../../shared/model/redis-coverage.ts';
+import type { UnrevertedSchemaChange } from '../../../../shared/model/revert.ts';
 import { slotOfKey, type SlotRange } from '../../../../shared/slots.ts';
 import { limits } from '../../../../shared/limits.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -31,12 +32,13 @@ import type { FieldPath } from '../paths.ts';
 import type { RedisRevertSelection } from '../selection.ts';
 import { RevertWriteIndex, type IndexedWrite } from '../write-index.ts';
 import { GoneSubjects } from '../gone-subjects.ts';
-import { partFlushedKeys, readFlushedKeys, RestoredKeys } from './flushed-keys.ts';
+import { partFlushedKeys, readFlushedKeys } from './flushed-keys.ts';
 import { CLOCK_SLACK_MS } from './key-merge.ts';
 import { databaseOf, type RedisValueWithExpiry } from './key-value.ts';
 import { LaterWriteLog } from './later-write-log.ts';
 import { laterWritePath } from './later-writes.ts';
 import type { TemporaryRedis } from './repeat-edits.ts';
+import { RestoredKeys } from './restored-keys.ts';
 import { RevertKeyCollector } from './key-survey.ts';
 import { BEFORE_EXPIRY_IMAGE_OP, KeySnapshotScript, collectKeySnapshots, keySnapshotValue } from './snapshot-script.ts';
 
@@ -83,6 +85,9 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
   laterWrites = 0;
   readonly fields: readonly FieldPath[] | undefined;
   isStreamComplete: boolean;
+  /** The flushes that have come since the first merge in their database, and may have taken reverted keys again. */
+  readonly skipped: UnrevertedSchemaChange[] = [];
+  readonly #merged = new Set<string>();
   readonly #later: LaterWriteLog;
   #server: TemporaryRedis | undefined;
   /** The numbers of the index's subjects, in the order of the revert. The flushed keys come after the first `#beforeGone` of them. */
@@ -220,7 +225,7 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
       if (pieces.some(({ fork }) => fork?.replicationId === replicationId && fork.offset < reader.offset))
         followed.reader = new ReplicatedCommandReader(shard.offset, database);
       followed.pieces = pieces;
-      followed.reader.passesOverRestore = (selected, key) => this.#restored.take(selected, key);
+      followed.reader.passesOverRestore = this.#restored.take.bind(this.#restored);
       const known = reader.position;
       for await (const commands of followed.reader.read(backups.stream, pieces, signal)) {
         for (const command of commands.filter(({ position }) => position > known)) {
@@ -234,6 +239,7 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
 
   touchesOf(subject: KeySubject): LaterWritesByField {
     const { container, id, changes } = subject;
+    this.#merged.add(container);
     let touches = this.#later.touchesOf(this.#numberOf(subject), changes, this.#history.clock.now());
     const holdsKey = ({ from, to }: SlotRange): boolean => from <= slotOfKey(id) && slotOfKey(id) <= to;
     for (const flush of this.#flushes)
@@ -310,7 +316,10 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
     const seen = pieces.flatMap(({ slots }) => slots);
     const isAlone = this.#followed.filter((each) => each.reach === reach).length === 1;
     const ranges = isAlone ? null : (seen.findLast(({ fromMs }) => fromMs <= atMs) ?? seen[0]!).ranges;
-    this.#flushes.push({ position, container: name === 'FLUSHDB' ? `db${database}` : null, ranges });
+    const container = name === 'FLUSHDB' ? `db${database}` : null;
+    this.#flushes.push({ position, container, ranges });
+    if (this.skipped.length === 0 && (container === null ? this.#merged.size > 0 : this.#merged.has(container)))
+      this.skipped.push({ namespace: container ?? 'Redis', name, reason: 'flushed' });
   }
 }
 

@@ -1,6 +1,5 @@
 // The keys that a selected flush took, and that no command had changed since the backup. They come straight from its RDB files.
 
-import { limits } from '../../../../shared/limits.ts';
 import type { RdbEntry } from '../../redis/rdb/rdb-reader.ts';
 import type { ShardHistory } from '../../redis/replay/history.ts';
 import { readRdbInPortions } from '../../redis/values/read-keys.ts';
@@ -56,24 +55,4 @@ export async function* readFlushedKeys(
       }
       yield gone;
     }
-}
-
-/** The keys that the revert has restored, until their RESTORE comes by in the stream. Decoding and noting it would cost as much as sending it. */
-export class RestoredKeys {
-  /** The names in latin1, by database. */
-  readonly #names: Set<string>[] = [];
-  #size = 0;
-
-  add(database: number, key: Buffer): void {
-    if (this.#size >= limits.revertRestoredKeys) return;
-    this.#size += 1;
-    (this.#names[database] ??= new Set()).add(key.toString('latin1'));
-  }
-
-  /** Returns true once for each key that was added. */
-  take(database: number, name: string): boolean {
-    const isKnown = this.#names[database]?.delete(name) ?? false;
-    this.#size -= Number(isKnown);
-    return isKnown;
-  }
 }

@@ -221,6 +221,11 @@ export class KeyMerge {
     const replacedAt = later.last(REPLACING);
     // The stream is some seconds behind. Where clients have only ever incremented, they are taken to go on so, also with other members.
     const isOfCounters = later.has('increment') && later.last(['set-members', ...REPLACING]) === 0;
+    // A member that no saved write names may have come with a new value of the whole key, as by RENAME.
+    if (replacedAt === 0 && !isOfCounters && later.last(['edit', 'pop', 'rebuild']) === 0)
+      this.#isUnexplained ||= differentMembers(bad, members).some(
+        (name) => later.last([...NAMING, 'increment'], name) === 0,
+      );
     let isChanged = false;
     for (const name of differentMembers(old, bad)) {
       const path = memberPath(name);

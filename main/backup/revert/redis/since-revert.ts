@@ -12,7 +12,7 @@ import { CLOCK_SLACK_MS } from './key-merge.ts';
 import { databaseOf } from './key-value.ts';
 import { laterWritePaths, REPLACING } from './later-writes.ts';
 
-/** Returns null if the saved stream does not cover the revert, or the revert has not ended. The undo then compares values alone. */
+/** Returns null if the saved stream does not cover the revert, or an earlier release ran it. The undo then compares values alone. */
 export async function readWritesSinceRevert(
   context: RecoveryContext,
   revert: TimePeriod | null,

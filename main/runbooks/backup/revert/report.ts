@@ -36,6 +36,17 @@ export async function reportLeftValues(
   await context.missing(database, text(counts.refused > 0 ? 'missing' : 'missing.newer', values));
 }
 
+/** A mistyped pattern, `_id` or field must not pass for a revert. `counts` are those of all databases. */
+export async function reportNoMatch(
+  context: StepContext,
+  asked: RevertRequest,
+  counts: readonly RevertCounts[],
+): Promise<void> {
+  const names = (['redisKeys', 'id', 'filter', 'fields'] as const).filter((name) => asked[name] !== undefined);
+  if (names.length > 0 && counts.every((each) => Object.values(each).every((count) => count === 0)))
+    await context.missing('match', text('missing.noMatch', { names: names.join(', ') }));
+}
+
 /** `families` are those of the last database, which is Redis if the revert has it. */
 export async function reportDoubts(
   context: StepContext,

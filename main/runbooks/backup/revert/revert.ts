@@ -15,16 +15,20 @@ import {
 import { check, journalledAct, wordsIn } from '../../parts.ts';
 import { writablePrimaryCheck, mongoPrivilegesCheck } from '../../mongo/primary.ts';
 import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
+import type { RevertCounts } from '../../../../shared/model/revert.ts';
+import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import type { DeclaredSideEffect } from '../../engine/harm/intents.ts';
 import { defineRunbook, type ActStep, type CheckStep, type StepContext } from '../../engine/runbook.ts';
 import { redisRestoreTargetCheck } from '../restore/checks.ts';
 import { REVERT_FORM_FIELDS } from './parameters.ts';
 import { planRevert, type RevertPlanData } from './plan.ts';
-import { reportDoubts, reportLeftValues } from './report.ts';
+import { reportDoubts, reportLeftValues, reportNoMatch } from './report.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
+
+const countsKey = (database: TimelineDatabaseKind) => journalKey<RevertCounts>(`${database}-counts`);
 
 const COMMANDS = {
   mongo: [
@@ -110,7 +114,12 @@ function revertIn(database: TimelineDatabaseKind, data: RevertPlanData): ActStep
       });
       context.measure(database, { label: text(`measure.${database}`), value: counts.reverted, unit: 'count' });
       await reportLeftValues(context, database, counts, families);
-      if (database === databases.at(-1)) await reportDoubts(context, asked, ledgers, families);
+      await context.record(countsKey(database), counts);
+      if (database === databases.at(-1)) {
+        await reportDoubts(context, asked, ledgers, families);
+        const all = databases.map((each) => context.recorded(countsKey(each)));
+        if (all.every((each) => each !== undefined)) await reportNoMatch(context, asked, all);
+      }
       return isEmpty ? text('nothing') : text('done', counts);
     },
   });

@@ -1,0 +1,154 @@
+// The flushed keys that come straight from the backup, while clients write to those whose turn has not come yet.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Redis } from 'ioredis';
+import { setSmallLimits } from '../../../shared/limits.ts';
+import { followBench } from '../../fixtures/backup/follow-bench.ts';
+import { hookedBench } from '../../fixtures/backup/hooked-bench.ts';
+import { assertDone } from '../../fixtures/bench/start-bench.ts';
+import { testServers } from '../../fixtures/servers.ts';
+
+setSmallLimits(['revertGoneSubjects', 'revertBatchSubjects', 'revertRestoredKeys', 'revertPackedBytes']);
+const servers = await testServers();
+const { lifetime } = servers;
+const numbers = Array.from({ length: 60 }, (_, number) => number);
+
+test('a flush is reverted around the writes that come before and during the run', async () => {
+  const { port } = await servers.redisNode();
+  const [redis, cache] = [0, 1].map((db) => new Redis({ port, db }));
+  for (const client of [redis, cache]) lifetime.add(() => client.disconnect());
+  const keys = numbers.map((number) => `count:${number}`);
+  await redis
+    .multi()
+    .mset(keys.flatMap((key) => [key, 10]))
+    .rpush('jobs', 'old')
+    .set('session', 'x', 'EX', 9000)
+    .exec();
+  await cache.mset('page', 'cleared on purpose', 'jobs', 'the same');
+  const { bench, hook } = await hookedBench(servers, { redisSeeds: [`127.0.0.1:${port}`] });
+  const { settledMs } = await followBench(bench, lifetime);
+  await cache.flushdb();
+  await redis.multi().incr('count:0').del('count:1').exec();
+  const from = new Date(await settledMs()).toISOString();
+  await redis.flushall();
+  const to = new Date(await settledMs()).toISOString();
+  await redis.multi().incr('count:2').set('count:3', 'x').del('count:3').rpush('jobs', 'new').exec();
+  let raced = [];
+  hook.meanwhile = async () => {
+    const values = await redis.mget(keys);
+    raced = keys.filter((_, number) => number > 3 && values[number] === null).slice(0, 20);
+    for (const key of raced) await redis.incr(key);
+  };
+
+  const { run } = await bench.run('backup.revert', { from, to });
+  assert.equal(raced.length, 20);
+  const written = { 'count:0': '11', 'count:1': null, 'count:2': '11', 'count:3': null };
+  assert.deepEqual(
+    [run.status, await redis.mget(keys), await redis.lrange('jobs', 0, -1), await cache.dbsize()],
+    [
+      'incomplete',
+      keys.map((key) => (key in written ? written[key] : raced.includes(key) ? '11' : '10')),
+      ['old', 'new'],
+      0,
+    ],
+  );
+  assert.ok((await redis.ttl('session')) > 8000);
+
+  await redis.set('session', 'x', 'KEEPTTL');
+  await bench.run('backup.revert', { undo: run.id });
+  assert.deepEqual([await redis.get('session'), await redis.get('count:1')], ['x', null]);
+  assert.equal((await redis.mget(keys)).includes('10'), false);
+});
+
+test('the revert of a flush with `fields` brings back only those fields, and does not wait for the next regular slice', async () => {
+  const { port } = await servers.redisNode();
+  const redis = new Redis({ port });
+  lifetime.add(() => redis.disconnect());
+  for (const key of ['as-saved', 'changed']) await redis.hset(key, 'name', 'Ada', 'token', 'revoked');
+  const { bench } = await hookedBench(servers, { redisSeeds: [`127.0.0.1:${port}`] });
+  const { settledMs } = await followBench(bench, lifetime, 3_600_000);
+  await redis.hset('changed', 'name', 'Eve');
+  const from = new Date(await settledMs()).toISOString();
+  await redis.flushall();
+  await settledMs();
+
+  assertDone(await bench.run('backup.revert', { from, to: new Date().toISOString(), fields: 'name' }));
+  assert.deepEqual(
+    [await redis.hgetall('as-saved'), await redis.hgetall('changed')],
+    [{ name: 'Ada' }, { name: 'Eve' }],
+  );
+});
+
+test('a wider revert removes the fixtures that the revert of the flushes alone has brought back', async () => {
+  const { port } = await servers.redisNode();
+  const redis = new Redis({ port });
+  lifetime.add(() => redis.disconnect());
+  await redis.multi().flushall().set('user', 'real').exec();
+  const { bench } = await hookedBench(servers, { redisSeeds: [`127.0.0.1:${port}`] });
+  const { settledMs } = await followBench(bench, lifetime);
+  const from = new Date(await settledMs()).toISOString();
+  await redis.pipeline().flushdb().hset('admin', 'role', 'test').set('token', 'test', 'EX', 9000).flushdb().exec();
+  const to = new Date(await settledMs()).toISOString();
+  assertDone(await bench.run('backup.revert', { from, to, kinds: 'drop' }));
+  assert.equal(await redis.exists('user', 'admin', 'token'), 3);
+
+  assertDone(await bench.run('backup.revert', { from, to }));
+  assert.deepEqual([await redis.get('user'), await redis.exists('admin', 'token')], ['real', 0]);
+});
+
+/** Fills a server, follows it and flushes it. Slices are closed only when somebody waits for one, so the stream is always behind. */
+async function flushed(fill) {
+  const { port } = await servers.redisNode();
+  const redis = new Redis({ port });
+  lifetime.add(() => redis.disconnect());
+  await Promise.all(numbers.map((number) => fill(redis, `key:${number}`)));
+  const { bench, hook } = await hookedBench(servers, { redisSeeds: [`127.0.0.1:${port}`] });
+  const { settledMs } = await followBench(bench, lifetime, 3_600_000);
+  const settled = async () => new Date(await settledMs()).toISOString();
+  const from = await settled();
+  await redis.flushall();
+  return { redis, bench, hook, settled, window: { from, to: await settled() } };
+}
+
+test('old members are not merged into a key that a client replaces as a whole during the run', async () => {
+  const { redis, bench, hook, window } = await flushed((redis, key) => redis.hset(key, 'admin', 'yes'));
+  let key;
+  hook.meanwhile = async () => {
+    const back = await redis.keys('*');
+    key = numbers.map((number) => `key:${number}`).find((each) => !back.includes(each));
+    await redis.multi().hset('draft', 'role', 'user').rename('draft', key).exec();
+  };
+  const { run } = await bench.run('backup.revert', window);
+  assert.deepEqual([run.status, await redis.hgetall(key), await redis.dbsize()], ['incomplete', { role: 'user' }, 60]);
+});
+
+test('a flush during the run is named, and a revert of both flushes brings all keys back', async () => {
+  const { redis, bench, hook, settled, window } = await flushed((redis, key) => redis.set(key, 1));
+  hook.meanwhile = () => redis.flushall();
+  const { run, missing } = await bench.run('backup.revert', window);
+  assert.deepEqual([run.status, Object.keys(missing)], ['incomplete', ['Redis FLUSHALL']]);
+
+  assertDone(await bench.run('backup.revert', { ...window, to: await settled() }));
+  assert.equal(await redis.dbsize(), 60);
+});
+
+test('the undo of a cancelled revert keeps a key that a client has set to the same value', async () => {
+  const { redis, bench, hook, window } = await flushed((redis, key) => redis.set(key, 'on'));
+  const begun = new Promise((resolve) => (hook.meanwhile = resolve));
+  const id = await bench.start('backup.revert', { ...window, rate: '10' });
+  await begun;
+  await bench.engine.cancel(id);
+  assert.equal((await bench.engine.settled(id)).run.status, 'cancelled');
+  const key = await redis.randomkey();
+  await redis.set(key, 'on');
+
+  const { run } = await bench.run('backup.revert', { undo: id });
+  assert.deepEqual([run.status, await redis.keys('*')], ['incomplete', [key]]);
+});
+
+test('a revert whose pattern matches no key ends with 7', async () => {
+  const { bench, window } = await flushed((redis, key) => redis.hset(key, 'name', 'Ada'));
+  const { run, missing } = await bench.run('backup.revert', { ...window, redisKeys: 'key:1,key:2' });
+  assert.deepEqual([run.status, Object.keys(missing)], ['incomplete', ['match']]);
+});
