@@ -111,7 +111,8 @@ export interface UnrevertedSchemaChange {
     | 'expired'
     | 'added'
     | 'renamed'
-    | 'flushed'
+    | 'removed'
+    | 'later'
     | 'unreplayed'
     | 'unmerged';
 }

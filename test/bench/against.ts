@@ -36,7 +36,7 @@ function checkOut(commit: string): string {
 
 function figuresIn(tree: string, name: string): ReadonlyMap<string, number> {
   const [startMs, cpuBefore] = [performance.now(), endedChildrenCpuSeconds()];
-  const table = execFileSync(process.execPath, ['test/bench/main.ts', name], {
+  const table = execFileSync(process.execPath, [...process.execArgv, 'test/bench/main.ts', name], {
     cwd: tree,
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],

@@ -73,6 +73,8 @@ export interface RevertMergeStrategy<Value> {
   merge(subject: RevertSubject<Value>, now: Value | null, options: RevertMergeOptions<Value>): RevertMergeDraft<Value>;
   /** For one that is gone and that nobody has touched. True if its merge would give the old value as it is. */
   comesBackWhole(subject: RevertSubject<Value>, fields: readonly FieldPath[] | undefined): boolean;
+  /** Absent where the log names the fields of every write. */
+  changesAnyOf?(change: ChangeToRevert<Value>, fields: readonly FieldPath[]): boolean;
   isSame(a: Value | null, b: Value | null, path?: FieldPath): boolean;
   differences(a: Value | null, b: Value | null): readonly FieldPath[];
   valueText(value: Value | null, path: FieldPath): string | null;
@@ -103,6 +105,15 @@ export interface RevertMergeResult<Value> extends RevertMergeDraft<Value> {
   readonly subject: RevertSubject<Value>;
   readonly now: Value | null;
   readonly isChanged: boolean;
+}
+
+/** False if the selection has left it no change, or none of the chosen fields. */
+export function hasChangesToRevert<Value>(
+  { changesAnyOf }: RevertMergeStrategy<Value>,
+  { changes }: RevertSubject<Value>,
+  fields: readonly FieldPath[] | undefined,
+): boolean {
+  return fields && changesAnyOf ? changes.some((change) => changesAnyOf(change, fields)) : changes.length > 0;
 }
 
 const NO_CONFLICTS: readonly FieldPath[] = [];

@@ -9,6 +9,7 @@ import {
 import { limits } from '../../../shared/limits.ts';
 import { allItems } from './lazy-list.ts';
 import {
+  hasChangesToRevert,
   mergeRevertBatch,
   revertReportRows,
   type ChangeToRevert,
@@ -45,7 +46,7 @@ export async function previewRevertChangeSet<Value>(
   await mistake.catchUp();
   for await (const { subjects: all, done, readAhead } of revertSubjectBatches(mistake, 0, limits.revertBatchSubjects)) {
     readAhead();
-    const subjects = allItems(all).filter(({ changes }) => changes.length > 0);
+    const subjects = allItems(all).filter((subject) => hasChangesToRevert(live.model, subject, mistake.fields));
     const forcedUpTo = oldWins ? Infinity : undefined;
     const open = (await live.read(subjects)).map((now, index) => ({ subject: subjects[index]!, now, forcedUpTo }));
     const batch = await mergeRevertBatch(mistake, live.model, open);

@@ -123,8 +123,11 @@ export async function revertChangeSet<Value>(
     if (postponed.length === 0)
       await options.onCheckpoint({ done, checksum: checksumOf(batch.last, mistake.size), conflictPages, ...totals() });
   }
-  // The last batches were written on a stream that was some seconds behind, and a flush may lie in those seconds.
-  if (mistake.untilSaved && counts.reverted > 0) await mistake.untilSaved().then(() => mistake.catchUp());
+  // A flush or a drop may have come since the log was last read.
+  if (counts.reverted > 0) {
+    await mistake.untilSaved?.();
+    await mistake.catchUp();
+  }
   return totals();
 }
 

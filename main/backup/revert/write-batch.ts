@@ -4,6 +4,7 @@
 import { limits } from '../../../shared/limits.ts';
 import { allItems, pickItems, splitList, type LazyList } from './lazy-list.ts';
 import {
+  hasChangesToRevert,
   mergeRevertBatch,
   wholeComeBack,
   type LiveRevertSubject,
@@ -75,9 +76,10 @@ export async function writeRevertBatch<Value>(
   const [absent, others]: [number[], number[]] = [[], []];
   for (let index = 0; index < subjects.length; index += 1) {
     const subject = subjects.at(index)!;
+    if (!hasChangesToRevert(live.model, subject, mistake.fields)) continue;
     const isAbsent =
       mayBeAbsent && mistake.touchesOf(subject).size === 0 && live.model.comesBackWhole(subject, mistake.fields);
-    if (subject.changes.length > 0) (isAbsent ? absent : others).push(index);
+    (isAbsent ? absent : others).push(index);
   }
   const { restored, settled } = await restoreAbsent(pickItems(subjects, absent), work);
   const merged = [settled];

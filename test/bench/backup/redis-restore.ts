@@ -58,8 +58,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
       ours: KEYS / median(ours),
       peer: { name: 'redis-cli --pipe', value: KEYS / median(peer) },
       unit: 'keys/ms',
-      bar: 'shown',
-      holds: true,
+      bar: '≥ 1.2×',
       note,
     });
     return [

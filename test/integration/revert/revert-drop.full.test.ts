@@ -116,13 +116,13 @@ async function dropped(name, fill) {
   const db = client.db(name);
   await fill(db);
   const target = { dataFolder: await servers.newFolder(), mongo: { seeds: set.seeds, replicaSet: set.name } };
-  const { bench } = await hookedBench(servers, target);
+  const { bench, hook } = await hookedBench(servers, target);
   await bench.take({ verify: 'false' });
   const from = await clusterTimeOf(client);
   await db.dropDatabase();
   const window = { from, to: await clusterTimeOf(client), collections: `${name}.*` };
   assertDone(await bench.run('backup.oplog-slice'));
-  return { db, bench, target, window };
+  return { client, db, bench, hook, target, window };
 }
 
 test('a document stays away if a client has created and deleted one whose _id the server takes for the same', async () => {
@@ -170,4 +170,32 @@ test('a resumed revert that leaves a collection out does not take its checkpoint
   const { bench, interrupted } = await consoleAfter(lifetime, target);
   await takeWay(bench.engine, interrupted, 'resume', { takeOver: { reason: 'it was killed' } });
   assert.deepEqual([(await bench.engine.settled(interrupted)).run.status, await sizeOf(other)], ['incomplete', 60]);
+});
+
+test('a drop during the run is named, and conflict=old then brings the collection back with its index', async () => {
+  const { db, bench, hook, window } = await dropped('again', async (db) => {
+    await db.collection('users').insertOne({ mail: 'ada' });
+    await db.collection('users').createIndex({ mail: 1 }, { unique: true });
+  });
+  const users = db.collection('users');
+  hook.meanwhile = () => users.drop();
+  const { missing } = await bench.run('backup.revert', window);
+  assert.ok('again.users drop' in missing);
+
+  await db.dropDatabase();
+  assertDone(await bench.run('backup.revert', { ...window, conflict: 'old' }));
+  assert.deepEqual([await users.distinct('mail'), await users.indexExists('mail_1')], [['ada'], true]);
+});
+
+test('the revert of two drops alone names the index that only the second collection had', async () => {
+  const { client, db, bench, window } = await dropped('twice', (db) => db.collection('users').insertOne({ _id: 1 }));
+  const users = db.collection('users');
+  await users.createIndex({ mail: 1 });
+  await users.insertOne({ _id: 2 });
+  await users.drop();
+  const to = await clusterTimeOf(client);
+  assertDone(await bench.run('backup.oplog-slice'));
+
+  const { missing } = await bench.run('backup.revert', { ...window, to, kinds: 'drop' });
+  assert.deepEqual([Object.keys(missing), await users.distinct('_id')], [['twice.users mail_1'], [1, 2]]);
 });

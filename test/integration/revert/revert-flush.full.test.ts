@@ -147,8 +147,35 @@ test('the undo of a cancelled revert keeps a key that a client has set to the sa
   assert.deepEqual([run.status, await redis.keys('*')], ['incomplete', [key]]);
 });
 
-test('a revert whose pattern matches no key ends with 7', async () => {
+test('a revert whose pattern or fields match nothing ends with 7', async () => {
   const { bench, window } = await flushed((redis, key) => redis.hset(key, 'name', 'Ada'));
   const { run, missing } = await bench.run('backup.revert', { ...window, redisKeys: 'key:1,key:2' });
   assert.deepEqual([run.status, Object.keys(missing)], ['incomplete', ['match']]);
+  assert.equal((await bench.run('backup.revert', { ...window, fields: 'nmae' })).run.status, 'incomplete');
+});
+
+test('a second run with conflict=old keeps what clients have added, and gives a replaced key its old value and TTL', async () => {
+  const { redis, bench, window } = await flushed((redis, key) =>
+    key === 'key:0' ? redis.rpush(key, 'a', 'b') : redis.set(key, 10),
+  );
+  await redis.set('key:2', 'default', 'EX', 600);
+  await bench.run('backup.revert', window);
+  await redis.multi().lpop('key:0').rpush('key:0', 'c').incr('key:1').exec();
+
+  assertDone(await bench.run('backup.revert', { ...window, conflict: 'old' }));
+  assert.deepEqual(
+    [await redis.lrange('key:0', 0, -1), await redis.mget('key:1', 'key:2'), await redis.ttl('key:2')],
+    [['b', 'c'], ['11', '10'], -1],
+  );
+});
+
+test('the undo of an undo repeats the revert, with the increments that lay on top', async () => {
+  const { redis, bench, window } = await flushed((redis, key) => redis.set(key, 10));
+  await redis.incr('key:1');
+  const revert = await bench.run('backup.revert', window);
+  const undo = await bench.run('backup.revert', { undo: revert.run.id });
+  assert.deepEqual(await redis.mget('key:0', 'key:1'), [null, '1']);
+
+  assertDone(await bench.run('backup.revert', { undo: undo.run.id }));
+  assert.deepEqual(await redis.mget('key:0', 'key:1'), ['10', '11']);
 });

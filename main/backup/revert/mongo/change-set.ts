@@ -18,31 +18,21 @@ import { compareDocumentIds } from '../../mongo/bson/id-order.ts';
 import type { CollectionDefinition } from '../../mongo/oplog/model/catalogue.ts';
 import { unknownOperationError } from '../../mongo/oplog/model/decode.ts';
 import type { LazyList } from '../lazy-list.ts';
-import {
-  NO_LATER_WRITES,
-  type ChangeToRevert,
-  type RevertSubject,
-  type LaterWritesByField,
-  type RevertChangeSet,
-} from '../merge.ts';
+import { NO_LATER_WRITES, type RevertSubject, type LaterWritesByField, type RevertChangeSet } from '../merge.ts';
 import { ROOT_FIELD_PATH, pathsOverlap, type FieldPath } from '../paths.ts';
 import { matchesRevertRule, type MongoRevertRule, type MongoRevertSelection } from '../selection.ts';
-import { RevertWriteIndex, type IndexedRevertSubject, type IndexedWrite } from '../write-index.ts';
+import { RevertWriteIndex, type IndexedRevertSubject } from '../write-index.ts';
 import { CollectionTracker, collectionDefinitionAt, type TrackedCollection } from './collection-tracker.ts';
 import { whyNotMergeable } from './definitions.ts';
+import { replayChanges, type DocumentChange } from './document-changes.ts';
 import { packDocumentId } from './document-model.ts';
 import { DroppedDocuments } from './dropped-documents.ts';
 import { DeletesOfEqualIds } from './equal-ids.ts';
 import { idOfWrite, indexedWrite, KIND_OF_WRITE, readBackupWrites, type MongoRevertSource } from './indexed-writes.ts';
 import { OplogReader, writtenFieldPaths, type CommittedOperation } from './oplog-reader.ts';
-import { matchingDocuments, replayDocuments, type TemporaryMongo } from './replay-documents.ts';
+import { matchingDocuments, type TemporaryMongo } from './replay-documents.ts';
 import { shapeOfOperation } from '../ledger/mongo-writes.ts';
 import type { AppError } from '../../../../shared/errors.ts';
-
-interface DocumentChange extends ChangeToRevert<Buffer> {
-  /** The last write of the change. */
-  readonly write: IndexedWrite;
-}
 
 /** The commands that a revert names, because they may have removed something. */
 const NOT_REVERTED: Readonly<Record<string, string>> = {
@@ -72,6 +62,7 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
   readonly #numbers = new Map<string, number>();
   /** By the number of a collection. */
   readonly #deletes = new Map<number, DeletesOfEqualIds>();
+  #loadedUpTo = 0;
   readonly #gone: DroppedDocuments;
 
   constructor(
@@ -116,16 +107,19 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
       const collection = this.#collections.all[number]!;
       const lost = this.#whyNotInPlace(collection);
       if (lost) this.#leaveOutCollection(collection, lost);
-      // What somebody dropped again after the mistake stays dropped.
-      if (lost || drop === 0 || collection.drops.at(-1)!.position > drop) continue;
-      const first = collection.drops.find((each) => this.#isSelected(each, 'drop'))!;
-      this.dropped.push((await collectionDefinitionAt(this.#history.set, collection, first.position))!);
+      // What somebody dropped again after the mistake stays dropped, unless the old value wins.
+      if (lost || drop === 0 || (!oldWins && collection.drops.at(-1)!.position > drop)) continue;
+      const [first, ...later] = collection.drops.filter((each) => this.#isSelected(each, 'drop')) as [
+        CommittedOperation,
+      ];
+      this.dropped.push(await this.#definitionBefore(collection, first, later));
       // The log does not say whether the rename was meant for the old documents too, or was to move the newer ones aside.
       if (first.namespace !== collection.namespace)
         this.skipped.push({ namespace: first.namespace, name: collection.namespace, reason: 'renamed' });
     }
     // Where the old value wins, only the oplog tells a client's insert during the revert from an earlier one.
     this.#gone.ignoresInserts = !oldWins;
+    this.#loadedUpTo = this.#reader.position;
     const [refusal] = this.#leftOut.values();
     if (refusal && this.#affected.size === 0) throw refusal;
   }
@@ -138,8 +132,10 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
   async catchUp(): Promise<number> {
     await this.#reader.read((operation) => this.#take(operation));
     for (const number of this.#affected.keys()) {
-      const lost = this.#whyNotInPlace(this.#collections.all[number]!);
+      const collection = this.#collections.all[number]!;
+      const lost = this.#whyNotInPlace(collection);
       if (lost) throw lost;
+      if ((collection.drops.at(-1)?.position ?? 0) > this.#loadedUpTo) this.#skipOnce(collection, 'drop', 'removed');
     }
     return this.#reader.position;
   }
@@ -166,7 +162,12 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
     const batch = this.#index
       .batchAfter(after, most)
       .map((subject) => (this.#leftOut.has(subject.container) ? { ...subject, writes: [] } : this.#withDrops(subject)));
-    const changes = await this.#changesOf(batch, filter === undefined);
+    const changes = await replayChanges(batch, {
+      server: this.#server,
+      signal: this.#history.signal,
+      joins: filter === undefined,
+      onUnreplayed: ({ container }) => this.#skipOnce(this.#collections.all[container]!, 'documents', 'unreplayed'),
+    });
     if (filter) await this.#keepMatching(changes, filter);
     return [...changes].map(([{ number, container, id }, own]) => ({
       number,
@@ -322,41 +323,24 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
     return { ...subject, writes: writes.sort((a, b) => a.position - b.position) };
   }
 
-  /** `joins`: selected writes that follow each other make one change. */
-  async #changesOf(
-    subjects: readonly IndexedRevertSubject[],
-    joins: boolean,
-  ): Promise<Map<IndexedRevertSubject, DocumentChange[]>> {
-    const changes = new Map(subjects.map((subject) => [subject, [] as DocumentChange[]]));
-    let open = subjects.map((subject) => ({
-      subject,
-      document: null as Buffer | null,
-      runs: runsOf(subject.writes, joins),
-    }));
-    for (let round = 0; (open = open.filter(({ runs }) => round < runs.length)).length > 0; round += 1) {
-      this.#history.signal.throwIfAborted();
-      const jobs = open.map(({ document, runs }) => ({ document, writes: runs[round]! }));
-      for (const [index, after] of (await replayDocuments(this.#server, jobs)).entries()) {
-        const [{ subject, document: before }, write] = [open[index]!, jobs[index]!.writes.at(-1)!];
-        if (after === undefined) {
-          this.#leaveOut(subject);
-          changes.set(subject, []);
-          open[index]!.runs = [];
-          continue;
-        }
-        if (write.isSelected && (before ?? after) !== null)
-          changes.get(subject)!.push({ before, after, position: write.position, write });
-        open[index]!.document = after;
-      }
-    }
-    return changes;
+  #skipOnce({ namespace }: TrackedCollection, name: string, reason: UnrevertedSchemaChange['reason']): void {
+    if (!this.skipped.some((each) => each.reason === reason && each.namespace === namespace && each.name === name))
+      this.skipped.push({ namespace, name, reason });
   }
 
-  /** The earlier values of this document cannot be computed. The others go on. */
-  #leaveOut({ container }: IndexedRevertSubject): void {
-    const { namespace } = this.#collections.all[container]!;
-    if (!this.skipped.some((each) => each.reason === 'unreplayed' && each.namespace === namespace))
-      this.skipped.push({ namespace, name: 'documents', reason: 'unreplayed' });
+  /** A collection comes back as it was before its first drop. If the writes between the drops are kept, their indexes are named. */
+  async #definitionBefore(
+    collection: TrackedCollection,
+    first: CommittedOperation,
+    later: readonly CommittedOperation[],
+  ): Promise<CollectionDefinition> {
+    const before = async ({ position }: CommittedOperation) =>
+      collectionDefinitionAt(this.#history.set, collection, position);
+    const definition = (await before(first))!;
+    for (const drop of later.filter((each) => !this.#isSelected(each, 'insert')))
+      for (const { name } of (await before(drop))?.indexes ?? [])
+        if (!definition.indexes.some((index) => index['name'] === name)) this.#skipOnce(collection, name, 'later');
+    return definition;
   }
 
   /** A write that the filter leaves out is one of the good ones, and protects what it touched. */
@@ -378,15 +362,4 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
       }
     }
   }
-}
-
-/** Cuts the writes wherever the document's value is needed. Those after the last selected one are left out. */
-function runsOf(writes: readonly IndexedWrite[], joins: boolean): readonly IndexedWrite[][] {
-  const runs: IndexedWrite[][] = [];
-  for (const write of writes.slice(0, writes.findLastIndex(({ isSelected }) => isSelected) + 1)) {
-    const run = runs.at(-1);
-    if (run?.[0]!.isSelected === write.isSelected && (joins || !write.isSelected)) run.push(write);
-    else runs.push([write]);
-  }
-  return runs;
 }

@@ -319,7 +319,7 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
     const container = name === 'FLUSHDB' ? `db${database}` : null;
     this.#flushes.push({ position, container, ranges });
     if (this.skipped.length === 0 && (container === null ? this.#merged.size > 0 : this.#merged.has(container)))
-      this.skipped.push({ namespace: container ?? 'Redis', name, reason: 'flushed' });
+      this.skipped.push({ namespace: container ?? 'Redis', name, reason: 'removed' });
   }
 }
 

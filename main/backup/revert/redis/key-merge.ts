@@ -67,6 +67,9 @@ export class KeyMerge {
 
   /** Takes the changes back one by one, the newest first. */
   merge(now: Key): RevertMergeDraft<RedisValueWithExpiry> {
+    // Whatever clients have done since, they did it to the old value.
+    if (this.#all.has('return') && this.#all.last(['return']) >= this.#all.last(REPLACING))
+      return { result: now, conflicts: [] };
     const changes = this.#withoutLapsed();
     if (changes === null) return { result: now, conflicts: now === null ? [] : [KEY_EXPIRY_PATH] };
     const merged = changes.reduceRight((result: Key, change) => this.#takeBack(change, result), now);
@@ -305,13 +308,12 @@ export class KeyMerge {
     const { slackMs } = this.#time;
     const [old, bad, current] = [expiryOf(before), expiryOf(after), expiryOf(now ?? after)];
     const isRenewed = later.last(['expiry', 'replace', 'delete']) > 0;
-    if (
-      isSameTime(old, bad, slackMs) ||
-      isSameTime(old, current, slackMs) ||
-      (now !== null && !this.#isWanted(KEY_EXPIRY_PATH))
-    )
-      return current;
+    if (isSameTime(old, current, slackMs) || (now !== null && !this.#isWanted(KEY_EXPIRY_PATH))) return current;
     const oldWins = this.#oldWins(later, ['expiry', 'replace', 'delete']);
+    // The old value must not keep the expiry of a newer one that it has won over.
+    const isOverruled =
+      oldWins && before !== null && later.has('replace') && !isSameContent(before.content, contentOf(after));
+    if (isSameTime(old, bad, slackMs) && !isOverruled) return current;
     if (oldWins || (!isRenewed && isSameTime(bad, current, slackMs))) return old;
     this.#isUnexplained ||= !isRenewed;
     // A key that clients have built again has the expiry that they would have given the old one.

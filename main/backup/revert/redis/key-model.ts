@@ -21,6 +21,7 @@ export function keyMergeStrategy(clock: Clock, slackMs: number): RevertMergeStra
   return {
     merge: ({ changes }, now, options) => new KeyMerge(changes, options, { nowMs: clock.now(), slackMs }).merge(now),
     comesBackWhole: ({ changes }, fields) => fields === undefined && isWhollyAlive(changes[0]!.before!, clock.now()),
+    changesAnyOf: ({ before, after }, fields) => fields.some((field) => !isSameKeyPart(before, after, field, slackMs)),
     isSame: (a, b, path = ROOT_FIELD_PATH) => isSameKeyPart(a, b, path, slackMs),
     differences(a, b) {
       const expiry = isSameKeyPart(a, b, KEY_EXPIRY_PATH, slackMs) ? [] : [KEY_EXPIRY_PATH];

@@ -8,8 +8,9 @@ import type { ReplicatedCommand } from '../../redis/decoder/command-reader.ts';
 import type { KeyEffect, KeyWrite } from '../../redis/decoder/commands.ts';
 import { RedisValue } from '../../redis/values/redis-value.ts';
 import { NO_LATER_WRITES, type LaterWritesByField, type RepeatedChange, type RevertSubject } from '../merge.ts';
+import { ROOT_FIELD_PATH } from '../paths.ts';
 import { asBuffer, type RevertWriteIndex } from '../write-index.ts';
-import { contentOf, type RedisValueWithExpiry } from './key-value.ts';
+import { contentOf, isSameKeyPart, type RedisValueWithExpiry } from './key-value.ts';
 import { LaterKeyWrites, laterWritePath, laterWritePaths } from './later-writes.ts';
 import { repeatEdits, type TemporaryRedis } from './repeat-edits.ts';
 
@@ -29,7 +30,7 @@ export class LaterWriteLog {
     const { effect, words } = write;
     if (number > 0) this.#written.add(number);
     this.#index.touch(number, laterWritePaths(write, isMerge), position);
-    if (name === 'RESTORE' && number > 0 && !isMerge)
+    if (name === 'RESTORE' && !isMerge)
       this.#index
         .sql('INSERT OR IGNORE INTO restores VALUES (?, ?, ?, ?)')
         .run(number, position, Number(words[2]), words[3]!);
@@ -60,6 +61,10 @@ export class LaterWriteLog {
   touchesOf(number: number, changes: Subject['changes'], nowMs: number): LaterWritesByField {
     if (number >= 0 && !this.#written.has(number)) return NO_LATER_WRITES;
     const touches = this.#index.touchesOf(number);
+    const replacedAt = touches.get(laterWritePath('replace')) ?? 0;
+    const restore = replacedAt > changes.at(-1)!.position && this.restoreAfter(number, replacedAt - 1);
+    if (restore && isSameKeyPart(changes[0]!.before, restore.after, ROOT_FIELD_PATH, 0))
+      touches.set(laterWritePath('return'), replacedAt);
     if (!changes.some(({ before }) => (before?.expiresAtMs ?? Infinity) <= nowMs)) return touches;
     // The first writes say whether a key was renewed before its old expiry.
     const firsts = 'SELECT effect, min(position) FROM edits WHERE subject = ? AND position > ? GROUP BY effect';

@@ -5,8 +5,8 @@ import type { KeyEffect, KeyWrite } from '../../redis/decoder/commands.ts';
 import type { LaterWritesByField } from '../merge.ts';
 import type { FieldPath } from '../paths.ts';
 
-/** `merge`: an earlier revert has put an old value under later writes. `rebuild`: it did so by writing the whole key. */
-export type LaterEffect = KeyEffect | 'merge' | 'rebuild';
+/** `merge`: an earlier revert has put an old value under later writes. `rebuild`: it did so by writing the whole key. `return`: it has brought the old key back as it was. */
+export type LaterEffect = KeyEffect | 'merge' | 'rebuild' | 'return';
 
 /** An element of a list may be a whole job, so a longer name is stored as its hash. */
 const LONGEST_NAME = 64;
