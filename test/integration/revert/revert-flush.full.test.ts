@@ -8,6 +8,7 @@ import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { hookedBench } from '../../fixtures/backup/hooked-bench.ts';
 import { assertDone } from '../../fixtures/bench/start-bench.ts';
 import { testServers } from '../../fixtures/servers.ts';
+import { waitFor } from '../../fixtures/wait-for.ts';
 
 setSmallLimits(['revertGoneSubjects', 'revertBatchSubjects', 'revertRestoredKeys', 'revertPackedBytes']);
 const servers = await testServers();
@@ -178,4 +179,51 @@ test('the undo of an undo repeats the revert, with the increments that lay on to
 
   assertDone(await bench.run('backup.revert', { undo: undo.run.id }));
   assert.deepEqual(await redis.mget('key:0', 'key:1'), ['10', '11']);
+});
+
+test('conflict=old does not discard what clients have built on the result of another revert', async () => {
+  const { redis, bench, settled, window } = await flushed((redis, key) => redis.set(key, 10));
+  await redis.incrby('key:1', 10);
+  const second = { from: await settled(), to: (await redis.flushall(), await settled()) };
+  await bench.run('backup.revert', second);
+  await redis.incr('key:1');
+
+  for (const conflict of ['newer', 'old']) {
+    const { run } = await bench.run('backup.revert', { ...window, conflict });
+    assert.deepEqual([run.status, await redis.get('key:1')], ['incomplete', '11']);
+  }
+});
+
+test('an undo keeps the keys that clients have just built again with the same value', async () => {
+  const { redis, bench, window } = await flushed((redis, key) =>
+    key === 'key:0' ? redis.rpush(key, 'a') : redis.hset(key, 'state', 'on'),
+  );
+  const { run } = await bench.run('backup.revert', window);
+  await redis.multi().del('key:0').rpush('key:0', 'a').hset('key:1', 'state', 'on').exec();
+
+  await bench.run('backup.revert', { undo: run.id });
+  assert.deepEqual((await redis.keys('*')).sort(), ['key:0', 'key:1']);
+});
+
+test('the keys reach the new primary if a Sentinel fails over while the old one still takes writes', async () => {
+  const { nodes, seeds, name } = await servers.redisSentinel({ replicas: 1 });
+  const ports = [nodes[0].port, nodes[1].port, Number(seeds[0].split(':')[1])];
+  const [primary, replica, sentinel] = ports.map((port) => new Redis({ port }).on('error', () => undefined));
+  for (const client of [primary, replica, sentinel]) lifetime.add(() => client.disconnect());
+  await primary.mset(numbers.flatMap((number) => [`key:${number}`, 1]));
+  const { bench, hook } = await hookedBench(servers, { redisSeeds: seeds, sentinel: { master: name } });
+  const { settledMs } = await followBench(bench, lifetime);
+  const from = new Date(await settledMs()).toISOString();
+  await primary.flushall();
+  const to = new Date(await settledMs()).toISOString();
+  hook.meanwhile = async () => {
+    await waitFor(() => sentinel.call('SENTINEL', 'FAILOVER', name).catch(() => false), { what: 'a good replica' });
+    await waitFor(async () => (await replica.role())[0] === 'master', { what: 'the promotion' });
+  };
+
+  const { run } = await bench.run('backup.revert', { from, to });
+  // The stream may have shown the writes that the old primary threw away. The run then names those keys, and a second one restores them.
+  if (run.status === 'incomplete') assertDone(await bench.run('backup.revert', { from, to }));
+  else assert.equal(run.status, 'done');
+  assert.equal(await replica.dbsize(), 60);
 });

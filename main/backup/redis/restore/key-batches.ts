@@ -150,18 +150,17 @@ export class KeyCommandBatcher<Note> {
     await Promise.all(this.#owners.nodes.map((node) => this.#options.redis.command(node, command)));
   }
 
-  /** Gives the replicas some time to get what was written. Returns false if a node went away or lost its role meanwhile. */
-  async waitForReplicas(): Promise<boolean> {
-    const nodes = Object.values((await this.#options.redis.read({ isExact: true, maxAgeMs: REPLICA_WAIT_MS })).nodes);
+  /** Returns how many replicas of each node have what was written to it, or null if a node went away or lost its role meanwhile. */
+  async waitForReplicas(wanted: (node: string) => number): Promise<ReadonlyMap<string, number> | null> {
     const waits = Array.from(this.#pipes, async ([node, pipe]) => {
-      const replicas = nodes.filter(({ primary, presence }) => primary === node && presence === 'live').length;
-      const [reply] = await (
-        await pipe
-      ).exchange(encodeRespCommand(['WAIT', String(replicas), String(REPLICA_WAIT_MS)]), 1);
-      // A user who may not run WAIT can write all the same.
-      return !isRedisError(reply, 'UNBLOCKED', 'on-replica');
+      const command = encodeRespCommand(['WAIT', String(wanted(node)), String(REPLICA_WAIT_MS)]);
+      return [node, (await (await pipe).exchange(command, 1))[0]] as const;
     });
-    return (await Promise.all(waits)).every(Boolean) && this.#lostConnections === 0;
+    const replies = await Promise.all(waits);
+    if (this.#lostConnections > 0 || replies.some(([, reply]) => isRedisError(reply, 'UNBLOCKED', 'on-replica')))
+      return null;
+    // A user who may not run WAIT can write all the same.
+    return new Map(replies.map(([node, reply]) => [node, typeof reply === 'number' ? reply : 0]));
   }
 
   /** Waits until nothing is sent any more, and closes the connections. */

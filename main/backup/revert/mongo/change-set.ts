@@ -22,10 +22,16 @@ import { NO_LATER_WRITES, type RevertSubject, type LaterWritesByField, type Reve
 import { ROOT_FIELD_PATH, pathsOverlap, type FieldPath } from '../paths.ts';
 import { matchesRevertRule, type MongoRevertRule, type MongoRevertSelection } from '../selection.ts';
 import { RevertWriteIndex, type IndexedRevertSubject } from '../write-index.ts';
-import { CollectionTracker, collectionDefinitionAt, type TrackedCollection } from './collection-tracker.ts';
+import {
+  CollectionTracker,
+  collectionDefinitionAt,
+  type CommittedChange,
+  type TrackedCollection,
+} from './collection-tracker.ts';
 import { whyNotMergeable } from './definitions.ts';
 import { replayChanges, type DocumentChange } from './document-changes.ts';
 import { packDocumentId } from './document-model.ts';
+import { definitionToRecreate } from './dropped-definition.ts';
 import { DroppedDocuments } from './dropped-documents.ts';
 import { DeletesOfEqualIds } from './equal-ids.ts';
 import { idOfWrite, indexedWrite, KIND_OF_WRITE, readBackupWrites, type MongoRevertSource } from './indexed-writes.ts';
@@ -109,10 +115,16 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
       if (lost) this.#leaveOutCollection(collection, lost);
       // What somebody dropped again after the mistake stays dropped, unless the old value wins.
       if (lost || drop === 0 || (!oldWins && collection.drops.at(-1)!.position > drop)) continue;
-      const [first, ...later] = collection.drops.filter((each) => this.#isSelected(each, 'drop')) as [
-        CommittedOperation,
-      ];
-      this.dropped.push(await this.#definitionBefore(collection, first, later));
+      const [first, ...others] = collection.drops.filter((each) => this.#isSelected(each, 'drop')) as [CommittedChange];
+      const kept = others.filter((each) => !this.#isSelected(each, 'insert'));
+      const { definition, lacking } = await definitionToRecreate(this.#history.set, collection, {
+        first,
+        kept,
+        lastDrop: drop,
+        oldWins,
+      });
+      this.dropped.push(definition);
+      for (const name of lacking) this.#skipOnce(collection, name, 'later');
       // The log does not say whether the rename was meant for the old documents too, or was to move the newer ones aside.
       if (first.namespace !== collection.namespace)
         this.skipped.push({ namespace: first.namespace, name: collection.namespace, reason: 'renamed' });
@@ -326,21 +338,6 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
   #skipOnce({ namespace }: TrackedCollection, name: string, reason: UnrevertedSchemaChange['reason']): void {
     if (!this.skipped.some((each) => each.reason === reason && each.namespace === namespace && each.name === name))
       this.skipped.push({ namespace, name, reason });
-  }
-
-  /** A collection comes back as it was before its first drop. If the writes between the drops are kept, their indexes are named. */
-  async #definitionBefore(
-    collection: TrackedCollection,
-    first: CommittedOperation,
-    later: readonly CommittedOperation[],
-  ): Promise<CollectionDefinition> {
-    const before = async ({ position }: CommittedOperation) =>
-      collectionDefinitionAt(this.#history.set, collection, position);
-    const definition = (await before(first))!;
-    for (const drop of later.filter((each) => !this.#isSelected(each, 'insert')))
-      for (const { name } of (await before(drop))?.indexes ?? [])
-        if (!definition.indexes.some((index) => index['name'] === name)) this.#skipOnce(collection, name, 'later');
-    return definition;
   }
 
   /** A write that the filter leaves out is one of the good ones, and protects what it touched. */

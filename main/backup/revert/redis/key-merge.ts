@@ -29,7 +29,16 @@ import {
   membersOf,
   type RedisValueWithExpiry,
 } from './key-value.ts';
-import { BUILDING, CHANGING_CONTENT, LaterKeyWrites, NAMING, REPLACING, type LaterEffect } from './later-writes.ts';
+import {
+  BUILDING,
+  CHANGING_CONTENT,
+  hasReturned,
+  isRestored,
+  LaterKeyWrites,
+  NAMING,
+  REPLACING,
+  type LaterEffect,
+} from './later-writes.ts';
 import { mergeList } from './list-merge.ts';
 
 type Key = RedisValueWithExpiry | null;
@@ -68,8 +77,7 @@ export class KeyMerge {
   /** Takes the changes back one by one, the newest first. */
   merge(now: Key): RevertMergeDraft<RedisValueWithExpiry> {
     // Whatever clients have done since, they did it to the old value.
-    if (this.#all.has('return') && this.#all.last(['return']) >= this.#all.last(REPLACING))
-      return { result: now, conflicts: [] };
+    if (hasReturned(this.#all, now)) return { result: now, conflicts: [] };
     const changes = this.#withoutLapsed();
     if (changes === null) return { result: now, conflicts: now === null ? [] : [KEY_EXPIRY_PATH] };
     const merged = changes.reduceRight((result: Key, change) => this.#takeBack(change, result), now);
@@ -96,7 +104,7 @@ export class KeyMerge {
     const { repeated } = this.#options;
     const name = splitFieldPath(path)[1];
     const builtAt = this.#all.last(name === undefined ? BUILDING : ['increment'], name);
-    const isBuiltOn = path !== KEY_EXPIRY_PATH && builtAt > this.#all.last(REPLACING);
+    const isBuiltOn = path !== KEY_EXPIRY_PATH && builtAt > (isRestored(this.#all) ? 0 : this.#all.last(REPLACING));
     if (!isBuiltOn && isSameKeyPart(before, result, path, this.#time.slackMs)) return true;
     if (!repeated || !this.#all.has('merge') || path === KEY_EXPIRY_PATH || path === ROOT_FIELD_PATH) return false;
     if (name === undefined || contentOf(result)?.kind !== 'zset')
@@ -312,7 +320,7 @@ export class KeyMerge {
     const oldWins = this.#oldWins(later, ['expiry', 'replace', 'delete']);
     // The old value must not keep the expiry of a newer one that it has won over.
     const isOverruled =
-      oldWins && before !== null && later.has('replace') && !isSameContent(before.content, contentOf(after));
+      oldWins && before !== null && later.last(REPLACING) > 0 && !isSameContent(before.content, contentOf(after));
     if (isSameTime(old, bad, slackMs) && !isOverruled) return current;
     if (oldWins || (!isRenewed && isSameTime(bad, current, slackMs))) return old;
     this.#isUnexplained ||= !isRenewed;
@@ -322,10 +330,10 @@ export class KeyMerge {
     return current;
   }
 
-  /** The old value never wins over a client that writes during the revert, nor over what an earlier revert has merged. */
+  /** The old value never wins over a client that writes during the revert, nor over what an earlier revert has merged or clients have built on its result. */
   #oldWins(later: LaterKeyWrites, effects: readonly LaterEffect[], member?: string): boolean {
     const { forcedUpTo } = this.#options;
-    if (forcedUpTo === undefined) return false;
+    if (forcedUpTo === undefined || (isRestored(later) && later.last(BUILDING, member) > 0)) return false;
     const decided = (own: readonly LaterEffect[]): number => (member === undefined ? 0 : later.last(own, member));
     const isMerged =
       later.last(['merge'], member) > Math.max(later.last(REPLACING), decided(['set-members', 'remove-members']));

@@ -29,8 +29,13 @@ export class LaterWriteLog {
   note(number: number, { name, position, isMerge }: ReplicatedCommand, write: KeyWrite): void {
     const { effect, words } = write;
     if (number > 0) this.#written.add(number);
-    this.#index.touch(number, laterWritePaths(write, isMerge), position);
-    if (name === 'RESTORE' && !isMerge)
+    const isRestore = name === 'RESTORE' && !isMerge;
+    this.#index.touch(
+      number,
+      [...laterWritePaths(write, isMerge), ...(isRestore ? [laterWritePath('restore')] : [])],
+      position,
+    );
+    if (isRestore)
       this.#index
         .sql('INSERT OR IGNORE INTO restores VALUES (?, ?, ?, ?)')
         .run(number, position, Number(words[2]), words[3]!);
@@ -61,10 +66,10 @@ export class LaterWriteLog {
   touchesOf(number: number, changes: Subject['changes'], nowMs: number): LaterWritesByField {
     if (number >= 0 && !this.#written.has(number)) return NO_LATER_WRITES;
     const touches = this.#index.touchesOf(number);
-    const replacedAt = touches.get(laterWritePath('replace')) ?? 0;
-    const restore = replacedAt > changes.at(-1)!.position && this.restoreAfter(number, replacedAt - 1);
+    const restoredAt = touches.get(laterWritePath('restore')) ?? 0;
+    const restore = restoredAt > changes.at(-1)!.position && this.restoreAfter(number, restoredAt - 1);
     if (restore && isSameKeyPart(changes[0]!.before, restore.after, ROOT_FIELD_PATH, 0))
-      touches.set(laterWritePath('return'), replacedAt);
+      touches.set(laterWritePath('return'), restoredAt);
     if (!changes.some(({ before }) => (before?.expiresAtMs ?? Infinity) <= nowMs)) return touches;
     // The first writes say whether a key was renewed before its old expiry.
     const firsts = 'SELECT effect, min(position) FROM edits WHERE subject = ? AND position > ? GROUP BY effect';

@@ -5,8 +5,11 @@ import type { KeyEffect, KeyWrite } from '../../redis/decoder/commands.ts';
 import type { LaterWritesByField } from '../merge.ts';
 import type { FieldPath } from '../paths.ts';
 
-/** `merge`: an earlier revert has put an old value under later writes. `rebuild`: it did so by writing the whole key. `return`: it has brought the old key back as it was. */
-export type LaterEffect = KeyEffect | 'merge' | 'rebuild' | 'return';
+/**
+ * `merge`: an earlier revert has put an old value under later writes. `rebuild`: it did so by writing the whole key. `restore`: the key was
+ * replaced by RESTORE, which a revert sends. `return`: that RESTORE had the old value.
+ */
+export type LaterEffect = KeyEffect | 'merge' | 'rebuild' | 'restore' | 'return';
 
 /** An element of a list may be a whole job, so a longer name is stored as its hash. */
 const LONGEST_NAME = 64;
@@ -73,3 +76,16 @@ export const PUSHING: readonly LaterEffect[] = ['push-left', 'push-right'];
 /** These keep what the key holds, apart from what they take themselves. */
 export const BUILDING: readonly LaterEffect[] = ['increment', 'edit', 'pop', 'keep-left', 'keep-right', ...PUSHING];
 export const CHANGING_CONTENT: readonly LaterEffect[] = [...REPLACING, ...NAMING, ...BUILDING];
+
+/** True if a RESTORE was the last write that decided the whole key. Another revert may have sent it, with earlier increments and pushes in its value. */
+export const isRestored = (later: LaterKeyWrites): boolean =>
+  later.has('restore') && later.last(['restore']) >= later.last(REPLACING);
+
+/**
+ * True if an earlier revert has brought the old key back. After a delete, the same value may be that of another revert. And a failover may
+ * have rolled the RESTORE back, if the key is absent for no reason.
+ */
+export function hasReturned(later: LaterKeyWrites, now: unknown): boolean {
+  const isExplained = now !== null || later.last([...NAMING, ...BUILDING]) > 0;
+  return later.has('return') && isRestored(later) && !later.has('delete') && isExplained;
+}

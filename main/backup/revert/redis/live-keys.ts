@@ -20,6 +20,7 @@ import { RedisValue } from '../../redis/values/redis-value.ts';
 import type { LazyList } from '../lazy-list.ts';
 import type { RevertMergeResult, RevertSubject } from '../merge.ts';
 import type { LiveValueAccess, RevertWriteResult } from '../write-batch.ts';
+import { FailoverWatch } from './failover-watch.ts';
 import { databaseOf, type RedisValueWithExpiry } from './key-value.ts';
 import { keyMergeStrategy } from './key-model.ts';
 import { EXPIRY_SLACK_MS, REVERT_SCRIPT, revertScriptCalls } from './write-steps.ts';
@@ -49,6 +50,7 @@ export async function createLiveKeyAccess(
   const owners = new SlotOwners(redis);
   await owners.refresh();
   const [form, { pieceBytes }] = await Promise.all([readTargetRdbFormat(redis), readRestoreTargetLimits(redis)]);
+  const failovers = await FailoverWatch.begin({ redis, owners, clock, signal });
   const isExact = form !== null && form.rdbVersion >= EXACT_EXPIRY_SINCE;
   /** Keys that have left their slot's owner during a migration, with the node that has them. */
   const importers = new WeakMap<Subject, string>();
@@ -178,7 +180,7 @@ export async function createLiveKeyAccess(
       }
       await batches.finish();
       // Without this a failover could lose a batch that counts as done.
-      isKept = await batches.waitForReplicas();
+      isKept = await failovers.isKept(batches);
     } catch (error) {
       if (!isPassing(error)) throw error;
     } finally {

@@ -4,7 +4,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { TimePeriod } from '../../../../shared/model/redis-coverage.ts';
 import type { RecoveryContext } from '../../context.ts';
 import { planRedisRevertHistory } from '../../recovery/revert-history.ts';
-import { readReplicatedCommands, type ReplicatedCommand } from '../../redis/decoder/command-reader.ts';
+import { readReplicatedCommands } from '../../redis/decoder/command-reader.ts';
 import { readRdbSourceServer } from '../../redis/replay/history.ts';
 import type { RevertChangeSet } from '../merge.ts';
 import type { RevertWriteIndex } from '../write-index.ts';
@@ -37,21 +37,30 @@ export async function readWritesSinceRevert(
       return { ...shard, database: (await readRdbSourceServer({ set, base })).database };
     }),
   );
-  // A revert writes whole keys by RESTORE, and members as clients do.
-  const isOfClient = ({ name, atMs }: ReplicatedCommand, isWhole: boolean): boolean =>
-    isWhole ? atMs >= fromMs && name !== 'RESTORE' && name !== 'RESTORE-ASKING' : atMs > revert.toMs + CLOCK_SLACK_MS;
   let last = 0;
   for await (const commands of readReplicatedCommands(backups.stream, starts, signal, fromMs))
-    for (const command of commands)
-      for (const write of command.writes) {
-        const isWhole = write.effect !== 'delete' && REPLACING.includes(write.effect);
-        if (command.isMerge || !(isWhole || write.effect === 'set-members') || !isOfClient(command, isWhole)) continue;
-        last = Math.max(last, command.position);
-        index.touch(index.follow(-1 - write.database, write.key), laterWritePaths(write, false), command.position);
+    for (const { name, atMs, position, isMerge, writes } of commands)
+      for (const write of isMerge || name.startsWith('RESTORE') ? [] : writes) {
+        if (!REPLACING.includes(write.effect) && write.effect !== 'set-members') continue;
+        // A revert writes whole keys by RESTORE, but deletes keys and sets members as clients do.
+        const mayBeOwn =
+          (write.effect === 'delete' || write.effect === 'set-members') && atMs <= revert.toMs + CLOCK_SLACK_MS;
+        last = Math.max(last, position);
+        for (const isOfAbsent of mayBeOwn ? [true] : [true, false])
+          index.touch(
+            index.follow(containerOf(write.database, isOfAbsent), write.key),
+            laterWritePaths(write, false),
+            position,
+          );
       }
   return {
     catchUp: async () => last,
-    // The undo log numbers its containers from 0, so these are negative.
-    touchesOf: ({ container, id }) => index.touchesOf(index.find(-1 - databaseOf(container), id) ?? 0),
+    touchesOf({ container, id, changes }) {
+      const wasAbsent = changes.every(({ before }) => before === null);
+      return index.touchesOf(index.find(containerOf(databaseOf(container), wasAbsent), id) ?? 0);
+    },
   };
 }
+
+/** A key that was absent got nothing but a RESTORE from the revert, so more of its writes are clients'. The undo log's own containers count up from 0. */
+const containerOf = (database: number, isOfAbsent: boolean): number => -1 - 2 * database - Number(isOfAbsent);
