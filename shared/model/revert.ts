@@ -111,6 +111,7 @@ export interface UnrevertedSchemaChange {
     | 'expired'
     | 'added'
     | 'renamed'
+    | 'failover'
     | 'removed'
     | 'later'
     | 'unreplayed'

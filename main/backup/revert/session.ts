@@ -80,7 +80,7 @@ export async function withRevertSession<Result>(
 
   if (database === 'redis') {
     const live = await createLiveKeyAccess(context.redis!, clock, signal);
-    if (asked.undo) return await undo(live, asked.undo, () => []);
+    if (asked.undo) return await undo(live, asked.undo, live.skipped);
     const selection = redisSelectionOf(context, asked, rules);
     const window = redisRevertWindow(selection, asked);
     const history = await planRedisRevertHistory(context, window, isRun ? Math.floor(clock.now()) : undefined);
@@ -88,7 +88,7 @@ export async function withRevertSession<Result>(
     await using mistake = new RedisRevertChangeSet(source, selection, index);
     await mistake.load();
     requireNamedWrite(asked, mistake);
-    return await use({ mistake, live, definitions: [], skipped: () => mistake.skipped });
+    return await use({ mistake, live, definitions: [], skipped: () => [...mistake.skipped, ...live.skipped()] });
   }
   return await withTemporaryMongo(context, onWaiting, async (server) => {
     const client = context.mongo!.client();

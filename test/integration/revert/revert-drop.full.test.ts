@@ -200,16 +200,22 @@ test('the revert of two drops alone names the index that only the second collect
   assert.deepEqual([Object.keys(missing), await users.distinct('_id')], [['twice.users mail_1'], [1, 2]]);
 });
 
-test('a second run does not bring back an index or a validator that was removed after the first', async () => {
+test('a run respects the removal of the old index and validator, but not that of others of the same name', async () => {
   const { db, bench, window } = await dropped('schema', async (db) => {
     await db.createCollection('users', { validator: { mail: { $exists: true } } });
     await db.collection('users').createIndex({ seen: 1 }, { expireAfterSeconds: 60 });
   });
-  assertDone(await bench.run('backup.revert', window));
-  await db.collection('users').dropIndex('seen_1');
-  await db.command({ collMod: 'users', validator: {} });
+  await db.createCollection('users', { validator: { other: 1 } });
+  await db.collection('users').createIndex({ seen: 1 });
 
-  assertDone(await bench.run('backup.revert', window));
-  const { validator = {} } = await db.collection('users').options();
-  assert.deepEqual([await db.collection('users').indexExists('seen_1'), validator], [false, {}]);
+  for (const expected of [
+    [true, { mail: { $exists: true } }],
+    [false, {}],
+  ]) {
+    await db.collection('users').dropIndex('seen_1');
+    await db.command({ collMod: 'users', validator: {} });
+    assertDone(await bench.run('backup.revert', window));
+    const { validator = {} } = await db.collection('users').options();
+    assert.deepEqual([await db.collection('users').indexExists('seen_1'), validator], expected);
+  }
 });

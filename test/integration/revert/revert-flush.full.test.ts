@@ -8,7 +8,6 @@ import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { hookedBench } from '../../fixtures/backup/hooked-bench.ts';
 import { assertDone } from '../../fixtures/bench/start-bench.ts';
 import { testServers } from '../../fixtures/servers.ts';
-import { waitFor } from '../../fixtures/wait-for.ts';
 
 setSmallLimits(['revertGoneSubjects', 'revertBatchSubjects', 'revertRestoredKeys', 'revertPackedBytes']);
 const servers = await testServers();
@@ -203,27 +202,4 @@ test('an undo keeps the keys that clients have just built again with the same va
 
   await bench.run('backup.revert', { undo: run.id });
   assert.deepEqual((await redis.keys('*')).sort(), ['key:0', 'key:1']);
-});
-
-test('the keys reach the new primary if a Sentinel fails over while the old one still takes writes', async () => {
-  const { nodes, seeds, name } = await servers.redisSentinel({ replicas: 1 });
-  const ports = [nodes[0].port, nodes[1].port, Number(seeds[0].split(':')[1])];
-  const [primary, replica, sentinel] = ports.map((port) => new Redis({ port }).on('error', () => undefined));
-  for (const client of [primary, replica, sentinel]) lifetime.add(() => client.disconnect());
-  await primary.mset(numbers.flatMap((number) => [`key:${number}`, 1]));
-  const { bench, hook } = await hookedBench(servers, { redisSeeds: seeds, sentinel: { master: name } });
-  const { settledMs } = await followBench(bench, lifetime);
-  const from = new Date(await settledMs()).toISOString();
-  await primary.flushall();
-  const to = new Date(await settledMs()).toISOString();
-  hook.meanwhile = async () => {
-    await waitFor(() => sentinel.call('SENTINEL', 'FAILOVER', name).catch(() => false), { what: 'a good replica' });
-    await waitFor(async () => (await replica.role())[0] === 'master', { what: 'the promotion' });
-  };
-
-  const { run } = await bench.run('backup.revert', { from, to });
-  // The stream may have shown the writes that the old primary threw away. The run then names those keys, and a second one restores them.
-  if (run.status === 'incomplete') assertDone(await bench.run('backup.revert', { from, to }));
-  else assert.equal(run.status, 'done');
-  assert.equal(await replica.dbsize(), 60);
 });

@@ -154,7 +154,13 @@ export class KeyCommandBatcher<Note> {
   async waitForReplicas(wanted: (node: string) => number): Promise<ReadonlyMap<string, number> | null> {
     const waits = Array.from(this.#pipes, async ([node, pipe]) => {
       const command = encodeRespCommand(['WAIT', String(wanted(node)), String(REPLICA_WAIT_MS)]);
-      return [node, (await (await pipe).exchange(command, 1))[0]] as const;
+      const replies = pipe
+        .then((open) => open.exchange(command, 1))
+        .catch((error: unknown) => {
+          if (!this.#isLost(node, error)) throw error;
+          return [];
+        });
+      return [node, (await replies)[0]] as const;
     });
     const replies = await Promise.all(waits);
     if (this.#lostConnections > 0 || replies.some(([, reply]) => isRedisError(reply, 'UNBLOCKED', 'on-replica')))

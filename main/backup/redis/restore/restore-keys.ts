@@ -2,6 +2,7 @@
 // when it did, or shifted by a given time. Keys that are not chosen are never touched.
 
 import { AppError } from '../../../../shared/errors.ts';
+import { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
 import type { RespCommandWriter } from '../../../servers/redis/wire/command-writer.ts';
 import { RespErrorReply } from '../../../servers/redis/wire/resp.ts';
 import { readBackupFileRange } from '../../set/read-file.ts';
@@ -16,6 +17,7 @@ import { RDB_MODULE_TYPE, decodeRedisModuleName } from '../rdb/rdb-grammar.ts';
 import { restoreCommandParts, restoreCommandPrefix, writeRestoreArguments } from '../rdb/restore-payload.ts';
 import type { KeyCommand } from './command-batch.ts';
 import { type KeyToRestore, eachKeyToRestore, type KeyRestoreContext, type UnrestorableReason } from './each-key.ts';
+import { FailoverWatch } from './failover-watch.ts';
 import { KeyCommandBatcher } from './key-batches.ts';
 import { hasExpired, shortRedisErrorMessage, printableKeyName, OTHER_KEY_FAMILIES_LABEL } from './keys.ts';
 import type { TargetRdbFormat } from './target.ts';
@@ -48,7 +50,7 @@ export interface RestoreKeysOptions extends KeyRestoreContext {
   /** How the target reads values; null if that is not known. */
   readonly form: TargetRdbFormat | null;
   readonly conflict: KeyConflictPolicy;
-  /** A node went away, so all keys are sent once more. */
+  /** A node went away or was replaced, so all keys are sent once more. */
   readonly onAgain: () => void;
 }
 
@@ -61,28 +63,31 @@ const MODULE_ID_BYTES = 9;
 const MAX_REASONS = 20;
 
 /**
- * A server confirms keys that its replicas may not have yet. If it goes away and a replica takes its place, restored keys may be missing.
+ * A server confirms keys that its replicas may not have yet. If it goes away, or a replica takes its place, restored keys may be missing.
  * So all keys are sent once more.
  */
 export async function restoreKeys(options: RestoreKeysOptions): Promise<RestoredKeys> {
   const { conflict, onAgain } = options;
   const first = await restoreOnce(options);
-  for (let round = 1, { lostConnection } = first; lostConnection && round < MAX_ROUNDS; round += 1) {
+  for (let round = 1, { mayBeLost } = first; mayBeLost && round < MAX_ROUNDS; round += 1) {
     onAgain();
-    ({ lostConnection } = await restoreOnce({ ...options, conflict: conflict === 'replace' ? 'replace' : 'skip' }));
+    ({ mayBeLost } = await restoreOnce({ ...options, conflict: conflict === 'replace' ? 'replace' : 'skip' }));
   }
   const { restored, skipped, expired, left } = first;
   return { restored, skipped, expired, left };
 }
 
-async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & { readonly lostConnection: boolean }> {
+async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & { readonly mayBeLost: boolean }> {
   let [restored, skipped, expired] = [0, 0, 0];
   const { clock, conflict, set, signal, form } = options;
   const replaces = conflict === 'replace';
   const left = new KeysLeft();
   const large: KeyToRestore[] = [];
+  const owners = new SlotOwners(options.redis);
+  await owners.refresh();
+  const failovers = await FailoverWatch.begin({ ...options, owners });
   // The note of a command is the data type of the module that wrote its value.
-  const batches = await KeyCommandBatcher.create<string | null>(options, (reply, module, key, again) => {
+  const batches = await KeyCommandBatcher.create<string | null>({ ...options, owners }, (reply, module, key, again) => {
     if (!(reply instanceof RespErrorReply)) restored += 1;
     else if (reply.word === 'BUSYKEY' && conflict === 'skip') skipped += 1;
     else if (reply.word === 'BUSYKEY' && again) restored += 1;
@@ -138,7 +143,7 @@ async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & 
       });
     }
     if (restored + skipped === 0) left.throwFirst();
-    return { restored, skipped, expired, left: left.reasons(), lostConnection: batches.lostConnections > 0 };
+    return { restored, skipped, expired, left: left.reasons(), mayBeLost: !(await failovers.isKept(batches)) };
   } finally {
     await batches.close();
   }

@@ -39,6 +39,7 @@ import {
   REPLACING,
   type LaterEffect,
 } from './later-writes.ts';
+import { integerSum, memberSum, NO_NUMBER } from './counter-merge.ts';
 import { mergeList } from './list-merge.ts';
 
 type Key = RedisValueWithExpiry | null;
@@ -261,7 +262,7 @@ export class KeyMerge {
 
       const survives = was && !isDecided && later.has('edit') ? this.#survivesEdits(name, was) : true;
       const isSummed = isIncremented && !isDecided && survives && now && !this.#mayHaveRestarted(name, now, later);
-      const sum = isSummed ? this.#memberSum(kind, was, left, now) : undefined;
+      const sum = isSummed && this.#options.isStreamComplete !== false ? memberSum(kind, was, left, now) : undefined;
       if (sum) {
         this.#onTop.add(path);
         put(sum);
@@ -296,20 +297,6 @@ export class KeyMerge {
     const { repeated } = this.#options;
     const expected = repeated && (membersOf(contentOf(repeated.after)).get(name)?.[0]!.readDoubleLE() ?? -Infinity);
     return expected === undefined || score!.readDoubleLE() < expected;
-  }
-
-  #memberSum(kind: MemberKind, ...[was, left, now]: [Parts | undefined, Parts | undefined, Parts]): Parts | undefined {
-    if (this.#options.isStreamComplete === false) return undefined;
-    if (kind === 'hash') {
-      const sum =
-        was?.length === 2 && !was[1]!.equals(now[1] ?? NO_NUMBER)
-          ? undefined
-          : integerSum(was?.[0], left?.[0], now[0]!);
-      return sum && (was && was.length < now.length ? [sum] : now.with(0, sum));
-    }
-    const [a, b, c] = [was, left, now].map((parts) => parts?.[0]!.readDoubleLE() ?? 0) as [number, number, number];
-    const sum = a + (c - b);
-    return Number.isFinite(sum) ? [Buffer.from(Float64Array.of(sum).buffer)] : undefined;
   }
 
   #mergeExpiry({ before, after }: Change, now: Key, later: LaterKeyWrites): number | null {
@@ -355,8 +342,6 @@ export class KeyMerge {
 
 type Parts = readonly Buffer[];
 
-const NO_NUMBER = Buffer.alloc(0);
-
 /**
  * True if clients may have set an expiry only because they found the key missing, as a rate limiter does with `EXPIRE NX` or when `INCR`
  * returns 1. Without the mistake they would then have left the old expiry.
@@ -380,18 +365,6 @@ function joinAdjacent(changes: readonly Change[], touches: LaterWritesByField): 
     else joined.push(change);
   }
   return joined;
-}
-
-/** Returns `old + current - bad`, where an absent value is 0. Returns undefined unless Redis takes all of them as integers. */
-function integerSum(
-  old: Buffer | null | undefined,
-  bad: Buffer | null | undefined,
-  current: Buffer,
-): Buffer | undefined {
-  const texts = [old, current, bad].map((bytes) => (bytes ? bytes.toString('latin1', 0, 21) : '0'));
-  if (!texts.every((text) => /^(?:0|-?[1-9]\d{0,18})$/.test(text))) return undefined;
-  const sum = BigInt(texts[0]!) + BigInt(texts[1]!) - BigInt(texts[2]!);
-  return BigInt.asIntN(64, sum) === sum ? Buffer.from(String(sum)) : undefined;
 }
 
 /** True if a consumer group has read on beyond entries that return, and that it had not been given yet. */

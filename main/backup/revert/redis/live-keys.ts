@@ -4,12 +4,14 @@
 import { hash } from 'node:crypto';
 import type { Clock } from '../../../../shared/clock.ts';
 import { AppError } from '../../../../shared/errors.ts';
+import type { UnrevertedSchemaChange } from '../../../../shared/model/revert.ts';
 import type { RedisAccess, RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { respCommandHeader } from '../../../servers/redis/wire/command-writer.ts';
 import { RespErrorReply, type FlatRespReply } from '../../../servers/redis/wire/resp.ts';
 import type { EncodedRdbValue } from '../../redis/rdb/older-form.ts';
 import { buildRestorePayload, DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../redis/rdb/restore-payload.ts';
 import type { KeyCommand } from '../../redis/restore/command-batch.ts';
+import { FailoverWatch } from '../../redis/restore/failover-watch.ts';
 import { KeyCommandBatcher } from '../../redis/restore/key-batches.ts';
 import { shortRedisErrorMessage } from '../../redis/restore/keys.ts';
 import { restoreKeyCommand, stoppingWriteError, valueForTarget } from '../../redis/restore/restore-keys.ts';
@@ -20,7 +22,6 @@ import { RedisValue } from '../../redis/values/redis-value.ts';
 import type { LazyList } from '../lazy-list.ts';
 import type { RevertMergeResult, RevertSubject } from '../merge.ts';
 import type { LiveValueAccess, RevertWriteResult } from '../write-batch.ts';
-import { FailoverWatch } from './failover-watch.ts';
 import { databaseOf, type RedisValueWithExpiry } from './key-value.ts';
 import { keyMergeStrategy } from './key-model.ts';
 import { EXPIRY_SLACK_MS, REVERT_SCRIPT, revertScriptCalls } from './write-steps.ts';
@@ -37,6 +38,8 @@ const PAUSE_MS = 200;
 const EXACT_EXPIRY_SINCE = 10;
 const SCRIPT_CALL = Buffer.from(`$40\r\n${hash('sha1', REVERT_SCRIPT)}\r\n$1\r\n1\r\n`);
 
+const FAILOVER: UnrevertedSchemaChange = { namespace: 'Redis', name: 'failover', reason: 'failover' };
+
 const replyOf = (error: unknown): string => (error instanceof AppError ? String(error.details?.['reply']) : '');
 const isPassing = (error: unknown): boolean =>
   PASSING.test(replyOf(error)) ||
@@ -46,7 +49,7 @@ export async function createLiveKeyAccess(
   redis: RedisAccess,
   clock: Clock,
   signal: AbortSignal,
-): Promise<LiveValueAccess<RedisValueWithExpiry>> {
+): Promise<LiveValueAccess<RedisValueWithExpiry> & { skipped(): readonly UnrevertedSchemaChange[] }> {
   const owners = new SlotOwners(redis);
   await owners.refresh();
   const [form, { pieceBytes }] = await Promise.all([readTargetRdbFormat(redis), readRestoreTargetLimits(redis)]);
@@ -205,6 +208,7 @@ export async function createLiveKeyAccess(
   });
 
   return {
+    skipped: () => (failovers.mayHaveLostEarlier ? [FAILOVER] : []),
     model: keyMergeStrategy(clock, isExact ? 0 : EXPIRY_SLACK_MS),
     async read(subjects) {
       for (const deadlineMs = clock.now() + PATIENCE_MS; ;) {

@@ -5,12 +5,16 @@ import type { TimePeriod } from '../../../../shared/model/redis-coverage.ts';
 import type { RecoveryContext } from '../../context.ts';
 import { planRedisRevertHistory } from '../../recovery/revert-history.ts';
 import { readReplicatedCommands } from '../../redis/decoder/command-reader.ts';
+import type { KeyWrite } from '../../redis/decoder/commands.ts';
 import { readRdbSourceServer } from '../../redis/replay/history.ts';
 import type { RevertChangeSet } from '../merge.ts';
+import type { FieldPath } from '../paths.ts';
 import type { RevertWriteIndex } from '../write-index.ts';
 import { CLOCK_SLACK_MS } from './key-merge.ts';
 import { databaseOf } from './key-value.ts';
-import { laterWritePaths, REPLACING } from './later-writes.ts';
+import { laterWritePath, laterWritePaths, REPLACING } from './later-writes.ts';
+
+const MIGRATED = 'migrated';
 
 /** Returns null if the saved stream does not cover the revert, or an earlier release ran it. The undo then compares values alone. */
 export async function readWritesSinceRevert(
@@ -38,26 +42,35 @@ export async function readWritesSinceRevert(
     }),
   );
   let last = 0;
+  const note = (
+    { database, key }: Pick<KeyWrite, 'database' | 'key'>,
+    paths: readonly FieldPath[],
+    position: number,
+    mayBeOwn: boolean,
+  ): void => {
+    last = Math.max(last, position);
+    for (const isOfAbsent of mayBeOwn ? [true] : [true, false])
+      index.touch(index.follow(containerOf(database, isOfAbsent), key), paths, position);
+  };
   for await (const commands of readReplicatedCommands(backups.stream, starts, signal, fromMs))
-    for (const { name, atMs, position, isMerge, writes } of commands)
+    for (const { name, words, database, atMs, position, isMerge, writes } of commands) {
+      if (name === 'RESTORE-ASKING') note({ database, key: words[1]! }, [MIGRATED], position, false);
       for (const write of isMerge || name.startsWith('RESTORE') ? [] : writes) {
         if (!REPLACING.includes(write.effect) && write.effect !== 'set-members') continue;
         // A revert writes whole keys by RESTORE, but deletes keys and sets members as clients do.
         const mayBeOwn =
           (write.effect === 'delete' || write.effect === 'set-members') && atMs <= revert.toMs + CLOCK_SLACK_MS;
-        last = Math.max(last, position);
-        for (const isOfAbsent of mayBeOwn ? [true] : [true, false])
-          index.touch(
-            index.follow(containerOf(write.database, isOfAbsent), write.key),
-            laterWritePaths(write, false),
-            position,
-          );
+        note(write, laterWritePaths(write, false), position, mayBeOwn);
       }
+    }
   return {
     catchUp: async () => last,
     touchesOf({ container, id, changes }) {
       const wasAbsent = changes.every(({ before }) => before === null);
-      return index.touchesOf(index.find(containerOf(databaseOf(container), wasAbsent), id) ?? 0);
+      const touches = index.touchesOf(index.find(containerOf(databaseOf(container), wasAbsent), id) ?? 0);
+      // A key that moves to another shard is deleted in the one that it leaves.
+      if (touches.delete(MIGRATED)) touches.delete(laterWritePath('delete'));
+      return touches;
     },
   };
 }

@@ -1,0 +1,114 @@
+// After a failover by hand, as by SENTINEL FAILOVER, the old primary takes writes for some seconds more, and then throws them away. Its
+// only sign of that is a replica that no longer acknowledges.
+
+import type { Clock } from '../../../../shared/clock.ts';
+import type { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
+import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
+import { readWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
+import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
+import type { KeyCommandBatcher } from './key-batches.ts';
+
+const READING_AGE_MS = 2000;
+const ASK_TIMEOUT_MS = 2000;
+/** A replica that an operator has detached never takes over. */
+const TAKE_OVER_MS = 20_000;
+const PAUSE_MS = 200;
+
+interface Watched {
+  readonly redis: RedisAccess;
+  readonly owners: SlotOwners;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+export class FailoverWatch {
+  /** A failover came while replicas lacked writes that `isKept` had already accepted. */
+  mayHaveLostEarlier = false;
+  readonly #watched: Watched;
+  /** The replicas that each primary has had since the watch began. */
+  readonly #replicas = new Map<string, Set<string>>();
+
+  /** The primaries whose replicas did not all acknowledge in time. */
+  readonly #ahead = new Set<string>();
+
+  private constructor(watched: Watched) {
+    this.#watched = watched;
+  }
+
+  static async begin(watched: Watched): Promise<FailoverWatch> {
+    const watch = new FailoverWatch(watched);
+    await watch.#read();
+    return watch;
+  }
+
+  /** Gives the replicas some time to get what was written. Returns false if a failover may have lost it. */
+  async isKept<Note>(batches: KeyCommandBatcher<Note>): Promise<boolean> {
+    const { live, named, rivals } = await this.#read();
+    if (this.#replicas.size + rivals.length === 0) return batches.lostConnections === 0;
+    const wasAhead = this.#ahead.size > 0;
+    const acknowledged = await batches.waitForReplicas((node) => live.get(node)?.length ?? 0);
+    const kept = Array.from(acknowledged ?? [], async ([node, count]) => {
+      const isAhead = (): boolean => count < (this.#replicas.get(node)?.size ?? 0);
+      const isReplaced =
+        (isAhead() && (await this.#hasPromotedReplica(node))) || (await this.#isForkedBy(node, rivals));
+      if (isReplaced) await this.#untilReplaced(node);
+      if (isAhead()) this.#ahead.add(node);
+      else this.#ahead.delete(node);
+      return !isReplaced && (named ?? node) === node;
+    });
+    const isKept = acknowledged !== null && (await Promise.all(kept)).every(Boolean);
+    this.mayHaveLostEarlier ||= wasAhead && !isKept;
+    return isKept;
+  }
+
+  /** `live` has the replicas of each primary now. `named` is the primary that the Sentinels name, and `rivals` are the other primaries that they know. */
+  async #read() {
+    const { summary, nodes } = await readWithRetry(() =>
+      this.#watched.redis.read({ isExact: true, maxAgeMs: READING_AGE_MS }),
+    );
+    const answering = Object.values(nodes).filter(({ presence }) => presence === 'live');
+    const live = Map.groupBy(
+      answering.filter(({ primary }) => primary),
+      ({ primary }) => primary!,
+    );
+    for (const [node, own] of live)
+      this.#replicas.set(node, new Set([...(this.#replicas.get(node) ?? []), ...own.map(({ id }) => id)]));
+    const named = summary.sentinel && summary.askedNode;
+    const rivals = answering.filter(({ id, role }) => named && role === 'primary' && id !== named).map(({ id }) => id);
+    return { live, named, rivals };
+  }
+
+  async #hasPromotedReplica(node: string): Promise<boolean> {
+    const replicas = this.#replicas.get(node)!;
+    const asking = Array.from(replicas, async (replica) => {
+      const info = await this.#replicationOf(replica);
+      // A silent one must not hold up every batch. A later reading adds it again if it is back.
+      if (info.size === 0) replicas.delete(replica);
+      return info.get('role') === 'master';
+    });
+    return (await Promise.all(asking)).includes(true);
+  }
+
+  /** True if one of them was promoted from this node before the watch began. The old primary of an earlier failover is a rival too. */
+  async #isForkedBy(node: string, rivals: readonly string[]): Promise<boolean> {
+    if (rivals.length === 0) return false;
+    const [own, ...others] = await Promise.all([node, ...rivals].map((each) => this.#replicationOf(each)));
+    return own!.size > 0 && others.some((info) => info.get('master_replid2') === own!.get('master_replid'));
+  }
+
+  /** Empty if the node does not answer. */
+  async #replicationOf(node: string): Promise<ReturnType<typeof parseInfo>> {
+    const asking = this.#watched.redis.command(node, ['INFO', 'replication'], { timeoutMs: ASK_TIMEOUT_MS });
+    return parseInfo(String(await asking.catch(() => '')));
+  }
+
+  /** The next try has to read from the new primary, because the old one still shows the writes. */
+  async #untilReplaced(node: string): Promise<void> {
+    const { owners, clock, signal } = this.#watched;
+    this.#replicas.delete(node);
+    for (const deadlineMs = clock.now() + TAKE_OVER_MS; owners.nodes.includes(node) && clock.now() < deadlineMs;) {
+      await clock.sleep(PAUSE_MS, signal);
+      await owners.refresh().catch(() => undefined); // the next command says what is wrong
+    }
+  }
+}
