@@ -70,8 +70,17 @@ export function parseClusterTime(typed: string): ParseResult<ClusterTime> {
   return fault ? { fault } : { value: msToClusterTime(value) };
 }
 
-/** A replay compares each entry several times, and `split` would take a fifth of its time. */
+/** A replay compares each entry several times, so the digits are read without making strings of them. */
 function partsOf(moment: ClusterTime): readonly [number, number] {
   const point = moment.indexOf('.');
-  return [Number(moment.slice(0, point)), Number(moment.slice(point + 1))];
+  return [numberIn(moment, 0, point), numberIn(moment, point + 1, moment.length)];
+}
+
+function numberIn(text: string, from: number, to: number): number {
+  let number = 0;
+  for (let at = from; at < to; at += 1) {
+    const digit = text.charCodeAt(at) - 0x30;
+    number = digit >= 0 && digit <= 9 ? number * 10 + digit : Number.NaN;
+  }
+  return number;
 }

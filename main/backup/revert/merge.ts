@@ -52,8 +52,8 @@ export interface RevertChangeSet<Value> {
     touches: LaterWritesByField,
     now: Value | null,
   ): Promise<RepeatedChange<Value> | undefined> | undefined;
-  /** This one was gone. It has its old value again, and is not merged any more. */
-  forget?(restored: RevertSubject<Value>): void;
+  /** This one was written, and is not merged again. */
+  forget?(written: RevertSubject<Value>): void;
   /** Waits until the writes up to now can be read. Absent where `catchUp` reads them from the server. */
   untilSaved?(): Promise<void>;
 }

@@ -102,6 +102,8 @@ export async function revertChangeSet<Value>(
       mistake.forget?.(subject);
       count(subject, 'reverted');
     }
+    for (const { subject, isChanged, refusal } of settled)
+      if (isChanged && !refusal && !subject.isGone) mistake.forget?.(subject);
     postponed.push(...settled.filter(({ refusal }) => refusal?.mayPass));
     await report(settled.filter(({ refusal }) => !refusal?.mayPass));
   };

@@ -68,6 +68,8 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
   readonly #numbers = new Map<string, number>();
   /** By the number of a collection. */
   readonly #deletes = new Map<number, DeletesOfEqualIds>();
+  /** It has 1 for the number of each indexed document whose later writes no longer matter. */
+  #written: Uint8Array | undefined;
   #loadedUpTo = 0;
   readonly #gone: DroppedDocuments;
 
@@ -152,9 +154,10 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
     return this.#reader.position;
   }
 
-  /** The indexed documents have had their turn by now, so the inserts into this collection need not even be decoded. */
-  forget({ container }: RevertSubject<Buffer>): void {
-    if (this.#gone.ignoresInserts) this.#reader.skipsInsertsInto = container;
+  forget({ number, container, isGone }: RevertSubject<Buffer>): void {
+    if (!isGone) (this.#written ??= new Uint8Array(this.#index.size + 1))[number] = 1;
+    // The indexed documents have had their turn by now, so the inserts into this collection need not even be decoded.
+    else if (this.#gone.ignoresInserts) this.#reader.skipsInsertsInto = container;
   }
 
   touchesOf({ number, container, id, isGone }: RevertSubject<Buffer>): LaterWritesByField {
@@ -324,7 +327,8 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
     if (isReplayed) this.#index.addWrite(subject, indexedWrite(operation, isSelected));
     if (isSelected || position < affected.first) return;
     this.laterWrites += 1;
-    if (subject !== undefined) this.#index.touch(subject, writtenFieldPaths(operation), position);
+    if (subject !== undefined && !this.#written?.[subject])
+      this.#index.touch(subject, writtenFieldPaths(operation), position);
     if (op === 'd' && id && (subject ?? 0) <= 0) this.#deletes.get(collection.number)!.note(id, position);
   }
 

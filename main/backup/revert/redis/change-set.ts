@@ -184,8 +184,8 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
     });
   }
 
-  forget({ container, id }: KeySubject): void {
-    this.#restored.add(databaseOf(container), id);
+  forget({ container, id, isGone }: KeySubject): void {
+    if (isGone) this.#restored.add(databaseOf(container), id);
   }
 
   async untilSaved(): Promise<void> {
