@@ -3,7 +3,6 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { median } from './bench.ts';
 import { endedChildrenCpuSeconds } from './measured.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
@@ -18,10 +17,12 @@ export function compareWithCommit(name: string, commit: string): string[][] {
       number[],
       number[],
     ];
-    const ratio = then.length === 0 ? '' : `${(median(now) / median(then)).toFixed(2)}×`;
+    const ratio = then.length === 0 ? '' : `${(mean(now) / mean(then)).toFixed(2)}×`;
     return [what, now.join(', '), then.join(', '), ratio];
   });
 }
+
+const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
 
 function checkOut(commit: string): string {
   const git = (...words: string[]): Buffer => execFileSync('git', words, { cwd: ROOT, maxBuffer: 2 ** 30 });
