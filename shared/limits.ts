@@ -93,6 +93,8 @@ export const LIMIT_VALUES = {
   revertGoneSubjects: [10_000, 6],
   /** A batch of those packs the ids and values that are smaller than this. */
   revertPackedBytes: [2 * KIB, 48],
+  /** The text of an undo page is made so many rows at a time. */
+  undoRowsAtOnce: [100, 2],
   /** Restored keys are held until the stream shows them, which takes a few seconds. The table has four bytes for each, and works best half empty. */
   revertRestoredKeys: [1_000_000, 8],
   /** Documents that wait for another try are held in memory. */

@@ -4,6 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { z } from 'zod';
+import { limits } from '../../../shared/limits.ts';
 import type { RevertRow } from '../../../shared/model/revert.ts';
 import type { TimelineDatabaseKind } from '../../../shared/model/timeline.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -21,7 +22,6 @@ const HEADER = 'header.json';
 const MAX_PAGE_BYTES = 500 * 1024 * 1024;
 /** Level 1, as for backups. */
 const ZSTD_PARAMETERS = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 };
-const ROWS_AT_ONCE = 100;
 const NEWEST_SUMMARIES = 20;
 const Header = z.object({ version: z.literal(1), profileId: z.string(), key: WrappedKey.nullable() });
 const Edits = z.array(z.tuple([z.string(), z.string(), z.string().nullable(), z.string().nullable()]));
@@ -154,7 +154,7 @@ export class UndoLog {
     const encoded = (value: Value | null): string | null => (value === null ? null : model.encode(value));
     // The text is made a few rows at a time, so that its strings die young.
     const parts: Buffer[] = [];
-    for (const part of splitList(edits, ROWS_AT_ONCE)) {
+    for (const part of splitList(edits, limits.undoRowsAtOnce)) {
       const rows = allItems(part).map(({ subject, now, result }) => [
         subject.container,
         subject.id.toString('base64'),

@@ -11,7 +11,7 @@ import { consoleAfter, killWhen, startConsoleToKill } from '../killed-console.ts
 import { takeWay } from '../../fixtures/take-way.ts';
 import { testServers } from '../../fixtures/servers.ts';
 
-setSmallLimits(['revertGoneSubjects', 'revertBatchSubjects', 'revertPackedBytes']);
+setSmallLimits(['revertGoneSubjects', 'revertBatchSubjects', 'revertPackedBytes', 'undoRowsAtOnce']);
 const servers = await testServers();
 const { lifetime } = servers;
 const numbers = Array.from({ length: 60 }, (_, number) => number);

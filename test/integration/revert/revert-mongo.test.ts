@@ -1,4 +1,4 @@
-// `backup.revert`, its marks and the history of a document, on a real replica set. test/prove/revert has the generated cases.
+// `backup.revert` and its marks, on a real replica set. test/prove/revert has the generated cases.
 
 import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
@@ -9,54 +9,14 @@ import { BSON, Decimal128, Long, Timestamp, type Document } from 'mongodb';
 import { createLiveDocumentAccess } from '../../../main/backup/revert/mongo/live-documents.ts';
 import { previewOfRevert } from '../../../main/features/timeline/revert.ts';
 import { readRevertConflicts } from '../../../main/backup/revert/undo-summary.ts';
-import { previewMongoAtTime } from '../../../main/features/timeline/preview-mongo.ts';
 import { createBackupTimelineReader } from '../../../main/backup/timeline/read-timeline.ts';
-import { valueHistory } from '../../../main/backup/revert/value-history.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { dataLossEventId } from '../../../shared/timeline/marks.ts';
 import { stallTemporaryServers } from '../../fixtures/backup/temporary-servers.ts';
 import { SCENES } from '../../fixtures/oplog/workload.ts';
-import { testServers } from '../../fixtures/servers.ts';
-import { assertDone, startBench } from '../../fixtures/bench/start-bench.ts';
+import { assertDone } from '../../fixtures/bench/start-bench.ts';
 import { describeDatabase } from '../backup-mongo-data.ts';
-
-const servers = await testServers();
-const { lifetime } = servers;
-const set = await servers.sharedSet(1);
-const client = await set.connect();
-lifetime.add(() => client.close());
-const dataFolder = await servers.newFolder('data');
-const bench = await startBench({
-  dataFolder,
-  lifetime,
-  passphrase: 'a long passphrase',
-  mongo: { seeds: set.seeds, replicaSet: set.name },
-});
-const named = (name: string, database = 'shop') => client.db(database).collection<Document & { _id: number }>(name);
-const all = (name: string, database?: string) => named(name, database).find().sort('_id').toArray();
-const quiet = (): void => undefined;
-const conflictsOf = ({ run }: RunState) =>
-  readRevertConflicts(bench.catalogue, { profileId: 'bench', runId: run.id, page: 1 });
-
-async function now(): Promise<string> {
-  const { operationTime } = await client
-    .db('admin')
-    .command({ appendOplogNote: 1, data: {}, writeConcern: { w: 'majority' } });
-  return `${operationTime.t}.${operationTime.i}`;
-}
-
-async function windowOf(mistake: () => Promise<unknown>): Promise<{ from: string; to: string }> {
-  const from = await now();
-  await mistake();
-  const to = await now();
-  assertDone(await bench.run('backup.oplog-slice'));
-  return { from, to };
-}
-
-await named('products').insertMany(
-  Array.from({ length: 600 }, (_, _id) => ({ _id, price: `secret-${_id}`, stock: 10 })),
-);
-await bench.take({ verify: 'false' });
+import { lifetime, client, dataFolder, bench, named, all, quiet, conflictsOf, now, windowOf } from './mongo-shop.ts';
 
 test('a bulk update is marked, and its revert keeps later writes, lists them, and can be undone', async () => {
   const products = named('products');
@@ -301,45 +261,6 @@ test('fields and a filter keep the good writes of the window, and the old value 
   ]);
 });
 
-test('the history of a document lists its changes, and each can be reverted @full', async () => {
-  const carts = named('carts');
-  await windowOf(async () => {
-    await carts.insertMany([{ _id: 1, total: 1 }, { _id: 2 }]);
-    for (const total of [2, 3]) await carts.updateMany({}, { $set: { total } });
-    await carts.deleteMany({});
-  });
-  const { changes, moreChanges } = await valueHistory(
-    bench.context,
-    { profileId: 'bench', of: { collection: 'shop.carts', id: '1' }, limit: 2 },
-    quiet,
-  );
-  assert.deepEqual(
-    [moreChanges, ...changes.map(({ operation, fields }) => [operation, ...fields])],
-    [
-      2,
-      ['delete', { field: '', before: '{ _id: 1, total: 3 }', after: null }],
-      ['update', { field: 'total', before: '2', after: '3' }],
-    ],
-  );
-  assertDone(await bench.run('backup.revert', changes[0]!.revert));
-  assert.deepEqual(await all('carts'), [{ _id: 1, total: 3 }]);
-});
-
-test('the revert in the history of a document takes back one write of a transaction, also before it is saved', async () => {
-  const accounts = named('accounts');
-  await accounts.insertOne({ _id: 1, email: 'a', balance: 1 });
-  await client.withSession((session) =>
-    session.withTransaction(async () => {
-      await accounts.updateOne({ _id: 1 }, { $set: { email: 'b' } }, { session });
-      await accounts.updateOne({ _id: 1 }, { $inc: { balance: 5 } }, { session });
-    }),
-  );
-  const of = { collection: 'shop.accounts', id: '1' };
-  const { changes } = await valueHistory(bench.context, { profileId: 'bench', of }, quiet);
-  assertDone(await bench.run('backup.revert', changes[1]!.revert));
-  assert.deepEqual(await all('accounts'), [{ _id: 1, email: 'a', balance: 6 }]);
-});
-
 const missingOf = ({ missing }: RunState): string => JSON.stringify(missing);
 
 test('what a TTL index would delete again is named and not written, until the index is fixed @full', async () => {
@@ -411,51 +332,6 @@ test('the revert of a drop keeps the reload that followed, and a window around b
   assert.deepEqual(await stock.distinct('_id', { count: 1 }), [1, 2, 9]);
   assertDone(await bench.run('backup.revert', { ...drop, to: reload.to }));
   assert.deepEqual(await all('stock'), before);
-});
-
-test('the history of a document follows its name through $out, renames and convertToCapped @full', async () => {
-  const [db, prices] = [client.db('shop'), named('prices')];
-  const out = (price: number) => prices.aggregate([{ $set: { price } }, { $out: 'prices' }]).toArray();
-  await prices.insertOne({ _id: 1, price: 50 });
-  await out(0);
-  await out(0);
-  await prices.rename('aside');
-  await named('aside').updateOne({ _id: 1 }, { $set: { price: 7 } });
-  await named('aside').rename('prices');
-  await prices.updateOne({ _id: 1 }, { $set: { price: 8 } });
-  const historyOf = async (collection: string) =>
-    (await valueHistory(bench.context, { profileId: 'bench', of: { collection, id: '1' } }, quiet)).changes
-      .map(({ operation, fields: [change], revert }) => [operation, change!.after, 'from' in revert])
-      .reverse();
-  const changes = [
-    ['insert', '{ _id: 1, price: 50 }', false],
-    ['rename', '0', false],
-    ['rename', null, false],
-    ['rename', '{ _id: 1, price: 7 }', false],
-  ];
-  assert.deepEqual(await historyOf('shop.prices'), [...changes, ['update', '8', true]]);
-  await db.command({ convertToCapped: 'prices', size: 4096 });
-  assert.deepEqual(await historyOf('shop.prices'), [...changes, ['update', '8', false]]);
-  await db.createCollection('cheap', { viewOn: 'prices', pipeline: [] });
-  await assert.rejects(historyOf('shop.cheap'), /is a view/);
-});
-
-test('a preview counts the measurements of a time series, and refuses a document of a view @full', async () => {
-  const db = client.db('sensors');
-  const series = await db.createCollection('heat', { timeseries: { timeField: 'at', metaField: 'room' } });
-  await db.createCollection('warm', { viewOn: 'heat', pipeline: [] });
-  await series.insertMany([0, 1, 2, 3, 4, 5].map((n) => ({ at: new Date(n % 2), room: n % 3 })));
-  const { from: at } = await windowOf(async () => {
-    await series.deleteMany({ room: 1 });
-    await series.insertOne({ at: new Date(1), room: 9 });
-  });
-  const asked = { profileId: 'bench', database: 'mongo', at } as const;
-  const { changes } = await previewMongoAtTime(bench.context, { ...asked, collections: 'sensors.*' }, quiet);
-  assert.deepEqual(changes, { created: 2, changed: 0, removed: 1, same: 4 });
-  await assert.rejects(
-    previewMongoAtTime(bench.context, { ...asked, collections: 'sensors.warm', id: '1' }, quiet),
-    /is a view/,
-  );
 });
 
 test('a collection that cannot be created again is named, and the others come back @full', async () => {
