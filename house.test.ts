@@ -19,6 +19,7 @@ const FLOORS = [
   'main/servers/connect',
   'main/servers/kubernetes',
   'main/servers/redis main/servers/mongo main/servers/machines',
+  'main/steps',
   'main/backup',
   'main/fleet',
   'main/fleet/notifications',
@@ -44,13 +45,18 @@ const FLOORS = [
 const MAX_FILES = 20;
 const MAX_TEST_FILES = 25;
 
+/** It imports only the types of the runbooks' words, against which the compiler checks the keys that the jobs name. */
+const WORD_KEYS = 'main/backup/jobs/word-keys.ts';
+
 /** Every relative import of the product's code. */
 const imports = sources.flatMap((file) =>
   textOf(file)
     .split('\n')
     .flatMap((text, index) => {
       const [, path] = /(?:from|import|import\() ?'(\.[^']+)'/.exec(text) ?? [];
-      return path === undefined ? [] : [{ file, line: index + 1, target: normalize(join(dirname(file), path)) }];
+      return path === undefined || (file === WORD_KEYS && path.endsWith('/en.json'))
+        ? []
+        : [{ file, line: index + 1, target: normalize(join(dirname(file), path)) }];
     }),
 );
 

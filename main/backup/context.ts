@@ -2,13 +2,14 @@
 
 import type { Clock } from '../../shared/clock.ts';
 import type { Profile } from '../../shared/model/profile.ts';
-import type { Progress } from '../../shared/model/run.ts';
+import type { Progress, RunbookInfo } from '../../shared/model/run.ts';
 import type { BackupPreviewState } from '../../shared/model/timeline.ts';
 import type { MongoAccess } from '../servers/mongo/mongo-access.ts';
 import type { RedisAccess } from '../servers/redis/redis-access.ts';
 import type { BackupCatalogue } from './catalogue.ts';
 import type { OtherConnections, ScratchTargets } from './scratch/scratch-servers.ts';
 import type { StepJournal } from '../../shared/model/runs/journal-key.ts';
+import type { BackupPartRunner } from './parts/exchange.ts';
 
 // The caller also supplies scratch servers, and the processes that copy parts of a backup.
 export type { BackupPartRunner } from './parts/exchange.ts';
@@ -42,6 +43,18 @@ export interface ReplayContext extends RecoveryContext {
   /** The lease of a spare server names the operator, and the run if there is one. */
   readonly operator: string;
   readonly runId?: string;
+}
+
+/** Enough to plan any job of `jobs`, and to read its checks. */
+export interface JobContext extends ReplayContext {
+  /** Several cursors read a MongoDB collection of at least twice this size. The default is 128 MiB; tests set less. */
+  readonly rangeBytes?: number;
+  /** Starts other processes that copy the parts of a backup. Null wherever the Helm chart has not set that up. */
+  partRunner?(): Promise<BackupPartRunner | null>;
+  /** True while a confirmed plan is made again for its start. Nobody decides by the words of its checks any more. */
+  readonly isConfirmed?: true;
+  /** Gives the words of a runbook, for a text that stands inside another. */
+  runbook(id: string): Pick<RunbookInfo, 'texts'>;
 }
 
 /** Enough for work that may be interrupted: also the journal of its run, from which another process goes on. */

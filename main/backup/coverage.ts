@@ -1,8 +1,8 @@
 // Which times can be restored, from which backup and slices, and how long that would take. It reads only the headers in the stores,
 // and loads no driver.
 
-export { lookUpRedisRestorePoint, planMongoPitr, planRedisPitr } from './recovery/planner.ts';
-export { readMongoPitrCoverage, readOplogSlices, withOplogRolloverCheck } from './recovery/read-coverage.ts';
+export { lookUpRedisRestorePoint, planMongoPitr } from './recovery/planner.ts';
+export { readMongoPitrCoverage, withOplogRolloverCheck } from './recovery/read-coverage.ts';
 export { restorableUpToMs } from './recovery/restorable-end.ts';
 export { readRtoForecast } from './recovery/rto-forecast.ts';
 export { readBackedUpRedisSettings } from './redis/copy/server-settings.ts';

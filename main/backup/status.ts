@@ -2,12 +2,13 @@
 // loads it, so it must load no driver and no planner.
 
 export {
+  type BackupHeartbeat,
+  type HeartbeatByDatabase,
   createBackupHeartbeatReader,
   enabledBackupHeartbeat,
   readBackupHeartbeat,
   writeBackupHeartbeat,
-  type BackupHeartbeat,
-  type HeartbeatByDatabase,
 } from './continuous/heartbeat.ts';
-export { readOplogBackupStatus, type OplogBackupStatus, type SavedOplogSlice } from './recovery/read-coverage.ts';
+export { type NewestBackups, readNewestBackups } from './recovery/newest-backups.ts';
+export { type OplogBackupStatus, type SavedOplogSlice, readOplogBackupStatus } from './recovery/read-coverage.ts';
 export { readRtoTarget, writeRtoTarget } from './recovery/rto-files.ts';

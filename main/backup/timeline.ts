@@ -3,7 +3,7 @@
 
 export { listBackedUpDeployments } from './recovery/offers/deployments.ts';
 export {
+  type BackupTimelineReader,
   createBackupTimelineReader,
   recentDataLossEvents,
-  type BackupTimelineReader,
 } from './timeline/read-timeline.ts';

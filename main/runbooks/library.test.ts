@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { PASSTHROUGH_TEXT_TEMPLATES, say } from '../../shared/text.ts';
 import { placesOf } from '../../test/fixtures/places.ts';
-import { failedCheckResult } from './parts.ts';
+import { failedCheckResult } from '../steps/make-steps.ts';
 import { builtInRunbooks } from '../../test/fixtures/processes/built-in-runbooks.ts';
 
 /** Keys written as `text('…')` in the files of a runbook: all of its folder. */

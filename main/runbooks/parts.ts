@@ -1,15 +1,13 @@
-// What every runbook is made of: its words, the fields of its form, checks that block with the words of an error, and acts that only
-// the journal remembers.
+// What runbooks share: the loading of their words, the fields of their forms, and common parameters.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError } from '../../shared/errors.ts';
-import type { ParameterField, SuggestedRunbook } from '../../shared/model/run.ts';
-import { msToClusterTime, formatClusterTimeUtc } from '../../shared/backups/moment.ts';
-import { text, type Catalogue, type Language, type Text, type Wording } from '../../shared/text.ts';
-import type { ActStep, CheckStep, Reading, RunbookContext } from './engine/runbook.ts';
-import { appError, errorWording } from '../kit/app-error.ts';
+import type { ParameterField } from '../../shared/model/run.ts';
+import { text, type Catalogue, type Language } from '../../shared/text.ts';
+import type { CheckStep, RunbookContext } from './engine/runbook.ts';
+import type { Reading } from '../steps/step.ts';
 import { parseDuration } from '../../shared/input/numbers.ts';
 
 /** The words of `folder`, with those of the `lenders` (folders, relative to it) where it has none of its own. */
@@ -44,52 +42,6 @@ export function formSection(position: number, name: string): NonNullable<Paramet
   return { position, title: text(`section.${name}`) };
 }
 
-/** `name`: its label stands under `offer.<name>`, and may use the parameters and `values`. */
-export function runbookOffer(
-  name: string,
-  runbookId: string,
-  parameters: SuggestedRunbook['parameters'] = {},
-  values: Text['values'] = {},
-): SuggestedRunbook {
-  return { runbookId, parameters, label: text(`offer.${name}`, { ...parameters, ...values }) };
-}
-
-type Read = (context: RunbookContext) => Promise<Reading>;
-
-/** `reason`: an error that says why, or what the servers say. */
-export const failedCheckResult = (reason: AppError | string | Wording): Reading => ({
-  ok: false,
-  text: text('check.failed', { reason: reason instanceof AppError ? errorWording(reason) : reason }),
-});
-
-/** Says it in the words of an error. */
-export const failedCheckFromErrorKey = (
-  ...why: Parameters<typeof appError> extends [unknown, ...infer Rest] ? Rest : never
-): Reading => failedCheckResult(appError('blocked', ...why));
-
-export function checkStep(
-  id: string,
-  title: Text,
-  read: Read,
-  explain: (error: AppError) => Reading = failedCheckResult,
-): CheckStep {
-  return {
-    kind: 'check',
-    id,
-    title,
-    read: (context) =>
-      read(context).catch((error: unknown) => {
-        if (!(error instanceof AppError) || error.code === 'internal') throw error;
-        return explain(error);
-      }),
-  };
-}
-
-/** With the usual names: `check-space`, titled `check.space`. */
-export function check(id: string, read: Read): CheckStep {
-  return checkStep(`check-${id}`, text(`check.${id}`), read);
-}
-
 /** One check for each function, by its name: `lag` is the check `lag`, titled `check.lag`. */
 export function checkStepsByName<Look>(
   looks: Readonly<Record<string, Look>>,
@@ -103,28 +55,9 @@ export function checkStepsByName<Look>(
   }));
 }
 
-/** An act that no server tells of: the journal remembers, under `name`, that it was done. */
-export function journalledAct(name: string, step: Omit<ActStep, 'kind' | 'observe'>): ActStep {
-  return {
-    ...step,
-    kind: 'act',
-    observe: async (context) => (context.recorded(name) === true ? 'done' : 'not-done'),
-    async act(context) {
-      const reading = await step.act(context);
-      await context.record(name, true);
-      return reading;
-    },
-  };
-}
-
 /** How many of them are a majority. */
 export function majorityOf(count: number): number {
   return Math.floor(count / 2) + 1;
-}
-
-/** In UTC, to the second. */
-export function formatUtcTime(atMs: number): string {
-  return formatClusterTimeUtc(msToClusterTime(atMs));
 }
 
 /** Answers `observe`. A server that is silent now does not prove that nothing happened. */

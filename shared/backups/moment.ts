@@ -84,3 +84,8 @@ function numberIn(text: string, from: number, to: number): number {
   }
   return number;
 }
+
+/** In UTC, to the second. */
+export function formatUtcTime(atMs: number): string {
+  return formatClusterTimeUtc(msToClusterTime(atMs));
+}

@@ -52,8 +52,6 @@ export function redisBackupSize(manifest: Manifest): RedisRestoreSize {
   return { keys: redis!.keys, bytes: sizes!.bytes.redis };
 }
 
-/** Records of a run: that it is a preview, which writes to no store; and the sizes that its replays have led to. */
-export const SKIP_TIMING_JOURNAL_KEY = 'untimed';
 export const REPLAYED_DOCS_JOURNAL_KEY = journalKey<number>('replayed-documents');
 export const REPLAYED_KEYS_JOURNAL_KEY = journalKey<RedisRestoreSize>('replayed-keys');
 type Recorded = RunContext['recorded'];

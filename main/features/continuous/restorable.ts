@@ -10,14 +10,14 @@ import {
   prepareRedisReplay,
   requireModulesLoad,
   withRedisBackupAtTime,
+  withPreemptibleScratch,
 } from '../../backup/restore.ts';
 import { sumFileSizes } from '../../backup/sets.ts';
 import { appError } from '../../kit/app-error.ts';
 import { backupCorruptionError } from '../../kit/damage.ts';
 import { isRefused } from '../../servers/mongo/errors.ts';
 import type { RunbookContext } from '../../runbooks/engine/runbook.ts';
-import { findMissingPrivileges, privilegesForOplogReplay, withPrimaryClient } from '../../runbooks/mongo/primary.ts';
-import { withPreemptibleScratch } from '../../lab/scratch/in-background.ts';
+import { findMissingPrivileges, privilegesForOplogReplay, withPrimaryClient } from '../../steps/mongo-primary.ts';
 
 /** Throws what is missing: files, the key, privileges, room or a server. `readsWrites`: it also goes through all writes since the full backup. */
 export function requireRestorable(

@@ -24,7 +24,7 @@ export const feature: Feature<typeof timelineContract, TimelineServices> = {
           : { restore: null, revert: null };
       },
       async 'timeline.running'({ profileId, collections }, { signal }) {
-        const { runningWrites } = await import('../../runbooks/readings/running-writes.ts');
+        const { runningWrites } = await import('../../steps/running-writes.ts');
         return runningWrites(await engine.contextOf(profileId, signal), collections);
       },
       'timeline.preview': (request) =>

@@ -3,11 +3,10 @@
 import type { PointInTimePreviewRequest } from '../../../shared/contract/timeline.ts';
 import type { PointInTimePreviewResult } from '../../../shared/model/timeline.ts';
 import type { PreviewProgressCallback } from '../../backup/context.ts';
-import { compareRestoredWithLive, type RestorePlanData } from '../../backup/restore.ts';
+import { compareRestoredWithLive, type RestorePlanData, withScratchMongoRestore } from '../../backup/restore.ts';
 import { appError } from '../../kit/app-error.ts';
 import { idsMeantBy, parseMongoshValue } from '../../servers/mongo/values/parse.ts';
 import type { RunbookContext, StepContext } from '../../runbooks/engine/runbook.ts';
-import { withScratchMongoRestore } from '../../runbooks/engine/scratch/mongo-restore.ts';
 
 export async function previewMongoAtTime(
   context: RunbookContext,

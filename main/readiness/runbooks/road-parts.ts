@@ -17,7 +17,7 @@ import type {
   Step,
   StepContext,
 } from '../../runbooks/engine/runbook.ts';
-import { check, journalledAct } from '../../runbooks/parts.ts';
+import { check, journalledAct } from '../../steps/make-steps.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();

@@ -9,7 +9,7 @@ import { parseBsonElements, rawBsonDocument, rawBsonValue } from '../../servers/
 import { documentVersionHash } from '../../servers/mongo/values/edits.ts';
 import { parseMongoshValue } from '../../servers/mongo/values/parse.ts';
 import { formatMongosh } from '../../servers/mongo/values/print.ts';
-import { mongoOf } from '../readings/shared-reading.ts';
+import { mongoOf } from '../../steps/shared-reading.ts';
 import type { RunbookContext } from '../engine/runbook.ts';
 import { mongoCollectionHandle, withNamespaceErrors, runMongoCommand, type Namespace } from '../mongo/indexes.ts';
 import { namespaceText } from '../mongo/reindex/plan.ts';

@@ -18,7 +18,7 @@ import {
 } from '../mongo/indexes.ts';
 import { rawDocumentId } from './documents.ts';
 import { truncateWithEllipsis } from './parts.ts';
-import { parseFilterByServerClock } from '../readings/mongo-command.ts';
+import { parseFilterByServerClock } from '../../steps/mongo-command.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();

@@ -15,7 +15,8 @@ import {
 import { describeRunAftermath, startRunHarmCheck } from './harm/around-run.ts';
 import type { HarmCheck } from './harm/harm-check.ts';
 import type { StepCompletionVerdict } from './records/journal.ts';
-import type { ActStep, CheckStep, ChangeEstimate, Step } from './runbook.ts';
+import type { ActStep, CheckStep, Step } from './runbook.ts';
+import type { ChangeEstimate } from '../../steps/step.ts';
 import {
   createStepContext,
   NEVER_ABORTED_SIGNAL,

@@ -6,7 +6,7 @@ import { AppError, isCancelled } from '../../../shared/errors.ts';
 import { say } from '../../../shared/text.ts';
 import type { LeasedRun } from '../lease/lease.ts';
 import type { WriteJournal } from './records/journal.ts';
-import { createProgressMeter } from './progress.ts';
+import { createProgressMeter } from '../../steps/progress.ts';
 import type { RunView } from './records/run-list.ts';
 import type { Runbook, RunbookContext, Step, StepContext } from './runbook.ts';
 import { appError } from '../../kit/app-error.ts';

@@ -14,7 +14,7 @@ import {
   tellingAct,
   waitForRun,
 } from '../../../test/fixtures/bench/file-runbook.ts';
-import { createMultiPartProgress, createProgressMeter, type ReportedProgress } from './progress.ts';
+import { createMultiPartProgress, createProgressMeter, type ReportedProgress } from '../../steps/progress.ts';
 import type { CheckStep, VerifyStep } from './runbook.ts';
 import type { RunbookEngine } from './runbook-engine.ts';
 import { systemClock } from '../../kit/system-clock.ts';

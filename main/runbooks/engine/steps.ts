@@ -9,13 +9,13 @@ import type {
   ActStep,
   CheckStep,
   ManualStep,
-  Reading,
   Runbook,
   RunbookContext,
   Step,
   StepContext,
   VerifyStep,
 } from './runbook.ts';
+import type { Reading } from '../../steps/step.ts';
 import {
   createStepContext,
   NEVER_ABORTED_SIGNAL,

@@ -12,7 +12,8 @@ import {
   type ReadingUnit,
   type ReadingValue,
 } from '../readings/reading.ts';
-import type { Reading, RunbookContext } from '../engine/runbook.ts';
+import type { Reading } from '../../steps/step.ts';
+import type { RunbookContext } from '../engine/runbook.ts';
 import {
   COMPARISON_OPERATORS,
   type StepCondition,

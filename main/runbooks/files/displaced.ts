@@ -3,7 +3,8 @@
 
 import type { SuggestedRunbook } from '../../../shared/model/run.ts';
 import { unqualifiedRunbookId, shippedRunbookId } from '../../../shared/runbook-id.ts';
-import type { Reading, Runbook, Step } from '../engine/runbook.ts';
+import type { Reading } from '../../steps/step.ts';
+import type { Runbook, Step } from '../engine/runbook.ts';
 import type { RunbookFile } from './format.ts';
 import { flattenRunbookSteps } from './placed-steps.ts';
 

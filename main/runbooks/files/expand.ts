@@ -6,7 +6,7 @@ import { shardsOf, type RedisNode } from '../../../shared/model/redis.ts';
 import type { Plan, PlannedCommand } from '../../../shared/model/run.ts';
 import { splitCommaList } from '../../../shared/name-patterns.ts';
 import type { Text } from '../../../shared/text.ts';
-import { mongoReading, redisReading } from '../readings/shared-reading.ts';
+import { mongoReading, redisReading } from '../../steps/shared-reading.ts';
 import type { RunbookContext } from '../engine/runbook.ts';
 import { compileConditions, plannedConditionsHold } from './conditions.ts';
 import { compileStepAction, planRunbookCall } from './doing.ts';

@@ -2,7 +2,7 @@
 // What a schema cannot say (a step that is referred to must exist, a reading must be known) stands in lint.ts.
 
 import { z } from 'zod';
-import { DECLARED_SIDE_EFFECTS } from '../engine/harm/intents.ts';
+import { DECLARED_SIDE_EFFECTS } from '../../steps/intents.ts';
 import { parseDuration } from '../../../shared/input/numbers.ts';
 
 const LONGEST_TEXT = 8_000;

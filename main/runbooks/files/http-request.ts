@@ -4,7 +4,7 @@
 
 import { httpFailureReason, sendHttp, type HttpResponse } from '../../servers/connect/http.ts';
 import { isLinkLocal, linkLocalError } from '../../servers/connect/link-local.ts';
-import type { Reading } from '../engine/runbook.ts';
+import type { Reading } from '../../steps/step.ts';
 import type { CompiledHttpStep } from './plan-data.ts';
 import { fillTemplate, placeholdersIn, type TemplateValues } from './wording.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';

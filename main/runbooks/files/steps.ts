@@ -3,10 +3,18 @@
 // of one runbook never see each other's memory. What the steps do and how they are observed stays their own.
 
 import { FAILED_CHECK_PREFIX } from '../../../shared/unmet.ts';
-import { type Catalogue, inBothLanguages, type Language, say, type Text, wordingToText } from '../../../shared/text.ts';
-import type { Wording } from '../../../shared/text.ts';
+import {
+  type Catalogue,
+  inBothLanguages,
+  type Language,
+  say,
+  type Text,
+  wordingToText,
+  type Wording,
+} from '../../../shared/text.ts';
 import { unqualifiedRunbookId, shippedRunbookId } from '../../../shared/runbook-id.ts';
-import type { ActStep, Reading, Runbook, Step, StepContext } from '../engine/runbook.ts';
+import type { ActStep, Runbook, Step, StepContext } from '../engine/runbook.ts';
+import type { Reading } from '../../steps/step.ts';
 import { conditionHolds, evaluateReadingAssertions } from './conditions.ts';
 import { runHttpStep } from './http-request.ts';
 import { quoteShellCommand } from '../../../shared/writers/shell-words.ts';

@@ -12,7 +12,7 @@ import { parseLiveIndex, type LiveIndex } from '../../servers/mongo/queries/live
 import { withExplicitCollation } from '../../servers/mongo/queries/same-index.ts';
 import { decodeDocument, documentFromBase64, documentToBase64 } from '../../servers/mongo/values/documents.ts';
 import { formatMongosh } from '../../servers/mongo/values/print.ts';
-import { mongoOf, mongoReading } from '../readings/shared-reading.ts';
+import { mongoOf, mongoReading } from '../../steps/shared-reading.ts';
 import type { RunbookContext, StepContext } from '../engine/runbook.ts';
 import type { IndexSpec } from './reindex/shield.ts';
 import { COMMIT_QUORUM_WAIT_MS, watchIndexBuild, type Namespace } from './watch-build.ts';

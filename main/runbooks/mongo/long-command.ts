@@ -2,8 +2,8 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import type { MemberName } from '../../servers/mongo/member-name.ts';
-import { runMemberCommand } from '../readings/mongo-command.ts';
-import { mongoOf } from '../readings/shared-reading.ts';
+import { runMemberCommand } from '../../steps/mongo-command.ts';
+import { mongoOf } from '../../steps/shared-reading.ts';
 import type { StepContext } from '../engine/runbook.ts';
 
 /** `command`: `{compact: 'orders'}`; its first field names it, and the collection. */

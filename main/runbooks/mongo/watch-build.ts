@@ -7,7 +7,7 @@ import type { MongoMember } from '../../../shared/model/mongo.ts';
 import { textsOf } from '../../../shared/text.ts';
 import { withMongoErrors } from '../../servers/mongo/errors.ts';
 import type { MongoReading } from '../../servers/mongo/mongo-access.ts';
-import { mongoOf } from '../readings/shared-reading.ts';
+import { mongoOf } from '../../steps/shared-reading.ts';
 import type { RunbookContext, StepContext } from '../engine/runbook.ts';
 import { journalKey } from '../../../shared/model/runs/journal-key.ts';
 import type en from './reindex/en.json';

@@ -11,7 +11,7 @@ import {
   type ReadingDefinition,
   type ReadingValue,
 } from './reading.ts';
-import { appsReading } from './shared-reading.ts';
+import { appsReading } from './app-servers.ts';
 
 function reading(
   name: string,

@@ -4,7 +4,7 @@
 import type { RedisNode } from '../../../shared/model/redis.ts';
 import type { RedisNodeView, RedisReading } from '../../servers/redis/redis-access.ts';
 import type { RunbookContext } from '../engine/runbook.ts';
-import { redisOf, redisReading } from './shared-reading.ts';
+import { redisOf, redisReading } from '../../steps/shared-reading.ts';
 
 const VIEW_TIMEOUT_MS = 1000;
 const readings = new WeakMap<RunbookContext, Promise<RedisReading>>();

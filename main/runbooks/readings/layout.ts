@@ -8,8 +8,8 @@ import { appError } from '../../kit/app-error.ts';
 import { toMemberName } from '../../servers/mongo/member-name.ts';
 import type { RunbookContext } from '../engine/runbook.ts';
 import { clusterReading } from './cluster-reading.ts';
-import { runMemberCommand } from './mongo-command.ts';
-import { requireMongoPrimary } from './mongo-operations.ts';
+import { runMemberCommand } from '../../steps/mongo-command.ts';
+import { requireMongoPrimary } from '../../steps/mongo-operations.ts';
 import {
   truncateDetailLines,
   lineCountReading,
@@ -18,7 +18,7 @@ import {
   type ReadingValue,
 } from './reading.ts';
 import { namedOrAllNodes } from './redis.ts';
-import { mongoReading, redisOf } from './shared-reading.ts';
+import { mongoReading, redisOf } from '../../steps/shared-reading.ts';
 
 const TIMEOUT_MS = 5000;
 /** A reading stands in journals and reports. */

@@ -4,9 +4,9 @@ import type { Document } from 'mongodb';
 import { mongoFiguresByName, type MongoMember } from '../../../shared/model/mongo.ts';
 import { MONGO_READINGS, MONGO_RATIO_READINGS } from '../../../shared/readings/mongo.ts';
 import type { MongoReading } from '../../servers/mongo/mongo-access.ts';
-import { runMemberCommand, mongoNowMs } from './mongo-command.ts';
+import { runMemberCommand, mongoNowMs } from '../../steps/mongo-command.ts';
 import { findMember, toMemberName } from '../../servers/mongo/member-name.ts';
-import { mongoReading } from './shared-reading.ts';
+import { mongoReading } from '../../steps/shared-reading.ts';
 import type { RunbookContext } from '../engine/runbook.ts';
 import {
   askDataMembers,
@@ -16,7 +16,7 @@ import {
   profilerStates,
   runningOperations,
   type RunningOperation,
-} from './mongo-operations.ts';
+} from '../../steps/mongo-operations.ts';
 import { figureCheckReadings } from './checks.ts';
 import {
   labelledDetailLine,

@@ -8,7 +8,8 @@ import { readBackupHeartbeat, readOplogBackupStatus } from '../../backup/status.
 import { signsIn, takeSecondLook } from '../../fleet/diagnosis/second-look.ts';
 import { toRunError } from '../engine/step-context.ts';
 import { initialFleetState, applyPollToFleetState, withFleetProblems } from '../../fleet/state.ts';
-import { appsReading, redisReading, mongoReading } from './shared-reading.ts';
+import { appsReading } from './app-servers.ts';
+import { redisReading, mongoReading } from '../../steps/shared-reading.ts';
 import type { RunbookContext } from '../engine/runbook.ts';
 import { truncateDetailLines, readingWords, type ReadingDefinition, type ReadingValue } from './reading.ts';
 import { translateEngineText } from '../../../shared/texts/say-server.ts';

@@ -7,7 +7,7 @@ import { REDIS_READINGS, REDIS_RATIO_READINGS } from '../../../shared/readings/r
 import { hitsAndMissesBetween } from '../../servers/redis/traffic/own-traffic.ts';
 import { numericInfoField, parseInfo, type RedisInfo } from '../../servers/redis/reading/parse-info.ts';
 import type { RedisReading } from '../../servers/redis/redis-access.ts';
-import { redisOf, redisReading } from './shared-reading.ts';
+import { redisOf, redisReading } from '../../steps/shared-reading.ts';
 import type { RunbookContext } from '../engine/runbook.ts';
 import { highestFigure, figureCheckReadings } from './checks.ts';
 import { clusterReading } from './cluster-reading.ts';

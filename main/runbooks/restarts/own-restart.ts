@@ -14,7 +14,8 @@ import type {
   MachineService,
   ServiceCommand,
 } from '../../servers/machines/machine-control.ts';
-import type { ActStep, Reading, RunbookContext, StepContext } from '../engine/runbook.ts';
+import type { ActStep, RunbookContext, StepContext } from '../engine/runbook.ts';
+import type { Reading } from '../../steps/step.ts';
 import { choiceField } from '../parts.ts';
 import { nullOnServerError, type ReadServerProcessInfo } from './server-facts.ts';
 import { journalKey } from '../../../shared/model/runs/journal-key.ts';

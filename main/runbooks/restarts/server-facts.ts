@@ -5,8 +5,8 @@ import { AppError } from '../../../shared/errors.ts';
 import type { ServerProcessInfo } from '../../servers/machines/machine-control.ts';
 import { toMemberName } from '../../servers/mongo/member-name.ts';
 import { clusterReading } from '../readings/cluster-reading.ts';
-import { runMemberCommand } from '../readings/mongo-command.ts';
-import { mongoReading, redisOf } from '../readings/shared-reading.ts';
+import { runMemberCommand } from '../../steps/mongo-command.ts';
+import { mongoReading, redisOf } from '../../steps/shared-reading.ts';
 import { parseInfo } from '../../servers/redis/reading/parse-info.ts';
 import type { RunbookContext } from '../engine/runbook.ts';
 

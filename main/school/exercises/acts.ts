@@ -8,7 +8,7 @@ import { dateTimeText } from '../../../shared/input/date-time.ts';
 import { FAULT_SCENARIO_IDS } from '../../../shared/model/school/faults.ts';
 import { SHOP_SWITCHES } from '../../../shared/model/school/shop.ts';
 import { appError } from '../../kit/app-error.ts';
-import { runningOperations } from '../../runbooks/readings/mongo-operations.ts';
+import { runningOperations } from '../../steps/mongo-operations.ts';
 import { durationMs } from '../../runbooks/files/format.ts';
 import { fillTemplate, type TemplateValues } from '../../runbooks/files/wording.ts';
 import type { ExerciseAction } from './format.ts';

@@ -13,7 +13,7 @@ import { clusterReading } from '../../runbooks/readings/cluster-reading.ts';
 import { DASHBOARD_READINGS } from '../../runbooks/readings/dashboard.ts';
 import { lineCountReading, type ReadingDefinition, type ReadingValue } from '../../runbooks/readings/reading.ts';
 import { namedOrAllNodes } from '../../runbooks/readings/redis.ts';
-import { redisOf } from '../../runbooks/readings/shared-reading.ts';
+import { redisOf } from '../../steps/shared-reading.ts';
 import type { RunbookContext } from '../../runbooks/engine/runbook.ts';
 import type { ExerciseEnvironment } from './grounds.ts';
 import { exerciseWords } from './words.ts';

@@ -6,7 +6,7 @@ import type { ClassLabState, ClassLabServer } from '../../../shared/model/school
 import type { Wording } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { clusterReading } from '../../runbooks/readings/cluster-reading.ts';
-import { mongoReading } from '../../runbooks/readings/shared-reading.ts';
+import { mongoReading } from '../../steps/shared-reading.ts';
 import type { BilingualMarkdown } from '../../runbooks/files/format.ts';
 import {
   fillWordingTemplate,

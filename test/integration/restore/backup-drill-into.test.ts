@@ -3,15 +3,15 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { test, after, mock } from 'node:test';
 import { Redis } from 'ioredis';
 import { serialiseManifest, readManifestJson } from '../../../main/backup/set/manifest.ts';
 import { readBackupVerification } from '../../../main/backup/set/verification.ts';
-import { createRunbookLibrary, type Runbook, type StepContext } from '../../../main/runbooks/engine/runbook.ts';
+import { createRunbookLibrary, type StepContext } from '../../../main/runbooks/engine/runbook.ts';
 import { backupDrillRunbook } from '../../../main/runbooks/backup/drill/drill.ts';
 import { backupRestoreRunbook } from '../../../main/runbooks/backup/restore/restore.ts';
 import { takeBackupRunbook } from '../../../main/runbooks/backup/take/take.ts';
-import { journalledAct } from '../../../main/runbooks/parts.ts';
+import { journalledAct } from '../../../main/steps/make-steps.ts';
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { errorPart } from '../../../main/kit/app-error.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
@@ -20,6 +20,7 @@ import { text } from '../../../shared/text.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
+import { restoreJob } from '../../../main/backup/jobs/restore/restore.ts';
 
 const servers = await testServers();
 const [sourceSet, sourceNode, spareMongod, spareNode] = await Promise.all([
@@ -51,13 +52,15 @@ const hook = journalledAct('hook', {
   cancellable: true,
   act: (context) => whenRestored(context).then(() => undefined),
 });
-const restore: Runbook = { ...backupRestoreRunbook, steps: (data) => [...backupRestoreRunbook.steps(data), hook] };
+const { steps } = restoreJob;
+const hooked = mock.method(restoreJob, 'steps', (data) => [...steps(data), hook]);
+after(() => hooked.mock.restore());
 const source = await startConsole({
   lifetime: servers.lifetime,
   folder: await servers.newFolder('console'),
   redisSeeds: [`127.0.0.1:${sourceNode.port}`],
   mongo: sourceSet,
-  library: createRunbookLibrary(() => [takeBackupRunbook, backupDrillRunbook, restore]),
+  library: createRunbookLibrary(() => [takeBackupRunbook, backupDrillRunbook, backupRestoreRunbook]),
 });
 const { app, profileId } = source;
 const set = (await runRunbook(source, 'backup.take')).outputs['set']!;

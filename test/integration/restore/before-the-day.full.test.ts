@@ -10,8 +10,8 @@ import { requireRestorable } from '../../../main/features/continuous/restorable.
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { createRunbookLibrary, type Runbook } from '../../../main/runbooks/engine/runbook.ts';
 import { backupRestoreRunbook } from '../../../main/runbooks/backup/restore/restore.ts';
-import { journalledAct } from '../../../main/runbooks/parts.ts';
-import { withPreemptibleScratch } from '../../../main/lab/scratch/in-background.ts';
+import { journalledAct } from '../../../main/steps/make-steps.ts';
+import { withPreemptibleScratch } from '../../../main/backup/scratch/in-background.ts';
 import { text } from '../../../shared/text.ts';
 import { redisTimelineCoverage } from '../../../shared/timeline/lanes.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';

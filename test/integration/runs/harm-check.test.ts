@@ -10,7 +10,7 @@ import { Redis } from 'ioredis';
 import { z } from 'zod';
 import { resolveRunbookFiles } from '../../../main/runbooks/files/resolve-files.ts';
 import { defineRunbook, type Runbook } from '../../../main/runbooks/engine/runbook.ts';
-import { journalledAct } from '../../../main/runbooks/parts.ts';
+import { journalledAct } from '../../../main/steps/make-steps.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { startBench, type BenchOptions } from '../../fixtures/bench/start-bench.ts';

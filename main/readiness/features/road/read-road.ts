@@ -6,7 +6,8 @@ import type { RoadToClusterProgress } from '../../../../shared/model/readiness/r
 import { isRunActive } from '../../../../shared/model/run.ts';
 import { shippedRunbookIdOfRun } from '../../../../shared/runbook-id.ts';
 import { errorWording } from '../../../kit/app-error.ts';
-import { appsReading, mongoReading, redisReading } from '../../../runbooks/readings/shared-reading.ts';
+import { appsReading } from '../../../runbooks/readings/app-servers.ts';
+import { mongoReading, redisReading } from '../../../steps/shared-reading.ts';
 import type { RunbookContext } from '../../../runbooks/engine/runbook.ts';
 import { findRecentBackup, readAppDriverModes } from '../../runbooks/road-parts.ts';
 import { evaluateScaleOutSteps, type ScaleOutFacts, type ValueOrReadFailure } from './stations.ts';

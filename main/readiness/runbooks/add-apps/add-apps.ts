@@ -11,17 +11,20 @@ import {
   withUpstreamServer,
 } from '../../../fleet/areas/apps/upstream-file.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbooks/engine/runbook.ts';
+import { defineRunbook, type RunbookContext, type Step } from '../../../runbooks/engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
 import {
   editNginxUpstreams,
   nginxDrainCommands,
   nginxLocks,
   requireNginxAppTier,
   findUpstreamServer,
+  type NginxAppTier,
+  type NginxUpstreamServer,
 } from '../../../web/runbooks/apps/nginx.ts';
-import type { NginxAppTier, NginxUpstreamServer } from '../../../web/runbooks/apps/nginx.ts';
 import { nginxCheck, verifyDrainStateStep } from '../../../web/runbooks/apps/traffic.ts';
-import { checkStep, field, journalledAct, wordsIn } from '../../../runbooks/parts.ts';
+import { checkStep, journalledAct } from '../../../steps/make-steps.ts';
+import { field, wordsIn } from '../../../runbooks/parts.ts';
 import { serverAddressListSchema } from '../../../runbooks/server-address.ts';
 import { updateConnectionStep, scopeStepsToServer, requireLabControl } from '../road-parts.ts';
 import type en from './en.json';
@@ -73,7 +76,9 @@ export const addAppServersRunbook = defineRunbook({
   steps: (data: AddData): readonly Step[] => [
     nginxCheck(data.tier, [data.like]),
     ...(data.inLab ? [] : data.apps).map((app) =>
-      checkStep(`up-${app.name}`, text('check.up', { server: app.upstream }), (context) => isHealthy(context, app)),
+      checkStep<RunbookContext>(`up-${app.name}`, text('check.up', { server: app.upstream }), (context) =>
+        isHealthy(context, app),
+      ),
     ),
     ...data.apps.flatMap((app, index) => scopeStepsToServer(stepsOf(data, app), index + 1, app.upstream)),
     updateConnectionStep(async () => (profile) => {
@@ -109,7 +114,7 @@ async function isHealthy({ signal }: RunbookContext, app: NginxUpstreamServer): 
 
 function stepsOf({ tier, like, inLab }: AddData, app: NginxUpstreamServer): readonly Step[] {
   const { name, upstream } = app;
-  const start = journalledAct(`start-${name}`, {
+  const start = journalledAct<RunbookContext>(`start-${name}`, {
     id: 'start',
     title: text('act.start', { name }),
     outside: true,
@@ -120,7 +125,7 @@ function stepsOf({ tier, like, inLab }: AddData, app: NginxUpstreamServer): read
       return undefined;
     },
   });
-  const enter = journalledAct(`enter-${name}`, {
+  const enter = journalledAct<RunbookContext>(`enter-${name}`, {
     id: 'enter',
     title: text('act.enter', { name }),
     commands: nginxDrainCommands(tier, app, false),

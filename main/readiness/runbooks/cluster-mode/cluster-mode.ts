@@ -4,11 +4,13 @@ import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisReading } from '../../../runbooks/readings/shared-reading.ts';
+import { redisReading } from '../../../steps/shared-reading.ts';
 import { parseClusterNodes } from '../../../servers/redis/reading/parse-cluster-nodes.ts';
 import { attachedReplicas } from '../../../servers/redis/reading/parse-info.ts';
-import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbooks/engine/runbook.ts';
-import { check, journalledAct, wordsIn } from '../../../runbooks/parts.ts';
+import { defineRunbook, type RunbookContext, type Step } from '../../../runbooks/engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { wordsIn } from '../../../runbooks/parts.ts';
 import { formatRedisCliCommand } from '../../../runbooks/redis/nodes/redis-cli.ts';
 import {
   requestHoldChecks,

@@ -4,10 +4,10 @@
 import { z } from 'zod';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { mongoReading } from '../../../runbooks/readings/shared-reading.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbooks/engine/runbook.ts';
 import { mongoAddMemberRunbook } from '../../../runbooks/mongo/add-member/add-member.ts';
-import { withPrimaryClient } from '../../../runbooks/mongo/primary.ts';
+import { withPrimaryClient } from '../../../steps/mongo-primary.ts';
 import { field, wordsIn } from '../../../runbooks/parts.ts';
 import { serverAddressListSchema } from '../../../runbooks/server-address.ts';
 import { updateConnectionStep, scopeStepsToServer } from '../road-parts.ts';
@@ -33,7 +33,7 @@ export const growReplicaSetRunbook = defineRunbook({
   namesNewServers: true,
   texts: wordsIn(
     import.meta.dirname,
-    '../../../runbooks/mongo',
+    '../../../steps',
     '../../../runbooks/mongo/members',
     '../../../runbooks/mongo/add-member',
     '..',

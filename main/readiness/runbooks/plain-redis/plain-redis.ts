@@ -3,9 +3,10 @@
 import { z } from 'zod';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisReading } from '../../../runbooks/readings/shared-reading.ts';
+import { redisReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbooks/engine/runbook.ts';
-import { check, wordsIn } from '../../../runbooks/parts.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { wordsIn } from '../../../runbooks/parts.ts';
 import { readUnjoinedNode } from '../../../runbooks/redis/nodes/outsider.ts';
 import {
   requestHoldChecks,

@@ -9,9 +9,9 @@ import { appError } from '../../../kit/app-error.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { DEFAULT_MONGO_PORT, newServerKey, SYSTEM_DATABASES } from '../../../servers/mongo/mongo-access.ts';
 import { STANDALONE_MEMBER_KEY } from '../../../servers/mongo/reading/compose-set.ts';
-import { mongoOf, mongoReading } from '../../../runbooks/readings/shared-reading.ts';
+import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbooks/engine/runbook.ts';
-import { withPrimaryClient, checkStepOnPrimary } from '../../../runbooks/mongo/primary.ts';
+import { withPrimaryClient, checkStepOnPrimary } from '../../../steps/mongo-primary.ts';
 import { field, wordsIn } from '../../../runbooks/parts.ts';
 import { serverAddressSchema } from '../../../runbooks/server-address.ts';
 import {

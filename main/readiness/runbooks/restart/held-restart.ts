@@ -14,7 +14,8 @@ import { quoteShellArg } from '../../../../shared/writers/shell-words.ts';
 import type { ActStep, RunbookContext, Step, StepContext } from '../../../runbooks/engine/runbook.ts';
 import { nginxLocks, requireNginxAppTier, writeNginxFile } from '../../../web/runbooks/apps/nginx.ts';
 import { nginxCheck } from '../../../web/runbooks/apps/traffic.ts';
-import { DurationUpToFiveMinutes, field, journalledAct, stepCompletionVerdict } from '../../../runbooks/parts.ts';
+import { DurationUpToFiveMinutes, field, stepCompletionVerdict } from '../../../runbooks/parts.ts';
+import { journalledAct } from '../../../steps/make-steps.ts';
 import { requireLabControl, YES_OR_STOP_ANSWERS } from '../road-parts.ts';
 import {
   nginxHoldFilePath,

@@ -7,8 +7,9 @@ import type { PlannedCommand } from '../../../../shared/model/run.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { readAppServers, readAppServerHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { mongoReading, redisReading } from '../../../runbooks/readings/shared-reading.ts';
-import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbooks/engine/runbook.ts';
+import { mongoReading, redisReading } from '../../../steps/shared-reading.ts';
+import { defineRunbook, type RunbookContext, type Step } from '../../../runbooks/engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
 import {
   nginxLocks,
   requireNginxAppTier,
@@ -23,7 +24,8 @@ import {
   drainOrUndrainStep,
   DRAIN_TIMEOUT_FIELD,
 } from '../../../web/runbooks/apps/traffic.ts';
-import { DurationUpToFiveMinutes, journalledAct, wordsIn } from '../../../runbooks/parts.ts';
+import { DurationUpToFiveMinutes, wordsIn } from '../../../runbooks/parts.ts';
+import { journalledAct } from '../../../steps/make-steps.ts';
 import { requireLabControl, readAppDriverModes, YES_OR_STOP_ANSWERS, type AppDriverModes } from '../road-parts.ts';
 import type en from './en.json';
 import type runbooksEn from '../en.json';

@@ -1,145 +1,15 @@
-// Makes a set of a dump of mongodump, a folder or an archive: from then on it is verified, restored, drilled, copied and kept like any
-// other. Reads every byte of the dump, changes nothing of it, and touches no server.
+// The name and form of `backup.adopt-dump`. Its plan and steps are in main/backup/jobs/adopt/adopt-dump.ts.
 
-import { resolve } from 'node:path';
-import { z } from 'zod';
-import { formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
-import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
-import {
-  detectTarArchive,
-  writeMongodumpPart,
-  inspectMongodump,
-  type MongodumpSource,
-  findMongodumpInFolder,
-} from '../../../backup/adopt.ts';
-import { sumFileSizes } from '../../../backup/sets.ts';
-import { observeBackupPartWritten, removeUnfinishedBackup } from '../../../backup/take.ts';
-import { isInAdminDatabase } from '../../../servers/mongo/collections/names.ts';
-import { restoreIdOfDatabase } from '../../../servers/mongo/own-names.ts';
-import { defineRunbook, type ActStep, type CheckStep, type StepContext } from '../../engine/runbook.ts';
-import { failedCheckFromErrorKey, check, field, formatUtcTime, wordsIn } from '../../parts.ts';
-import {
-  DUMP_IMPORT_FORM,
-  dumpImportSteps,
-  DUMP_COMPRESSION_RATIO,
-  planDumpImport,
-  planTarImport,
-  tarUnchangedCheck,
-  parseDumpDate,
-  withExtractedTar,
-  type DumpImportPlanData,
-  type TarImportPlanData,
-} from '../adoption.ts';
-import { createByteProgress } from '../stored-set.ts';
-import type en from './en.json';
-import type takeEn from '../take/en.json';
-
-const text = textsOf<typeof en & typeof takeEn>();
+import { defineRunbook } from '../../engine/runbook.ts';
+import { field, wordsIn } from '../../parts.ts';
+import { DUMP_IMPORT_FIELDS } from '../fields.ts';
+import { importMongodumpJob } from '../../../backup/adopt.ts';
 
 export const importMongodumpRunbook = defineRunbook({
   id: 'backup.adopt-dump',
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '../take', '..'),
-  fields: [...DUMP_IMPORT_FORM.fields, { ...field('database', 'text'), rare: true }],
-  parameters: DUMP_IMPORT_FORM.parameters.extend({ database: z.string().min(1).max(63).optional() }),
-  async plan(context, given) {
-    const { path: typed, taken, compression, database } = given;
-    const tar = await detectTarArchive(resolve(typed));
-    if (tar !== null) return planTarImport(context, tar, given, [text('warning.moments'), text('warning.folder')]);
-    const dump = await inspectMongodump(resolve(typed), database);
-    const { path, sizeBytes, collections } = dump;
-    const ofUsers = collections.filter((each) => !isInAdminDatabase(each));
-    const dated = taken === undefined ? datesOf(dump, context.clock.now()) : parseDumpDate(taken, context.clock.now());
-    const { stores, common } = await planDumpImport(context, { ...given, path });
-    const data: AdoptData = {
-      ...common,
-      path,
-      seen: { sizeBytes, collections: collections.length, endedMs: dump.endedMs },
-      needsBytes: sizeBytes * (dump.isPacked && compression === 'none' ? DUMP_COMPRESSION_RATIO : 1),
-      dated,
-    };
-    const hasOplog = dump.kind === 'folder' ? dump.oplogFile !== null : dump.hasOplog;
-    const databases = [...new Set(ofUsers.map((each) => each.database))];
-    const alike = databases.filter((name) => restoreIdOfDatabase(name) !== null);
-    return {
-      title: text('plan.title', { path }),
-      changes: stores.map(({ place }) => ({
-        where: place,
-        now: text('change.now'),
-        after: text(databases.length === 1 ? 'change.afterNamed' : 'change.after', {
-          collections: ofUsers.length,
-          databases: databases.length,
-          name: databases[0] ?? '',
-          bytes: sizeBytes,
-        }),
-      })),
-      warnings: [
-        text('warning.dated', { taken: formatUtcTime(dated.startedMs) }),
-        text(hasOplog ? 'warning.oplog' : 'warning.moments'),
-        ...(dump.kind === 'folder' ? [text('warning.folder')] : []),
-        ...(dump.leftOut.length > 0
-          ? [text('warning.leftOut', { names: someOf(dump.leftOut, 5), count: dump.leftOut.length })]
-          : []),
-        ...(alike.length > 0 ? [text('warning.alike', { names: someOf(alike, 5) })] : []),
-        ...(data.encrypts ? [text('warning.encrypted')] : []),
-      ],
-      wayBack: text('wayBack'),
-      data,
-    };
-  },
-  steps: (data: AdoptData | TarImportPlanData) =>
-    dumpImportSteps(data, 'tar' in data ? tarUnchangedCheck(data) : sourceCheck(data), importMongodumpStep(data)),
+  fields: [...DUMP_IMPORT_FIELDS, { ...field('database', 'text'), rare: true }],
+  ...importMongodumpJob,
 });
-
-/** No file tells more; a clock that was wrong must not date a set into the future. */
-function datesOf({ beganMs, endedMs }: MongodumpSource, nowMs: number): AdoptData['dated'] {
-  return { startedMs: Math.min(beganMs, nowMs), finishedMs: Math.min(endedMs, nowMs) };
-}
-
-interface AdoptData extends DumpImportPlanData {
-  readonly path: string;
-  /** What was planned with: a dump that is being written, or was replaced, is another one. */
-  readonly seen: { readonly sizeBytes: number; readonly collections: number; readonly endedMs: number };
-  readonly dated: NonNullable<DumpImportPlanData['dated']>;
-}
-
-const sourceCheck = ({ path, seen, parameters }: AdoptData): CheckStep =>
-  check('source', async () => {
-    const { sizeBytes, collections, endedMs } = await inspectMongodump(path, parameters['database']);
-    const isSame = sizeBytes === seen.sizeBytes && collections.length === seen.collections && endedMs === seen.endedMs;
-    return isSame
-      ? { ok: true, text: text('source.ok', { collections: seen.collections, bytes: sizeBytes }) }
-      : failedCheckFromErrorKey('backup.dump-changed-since', { path });
-  });
-
-const importMongodumpStep = (data: AdoptData | TarImportPlanData): ActStep => ({
-  kind: 'act',
-  id: 'adopt',
-  title: text('act.adopt'),
-  cancellable: true,
-  observe: (context) => observeBackupPartWritten(context, context.backups, data.store, 'mongo'),
-  cleanUp: (context) => removeUnfinishedBackup(context, context.backups, data.store),
-  async act(context) {
-    const { database } = data.parameters;
-    if (!('tar' in data)) return write(context, data, await inspectMongodump(data.path, database));
-    return withExtractedTar(context, data.tar, async (folder) =>
-      write(context, data, await findMongodumpInFolder(folder, database)),
-    );
-  },
-});
-
-async function write(context: StepContext, data: AdoptData | TarImportPlanData, dump: MongodumpSource): Promise<Text> {
-  const read = createByteProgress(context, dump.sizeBytes);
-  const { mongo, files } = await writeMongodumpPart(context, data, dump, (bytes, namespace) =>
-    read.add(bytes, text('reading', { namespace })),
-  );
-  const { oplog } = mongo.dump!;
-  const ofUsers = mongo.collections.filter((each) => !isInAdminDatabase(each));
-  const documents = ofUsers.reduce((sum, collection) => sum + collection.documents, 0);
-  const figures = { documents, collections: ofUsers.length, bytes: sumFileSizes(files) };
-  if ('tar' in data && dump.leftOut.length > 0)
-    return text('adopt.done.leftOut', { ...figures, names: someOf(dump.leftOut, 5), count: dump.leftOut.length });
-  if (oplog === null) return text('adopt.done', figures);
-  return text('adopt.done.oplog', { ...figures, entries: oplog.entries, moment: formatClusterTimeUtc(oplog.upTo) });
-}

@@ -1,44 +1,8 @@
-// Copies a set from one store to another, or finishes a copy that was cut. Only reads the one it copies from.
+// The name and form of `backup.copy`. Its plan and steps are in main/backup/jobs/sets/copy.ts.
 
-import { z } from 'zod';
-import { AppError } from '../../../../shared/errors.ts';
-import { textsOf } from '../../../../shared/text.ts';
-import {
-  backupFilesInFolder,
-  readBackupVerification,
-  resolveBackupId,
-  type BackupSetStore,
-  backupFileFault,
-} from '../../../backup/sets.ts';
-import {
-  defineRunbook,
-  type ActStep,
-  type CheckStep,
-  type RunbookContext,
-  type Step,
-  type StepContext,
-} from '../../engine/runbook.ts';
-import { failedCheckResult, check, field, wordsIn } from '../../parts.ts';
-import {
-  copyTargetStoreCheck,
-  copyBackupToStore,
-  openRemoteBackupStep,
-  clearFetchedBackupStep,
-  verifyBackupCopyStep,
-} from '../stored-set.ts';
-import { appError, errorWording } from '../../../kit/app-error.ts';
-import type en from './en.json';
-
-const text = textsOf<typeof en>();
-
-interface CopyData {
-  readonly set: string;
-  /** Null: an earlier version made it on this machine, and could not upload it. */
-  readonly from: string | null;
-  readonly to: string;
-  /** True if it is read from a bucket. */
-  readonly fetches: boolean;
-}
+import { defineRunbook } from '../../engine/runbook.ts';
+import { field, wordsIn } from '../../parts.ts';
+import { backupCopyJob } from '../../../backup/sets.ts';
 
 export const backupCopyRunbook = defineRunbook({
   id: 'backup.copy',
@@ -50,89 +14,5 @@ export const backupCopyRunbook = defineRunbook({
     { ...field('to', 'backup-store'), required: true },
     field('from', 'backup-store'),
   ],
-  parameters: z.strictObject({ set: z.string().min(1), to: z.string().min(1), from: z.string().optional() }),
-  async plan(context, { set: wanted, to: wantedTo, from: wantedFrom }) {
-    const set = await resolveBackupId(context, wanted);
-    const to = await context.backups.find(wantedTo);
-    const from = wantedFrom ? await context.backups.find(wantedFrom) : await sourceOf(context, set);
-    if (from === to) {
-      throw appError('bad_request', 'backup.set-already', { place: to.place }, { details: { field: 'to' } });
-    }
-    const fetches = from?.objects.isRemote === true;
-    const where = from ? `${from.place}/${set}` : await context.backups.folderOf(set);
-    return {
-      title: text('plan.title', { set, store: to.id }),
-      changes: [{ where: `${to.place}/${set}`, now: text('change.now'), after: text('change.after', { where }) }],
-      warnings: to.kind !== 'local' ? [text('warning.bucket')] : [],
-      wayBack: text('wayBack'),
-      data: { set, from: from?.id ?? null, to: to.id, fetches },
-    };
-  },
-  steps: (data: CopyData): readonly Step[] => [
-    sourceCheck(data),
-    copyTargetStoreCheck(data.to),
-    ...(data.fetches ? [openRemoteBackupStep(data.set, data.from!, 'anew')] : []),
-    copySet(data),
-    verifyBackupCopyStep(data),
-    ...(data.fetches ? [clearFetchedBackupStep(data.set, data.from!)] : []),
-  ],
+  ...backupCopyJob,
 });
-
-/** Null where it lies on this machine only because it was made here. */
-async function sourceOf({ backups }: RunbookContext, set: string): Promise<BackupSetStore | null> {
-  try {
-    return await backups.holderOf(set);
-  } catch (error) {
-    if (error instanceof AppError && error.code === 'not_found') return null;
-    throw error;
-  }
-}
-
-const sourceCheck = ({ set, from }: CopyData): CheckStep =>
-  check('source', async ({ backups }) => {
-    if (from === null) return { ok: true, text: text('source.ok', { where: await backups.folderOf(set) }) };
-    const store = await backups.find(from);
-    const incompleteness = await store.incompleteness(set);
-    return incompleteness === null
-      ? { ok: true, text: text('source.ok', { where: `${store.place}/${set}` }) }
-      : failedCheckResult(incompleteness);
-  });
-
-const copySet = ({ set, from, to }: CopyData): ActStep => ({
-  kind: 'act',
-  id: 'copy',
-  title: text('act.copy', { store: to }),
-  cancellable: true,
-  observe: async ({ backups }) => ((await (await backups.find(to)).has(set)) ? 'done' : 'not-done'),
-  async act(context) {
-    const { backups } = context;
-    const source = from === null ? null : await backups.find(from);
-    const files = await (source?.files(set, context.signal) ?? backups.folderOf(set).then(backupFilesInFolder));
-    const verification = source === null ? await readBackupVerification(files.place) : await source.verification(set);
-    const { verified, proven } = verification;
-    const isDamaged = verified?.ok === false;
-    const copying = copyBackupToStore(context, to, files, { proven: isDamaged ? null : proven, isDamaged });
-    const done = await copying.catch((error: unknown) => noteDamage(context, source, set, error));
-    const target = await backups.find(to);
-    if (isDamaged) await target.recordVerification(set, { verified }); // else it would take the place of a sound one
-    const { accepted } = (await backups.list()).find(({ id }) => id === set) ?? {};
-    if (accepted) await target.recordVerification(set, { accepted });
-    return done;
-  },
-});
-
-/** A file that differs from the manifest marks the copy it was read from. Throws the error in any case. */
-async function noteDamage(
-  context: StepContext,
-  source: BackupSetStore | null,
-  set: string,
-  error: unknown,
-): Promise<never> {
-  const file = error instanceof AppError ? error.details?.['damagedFile'] : undefined;
-  if (error instanceof AppError && typeof file === 'string') {
-    const faults = [backupFileFault(file, errorWording(error))];
-    const verified = { atMs: context.clock.now(), ok: false, by: `backup.copy · ${context.operator}`, faults };
-    await source?.recordVerification(set, { verified }).catch(() => undefined); // a store that cannot be written must not hide the damage
-  }
-  throw error;
-}

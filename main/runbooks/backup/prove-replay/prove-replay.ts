@@ -1,167 +1,19 @@
-// Proves the writes that were saved before a full backup: replayed on the backup before it, they must give exactly this one. It reads only
-// the stores, and notes the verdict beside the backup.
+// The name and form of `backup.prove-replay`. Its plan and steps are in main/backup/jobs/drill/prove-replay.ts.
 
-import { z } from 'zod';
-import { DATABASE_KIND_LABELS, DATABASE_KINDS, type DatabaseKind } from '../../../../shared/backups/marks.ts';
-import { AppError } from '../../../../shared/errors.ts';
-import type { ReplayVerdict } from '../../../../shared/model/backup.ts';
-import { joinWordings, textsOf, type Wording } from '../../../../shared/text.ts';
-import {
-  compareRedisReplay,
-  type ReplayComparison,
-  planMongoReplayCheck,
-  planRedisReplayCheck,
-  type ReplayCheckPeriod,
-} from '../../../backup/drill.ts';
-import { removeReplayedBackup } from '../../../backup/restore.ts';
-import { type OpenedBackup, resolveBackupId } from '../../../backup/sets.ts';
-import { appError, errorWordingWithHint, errorWording } from '../../../kit/app-error.ts';
-import { defineRunbook, type ActStep, type RunbookContext, type StepContext } from '../../engine/runbook.ts';
-import { choiceField, field, journalledAct, wordsIn } from '../../parts.ts';
-import { backupCompleteCheck } from '../stored-set.ts';
-import { compareMongoReplay } from './compare.ts';
-import { withPreemptibleScratch } from '../../../lab/scratch/in-background.ts';
-import type en from './en.json';
-import type drillEn from '../drill/en.json';
-
-const text = textsOf<typeof en & typeof drillEn>();
-
-interface ProofData {
-  readonly set: string;
-  readonly sides: readonly DatabaseKind[];
-  readonly isGentle?: boolean;
-  readonly replayOn?: string;
-}
-
-const DIFFERENCES_IN_WORDS = 5;
+import { defineRunbook } from '../../engine/runbook.ts';
+import { choiceField, field, wordsIn } from '../../parts.ts';
+import { proveReplayJob } from '../../../backup/drill.ts';
 
 export const backupProveReplayRunbook = defineRunbook({
   id: 'backup.prove-replay',
   area: 'backup',
   effect: 'read',
-  texts: wordsIn(import.meta.dirname, '../restore', '../drill', '../../mongo'),
+  texts: wordsIn(import.meta.dirname, '../restore', '../drill', '../../../steps'),
   fields: [
     { ...field('set', 'backup-set'), required: true },
     choiceField('what', 'all', ['all', 'mongo', 'redis']),
     { ...choiceField('priority', 'normal', ['normal', 'low']), rare: true },
     { ...field('replayOn', 'connection'), rare: true },
   ],
-  parameters: z.strictObject({
-    set: z.string().min(1),
-    what: z.enum(['all', ...DATABASE_KINDS]).default('all'),
-    priority: z.enum(['normal', 'low']).default('normal'),
-    replayOn: z.string().min(1).max(100).optional(),
-  }),
-  async plan(context, asked) {
-    const set = await resolveBackupId(context, asked.set);
-    await context.backups.holderOf(set);
-    const wanted = DATABASE_KINDS.filter((side) => asked.what === 'all' || asked.what === side);
-    const proofs = (await Promise.all(wanted.map((side) => proofOf(context, set, side)))).filter(
-      (each) => each !== null,
-    );
-    if (proofs.length === 0)
-      throw appError('bad_request', 'backup.nothing-leads-to-set', { set }, { details: { field: 'set' } });
-    const data: ProofData = {
-      set,
-      sides: proofs.map(({ side }) => side),
-      isGentle: asked.priority === 'low',
-      ...(asked.replayOn && { replayOn: asked.replayOn }),
-    };
-    return {
-      title: text('proof.plan', { set }),
-      changes: proofs.map(({ side, period: { from } }) => ({
-        where: DATABASE_KIND_LABELS[side],
-        now: text('proof.now', { from }),
-        after: text('proof.after'),
-      })),
-      warnings: [],
-      wayBack: text('drill.wayBack'),
-      data,
-    };
-  },
-  holds: () => [],
-  steps: (data: ProofData) => [backupCompleteCheck(data), ...data.sides.map((side) => prove(data, side))],
+  ...proveReplayJob,
 });
-
-interface Proof {
-  readonly side: DatabaseKind;
-  readonly period: ReplayCheckPeriod;
-  compare(context: StepContext, set: OpenedBackup): Promise<ReplayComparison>;
-}
-
-async function proofOf(
-  { backups, profile }: RunbookContext,
-  setId: string,
-  side: DatabaseKind,
-  replayOn?: string,
-): Promise<Proof | null> {
-  if (side === 'mongo') {
-    const plan = await planMongoReplayCheck(backups, profile.id, setId);
-    return plan && { side, period: plan, compare: (context, set) => compareMongoReplay(context, set, plan.point) };
-  }
-  const plan = await planRedisReplayCheck(backups, profile.id, setId);
-  return (
-    plan && {
-      side,
-      period: plan,
-      compare: (context, set) => compareRedisReplay(context, set, plan.from, plan.shards, replayOn),
-    }
-  );
-}
-
-const prove = ({ set, isGentle, replayOn }: ProofData, side: DatabaseKind): ActStep =>
-  journalledAct(`proven-${side}`, {
-    id: `prove-${side}`,
-    title: text('proof.act', { database: DATABASE_KIND_LABELS[side] }),
-    cancellable: true,
-    cleanUp: (context) => removeReplayedBackup(context, context.runId),
-    async act(context) {
-      const { backups, signal, clock, runId } = context;
-      const proof = await proofOf(context, set, side, replayOn);
-      if (proof === null) throw appError('conflict', 'backup.nothing-leads-to-set', { set });
-      const { from, fromMs, toMs } = proof.period;
-      const note = async (verdict: Pick<ReplayVerdict, 'outcome' | 'reason'>): Promise<void> => {
-        const own = { ...verdict, from, fromMs, toMs, atMs: clock.now(), runId };
-        await backups.recordVerification(set, {
-          replayed: { ...(await backups.verificationOf(set)).replayed, [side]: own },
-        });
-      };
-      const database = DATABASE_KIND_LABELS[side];
-      const compare = async (own: StepContext): Promise<ReplayComparison> =>
-        proof.compare(own, await backups.open(set, { signal }));
-      const found = await (isGentle ? withPreemptibleScratch(context, compare) : compare(context)).catch(asFinding);
-      signal.throwIfAborted(); // a cancelled proof has no verdict
-      if ('reason' in found) {
-        await note({ outcome: 'unproven', reason: found.reason });
-        const said = text('proof.unproven', { database, reason: found.reason });
-        await context.missing(side, said);
-        return said;
-      }
-      if (found.differences.length === 0) {
-        await note({ outcome: 'proven' });
-        if (found.uncompared)
-          return text('proof.done.uncompared', { from, count: found.count, uncompared: found.uncompared });
-        return text(`proof.done.${side}`, { from, count: found.count });
-      }
-      await note({ outcome: 'failed' }).catch(() => undefined); // a store that cannot be written must not hide what was found
-      const first = joinWordings(found.differences.slice(0, DIFFERENCES_IN_WORDS));
-      throw appError('damaged', 'backup.replay-differs', { database, from, set, first }, { retryable: false });
-    },
-  });
-
-const OF_THIS_MACHINE: readonly (string | undefined)[] = [
-  'backup.replay-needs-server',
-  'backup.replay-needs-any-server',
-  'backup.replay-needs-modules',
-  'lab.not-on-machine',
-];
-
-/** A replay that cannot be done says as much about the saved writes as one that differs, unless this machine is the reason. */
-function asFinding(error: unknown): ReplayComparison | { readonly reason: Wording } {
-  if (!(error instanceof AppError)) throw error;
-  if (error.code === 'limited' || OF_THIS_MACHINE.includes(error.text?.key))
-    return { reason: errorWordingWithHint(error) };
-  if (error.code === 'damaged' || error.code === 'unsupported' || error.code === 'conflict')
-    return { count: 0, differences: [errorWording(error)] };
-  throw error;
-}

@@ -1,169 +1,18 @@
-// Drops what a restore has left on the servers: the old collections it keeps, and what it made that is not in place. What goes is
-// listed one by one, and only after the restore's id was typed. Never drops a collection that bears its own name.
+// The name and form of `backup.release`. Its plan and steps are in main/backup/jobs/cut-over/release.ts.
 
-import { z } from 'zod';
-import { AppError } from '../../../../shared/errors.ts';
-import type { PlannedChange } from '../../../../shared/model/run.ts';
-import { textsOf } from '../../../../shared/text.ts';
-import {
-  dropLeftoverCollection,
-  findRestoresOnServer,
-  type RestoreOnServer,
-  type LeftoverCollection,
-  preRestoreCollectionName,
-  clearRestoredRecord,
-} from '../../../backup/cut-over.ts';
-import { readCollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
-import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
-import { readCollectionTotals } from '../../../servers/mongo/collections/collection-totals.ts';
-import { mapConcurrently } from '../../../kit/at-once.ts';
-import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
-import { parseRestoreCollectionName } from '../../../servers/mongo/own-names.ts';
-import { mongoOf } from '../../readings/shared-reading.ts';
-import { defineRunbook, type ActStep, type CheckStep, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { writablePrimaryCheck, withPrimaryClient, checkStepOnPrimary } from '../../mongo/primary.ts';
-import { check, choiceField, field, wordsIn } from '../../parts.ts';
-import { appError } from '../../../kit/app-error.ts';
-import { findRestoreById } from '../restored.ts';
-import type en from './en.json';
-
-const text = textsOf<typeof en>();
-
-const WHAT = ['kept', 'restored', 'all'] as const;
-const READ_AT_ONCE = 8;
-
-interface ReleaseData {
-  readonly id: string;
-  readonly isTyped: boolean;
-  readonly collections: readonly LeftoverCollection[];
-  readonly databases: readonly string[];
-}
+import { defineRunbook } from '../../engine/runbook.ts';
+import { choiceField, field, wordsIn } from '../../parts.ts';
+import { dropRestoreLeftoversJob, LEFTOVER_KINDS } from '../../../backup/cut-over.ts';
 
 export const dropRestoreLeftoversRunbook = defineRunbook({
   id: 'backup.release',
   area: 'backup',
   effect: 'destroy',
-  intends: () => ['removes-documents'],
   texts: wordsIn(import.meta.dirname),
   fields: [
     { ...field('restored', 'mongo-restored'), required: true },
-    choiceField('what', 'kept', WHAT),
+    choiceField('what', 'kept', LEFTOVER_KINDS),
     field('typed', 'text'),
   ],
-  parameters: z.strictObject({
-    restored: z.string().min(1).max(100),
-    what: z.enum(WHAT).default('kept'),
-    typed: z.string().max(100).default(''),
-  }),
-  async plan(context, { restored, what, typed }) {
-    const found = await findRestoreById(context, restored);
-    const data: ReleaseData = {
-      id: found.id,
-      isTyped: typed.trim() === found.id,
-      collections: [...(what === 'restored' ? [] : found.kept), ...(what === 'kept' ? [] : found.side)],
-      databases: what === 'kept' ? [] : found.sideDatabases,
-    };
-    if (data.collections.length + data.databases.length === 0) throw nothingToRelease(found, what);
-    return {
-      title: text(`plan.${what}`, { restored: found.id }),
-      changes: await changesOf(context, data),
-      warnings: [text(what === 'restored' ? 'warning.restored' : 'warning.kept')],
-      wayBack: text('wayBack'),
-      data,
-    };
-  },
-  holds: () => ['mongo'],
-  about: ({ id, collections }: ReleaseData) => ({ restore: id, collections: collections.map(namespaceOf) }),
-  steps: (data: ReleaseData): readonly Step[] => [
-    typedCheck(data),
-    writablePrimaryCheck(),
-    notNeededCheck(data),
-    drop(data),
-  ],
-});
-
-function nothingToRelease({ id, kept }: RestoreOnServer, what: (typeof WHAT)[number]): AppError {
-  return appError(
-    'bad_request',
-    'backup.restore-left-nothing-kind',
-    { id, kept: kept.length },
-    { advice: what === 'kept' ? 'backup.choose-restored.hint' : 'backup.are-kept.hint' },
-  );
-}
-
-function changesOf(context: RunbookContext, data: ReleaseData): Promise<readonly PlannedChange[]> {
-  const after = text('change.after');
-  return withPrimaryClient(async (_context, client) => [
-    ...(await mapConcurrently(data.collections, READ_AT_ONCE, async (place) => {
-      const now = text('change.now', { ...(await readCollectionTotals(client, place)) });
-      return { where: namespaceOf(place), now, after };
-    })),
-    ...(await mapConcurrently(data.databases, READ_AT_ONCE, async (where) => {
-      const { collections, objects, dataSize } = await client.db(where).command({ dbStats: 1 });
-      const figures = { collections: Number(collections), documents: Number(objects), sizeBytes: Number(dataSize) };
-      return { where, now: text('change.database', figures), after };
-    })),
-  ])(context);
-}
-
-/** On every profile, production or not: what goes does not come back. */
-const typedCheck = ({ id, isTyped }: ReleaseData): CheckStep =>
-  check('typed', async () => ({ ok: isTyped, text: text(isTyped ? 'typed.ok' : 'typed.not', { restored: id }) }));
-
-/** In the middle of an interrupted cut-over a kept collection may be the only one of its name. */
-const notNeededCheck = ({ collections }: ReleaseData): CheckStep =>
-  checkStepOnPrimary('needed', async (_context, client) => {
-    const needed: string[] = [];
-    for (const [database, mine] of Map.groupBy(collections, (each) => each.database)) {
-      const names = await readCollectionsByName(client, database);
-      for (const { name } of mine) {
-        const working = parseRestoreCollectionName(name);
-        if (working?.kind !== 'before' || names.has(working.collection)) continue;
-        // A very long name is kept in a shortened form.
-        const isKeptFor = (live: string): boolean =>
-          preRestoreCollectionName(working.id, { database, name: live }, working.number) === name;
-        if (![...names.keys()].some(isKeptFor)) needed.push(`${database}.${working.collection}`);
-      }
-    }
-    return needed.length === 0
-      ? { ok: true, text: text('needed.ok') }
-      : { ok: false, text: text('needed.not', { names: needed.join(', ') }) };
-  });
-
-const drop = ({ id, collections, databases }: ReleaseData): ActStep => ({
-  kind: 'act',
-  id: 'drop',
-  title: text('act.drop'),
-  commands: [
-    ...collections.map(({ database, name }) => ({
-      where: database,
-      command: `db.getCollection(${JSON.stringify(name)}).drop()`,
-    })),
-    ...databases.map((where) => ({ where, command: 'db.dropDatabase()' })),
-  ],
-  cancellable: true,
-  async observe(context) {
-    const left = (await findRestoresOnServer(mongoOf(context).client())).find((each) => each.id === id);
-    const uuids = new Map([...(left?.kept ?? []), ...(left?.side ?? [])].map((each) => [namespaceOf(each), each.uuid]));
-    const isGone =
-      !collections.some((each) => uuids.get(namespaceOf(each)) === each.uuid) &&
-      !databases.some((name) => left?.sideDatabases.includes(name));
-    return isGone ? 'done' : 'not-done';
-  },
-  act: withPrimaryClient(async (context, client) => {
-    let done = 0;
-    for (const each of collections) {
-      context.signal.throwIfAborted();
-      await dropLeftoverCollection(client, each);
-      done += 1;
-      const detail = text('reading', { file: namespaceOf(each) });
-      context.progress({ done, total: collections.length + databases.length, unit: 'files', detail });
-    }
-    for (const database of databases) {
-      context.signal.throwIfAborted();
-      await client.db(database).dropDatabase(MAJORITY_WRITE_CONCERN);
-    }
-    if (!(await findRestoresOnServer(client)).some((each) => each.id === id)) await clearRestoredRecord(client, id);
-    return text('drop.done', { collections: collections.length, databases: databases.length });
-  }),
+  ...dropRestoreLeftoversJob,
 });

@@ -17,10 +17,11 @@ import {
   type TakenGroup,
   wholeGroupsOf,
 } from '../../../backup/revert.ts';
-import type { PlanDraft, RunbookContext } from '../../engine/runbook.ts';
+import type { PlanDraft } from '../../../steps/step.ts';
+import type { RunbookContext } from '../../engine/runbook.ts';
 import { describeWriteShape, inViewWords } from '../../../../shared/timeline/ledger-view.ts';
 import { viewText } from '../../../../shared/views/view.ts';
-import { runningWrites, runningWriteText } from '../../readings/running-writes.ts';
+import { runningWrites, runningWriteText } from '../../../steps/running-writes.ts';
 import { selectionFigures } from './figures.ts';
 import type en from './en.json';
 

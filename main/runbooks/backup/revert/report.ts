@@ -10,7 +10,7 @@ import type { StepContext } from '../../engine/runbook.ts';
 import { runbookCommand } from '../../../../shared/writers/marsad-command.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import type { RevertPlanData } from './plan.ts';
-import { runningWrites, runningWriteText } from '../../readings/running-writes.ts';
+import { runningWrites, runningWriteText } from '../../../steps/running-writes.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();

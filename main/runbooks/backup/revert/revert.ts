@@ -12,15 +12,22 @@ import {
   ledgersOfMarks,
   rulesIn,
 } from '../../../backup/revert.ts';
-import { check, journalledAct, wordsIn } from '../../parts.ts';
-import { writablePrimaryCheck, mongoPrivilegesCheck } from '../../mongo/primary.ts';
+import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { wordsIn } from '../../parts.ts';
+import { writablePrimaryCheck, mongoPrivilegesCheck } from '../../../steps/mongo-primary.ts';
 import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import type { RevertCounts } from '../../../../shared/model/revert.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
-import type { DeclaredSideEffect } from '../../engine/harm/intents.ts';
-import { defineRunbook, type ActStep, type CheckStep, type StepContext } from '../../engine/runbook.ts';
-import { redisRestoreTargetCheck } from '../restore/checks.ts';
+import type { DeclaredSideEffect } from '../../../steps/intents.ts';
+import {
+  defineRunbook,
+  type ActStep,
+  type CheckStep,
+  type StepContext,
+  type RunbookContext,
+} from '../../engine/runbook.ts';
+import { redisRestoreTargetCheck } from '../../../backup/restore.ts';
 import { REVERT_FORM_FIELDS } from './parameters.ts';
 import { planRevert, type RevertPlanData } from './plan.ts';
 import { reportDoubts, reportLeftValues, reportNoMatch, reportUnended, reportUnfinished } from './report.ts';
@@ -43,7 +50,7 @@ export const backupRevertRunbook = defineRunbook({
   id: 'backup.revert',
   area: 'backup',
   effect: 'destroy',
-  texts: wordsIn(import.meta.dirname, '../../mongo'),
+  texts: wordsIn(import.meta.dirname, '../../../steps'),
   fields: REVERT_FORM_FIELDS,
   parameters: RevertParameters,
   plan: planRevert,
@@ -63,7 +70,7 @@ function checksOf({ asked, databases, mongoDatabases }: RevertPlanData): readonl
     actions: ['find', 'insert', 'update', 'remove'],
     role: 'readWrite',
   }));
-  const programs = check('programs', async ({ scratch }) => {
+  const programs = check<RunbookContext>('programs', async ({ scratch }) => {
     const versions = {
       ...(await scratch.versions({ ...kinds, mongo: false })),
       mongo: kinds.mongo && (await installedMongoVersion(scratch)),

@@ -1,28 +1,8 @@
-// Gives encrypted sets the key the profile encrypts by now: the data key of each is wrapped anew, in every store, and nothing else
-// of a set is touched. Each manifest is replaced whole, so that a set opens by the old key or by the new one, never by none.
+// The name and form of `backup.rotate-key`. Its plan and steps are in main/backup/jobs/sets/rotate-key.ts.
 
-import { z } from 'zod';
-import { AppError } from '../../../../shared/errors.ts';
-import { encryptsBackups } from '../../../../shared/model/profile.ts';
-import { textsOf, type Text } from '../../../../shared/text.ts';
-import { type EncryptedCopy, copiesToRotate, readWrappedKeyOfCopy, findCopyWithOldKey } from '../../../backup/sets.ts';
-import {
-  defineRunbook,
-  type ActStep,
-  type CheckStep,
-  type RunbookContext,
-  type Step,
-  type VerifyStep,
-} from '../../engine/runbook.ts';
-import { check, wordsIn } from '../../parts.ts';
-import { appError } from '../../../kit/app-error.ts';
-import type en from './en.json';
-
-const text = textsOf<typeof en>();
-
-interface RotateData {
-  readonly copies: readonly EncryptedCopy[];
-}
+import { defineRunbook } from '../../engine/runbook.ts';
+import { wordsIn } from '../../parts.ts';
+import { backupRotateKeyJob } from '../../../backup/sets.ts';
 
 export const backupRotateKeyRunbook = defineRunbook({
   id: 'backup.rotate-key',
@@ -30,81 +10,5 @@ export const backupRotateKeyRunbook = defineRunbook({
   effect: 'read',
   texts: wordsIn(import.meta.dirname),
   fields: [],
-  parameters: z.strictObject({}),
-  async plan({ backups, profile }) {
-    if (!encryptsBackups(profile)) throw notEncrypting();
-    const copies = await copiesToRotate(backups, profile);
-    const key = await backups.keys.keyName();
-    const after = key === null ? text('change.passphrase') : text('change.key', { key });
-    return {
-      title: text('plan.title'),
-      changes: profile.stores.map(({ id }) => ({
-        where: id,
-        now: text('change.now', { copies: copies.filter(({ store }) => store === id).length }),
-        after,
-      })),
-      warnings: [text('warning.old'), ...(hasBucket(profile.stores) ? [text('warning.versions')] : [])],
-      wayBack: text('wayBack'),
-      data: { copies },
-    };
-  },
-  steps: (data: RotateData): readonly Step[] => [openCheck(data), rewrap(data), verifyRotated(data)],
-});
-
-function notEncrypting(): AppError {
-  return appError('bad_request', 'backup.profile-does-not-encrypt-sets-no');
-}
-
-function hasBucket(stores: RunbookContext['profile']['stores']): boolean {
-  return stores.some(({ kind }) => kind !== 'local');
-}
-
-/** A key that is missing is said before the first set gets another. */
-const openCheck = ({ copies }: RotateData): CheckStep =>
-  check('open', async ({ backups }) => {
-    await backups.keys.create('canary');
-    for (const copy of copies) {
-      const sealed = await readWrappedKeyOfCopy(backups, copy);
-      if (sealed) await backups.keys.open(sealed.id, sealed.key);
-    }
-    return { ok: true, text: text('open.ok', { copies: copies.length }) };
-  });
-
-const rewrap = ({ copies }: RotateData): ActStep => ({
-  kind: 'act',
-  id: 'rewrap',
-  title: text('act.rewrap'),
-  cancellable: true,
-  observe: async ({ backups }) => ((await findCopyWithOldKey(backups, copies)) === null ? 'done' : 'not-done'),
-  async act({ backups, signal, progress, untilContinued }) {
-    for (const [index, copy] of copies.entries()) {
-      signal.throwIfAborted();
-      await untilContinued();
-      progress({ done: index, total: copies.length, unit: 'files', detail: textOf(copy) });
-      const sealed = await readWrappedKeyOfCopy(backups, copy);
-      if (sealed === null || backups.keys.isCurrent(sealed.key)) continue;
-      await sealed.replace(await backups.keys.rewrap(sealed.id, sealed.key));
-    }
-    backups.expire();
-    backups.oplog.expire();
-    backups.stream.expire();
-    return text('rewrap.done', { copies: copies.length });
-  },
-});
-
-function textOf({ id, store }: EncryptedCopy): Text {
-  return text('rewrap.at', { id, store });
-}
-
-const verifyRotated = ({ copies }: RotateData): VerifyStep => ({
-  kind: 'verify',
-  id: 'rotated',
-  title: text('verify.rotated'),
-  timeoutMs: 10_000,
-  pollMs: 1000,
-  async read({ backups }) {
-    const old = await findCopyWithOldKey(backups, copies);
-    if (old !== null) return { ok: false, text: text('rotated.not', { id: old.id, store: old.store }) };
-    return { ok: true, text: text('rotated.ok', { copies: copies.length }) };
-  },
+  ...backupRotateKeyJob,
 });

@@ -7,7 +7,7 @@ import { unlessAborted } from '../../../kit/within-time.ts';
 import type { RunbookContext, Step } from '../runbook.ts';
 import type { ReportError } from '../step-context.ts';
 import { openHarmLedger } from './baseline.ts';
-import type { DeclaredSideEffect } from './intents.ts';
+import type { DeclaredSideEffect } from '../../../steps/intents.ts';
 import type { HarmLedger } from './ledger.ts';
 import { ANY_COLLECTION, type DataImpact } from './losses.ts';
 import { readMongoHarmSample } from './mongo-sample.ts';

@@ -1,7 +1,7 @@
 // What is worse than before a run, and how much of it is usual.
 
 import type { Wording } from '../../../../shared/text.ts';
-import type { DeclaredSideEffect } from './intents.ts';
+import type { DeclaredSideEffect } from '../../../steps/intents.ts';
 import type { HarmLedger } from './ledger.ts';
 
 export interface HarmSymptom {

@@ -6,7 +6,7 @@ import { someOf } from '../../../../shared/text.ts';
 import { engineTextToWording } from '../../../../shared/texts/say-server.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
 import { errorPart } from '../../../kit/app-error.ts';
-import type { DeclaredSideEffect } from './intents.ts';
+import type { DeclaredSideEffect } from '../../../steps/intents.ts';
 import { isRefusalCounter, sum, type HarmLedger } from './ledger.ts';
 import { dataLossSymptoms, type DataImpact } from './losses.ts';
 import type { ServerHarmSample } from './sample.ts';

@@ -11,7 +11,7 @@ import {
   parseLoginHistory,
   unauthenticatedClientsAt,
 } from '../../../servers/mongo/reading/sign-ins.ts';
-import { mongoOf, mongoReading } from '../../readings/shared-reading.ts';
+import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import type { RunbookContext, StepContext } from '../../engine/runbook.ts';
 
 export interface MongoRole {

@@ -9,17 +9,18 @@ import { mongoFigure } from '../../../../shared/model/mongo.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMongoError } from '../../../servers/mongo/errors.ts';
-import { mongoOf, mongoReading } from '../../readings/shared-reading.ts';
+import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import {
   defineRunbook,
   type ActStep,
-  type Reading,
   type RunbookContext,
   type Step,
   type StepContext,
   type VerifyStep,
 } from '../../engine/runbook.ts';
-import { check, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import {
   isReconfigApplied,
   verifyConfigCommittedStep,
@@ -47,7 +48,7 @@ import {
 } from '../members/writes.ts';
 import { serverAddressSchema } from '../../server-address.ts';
 import { DEFAULT_MONGO_PORT } from '../../../servers/mongo/mongo-access.ts';
-import { majorityWriteCheck, withPrimaryClient } from '../primary.ts';
+import { majorityWriteCheck, withPrimaryClient } from '../../../steps/mongo-primary.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import type en from './en.json';
 import type membersEn from '../members/en.json';
@@ -81,7 +82,7 @@ export const mongoAddMemberRunbook = defineRunbook({
   effect: 'write',
   intends: () => ['reduces-redundancy'],
   namesNewServers: true,
-  texts: wordsIn(import.meta.dirname, '..', '../members'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../members'),
   fields: [
     { ...field('address', 'text'), required: true },
     choiceField('kind', 'data', KINDS, { hasHelp: false }),

@@ -17,7 +17,7 @@ import {
   documentToBase64,
 } from '../../../servers/mongo/values/documents.ts';
 import { formatMongosh } from '../../../servers/mongo/values/print.ts';
-import { mongoOf } from '../../readings/shared-reading.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
 import {
   collectionExists,
@@ -30,7 +30,7 @@ import { truncateWithEllipsis, nonIdempotentStep } from '../../data-edits/parts.
 import { field, wordsIn } from '../../parts.ts';
 import { mongoCollectionHandle, queryCaughtUpSecondary, withNamespaceErrors, type Namespace } from '../indexes.ts';
 import { withKillOpOnCancel } from '../long-command.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace } from '../reindex/plan.ts';
 import type en from './en.json';
 
@@ -52,7 +52,7 @@ export const mongoAggregateRunbook = defineRunbook({
   mayOnlyAdd: true,
   intends: ({ replaces }: AggregateData) =>
     replaces ? ['changes-collections', 'removes-documents'] : ['changes-collections'],
-  texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
   fields: [namespaceField, { ...field('pipeline', 'text'), required: true }],
   parameters: z.strictObject({ namespace: z.string(), pipeline: z.string().max(100_000) }),
   async plan(context, { namespace: name, pipeline }) {

@@ -17,15 +17,17 @@ import {
 import { countFilterTypeMismatches } from '../../../servers/mongo/values/other-types.ts';
 import { parseDocument, parseDocumentFields } from '../../../servers/mongo/values/parse.ts';
 import { formatFieldsForPlan, formatMongosh } from '../../../servers/mongo/values/print.ts';
-import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { check, choiceField, field, wordsIn, DurationParameter } from '../../parts.ts';
+import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { choiceField, field, wordsIn, DurationParameter } from '../../parts.ts';
 import { type Namespace, mongoCollectionHandle, queryCaughtUpSecondary } from '../indexes.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import { checkArchiveDestination } from './destination.ts';
 import { moveDocuments } from './move-documents.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
-import { mongoNowMs, parseFilterByServerClock } from '../../readings/mongo-command.ts';
+import { mongoNowMs, parseFilterByServerClock } from '../../../steps/mongo-command.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -70,7 +72,7 @@ export const mongoArchiveRunbook = defineRunbook({
     'changes-collections',
     ...(into === null ? (['removes-documents'] as const) : []),
   ],
-  texts: wordsIn(import.meta.dirname, '..'),
+  texts: wordsIn(import.meta.dirname, '../../../steps'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },
     choiceField('what', 'archive', ACTIONS, { hasHelp: false }),
@@ -127,7 +129,7 @@ export const mongoArchiveRunbook = defineRunbook({
     ...(data.into === null
       ? []
       : [
-          check('expiry', async (context) =>
+          check<RunbookContext>('expiry', async (context) =>
             checkArchiveDestination(context, { ...data, into: data.into!, filter: await filterNow(context, data) }),
           ),
         ]),

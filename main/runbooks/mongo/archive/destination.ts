@@ -4,8 +4,9 @@ import type { Document } from 'mongodb';
 import { textsOf } from '../../../../shared/text.ts';
 import { readRawCursorDocuments } from '../../../servers/mongo/raw/raw-batches.ts';
 import { decodeDocument } from '../../../servers/mongo/values/documents.ts';
-import { mongoOf } from '../../readings/shared-reading.ts';
-import type { Reading, RunbookContext } from '../../engine/runbook.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
+import type { Reading } from '../../../steps/step.ts';
+import type { RunbookContext } from '../../engine/runbook.ts';
 import {
   mongoCollectionHandle,
   mongoDatabaseHandle,

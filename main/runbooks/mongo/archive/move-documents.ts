@@ -19,7 +19,7 @@ import {
   rawBsonValue,
   type BsonElement,
 } from '../../../servers/mongo/values/documents.ts';
-import { mongoOf } from '../../readings/shared-reading.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
 import type { StepContext } from '../../engine/runbook.ts';
 import type { Namespace } from '../indexes.ts';
 import { readArchiveDestination } from './destination.ts';

@@ -5,7 +5,7 @@ import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { findMember, toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
-import { mongoReading } from '../../readings/shared-reading.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type CheckStep, type Step } from '../../engine/runbook.ts';
 import { choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import {
@@ -64,7 +64,7 @@ export const mongoChangeMemberRunbook = defineRunbook({
   effect: 'write',
   intends: () => ['reduces-redundancy'],
   needsNoMajority: true,
-  texts: wordsIn(import.meta.dirname, '..', '../members'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../members'),
   fields: [
     { ...field('member', 'mongo-member', false), required: true },
     field('priority', 'number'),

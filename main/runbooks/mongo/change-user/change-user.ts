@@ -5,9 +5,10 @@ import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
-import { mongoOf } from '../../readings/shared-reading.ts';
-import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import { check, choiceField, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
+import { defineRunbook, type Step, type RunbookContext } from '../../engine/runbook.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { choiceField, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
   mongoUserId,
   dropMongoUser,
@@ -23,7 +24,7 @@ import {
   type MongoUserAccount,
   type MongoRole,
 } from '../accounts/accounts.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import type en from './en.json';
 import type accountsEn from '../accounts/en.json';
 
@@ -40,7 +41,7 @@ export const mongoChangeUserRunbook = defineRunbook({
   area: 'mongo',
   effect: 'write',
   intends: ({ roles }: ChangeData) => [roles === null ? 'refuses-clients' : 'changes-settings'],
-  texts: wordsIn(import.meta.dirname, '..', '../accounts'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../accounts'),
   fields: [
     { ...field('user', 'text', false), required: true },
     choiceField('change', 'roles', ['roles', 'drop'], { hasHelp: false }),
@@ -82,7 +83,7 @@ export const mongoChangeUserRunbook = defineRunbook({
     }),
     ...(roles === null
       ? [
-          check('unused', async (context) => {
+          check<RunbookContext>('unused', async (context) => {
             const [applications, lastMs] = await Promise.all([
               appsConnectedAsUser(context, account),
               lastSignIn(context, account),

@@ -7,8 +7,8 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
-import { runMemberCommand } from '../../readings/mongo-command.ts';
-import { mongoOf, mongoReading } from '../../readings/shared-reading.ts';
+import { runMemberCommand } from '../../../steps/mongo-command.ts';
+import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import { choiceField, field, wordsIn } from '../../parts.ts';
 import { planMongoFailover as planStepDown, type StepDownPlanData } from '../failover/plan.ts';
@@ -16,7 +16,7 @@ import type { Namespace } from '../indexes.ts';
 import { runLongMemberCommand } from '../long-command.ts';
 import { waitUntilSafeToStopStep, stepDownSteps } from '../members/by-hand.ts';
 import { memberStopWarnings } from '../members/write-concern.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type en from './en.json';
@@ -35,7 +35,7 @@ export const mongoCompactRunbook = defineRunbook({
   id: 'mongo.compact',
   area: 'mongo',
   effect: 'write',
-  texts: wordsIn(import.meta.dirname, '../failover', '..', '../members'),
+  texts: wordsIn(import.meta.dirname, '../failover', '../../../steps', '../members'),
   fields: [
     { ...field('collections', 'mongo-collections'), required: true },
     choiceField('primary', 'last', ['last', 'leave']),

@@ -9,8 +9,10 @@ import { SIMPLE_COLLATION } from '../../../servers/mongo/queries/ask-planner.ts'
 import { supersedingIndexes, formatIndexKey, parseLiveIndex } from '../../../servers/mongo/queries/live-index.ts';
 import { differsOnlyInTtl, findIndexMatches } from '../../../servers/mongo/queries/same-index.ts';
 import { documentEntries } from '../../../servers/mongo/values/documents.ts';
-import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { check, DurationParameter, field, wordsIn } from '../../parts.ts';
+import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { DurationParameter, field, wordsIn } from '../../parts.ts';
 import {
   buildIndexesCancellable,
   dropIndexes,
@@ -24,7 +26,7 @@ import {
   formatMongoshCommand,
   readyIndexes,
 } from '../indexes.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { checkNoIndexBuilds, checkVotingMembersUp } from '../reindex/checks.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import { COMMIT_QUORUM_WAIT_MS } from '../watch-build.ts';
@@ -65,7 +67,7 @@ export const mongoCreateIndexRunbook = defineRunbook({
   effect: 'write',
   intends: () => ['changes-collections'],
   collections: ({ database, collection }: CreateData) => [`${database}.${collection}`],
-  texts: wordsIn(import.meta.dirname, '..', '../reindex'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../reindex'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },
     { ...field('keys', 'text'), required: true },
@@ -131,7 +133,7 @@ export const mongoCreateIndexRunbook = defineRunbook({
       );
       return matches.some(({ index, differences }) => index.name === spec.name && differences.length === 0);
     };
-    const expired = check('expired', (context) => checkTtlIndexDeletions(context, data));
+    const expired = check<RunbookContext>('expired', (context) => checkTtlIndexDeletions(context, data));
     const isBuilt: Step = {
       kind: 'verify',
       id: 'there',
@@ -152,7 +154,9 @@ export const mongoCreateIndexRunbook = defineRunbook({
       majorityWriteCheck(),
       ...(data.isAlone ? [] : [check('members', checkVotingMembersUp)]),
       check('builds', (context) => checkNoIndexBuilds(context, data)),
-      ...(spec['unique'] === true ? [check('duplicates', (context) => noDuplicates(context, data))] : []),
+      ...(spec['unique'] === true
+        ? [check<RunbookContext>('duplicates', (context) => noDuplicates(context, data))]
+        : []),
       ...(spec['expireAfterSeconds'] === undefined ? [] : [expired]),
       {
         kind: 'act',

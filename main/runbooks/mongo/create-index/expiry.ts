@@ -4,7 +4,8 @@ import type { Document } from 'mongodb';
 import { textsOf } from '../../../../shared/text.ts';
 import type { LiveIndex } from '../../../servers/mongo/queries/live-index.ts';
 import { documentEntries } from '../../../servers/mongo/values/documents.ts';
-import type { ActStep, PlanDraft, Reading, RunbookContext } from '../../engine/runbook.ts';
+import type { ActStep, RunbookContext } from '../../engine/runbook.ts';
+import type { PlanDraft, Reading } from '../../../steps/step.ts';
 import {
   mongoCollectionHandle,
   queryCaughtUpSecondary,
@@ -15,7 +16,7 @@ import {
   type Namespace,
 } from '../indexes.ts';
 import type { IndexSpec } from '../reindex/shield.ts';
-import { mongoNowMs } from '../../readings/mongo-command.ts';
+import { mongoNowMs } from '../../../steps/mongo-command.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();

@@ -15,7 +15,7 @@ import {
   type MongoUserAccount,
   type MongoRole,
 } from '../accounts/accounts.ts';
-import { majorityWriteCheck, mongoPrivilegesCheck } from '../primary.ts';
+import { majorityWriteCheck, mongoPrivilegesCheck } from '../../../steps/mongo-primary.ts';
 import type en from './en.json';
 import type accountsEn from '../accounts/en.json';
 
@@ -39,7 +39,7 @@ export const mongoCreateUsersRunbook = defineRunbook({
   id: 'mongo.create-users',
   area: 'mongo',
   effect: 'write',
-  texts: wordsIn(import.meta.dirname, '..', '../accounts'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../accounts'),
   fields: [
     { ...field('database', 'text', false), required: true },
     field('prefix', 'text'),

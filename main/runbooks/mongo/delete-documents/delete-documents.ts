@@ -6,7 +6,8 @@ import { appError } from '../../../kit/app-error.ts';
 import { documentFromBase64, rawBsonDocument, documentToBase64 } from '../../../servers/mongo/values/documents.ts';
 import { documentVersionHash } from '../../../servers/mongo/values/edits.ts';
 import { formatMongoshIndented, formatMongosh } from '../../../servers/mongo/values/print.ts';
-import { defineRunbook, type ActStep, type PlanDraft, type Step } from '../../engine/runbook.ts';
+import { defineRunbook, type ActStep, type Step } from '../../engine/runbook.ts';
+import type { PlanDraft } from '../../../steps/step.ts';
 import {
   findDocumentById,
   rawDocumentId,
@@ -24,9 +25,10 @@ import {
   type DocumentSelection,
 } from '../../data-edits/matching-documents.ts';
 import { expectedVersionField, plannedValueChange } from '../../data-edits/parts.ts';
-import { field, journalledAct, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { journalledAct } from '../../../steps/make-steps.ts';
 import type { Namespace } from '../indexes.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type en from './en.json';
 import type dataEditsEn from '../../data-edits/en.json';
@@ -44,7 +46,7 @@ export const mongoDeleteDocumentsRunbook = defineRunbook({
   id: 'mongo.delete-documents',
   effect: 'destroy',
   intends: () => ['changes-collections', 'removes-documents'],
-  texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
   fields: [namespaceField, field('filter', 'text'), field('id', 'text'), expectedVersionField],
   parameters: z.strictObject({
     namespace: z.string(),

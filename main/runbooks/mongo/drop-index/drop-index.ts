@@ -8,7 +8,8 @@ import { parseLiveIndex, type LiveIndex } from '../../../servers/mongo/queries/l
 import { withExplicitCollation, defaultCollationIn } from '../../../servers/mongo/queries/same-index.ts';
 import { formatMongosh } from '../../../servers/mongo/values/print.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { check, choiceField, field, wordsIn } from '../../parts.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { choiceField, field, wordsIn } from '../../parts.ts';
 import {
   dropIndexes,
   listIndexes,
@@ -18,11 +19,11 @@ import {
   serialiseIndexSpec,
   type Namespace,
 } from '../indexes.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type { IndexSpec } from '../reindex/shield.ts';
 import { indexHiddenSinceMs, slowCollectionScansSince } from './watched.ts';
-import { mongoNowMs } from '../../readings/mongo-command.ts';
+import { mongoNowMs } from '../../../steps/mongo-command.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -43,7 +44,7 @@ export const mongoDropIndexRunbook = defineRunbook({
   effect: 'write',
   intends: () => ['changes-collections'],
   collections: ({ database, collection }: DropData) => [`${database}.${collection}`],
-  texts: wordsIn(import.meta.dirname, '..'),
+  texts: wordsIn(import.meta.dirname, '../../../steps'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },
     { ...field('index', 'text', false), required: true },
@@ -101,7 +102,7 @@ export const mongoDropIndexRunbook = defineRunbook({
   },
   steps: (data: DropData): readonly Step[] => [
     majorityWriteCheck(),
-    ...(data.action === 'drop' ? [check('hidden', (context) => wasWatched(context, data))] : []),
+    ...(data.action === 'drop' ? [check<RunbookContext>('hidden', (context) => wasWatched(context, data))] : []),
     {
       kind: 'act',
       id: data.action,

@@ -2,7 +2,7 @@
 
 import type { MongoClient } from 'mongodb';
 import { readSlowLog } from '../../../servers/mongo/queries/slow-log.ts';
-import { mongoOf, mongoReading } from '../../readings/shared-reading.ts';
+import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 import type { Namespace } from '../indexes.ts';
 

@@ -34,7 +34,7 @@ import {
 import { expectedVersionField, plannedValueChange } from '../../data-edits/parts.ts';
 import { field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import { documentEditFromFields, documentEditFromText, type DocumentEdit } from './changes.ts';
 import type en from './en.json';
@@ -59,7 +59,7 @@ export const mongoEditDocumentRunbook = defineRunbook({
   ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.edit-document',
   effect: 'write',
-  texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
   fields: [
     namespaceField,
     { ...field('id', 'text'), required: true },

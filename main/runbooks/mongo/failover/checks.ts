@@ -4,11 +4,12 @@ import { MAX_FAILOVER_LAG_MS } from '../../../../shared/readings/reading.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { findMember, toMemberName } from '../../../servers/mongo/member-name.ts';
 import type { MongoReading } from '../../../servers/mongo/mongo-access.ts';
-import { mongoReading } from '../../readings/shared-reading.ts';
-import type { CheckStep, Reading, RunbookContext } from '../../engine/runbook.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
+import type { CheckStep, RunbookContext } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
 import { checkStepsByName, majorityOf } from '../../parts.ts';
 import { electableSecondaries, canBecomePrimary, memberLagMs, type StepDownPlanData } from './plan.ts';
-import { mongoNowMs } from '../../readings/mongo-command.ts';
+import { mongoNowMs } from '../../../steps/mongo-command.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();

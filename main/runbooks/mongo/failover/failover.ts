@@ -5,7 +5,7 @@ import type { Document } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
-import { runMemberCommand } from '../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../../steps/mongo-command.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
 import { field, majorityOf, wordsIn } from '../../parts.ts';
 import { recordStepDurationMs } from '../../write-probe.ts';

@@ -6,8 +6,9 @@ import { isElectable, mongoFigure, type MongoMember } from '../../../../shared/m
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import { findMember, toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import type { MongoReading } from '../../../servers/mongo/mongo-access.ts';
-import { mongoReading } from '../../readings/shared-reading.ts';
-import type { PlanDraft, RunbookContext } from '../../engine/runbook.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
+import type { PlanDraft } from '../../../steps/step.ts';
+import type { RunbookContext } from '../../engine/runbook.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type en from './en.json';
 

@@ -3,7 +3,7 @@
 
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
 import { MARSAD_DATABASE } from '../../../servers/mongo/mongo-access.ts';
-import { runMemberCommand } from '../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../../steps/mongo-command.ts';
 import type { StepContext } from '../../engine/runbook.ts';
 import { startWriteProbe, type WriteProbe } from '../../write-probe.ts';
 

@@ -7,17 +7,13 @@ import { z } from 'zod';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
-import { runMemberCommand } from '../../readings/mongo-command.ts';
-import { mongoOf } from '../../readings/shared-reading.ts';
-import {
-  defineRunbook,
-  type CheckStep,
-  type Reading,
-  type RunbookContext,
-  type Step,
-  type PlanDraft,
-} from '../../engine/runbook.ts';
-import { check, field, majorityOf, formatUtcTime, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { runMemberCommand } from '../../../steps/mongo-command.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
+import { defineRunbook, type CheckStep, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { Reading, PlanDraft } from '../../../steps/step.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { field, majorityOf, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { formatUtcTime } from '../../../../shared/backups/moment.ts';
 import {
   hasCommitInCurrentTerm,
   type ReplicaSetConfiguration,
@@ -62,7 +58,7 @@ export const mongoForceReconfigureRunbook = defineRunbook({
   effect: 'destroy',
   intends: () => ['reduces-redundancy'],
   bringsPrimary: true,
-  texts: wordsIn(import.meta.dirname, '..', '../members'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../members'),
   fields: [field('typed', 'text'), { ...field('hosts', 'text'), rare: true }],
   parameters: z.strictObject({
     typed: z.string().max(100).default(''),

@@ -20,7 +20,7 @@ import { namespaceField, COLLECTION_RUNBOOK_DEFAULTS, plannedMongoshCommand } fr
 import { nonIdempotentStep } from '../../data-edits/parts.ts';
 import { choiceField, field, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace } from '../reindex/plan.ts';
 import { insertImportRows } from './insert-rows.ts';
 import { previewImportFile } from './preview.ts';
@@ -54,7 +54,7 @@ export const mongoImportRunbook = defineRunbook({
   ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.import',
   effect: 'write',
-  texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
   fields: [
     { ...namespaceField, kind: 'text' }, // it may be a new one
     { ...field('file', 'text'), required: true },

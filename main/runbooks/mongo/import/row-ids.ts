@@ -7,7 +7,7 @@ import { BsonWriter } from '../../../servers/mongo/import/bson-writer.ts';
 import { readRawCursorDocuments } from '../../../servers/mongo/raw/raw-batches.ts';
 import { BSONType, parseBsonElements, rawBsonValue } from '../../../servers/mongo/values/documents.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
-import { mongoOf } from '../../readings/shared-reading.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
 import { withNamespaceErrors, type Namespace } from '../indexes.ts';
 
 const ID_NAME = Buffer.from('_id\0');

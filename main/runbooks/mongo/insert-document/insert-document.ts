@@ -24,7 +24,7 @@ import {
 import { plannedValueChange } from '../../data-edits/parts.ts';
 import { field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type en from './en.json';
 
@@ -40,7 +40,7 @@ export const mongoInsertDocumentRunbook = defineRunbook({
   ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.insert-document',
   effect: 'write',
-  texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
   fields: [namespaceField, { ...field('document', 'text'), required: true }],
   parameters: z.strictObject({ namespace: z.string(), document: z.string().max(MAX_DOCUMENT_TEXT_LENGTH) }),
   async plan(context, { namespace: name, document }) {

@@ -4,11 +4,11 @@
 import { z } from 'zod';
 import { textsOf } from '../../../../shared/text.ts';
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
-import { runMemberCommand } from '../../readings/mongo-command.ts';
-import { namedMemberOrPrimary, runningOperations, type RunningOperation } from '../../readings/mongo-operations.ts';
+import { runMemberCommand } from '../../../steps/mongo-command.ts';
+import { namedMemberOrPrimary, runningOperations, type RunningOperation } from '../../../steps/mongo-operations.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 import type en from './en.json';
@@ -30,7 +30,7 @@ export const mongoKillOperationRunbook = defineRunbook({
   id: 'mongo.kill-operation',
   area: 'mongo',
   effect: 'write',
-  texts: wordsIn(import.meta.dirname, '..'),
+  texts: wordsIn(import.meta.dirname, '../../../steps'),
   fields: [{ ...field('opid', 'text'), required: true }, field('member', 'mongo-member')],
   parameters: z.strictObject({
     opid: z

@@ -5,9 +5,10 @@ import { z } from 'zod';
 import { textsOf } from '../../../../shared/text.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { MARSAD_DATABASE } from '../../../servers/mongo/mongo-access.ts';
-import { mongoOf, mongoReading } from '../../readings/shared-reading.ts';
+import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
-import { journalledAct, wordsIn } from '../../parts.ts';
+import { journalledAct } from '../../../steps/make-steps.ts';
+import { wordsIn } from '../../parts.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();

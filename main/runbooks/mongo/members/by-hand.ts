@@ -9,9 +9,10 @@ import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import type { MongoReading } from '../../../servers/mongo/mongo-access.ts';
-import { runMemberCommand, nullIfDenied } from '../../readings/mongo-command.ts';
-import { mongoReading } from '../../readings/shared-reading.ts';
-import type { Reading, RunbookContext, Step, VerifyStep } from '../../engine/runbook.ts';
+import { runMemberCommand, nullIfDenied } from '../../../steps/mongo-command.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
+import type { Reading } from '../../../steps/step.ts';
+import type { RunbookContext, Step, VerifyStep } from '../../engine/runbook.ts';
 import { majorityOf } from '../../parts.ts';
 import {
   automatedRestartStep,

@@ -6,7 +6,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMongoError } from '../../../servers/mongo/errors.ts';
-import { mongoOf } from '../../readings/shared-reading.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
 import type { RunbookContext, StepContext, VerifyStep } from '../../engine/runbook.ts';
 import type en from './en.json';
 

@@ -1,7 +1,7 @@
 // Where a member keeps its files, by its own word.
 
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
-import { runMemberCommand } from '../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../../steps/mongo-command.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 
 /** What mongod takes when no `dbPath` is set, as in the official image. */

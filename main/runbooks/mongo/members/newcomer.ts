@@ -6,8 +6,9 @@ import { AppError } from '../../../../shared/errors.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { toMongoError } from '../../../servers/mongo/errors.ts';
 import { newServerKey } from '../../../servers/mongo/mongo-access.ts';
-import { mongoOf } from '../../readings/shared-reading.ts';
-import type { Reading, RunbookContext } from '../../engine/runbook.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
+import type { Reading } from '../../../steps/step.ts';
+import type { RunbookContext } from '../../engine/runbook.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();

@@ -6,9 +6,11 @@ import { mongoFigure, memberFailoverBlocker } from '../../../../shared/model/mon
 import { majorityWriteRequirement, type WriteConcernRequirement } from '../../../../shared/readings/write-concern.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { mongoOf, mongoReading } from '../../readings/shared-reading.ts';
-import type { CheckStep, Reading } from '../../engine/runbook.ts';
-import { check, majorityOf } from '../../parts.ts';
+import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
+import type { CheckStep } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { majorityOf } from '../../parts.ts';
 import {
   hasCommitInCurrentTerm,
   readReplicaSetConfiguration,

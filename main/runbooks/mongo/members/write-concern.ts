@@ -15,9 +15,10 @@ import { describeUnmetWriteConcern } from '../../../../shared/texts/say-server.t
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
 import type { MongoReading } from '../../../servers/mongo/mongo-access.ts';
 import { parseWriteConcernModes } from '../../../servers/mongo/reading/set-status.ts';
-import { mongoReading } from '../../readings/shared-reading.ts';
-import type { CheckStep, Reading } from '../../engine/runbook.ts';
-import { check } from '../../parts.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
+import type { CheckStep } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check } from '../../../steps/make-steps.ts';
 import {
   secondaryDelaySeconds,
   readReplicaSetConfiguration,

@@ -5,7 +5,7 @@ import { textsOf } from '../../../../shared/text.ts';
 import type { ActStep, RunbookContext } from '../../engine/runbook.ts';
 import { isWriteConcernTimeout } from '../../../servers/mongo/errors.ts';
 import { stepCompletionVerdict } from '../../parts.ts';
-import { withPrimaryClient } from '../primary.ts';
+import { withPrimaryClient } from '../../../steps/mongo-primary.ts';
 import type { ReplicaSetConfiguration } from './configuration.ts';
 import { replicaSetQuorum } from './votes.ts';
 import type en from './en.json';

@@ -5,11 +5,12 @@ import { z } from 'zod';
 import type { PlannedCommand } from '../../../../shared/model/run.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
-import { runMemberCommand } from '../../readings/mongo-command.ts';
-import { namedMemberOrPrimary, profilerStates, type ProfilerState } from '../../readings/mongo-operations.ts';
+import { runMemberCommand } from '../../../steps/mongo-command.ts';
+import { namedMemberOrPrimary, profilerStates, type ProfilerState } from '../../../steps/mongo-operations.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step, type VerifyStep } from '../../engine/runbook.ts';
-import { choiceField, field, journalledAct, wordsIn } from '../../parts.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { choiceField, field, wordsIn } from '../../parts.ts';
+import { journalledAct } from '../../../steps/make-steps.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import { parseDuration } from '../../../../shared/input/numbers.ts';
@@ -44,7 +45,7 @@ export const mongoProfilerRunbook = defineRunbook({
   area: 'mongo',
   effect: 'write',
   intends: () => ['removes-documents'],
-  texts: wordsIn(import.meta.dirname, '..'),
+  texts: wordsIn(import.meta.dirname, '../../../steps'),
   fields: [
     choiceField('level', 'slow', LEVELS, { hasHelp: false, words: 'field.level' }),
     { ...field('slowMs', 'number', false), initial: '100' },

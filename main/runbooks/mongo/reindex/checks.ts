@@ -1,10 +1,11 @@
 // The preconditions of a reindex, each a live reading and the reason it blocks.
 
 import { textsOf } from '../../../../shared/text.ts';
-import { mongoOf, mongoReading } from '../../readings/shared-reading.ts';
-import type { CheckStep, Reading, RunbookContext } from '../../engine/runbook.ts';
+import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
+import type { CheckStep, RunbookContext } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
 import { checkStepsByName } from '../../parts.ts';
-import { memberWithLeastFreeDisk } from '../primary.ts';
+import { memberWithLeastFreeDisk } from '../../../steps/mongo-primary.ts';
 import { mongoDatabaseHandle, listIndexes, withNamespaceErrors, type Namespace } from '../indexes.ts';
 import {
   unavailableVoters,

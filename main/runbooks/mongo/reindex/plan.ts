@@ -5,8 +5,9 @@ import { z } from 'zod';
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import { SYSTEM_DATABASES } from '../../../servers/mongo/mongo-access.ts';
-import { mongoReading } from '../../readings/shared-reading.ts';
-import type { PlanDraft, RunbookContext } from '../../engine/runbook.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
+import type { PlanDraft } from '../../../steps/step.ts';
+import type { RunbookContext } from '../../engine/runbook.ts';
 import {
   mongoDatabaseHandle,
   isSameIndexSpec,

@@ -37,7 +37,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { formatMongosh } from '../../../servers/mongo/values/print.ts';
 import { withExplicitCollation } from '../../../servers/mongo/queries/same-index.ts';
 import { isRefused } from '../../../servers/mongo/errors.ts';
-import { mongoOf } from '../../readings/shared-reading.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type en from './en.json';
 

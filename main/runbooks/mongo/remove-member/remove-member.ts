@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { findMember, toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
-import { mongoReading } from '../../readings/shared-reading.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
 import { field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import {
@@ -44,7 +44,7 @@ export const mongoRemoveMemberRunbook = defineRunbook({
   effect: 'write',
   intends: () => ['reduces-redundancy'],
   needsNoMajority: true,
-  texts: wordsIn(import.meta.dirname, '..', '../members'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../members'),
   fields: [{ ...field('member', 'mongo-member', false), required: true }],
   parameters: z.strictObject({ member: z.string().min(1) }),
   async plan(context, parameters) {

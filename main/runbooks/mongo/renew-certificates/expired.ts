@@ -5,9 +5,10 @@ import { AppError } from '../../../../shared/errors.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import { newServerKey } from '../../../servers/mongo/mongo-access.ts';
-import { mongoOf, mongoReading } from '../../readings/shared-reading.ts';
-import type { PlanDraft, RunbookContext, Step, VerifyStep } from '../../engine/runbook.ts';
-import { formatUtcTime } from '../../parts.ts';
+import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
+import type { PlanDraft } from '../../../steps/step.ts';
+import type { RunbookContext, Step, VerifyStep } from '../../engine/runbook.ts';
+import { formatUtcTime } from '../../../../shared/backups/moment.ts';
 import type en from './en.json';
 import type membersEn from '../members/en.json';
 

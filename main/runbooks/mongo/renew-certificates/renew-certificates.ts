@@ -5,17 +5,13 @@ import { z } from 'zod';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
-import { runMemberCommand } from '../../readings/mongo-command.ts';
-import { mongoOf, mongoReading } from '../../readings/shared-reading.ts';
-import {
-  defineRunbook,
-  type PlanDraft,
-  type RunbookContext,
-  type Step,
-  type StepContext,
-} from '../../engine/runbook.ts';
-import { formatUtcTime, stepCompletionVerdict, wordsIn } from '../../parts.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { runMemberCommand } from '../../../steps/mongo-command.ts';
+import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
+import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
+import type { PlanDraft } from '../../../steps/step.ts';
+import { formatUtcTime } from '../../../../shared/backups/moment.ts';
+import { stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import {
   membersWithExpiredCerts,
   planExpiredCertRenewal,
@@ -45,7 +41,7 @@ export const renewMongoCertsRunbook = defineRunbook({
   area: 'mongo',
   effect: 'write',
   guided: true,
-  texts: wordsIn(import.meta.dirname, '..', '../members'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../members'),
   fields: [],
   parameters: z.strictObject({}),
   holds: (data: RenewData) => ('expired' in data ? [] : ['mongo']),

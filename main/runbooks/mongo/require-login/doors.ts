@@ -5,8 +5,8 @@ import { AppError } from '../../../../shared/errors.ts';
 import { toMongoError } from '../../../servers/mongo/errors.ts';
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
 import { newServerKey } from '../../../servers/mongo/mongo-access.ts';
-import { runMemberCommand } from '../../readings/mongo-command.ts';
-import { mongoOf } from '../../readings/shared-reading.ts';
+import { runMemberCommand } from '../../../steps/mongo-command.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 
 /** `both`: it takes logins, and strangers as well. `unknown`: it does not answer. */

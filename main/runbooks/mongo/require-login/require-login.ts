@@ -10,9 +10,10 @@ import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { someOf, inBothLanguages, say, textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
-import { mongoReading } from '../../readings/shared-reading.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { check, choiceField, journalledAct, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { choiceField, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
   createMongoUser,
   mongoUserExists,
@@ -24,7 +25,7 @@ import {
   type MongoUserAccount,
 } from '../accounts/accounts.ts';
 import { memberRestartSteps, memberRestartOrder, rollingRestartSteps, type MemberRestart } from '../members/by-hand.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import {
   planMemberSecurityChanges,
   mongodSecurityConfigLines,
@@ -61,7 +62,7 @@ const ADMINISTRATOR: MongoUserAccount = {
   roles: [{ role: 'root', db: 'admin' }],
 };
 const keyName = (set: string): string => `key of ${set}`;
-const WORDS = wordsIn(import.meta.dirname, '../failover', '..', '../accounts', '../members');
+const WORDS = wordsIn(import.meta.dirname, '../failover', '../../../steps', '../accounts', '../members');
 
 export const mongoRequireLoginRunbook = defineRunbook({
   id: 'mongo.require-login',

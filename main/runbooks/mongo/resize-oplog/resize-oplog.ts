@@ -6,11 +6,12 @@ import { z } from 'zod';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { findMember, toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
-import { runMemberCommand } from '../../readings/mongo-command.ts';
-import { mongoReading } from '../../readings/shared-reading.ts';
+import { runMemberCommand } from '../../../steps/mongo-command.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { check, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
-import { memberWithLeastFreeDisk } from '../primary.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { memberWithLeastFreeDisk } from '../../../steps/mongo-primary.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import type en from './en.json';
 

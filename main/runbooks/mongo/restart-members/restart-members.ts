@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { findMember } from '../../../servers/mongo/member-name.ts';
-import { mongoReading } from '../../readings/shared-reading.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
 import { RestartMethod, RESTART_METHOD_FIELD, planAutomatedRestarts } from '../../restarts/own-restart.ts';
@@ -13,7 +13,7 @@ import { readMongoProcessInfo } from '../../restarts/server-facts.ts';
 import { readMemberDbPath } from '../members/data-folder.ts';
 import { memberRestartSteps, memberRestartOrder, rollingRestartSteps, type MemberRestart } from '../members/by-hand.ts';
 import { memberStopWarnings } from '../members/write-concern.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { mongoUpgradeCheck, verifyMemberVersionStep } from './upgrade.ts';
 import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 import type en from './en.json';
@@ -36,7 +36,7 @@ export const mongoRestartMembersRunbook = defineRunbook({
   effect: 'write',
   needsNoMajority: true,
   guided: true,
-  texts: wordsIn(import.meta.dirname, '../failover', '..', '../members', '../../restarts'),
+  texts: wordsIn(import.meta.dirname, '../failover', '../../../steps', '../members', '../../restarts'),
   fields: [field('members', 'list'), field('version', 'text'), RESTART_METHOD_FIELD],
   parameters: z.strictObject({
     members: z.string().default(''),

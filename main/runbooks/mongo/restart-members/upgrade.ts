@@ -3,11 +3,12 @@
 
 import { textsOf } from '../../../../shared/text.ts';
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
-import { runMemberCommand } from '../../readings/mongo-command.ts';
-import { requireMongoPrimary } from '../../readings/mongo-operations.ts';
-import { mongoReading } from '../../readings/shared-reading.ts';
-import type { CheckStep, Reading, VerifyStep } from '../../engine/runbook.ts';
-import { check } from '../../parts.ts';
+import { runMemberCommand } from '../../../steps/mongo-command.ts';
+import { requireMongoPrimary } from '../../../steps/mongo-operations.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
+import type { CheckStep, VerifyStep } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check } from '../../../steps/make-steps.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();

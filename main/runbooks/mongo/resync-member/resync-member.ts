@@ -6,10 +6,12 @@ import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { PRE_RESYNC_FOLDER_PREFIX } from '../../../servers/machines/data-folder.ts';
 import { findMember, toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
-import { runMemberCommand, nullIfDenied } from '../../readings/mongo-command.ts';
-import { mongoReading } from '../../readings/shared-reading.ts';
-import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { check, field, wordsIn } from '../../parts.ts';
+import { runMemberCommand, nullIfDenied } from '../../../steps/mongo-command.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
+import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { field, wordsIn } from '../../parts.ts';
 import { RestartMethod, RESTART_METHOD_FIELD, planAutomatedRestarts } from '../../restarts/own-restart.ts';
 import { readMongoProcessInfo } from '../../restarts/server-facts.ts';
 import { readMemberDbPath } from '../members/data-folder.ts';
@@ -33,7 +35,7 @@ export const mongoResyncMemberRunbook = defineRunbook({
   effect: 'write',
   needsNoMajority: true,
   guided: true,
-  texts: wordsIn(import.meta.dirname, '..', '../members', '../../restarts'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../members', '../../restarts'),
   fields: [{ ...field('member', 'mongo-member', false), required: true }, RESTART_METHOD_FIELD],
   parameters: z.strictObject({ member: z.string().min(1), by: RestartMethod }),
   async plan(context, { member: wanted, by }) {

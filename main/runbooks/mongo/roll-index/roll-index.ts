@@ -8,14 +8,15 @@ import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import { formatIndexKey, listLiveIndexes, parseLiveIndex } from '../../../servers/mongo/queries/live-index.ts';
 import { findIndexMatches, withEffectiveCollation } from '../../../servers/mongo/queries/same-index.ts';
-import { mongoOf, mongoReading } from '../../readings/shared-reading.ts';
+import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step, type VerifyStep } from '../../engine/runbook.ts';
-import { check, field, wordsIn } from '../../parts.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { field, wordsIn } from '../../parts.ts';
 import { parseIndexSpec } from '../create-index/definition.ts';
 import { formatMongoshCommand, readyIndexes, deserialiseIndexSpec, serialiseIndexSpec } from '../indexes.ts';
 import { memberRestartSteps, memberRestartOrder, rollingRestartSteps, type MemberRestart } from '../members/by-hand.ts';
 import { downtimeWriteConcernCheck, memberStopWarnings } from '../members/write-concern.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type en from './en.json';
 import type createIndexEn from '../create-index/en.json';
@@ -40,7 +41,7 @@ export const rollingIndexBuildRunbook = defineRunbook({
   collections: ({ database, collection }: RollData) => [`${database}.${collection}`],
   needsNoMajority: true,
   guided: true,
-  texts: wordsIn(import.meta.dirname, '../failover', '..', '../members', '../create-index'),
+  texts: wordsIn(import.meta.dirname, '../failover', '../../../steps', '../members', '../create-index'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },
     { ...field('keys', 'text'), required: true },

@@ -17,7 +17,7 @@ import {
   undoCreateMongoUser,
   type MongoUserAccount,
 } from '../accounts/accounts.ts';
-import { majorityWriteCheck, mongoPrivilegesCheck } from '../primary.ts';
+import { majorityWriteCheck, mongoPrivilegesCheck } from '../../../steps/mongo-primary.ts';
 import type en from './en.json';
 import type accountsEn from '../accounts/en.json';
 
@@ -37,7 +37,7 @@ export const mongoRotatePasswordRunbook = defineRunbook({
   area: 'mongo',
   effect: 'write',
   intends: () => ['changes-settings'],
-  texts: wordsIn(import.meta.dirname, '..', '../accounts'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../accounts'),
   fields: [{ ...field('user', 'text', false), required: true }],
   parameters: z.strictObject({ user: z.string().min(1).max(200) }),
   async plan(context, { user }) {

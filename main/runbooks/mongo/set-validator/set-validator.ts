@@ -16,9 +16,11 @@ import {
 } from '../../../servers/mongo/values/documents.ts';
 import { parseDocumentFields } from '../../../servers/mongo/values/parse.ts';
 import { formatMongosh } from '../../../servers/mongo/values/print.ts';
-import { mongoOf } from '../../readings/shared-reading.ts';
-import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { check, choiceField, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
+import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { choiceField, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
   mongoCollectionHandle,
   queryCaughtUpSecondary,
@@ -26,7 +28,7 @@ import {
   runMongoCommand,
   type Namespace,
 } from '../indexes.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type en from './en.json';
 
@@ -56,7 +58,7 @@ export const mongoSetValidatorRunbook = defineRunbook({
   effect: 'write',
   intends: () => ['changes-collections', 'changes-settings'],
   collections: ({ database, collection }: ValidatorData) => [`${database}.${collection}`],
-  texts: wordsIn(import.meta.dirname, '..'),
+  texts: wordsIn(import.meta.dirname, '../../../steps'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },
     field('validator', 'text'),

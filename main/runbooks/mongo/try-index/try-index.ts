@@ -11,9 +11,10 @@ import { winningPlanStages } from '../../../servers/mongo/queries/plan-stages.ts
 import { withExplicitCollation, defaultCollationIn } from '../../../servers/mongo/queries/same-index.ts';
 import { fillQueryShape, parseQueryShape } from '../../../servers/mongo/queries/typed-shape.ts';
 import { decodeDocument } from '../../../servers/mongo/values/documents.ts';
-import { mongoOf } from '../../readings/shared-reading.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
-import { check, field, journalledAct, wordsIn } from '../../parts.ts';
+import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { field, wordsIn } from '../../parts.ts';
 import { compareWithExistingIndexes, parseIndexSpec } from '../create-index/definition.ts';
 import { readyIndexes, type Namespace } from '../indexes.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';

@@ -3,10 +3,12 @@
 import { z } from 'zod';
 import { textsOf } from '../../../../shared/text.ts';
 import { findMember, toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
-import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { check, choiceField, field, journalledAct, wordsIn } from '../../parts.ts';
-import { runMemberCommand } from '../../readings/mongo-command.ts';
-import { mongoReading } from '../../readings/shared-reading.ts';
+import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { choiceField, field, wordsIn } from '../../parts.ts';
+import { runMemberCommand } from '../../../steps/mongo-command.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
 import { COUNTED_BLOCKS, MEMBER_BLOCKS, nextUnblockCommand, type MemberBlock } from './blocks.ts';
 import type en from './en.json';
 

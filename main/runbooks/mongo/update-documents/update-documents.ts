@@ -29,7 +29,7 @@ import {
 import { nonIdempotentStep } from '../../data-edits/parts.ts';
 import { field, wordsIn } from '../../parts.ts';
 import { mongoCollectionHandle, COLLECTION_SCAN_OPTIONS, withNamespaceErrors } from '../indexes.ts';
-import { majorityWriteCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import {
   canPreviewUpdateOperator,
@@ -54,7 +54,7 @@ export const mongoUpdateDocumentsRunbook = defineRunbook({
   ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.update-documents',
   effect: 'destroy',
-  texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
   fields: [
     namespaceField,
     { ...field('filter', 'text'), required: true },

@@ -8,9 +8,10 @@ import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { findMember, toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import type { MongoReading } from '../../../servers/mongo/mongo-access.ts';
-import { mongoOf, mongoReading } from '../../readings/shared-reading.ts';
+import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import { check, choiceField, field, wordsIn } from '../../parts.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { choiceField, field, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
 import { runLongMemberCommand } from '../long-command.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
@@ -34,7 +35,7 @@ export const mongoValidateRunbook = defineRunbook({
   id: 'mongo.validate',
   area: 'mongo',
   effect: 'write',
-  texts: wordsIn(import.meta.dirname, '..'),
+  texts: wordsIn(import.meta.dirname, '../../../steps'),
   fields: [
     { ...field('collections', 'mongo-collections'), required: true },
     field('member', 'mongo-member'),

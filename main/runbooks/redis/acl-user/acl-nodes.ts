@@ -4,7 +4,7 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { aclAllowsCommand } from '../../../servers/redis/acl/acl-rules.ts';
 import { parseAclList, type AclUser } from '../../../servers/redis/acl/acl-user.ts';
 import { readReplicationLogin, type ReplicationLogin } from '../../../servers/redis/acl/node-logins.ts';

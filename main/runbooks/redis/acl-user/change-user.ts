@@ -4,7 +4,7 @@
 import { AppError } from '../../../../shared/errors.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { aclSetUserCommand, parseAclList, type AclUser } from '../../../servers/redis/acl/acl-user.ts';
 import type { StepContext } from '../../engine/runbook.ts';
 import { readNodeAclStates } from './acl-nodes.ts';

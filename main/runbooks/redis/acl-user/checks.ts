@@ -4,9 +4,10 @@ import { AppError } from '../../../../shared/errors.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { aclPasswordHash, type AclUser } from '../../../servers/redis/acl/acl-user.ts';
 import { isReplicationLoginValid } from '../../../servers/redis/acl/node-logins.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
-import type { CheckStep, Reading, RunbookContext, StepContext } from '../../engine/runbook.ts';
-import { check } from '../../parts.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
+import type { CheckStep, RunbookContext, StepContext } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check } from '../../../steps/make-steps.ts';
 import { testFreshNodeLogins } from '../nodes/passwords.ts';
 import { clientsOfAclUser, readNodeAclStates, unresponsiveNodes, type NodeAclState } from './acl-nodes.ts';
 import { desiredAclUserByNode, aclChangeClientImpact, type AclUserPlanData } from './plan.ts';
@@ -25,7 +26,11 @@ export function aclChecks(data: AclUserPlanData): readonly CheckStep[] {
     check('replication', async (context) => staysLinked(data, await readNodeAclStates(context))),
     check('marsad', async (context) => staysSignedIn(context, data, await readNodeAclStates(context))),
     ...(data.change === 'retire'
-      ? [check('clients', async (context) => hasOtherPassword(context, data, await readNodeAclStates(context)))]
+      ? [
+          check<RunbookContext>('clients', async (context) =>
+            hasOtherPassword(context, data, await readNodeAclStates(context)),
+          ),
+        ]
       : []),
     aclChangeClientImpact.check(data),
   ];

@@ -8,7 +8,8 @@ import { splitAclRules } from '../../../servers/redis/acl/acl-rules.ts';
 import type { AclUser } from '../../../servers/redis/acl/acl-user.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { findNode } from '../failover/plan.ts';
-import type { PlanDraft, RunbookContext } from '../../engine/runbook.ts';
+import type { PlanDraft } from '../../../steps/step.ts';
+import type { RunbookContext } from '../../engine/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { clientsOfAclUser, readNodeAclStates, type NodeAclState } from './acl-nodes.ts';
 import { isForbiddenAclRule, desiredAclUser, type AclUserChange } from './target.ts';
@@ -16,7 +17,7 @@ import { harmfulFinding, ClientImpactPolicy, warningFinding, type WithClientImpa
 import { aclUsersLosingAccess } from '../parity/compare-access.ts';
 import { readNodeConfigSnapshot } from '../parity/node-traits.ts';
 import { defineClientImpactCheck } from '../parity/parity.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();

@@ -2,19 +2,26 @@
 // primary: a replica cannot follow whom it has not heard of.
 
 import { textsOf } from '../../../../shared/text.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { numericInfoField, parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { check, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import { slotOwners } from '../failover/plan.ts';
 import { verifyReplicasSyncedStep, clusterReplicateStep, verifyNodeListedStep } from '../nodes/following.ts';
-import { meetNodes, liveClusterNodes, nodeIdOf, findUnmetNodePairs, type ServerName } from '../nodes/meeting.ts';
+import {
+  meetNodes,
+  liveClusterNodes,
+  nodeIdOf,
+  findUnmetNodePairs,
+  type ServerName,
+  checkMembershipStable,
+} from '../nodes/meeting.ts';
 import { isOlderRedisVersion, checkNodeCanJoin, readUnjoinedNode } from '../nodes/outsider.ts';
 import { checkReplicationAuth } from '../nodes/passwords.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { AddNodeParameters, planAddNode, NEW_NODE_ROLES } from './plan.ts';
-import { checkMembershipStable } from '../nodes/meeting.ts';
 import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
 import { addNodeClientImpact, copyAclUsersStep, type AddNodePlanData } from './users.ts';
 import type en from './en.json';

@@ -3,12 +3,12 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { aclAllowsCommand } from '../../../servers/redis/acl/acl-rules.ts';
 import { aclSetUserCommand, type AclUser } from '../../../servers/redis/acl/acl-user.ts';
 import { aclUserDifferences } from '../../../servers/redis/acl/user-differences.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../engine/runbook.ts';
-import { journalledAct } from '../../parts.ts';
+import { journalledAct } from '../../../steps/make-steps.ts';
 import { slotOwners } from '../failover/plan.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { warningFinding, type WithClientImpactPolicy } from '../parity/findings.ts';

@@ -15,11 +15,12 @@ import { appError } from '../../../kit/app-error.ts';
 import { guardRailWording, loadFiguresWording } from '../../../lab/load-generator/figures-wording.ts';
 import { startLoadGenerator } from '../../../lab/load-generator/generator.ts';
 import { BAD_SECONDS, exceededGuardRail, stagesParameter } from '../../../lab/load-generator/guard-rails.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
 import { createOwnTrafficMarker, OWN_TRAFFIC_MARKER_COMMAND } from '../../../servers/redis/wire/work-mark.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
-import { DurationUpToFiveMinutes, field, journalledAct, wordsIn } from '../../parts.ts';
+import { DurationUpToFiveMinutes, field, wordsIn } from '../../parts.ts';
+import { journalledAct } from '../../../steps/make-steps.ts';
 import { keyOwnersReachableCheck } from '../matching-keys/parts.ts';
 import type en from './en.json';
 

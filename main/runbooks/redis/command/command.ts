@@ -7,7 +7,7 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisOf, redisReading } from '../../readings/shared-reading.ts';
+import { redisOf, redisReading } from '../../../steps/shared-reading.ts';
 import { requireDatabase } from '../../../servers/redis/keys/databases.ts';
 import { redisCommandName } from '../../../servers/redis/guard.ts';
 import type { RedisCommand } from '../../../servers/redis/redis-access.ts';

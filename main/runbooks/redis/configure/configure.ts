@@ -2,9 +2,10 @@
 
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
-import { check, field, journalledAct, wordsIn } from '../../parts.ts';
+import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { field, wordsIn } from '../../parts.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { testFreshNodeLogins } from '../nodes/passwords.ts';
 import {

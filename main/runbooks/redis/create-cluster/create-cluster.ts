@@ -4,10 +4,12 @@ import { parseAddress } from '../../../../shared/address.ts';
 import { hasSlot, SLOT_COUNT, type SlotRange, slotsInRanges } from '../../../../shared/slots.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisOf, redisReading } from '../../readings/shared-reading.ts';
+import { redisOf, redisReading } from '../../../steps/shared-reading.ts';
 import { numericInfoField, parseInfo } from '../../../servers/redis/reading/parse-info.ts';
-import { defineRunbook, type Reading, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
-import { check, checkStep, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check, checkStep } from '../../../steps/make-steps.ts';
+import { choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import { verifyReplicasSyncedStep, clusterReplicateStep, type ReplicaAssignment } from '../nodes/following.ts';
 import { meetNodes, findUnmetNodePairs, readClusterNodesFrom, type ServerName } from '../nodes/meeting.ts';
 import { isOlderRedisVersion, checkNodeCanJoin, readUnjoinedNode } from '../nodes/outsider.ts';
@@ -48,7 +50,7 @@ export const redisCreateClusterRunbook = defineRunbook({
     );
     return [
       ...places.map(({ server }, index) =>
-        checkStep(`server-${index + 1}`, text('check.server', { server }), (context) =>
+        checkStep<RunbookContext>(`server-${index + 1}`, text('check.server', { server }), (context) =>
           checkNodeCanJoin(context, server, null),
         ),
       ),

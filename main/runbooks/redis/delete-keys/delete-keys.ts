@@ -4,7 +4,8 @@ import { z } from 'zod';
 import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import { journalledAct, wordsIn } from '../../parts.ts';
+import { journalledAct } from '../../../steps/make-steps.ts';
+import { wordsIn } from '../../parts.ts';
 import { changeMatchingKeys } from '../matching-keys/change-matching.ts';
 import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
 import {

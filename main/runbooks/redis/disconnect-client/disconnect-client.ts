@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisOf, redisReading } from '../../readings/shared-reading.ts';
+import { redisOf, redisReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
 import { findNode } from '../failover/plan.ts';

@@ -6,7 +6,7 @@ import { REDIS_KEY_TYPES } from '../../../../shared/model/data/key-types.ts';
 import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
 import type { ParameterField } from '../../../../shared/model/run.ts';
 import { textsOf } from '../../../../shared/text.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { parseKeyName } from '../../../../shared/input/key-name.ts';
 import { escapeKeyName, unescapeKeyName, keyName, printableBytes } from '../../../servers/redis/keys/key-name.ts';
 import type { RedisBufferReply, RedisCommand } from '../../../servers/redis/redis-access.ts';

@@ -1,7 +1,7 @@
 // Redis starts a replica's next election only after the retry time, even if it won the last one. A manual failover within that time pauses
 // writes for five seconds and fails. No command tells when a node was elected, so that is taken from the runs that Marsad knows.
 
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { numericInfoField, parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 import { readNodeTimeoutMs } from '../large-keys/node-timeout.ts';

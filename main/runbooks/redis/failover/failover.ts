@@ -3,7 +3,7 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
 import { choiceField, field, wordsIn } from '../../parts.ts';
 import { recordStepDurationMs } from '../../write-probe.ts';

@@ -8,7 +8,8 @@ import { countSlots, formatSlotRanges, type SlotRange } from '../../../../shared
 import { textsOf } from '../../../../shared/text.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import type { RedisNodeView, RedisReading } from '../../../servers/redis/redis-access.ts';
-import type { EarlierRun, PlanDraft, RunbookContext } from '../../engine/runbook.ts';
+import type { EarlierRun, PlanDraft } from '../../../steps/step.ts';
+import type { RunbookContext } from '../../engine/runbook.ts';
 import { majorityOf } from '../../parts.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';

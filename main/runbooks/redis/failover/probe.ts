@@ -3,7 +3,7 @@
 
 import { Redis } from 'ioredis';
 import { hasSlot, slotOfKey, type SlotRange } from '../../../../shared/slots.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import type { RedisSocketOptions } from '../../../servers/redis/redis-access.ts';
 import { redisTunnelOptions } from '../../../servers/redis/wire/open-socket.ts';
 import { OWN_TRAFFIC_MARKER_COMMAND } from '../../../servers/redis/wire/work-mark.ts';

@@ -8,10 +8,12 @@ import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import type { RedisReading } from '../../../servers/redis/redis-access.ts';
-import { defineRunbook, type PlanDraft, type Reading, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { check, field, wordsIn } from '../../parts.ts';
+import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { PlanDraft, Reading } from '../../../steps/step.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { field, wordsIn } from '../../parts.ts';
 import { findNode, isNodeConfirmedDown } from '../failover/plan.ts';
-import { checkMembershipStable } from '../nodes/meeting.ts';
+import { checkMembershipStable, type ServerName } from '../nodes/meeting.ts';
 import {
   verifyReplicasSyncedStep,
   clusterReplicateStep,
@@ -20,7 +22,6 @@ import {
   primaryWithFewestReplicas,
   requirePrimary,
 } from '../nodes/following.ts';
-import type { ServerName } from '../nodes/meeting.ts';
 import { isOlderRedisVersion, readUnjoinedNode } from '../nodes/outsider.ts';
 import {
   acceptedSideEffects,

@@ -7,18 +7,19 @@ import { slotsInRanges, SLOT_COUNT } from '../../../../shared/slots.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import type { RedisAccess, RedisNodeView } from '../../../servers/redis/redis-access.ts';
 import {
   defineRunbook,
   type ActStep,
-  type Reading,
   type RunbookContext,
   type Step,
   type StepContext,
   type VerifyStep,
 } from '../../engine/runbook.ts';
-import { check, field, runbookOffer, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check, runbookOffer } from '../../../steps/make-steps.ts';
+import { field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import { verifyNodesAgreeStep } from '../agreement/agreement.ts';
 import { isNodeConfirmedDown } from '../failover/plan.ts';
 import { nodesAtNewAddresses } from '../meet-nodes/whereabouts.ts';

@@ -6,7 +6,8 @@ import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import type { RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import { check, field, journalledAct, wordsIn, DurationParameter } from '../../parts.ts';
+import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { field, wordsIn, DurationParameter } from '../../parts.ts';
 import { changeMatchingKeys, type KeyBatchContext } from '../matching-keys/change-matching.ts';
 import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
 import {

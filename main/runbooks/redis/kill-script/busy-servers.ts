@@ -5,7 +5,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisOf, redisReading } from '../../readings/shared-reading.ts';
+import { redisOf, redisReading } from '../../../steps/shared-reading.ts';
 import { unjoinedNodeId } from '../../../servers/redis/redis-access.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';

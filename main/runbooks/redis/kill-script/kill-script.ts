@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type ActStep, type Step, type VerifyStep } from '../../engine/runbook.ts';
 import { field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';

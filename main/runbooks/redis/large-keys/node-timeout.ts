@@ -2,7 +2,7 @@
 // longer, and what they had is put back afterwards. It stands in the journal, so that the next console can do that too.
 
 import { someOf, textsOf } from '../../../../shared/text.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../engine/runbook.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type en from '../slots/en.json';

@@ -8,11 +8,11 @@ import { formatSlotRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { keyName } from '../../../servers/redis/keys/key-name.ts';
 import { compileKeyPattern, literalKeyOfPattern, keyPatternToBytes } from '../../../servers/redis/keys/key-pattern.ts';
 import type { RedisAccess, RedisCommand } from '../../../servers/redis/redis-access.ts';
-import { createMultiPartProgress } from '../../engine/progress.ts';
+import { createMultiPartProgress } from '../../../steps/progress.ts';
 import type { StepContext } from '../../engine/runbook.ts';
 import { keyOwningPrimaries, type KeySelection } from './preview.ts';
 import {

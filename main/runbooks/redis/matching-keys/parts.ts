@@ -5,7 +5,7 @@ import { z } from 'zod';
 import type { PlannedCommand } from '../../../../shared/model/run.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { databasesInUse } from '../../../servers/redis/keys/databases.ts';
 import { MAX_KEY_NAME_BYTES, printableBytes } from '../../../servers/redis/keys/key-name.ts';
 import {
@@ -15,7 +15,8 @@ import {
   type KeyPattern,
 } from '../../../servers/redis/keys/key-pattern.ts';
 import type { CheckStep, RunbookContext } from '../../engine/runbook.ts';
-import { check, field } from '../../parts.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { field } from '../../parts.ts';
 import {
   keyOwningPrimaries,
   previewMatchingKeys,

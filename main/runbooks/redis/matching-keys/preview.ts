@@ -6,7 +6,7 @@ import { isDataBearingPrimary, type RedisNode } from '../../../../shared/model/r
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { keyName } from '../../../servers/redis/keys/key-name.ts';
 import { compileKeyPattern, literalKeyOfPattern, type KeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
 import { KeyTally } from '../../../servers/redis/keys/key-tally.ts';

@@ -8,17 +8,11 @@ import { isInClusterHandshake } from '../../../../shared/model/redis.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import type { RedisNodeView } from '../../../servers/redis/redis-access.ts';
-import {
-  defineRunbook,
-  type PlanDraft,
-  type ActStep,
-  type RunbookContext,
-  type Step,
-  type VerifyStep,
-} from '../../engine/runbook.ts';
+import { defineRunbook, type ActStep, type RunbookContext, type Step, type VerifyStep } from '../../engine/runbook.ts';
+import type { PlanDraft } from '../../../steps/step.ts';
 import { field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import { readClusterNodesFrom } from '../nodes/meeting.ts';
 import {

@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { unjoinedNodeId, type RedisNodeView, type RedisReading } from '../../../servers/redis/redis-access.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';

@@ -6,7 +6,7 @@ import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { SLOT_COUNT, type SlotRange, slotsInRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import type { RedisReading } from '../../../servers/redis/redis-access.ts';
 import { defineRunbook, type RunbookContext } from '../../engine/runbook.ts';
 import { choiceField, field, wordsIn } from '../../parts.ts';

@@ -5,7 +5,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import type { ActStep, RunbookContext, StepContext, VerifyStep } from '../../engine/runbook.ts';
 import { stepCompletionVerdict } from '../../parts.ts';
 import { readClusterNodesFrom, type ServerName } from './meeting.ts';

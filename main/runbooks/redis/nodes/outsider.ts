@@ -6,7 +6,7 @@ import { parseAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { countSlots } from '../../../../shared/slots.ts';
 import { textsOf } from '../../../../shared/text.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { parseClusterNodes } from '../../../servers/redis/reading/parse-cluster-nodes.ts';
 import {
   totalKeyspaceCounts,
@@ -15,7 +15,8 @@ import {
   type RedisInfo,
 } from '../../../servers/redis/reading/parse-info.ts';
 import { unjoinedNodeId } from '../../../servers/redis/redis-access.ts';
-import type { Reading, RunbookContext } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import type { RunbookContext } from '../../engine/runbook.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();

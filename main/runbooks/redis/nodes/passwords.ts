@@ -2,8 +2,9 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
-import type { Reading, RunbookContext, StepContext } from '../../engine/runbook.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
+import type { Reading } from '../../../steps/step.ts';
+import type { RunbookContext, StepContext } from '../../engine/runbook.ts';
 import type { ServerName } from './meeting.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import { readOnlySessionError } from '../../../servers/connect/server-error.ts';

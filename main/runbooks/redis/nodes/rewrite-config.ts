@@ -4,7 +4,7 @@ import { textsOf } from '../../../../shared/text.ts';
 import { errorWording } from '../../../kit/app-error.ts';
 import { unjoinedNodeId } from '../../../servers/redis/redis-access.ts';
 import type { StepContext } from '../../engine/runbook.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();

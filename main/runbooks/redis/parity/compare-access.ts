@@ -14,7 +14,7 @@ import {
   type AclUsers,
 } from '../../../servers/redis/acl/user-differences.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
-import { runbookOffer } from '../../parts.ts';
+import { runbookOffer } from '../../../steps/make-steps.ts';
 import { harmfulFinding, warningFinding, type ClientImpactFinding } from './findings.ts';
 import type { NodeConfigSnapshot } from './node-traits.ts';
 

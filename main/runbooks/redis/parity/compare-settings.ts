@@ -3,7 +3,7 @@
 import { someOf } from '../../../../shared/text.ts';
 import { isReplicationLoginValid, toReplicationLogin } from '../../../servers/redis/acl/node-logins.ts';
 import { attachedReplicas, numericInfoField } from '../../../servers/redis/reading/parse-info.ts';
-import { runbookOffer } from '../../parts.ts';
+import { runbookOffer } from '../../../steps/make-steps.ts';
 import { normaliseSettingValue, classifyRedisSetting } from '../configure/settings.ts';
 import { isOlderRedisVersion } from '../nodes/outsider.ts';
 import { harmfulFinding, warningFinding, type ClientImpactFinding } from './findings.ts';

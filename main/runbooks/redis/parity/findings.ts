@@ -4,9 +4,9 @@
 import { z } from 'zod';
 import type { ParameterField, SuggestedRunbook } from '../../../../shared/model/run.ts';
 import { type KeyAfter, inBothLanguages, say, textsOf, type Text } from '../../../../shared/text.ts';
-import type { Reading } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
 import { choiceField, wordsIn } from '../../parts.ts';
-import type { DeclaredSideEffect } from '../../engine/harm/intents.ts';
+import type { DeclaredSideEffect } from '../../../steps/intents.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();

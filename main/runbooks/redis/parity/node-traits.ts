@@ -1,6 +1,6 @@
 // What decides how a node treats clients, read in one round trip. Password hashes and secrets stay in memory: nothing here is journalled.
 
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { parseAclList } from '../../../servers/redis/acl/acl-user.ts';
 import type { AclUsers } from '../../../servers/redis/acl/user-differences.ts';
 import { databasesOfNode } from '../../../servers/redis/keys/databases.ts';

@@ -3,10 +3,10 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import type { Text } from '../../../../shared/text.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { attachedReplicas } from '../../../servers/redis/reading/parse-info.ts';
 import type { CheckStep, RunbookContext } from '../../engine/runbook.ts';
-import { check, runbookOffer } from '../../parts.ts';
+import { check, runbookOffer } from '../../../steps/make-steps.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { missingCommandFindings, aclMismatchFindings } from './compare-access.ts';
 import { configMismatchFindings, type PlannedNodeRole } from './compare-settings.ts';

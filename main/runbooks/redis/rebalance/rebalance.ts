@@ -6,7 +6,7 @@ import { redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
 import { SLOT_COUNT, slotsInRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import type { SlotSizes } from '../../../servers/redis/keys/slot-sizes.ts';
 import type { RedisReading } from '../../../servers/redis/redis-access.ts';
 import { defineRunbook } from '../../engine/runbook.ts';

@@ -8,10 +8,10 @@ import {
   missingDefinitionsWords,
   readCompactionRules,
   type RedisDefinition,
-} from '../../../backup/restore.ts';
+} from '../../../backup/redis-data.ts';
 import { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
 import type { StepContext } from '../../engine/runbook.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import type { KeyRenameRule } from './new-names.ts';
 import type en from './en.json';
 

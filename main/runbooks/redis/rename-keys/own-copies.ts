@@ -2,7 +2,7 @@
 // is known to be deleted: after a crash such a copy is told from a key of the same name that somebody else wrote.
 
 import { createHash } from 'node:crypto';
-import { digestOfDump } from '../../../backup/restore.ts';
+import { digestOfDump } from '../../../backup/redis-data.ts';
 import type { StepContext } from '../../engine/runbook.ts';
 import { journalKey, type JournalKey } from '../../../../shared/model/runs/journal-key.ts';
 

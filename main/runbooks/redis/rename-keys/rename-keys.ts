@@ -8,7 +8,8 @@ import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { keyName } from '../../../servers/redis/keys/key-name.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
-import { check, field, journalledAct, wordsIn } from '../../parts.ts';
+import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { field, wordsIn } from '../../parts.ts';
 import { changeMatchingKeys, type KeyBatchContext } from '../matching-keys/change-matching.ts';
 import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
 import {

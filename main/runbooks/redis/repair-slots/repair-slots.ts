@@ -9,7 +9,7 @@ import { countSlots, formatSlotRanges, toSlotRanges } from '../../../../shared/s
 import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type ActStep, type StepContext, type VerifyStep } from '../../engine/runbook.ts';
 import { choiceField, field, wordsIn } from '../../parts.ts';
 import { isNonRetryableError, SLOT_MOVE_POLL_INTERVAL_MS, SLOT_MOVE_STALL_TIMEOUT_MS } from '../slots/move.ts';

@@ -5,7 +5,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import type { CheckStep, RunbookContext } from '../../engine/runbook.ts';
-import { checkStep } from '../../parts.ts';
+import { checkStep } from '../../../steps/make-steps.ts';
 import { readRedisConfSettings, readPersistedAclUsers } from '../configure/config-file.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { changedSettings, CLIENT_AFFECTING_SETTINGS } from '../parity/compare-settings.ts';
@@ -103,22 +103,26 @@ export function configSurvivedRestartCheck(
   number: number,
   data: WithClientImpactPolicy,
 ): CheckStep {
-  const step = checkStep(`kept-${number}`, text('check.kept', { node: node.label }), async (context) => {
-    const { nodes } = await clusterReading(context);
-    const primary = nodes[nodes[node.id]?.primary ?? ''];
-    const pairs = (primary ? [primary] : []).map((each): NodeComparisonPair => ({
-      serving: { id: each.id, label: formatAddress(each) },
-      node,
-      role: 'successor',
-    }));
-    const reading = clientImpactCheckResult(await compareNodeConfigs(context, pairs), data);
-    if (!reading.ok) return reading;
-    const changed = changedSettings(
-      new Map(Object.entries(settings)),
-      (await readNodeConfigSnapshot(context, node)).settings ?? new Map(),
-    );
-    if (changed.length === 0) return { ok: true, text: text('kept.same') };
-    return { ok: true, text: text('kept.changed', { settings: someOf(changed) }) };
-  });
+  const step = checkStep<RunbookContext>(
+    `kept-${number}`,
+    text('check.kept', { node: node.label }),
+    async (context) => {
+      const { nodes } = await clusterReading(context);
+      const primary = nodes[nodes[node.id]?.primary ?? ''];
+      const pairs = (primary ? [primary] : []).map((each): NodeComparisonPair => ({
+        serving: { id: each.id, label: formatAddress(each) },
+        node,
+        role: 'successor',
+      }));
+      const reading = clientImpactCheckResult(await compareNodeConfigs(context, pairs), data);
+      if (!reading.ok) return reading;
+      const changed = changedSettings(
+        new Map(Object.entries(settings)),
+        (await readNodeConfigSnapshot(context, node)).settings ?? new Map(),
+      );
+      if (changed.length === 0) return { ok: true, text: text('kept.same') };
+      return { ok: true, text: text('kept.changed', { settings: someOf(changed) }) };
+    },
+  );
   return { ...step, when: async (context) => context.answerOf(`restart-${number}`) !== 'skip' };
 }

@@ -5,10 +5,12 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { numericInfoField, parseInfo } from '../../../servers/redis/reading/parse-info.ts';
-import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { check, field, wordsIn } from '../../parts.ts';
+import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { field, wordsIn } from '../../parts.ts';
 import {
   RESTART_METHOD_FIELD,
   automatedRestartStep,
@@ -18,9 +20,8 @@ import {
 import { readRedisProcessInfo } from '../../restarts/server-facts.ts';
 import { verifyNodesAgreeStep, verifySentinelsAgreeStep } from '../agreement/agreement.ts';
 import { readNodeSetting, formatSettingValue } from '../configure/plan.ts';
-import { checkMembershipStable } from '../nodes/meeting.ts';
+import { checkMembershipStable, type ServerName } from '../nodes/meeting.ts';
 import { checkReplicationLink } from '../nodes/following.ts';
-import type { ServerName } from '../nodes/meeting.ts';
 import { preRestartFailoverSteps } from './hand-over.ts';
 import { matchesExpectedSetting, RestartNodesParameters, planRestartNodes } from './plan.ts';
 import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';

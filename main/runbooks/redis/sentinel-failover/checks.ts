@@ -4,8 +4,9 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { exceedsFailoverLag, redisFigure } from '../../../../shared/model/redis.ts';
 import { sentinelMasterReports, sentinelPreferredReplicas } from '../../../../shared/sentinel.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
-import { redisReading } from '../../readings/shared-reading.ts';
-import type { CheckStep, Reading, RunbookContext } from '../../engine/runbook.ts';
+import { redisReading } from '../../../steps/shared-reading.ts';
+import type { CheckStep, RunbookContext } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
 import { checkStepsByName } from '../../parts.ts';
 import {
   checkSentinelMajorityAgrees,

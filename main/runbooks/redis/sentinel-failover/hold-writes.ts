@@ -6,7 +6,7 @@ import { textsOf } from '../../../../shared/text.ts';
 import { parseAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import {
   attachedReplicas,
   numericInfoField,

@@ -7,9 +7,10 @@ import { countKnownSentinels, sentinelMasterReports, type SentinelGroup } from '
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { isRedisError } from '../../../servers/redis/errors.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
-import { defineRunbook, type Reading, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
+import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
 import { choiceField, majorityOf, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import { recordStepDurationMs, startWriteProbe, type WriteProbe } from '../../write-probe.ts';
 import { verifySentinelsAgreeStep } from '../agreement/agreement.ts';

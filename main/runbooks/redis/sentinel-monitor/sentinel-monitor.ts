@@ -4,18 +4,13 @@ import { z } from 'zod';
 import { formatAddress, parseAddress } from '../../../../shared/address.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { primaryAddressFromInfo, parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import { unjoinedNodeId } from '../../../servers/redis/redis-access.ts';
-import {
-  defineRunbook,
-  type PlanDraft,
-  type Reading,
-  type RunbookContext,
-  type Step,
-  type StepContext,
-} from '../../engine/runbook.ts';
-import { check, choiceField, field, majorityOf, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
+import type { PlanDraft, Reading } from '../../../steps/step.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { choiceField, field, majorityOf, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { serverAddressSchema } from '../../server-address.ts';
@@ -67,7 +62,10 @@ export const redisSentinelMonitorRunbook = defineRunbook({
   plan,
   steps: (data: MonitorData): readonly Step[] => [
     ...(data.action === 'start'
-      ? [check('all', checkAllSentinelsUp), check('server', (context) => canBeWatched(context, data))]
+      ? [
+          check<RunbookContext>('all', checkAllSentinelsUp),
+          check<RunbookContext>('server', (context) => canBeWatched(context, data)),
+        ]
       : []),
     {
       kind: 'act',

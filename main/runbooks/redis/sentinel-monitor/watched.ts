@@ -3,7 +3,7 @@
 import { formatAddress, parseAddress } from '../../../../shared/address.ts';
 import { SENTINEL_OPTIONS } from '../../../../shared/sentinel.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { unjoinedNodeId, type RedisCommand, type RedisSocketOptions } from '../../../servers/redis/redis-access.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';

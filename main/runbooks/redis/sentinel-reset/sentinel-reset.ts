@@ -12,9 +12,11 @@ import {
 } from '../../../../shared/sentinel.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
-import { defineRunbook, type PlanDraft, type Reading, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { check, journalledAct, majorityOf, wordsIn, runbookOffer } from '../../parts.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
+import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { PlanDraft, Reading } from '../../../steps/step.ts';
+import { check, journalledAct, runbookOffer } from '../../../steps/make-steps.ts';
+import { majorityOf, wordsIn } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import {

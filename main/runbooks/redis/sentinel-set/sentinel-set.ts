@@ -10,15 +10,11 @@ import {
 } from '../../../../shared/sentinel.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
-import {
-  defineRunbook,
-  type PlanDraft,
-  type RunbookContext,
-  type Step,
-  type StepContext,
-} from '../../engine/runbook.ts';
-import { check, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
+import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
+import type { PlanDraft } from '../../../steps/step.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import {

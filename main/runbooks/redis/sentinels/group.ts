@@ -10,8 +10,9 @@ import {
 } from '../../../../shared/sentinel.ts';
 import { someOf, joinWordings, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
-import type { Reading, RunbookContext } from '../../engine/runbook.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
+import type { Reading } from '../../../steps/step.ts';
+import type { RunbookContext } from '../../engine/runbook.ts';
 import { majorityOf } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import type en from './en.json';

@@ -19,9 +19,10 @@ import {
   type RedisInfo,
 } from '../../../servers/redis/reading/parse-info.ts';
 import { unjoinedNodeId } from '../../../servers/redis/redis-access.ts';
-import type { PlanDraft, RunbookContext } from '../../engine/runbook.ts';
+import type { PlanDraft } from '../../../steps/step.ts';
+import type { RunbookContext } from '../../engine/runbook.ts';
 import { majorityOf } from '../../parts.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { serverAddressListSchema, serverAddressSchema } from '../../server-address.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import type { SentinelMonitorConfig } from '../sentinel-monitor/watched.ts';

@@ -7,9 +7,11 @@ import { someOf, textsOf } from '../../../../shared/text.ts';
 import { primaryAddressFromInfo, type RedisInfo } from '../../../servers/redis/reading/parse-info.ts';
 import { unjoinedNodeId } from '../../../servers/redis/redis-access.ts';
 import { nullIfUnreadable } from '../../engine/harm/sample.ts';
-import { defineRunbook, type Reading, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
-import { check, field, journalledAct, wordsIn } from '../../parts.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
+import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { field, wordsIn } from '../../parts.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { rewriteServerConfig } from '../nodes/rewrite-config.ts';
 import {

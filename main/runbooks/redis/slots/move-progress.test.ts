@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Clock } from '../../../../shared/clock.ts';
-import type { ReportedProgress } from '../../engine/progress.ts';
+import type { ReportedProgress } from '../../../steps/progress.ts';
 import { createSlotMoveProgress } from './move-progress.ts';
 
 function progressOf(expected: Parameters<typeof createSlotMoveProgress>[0]) {

@@ -2,7 +2,7 @@
 
 import type { Clock } from '../../../../shared/clock.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
-import type { ReportedProgress } from '../../engine/progress.ts';
+import type { ReportedProgress } from '../../../steps/progress.ts';
 import type { MigrationSizeEstimate } from './expected-load.ts';
 import type en from './en.json';
 

@@ -6,8 +6,8 @@ import { countSlots, formatSlotRanges, type SlotRange, slotsInRanges, toSlotRang
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisReading } from '../../../servers/redis/redis-access.ts';
-import type { PlanDraft } from '../../engine/runbook.ts';
-import { runbookOffer } from '../../parts.ts';
+import type { PlanDraft } from '../../../steps/step.ts';
+import { runbookOffer } from '../../../steps/make-steps.ts';
 import type { SlotMoveRequest } from './pairs.ts';
 import type { WithClientImpactPolicy } from '../parity/findings.ts';
 import type en from './en.json';

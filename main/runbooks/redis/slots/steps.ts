@@ -5,17 +5,10 @@ import { AppError } from '../../../../shared/errors.ts';
 import { countSlots, formatSlotRanges, hasSlot, slotsInRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
-import { redisOf } from '../../readings/shared-reading.ts';
-import type {
-  ActStep,
-  CheckStep,
-  PlanDraft,
-  RunbookContext,
-  Step,
-  StepContext,
-  VerifyStep,
-} from '../../engine/runbook.ts';
-import { check, runbookOffer } from '../../parts.ts';
+import { redisOf } from '../../../steps/shared-reading.ts';
+import type { ActStep, CheckStep, RunbookContext, Step, StepContext, VerifyStep } from '../../engine/runbook.ts';
+import type { PlanDraft } from '../../../steps/step.ts';
+import { check, runbookOffer } from '../../../steps/make-steps.ts';
 import { readClusterSlotViews, currentShardPrimary } from './cluster-views.ts';
 import { estimateMigrationSize } from './expected-load.ts';
 import type { LargeKey } from './lane.ts';

@@ -13,7 +13,7 @@ import {
 import { appError } from '../../../kit/app-error.ts';
 import { quoteShellCommand } from '../../../../shared/writers/shell-words.ts';
 import { writeAtomically } from '../../../kit/platform/files.ts';
-import { requireAppServers } from '../../../runbooks/readings/shared-reading.ts';
+import { requireAppServers } from '../../../runbooks/readings/app-servers.ts';
 import { localCommandFailure, runLocalCommand, commandOutputTail } from '../../../runbooks/engine/local-command.ts';
 import type { RunbookContext } from '../../../runbooks/engine/runbook.ts';
 import { NEVER_ABORTED_SIGNAL } from '../../../runbooks/engine/step-context.ts';

@@ -6,7 +6,8 @@ import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
 import { readAppServers, readAppServerHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from '../../../runbooks/engine/runbook.ts';
-import { check, field, journalledAct } from '../../../runbooks/parts.ts';
+import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { field } from '../../../runbooks/parts.ts';
 import {
   isUpstreamDrained,
   nginxDrainCommands,

@@ -10,7 +10,7 @@ import type {
 import { isReplicaLinkUp, type RedisNode } from '../../../../../shared/model/redis.ts';
 import { distinctSentinels, SENTINEL_OPTIONS, type SentinelSetting } from '../../../../../shared/sentinel.ts';
 import type { Wording } from '../../../../../shared/text.ts';
-import { redisOf, redisReading } from '../../../../runbooks/readings/shared-reading.ts';
+import { redisOf, redisReading } from '../../../../steps/shared-reading.ts';
 import type { RedisReading } from '../../../../servers/redis/redis-access.ts';
 import type { RunbookContext } from '../../../../runbooks/engine/runbook.ts';
 import { normaliseSettingValue, classifyRedisSetting } from '../../../../runbooks/redis/configure/settings.ts';

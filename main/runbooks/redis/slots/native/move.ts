@@ -8,7 +8,7 @@ import { appError } from '../../../../kit/app-error.ts';
 import { withTimeout } from '../../../../kit/within-time.ts';
 import { totalKeyspaceCounts, parseInfo } from '../../../../servers/redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../../engine/runbook.ts';
-import { redisOf } from '../../../readings/shared-reading.ts';
+import { redisOf } from '../../../../steps/shared-reading.ts';
 import type { SlotMigrationRoute } from '../migrate-keys.ts';
 import {
   ATOMIC_MIGRATION_DIALECTS,

@@ -15,9 +15,9 @@ import {
   readSnapshotInventory,
   type MissingDefinition,
   type RedisDefinition,
-} from '../../../../backup/restore.ts';
+} from '../../../../backup/redis-data.ts';
 import type { StepContext } from '../../../engine/runbook.ts';
-import { redisOf } from '../../../readings/shared-reading.ts';
+import { redisOf } from '../../../../steps/shared-reading.ts';
 import type { PairMigrationOptions } from '../lane.ts';
 import { moveSlots } from '../move.ts';
 import type en from '../en.json';

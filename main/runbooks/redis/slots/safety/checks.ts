@@ -3,9 +3,9 @@
 import { formatAddress } from '../../../../../shared/address.ts';
 import { textsOf, type Text } from '../../../../../shared/text.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
-import { redisOf } from '../../../readings/shared-reading.ts';
+import { redisOf } from '../../../../steps/shared-reading.ts';
 import type { CheckStep, RunbookContext } from '../../../engine/runbook.ts';
-import { check, runbookOffer } from '../../../parts.ts';
+import { check, runbookOffer } from '../../../../steps/make-steps.ts';
 import type { ServerName } from '../../nodes/meeting.ts';
 import { commandsUnknownToNode } from '../../parity/compare-access.ts';
 import type { WithClientImpactPolicy } from '../../parity/findings.ts';

@@ -1,7 +1,7 @@
 // Tells a busy cache, which evicts all day and may evict for a move too, from a node that is merely full.
 
 import { someOf, textsOf, type Text } from '../../../../../shared/text.ts';
-import { redisOf } from '../../../readings/shared-reading.ts';
+import { redisOf } from '../../../../steps/shared-reading.ts';
 import type { RunbookContext } from '../../../engine/runbook.ts';
 import type { WithClientImpactPolicy } from '../../parity/findings.ts';
 import { isEvictingCache, parseNodeMemoryUsage, type NodeMemoryUsage } from '../../parity/memory.ts';

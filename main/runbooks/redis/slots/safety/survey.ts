@@ -2,7 +2,7 @@
 // the move sizes every key again before it sends it. If only large keys matter, it ends once the owner has too little other data to hold one.
 
 import { slotsInRanges } from '../../../../../shared/slots.ts';
-import { redisOf } from '../../../readings/shared-reading.ts';
+import { redisOf } from '../../../../steps/shared-reading.ts';
 import { numericInfoField, parseInfo } from '../../../../servers/redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../../servers/redis/redis-access.ts';
 import type { RunbookContext } from '../../../engine/runbook.ts';

@@ -6,15 +6,9 @@ import { httpFailureReason, sendHttp } from '../../../../servers/connect/http.ts
 import { readAppServerHealth } from '../../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../../kit/app-error.ts';
 import { escapeControlCharacters } from '../../../../runbooks/engine/local-command.ts';
-import type {
-  ActStep,
-  ManualStep,
-  Reading,
-  RunbookContext,
-  Step,
-  StepContext,
-} from '../../../../runbooks/engine/runbook.ts';
-import { journalledAct } from '../../../../runbooks/parts.ts';
+import type { ActStep, ManualStep, RunbookContext, Step, StepContext } from '../../../../runbooks/engine/runbook.ts';
+import type { Reading } from '../../../../steps/step.ts';
+import { journalledAct } from '../../../../steps/make-steps.ts';
 import { isUpstreamDrained, type NginxAppTier, type NginxUpstreamServer } from '../nginx.ts';
 import {
   drainAppServer,

@@ -11,16 +11,16 @@ import { loadFiguresWording, guardRailWording } from '../../../../lab/load-gener
 import { startLoadGenerator } from '../../../../lab/load-generator/generator.ts';
 import { BAD_SECONDS, stagesParameter } from '../../../../lab/load-generator/guard-rails.ts';
 import { createZipfSampler } from '../../../../lab/load-generator/zipf.ts';
-import { requireAppServers, appsReading } from '../../../../runbooks/readings/shared-reading.ts';
+import { requireAppServers, appsReading } from '../../../../runbooks/readings/app-servers.ts';
 import {
   defineRunbook,
-  type PlanDraft,
-  type Reading,
   type RunbookContext,
   type Step,
   type StepContext,
 } from '../../../../runbooks/engine/runbook.ts';
-import { DurationUpToFiveMinutes, check, field, journalledAct, wordsIn } from '../../../../runbooks/parts.ts';
+import type { PlanDraft, Reading } from '../../../../steps/step.ts';
+import { DurationUpToFiveMinutes, field, wordsIn } from '../../../../runbooks/parts.ts';
+import { check, journalledAct } from '../../../../steps/make-steps.ts';
 import { numberParameterSchema } from '../../../../../shared/input/number-parameter.ts';
 import type en from './en.json';
 import type appsEn from '../en.json';
@@ -81,7 +81,7 @@ export const appsLoadTestRunbook = defineRunbook({
   steps: (data: LoadData): readonly Step[] => [
     ...loadChecks(data),
     ...data.users.map((users, index) =>
-      journalledAct(`stage-${index + 1}`, {
+      journalledAct<RunbookContext>(`stage-${index + 1}`, {
         id: `stage-${index + 1}`,
         title: text('act.stage', { users, perSecond: loadStageForUsers(users, 0).perSecond }),
         commands: data.paths.map((path) => ({ where: data.origin, command: `GET ${path}` })),

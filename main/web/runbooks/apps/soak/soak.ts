@@ -6,9 +6,10 @@ import { numberParameterSchema } from '../../../../../shared/input/number-parame
 import { someOf, textsOf, type Text } from '../../../../../shared/text.ts';
 import { readAppMemory, type AppMemory } from '../../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../../kit/app-error.ts';
-import { appsReading, requireAppServers } from '../../../../runbooks/readings/shared-reading.ts';
+import { appsReading, requireAppServers } from '../../../../runbooks/readings/app-servers.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../../runbooks/engine/runbook.ts';
-import { check, DurationParameter, field, journalledAct, wordsIn } from '../../../../runbooks/parts.ts';
+import { check, journalledAct } from '../../../../steps/make-steps.ts';
+import { DurationParameter, field, wordsIn } from '../../../../runbooks/parts.ts';
 import { LOAD_FIELDS, LOAD_PARAMETERS, loadChecks, planLoad, sendLoad, type LoadData } from '../load/load.ts';
 import { doubtAboutSamples, memoryTrendOf } from './memory-trend.ts';
 import type en from './en.json';

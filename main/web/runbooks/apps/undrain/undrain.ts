@@ -4,7 +4,8 @@ import { z } from 'zod';
 import { textsOf } from '../../../../../shared/text.ts';
 import { readAppServerHealth } from '../../../../fleet/areas/apps/read-apps.ts';
 import { defineRunbook, type Step } from '../../../../runbooks/engine/runbook.ts';
-import { check, wordsIn } from '../../../../runbooks/parts.ts';
+import { check } from '../../../../steps/make-steps.ts';
+import { wordsIn } from '../../../../runbooks/parts.ts';
 import {
   isUpstreamDrained,
   nginxLocks,

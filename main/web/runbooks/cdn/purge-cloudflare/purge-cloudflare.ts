@@ -9,7 +9,8 @@ import {
   type Step,
   type StepContext,
 } from '../../../../runbooks/engine/runbook.ts';
-import { check, wordsIn } from '../../../../runbooks/parts.ts';
+import { check } from '../../../../steps/make-steps.ts';
+import { wordsIn } from '../../../../runbooks/parts.ts';
 import { PURGE_PATHS_FIELD, parseCachePurgeTargets, CachePurgeParameters } from '../purged.ts';
 import { cloudflarePurgeBatches, isUnsupportedPurgeWildcard, type CloudflarePurgeBatch } from './batches.ts';
 import { journalKey } from '../../../../../shared/model/runs/journal-key.ts';

@@ -1,0 +1,101 @@
+// What must hold before collections change their names: nobody moved anything since it was planned, what waits is what was
+// compared, it fits the application as the old one did, and the user of the connection may rename.
+
+import { someOf, textsOf } from '../../../../shared/text.ts';
+import { isInStagingDatabase, type CutOverPlanData, type CutOverEntry } from '../../mongo/in-place/cut-over-plan.ts';
+import { withExpiry } from '../../../servers/mongo/collections/expiry.ts';
+import { readCollectionsByName, type CollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
+import { diffCollectionMetadata } from '../../../servers/mongo/collections/metadata.ts';
+import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
+import {
+  readCollectionTotals,
+  readCollectionDefinitions,
+} from '../../../servers/mongo/collections/collection-totals.ts';
+import { toMemberName } from '../../../servers/mongo/member-name.ts';
+import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
+import type { CheckStep } from '../job.ts';
+import type { JobContext } from '../../context.ts';
+import type { Reading } from '../../../steps/step.ts';
+import { memberWithLeastFreeDisk, checkStepOnPrimary } from '../../../steps/mongo-primary.ts';
+import type { CutOverWords } from '../word-keys.ts';
+
+const text = textsOf<CutOverWords>();
+
+/** All collections of a check by their names, database by database. */
+async function namesOf(
+  context: JobContext,
+  databases: readonly string[],
+): Promise<ReadonlyMap<string, CollectionsByName>> {
+  const client = mongoOf(context).client();
+  const names = new Map<string, CollectionsByName>();
+  for (const database of new Set(databases)) names.set(database, await readCollectionsByName(client, database));
+  return names;
+}
+
+/** What waits and what bears the names are the very ones that were planned with. */
+export const unchangedSincePlanCheck = ({ entries }: CutOverPlanData): CheckStep =>
+  checkStepOnPrimary('still', async (context) => {
+    const names = await namesOf(
+      context,
+      entries.flatMap(({ database, at }) => [database, at.database]),
+    );
+    const isOther = ({ database, name, at, uuid, live, type }: CutOverEntry): boolean => {
+      const there = names.get(database)?.get(name);
+      const waiting = names.get(at.database)?.get(at.name);
+      const waits = type === 'view' || waiting?.uuid === uuid;
+      return !waits || (there?.type ?? null) !== (live?.type ?? null) || (there?.uuid ?? null) !== (live?.uuid ?? null);
+    };
+    return judged('still', entries.filter(isOther).map(namespaceOf), entries.length);
+  });
+
+/** Nobody has written to what waits since it was compared with the set: by count. */
+export const restoredCountsCheck = ({ entries, acceptDifferences }: CutOverPlanData): CheckStep =>
+  checkStepOnPrimary('counts', async (_context, client) => {
+    const changed: string[] = [];
+    let documents = 0;
+    for (const entry of entries) {
+      if (entry.documents === null) continue;
+      const figures = await readCollectionTotals(client, entry.at);
+      documents += figures.documents;
+      if (figures.documents !== entry.documents)
+        changed.push(`${namespaceOf(entry)} (${figures.documents} ≠ ${entry.documents})`);
+    }
+    return judged('counts', changed, documents, acceptDifferences);
+  });
+
+/** An application that counts on an index or a validator finds it in the restored one, too. */
+export const indexesAndValidatorsCheck = ({ entries, acceptDifferences }: CutOverPlanData): CheckStep =>
+  checkStepOnPrimary('same', async (_context, client) => {
+    const both = entries.filter(({ live, type }) => live?.type === 'collection' && type === 'collection');
+    const shapes = await readCollectionDefinitions(
+      client,
+      both.flatMap(({ at, database, name }) => [at, { database, name }]),
+    );
+    const different = both.flatMap((entry) => {
+      const [live, waiting] = [shapes.get(namespaceOf(entry)), shapes.get(namespaceOf(entry.at))];
+      const differences = live && waiting ? diffCollectionMetadata(live, withExpiry(waiting, entry.expiry)) : [];
+      return differences.length === 0 ? [] : [`${namespaceOf(entry)} (${differences.join(', ')})`];
+    });
+    return judged('same', different, both.length, acceptDifferences);
+  });
+
+/** `<id>.ok` with how many were looked at, `<id>.not` with the names that differ, `<id>.accepted` where that was accepted. */
+function judged(id: 'counts' | 'same' | 'still', wrong: readonly string[], count: number, isAccepted = false): Reading {
+  if (wrong.length === 0) return { ok: true, text: text(`${id}.ok`, { count }) };
+  const key = isAccepted && id !== 'still' ? (`${id}.accepted` as const) : (`${id}.not` as const);
+  return { ok: isAccepted, text: text(key, { names: someOf(wrong), count: wrong.length }) };
+}
+
+/** What is brought is there twice until its copy is whole, one collection after the other; on every member. */
+export const cutOverDiskSpaceCheck = ({ entries }: CutOverPlanData): CheckStep =>
+  checkStepOnPrimary('space', async (context, client) => {
+    let neededBytes = 0;
+    for (const { at } of entries.filter(isInStagingDatabase))
+      neededBytes += (await readCollectionTotals(client, at)).sizeBytes;
+    const members = Object.values((await mongoReading(context)).members);
+    const serving = members.filter(({ presence, arbiter }) => presence === 'live' && !arbiter);
+    const least = await memberWithLeastFreeDisk(context, serving.map(toMemberName));
+    if (!least) return { ok: true, text: text('space.unknown', { neededBytes }) };
+    const ok = least.freeBytes > neededBytes * 1.2;
+    return { ok, text: text(ok ? 'space.ok' : 'space.short', { ...least, neededBytes }) };
+  });

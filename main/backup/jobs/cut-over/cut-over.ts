@@ -1,0 +1,297 @@
+// Puts what was restored beside in place, in one step: checked against what bears its names now, then all names change back to
+// back. The old collections are kept until they are released; backup.cut-back is the way back.
+
+import { z } from 'zod';
+import { textsOf } from '../../../../shared/text.ts';
+import {
+  chooseCutOverCollections,
+  incompleteCutOverNamespaces,
+  isInStagingDatabase,
+  type CutOverPlanData,
+} from '../../mongo/in-place/cut-over-plan.ts';
+import { requireFreeStagingNames, moveToTargetDatabase } from '../../mongo/in-place/move-collection.ts';
+import { preRestoreCollectionName, stagingCollectionName } from '../../mongo/in-place/restore-names.ts';
+import {
+  copyToFinalNamespace,
+  isCollectionCopied,
+  cutOverCollections,
+  rollBackCutOver,
+  recordedCutOverRenames,
+  loadRestoreRecord,
+  observeCutOver,
+  areCollectionsInPlace,
+} from '../../mongo/in-place/cut-over.ts';
+import { enableCollectionTtl } from '../../../servers/mongo/collections/expiry.ts';
+import { readCollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
+import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
+import { withMongoErrors } from '../../../servers/mongo/errors.ts';
+import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
+import { retryAfterElection, isPerItemMongoError, mongoErrorReason } from '../../../servers/mongo/transient-errors.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
+import { type ActStep, type Step, type VerifyStep, defineJob } from '../job.ts';
+import {
+  writablePrimaryCheck,
+  privilegesForTtlChange,
+  privilegesForRename,
+  withPrimaryClient,
+  mongoPrivilegesCheck,
+} from '../../../steps/mongo-primary.ts';
+import { journalledAct } from '../../../steps/make-steps.ts';
+import { reportIndexFaults, renameCollectionCommand, findRestoreById, recordCutOverTimings } from './restored.ts';
+import {
+  restoredCountsCheck,
+  indexesAndValidatorsCheck,
+  cutOverDiskSpaceCheck,
+  unchangedSincePlanCheck,
+} from './checks.ts';
+import { plannedCutOverChanges, cutOverWarnings } from './plan.ts';
+import { errorPart } from '../../../kit/app-error.ts';
+import { keepSearchIndexes } from './search-indexes.ts';
+import type { CutOverWords } from '../word-keys.ts';
+
+const text = textsOf<CutOverWords>();
+
+export const cutOverJob = defineJob({
+  intends: () => ['changes-collections', 'removes-documents'],
+  parameters: z.strictObject({
+    restored: z.string().min(1).max(100),
+    collections: z.string().max(10_000).optional(),
+    acceptDifferences: z.enum(['true', 'false']).default('false'),
+  }),
+  async plan(context, { restored, collections, acceptDifferences }) {
+    const found = await findRestoreById(context, restored);
+    const waiting = chooseCutOverCollections(found, collections);
+    const chosen = [...waiting.placed, ...waiting.copied];
+    const client = mongoOf(context).client();
+    const incomplete = incompleteCutOverNamespaces(found, collections);
+    const data: CutOverPlanData = {
+      id: found.id,
+      acceptDifferences: acceptDifferences === 'true',
+      ...(incomplete.length > 0 && { incomplete }),
+      copies: waiting.copied.map(({ database, name, at, expiry }) => ({
+        database,
+        name,
+        at,
+        ...(expiry && { expiry }),
+      })),
+      entries: waiting.placed.map(({ database, name, at, uuid, live, documents, expiry, restored: { type } }) => ({
+        database,
+        name,
+        at,
+        uuid,
+        documents,
+        ...(expiry && { expiry }),
+        type: type === 'view' ? 'view' : 'collection',
+        live: live && { type: live.type, uuid: live.uuid },
+      })),
+    };
+    return {
+      title: text('plan.title', { set: found.record!.set, collections: chosen.length }),
+      changes: await withMongoErrors(errorPart('server.primary'), () =>
+        plannedCutOverChanges(client, context.clock, found, chosen),
+      ),
+      warnings: cutOverWarnings(found, data, waiting.left),
+      wayBack: text('wayBack', { restored: found.id }),
+      data,
+    };
+  },
+  holds: () => ['mongo'],
+  about: ({ id, entries, copies = [] }: CutOverPlanData) => ({
+    restore: id,
+    collections: [...entries, ...copies].map(namespaceOf),
+  }),
+  steps: (data: CutOverPlanData): readonly Step[] => {
+    const brings = data.entries.some(isInStagingDatabase);
+    const copies = (data.copies ?? []).length > 0;
+    const expiring = [...data.entries, ...(data.copies ?? [])].filter(({ expiry }) => expiry);
+    return [
+      writablePrimaryCheck(),
+      unchangedSincePlanCheck(data),
+      restoredCountsCheck(data),
+      indexesAndValidatorsCheck(data),
+      mongoPrivilegesCheck([
+        ...privilegesForRename(data.entries.map(({ database }) => database)),
+        ...privilegesForTtlChange(expiring.map(({ database }) => database)),
+      ]),
+      ...(brings ? [cutOverDiskSpaceCheck(data), bringBeside(data)] : []),
+      placeBeside(data),
+      ...(copies ? [copyBeside(data)] : []),
+      ...(data.entries.some(({ expiry }) => expiry) ? [letExpire(data)] : []),
+      standsVerified(data),
+      ...(brings || copies ? [removeEmptied(data)] : []),
+    ];
+  },
+});
+
+const VERIFY = { timeoutMs: 60_000, pollMs: 500 } as const;
+
+/** The server itself copies them, with all that belongs to them, while nobody uses either name. */
+const bringBeside = ({ id, entries }: CutOverPlanData): ActStep => {
+  const away = entries.filter(isInStagingDatabase);
+  return journalledAct('brought', {
+    id: 'bring',
+    title: text('act.bring'),
+    commands: away.map(({ database, name, at }) =>
+      renameCollectionCommand(at, { database, name: stagingCollectionName(id, { database, name }) }),
+    ),
+    cancellable: true,
+    act: withPrimaryClient(async (context) => {
+      if (context.recorded('bringing') !== true) {
+        await retryAfterElection(() => requireFreeStagingNames(context, id, away), context.signal);
+        await context.record('bringing', true);
+      }
+      for (const [index, entry] of away.entries()) {
+        context.signal.throwIfAborted();
+        const detail = text('reading', { file: namespaceOf(entry) });
+        context.progress({ done: index, total: away.length, unit: 'files', detail });
+        const side = { database: entry.database, name: stagingCollectionName(id, entry) };
+        const move = () => moveToTargetDatabase(context, id, entry);
+        await retryAfterElection(() => keepSearchIndexes(context, entry, side, move), context.signal);
+      }
+      return text('bring.done', { collections: away.length });
+    }),
+  });
+};
+
+const placeBeside = (data: CutOverPlanData): ActStep => {
+  const { id, entries } = data;
+  const chosen = new Set(entries.map(namespaceOf));
+  const collections = entries.filter(({ type }) => type === 'collection');
+  return {
+    kind: 'act',
+    id: 'place',
+    title: text('act.place'),
+    commands: collections.flatMap(({ database, name, live }) => [
+      ...(live?.type === 'collection'
+        ? [
+            renameCollectionCommand(
+              { database, name },
+              { database, name: preRestoreCollectionName(id, { database, name }) },
+            ),
+          ]
+        : []),
+      renameCollectionCommand({ database, name: stagingCollectionName(id, { database, name }) }, { database, name }),
+    ]),
+    cancellable: false,
+    cleanUpTitle: text('cleanUp.place'),
+    observe: observeCutOver,
+    cleanUp: withPrimaryClient((context) => rollBackCutOver(context)),
+    act: withPrimaryClient(async (context) => {
+      const wasBegun = recordedCutOverRenames(context) !== undefined;
+      if (!wasBegun) await retryAfterElection(() => loadRestoreRecord(context, id));
+      for (const where of data.incomplete ?? []) await context.missing(where, text('missing.restore', { where }));
+      const placed = await cutOverCollections(
+        context,
+        (result) => recordCutOverTimings(context, result),
+        (each) => chosen.has(namespaceOf(each)),
+      );
+      const { longestGapMs: gapMs, tookMs, latecomers } = placed;
+      const key = wasBegun ? 'place.resumed' : latecomers > 0 ? 'place.late' : 'place.done';
+      return text(key, { collections: placed.collections, gapMs, tookMs, latecomers });
+    }),
+  };
+};
+
+/** Asked of the server once more, after everything. */
+const standsVerified = ({ entries }: CutOverPlanData): VerifyStep => ({
+  kind: 'verify',
+  id: 'stands',
+  title: text('verify.stands'),
+  ...VERIFY,
+  async read(context) {
+    const ok = await withMongoErrors(errorPart('server.primary'), () => areCollectionsInPlace(context));
+    return { ok, text: text(ok ? 'stands.ok' : 'stands.not', { collections: entries.length }) };
+  },
+});
+
+/** Side databases in which only views are left that are in place too. */
+const removeEmptied = ({ entries, copies = [] }: CutOverPlanData): ActStep => {
+  const databases = [...new Set([...entries.filter(isInStagingDatabase), ...copies].map(({ at }) => at.database))];
+  const placedViews = new Set(entries.filter(({ type }) => type === 'view').map(({ at }) => namespaceOf(at)));
+  return journalledAct('emptied-removed', {
+    id: 'remove-emptied',
+    title: text('act.removeEmptied'),
+    commands: databases.map((where) => ({
+      where,
+      command: 'if (db.getCollectionNames().length === 0) db.dropDatabase()',
+    })),
+    cancellable: false,
+    act: withPrimaryClient(async (context, client) => {
+      for (const database of databases) {
+        const isNeeded = [...(await readCollectionsByName(client, database))].some(
+          ([name]) =>
+            name !== 'system.views' &&
+            !placedViews.has(namespaceOf({ database, name })) &&
+            !isCollectionCopied(context, { database, name }),
+        );
+        if (!isNeeded) await client.db(database).dropDatabase(MAJORITY_WRITE_CONCERN);
+      }
+      return undefined;
+    }),
+  });
+};
+
+const copyBeside = ({ copies = [] }: CutOverPlanData): ActStep =>
+  journalledAct('copied', {
+    id: 'copy',
+    title: text('act.copy'),
+    // What is begun bears the name clients use.
+    cancellable: false,
+    act: withPrimaryClient(async (context) => {
+      let collections = 0;
+      for (const entry of copies) {
+        try {
+          await retryAfterElection(
+            () => copyToFinalNamespace(context, entry, (faults) => reportIndexFaults(context, entry, faults)),
+            context.signal,
+          );
+          collections += 1;
+        } catch (error) {
+          if (!isPerItemMongoError(error)) throw error;
+          const where = namespaceOf(entry);
+          await context.missing(
+            where,
+            text('missing.copy', { where, at: namespaceOf(entry.at), reason: mongoErrorReason(error) }),
+          );
+        }
+      }
+      return text('copy.done', { collections });
+    }),
+  });
+
+const letExpire = ({ entries }: CutOverPlanData): ActStep => {
+  const expiring = entries.flatMap(({ expiry, ...place }) => (expiry ? [{ ...place, expiry }] : []));
+  return journalledAct('expiring', {
+    id: 'expire',
+    title: text('act.expire'),
+    commands: expiring.flatMap(({ database, name, expiry: { seconds, indexes } }) => [
+      ...Object.entries(indexes).map(([index, expireAfterSeconds]) => ({
+        where: database,
+        command: `db.runCommand(${JSON.stringify({ collMod: name, index: { name: index, expireAfterSeconds } })})`,
+      })),
+      ...(seconds === null
+        ? []
+        : [
+            {
+              where: database,
+              command: `db.runCommand(${JSON.stringify({ collMod: name, expireAfterSeconds: seconds })})`,
+            },
+          ]),
+    ]),
+    cancellable: false,
+    act: withPrimaryClient(async (context, client) => {
+      let collections = 0;
+      for (const { expiry, ...place } of expiring) {
+        try {
+          await retryAfterElection(() => enableCollectionTtl(client, place, expiry), context.signal);
+          collections += 1;
+        } catch (error) {
+          if (!isPerItemMongoError(error)) throw error;
+          const where = namespaceOf(place);
+          await context.missing(`${where} TTL`, text('missing.expiry', { where, reason: mongoErrorReason(error) }));
+        }
+      }
+      return text('expire.done', { collections });
+    }),
+  });
+};

@@ -1,0 +1,61 @@
+// The words that a restore in place, a cut-over and the ways back share.
+
+import type { PlannedCommand } from '../../../../shared/model/run.ts';
+import { joinWordings, textsOf } from '../../../../shared/text.ts';
+import { findRestoresOnServer, type RestoreOnServer } from '../../mongo/in-place/find-restored.ts';
+import type { CutOverResult } from '../../mongo/in-place/put-in-place.ts';
+import type { IndexBuildFailures } from '../../mongo/restore/build-indexes.ts';
+import { appError, errorPart } from '../../../kit/app-error.ts';
+import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/names.ts';
+import { withMongoErrors } from '../../../servers/mongo/errors.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
+import type { JobContext } from '../../context.ts';
+import type { StepContext } from '../job.ts';
+import type { CutOverWords } from '../word-keys.ts';
+
+const text = textsOf<CutOverWords>();
+
+/** As an operator would type it. */
+export function renameCollectionCommand(from: Namespace, to: Namespace): PlannedCommand {
+  const [old, name] = [from, to].map((place) => JSON.stringify(namespaceOf(place)));
+  return { where: to.database, command: `db.adminCommand({renameCollection: ${old}, to: ${name}})` };
+}
+
+/** Throws `not_found` naming what there is. */
+export async function findRestoreById(context: JobContext, id: string): Promise<RestoreOnServer> {
+  const all = await withMongoErrors(errorPart('server.primary'), () => findRestoresOnServer(mongoOf(context).client()));
+  const found = all.find((each) => each.id === id.trim());
+  if (found) return found;
+  throw appError(
+    'not_found',
+    'backup.no-restore-these-servers-left',
+    { id, ids: all.map((each) => each.id).join(', ') },
+    { advice: all.length === 0 ? 'backup.none-left.hint' : 'backup.restores-left.hint' },
+  );
+}
+
+export function recordCutOverTimings(context: StepContext, { longestGapMs, tookMs }: CutOverResult): void {
+  context.measure('gap', { label: text('measure.gap'), value: longestGapMs, unit: 'ms', isSeenFromHere: true });
+  context.measure('exchange', { label: text('measure.exchange'), value: tookMs, unit: 'ms', isSeenFromHere: true });
+}
+
+/** Returns whether there were any. The run then ends incomplete. */
+export async function reportIndexFaults(
+  context: StepContext,
+  place: Namespace,
+  faults: IndexBuildFailures,
+): Promise<boolean> {
+  const where = namespaceOf(place);
+  const { refused, different, reasons = {} } = faults;
+  const explained = refused.map((names) =>
+    errorPart('definitions.missing', { names, reason: reasons[names] ?? errorPart('definitions.unconfirmed') }),
+  );
+  if (refused.length > 0)
+    await context.missing(`${where} indexes`, text('missing.indexes', { where, indexes: joinWordings(explained) }));
+  if (different.length > 0)
+    await context.missing(
+      `${where} different indexes`,
+      text('missing.indexes.different', { where, indexes: different.join(', ') }),
+    );
+  return refused.length + different.length > 0;
+}

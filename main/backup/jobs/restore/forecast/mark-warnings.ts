@@ -1,0 +1,93 @@
+// What the plan of a restore says about the set itself, as far as it concerns what is restored: that it is not consistent, that it
+// shrank, and what it leaves out.
+
+import {
+  describeBackupInconsistency,
+  describeBackupOmission,
+  describeBackupShrinks,
+} from '../../../../../shared/backups/mark-words.ts';
+import { inconsistencyDatabaseKind, type BackupOmission } from '../../../../../shared/backups/marks.ts';
+import { formatClusterTimeUtc } from '../../../../../shared/backups/moment.ts';
+import { unacceptedBackupShrinks } from '../../../../../shared/backups/shrink.ts';
+import { textsOf, type Text } from '../../../../../shared/text.ts';
+import { missingFromBackup, type RestorePlanData } from '../../../restore/plan/choice.ts';
+import { backupInconsistencies, backupOmissions } from '../../../verify/set-marks.ts';
+import type { Manifest } from '../../../set/manifest.ts';
+import type { JobContext } from '../../../context.ts';
+import type { RestoreWords } from '../../word-keys.ts';
+
+const text = textsOf<RestoreWords>();
+
+/** What the operator asked for, whether the backup has it or not. */
+interface Wanted {
+  readonly mongo: boolean;
+  readonly redis: boolean;
+  /** No database or collection was named. */
+  readonly allOfMongo: boolean;
+}
+
+export async function backupQualityWarnings(
+  context: JobContext,
+  manifest: Manifest,
+  data: RestorePlanData,
+  wanted: Wanted,
+): Promise<readonly Text[]> {
+  const listed = (await context.backups.list()).find(({ id }) => id === manifest.id);
+  const shrinks = unacceptedBackupShrinks(listed ?? {}).filter(({ side }) => data[side] !== null);
+  return [
+    ...consistencyWarnings(manifest, data),
+    ...describeBackupShrinks(shrinks).map((what) => text('warning.shrunk', { what })),
+    ...backupOmissions(manifest)
+      .filter((omission) => isMissed(omission, data, wanted))
+      .flatMap((omission) => omissionWarnings(omission, context, manifest, data)),
+  ];
+}
+
+function consistencyWarnings(manifest: Manifest, data: RestorePlanData): readonly Text[] {
+  return backupInconsistencies(manifest).flatMap((reason) => {
+    // The replay of its own oplog is what makes a dump consistent.
+    if (data[inconsistencyDatabaseKind(reason)] === null || (reason === 'dump-oplog' && data.mongo?.replay)) return [];
+    const upTo = reason === 'dump-oplog' ? manifest.mongo?.dump?.oplog?.upTo : undefined;
+    return [
+      text('warning.inconsistent', { why: describeBackupInconsistency(reason) }),
+      ...(upTo === undefined ? [] : [text('warning.dumpOplog', { moment: formatClusterTimeUtc(upTo), until: upTo })]),
+    ];
+  });
+}
+
+/** True if this restore would have brought back what the backup leaves out. Users count in a full in-place restore too. */
+function isMissed({ kind }: BackupOmission, { mongo }: RestorePlanData, wanted: Wanted): boolean {
+  switch (kind) {
+    case 'mongo':
+    case 'redis':
+      return wanted[kind];
+    case 'not-dumped':
+    case 'admin-collections':
+      return wanted.allOfMongo;
+    case 'accounts':
+    case 'accounts-denied':
+    case 'admin-accounts':
+      return mongo !== null && (mongo.accounts || (mongo.mode === 'in-place' && wanted.allOfMongo));
+    case 'unreadable':
+    case 'other-shards':
+    case 'module-data':
+    case 'search-indexes':
+      return true;
+  }
+}
+
+function omissionWarnings(
+  omission: BackupOmission,
+  context: JobContext,
+  manifest: Manifest,
+  { mongo, redis }: RestorePlanData,
+): readonly Text[] {
+  const said = [text('warning.leftOut', { what: describeBackupOmission(omission) })];
+  if (omission.kind === 'mongo' || omission.kind === 'redis') return context[omission.kind] === null ? [] : said;
+  if (omission.kind === 'module-data') return redis === null ? [] : said;
+  if (mongo === null) return [];
+  if (omission.kind === 'admin-accounts' && mongo.lacksAdminAccounts) return []; // said with the warning about users
+  if (omission.kind !== 'unreadable') return said;
+  const names = missingFromBackup(manifest, mongo).map(({ namespace }) => namespace);
+  return names.length === 0 ? [] : [text('warning.missing', { names: names.join(', ') })];
+}

@@ -1,0 +1,118 @@
+// What a restore comes to, in one sentence and a few figures, and what TTLs will make of it.
+
+import { roundUpEstimateMs } from '../../../../../shared/backups/rto/restore-time.ts';
+import { AppError } from '../../../../../shared/errors.ts';
+import type { PlanOutcome } from '../../../../../shared/model/run.ts';
+import { type KeyAfter, someOf, textsOf, type Text } from '../../../../../shared/text.ts';
+import { planRedisPitr } from '../../../recovery/planner.ts';
+import { estimateRestoreDuration } from '../../../restore/timing.ts';
+import { collectionsToRestore, type RestorePlanData } from '../../../restore/plan/choice.ts';
+import {
+  countExpiredBackupKeys,
+  forecastTtlExpiry,
+  type TtlExpiryForecast,
+} from '../../../restore/plan/forecast-expiry.ts';
+import { RestoreParameters } from '../../../restore/plan/parameters.ts';
+import { openPlannedBackup } from '../../../stores/planned-copy.ts';
+import type { PlanDraft } from '../../../../steps/step.ts';
+import type { JobContext } from '../../../context.ts';
+import { inRestoreWords } from '../report.ts';
+import { redisClock } from '../../../../servers/redis/clock.ts';
+import type { RestoreWords } from '../../word-keys.ts';
+
+const text = textsOf<RestoreWords>();
+
+type Figures = PlanOutcome['figures'];
+
+export async function withRestoreOutcomeSummary(
+  context: JobContext,
+  asked: RestoreParameters,
+  draft: PlanDraft<RestorePlanData>,
+): Promise<PlanDraft<RestorePlanData>> {
+  const { data } = draft;
+  const { mongo, redis } = data;
+  const ttl = mongo?.mode === 'in-place' ? await forecastTtlExpiry(context, data).catch(unlessUnreadable) : null;
+  const checksTtl = ttl?.mayHaveCausedLoss && mongo?.replay && mongo.ttl === undefined;
+  const durationMs = await estimateRestoreDuration(context, data);
+  const figures: Figures = [
+    ...(mongo ? await mongoFigures(context, data, ttl) : []),
+    ...((redis && (await redisFigures(context, data).catch(unlessUnreadable))) ?? []),
+    ...(durationMs === null
+      ? []
+      : [{ label: text('outcome.duration'), value: roundUpEstimateMs(durationMs), unit: 'ms' as const }]),
+  ];
+  return {
+    ...draft,
+    outcome: { sentence: sentenceOf(context, data, durationMs !== null), figures },
+    warnings: [...draft.warnings, ...(ttl ? ttlWarnings(data, ttl) : [])],
+    data: checksTtl ? { ...data, mongo: { ...mongo, checksTtl: { ...typedIn(asked), mongoTtl: 'suspend' } } } : data,
+  };
+}
+
+/** The checks and the verification report a backup that cannot be read. */
+function unlessUnreadable(error: unknown): null {
+  if (error instanceof AppError && error.code !== 'cancelled') return null;
+  throw error;
+}
+
+function typedIn(asked: RestoreParameters): Readonly<Record<string, string>> {
+  const defaults: Readonly<Record<string, unknown>> = RestoreParameters.parse({});
+  return Object.fromEntries(
+    Object.entries(asked).flatMap(([name, value]) => (value === defaults[name] ? [] : [[name, String(value)]])),
+  );
+}
+
+function sentenceOf(context: JobContext, { mongo, redis }: RestorePlanData, isTimed: boolean): Text {
+  const collections = mongo?.mode === 'beside' ? 'beside' : mongo?.keepOld ? 'kept' : 'dropped';
+  const keys =
+    `${redis?.conflict === 'replace' ? 'replace' : 'missing'}${redis?.removesNewer ? '.removes' : ''}` as const;
+  const [ofMongo, ofRedis] = [mongo && text(`outcome.mongo.${collections}`), redis && text(`outcome.redis.${keys}`)];
+  const inWords = (part: Text) => inRestoreWords(context, part);
+  const outcome =
+    ofMongo && ofRedis
+      ? text('outcome.both', { mongo: inWords(ofMongo), redis: inWords(ofRedis) })
+      : (ofMongo ?? ofRedis)!;
+  return isTimed ? outcome : text('outcome.untimed', { outcome: inWords(outcome) });
+}
+
+const count = (name: KeyAfter<RestoreWords, 'outcome.'>, value: number): Figures[number] => ({
+  label: text(`outcome.${name}`),
+  value,
+  unit: 'count',
+});
+const loss = (name: Parameters<typeof count>[0], value = 0): Figures =>
+  value > 0 ? [{ ...count(name, value), isLoss: true }] : [];
+
+async function mongoFigures(
+  { backups }: JobContext,
+  { set, fetchFrom, mongo }: RestorePlanData,
+  ttl: TtlExpiryForecast | null,
+): Promise<Figures> {
+  const chosen = collectionsToRestore(await backups.manifestOf(set, fetchFrom ?? undefined), mongo!);
+  const documents = chosen.reduce((sum, each) => sum + each.documents, 0);
+  const { replay, ttl: choice } = mongo!;
+  return [
+    ...(replay && documents === 0 ? [] : [count(replay ? 'documents.before' : 'documents', documents)]),
+    ...(choice === 'suspend' ? [] : loss(replay ? 'pastTtl.about' : 'pastTtl', ttl?.expired)),
+  ];
+}
+
+async function redisFigures(context: JobContext, data: RestorePlanData): Promise<Figures> {
+  const { backups, profile, clock, signal } = context;
+  const { time } = data.redis!;
+  const set = time
+    ? (await planRedisPitr(backups, profile.id, time, signal)).histories[0]!.set
+    : await openPlannedBackup(context, data);
+  const counts = await countExpiredBackupKeys(set, data.redis!, (await redisClock(context.redis!, clock)).now());
+  if (counts === null) return [];
+  const { keys, expired, isExact } = counts;
+  const about = isExact ? '' : '.about';
+  const restored = time ? count('keys.before', keys + expired) : count(`keys${about}`, keys);
+  return [...(time && restored.value === 0 ? [] : [restored]), ...loss(`expired${about}`, expired)];
+}
+
+function ttlWarnings({ mongo }: RestorePlanData, { names, mayHaveCausedLoss }: TtlExpiryForecast): readonly Text[] {
+  if (mayHaveCausedLoss && mongo!.replay && mongo!.ttl === 'suspend') return [text('warning.ttl.suspend')];
+  if (names?.length) return [text('warning.ttl.named', { collections: names.length, names: someOf(names) })];
+  return names === null || (mayHaveCausedLoss && mongo!.ttl === 'go-on') ? [text('warning.ttl')] : [];
+}

@@ -1,0 +1,159 @@
+// The plan of a restore, from its request. The plan names no slice of Redis' stream, so it stays the same while continuous backup saves
+// and merges them.
+
+import { DATABASE_KINDS, DATABASE_KIND_LABELS, type DatabaseKind } from '../../../../shared/backups/marks.ts';
+import {
+  compareClusterTimes,
+  formatClusterTimeUtc,
+  clusterTimeToMs,
+  formatExactUtcTime,
+} from '../../../../shared/backups/moment.ts';
+import { type KeyAfter, textsOf, type Text } from '../../../../shared/text.ts';
+import { replayProofSpans } from '../../../../shared/timeline/lanes.ts';
+import { readOplogSlices } from '../../recovery/read-coverage.ts';
+import { planRedisPitr, planMongoPitr } from '../../recovery/planner.ts';
+import type { RedisRestoreOptions, RestorePlanData } from '../../restore/plan/choice.ts';
+import type { RestoreParameters } from '../../restore/plan/parameters.ts';
+import { readRestoreRequest } from '../../restore/plan/read-request.ts';
+import type { RestoreRequest } from '../../restore/plan/request.ts';
+import type { RedisPitrTarget } from '../../redis/replay/history.ts';
+import { readPersistenceModes } from '../../redis/restore/target.ts';
+import { defaultReplayServerId } from '../../scratch/spare-server.ts';
+import type { PlanDraft } from '../../../steps/step.ts';
+import type { JobContext } from '../../context.ts';
+import { withRestoreOutcomeSummary } from './forecast/outcome.ts';
+import { planRestoreFromBackup, definitionLabelsOf } from './plan.ts';
+import { runningWrites, runningWriteText } from '../../../steps/running-writes.ts';
+import type { RestoreWords } from '../word-keys.ts';
+
+const text = textsOf<RestoreWords>();
+
+/** MongoDB's times are whole seconds. */
+const SAME_TIME_MS = 1000;
+
+export async function planRestore(context: JobContext, typed: RestoreParameters): Promise<PlanDraft<RestorePlanData>> {
+  const request = await readRestoreRequest(context, typed);
+  const draft = await withRestoreOutcomeSummary(context, typed, await planRequest(context, request));
+  const doubts = await Promise.all(
+    [failedProofs, unreplayableCommands].map((find) => find(context, request, draft.data)),
+  );
+  const { mongo } = draft.data;
+  const replaced = mongo?.mode === 'in-place' ? (mongo.only ?? mongo.databases.map((name) => `${name}.*`)) : [];
+  const [running] = (await runningWrites(context, replaced)) ?? [];
+  const outcome = running && { ...draft.outcome!, sentence: runningWriteText(running, context.profile.id) };
+  return { ...draft, ...(outcome && { outcome }), warnings: [...doubts.flat(), ...draft.warnings] };
+}
+
+async function unreplayableCommands(
+  { backups }: JobContext,
+  { source }: RestoreRequest,
+  { mongo }: RestorePlanData,
+): Promise<readonly Text[]> {
+  if (!mongo?.replay?.slices.length) return [];
+  const { after, upTo, slices } = mongo.replay;
+  const planned = new Set(slices.map(({ id }) => id));
+  const stop = (await readOplogSlices(backups.oplog, source))
+    .flatMap(({ id, unreplayable = [] }) => (planned.has(id) ? unreplayable : []))
+    .findLast(({ before, last }) => compareClusterTimes(after, last) < 0 && compareClusterTimes(before, upTo) < 0);
+  return stop ? [text('warning.unreplayable', { until: stop.before })] : [];
+}
+
+/** The restore may still be the best there is, so it is not refused. */
+async function failedProofs(
+  { backups }: JobContext,
+  { source }: RestoreRequest,
+  { mongo, redis }: RestorePlanData,
+): Promise<readonly Text[]> {
+  const times = { mongo: mongo?.replay && clusterTimeToMs(mongo.replay.upTo), redis: redis?.time?.atMs };
+  if ((times.mongo ?? times.redis) === undefined) return [];
+  const sets = (await backups.list()).filter(({ profileId }) => profileId === source);
+  const hasFailed = (side: DatabaseKind, atMs = -1): boolean =>
+    replayProofSpans(sets, side).some(
+      ({ outcome, fromMs, toMs }) => outcome === 'failed' && fromMs <= atMs && atMs <= toMs,
+    );
+  return DATABASE_KINDS.filter((side) => hasFailed(side, times[side])).map((side) =>
+    text('warning.proofFailed', { database: DATABASE_KIND_LABELS[side] }),
+  );
+}
+
+async function planRequest(context: JobContext, request: RestoreRequest): Promise<PlanDraft<RestorePlanData>> {
+  const [mongo, redis] = [request.mongo?.when, request.redis?.when];
+  const set =
+    mongo?.kind === 'time'
+      ? (mongo.set ?? (await planMongoPitr(context.backups, request.source, mongo)).set.id)
+      : [mongo, redis].find((when) => when?.kind === 'backup')?.set;
+  const ofBackup = set === undefined ? null : await planRestoreFromBackup(context, request, set);
+  return redis?.kind === 'time' ? withRedis(context, request, redis.time, ofBackup) : ofBackup!;
+}
+
+async function withRedis(
+  context: JobContext,
+  { redis: asked, remarks, bytesPerSecond }: RestoreRequest,
+  time: RedisPitrTarget,
+  mongo: PlanDraft<RestorePlanData> | null,
+): Promise<PlanDraft<RestorePlanData>> {
+  const { histories, exactMs } = await planRedisPitr(context.backups, context.profile.id, time, context.signal);
+  const own = context.profile.redis?.database;
+  const redis: RedisRestoreOptions = {
+    ...asked!.options,
+    ...definitionLabelsOf(histories[0]!.set.manifest),
+    ...(histories.every(({ base }) => !base?.functions) && { expectsNoFunctions: true }),
+    time,
+  };
+  const alone = { set: histories[0]!.set.manifest.id, mongo: null, bytesPerSecond };
+  const data: RestorePlanData = { ...(mongo?.data ?? alone), redis, isWhole: false };
+  const moment = formatExactUtcTime(time.atMs);
+  const sum = (figure: 'keys' | 'keysWithTtl'): number =>
+    histories.reduce((all, { base }) => all + (base?.[figure] ?? 0), 0);
+  const nodes = await readPersistenceModes(context.redis!).catch(() => []); // the checks say why it cannot be read
+  const chosen = { moment, pattern: redis.keys ?? '*', database: redis.database ?? '*' };
+  const upTo = mongo?.data.mongo?.replay?.upTo;
+  const mode = mongo?.data.mongo?.mode ?? 'redis';
+  const isAll = redis.conflict === 'replace' && (redis.keys ?? redis.database) === undefined;
+  const spare = time.replayOn ?? defaultReplayServerId();
+  const warnings: readonly (Text | false)[] = [
+    mongo === null && time.source !== undefined && text('warning.otherProfile', { profileId: time.source }),
+    remarks.has('all-keys-too') && text('warning.redisToo'),
+    redis.conflict === 'skip' && text('warning.time.existing'),
+    text(time.stop ? 'warning.time.flush' : 'warning.time.exact', { moment, exactMs }),
+    time.stop === 'flushdb' && text('warning.time.flushdb'),
+    histories.length > 1 && !time.stop && text('warning.time.shards'),
+    remarks.has('one-time') && text('warning.time.clocks', { moment: formatClusterTimeUtc(upTo!) }),
+    sum('keysWithTtl') > 0 &&
+      text(redis.shiftsTimes ? 'warning.time.shifted' : 'warning.time.expired', {
+        withTtl: sum('keysWithTtl'),
+        keys: sum('keys'),
+      }),
+    redis.removesNewer === true && text('warning.time.removes'),
+    spare !== undefined && text('warning.spare', { name: spare }),
+    own !== undefined &&
+      redis.database === undefined &&
+      time.stop !== 'flushdb' &&
+      text('warning.redisDatabases', { database: own }),
+    nodes.some(({ keeps }) => keeps === 'nothing') && !redis.saves && text('warning.redisNotKept'),
+  ];
+  return {
+    title:
+      mode !== 'redis' && upTo !== undefined && Math.abs(clusterTimeToMs(upTo) - time.atMs) > SAME_TIME_MS
+        ? text(`plan.times.${mode}`, { moment, mongoMoment: formatClusterTimeUtc(upTo) })
+        : text(mongo === null && redis.keys ? 'plan.time.keys' : `plan.time.${mode}`, chosen),
+    changes: [
+      ...(mongo?.changes ?? []),
+      {
+        where: 'Redis',
+        now: text('change.time.now'),
+        after: text(isAll ? 'change.time.all' : `change.time.${redis.conflict}`, chosen),
+      },
+    ],
+    warnings: [...(mongo?.warnings ?? []), ...warnings.filter((warning) => warning !== false)],
+    ...(spare !== undefined && { writesElsewhere: true }),
+    wayBack: text(`wayBack.time.${wayBackOf(data)}`),
+    data,
+  };
+}
+
+function wayBackOf({ mongo }: RestorePlanData): KeyAfter<RestoreWords, 'wayBack.time.'> {
+  if (mongo === null) return 'redis';
+  if (mongo.mode === 'beside') return 'beside';
+  return mongo.keepOld ? 'kept' : 'dropped';
+}

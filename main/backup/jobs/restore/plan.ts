@@ -1,0 +1,238 @@
+// What a restore would do, and what to know before: read from the set and the servers, and changing neither.
+
+import type { Plan } from '../../../../shared/model/run.ts';
+import { formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
+import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import { planRestoreCollections } from '../../restore/plan/plan-collections.ts';
+import { readPersistenceModes } from '../../redis/restore/target.ts';
+import {
+  collectionsToRestore,
+  restoreTargetDatabases,
+  restoreTargetNamespace,
+  type RedisRestoreOptions,
+  type RestorePlanData,
+} from '../../restore/plan/choice.ts';
+import type { RestoreRequest } from '../../restore/plan/request.ts';
+import { resolveBackupCopy } from '../../stores/planned-copy.ts';
+import type { Manifest, CollectionManifest } from '../../set/manifest.ts';
+import { readCollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
+import { namespaceOf, parseNamespace } from '../../../servers/mongo/collections/names.ts';
+import { isRefused, withMongoErrors } from '../../../servers/mongo/errors.ts';
+import { readInternalNamespaces } from '../../../servers/mongo/own-names.ts';
+import type { PlanDraft } from '../../../steps/step.ts';
+import type { JobContext } from '../../context.ts';
+import { backupQualityWarnings } from './forecast/mark-warnings.ts';
+import { errorPart } from '../../../kit/app-error.ts';
+import type { RestoreWords } from '../word-keys.ts';
+
+const text = textsOf<RestoreWords>();
+
+/** Plans what comes from the backup `id`: MongoDB, and Redis unless it goes to a point in time. */
+export async function planRestoreFromBackup(
+  context: JobContext,
+  request: RestoreRequest,
+  id: string,
+): Promise<PlanDraft<RestorePlanData>> {
+  const { expects, remarks } = request;
+  const { set, store, fetchFrom } = await resolveBackupCopy(context, { set: id, store: request.store });
+  const manifest = await context.backups.manifestOf(set, store.id);
+  const ofMongo = request.mongo && (await planRestoreCollections(context, manifest, request.source, request.mongo));
+  const mongo = ofMongo?.data ?? null;
+  const keys =
+    request.redis?.when.kind === 'backup' ? { ...request.redis.options, ...definitionLabelsOf(manifest) } : null;
+  const redis = keys && (backupRedisFunctionCount(manifest) > 0 ? keys : withoutFunctions(keys));
+  const allOfMongo = (request.mongo?.what.databases ?? request.mongo?.what.collections) === undefined;
+  const data: RestorePlanData = {
+    set,
+    fetchFrom,
+    mongo,
+    redis,
+    bytesPerSecond: request.bytesPerSecond,
+    isWhole:
+      (mongo === null ? manifest.mongo === null : allOfMongo && !mongo.replay && !mongo.leftOut) &&
+      (redis === null ? manifest.redis === null : !isPartOfRedis(redis, manifest)) &&
+      manifest.mongo?.missing === undefined,
+  };
+  const own = context.profile.redis?.database;
+  return {
+    title:
+      mongo?.replay && !redis
+        ? text(`plan.mongo.${mongo.mode}`, { set, moment: formatClusterTimeUtc(mongo.replay.upTo) })
+        : text(titleKey(mongo?.mode ?? null, redis), { set }),
+    changes: [
+      ...(mongo ? await mongoChanges(context, collectionsToRestore(manifest, mongo), mongo) : []),
+      ...(redis ? [redisChange(manifest, redis)] : []),
+      ...(redis?.functions ? [functionsChange(manifest, redis.functions)] : []),
+    ],
+    warnings: [
+      ...(mongo && remarks.has('renames-some') ? notRenamed(manifest, mongo) : []),
+      ...(redis && remarks.has('all-keys-too') ? [text('warning.redisToo')] : []),
+      ...(await backupQualityWarnings(context, manifest, data, { ...expects, allOfMongo })),
+      ...(await warnings(context, manifest, data)),
+      ...(remarks.has('redis-without-time') ? [text('warning.replayRedis')] : []),
+      ...(redis && own !== undefined && redis.database === undefined
+        ? [text('warning.redisDatabases', { database: own })]
+        : []),
+      ...(remarks.has('leaves-redis') && manifest.redis ? [redisLeft(manifest)] : []),
+      ...(['taken', 'direct'] as const).flatMap((key) =>
+        ofMongo?.[key].length ? [text(`warning.${key}`, { names: ofMongo[key].join(', ') })] : [],
+      ),
+    ],
+    wayBack: text(wayBackKey(data)),
+    onlyAdds: mongo?.mode === 'beside' && redis === null,
+    data,
+  };
+}
+
+function notRenamed(manifest: Manifest, mongo: NonNullable<RestorePlanData['mongo']>): readonly Text[] {
+  const chosen = mongo.only ?? collectionsToRestore(manifest, mongo).map(namespaceOf);
+  const others = chosen.filter((namespace) => mongo.names?.[namespace] === undefined);
+  return others.length === 0 ? [] : [text('warning.notRenamed', { names: someOf(others) })];
+}
+
+function wayBackKey({ mongo, redis }: RestorePlanData): Parameters<typeof text>[0] {
+  const replacesKeys = redis?.conflict === 'replace';
+  if (mongo === null) return replacesKeys ? 'wayBack.onlyRedis' : 'wayBack.addsKeys';
+  if (mongo.mode === 'in-place') return `wayBack.${mongo.keepOld ? 'kept' : 'dropped'}${replacesKeys ? '.redis' : ''}`;
+  return replacesKeys ? 'wayBack.beside' : 'wayBack.onlyBeside';
+}
+
+/** Says of both what happens to them: `beside` is about MongoDB, and Redis keys have no beside. */
+function titleKey(mongo: 'beside' | 'in-place' | null, redis: RedisRestoreOptions | null): Parameters<typeof text>[0] {
+  if (redis === null) return mongo === 'in-place' ? 'plan.inPlace' : 'plan.title';
+  const keys = redis.conflict === 'replace' ? 'replace' : 'missing';
+  return mongo === null ? `plan.redis.${keys}` : `plan.${mongo === 'in-place' ? 'inPlace' : 'beside'}.${keys}`;
+}
+
+async function mongoChanges(
+  { mongo }: JobContext,
+  collections: readonly CollectionManifest[],
+  { mode, replay, ...chosen }: NonNullable<RestorePlanData['mongo']>,
+): Promise<Plan['changes']> {
+  const client = mongo!.client();
+  const own = await withMongoErrors(errorPart('server.primary'), () => readInternalNamespaces(client));
+  const younger = (chosen.younger ?? []).map((namespace) => ({ ...parseNamespace(namespace), documents: 0 }));
+  const placed = [...collections, ...younger].map((collection) => ({
+    ...restoreTargetNamespace(chosen, collection),
+    documents: collection.documents,
+  }));
+  const databases = restoreTargetDatabases(chosen).filter((name) => placed.some(({ database }) => database === name));
+  return Promise.all(
+    databases.map((database) =>
+      withMongoErrors(database, async () => {
+        const names = await readCollectionsByName(client, database);
+        const mine = placed.filter((each) => each.database === database);
+        const replaced = mine.filter(({ name }) => names.has(name));
+        const counts = replaced
+          .filter(({ name }) => names.get(name)?.type !== 'view')
+          .map(({ name }) => client.db(database).collection(name).estimatedDocumentCount());
+        const documents = await Promise.all(counts).catch(nullIfRefused);
+        return {
+          where: database,
+          now: text('change.now', {
+            collections: [...names.keys()].filter((name) => !name.startsWith('system.') && !own.hasCollection(name))
+              .length,
+          }),
+          // How many documents a replay leaves is known only afterwards.
+          after: text(`change.${mode === 'in-place' ? 'inPlace' : 'beside'}${replay ? '.until' : ''}`, {
+            ...(replay && { moment: formatClusterTimeUtc(replay.upTo), names: someOf(mine.map(({ name }) => name)) }),
+            collections: mine.length,
+            documents: mine.reduce((sum, { documents }) => sum + documents, 0),
+            replaced: replaced.length,
+            database,
+          }),
+          ...(replaced.length > 0 &&
+            documents && {
+              seen: text('change.seen', {
+                documents: documents.reduce((sum, count) => sum + count, 0),
+                replaced: replaced.length,
+              }),
+            }),
+        };
+      }),
+    ),
+  );
+}
+
+/** The check of rights tells what is missing; the plan is there to show it. */
+function nullIfRefused(error: unknown): null {
+  if (isRefused(error)) return null;
+  throw error;
+}
+
+function withoutFunctions({ functions: _functions, ...options }: RedisRestoreOptions): RedisRestoreOptions {
+  return options;
+}
+
+/** With shifted times the result is not what the set holds, either. */
+function isPartOfRedis({ keys, database, shiftsTimes, functions }: RedisRestoreOptions, manifest: Manifest): boolean {
+  const leavesFunctions = functions === undefined && backupRedisFunctionCount(manifest) > 0;
+  return keys !== undefined || database !== undefined || shiftsTimes === true || leavesFunctions;
+}
+
+/** Of one shard: all hold the same. */
+export function backupRedisFunctionCount({ redis }: Manifest): number {
+  return Math.max(0, ...(redis?.shards ?? []).map(({ functions }) => functions));
+}
+
+function redisChange({ redis }: Manifest, { conflict, ...part }: RedisRestoreOptions): Plan['changes'][number] {
+  const keys = redis!.shards.reduce((sum, shard) => sum + shard.keys, 0);
+  const isPart = part.keys !== undefined || part.database !== undefined;
+  const database = part.database ?? (redis!.shards.some(({ keysElsewhere }) => keysElsewhere > 0) ? null : 0);
+  return {
+    where: 'Redis',
+    now: database === null ? text('change.redis.nowEverywhere') : text('change.redis.nowIn', { database }),
+    after: isPart
+      ? text(`change.redis.part.${conflict}`, { pattern: part.keys ?? '*', database: part.database ?? '*' })
+      : text(`change.redis.${conflict}`, { keys }),
+  };
+}
+
+function functionsChange(manifest: Manifest, functions: 'missing' | 'replace'): Plan['changes'][number] {
+  const libraries = backupRedisFunctionCount(manifest);
+  return {
+    where: 'Redis',
+    now: text('change.functions.now'),
+    after: text(`change.functions.${functions}`, { libraries }),
+  };
+}
+
+/** Where Redis is left out because it would not be beside: what it would do. */
+function redisLeft({ redis }: Manifest): Text {
+  return text('warning.redisBeside', { keys: redis!.shards.reduce((sum, { keys }) => sum + keys, 0) });
+}
+
+async function warnings(context: JobContext, manifest: Manifest, data: RestorePlanData): Promise<readonly Text[]> {
+  const { profile, redis } = context;
+  const { profileId, mongo } = manifest;
+  const signsIn = (profile.mongo?.username ?? profile.mongo?.signIn) !== undefined;
+  const hasKeysWithTtl = manifest.redis?.shards.some(({ keysWithTtl }) => keysWithTtl > 0);
+  // Where it cannot be read now, the checks say so.
+  const nodes = data.redis && redis ? await readPersistenceModes(redis).catch(() => []) : [];
+  return [
+    ...(profileId === profile.id ? [] : [text('warning.otherProfile', { profileId })]),
+    ...(data.mongo && mongo?.unconfirmed ? [text('warning.unconfirmed')] : []),
+    ...(data.mongo?.mode === 'in-place' ? [inPlaceWarning(data.mongo)] : []),
+    ...(data.mongo?.younger ? [text('warning.younger', { names: data.mongo.younger.join(', ') })] : []),
+    ...(data.mongo?.replay && (data.mongo.accounts || (data.mongo.replay.everyDatabase && signsIn))
+      ? [text('warning.replayAccounts')]
+      : []),
+    ...(data.mongo?.accounts ? [text('warning.accounts')] : []),
+    ...(data.mongo?.lacksAdminAccounts ? [text('warning.accounts.admin')] : []),
+    ...(nodes.some(({ keeps }) => keeps === 'nothing') && !data.redis?.saves ? [text('warning.redisNotKept')] : []),
+    ...(data.redis?.shiftsTimes && hasKeysWithTtl ? [text('warning.redisTimes')] : []),
+    ...(data.redis && !data.redis.functions && backupRedisFunctionCount(manifest) > 0
+      ? [text('warning.functions')]
+      : []),
+  ];
+}
+
+function inPlaceWarning({ replay, keepOld }: NonNullable<RestorePlanData['mongo']>): Text {
+  const key = `warning.inPlace${replay ? '.until' : ''}${keepOld ? '' : '.dropped'}` as const;
+  return replay ? text(key, { moment: formatClusterTimeUtc(replay.upTo) }) : text(key);
+}
+
+export function definitionLabelsOf({ redis }: Manifest): Pick<RedisRestoreOptions, 'definitions'> {
+  const definitions = [...new Set(redis?.shards.flatMap((shard) => shard.definitions ?? []))];
+  return definitions.length > 0 ? { definitions } : {};
+}

@@ -1,0 +1,252 @@
+// The acts of a restore that give Redis its keys and functions back, and hold the keys against the set.
+
+import { AppError } from '../../../../shared/errors.ts';
+import { someOf, textsOf } from '../../../../shared/text.ts';
+import {
+  compareRestoredKeys,
+  countExistingKeys,
+  COMPARE_FIRST_N_VALUES,
+  COMPARE_EVERY_NTH_VALUE,
+} from '../../redis/restore/compare-keys.ts';
+import { eachKeyNotInBackup } from '../../redis/restore/newer-keys.ts';
+import { readFunctionLibraries, loadFunctionLibraries } from '../../redis/restore/functions.ts';
+import { restoreKeys, type UnrestoredKeys } from '../../redis/restore/restore-keys.ts';
+import { evictedKeysByNode } from '../../redis/restore/room-for-keys.ts';
+import { readPersistenceModes, readTargetRdbFormat, saveRdbSnapshot } from '../../redis/restore/target.ts';
+import {
+  keyRestoreOptions,
+  restoreDefinitions,
+  redatedSeriesWords,
+  lacksAskedFunctions,
+} from '../../restore/run/redis-keys.ts';
+import type { RestorePlanData } from '../../restore/plan/choice.ts';
+import { excludeClientWrittenKeys } from '../../redis/restore/client-writes.ts';
+import { openPlannedBackup, openThrottledBackup } from '../../stores/planned-copy.ts';
+import type { ActStep, StepContext } from '../job.ts';
+import { journalledAct } from '../../../steps/make-steps.ts';
+import { estimateRedisRestoreChanges } from './forecast/estimate.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
+import type { RestoreWords } from '../word-keys.ts';
+
+const text = textsOf<RestoreWords>();
+
+const SKIPPED = journalKey<number>('redis-skipped');
+const LEFT = journalKey<number>('redis-left');
+export const REDIS_SAMPLED = journalKey<number | null>('redis-sampled');
+export const REDIS_FUNCTIONS_LEFT = journalKey<number>('redis-functions-left');
+
+/** More than this share of keys that are not as in the set cannot be clients writing meanwhile. */
+const MAX_CHANGED_SHARE = 0.05;
+/** Keys evicted on each node before the first was restored. */
+const EVICTED = journalKey<Readonly<Record<string, number>>>('redis-evicted-before');
+const BEGUN_MS = journalKey<number>('redis-begun-ms');
+
+/** Where no key may exist: looks at all of them before the first is written. */
+export const checkKeyConflicts = (data: RestorePlanData): ActStep =>
+  journalledAct('redis-free', {
+    id: 'redis-look',
+    title: text('act.look'),
+    commands: [{ where: 'Redis', command: 'EXISTS <key>' }],
+    cancellable: true,
+    async act(context) {
+      const { existing, example } = await countExistingKeys(await keyRestoreOptions(context, data));
+      if (existing > 0) {
+        throw appError(
+          'conflict',
+          'backup.set-exist-already-one-nothing',
+          { existing, example: example ?? '' },
+          { retryable: false },
+        );
+      }
+      return text('look.done');
+    },
+  });
+
+export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
+  const conflict = data.redis!.conflict;
+  return journalledAct('redis-restored', {
+    id: 'redis-restore',
+    title: text('act.redis'),
+    commands: [
+      { where: 'Redis', command: `RESTORE <key> <ms> <payload>${conflict === 'replace' ? ' REPLACE' : ''} ABSTTL` },
+    ],
+    cancellable: true,
+    estimate: async (context) =>
+      estimateRedisRestoreChanges(await keyRestoreOptions(context, data, async ({ clock }) => clock.now()), data),
+    async act(context) {
+      const wasBegun = context.recorded('redis-begun') === true;
+      await context.record('redis-begun', true);
+      if (!wasBegun) await context.record(BEGUN_MS, Math.floor(context.clock.now()));
+      // After a crash, keys that exist may be those this very run has written.
+      const policy = wasBegun && conflict === 'fail' ? 'skip' : conflict;
+      const redis = context.redis!;
+      if (context.recorded(EVICTED) === undefined) await context.record(EVICTED, await evictedKeysByNode(redis));
+      const { restored, skipped, expired, left } = await restoreKeys({
+        ...(await keyRestoreOptions(context, data)),
+        form: await readTargetRdbFormat(redis),
+        conflict: policy,
+        onAgain: () => context.note(text('redis.again')),
+      });
+      for (const [index, { why, ...values }] of left.entries())
+        await context.missing(`redis-${why}-${index}`, text(`redis.left.${why}`, { ...values }));
+      const chosen = await keyRestoreOptions(context, data);
+      const definitions = await restoreDefinitions(chosen, data.redis!);
+      for (const [index, what] of definitions.missing.entries())
+        await context.missing(
+          index === 0 ? 'redis-modules' : `redis-modules-${index}`,
+          text('redis.left.definitions', { what }),
+        );
+      if (definitions.missing.length > 0) await context.record('redis-in-part', true);
+      const lacksFunctions = lacksAskedFunctions(await openThrottledBackup(context, data), data.redis!);
+      if (lacksFunctions) await context.missing('redis-functions', text('redis.left.functions'));
+      if (left.length > 0 || lacksFunctions) await context.record('redis-in-part', true);
+      await context.record(SKIPPED, skipped);
+      // Those that do not fit are not compared, either.
+      await context.record(LEFT, keysIn(left.filter(({ why }) => why !== 'large' && why !== 'database')));
+      const figures = { restored, skipped, expired, left: keysIn(left) };
+      const { keys: pattern = '*', database, removesNewer } = data.redis!;
+      const isUnmatched =
+        (pattern !== '*' || database !== undefined) && Object.values(figures).every((count) => count === 0);
+      // With `removesNewer`, a pattern may be meant for keys that did not exist then.
+      if (isUnmatched && !(removesNewer && (await eachKeyNotInBackup(await keyRestoreOptions(context, data))) > 0))
+        await context.missing(
+          'redis-unmatched',
+          pattern === '*' ? text('redis.emptyDatabase', { database: database! }) : text('redis.unmatched', { pattern }),
+        );
+      if (left.length === 0 && definitions.restored.length > 0)
+        return text('redis.doneWithDefinitions', { ...figures, names: someOf(definitions.restored, 10) });
+      return text(left.length === 0 ? 'redis.done' : 'redis.doneInPart', figures);
+    },
+  });
+};
+
+export const compareRedisRestoreStep = (data: RestorePlanData): ActStep =>
+  journalledAct('redis-compared', {
+    id: 'redis-compare',
+    title: text('act.redisCompare'),
+    commands: [
+      { where: 'Redis', command: 'PEXPIRETIME <key>' },
+      {
+        where: 'Redis',
+        command: `DUMP <the first ${COMPARE_FIRST_N_VALUES} keys, then every ${COMPARE_EVERY_NTH_VALUE}th>`,
+      },
+    ],
+    cancellable: true,
+    async act(context) {
+      const chosen = await keyRestoreOptions(context, data);
+      const found = await compareRestoredKeys(chosen);
+      for (const what of await redatedSeriesWords(chosen))
+        await context.missing('redis-redated', text('redis.left.definitions', { what }));
+      const skipped = context.recorded(SKIPPED) ?? 0;
+      const left = context.recorded(LEFT) ?? 0;
+      const evicted = await evictedSince(context);
+      // Of a key that stayed as it was, the time and the value may differ.
+      const mayDiffer = 2 * (skipped + left);
+      // The stream shows an eviction as it shows a client's DEL.
+      const asksStream = evicted === 0 && (found.missing > left || found.otherTtl + found.otherValue > mayDiffer);
+      const { compared, missing, missingExample, otherTtl, otherValue, sampled, example, written } = asksStream
+        ? await excludeClientWrittenKeys(context, found, context.recorded(BEGUN_MS) ?? context.clock.now())
+        : { ...found, written: 0 };
+      const different = missing + otherTtl + otherValue;
+      if (evicted > 0)
+        await context.missing(
+          'redis-evicted',
+          text('redis.evicted', { evicted, missing: Math.max(0, missing - left) }),
+        );
+      const absent = missing - left - evicted;
+      if (absent > 0) {
+        // Of several reasons one key tells nothing.
+        const example = left + evicted === 0 ? missingExample : null;
+        await context.missing(
+          'redis-absent',
+          example === null ? text('redis.absent', { absent }) : text('redis.absentNamed', { absent, example }),
+        );
+      }
+      if (otherTtl + otherValue > mayDiffer)
+        await context.missing('redis-different', text('redis.different', { example: example ?? '?' }));
+      const explained = mayDiffer + evicted;
+      // The server checked each value's checksum when it took it, so another value points to clients and not to damage.
+      if (missing + otherTtl - explained > Math.max(1, compared * MAX_CHANGED_SHARE)) {
+        throw appError(
+          'damaged',
+          'backup.not-set-one',
+          { different, compared, example: example ?? '' },
+          { details: { missing, otherTtl, otherValue } },
+        );
+      }
+      await context.record(
+        'redis-equal',
+        different + skipped + written === 0 && context.recorded('redis-in-part') !== true,
+      );
+      await context.record(REDIS_SAMPLED, sampled < compared ? sampled : null);
+      await context.record('redis-uncompared', compared > 0 && sampled === 0);
+      const isKept = data.redis!.conflict === 'skip' && skipped > 0 && left + evicted === 0 && different <= 2 * skipped;
+      await context.record('redis-kept', isKept);
+      await context.record('redis-written', written > 0 && different === 0);
+      if (written > 0 && different === 0) return text('redisCompare.clients', { compared, written });
+      const reading = isKept
+        ? 'kept'
+        : different === 0
+          ? 'done'
+          : evicted > 0
+            ? 'evicted'
+            : different <= left
+              ? 'left'
+              : 'changed';
+      return text(`redisCompare.${reading}`, { compared, sampled, different, evicted });
+    },
+  });
+
+const keysIn = (left: readonly UnrestoredKeys[]): number => left.reduce((sum, { keys }) => sum + keys, 0);
+
+async function evictedSince(context: StepContext): Promise<number> {
+  const before = context.recorded(EVICTED) ?? {};
+  const now = await evictedKeysByNode(context.redis!);
+  return Object.entries(now).reduce((sum, [id, count]) => sum + Math.max(0, count - (before[id] ?? count)), 0);
+}
+
+export const persistRedisStep = (): ActStep =>
+  journalledAct('redis-saved', {
+    id: 'redis-save',
+    title: text('act.redisSave'),
+    commands: [{ where: 'Redis', command: 'BGSAVE' }],
+    cancellable: true,
+    async act(context) {
+      const nodes = (await readPersistenceModes(context.redis!)).filter(({ keeps }) => keeps !== 'file');
+      await Promise.all(nodes.map(({ node }) => saveRdbSnapshot(context.redis!, node, context)));
+      return text('redisSave.done', { nodes: nodes.length });
+    },
+  });
+
+/** A server before Redis 7 has no functions; some take no new ones. The keys are there all the same. */
+const REFUSALS: ReadonlySet<string> = new Set(['unsupported', 'denied', 'conflict', 'bad_request']);
+
+export const restoreRedisFunctionsStep = (data: RestorePlanData): ActStep => {
+  const replaces = data.redis!.functions === 'replace';
+  return journalledAct('redis-functions', {
+    id: 'redis-functions',
+    title: text('act.redisFunctions'),
+    commands: [{ where: 'Redis', command: `FUNCTION LOAD ${replaces ? 'REPLACE ' : ''}<code>` }],
+    cancellable: true,
+    async act(context) {
+      const set = await openPlannedBackup(context, data);
+      try {
+        const libraries = await readFunctionLibraries(set, set.manifest.redis!);
+        const options = { replaces, signal: context.signal };
+        const { loaded, left, nodes } = await loadFunctionLibraries(context.redis!, libraries, options);
+        await context.record(REDIS_FUNCTIONS_LEFT, left.length);
+        return left.length === 0
+          ? text('redisFunctions.done', { loaded, nodes })
+          : text('redisFunctions.left', { loaded, nodes, left: left.length, names: left.slice(0, 5).join(', ') });
+      } catch (error) {
+        if (context.signal.aborted || !(error instanceof AppError) || !REFUSALS.has(error.code)) throw error;
+        const missing = text('redisFunctions.missing', { reason: error.message });
+        await context.missing('redis-functions', missing);
+        await context.record(REDIS_FUNCTIONS_LEFT, 1);
+        await context.record('redis-in-part', true);
+        return missing;
+      }
+    },
+  });
+};

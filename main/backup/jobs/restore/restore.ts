@@ -1,0 +1,223 @@
+// Restores a set. MongoDB is loaded beside what is there, compared, and only then put in place by renames that keep the old
+// collections; Redis keys go to whichever node owns their slot now. Never drops before the replacement is proven.
+
+import { someOf, textsOf } from '../../../../shared/text.ts';
+import { filesToRestore } from '../../restore/run/staging.ts';
+import { restoreTargetDatabases, type RestorePlanData } from '../../restore/plan/choice.ts';
+import { isRestoreIncomplete, uncountedNamespaces } from '../../restore/run/journal.ts';
+import { RestoreParameters } from '../../restore/plan/parameters.ts';
+import { openPlannedBackup } from '../../stores/planned-copy.ts';
+import { damagedBackupError } from '../../verify/verify-set.ts';
+import type { BackupSetStore } from '../../stores/set-store.ts';
+import { type ActStep, type Step, type StepContext, defineJob } from '../job.ts';
+import {
+  writablePrimaryCheck,
+  privilegesForRestore,
+  mongoPrivilegesCheck,
+  privilegesForOplogReplay,
+} from '../../../steps/mongo-primary.ts';
+import { journalledAct } from '../../../steps/make-steps.ts';
+import {
+  openRemoteBackupStep,
+  clearFetchedBackupStep,
+  verifyFilesWithProgress,
+  backupCompleteCheck,
+} from '../stored-set.ts';
+import { mongoCompatibilityCheck, redisRestoreChecks } from './checks.ts';
+import { compareMongoRestoreStep, buildRestoredIndexesStep, loadMongoBackupStep } from './mongo.ts';
+import {
+  dropReplacedCollectionsStep,
+  restoreUnrenamableStep,
+  mongoCutOverStep,
+  restoreMongoUsersStep,
+} from './in-place.ts';
+import { planRestore } from './plan-time.ts';
+import { REDIS_CHECKED, redisPointInTimeSteps, type RedisRestoreSteps } from './redis-at-time.ts';
+import {
+  REDIS_SAMPLED,
+  REDIS_FUNCTIONS_LEFT,
+  compareRedisRestoreStep,
+  checkKeyConflicts,
+  restoreRedisFunctionsStep,
+  restoreRedisKeysStep,
+  persistRedisStep,
+} from './redis.ts';
+import { replayBackupOplogStep, replayOplogStep, verifyOplogSlicesStep } from './replay.ts';
+import { withRestoreStepTiming } from './step-timing.ts';
+import { restoreTtlExpiryCheck } from './forecast/ttl-check.ts';
+import { MONGO_READ_COMMANDS } from '../../../servers/mongo/collections/list-collections.ts';
+import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
+import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
+import type { RestoreWords } from '../word-keys.ts';
+
+const text = textsOf<RestoreWords>();
+
+const STARTED_MS = journalKey<number>('started');
+
+const TypedRestoreParameters = RestoreParameters.extend({
+  redisDatabase: numberParameterSchema(RestoreParameters.shape.redisDatabase.unwrap()).optional(),
+  rate: numberParameterSchema(RestoreParameters.shape.rate.unwrap(), 'MB/s').optional(),
+});
+
+export const restoreJob = defineJob({
+  intends: ({ mongo, redis }: RestorePlanData) => [
+    ...(mongo ? (['changes-collections', 'removes-documents'] as const) : []),
+    ...(redis ? (['removes-keys'] as const) : []),
+    ...(redis?.whenFull === 'go-on' ? (['evicts-keys'] as const) : []),
+  ],
+  parameters: TypedRestoreParameters,
+  plan: planRestore,
+  database: ({ redis }: RestorePlanData) => redis?.database,
+  needsCommands: ({ mongo, redis }: RestorePlanData) => ({
+    redis: redis ? ['RESTORE', 'EXISTS', ...(redis.saves ? (['BGSAVE'] as const) : [])] : [],
+    mongo: mongo
+      ? [
+          ...MONGO_READ_COMMANDS,
+          ...['aggregate', 'count', 'create', 'insert', 'createIndexes', 'collMod', 'drop'],
+          ...(mongo.mode === 'in-place' ? ['renameCollection'] : []),
+          ...(mongo.replay || mongo.hasOplog ? ['delete'] : []),
+          ...(mongo.replay && !mongo.replay.isOfDump ? ['applyOps'] : []),
+          ...(mongo.accounts ? ['_mergeAuthzCollections'] : []),
+        ]
+      : [],
+  }),
+  holds: ({ mongo, redis }: RestorePlanData) => [
+    ...(mongo ? ['mongo' as const] : []),
+    ...(redis ? ['redis' as const] : []),
+  ],
+  about: ({ set, mongo }: RestorePlanData) => ({
+    set,
+    ...(mongo && { databases: mongo.databases, ...(mongo.only && { collections: mongo.only }) }),
+  }),
+  steps(data: RestorePlanData): readonly Step[] {
+    const { mongo, redis } = data;
+    const inPlace = mongo?.mode === 'in-place';
+    const keys = redis && (redis.time ? redisPointInTimeSteps(data, redis.time) : redisOfSet(data));
+    // A replay of Redis reads bases of its own, and checks every chunk as it does.
+    const readsSet = mongo !== null || !redis?.time;
+    return [
+      ...(readsSet ? [backupCompleteCheck(data)] : []),
+      ...(mongo
+        ? [
+            writablePrimaryCheck(),
+            mongoPrivilegesCheck(
+              mongo.replay
+                ? privilegesForOplogReplay(restoreTargetDatabases(mongo), inPlace)
+                : privilegesForRestore(restoreTargetDatabases(mongo), inPlace, mongo.hasOplog),
+            ),
+            mongoCompatibilityCheck(data, mongo),
+            ...(mongo.checksTtl ? [restoreTtlExpiryCheck(data)] : []),
+          ]
+        : []),
+      ...(keys?.checks ?? []),
+      ...(data.fetchFrom ? [openRemoteBackupStep(data.set, data.fetchFrom, 'once')] : []),
+      ...(readsSet ? [verifyBeforeRestore(data)] : []),
+      ...(mongo?.replay && !mongo.replay.isOfDump ? [verifyOplogSlicesStep(data, mongo.replay)] : []),
+      ...(mongo ? [loadMongoBackupStep(data), compareMongoRestoreStep(data)] : []),
+      ...(mongo?.hasOplog ? [replayBackupOplogStep(data)] : []),
+      ...(mongo?.replay ? [replayOplogStep(data, mongo.replay)] : []),
+      ...(mongo ? [buildRestoredIndexesStep(data)] : []),
+      ...(keys?.preparing ?? []),
+      ...(inPlace ? [mongoCutOverStep(data)] : []),
+      ...(mongo?.makesDirect ? [restoreUnrenamableStep(data)] : []),
+      ...(mongo?.accounts ? [restoreMongoUsersStep(data)] : []),
+      ...(keys?.writing ?? []),
+      ...(redis?.saves ? [persistRedisStep()] : []),
+      ...(readsSet ? [markProven(data)] : []),
+      ...(data.fetchFrom ? [clearFetchedBackupStep(data.set, data.fetchFrom)] : []),
+      ...(inPlace && !mongo.keepOld ? [dropReplacedCollectionsStep(data)] : []),
+    ].map((step) => withRestoreStepTiming(step, data));
+  },
+});
+
+function redisOfSet(data: RestorePlanData): RedisRestoreSteps {
+  const { conflict, functions } = data.redis!;
+  return {
+    checks: redisRestoreChecks(data),
+    preparing: conflict === 'fail' ? [checkKeyConflicts(data)] : [],
+    writing: [
+      restoreRedisKeysStep(data),
+      compareRedisRestoreStep(data),
+      ...(functions ? [restoreRedisFunctionsStep(data)] : []),
+    ],
+  };
+}
+
+function readFrom(
+  { backups }: StepContext,
+  set: string,
+  fetchFrom: RestorePlanData['fetchFrom'],
+): Promise<BackupSetStore> {
+  return fetchFrom ? backups.find(fetchFrom) : backups.holderOf(set);
+}
+
+const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestorePlanData): ActStep =>
+  journalledAct('set-verified', {
+    id: 'verify-set',
+    title: text('act.verify'),
+    cancellable: true,
+    async act(context) {
+      const startedMs = context.clock.now();
+      const { files: source, manifest } = await openPlannedBackup(context, { set, fetchFrom });
+      const { used, shards } = filesToRestore(manifest, { mongo, redis });
+      const { faults, files, bytes } = await verifyFilesWithProgress(context, source, {
+        only: ({ path }) => used.has(path),
+        // Documents are loaded beside, and compared before they count. Keys go among those in use.
+        onlyBytesOf: ({ path }) => !shards.has(path),
+      });
+      if (faults.length > 0) {
+        const by = `backup.restore · ${context.operator}`;
+        await (
+          await readFrom(context, set, fetchFrom)
+        ).recordVerification(set, {
+          verified: { atMs: context.clock.now(), ok: false, by, faults: [...faults] },
+        });
+        throw damagedBackupError(set, faults);
+      }
+      await context.record(STARTED_MS, startedMs);
+      return text('verify.done', { files, bytes });
+    },
+  });
+
+const markProven = ({ set, fetchFrom, isWhole, mongo, redis }: RestorePlanData): ActStep => ({
+  kind: 'act',
+  id: 'prove',
+  title: text('act.prove'),
+  cancellable: false,
+  observe: async (context) => (context.recorded('proof') !== undefined ? 'done' : 'not-done'),
+  async act(context) {
+    const isMongoEqual = mongo === null || context.recorded('mongo-equal') === true;
+    const isRedisEqual = redis === null || context.recorded('redis-equal') === true;
+    const keepsFunctions = (context.recorded(REDIS_FUNCTIONS_LEFT) ?? 0) > 0;
+    const isMissing =
+      isRestoreIncomplete(context) ||
+      ['redis-in-part', 'mongo-search-missing'].some((name) => context.recorded(name) === true);
+    const isUncompared = context.recorded('redis-uncompared') === true;
+    const isProof = !isUncompared && isWhole && isMongoEqual && isRedisEqual && !keepsFunctions && !isMissing;
+    if (isProof) {
+      const atMs = context.clock.now();
+      const startedMs = context.recorded(STARTED_MS) ?? atMs;
+      const proven = { atMs, by: `backup.restore · ${context.operator}`, tookMs: atMs - startedMs };
+      await (await readFrom(context, set, fetchFrom)).recordVerification(set, { proven });
+    }
+    await context.record('proof', isProof);
+    // A hash proves the backup. What a replay makes of it is only counted.
+    const uncounted = uncountedNamespaces(context);
+    const isEqual = isMongoEqual && isRedisEqual && !isMissing && !isUncompared && !keepsFunctions;
+    if (mongo?.replay && isEqual)
+      return text(uncounted.length > 0 ? 'prove.replayed.uncounted' : 'prove.replayed', {
+        names: someOf(uncounted),
+      });
+    const [checked, sampled] = [context.recorded(REDIS_CHECKED), context.recorded(REDIS_SAMPLED)];
+    if (isEqual && typeof checked === 'number') return text('prove.redisReplayed', { checked });
+    if (isEqual && typeof sampled === 'number' && !mongo?.lacksAdminAccounts)
+      return text(isProof ? 'prove.sampled' : 'prove.sampled.part', { sampled });
+    if (isProof) return text(mongo?.lacksAdminAccounts ? 'prove.noAdminAccounts' : 'prove.done');
+    if (isMissing) return text('prove.missing');
+    if (isMongoEqual && context.recorded('redis-kept') === true) return text('prove.kept.keys');
+    if (isMongoEqual && context.recorded('redis-written') === true) return text('prove.clients');
+    if (!isMongoEqual || !isRedisEqual) return text('prove.differs');
+    if (isUncompared) return text('prove.uncompared');
+    return text(keepsFunctions ? 'prove.kept.functions' : 'prove.part');
+  },
+});

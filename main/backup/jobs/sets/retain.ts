@@ -1,0 +1,367 @@
+// Removes sets whose time in their store is over, and what was left unfinished there. What stays and what goes is decided in
+// shared/backups/retention.ts; it is decided again right before removing, and nothing goes that was not in the confirmed plan.
+
+import { z } from 'zod';
+import type { RetentionPolicy } from '../../../../shared/model/profile.ts';
+import type { Plan } from '../../../../shared/model/run.ts';
+import { describeBackupShrink } from '../../../../shared/backups/mark-words.ts';
+import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
+import { formatClusterTimeUtc, formatUtcTime } from '../../../../shared/backups/moment.ts';
+import {
+  type RetentionGuard,
+  restorePointMs,
+  type BackupRetentionDecision,
+} from '../../../../shared/backups/retention.ts';
+import { findRetentionHolds } from '../../../../shared/backups/shrink.ts';
+import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import {
+  OPLOG_STORE_FOLDER,
+  REDIS_STREAM_STORE_FOLDER,
+  type BackupCatalogue,
+  type BackupSetCatalogue,
+} from '../../catalogue.ts';
+import { backupIdFromFolderName } from '../../set/set-folder.ts';
+import type { BackupSetStore } from '../../stores/set-store.ts';
+import { readRetentionDecisions, type StoreRetentionDecision } from '../../stores/retention-decisions.ts';
+import { parseBackupStoreIds } from '../../take/new-set.ts';
+import { type ActStep, type CheckStep, type Step, type StepContext, type VerifyStep, defineJob } from '../job.ts';
+import type { JobContext } from '../../context.ts';
+import { checkStep } from '../../../steps/make-steps.ts';
+import { errorPart, appError } from '../../../kit/app-error.ts';
+import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
+import { undoLogRemoval } from './undo-logs.ts';
+import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
+import type { RetainWords } from '../word-keys.ts';
+
+const text = textsOf<RetainWords>();
+
+const sparedKey = journalKey<readonly string[]>;
+
+export const KEEP_UNFINISHED_DAYS = 7;
+
+export const backupRetentionJob = defineJob({
+  parameters: z.strictObject({
+    store: z.string().optional(),
+    unfinishedDays: numberParameterSchema(z.number().int().min(1).max(36_500), 'd').default(KEEP_UNFINISHED_DAYS),
+  }),
+  async plan(context, { store: wanted, unfinishedDays }) {
+    const stores = await chooseRuledStores(context, wanted);
+    const decisions = await readRetentionDecisions(
+      context,
+      stores.map(({ id }) => id),
+      unfinishedDays,
+    );
+    const data: RetainData = {
+      unfinishedDays,
+      stores: decisions.map(({ store, goes, unfinished, slices, redisSlices, undoLogs }) => ({
+        ...(undoLogs.length > 0 && { undoLogs }),
+        id: store.id,
+        place: store.place,
+        kind: store.kind,
+        sets: goes.map(({ set }) => set.id),
+        unfinished: unfinished.map(({ name }) => name),
+        slices: slices.map(({ id }) => id),
+        ...(redisSlices.length > 0 && { redisSlices: redisSlices.map(({ id }) => id) }),
+      })),
+    };
+    const sets = decisions.reduce((sum, { goes }) => sum + goes.length, 0);
+    const slices = decisions.reduce((sum, each) => sum + each.slices.length + each.redisSlices.length, 0);
+    const unfinished = decisions.reduce((sum, each) => sum + each.unfinished.length, 0);
+    const isHeld = decisions.some(({ holds }) => holds.length > 0);
+    const logs = decisions.reduce((sum, { undoLogs }) => sum + undoLogs.length, 0);
+    const withoutSlices = logs > 0 ? text('plan.undoLogs', { logs }) : text(isHeld ? 'plan.held' : 'plan.none');
+    const withoutSets = slices > 0 ? text('plan.slices', { slices }) : withoutSlices;
+    return {
+      title: sets + unfinished === 0 ? withoutSets : text(`plan.${whichOf(sets, unfinished)}`, { sets, unfinished }),
+      changes: decisions.flatMap(changesOf),
+      warnings: await warningsOf(context, decisions),
+      wayBack: text('wayBack'),
+      data,
+    };
+  },
+  about: ({ stores }: RetainData) =>
+    Object.fromEntries(
+      stores.map(({ id, sets, slices, redisSlices = [], unfinished }) => [
+        id,
+        { sets, slices: [...slices, ...redisSlices], unfinished },
+      ]),
+    ),
+  steps: (data: RetainData): readonly Step[] => [
+    ...data.stores.map(readableCheck),
+    ...data.stores
+      .filter(({ sets, unfinished }) => sets.length + unfinished.length > 0)
+      .map((store) => removal(data, store, setsOf(store))),
+    // While a set stays, so do its slices.
+    ...data.stores.filter(({ slices }) => slices.length > 0).map((store) => removal(data, store, slicesOf(store))),
+    ...data.stores.filter(({ redisSlices }) => redisSlices).map((store) => removal(data, store, redisSlicesOf(store))),
+    ...data.stores.flatMap(({ id, undoLogs }) => (undoLogs ? [undoLogRemoval(id, undoLogs, data.unfinishedDays)] : [])),
+    leftAsPlanned(data),
+  ],
+});
+
+/** Stores without a rule keep everything; throws `bad_request` where that is every one of them. */
+async function chooseRuledStores(
+  { backups, profile }: JobContext,
+  wanted: string | undefined,
+): Promise<readonly BackupSetStore[]> {
+  const named = parseBackupStoreIds(profile, wanted);
+  const ids = named.length > 0 ? named : profile.stores.map(({ id }) => id);
+  const stores = await Promise.all(ids.map((id) => backups.find(id)));
+  const ruled = profile.stores.filter(({ keep }) => keep !== undefined).map(({ id }) => id);
+  const chosen = stores.filter(({ id }) => ruled.includes(id));
+  if (chosen.length > 0) return chosen;
+  const which =
+    stores.length === 1 ? errorPart('backup.store-keeps', { id: stores[0]!.id }) : errorPart('backup.stores-keep');
+  throw appError('bad_request', 'backup.everything-no-rule-how-long', { which });
+}
+
+function changesOf({
+  store,
+  rule,
+  goes,
+  unfinished,
+  slices,
+  redisSlices,
+  undoLogs,
+}: StoreRetentionDecision): Plan['changes'] {
+  return [
+    ...undoLogs.map((folder) => ({
+      where: `${store.place}/${folder}`,
+      now: text('undoLog.now'),
+      after: text('undoLog.after'),
+    })),
+    ...goes.map((fate) => ({ where: `${store.place}/${fate.set.id}`, now: nowText(fate), after: goesText(rule) })),
+    ...unfinished.map(({ name, lastWriteMs }) => ({
+      where: `${store.place}/${name}`,
+      now: text('unfinished.now', { at: formatUtcTime(lastWriteMs) }),
+      after: text('unfinished.after'),
+    })),
+    ...slices.slice(-1).map(({ upTo }) => ({
+      where: `${store.place}/${OPLOG_STORE_FOLDER}`,
+      now: text('slices.now', { slices: slices.length, upTo: formatClusterTimeUtc(upTo) }),
+      after: text('slices.after'),
+    })),
+    ...redisSlices.slice(-1).map(({ upToMs }) => ({
+      where: `${store.place}/${REDIS_STREAM_STORE_FOLDER}`,
+      now: text('slices.now', { slices: redisSlices.length, upTo: formatUtcTime(upToMs) }),
+      after: text('slices.after'),
+    })),
+  ];
+}
+
+function nowText({ set, elsewhere }: BackupRetentionDecision): Text {
+  const about = { point: formatUtcTime(restorePointMs(set)), bytes: set.sizeBytes };
+  return elsewhere.length === 0
+    ? text('now.last', about)
+    : text('now.also', { ...about, stores: elsewhere.join(', ') });
+}
+
+/** Which parts of the rule there are, and that none of them keeps it. */
+function goesText({ days, count, ...calendar }: RetentionPolicy): Text {
+  const hasCalendar = Object.values(calendar).some((part) => part !== undefined);
+  const key =
+    `goes${days === undefined ? '' : '.days'}${count === undefined ? '' : '.count'}${hasCalendar ? '.calendar' : ''}` as const;
+  // Without any rule, nothing is removed.
+  return text(key === 'goes' ? 'goes.days' : key, { days: days ?? 0, count: count ?? 0 });
+}
+
+async function warningsOf(
+  { backups, profile }: JobContext,
+  decisions: readonly StoreRetentionDecision[],
+): Promise<readonly Text[]> {
+  const all = await backups.list();
+  const own = all.filter(({ profileId }) => profileId === profile.id);
+  const others = [...new Set(all.map(({ profileId }) => profileId))].filter((id) => id !== profile.id);
+  const going = new Set(decisions.flatMap(({ store, goes }) => goes.map(({ set }) => `${store.id}/${set.id}`)));
+  const isLost = ({ id, copies }: (typeof own)[number]): boolean =>
+    copies.every(({ store }) => going.has(`${store}/${id}`));
+  const oldest = own.filter((set) => !isLost(set)).map(restorePointMs);
+  const lost = own.filter(isLost).length;
+  return [
+    ...(decisions[0]?.holds ?? []).map(({ side, set, shrink }) =>
+      text('warning.hold', { kind: DATABASE_KIND_LABELS[side], set: set.id, what: describeBackupShrink(shrink) }),
+    ),
+    ...(lost > 0 ? [text('warning.points', { lost, oldest: formatUtcTime(Math.min(...oldest)) })] : []),
+    ...decisions.flatMap(({ store, guarded, locked }) => [
+      ...guarded.map(({ set, keptBy }) =>
+        text(`warning.${keptBy.at(-1) as Exclude<RetentionGuard, 'held'>}`, { set: set.id, store: store.id }),
+      ),
+      ...locked.map(({ set, untilMs }) =>
+        text('warning.locked', { set: set.id, store: store.id, until: formatUtcTime(untilMs) }),
+      ),
+    ]),
+    ...(going.size > 0 && own.every(({ proven }) => proven === null) ? [text('warning.neverProven')] : []),
+    ...(others.length > 0 ? [text('warning.others', { connections: someOf(others) })] : []),
+  ];
+}
+
+interface RetainData {
+  readonly unfinishedDays: number;
+  readonly stores: readonly PlannedStore[];
+}
+
+interface PlannedStore {
+  readonly id: string;
+  readonly place: string;
+  readonly kind: BackupSetStore['kind'];
+  /** Ids of the sets that go. */
+  readonly sets: readonly string[];
+  /** Names, as the store tells them. */
+  readonly unfinished: readonly string[];
+  /** Ids of the slices of the oplog that go. */
+  readonly slices: readonly string[];
+  /** Absent if none of Redis' replication stream goes. */
+  readonly redisSlices?: readonly string[];
+  /** Absent if no undo log of a revert goes. */
+  readonly undoLogs?: readonly string[];
+}
+
+/** The words for what goes: of nothing that goes nobody should read. */
+function whichOf(sets: number, unfinished: number): 'both' | 'sets' | 'unfinished' | 'none' {
+  if (sets > 0) return unfinished > 0 ? 'both' : 'sets';
+  return unfinished > 0 ? 'unfinished' : 'none';
+}
+
+const readableCheck = ({ id, sets }: PlannedStore): CheckStep =>
+  checkStep(`check-${id}`, text('check.store', { store: id }), async ({ backups, profile }) => {
+    const { sets: held } = await (await backups.find(id)).read();
+    const figures = { held: held.length, goes: sets.length };
+    // A scheduled run shows its steps and not its plan, so the hold is said here too.
+    const [hold] = findRetentionHolds(await backups.list(), profile.id);
+    return { ok: true, text: hold ? text('store.held', { ...figures, set: hold.set.id }) : text('store.ok', figures) };
+  });
+
+/** What goes of a store: sets with what was left unfinished, or slices of the oplog. */
+interface Going extends Pick<ActStep, 'id' | 'title' | 'commands'> {
+  readonly whole: readonly string[];
+  readonly unfinished: readonly string[];
+  /** The name in the journal of what stays all the same. */
+  readonly spared: string;
+  catalogueOf(backups: BackupCatalogue): BackupSetCatalogue;
+  /** By the rules as they are right before removing. */
+  mayGo(now: StoreRetentionDecision): readonly string[];
+  done(going: number, spared: number): Text;
+}
+
+const setsOf = ({ id, kind, place, sets, unfinished }: PlannedStore): Going => ({
+  id: `remove-${id}`,
+  title: text(sets.length === 0 ? 'act.unfinished' : unfinished.length > 0 ? 'act.both' : 'act.sets', {
+    store: id,
+    sets: sets.length,
+    unfinished: unfinished.length,
+  }),
+  commands: [...sets, ...unfinished].map((name) => ({
+    where: id,
+    command: `${kind === 's3' ? 'aws s3 rm --recursive' : 'rm -r'} ${place}/${name}`,
+  })),
+  whole: sets,
+  unfinished,
+  spared: `spared-${id}`,
+  catalogueOf: (backups) => backups,
+  mayGo: (now) => [...now.goes.map(({ set }) => set.id), ...now.unfinished.map(({ name }) => name)],
+  done: (going, spared) => text(spared === 0 ? 'remove.done' : 'remove.spared', { sets: going, spared }),
+});
+
+const slicesOf = ({ id, slices }: PlannedStore): Going => ({
+  id: `slices-${id}`,
+  title: text('act.slices', { store: id, slices: slices.length }),
+  whole: slices,
+  unfinished: [],
+  spared: `kept-slices-${id}`,
+  catalogueOf: ({ oplog }) => oplog,
+  mayGo: (now) => now.slices.map((slice) => slice.id),
+  done: (going) => text('slices.done', { slices: going }),
+});
+
+const redisSlicesOf = ({ redisSlices = [], ...store }: PlannedStore): Going => ({
+  ...slicesOf({ ...store, slices: redisSlices }),
+  id: `redis-slices-${store.id}`,
+  spared: `kept-redis-slices-${store.id}`,
+  catalogueOf: ({ stream }) => stream,
+  mayGo: (now) => now.redisSlices.map((slice) => slice.id),
+});
+
+/**
+ * A set that is being removed stops being one first, so that a failure in the middle leaves no set that is there by half: what it
+ * leaves is unfinished, and the next try removes it.
+ */
+function removal(data: RetainData, { id: storeId }: PlannedStore, planned: Going): ActStep {
+  const { whole, unfinished, spared: journalName, catalogueOf, mayGo, done, ...step } = planned;
+  const names = [...whole, ...unfinished];
+  return {
+    ...step,
+    kind: 'act',
+    cancellable: true,
+    async observe(context) {
+      const spared = sparedOf(context, journalName);
+      const there = await (await freshStore(catalogueOf(context.backups), storeId)).read();
+      const left = new Set([
+        ...there.sets.map(({ header }) => header.id),
+        ...there.unfinished.map(({ setId }) => setId),
+      ]);
+      return names.some((name) => !spared.includes(name) && left.has(backupIdFromFolderName(name)))
+        ? 'not-done'
+        : 'done';
+    },
+    async act(context) {
+      const [now] = await readRetentionDecisions(context, [storeId], data.unfinishedDays);
+      const free = new Set(now === undefined ? [] : mayGo(now));
+      const store = await freshStore(catalogueOf(context.backups), storeId);
+      const isWhole = new Set((await store.read()).sets.map(({ header }) => header.id));
+      // A planned set that is none any more is the rest of an earlier try; an unfinished one may have been gone on with.
+      const spared = [
+        ...whole.filter((id) => isWhole.has(id) && !free.has(id)),
+        ...unfinished.filter((name) => !free.has(name)),
+      ];
+      await context.record(sparedKey(journalName), spared);
+      const going = names.filter((name) => !spared.includes(name));
+      let keptVersions = false;
+      for (const [index, name] of going.entries()) {
+        context.signal.throwIfAborted();
+        if (isWhole.has(name)) keptVersions = (await store.remove(name))?.keptVersions === true || keptVersions;
+        else await removeRest(store, name);
+        context.progress({ done: index + 1, total: going.length, unit: 'files', detail: text('removing', { name }) });
+      }
+      if (keptVersions) return text('remove.versions', { sets: going.length, spared: spared.length });
+      return done(going.length, spared.length);
+    },
+  };
+}
+
+async function removeRest(store: BackupSetStore, name: string): Promise<void> {
+  const { unfinished } = await store.read();
+  const rest = unfinished.find(({ setId }) => setId === backupIdFromFolderName(name));
+  if (rest !== undefined) await store.removeUnfinished(rest.name);
+}
+
+const leftAsPlanned = ({ stores }: RetainData): VerifyStep => ({
+  kind: 'verify',
+  id: 'left',
+  title: text('verify.left'),
+  timeoutMs: 10_000,
+  pollMs: 1000,
+  async read(context) {
+    let left = 0;
+    for (const planned of stores) {
+      const store = await freshStore(context.backups, planned.id);
+      const { sets } = await store.read();
+      const spared = sparedOf(context, setsOf(planned).spared);
+      const stillThere = sets.find(({ header: { id } }) => planned.sets.includes(id) && !spared.includes(id));
+      if (stillThere)
+        return { ok: false, text: text('left.still', { set: stillThere.header.id, where: planned.place }) };
+      left += sets.length;
+    }
+    return { ok: true, text: text('left.ok', { sets: left }) };
+  },
+});
+
+/** Their time was over when this was planned, and is not any more: a newer set was lost, or a store's rule was changed. */
+function sparedOf(context: StepContext, journalName: string): readonly string[] {
+  return context.recorded(sparedKey(journalName)) ?? [];
+}
+
+async function freshStore(catalogue: Pick<BackupSetCatalogue, 'find'>, id: string): Promise<BackupSetStore> {
+  const store = await catalogue.find(id);
+  store.expire();
+  return store;
+}

@@ -1,0 +1,89 @@
+// What must hold before a backup is taken, each with its live reading.
+
+import { formatAddress } from '../../../../shared/address.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import { textsOf } from '../../../../shared/text.ts';
+import { sumFileSizes } from '../../set/files.ts';
+import { estimateMongoBackupBytes, estimateRedisBackupBytes } from '../../take/estimate-size.ts';
+import type { TakeBackupPlanData } from '../../take/plan-data.ts';
+import { requireMemoryForBacklog } from '../../redis/copy/backlog-room.ts';
+import { requirePsyncSupport } from '../../redis/copy/replication-stream.ts';
+import { readSlotLayout, chooseShardBackupSources } from '../../redis/copy/shard-sources.ts';
+import { wouldDumpAffectEviction, requireScanAndDumpSupport } from '../../redis/scan/scan-checks.ts';
+import { chooseMongoBackupSource } from '../../mongo/copy/backup-source.ts';
+import { earlierFailedBackups } from '../../take/resumable-part.ts';
+import { groupDatabasesByAccess } from '../../../servers/mongo/collections/list-collections.ts';
+import { toMongoError, withMongoErrors } from '../../../servers/mongo/errors.ts';
+import { hasMajority } from '../../../servers/mongo/majority.ts';
+import type { CheckStep } from '../job.ts';
+import type { JobContext } from '../../context.ts';
+import { failedCheckResult, check, checkStep, runbookOffer } from '../../../steps/make-steps.ts';
+import { storeFreeSpaceCheck } from './new-set.ts';
+import { errorWordingWithHint } from '../../../kit/app-error.ts';
+import { readRedisWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
+import type { TakeWords } from '../word-keys.ts';
+
+const text = textsOf<TakeWords>();
+
+export const mongoBackupSourceCheck = ({ mongoFrom, leavesDenied }: TakeBackupPlanData): CheckStep =>
+  checkStep(
+    'check-mongo',
+    text('check.mongo'),
+    async ({ mongo, signal }) => {
+      const { member, client, instead } = await chooseMongoBackupSource(mongo!, mongoFrom);
+      // Who may not see what a database holds cannot copy it: said before the run, not by it.
+      const { denied } = await withMongoErrors(member.host, () => groupDatabasesByAccess(client));
+      const [first] = denied.values();
+      if (first !== undefined) {
+        const reason = errorWordingWithHint(toMongoError(first, formatAddress(member)));
+        const values = { host: formatAddress(member), databases: [...denied.keys()].join(', '), reason };
+        return { ok: leavesDenied === true, text: text(leavesDenied ? 'mongo.leaves' : 'mongo.denied', values) };
+      }
+      const isConfirmed = await withMongoErrors(member.host, () => hasMajority(client, signal));
+      const key = !isConfirmed ? 'mongo.unconfirmed' : instead === null ? 'mongo.from' : 'mongo.instead';
+      return { ok: true, text: text(key, { host: formatAddress(member), state: member.state }) };
+    },
+    // The hint names the role that is missing.
+    (error) => failedCheckResult(errorWordingWithHint(error)),
+  );
+
+export const redisBackupCoverageCheck = ({ redisFrom, redisBy, parameters }: TakeBackupPlanData): CheckStep =>
+  check('redis', async ({ redis, signal }) => {
+    const reading = await readRedisWithRetry(redis!, signal);
+    const nodes = chooseShardBackupSources(reading, redisFrom).map(({ node }) => node);
+    if (redisBy !== 'scan') await readSlotLayout(redis!, reading);
+    const key = reading.summary.mode === 'cluster' ? 'redis.ok' : 'redis.single';
+    const figures = { shards: nodes.length, slots: reading.summary.slotsCovered };
+    if (redisBy === 'scan') {
+      await Promise.all(nodes.map((node) => requireScanAndDumpSupport(redis!, node)));
+      const disturbed = await Promise.all(nodes.map((node) => wouldDumpAffectEviction(redis!, node)));
+      return { ok: true, text: text(disturbed.includes(true) ? `${key}.touches` : key, figures) };
+    }
+    try {
+      await Promise.all(
+        nodes.flatMap((node) => [requirePsyncSupport(redis!, node), requireMemoryForBacklog(redis!, node)]),
+      );
+    } catch (error) {
+      if (!(error instanceof AppError)) throw error;
+      const offers = [runbookOffer('scan', 'backup.take', { ...parameters, redisBy: 'scan' })];
+      return { ...failedCheckResult(errorWordingWithHint(error)), offers };
+    }
+    return { ok: true, text: text(key, figures) };
+  });
+
+export const backupSpaceCheck = (data: TakeBackupPlanData): CheckStep =>
+  storeFreeSpaceCheck(
+    data,
+    async (context) =>
+      (data.mongo ? await estimateMongoBackupBytes(context) : 0) +
+      (data.redis ? await estimateRedisBackupBytes(context) : 0),
+    // Of a set that is gone on with, what is there needs no room again; what failed before makes room for a new one.
+    async (context) => sumFileSizes(await unfinishedNow(context, data)),
+  );
+
+async function unfinishedNow(context: JobContext, data: TakeBackupPlanData) {
+  const { store, resumes } = data;
+  if (resumes === undefined) return earlierFailedBackups(context, data);
+  const { unfinished = [] } = (await context.backups.read()).stores[store] ?? {};
+  return unfinished.filter(({ setId }) => setId === resumes.id);
+}

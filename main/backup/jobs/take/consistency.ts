@@ -1,0 +1,53 @@
+// What keeps a backup of MongoDB from being one point in time, or from being whole, as far as the plan can know it.
+
+import { AppError } from '../../../../shared/errors.ts';
+import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import { isOplogWindowShort } from '../../mongo/oplog/oplog-window.ts';
+import type { TakeBackupPlanData } from '../../take/plan-data.ts';
+import { chooseMongoBackupSource } from '../../mongo/copy/backup-source.ts';
+import { canReadOplog } from '../../mongo/oplog/find-entry.ts';
+import { findAdminCollections } from '../../mongo/collections/accounts.ts';
+import { withMongoErrors } from '../../../servers/mongo/errors.ts';
+import type { MongoAccess } from '../../../servers/mongo/mongo-access.ts';
+import { isShard } from '../../../servers/mongo/reading/set-status.ts';
+import type { JobContext } from '../../context.ts';
+import { hasSnapshotReads } from '../../../servers/mongo/withheld.ts';
+import type { TakeWords } from '../word-keys.ts';
+
+const text = textsOf<TakeWords>();
+
+/** What the last plan said of the window. It crosses the limit by itself, and a start with another warning than its plan would be refused. */
+const wasWindowShort = new WeakMap<MongoAccess, boolean>();
+
+/** Null if the servers cannot be asked now: the checks say that. */
+export async function backupConsistencyWarnings(
+  { mongo, isConfirmed }: JobContext,
+  { mongoFrom }: TakeBackupPlanData,
+): Promise<readonly Text[] | null> {
+  try {
+    const { reading, member, client } = await chooseMongoBackupSource(mongo!, mongoFrom);
+    if (reading.summary.mode !== 'replica-set') return [text('warning.standalone')];
+    return await withMongoErrors(member.host, async () => {
+      if (!(await hasSnapshotReads(client))) return [text('warning.noSnapshots')];
+      const ofShard = (await isShard(client)) ? [text('warning.shard')] : [];
+      if (!(await canReadOplog(client))) return [...ofShard, text('warning.noOplog')];
+      const isShort = (isConfirmed && wasWindowShort.get(mongo!)) ?? (await isOplogWindowShort(client));
+      wasWindowShort.set(mongo!, isShort);
+      if (isShort) return [...ofShard, text('warning.shortOplog')];
+      return ofShard;
+    });
+  } catch (error) {
+    if (error instanceof AppError) return null;
+    throw error;
+  }
+}
+
+export async function adminCollectionWarnings(
+  { mongo }: JobContext,
+  { mongoFrom }: TakeBackupPlanData,
+): Promise<readonly Text[]> {
+  const names = await chooseMongoBackupSource(mongo!, mongoFrom)
+    .then(({ client }) => findAdminCollections(client))
+    .catch(() => []); // the checks say why it cannot be read
+  return names.length === 0 ? [] : [text('warning.adminCollections', { names: someOf(names) })];
+}

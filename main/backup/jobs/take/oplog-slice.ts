@@ -1,0 +1,189 @@
+// Saves what was written to MongoDB since the last slice, so that any moment in between can be restored. Meant to run every few
+// minutes; only reads the servers. A slice that did not finish is none.
+
+import { z } from 'zod';
+import { encryptsBackups } from '../../../../shared/model/profile.ts';
+import { compareClusterTimes, formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
+import { textsOf } from '../../../../shared/text.ts';
+import { readMongoPitrCoverage } from '../../recovery/read-coverage.ts';
+import { sumFileSizes } from '../../set/files.ts';
+import { COMPRESSIONS } from '../../set/compression.ts';
+import {
+  chooseBackupStores,
+  finaliseBackup,
+  observeBackupCopied,
+  observeBackupFinished,
+  observeBackupPartWritten,
+  removeUnfinishedBackup,
+  backupInProgress,
+} from '../../take/new-set.ts';
+import {
+  type OplogSlicePlanData,
+  OPLOG_PART,
+  planOplogSliceRange,
+  writeOplogSlicePart,
+} from '../../take/oplog-slice.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
+import { type ActStep, type CheckStep, type Step, type StepContext, type VerifyStep, defineJob } from '../job.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { encryptionKeyCheck, backupStoreCheck } from './new-set.ts';
+import { copyTargetStoreCheck, createByteProgress } from '../stored-set.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { readWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
+import type { OplogSliceWords } from '../word-keys.ts';
+
+const text = textsOf<OplogSliceWords>();
+
+const Parameters = z.strictObject({
+  store: z.string().optional(),
+  mongoFrom: z.enum(['primary', 'secondary']).default('primary'),
+  compression: z.enum(COMPRESSIONS).default('zstd'),
+});
+
+export const oplogSliceJob = defineJob({
+  parameters: Parameters,
+  async plan(context, { store, mongoFrom, compression }) {
+    const { summary } = await readWithRetry(() => mongoOf(context).read());
+    if (summary.mode === 'standalone') {
+      throw appError('unsupported', 'backup.standalone-mongodb-no-oplog-could');
+    }
+    const { made, copies } = await chooseBackupStores(context, store);
+    const data: OplogSlicePlanData = {
+      store: made.id,
+      copies: copies.map(({ id }) => id),
+      mongoFrom,
+      compression,
+      encrypts: encryptsBackups(context.profile),
+      parameters: { store: [...new Set([made, ...copies].map(({ id }) => id))].join(','), mongoFrom, compression },
+    };
+    return {
+      title: text('plan.title'),
+      changes: [...new Set([made, ...copies])].map(({ place }) => ({
+        where: `${place}/oplog`,
+        now: text('change.now'),
+        after: text('change.after'),
+      })),
+      warnings: data.encrypts ? [text('warning.encrypted')] : [],
+      wayBack: text('wayBack'),
+      data,
+    };
+  },
+  holds: () => ['mongo'],
+  steps: (data: OplogSlicePlanData): readonly Step[] => [
+    backupStoreCheck(data),
+    ...data.copies.map(copyTargetStoreCheck),
+    ...(data.encrypts ? [encryptionKeyCheck(data)] : []),
+    rangeCheck(data),
+    readSlice(data),
+    finishSlice(data),
+    ...data.copies.map((store) => copySlices(data, store)),
+    { ...verifyCovered(), when: hasEntries },
+  ],
+});
+
+const rangeCheck = (data: OplogSlicePlanData): CheckStep =>
+  check('range', async (context) => {
+    const { from, set, gap } = await planOplogSliceRange(context, data);
+    const moment = formatClusterTimeUtc(from.at);
+    if (set === null) return { ok: true, text: text('range.goesOn', { moment }) };
+    return { ok: true, text: text(gap === null ? 'range.first' : `range.${gap}`, { moment, set: set.id }) };
+  });
+
+const verifyCovered = (): VerifyStep => ({
+  kind: 'verify',
+  id: 'covered',
+  title: text('verify.covered'),
+  timeoutMs: 5000,
+  pollMs: 200,
+  async read(context) {
+    const id = backupInProgress(context)?.id ?? '';
+    const { spans } = await readMongoPitrCoverage(context.backups, context.profile.id);
+    // Continuous backup may have saved the same writes meanwhile: then its slices are the ones that count.
+    const own = pieceOf(context)?.oplog;
+    const span =
+      own &&
+      spans.find(({ from, to }) => compareClusterTimes(from, own.upTo) <= 0 && compareClusterTimes(own.upTo, to) <= 0);
+    if (!span) return { ok: false, text: text('covered.not', { id }) };
+    return {
+      ok: true,
+      text: text('covered.ok', { from: formatClusterTimeUtc(span.from), to: formatClusterTimeUtc(span.to) }),
+    };
+  },
+});
+
+/** Nothing was written since the last slice: then there is none. */
+const hasEntries = async (context: StepContext): Promise<boolean> => context.recorded('nothing-new') !== true;
+
+const pieceOf = (context: StepContext) => context.recorded(OPLOG_PART);
+
+const readSlice = (data: OplogSlicePlanData): ActStep => ({
+  kind: 'act',
+  id: 'read',
+  title: text('act.read'),
+  commands: [
+    { where: 'local.oplog.rs', command: 'find({ts: {$gte: <last slice>, $lte: <now>}}).readConcern(majority)' },
+  ],
+  cancellable: true,
+  async observe(context) {
+    if (!(await hasEntries(context))) return 'done';
+    return observeBackupPartWritten(context, context.backups.oplog, data.store, 'oplog');
+  },
+  cleanUp: (context) => removeUnfinishedBackup(context, context.backups.oplog, data.store),
+  async act(context) {
+    const read = createByteProgress(context, 0);
+    const { upTo, piece } = await writeOplogSlicePart(context, data, read.add);
+    const moment = formatClusterTimeUtc(upTo);
+    if (piece === null) {
+      await context.record('nothing-new', true);
+      return text('read.nothing', { moment });
+    }
+    const { entries, gap } = piece.oplog;
+    return text(gap === null ? 'read.done' : 'read.gap', { entries, bytes: sumFileSizes(piece.files), moment });
+  },
+});
+
+const finishSlice = (data: OplogSlicePlanData): ActStep => ({
+  kind: 'act',
+  id: 'finish',
+  title: text('act.finish'),
+  cancellable: false,
+  when: hasEntries,
+  observe: (context) => observeBackupFinished(context, context.backups.oplog, data.store),
+  cleanUp: (context) => removeUnfinishedBackup(context, context.backups.oplog, data.store),
+  async act(context) {
+    const { oplog, files } = pieceOf(context)!;
+    const content = { mongo: null, redis: null, oplog, files: [...files] };
+    const { id } = await finaliseBackup(context, context.backups.oplog, data, content);
+    await context.output('slice', id);
+    return text('finish.done', { id });
+  },
+});
+
+/** With it go those of the profile that this store lacks: a copy that failed yesterday is made up for today. */
+const copySlices = (data: OplogSlicePlanData, storeId: string): ActStep => ({
+  kind: 'act',
+  id: `copy-${storeId}`,
+  title: text('act.copy', { store: storeId }),
+  cancellable: true,
+  when: hasEntries,
+  observe: (context) => observeBackupCopied(context, context.backups.oplog, storeId),
+  async act(context) {
+    const { oplog } = context.backups;
+    const { id: own } = backupInProgress(context)!;
+    const target = await oplog.find(storeId);
+    const others = (await oplog.list())
+      .filter(({ profileId, copies, id }) => profileId === context.profile.id && id !== own && !isIn(copies, storeId))
+      .toSorted((a, b) => compareClusterTimes(a.oplog?.upTo ?? '0.0', b.oplog?.upTo ?? '0.0'));
+    let copied = 0;
+    for (const id of [...others.map((set) => set.id), own]) {
+      const source = await (id === own ? oplog.find(data.store) : oplog.holderOf(id));
+      await target.put(id, await source.files(id, context.signal), { signal: context.signal }, null);
+      copied += 1;
+    }
+    return text('copy.done', { slices: copied });
+  },
+});
+
+function isIn(copies: readonly { readonly store: string }[], storeId: string): boolean {
+  return copies.some(({ store }) => store === storeId);
+}

@@ -1,0 +1,142 @@
+// What a set is taken by, made from the words of its form: the same for a new set and one that is gone on with.
+
+import { z } from 'zod';
+import { formatAddress } from '../../../../shared/address.ts';
+import { AppError } from '../../../../shared/errors.ts';
+import { encryptsBackups } from '../../../../shared/model/profile.ts';
+import type { PlannedCommand } from '../../../../shared/model/run.ts';
+import { splitCommaList } from '../../../../shared/name-patterns.ts';
+import type { BackupSetStore } from '../../stores/set-store.ts';
+import { REDIS_BACKUP_METHODS, type RedisBackupMethod } from '../../redis/copy/dump-redis.ts';
+import {
+  REDIS_BACKUP_SOURCE_ROLES,
+  chooseShardBackupSources,
+  type RedisBackupSourceRole,
+} from '../../redis/copy/shard-sources.ts';
+import { COMPRESSIONS, type Compression } from '../../set/compression.ts';
+import { chooseBackupStores } from '../../take/new-set.ts';
+import type { TakeBackupPlanData } from '../../take/plan-data.ts';
+import { BACKUP_READ_PREFERENCES, type BackupReadPreference } from '../../mongo/copy/backup-source.ts';
+import type { JobContext } from '../../context.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
+import { readRedisWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
+
+const TAG = /^[^:,\s]+:[^:,\s]+$/;
+
+export const TakeBackupParameters = z.strictObject({
+  what: z.enum(['all', 'mongo', 'redis']).default('all'),
+  store: z.string().optional(),
+  redisFrom: z.enum(REDIS_BACKUP_SOURCE_ROLES).default('auto'),
+  redisBy: z.enum(REDIS_BACKUP_METHODS).default('psync'),
+  compression: z.enum(COMPRESSIONS).default('zstd'),
+  mongoFrom: z.enum(BACKUP_READ_PREFERENCES).default('secondary-preferred'),
+  /** Seconds. */
+  mongoLag: numberParameterSchema(z.number().min(0).max(86_400), 's').optional(),
+  mongoTags: z
+    .string()
+    .refine((words) => splitCommaList(words).every((word) => TAG.test(word)), 'schema.tags')
+    .optional(),
+  mongoAccounts: z.enum(['databases', 'all', 'none']).default('databases'),
+  /** Databases that the user may not read. */
+  mongoDenied: z.enum(['stop', 'leave-out']).default('stop'),
+  /** Megabytes per second. */
+  rate: numberParameterSchema(z.number().positive().max(100_000), 'MB/s').optional(),
+  priority: z.enum(['normal', 'low']).default('normal'),
+  verify: z.enum(['true', 'false']).default('true'),
+});
+
+export type TakeBackupParameters = z.infer<typeof TakeBackupParameters>;
+
+/** Lag and tags are about secondaries: for the primary they mean nothing. */
+function sourceChoice({ mongoFrom, mongoLag, mongoTags = '' }: TakeBackupParameters): BackupReadPreference {
+  return {
+    from: mongoFrom,
+    mostLagSeconds: mongoLag ?? null,
+    tags: Object.fromEntries(splitCommaList(mongoTags).map((word) => word.split(':') as [string, string])),
+  };
+}
+
+/** `stores`: where the set will be, the one it is made in first. Throws `bad_request`, `not_found`. */
+export async function prepareBackupPlan(
+  context: JobContext,
+  parameters: TakeBackupParameters,
+): Promise<{ readonly data: TakeBackupPlanData; readonly stores: readonly BackupSetStore[] }> {
+  const { what, store: storeId, redisFrom, compression } = parameters;
+  const mongo = what !== 'redis' && context.mongo !== null;
+  const redis = what !== 'mongo' && context.redis !== null;
+  if (!mongo && !redis) {
+    throw appError('bad_request', 'backup.profile-no-take-backup', { value: what === 'all' ? 'server' : what });
+  }
+  const { made, copies } = await chooseBackupStores(context, storeId);
+  const stores = [...new Set([made, ...copies])];
+  const runner = made.kind !== 'local' ? await context.partRunner?.() : null;
+  const data: TakeBackupPlanData = {
+    mongo,
+    redis,
+    store: (await context.backups.store(made.id)).id,
+    copies: copies.map(({ id }) => id),
+    redisFrom,
+    redisBy: parameters.redisBy,
+    compression,
+    encrypts: encryptsBackups(context.profile),
+    verifies: parameters.verify === 'true',
+    mongoFrom: sourceChoice(parameters),
+    mongoAccounts: parameters.mongoAccounts,
+    ...(parameters.mongoDenied === 'leave-out' && { leavesDenied: true }),
+    bytesPerSecond: parameters.rate === undefined ? null : parameters.rate * 1e6,
+    isGentle: parameters.priority === 'low',
+    ...(runner && { parts: runner.count }),
+    parameters: { ...stringsOf(parameters), store: stores.map(({ id }) => id).join(',') },
+    commands: {
+      mongo: mongo ? mongoCommands(context, parameters.mongoFrom, compression) : [],
+      redis: redis ? await redisCommands(context, redisFrom, parameters.redisBy) : [],
+    },
+  };
+  return { data, stores };
+}
+
+export const backupLeaseAreas = ({ mongo, redis }: TakeBackupPlanData) => [
+  ...(mongo ? ['mongo' as const] : []),
+  ...(redis ? ['redis' as const] : []),
+];
+
+/** As the manifest keeps them. */
+function stringsOf(parameters: object): Readonly<Record<string, string>> {
+  return Object.fromEntries(Object.entries(parameters).map(([name, value]) => [name, String(value)]));
+}
+
+function mongoCommands(
+  { profile }: JobContext,
+  mongoFrom: string,
+  compression: Compression,
+): readonly PlannedCommand[] {
+  const where = profile.mongo?.replicaSet ?? profile.mongo?.seeds[0] ?? 'mongod';
+  const from =
+    mongoFrom === 'primary'
+      ? ''
+      : `--readPreference ${mongoFrom === 'secondary' ? 'secondary' : 'secondaryPreferred'} `;
+  return [{ where, command: `mongodump ${from}${compression === 'gzip' ? '--gzip ' : ''}--out <set>/mongo` }];
+}
+
+/** Where a cluster cannot be read now, the checks say so; the plan then names no nodes. */
+async function redisCommands(
+  { redis, signal }: JobContext,
+  from: RedisBackupSourceRole,
+  by: RedisBackupMethod,
+): Promise<readonly PlannedCommand[]> {
+  const reading = redis && (await readRedisWithRetry(redis, signal).catch(() => null));
+  if (!reading) return [];
+  const command = by === 'scan' ? 'SCAN <cursor>; DUMP <key>' : 'PSYNC ? -1';
+  try {
+    return chooseShardBackupSources(reading, from)
+      .map(({ shard: { primary }, node }) => ({
+        where: formatAddress(primary),
+        command: node === primary ? command : `${command} (on a replica of it)`,
+      }))
+      .sort((a, b) => (a.where < b.where ? -1 : 1));
+  } catch (error) {
+    if (error instanceof AppError) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,125 @@
+// Takes one set: MongoDB as mongodump writes it, Redis as one RDB per shard, and a manifest over all of it. Only reads the
+// servers. A set that did not finish is never listed as one.
+
+import { textsOf, someOf, type Text } from '../../../../shared/text.ts';
+import { estimateMongoBackupBytes, estimateRedisBackupBytes } from '../../take/estimate-size.ts';
+import type { TakeBackupPlanData } from '../../take/plan-data.ts';
+import { earlierFailedBackups } from '../../take/resumable-part.ts';
+import { type Step, defineJob } from '../job.ts';
+import type { JobContext } from '../../context.ts';
+import {
+  copyNewBackupStep,
+  encryptionKeyCheck,
+  noConcurrentBackupCheck,
+  readBackNewBackupStep,
+  backupStoreCheck,
+  verifyBackupListedStep,
+} from './new-set.ts';
+import { copyTargetStoreCheck } from '../stored-set.ts';
+import { redisBackupCoverageCheck, mongoBackupSourceCheck, backupSpaceCheck } from './checks.ts';
+import { compareBackupSizeStep } from './compare-size.ts';
+import { adminCollectionWarnings, backupConsistencyWarnings } from './consistency.ts';
+import { backupLeaseAreas, prepareBackupPlan, TakeBackupParameters } from './plan.ts';
+import type { RunMeasure } from '../../../../shared/model/run.ts';
+import { backUpMongoStep, backUpRedisStep, finaliseBackupStep } from './read-servers.ts';
+import { MONGO_READ_COMMANDS } from '../../../servers/mongo/collections/list-collections.ts';
+import type { TakeWords } from '../word-keys.ts';
+
+const text = textsOf<TakeWords>();
+
+export const takeBackupJob = defineJob({
+  copiesContent: true,
+  parameters: TakeBackupParameters,
+  async plan(context, parameters) {
+    const { data, stores } = await prepareBackupPlan(context, parameters);
+    const { mongo, redis } = data;
+    const failed = await earlierFailedBackups(context, data);
+    const inconsistencies = mongo ? await backupConsistencyWarnings(context, data) : null;
+    const signsIn = (context.profile.mongo?.username ?? context.profile.mongo?.signIn) !== undefined;
+    const what = mongo && redis ? 'all' : mongo ? 'mongo' : 'redis';
+    const consistent = inconsistencies?.length === 0 ? '.consistent' : '';
+    const places = { stores: someOf(stores.map(({ id }) => id)) };
+    return {
+      title: text('plan.title'),
+      outcome: {
+        sentence: text(what === 'redis' ? 'outcome.redis' : `outcome.${what}${consistent}`, places),
+        figures: context.isConfirmed ? [] : await sizesOf(context, data),
+      },
+      changes: [
+        ...stores.map(({ place }) => ({
+          where: place,
+          now: text('change.now'),
+          after: text(`change.${what}`),
+        })),
+        ...failed.map(({ name, sizeBytes }) => ({
+          where: `${stores[0]!.place}/${name}`,
+          now: text('change.failed', { bytes: sizeBytes }),
+          after: text('change.replaced'),
+        })),
+      ],
+      warnings: [
+        ...(inconsistencies ?? []),
+        ...(inconsistencies ? await adminCollectionWarnings(context, data) : []),
+        ...(data.parts === undefined ? [] : [text('warning.parts', { parts: data.parts })]),
+        ...(data.encrypts ? [text('warning.encrypted')] : []),
+        ...(mongo && signsIn && data.mongoAccounts === 'databases' ? [text('warning.adminAccounts')] : []),
+        ...(redis ? [redisWarning(data)] : []),
+        ...((await isRedisSizeUnknown(context, data)) ? [text('warning.redisSizeUnknown')] : []),
+      ],
+      wayBack: text('wayBack'),
+      data,
+    };
+  },
+  holds: backupLeaseAreas,
+  needsCommands: ({ mongo }: TakeBackupPlanData) => ({ mongo: mongo ? MONGO_READ_COMMANDS : [] }),
+  steps: (data: TakeBackupPlanData): readonly Step[] => [
+    ...backupDestinationChecks(data),
+    ...(data.encrypts ? [encryptionKeyCheck(data)] : []),
+    ...backupSourceChecks(data),
+    ...takeBackupSteps(data),
+  ],
+});
+
+/** A size that cannot be read is left out: the checks say why. */
+async function sizesOf(context: JobContext, { mongo, redis }: TakeBackupPlanData): Promise<readonly RunMeasure[]> {
+  const sizes = await Promise.allSettled([
+    mongo ? estimateMongoBackupBytes(context) : 0,
+    redis ? estimateRedisBackupBytes(context) : 0,
+  ]);
+  const labels = [text('outcome.mongoBytes'), text('outcome.redisBytes')];
+  return sizes.flatMap((size, index) =>
+    size.status === 'fulfilled' && size.value > 0 ? [{ label: labels[index]!, value: size.value, unit: 'bytes' }] : [],
+  );
+}
+
+/** A service that keeps its memory out of INFO also withholds PSYNC. If Redis cannot be read at all, the checks say so. */
+async function isRedisSizeUnknown(context: JobContext, { redis, redisBy }: TakeBackupPlanData): Promise<boolean> {
+  return Boolean(redis) && redisBy === 'scan' && (await estimateRedisBackupBytes(context).catch(() => null)) === 0;
+}
+
+function redisWarning({ redisBy, commands }: TakeBackupPlanData): Text {
+  if (redisBy === 'scan') return text('warning.redisScan');
+  return text(commands.redis.length === 1 ? 'warning.fork' : 'warning.redis');
+}
+
+export const backupDestinationChecks = (data: TakeBackupPlanData): readonly Step[] => [
+  backupStoreCheck(data),
+  ...(data.copies ?? []).map(copyTargetStoreCheck),
+  noConcurrentBackupCheck(data),
+];
+
+export const backupSourceChecks = (data: TakeBackupPlanData): readonly Step[] => [
+  ...(data.mongo ? [mongoBackupSourceCheck(data)] : []),
+  ...(data.redis ? [redisBackupCoverageCheck(data)] : []),
+  backupSpaceCheck(data),
+];
+
+export const takeBackupSteps = (data: TakeBackupPlanData): readonly Step[] => [
+  ...(data.redis ? [backUpRedisStep(data)] : []),
+  ...(data.mongo ? [backUpMongoStep(data)] : []),
+  finaliseBackupStep(data),
+  ...(data.verifies ? [readBackNewBackupStep(data, data.isGentle)] : []),
+  ...(data.copies ?? []).map((store) => copyNewBackupStep(data, store)),
+  verifyBackupListedStep(data),
+  compareBackupSizeStep,
+];

@@ -1,0 +1,70 @@
+// Makes checks that block with the words of an error, and acts that only the journal remembers.
+
+import { AppError } from '../../shared/errors.ts';
+import type { SuggestedRunbook } from '../../shared/model/run.ts';
+import { text, type Text, type Wording } from '../../shared/text.ts';
+import type { ActStep, CheckStep, Reading, ServerContext } from './step.ts';
+import { appError, errorWording } from '../kit/app-error.ts';
+
+/** `name`: its label stands under `offer.<name>`, and may use the parameters and `values`. */
+export function runbookOffer(
+  name: string,
+  runbookId: string,
+  parameters: SuggestedRunbook['parameters'] = {},
+  values: Text['values'] = {},
+): SuggestedRunbook {
+  return { runbookId, parameters, label: text(`offer.${name}`, { ...parameters, ...values }) };
+}
+
+type Read<Context> = (context: Context) => Promise<Reading>;
+
+/** `reason`: an error that says why, or what the servers say. */
+export const failedCheckResult = (reason: AppError | string | Wording): Reading => ({
+  ok: false,
+  text: text('check.failed', { reason: reason instanceof AppError ? errorWording(reason) : reason }),
+});
+
+/** Says it in the words of an error. */
+export const failedCheckFromErrorKey = (
+  ...why: Parameters<typeof appError> extends [unknown, ...infer Rest] ? Rest : never
+): Reading => failedCheckResult(appError('blocked', ...why));
+
+export function checkStep<Context = ServerContext>(
+  id: string,
+  title: Text,
+  read: Read<Context>,
+  explain: (error: AppError) => Reading = failedCheckResult,
+): CheckStep<Context> {
+  return {
+    kind: 'check',
+    id,
+    title,
+    read: (context) =>
+      read(context).catch((error: unknown) => {
+        if (!(error instanceof AppError) || error.code === 'internal') throw error;
+        return explain(error);
+      }),
+  };
+}
+
+/** With the usual names: `check-space`, titled `check.space`. */
+export function check<Context = ServerContext>(id: string, read: Read<Context>): CheckStep<Context> {
+  return checkStep(`check-${id}`, text(`check.${id}`), read);
+}
+
+/** An act that no server tells of: the journal remembers, under `name`, that it was done. */
+export function journalledAct<Context = ServerContext>(
+  name: string,
+  step: Omit<ActStep<Context>, 'kind' | 'observe'>,
+): ActStep<Context> {
+  return {
+    ...step,
+    kind: 'act',
+    observe: async (context) => (context.recorded(name) === true ? 'done' : 'not-done'),
+    async act(context) {
+      const reading = await step.act(context);
+      await context.record(name, true);
+      return reading;
+    },
+  };
+}

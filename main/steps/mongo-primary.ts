@@ -1,0 +1,152 @@
+// What runbooks ask of the primary of MongoDB before they change anything: that it takes writes a majority acknowledges, and that
+// the user of the connection may do what a plan is about. What is missing is named together with the role that grants it.
+
+import type { Document, MongoClient } from 'mongodb';
+import { joinWordings, textsOf, type Wording } from '../../shared/text.ts';
+import { withMongoErrors } from '../servers/mongo/errors.ts';
+import { hasMajority } from '../servers/mongo/majority.ts';
+import type { MemberName } from '../servers/mongo/member-name.ts';
+import { MARSAD_DATABASE } from '../servers/mongo/mongo-access.ts';
+import { runMemberCommand } from './mongo-command.ts';
+import { mongoOf } from './shared-reading.ts';
+import type { CheckStep, Reading, ServerContext } from './step.ts';
+import { failedCheckFromErrorKey, check } from './make-steps.ts';
+import { errorPart } from '../kit/app-error.ts';
+import { readUserPrivileges } from '../servers/mongo/user-privileges.ts';
+import type en from './en.json';
+
+const text = textsOf<typeof en>();
+
+/** Work of a step on the primary, which is in no plan without one. */
+export function withPrimaryClient<Context extends ServerContext, Result>(
+  work: (context: Context, client: MongoClient) => Promise<Result>,
+): (context: Context) => Promise<Result> {
+  return (context) => withMongoErrors(errorPart('server.primary'), () => work(context, mongoOf(context).client()));
+}
+
+/** A check that asks the primary. */
+export const checkStepOnPrimary = <Context extends ServerContext>(
+  id: string,
+  read: (context: Context, client: MongoClient) => Promise<Reading>,
+): CheckStep<Context> => check(id, withPrimaryClient(read));
+
+export const majorityWriteCheck = (): CheckStep => ({
+  kind: 'check',
+  id: 'majority',
+  title: text('check.majority'),
+  read: withPrimaryClient(async ({ signal }, client) => {
+    const ok = await hasMajority(client, signal);
+    return { ok, text: text(ok ? 'majority.ok' : 'majority.not') };
+  }),
+});
+
+export const writablePrimaryCheck = (): CheckStep =>
+  checkStepOnPrimary('mongo', async ({ signal }, client) => {
+    const hello = await client.db('admin').command({ hello: 1 });
+    if (hello['isWritablePrimary'] !== true) return failedCheckFromErrorKey('backup.redis-no-primary-for-writes');
+    if (!(await hasMajority(client, signal))) return failedCheckFromErrorKey('backup.no-majority-for-writes');
+    return { ok: true, text: text('mongo.ok', { host: String(hello['me'] ?? hello['primary'] ?? 'mongod') }) };
+  });
+
+interface Need {
+  /** Null: on every database, also on those that are made on the way. */
+  readonly database: string | null;
+  readonly actions: readonly string[];
+  /** The built-in role that has all of them. */
+  readonly role: string;
+}
+
+/** Leases and records of restores are kept there. */
+const OWN: Need = { database: MARSAD_DATABASE, actions: ['find', 'insert', 'update'], role: 'readWrite' };
+
+export function privilegesForRename(databases: readonly string[]): readonly Need[] {
+  const actions = ['renameCollectionSameDB'];
+  return [...new Set(databases)].map((database) => ({ database, actions, role: 'readWrite' }));
+}
+
+/** To give documents their time again after which they expire. */
+export function privilegesForTtlChange(databases: readonly string[]): readonly Need[] {
+  return [...new Set(databases)].map((database) => ({ database, actions: ['collMod'], role: 'dbAdmin' }));
+}
+
+/** `hasOplog`: the writes that were made during the backup are replayed. */
+export function privilegesForRestore(
+  databases: readonly string[],
+  isInPlace: boolean,
+  hasOplog = false,
+): readonly Need[] {
+  const making = ['createCollection', 'insert', 'createIndex', 'dropCollection'];
+  const reading = ['find', 'listIndexes'];
+  const replaying = hasOplog ? ['update', 'remove'] : [];
+  if (isInPlace) {
+    const actions = [...making, ...reading, ...replaying, 'renameCollectionSameDB'];
+    return [OWN, ...databases.map((database) => ({ database, actions, role: 'readWrite' }))];
+  }
+  return [
+    OWN,
+    { database: null, actions: making, role: 'restore' },
+    { database: null, actions: reading, role: 'readAnyDatabase' },
+    { database: null, actions: replaying, role: 'readWriteAnyDatabase' },
+  ];
+}
+
+/** Slices of the oplog are replayed by `applyOps`, which also asks for the privilege of each write. Before 6.0 it has none of its own. */
+export function privilegesForOplogReplay(databases: readonly string[], isInPlace: boolean): readonly Need[] {
+  return [
+    ...privilegesForRestore(databases, isInPlace, true),
+    { database: null, actions: ['applyOps'], role: 'restore' },
+  ];
+}
+
+/** Null if the server lists no privileges: nobody has authenticated, so that everybody may, or a service keeps them to itself. */
+export async function findMissingPrivileges(
+  client: MongoClient,
+  needs: readonly Need[],
+): Promise<readonly Wording[] | null> {
+  const privileges = await readUserPrivileges(client);
+  if (privileges === null) return null;
+  const ofReplay = needs.find(({ actions }) => actions.includes('applyOps'));
+  const isUnknown = ofReplay && (await client.db('admin').command({ buildInfo: 1 }))['versionArray'][0] < 6;
+  return needs.flatMap((need) => (isUnknown && need === ofReplay ? [] : lacking(need, privileges)));
+}
+
+export const mongoPrivilegesCheck = (needs: readonly Need[]): CheckStep =>
+  checkStepOnPrimary('rights', async (_context, client) => {
+    const missing = await findMissingPrivileges(client, needs);
+    if (missing === null) return { ok: true, text: text('rights.open') };
+    return missing.length === 0
+      ? { ok: true, text: text('rights.ok') }
+      : { ok: false, text: text('rights.not', { missing: joinWordings(missing) }) };
+  });
+
+/** The member with the least free space, of those that tell. */
+export async function memberWithLeastFreeDisk(
+  context: ServerContext,
+  members: readonly MemberName[],
+  database = 'admin',
+): Promise<{ readonly node: string; readonly freeBytes: number } | undefined> {
+  const frees = await Promise.all(
+    members.map(async (member) => {
+      // Whether a member answers is asked by a check of its own; here it only has no figure.
+      const stats = await runMemberCommand(context, member, { dbStats: 1 }, { database, timeoutMs: 10_000 }).catch(
+        () => null,
+      );
+      return { node: member.label, freeBytes: Number(stats?.['fsTotalSize']) - Number(stats?.['fsUsedSize']) };
+    }),
+  );
+  return frees.filter(({ freeBytes }) => Number.isFinite(freeBytes)).toSorted((a, b) => a.freeBytes - b.freeBytes)[0];
+}
+
+function lacking({ database, actions, role }: Need, privileges: readonly Document[]): readonly Wording[] {
+  const own = privileges.filter(
+    ({ resource }) =>
+      resource.anyResource === true ||
+      (resource.cluster === true && actions.includes('applyOps')) ||
+      (resource.collection === '' && (resource.db === '' || (database !== null && resource.db === database))),
+  );
+  const granted = new Set(own.flatMap((privilege) => privilege['actions'] as readonly string[]));
+  const missing = actions.filter((action) => !granted.has(action) && !granted.has('anyAction'));
+  if (missing.length === 0) return [];
+  const lacks = { actions: missing.join(', '), role };
+  return [database === null ? errorPart('rights.everywhere', lacks) : errorPart('rights.on', { ...lacks, database })];
+}

@@ -1,0 +1,37 @@
+// Finds a mistake that is still running. A revert or restore would be overwritten by it.
+
+import { AppError } from '../../shared/errors.ts';
+import type { RunningWrite } from '../../shared/model/timeline.ts';
+import { matchesWildcard } from '../../shared/name-patterns.ts';
+import type { Text } from '../../shared/text.ts';
+import { inViewWords, viewWording } from '../../shared/timeline/ledger-view.ts';
+import { viewText } from '../../shared/views/view.ts';
+import { runbookCommand } from '../../shared/writers/marsad-command.ts';
+import type { ServerContext } from './step.ts';
+import { runningOperations } from './mongo-operations.ts';
+
+/** An application's own writes are over sooner. */
+const LEAST_RUNNING_MS = 2000;
+
+/** The longest first. Null if the primary does not tell, for example without the `inprog` privilege. */
+export async function runningWrites(
+  context: ServerContext,
+  patterns: readonly string[],
+): Promise<readonly RunningWrite[] | null> {
+  if (patterns.length === 0) return [];
+  try {
+    return (await runningOperations(context, LEAST_RUNNING_MS)).filter(
+      ({ kind, namespace }) =>
+        ['insert', 'update', 'remove'].includes(kind) && patterns.some((each) => matchesWildcard(each, namespace)),
+    );
+  } catch (error) {
+    if (error instanceof AppError) return null;
+    throw error;
+  }
+}
+
+export function runningWriteText({ opid, kind, namespace, client, runningMs }: RunningWrite, profileId: string): Text {
+  const running = viewWording(viewText('timeline.running', { kind, namespace, client, runningMs }));
+  const command = runbookCommand('run', 'mongo.kill-operation', { opid }, profileId);
+  return inViewWords(viewText('timeline.running.end', { running, command }));
+}

@@ -1,0 +1,190 @@
+// What a job, its plan and its steps are. `plan` reads the servers and returns data, and `steps` makes the steps from that data. So
+// another process can rebuild the steps after a crash and go on.
+
+import type { z } from 'zod';
+import type { Clock } from '../../shared/clock.ts';
+import type { AuditDetail } from '../../shared/model/audit.ts';
+import type { FleetSubsystem } from '../../shared/model/health.ts';
+import type { Profile } from '../../shared/model/profile.ts';
+import type {
+  ManualStepAnswer,
+  RunMeasure,
+  Plan,
+  PlannedChange,
+  PlannedCommand,
+  RunState,
+  SuggestedRunbook,
+  StepGuide,
+} from '../../shared/model/run.ts';
+import type { Text } from '../../shared/text.ts';
+import type { MongoAccess } from '../servers/mongo/mongo-access.ts';
+import type { RedisAccess } from '../servers/redis/redis-access.ts';
+import type { DeclaredSideEffect } from './intents.ts';
+import type { ReportedProgress } from './progress.ts';
+import type { WithholdableRedisCommand } from '../servers/redis/withheld.ts';
+import type { StepJournal } from '../../shared/model/runs/journal-key.ts';
+
+/** The servers of one connection. `redis` and `mongo` are null when the profile has no such servers. */
+export interface ServerContext {
+  readonly profile: Profile;
+  readonly redis: RedisAccess | null;
+  readonly mongo: MongoAccess | null;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/** What a step gets from its run, in addition to the context of planning. */
+export interface StepRun extends StepJournal {
+  readonly runId: string;
+  /** Shows a reading beside the running step. */
+  note(reading: Text): void;
+  /** Shows progress. The engine adds the rate and the remaining time. */
+  progress(progress: ReportedProgress): void;
+  /** Waits while the run is paused. An act calls it where it can safely stand still. Rejects when the run is cancelled, or has done harm. */
+  untilContinued(): Promise<void>;
+  measure(name: string, measure: RunMeasure): void;
+  probe(latencyMs: number | null): void;
+  /** Tells whoever started the run what it made, for example `output('set', id)`. Stands in the journal. */
+  output(name: string, value: string): Promise<void>;
+  /**
+   * Names something that could not be done. The run goes on and ends as `incomplete`. Stands in the journal; a later one of the
+   * same name replaces it.
+   */
+  missing(name: string, what: Text): Promise<void>;
+  /** The answer to a manual step of this run, or null if there is none yet. */
+  answerOf(stepId: string): string | null;
+}
+
+export interface Reading {
+  readonly ok: boolean;
+  readonly text: Text;
+  /** These runbooks clear the way where a check does not hold. */
+  readonly offers?: readonly SuggestedRunbook[];
+}
+
+interface StepBase<Context> {
+  readonly id: string;
+  readonly title: Text;
+  readonly phase?: Text;
+  readonly guide?: StepGuide;
+  readonly commands?: readonly PlannedCommand[];
+  /** A step that takes longer fails with `timeout`. A step that is not cancellable is only given up between two tries. */
+  readonly limitMs?: number;
+  /** True if the step reaches beyond the profile's servers: a command on this machine, HTTP. Rehearsals skip it. */
+  readonly outside?: boolean;
+  /** True if the plan's data already shows that it will not run. Then no plan lists it. */
+  readonly isLeftOut?: boolean;
+  /** Called when the run reaches the step. False skips the step. */
+  when?(context: Context & StepRun): Promise<boolean>;
+}
+
+/** What an act would change, for a dry run. */
+export interface ChangeEstimate {
+  readonly text: Text;
+  /** A bounded number of rows. The last one may stand for all the rest. */
+  readonly changes: readonly PlannedChange[];
+}
+
+/** Only for acts that may happen twice. The second try comes after `firstPauseMs`; each later pause is twice as long. */
+export interface StepRetryPolicy {
+  readonly tries: number;
+  readonly firstPauseMs: number;
+}
+
+/** A precondition. It is read when planning, and again when the run reaches it. */
+export interface CheckStep<Context = ServerContext> extends StepBase<Context> {
+  readonly kind: 'check';
+  read(context: Context): Promise<Reading>;
+}
+
+export interface ActStep<Context = ServerContext> extends StepBase<Context> {
+  readonly kind: 'act';
+  /** True if aborting `context.signal` leaves nothing half-done, or if the step then cleans up by itself. */
+  readonly cancellable: boolean;
+  readonly retry?: StepRetryPolicy;
+  /** True if it finds out by itself what is left to do. It is then run once more if the servers do not show it as done. */
+  readonly goesOn?: boolean;
+  /** A state that clients notice, and that only a later command of Marsad ends. The plan warns that it lasts while the console is away. */
+  readonly leavesMeanwhile?: 'open-slots' | 'stopped-server' | 'drained-server' | 'changed-setting' | undefined;
+  /** Says what `cleanUp` does, for the undo plan. */
+  readonly cleanUpTitle?: Text;
+  /** Tells whether the act has happened. Must ask the servers, never memory. */
+  observe(context: Context & StepRun): Promise<'done' | 'not-done' | 'unknown'>;
+  act(context: Context & StepRun): Promise<Text | undefined>;
+  /** Tells a dry run what the act would change. Only reads, and records nothing. */
+  estimate?(context: Context & StepRun): Promise<ChangeEstimate>;
+  /**
+   * Removes what the act may have left: side databases, partial folders. When a run fails or is cancelled, this is called for
+   * every act that began, the latest first. So it must keep what is finished and wanted, and be safe to repeat.
+   */
+  cleanUp?(context: Context & StepRun): Promise<void>;
+}
+
+/** Proof that the acts worked. It is read again and again until it is ok or the time is over. */
+export interface VerifyStep<Context = ServerContext> extends StepBase<Context> {
+  readonly kind: 'verify';
+  readonly timeoutMs: number;
+  readonly pollMs: number;
+  read(context: Context & StepRun): Promise<Reading>;
+}
+
+/** The run waits until an operator answers. The answer is in the journal before the run goes on. */
+export interface ManualStep<Context = ServerContext> extends StepBase<Context> {
+  readonly kind: 'manual';
+  /** At least one. */
+  readonly answers: readonly ManualStepAnswer[];
+  readonly offers?: readonly SuggestedRunbook[];
+}
+
+export type Step<Context> = CheckStep<Context> | ActStep<Context> | VerifyStep<Context> | ManualStep<Context>;
+
+/** What `plan` returns. The engine adds ids, readings and the hash. `data` must be JSON: it goes into the journal. */
+export interface PlanDraft<Data> {
+  readonly title: Text;
+  readonly outcome?: Plan['outcome'];
+  readonly changes: Plan['changes'];
+  readonly warnings: readonly Text[];
+  readonly wayBack: Text | null;
+  readonly next?: Plan['next'];
+  /** True if this plan only adds, though others of its runbook could lose data. It is told so; it is guarded as they are. */
+  readonly onlyAdds?: boolean;
+  readonly writesElsewhere?: Plan['writesElsewhere'];
+  readonly data: Data;
+}
+
+/** A run of the same runbook on the same profile, for what the servers do not remember. Never a dry run. */
+export interface EarlierRun<Data> {
+  readonly state: RunState;
+  readonly data: Data;
+}
+
+/** The work of a runbook, without its name, form and words. */
+export interface Job<Context, Parameters extends z.ZodType, Data> {
+  /** The servers that a plan is about, if the runbook's area does not tell. Pure, like `steps`. */
+  holds?(data: Data): readonly FleetSubsystem[];
+  /** The commands that a plan cannot do without, where that depends on the plan. It is refused if the servers withhold one. Pure, like `steps`. */
+  needsCommands?(data: Data): {
+    readonly redis?: readonly WithholdableRedisCommand[];
+    readonly mongo?: readonly string[];
+  };
+  /** The changes that a plan makes on purpose. The harm check stops the run for all others. Pure, like `steps`. */
+  intends?(data: Data): readonly DeclaredSideEffect[];
+  /** The namespaces of a plan that changes collections. The harm check blames it for losses in no other. Pure, like `steps`. */
+  collections?(data: Data): readonly string[];
+  /** The Redis database of a plan about keys. Pure, like `steps`. */
+  database?(data: Data): number | undefined;
+  /** Details for the audit log that the parameters do not tell: the very set, the collections. Pure, like `steps`. */
+  about?(data: Data): Readonly<Record<string, AuditDetail>>;
+  /** Parameters arrive as strings from a form or the command line. The schema converts them. */
+  readonly parameters: Parameters;
+  /** True if the runbook copies all that the servers hold. Then no other run may rewrite it meanwhile. */
+  readonly copiesContent?: boolean;
+  /** Reads the servers and changes nothing. Throws `bad_request` or `not_found` when the parameters name nothing real. */
+  plan(
+    context: Context,
+    parameters: z.output<Parameters>,
+    earlier?: readonly EarlierRun<Data>[],
+  ): Promise<PlanDraft<Data>>;
+  /** Makes the steps of that plan, in order. Pure: it reads nothing and changes nothing. */
+  steps(data: Data): readonly Step<Context>[];
+}
