@@ -20,14 +20,12 @@ export function planRequestOf(
 ): { readonly runbookId: string; readonly parameters: Readonly<Record<string, string>> } | null {
   if (step.runbook === undefined || (place > 0 && !step.isAlternative)) return null;
   const parameters = { ...step.runbook.parameters, ...step.consent };
-  const isRepair = step.text.key !== 'cure.runbook' || /^(?:redis|mongo)\./.test(step.runbook.id);
+  const isRepair =
+    !['cure.runbook', 'cure.guide'].includes(step.text.key) || /^(?:redis|mongo)\./.test(step.runbook.id);
   return isRepair && !Object.values(parameters).includes('')
     ? { runbookId: shippedRunbookId(step.runbook.id), parameters }
     : null;
 }
-
-/** A plan reads the servers, so only those of the first problems are checked. */
-export const CHECKED_PROBLEMS = 3;
 
 export function unlistedServerTexts({ unlisted = [] }: Disagreement): readonly Text[] {
   return unlisted.map(({ address, answers }) =>

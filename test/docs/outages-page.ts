@@ -14,15 +14,18 @@ const textsAt = (start: string): string[] =>
 
 const firstSentence = (words: string): string => words.split(/(?<=\S \S+\.) /, 1)[0]!;
 
-function lineOf([kind, { find, runbooks = [], guide }]: [string, DiagnosisRow]): string {
-  const cure = (runbooks.length > 0 || !guide ? runbooks : [guide.id]).map((id) => `\`${id}\``).join(', ');
+function lineOf([kind, { find, runbooks = [], guide, suspects }]: [string, DiagnosisRow]): string {
+  const cure = [
+    ...(suspects ? ['suspects'] : []),
+    ...(runbooks.length > 0 || !guide ? runbooks : [guide.id]).map((id) => `\`${id}\``),
+  ].join(', ');
   const evidence = find ? textsAt(`problem.${kind}.cause`).map(firstSentence).join(' Or: ') : 'every poll';
   return `| ${textsAt(`problem.${kind}.title`)[0]} | ${evidence} | ${cure || 'on the machine'} |`;
 }
 
 function tableOf(area: string): string {
   const rows = Object.entries(DIAGNOSIS_TABLE).filter(
-    ([kind, { find, cure, runbooks }]) => kind.startsWith(area) && (find ?? cure ?? runbooks),
+    ([kind, { find, cure, suspects, runbooks }]) => kind.startsWith(area) && (find ?? cure ?? suspects ?? runbooks),
   );
   return ['| Cause | Evidence | Cure |', '| --- | --- | --- |', ...rows.map(lineOf)].join('\n');
 }
@@ -35,7 +38,8 @@ export function outagesPage(): string {
     marsad fleet
 
 The first problem names the cause. Below it are the steps of its cure, and its effects. A step is a runbook with its parameters filled in, or a
-command and its machine. Marsad plans the runbooks of the first three problems, and says if one is not possible now. It repairs nothing by itself.
+command and its machine. Marsad plans each runbook that can run first, and says if it is not possible now. It repairs nothing by itself.
+Where the evidence fits several causes, the board lists these suspects, each with the command that confirms it or rules it out.
 
 After a symptom, Marsad asks up to 24 servers for their own views, settings, clients and logs, as far as its user may read them. A cause must show
 twice, two seconds apart. In a split brain, backups and changes are refused.

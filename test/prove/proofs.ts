@@ -35,7 +35,7 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     load: () => import('./alerts/alarms.ts'),
   },
   quiet: {
-    shows: 'a healthy lab under load, with a failover and a backup in it, tells nobody anything (minutes)',
+    shows: 'a healthy lab under load, with failovers, a resharding and a backup, raises no alert (minutes)',
     fullCount: 60,
     small: { group: 4, count: 1 },
     load: () => import('./alerts/quiet.ts'),

@@ -37,6 +37,7 @@ const DOUBTS: ProblemPatterns = [
   'redis.refused',
   'mongo.member-cut-off',
   'mongo.member-silent',
+  'mongo.flow-control',
   'mongo.sign-ins',
   'mongo.writes-refused',
 ];

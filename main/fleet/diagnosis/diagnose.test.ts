@@ -64,3 +64,12 @@ test('only the last start in a log counts', () => {
     null,
   );
 });
+
+for (const { fault } of OUTAGE_CASES)
+  test(`${fault}: a server that answers is not called down while the cause is unconfirmed`, () => {
+    const { state, look, log } = recordings.get(fault)!;
+    const { groups } = boardOf({ state, log, look: { views: look.views, earlier: NO_VIEWS } });
+    const board = groups.map(({ problem }) => translateEngineText(problem.title)).join('\n');
+    for (const { address, failure } of [...look.views.redis, ...look.views.mongo])
+      if (!failure) assert.doesNotMatch(board, new RegExp(`${address}(, the primary of shard \\d,)? is down`));
+  });

@@ -7,9 +7,17 @@ import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { engineText } from '../../../shared/texts/texts.ts';
 import type { ProblemFinding } from '../areas/finding.ts';
 import { cluesAbout } from './clues.ts';
-import { subjectOfProblem, type Evidence, type ServerViews } from './evidence.ts';
+import {
+  subjectOfProblem,
+  type Evidence,
+  type ServerViews,
+  otherwise,
+  serverOfProblem,
+  type ProblemPatterns,
+} from './evidence.ts';
 import { DIAGNOSIS_TABLE, canCause, diagnosisRowOf, matchesProblem, shardIdOf } from './links.ts';
 import { withStartCommand } from './start-command.ts';
+import type { CureStep } from '../../../shared/model/health.ts';
 
 const PLACES = new Map(Object.keys(DIAGNOSIS_TABLE).map((kind, place) => [kind, place]));
 const placeOf = (problem: ProblemFinding): number => PLACES.get(problemKindOf(problem)) ?? PLACES.size;
@@ -38,7 +46,10 @@ export function diagnose(
     const root = roots.get(problem);
     if (root && confirmed.includes(root)) return explainedBy(root, problem);
     if (!confirmed.includes(problem))
-      return { ...withCure(problem, evidence), ...(root ? { causedBy: root.id } : cluesAbout(problem, evidence)) };
+      return {
+        ...unlessRunning(withCure(problem, evidence), [evidence, { ...evidence, ...earlier }]),
+        ...(root ? { causedBy: root.id } : cluesAbout(problem, evidence)),
+      };
     const group = [problem, ...symptoms.filter((each) => roots.get(each) === problem || refutes(problem, each))];
     return {
       ...withCure(problem, evidence),
@@ -88,11 +99,44 @@ function explainedBy(root: ProblemFinding, symptom: ProblemFinding): ProblemFind
 
 function withCure(problem: ProblemFinding, evidence: Evidence): ProblemFinding {
   const row = diagnosisRowOf(problem);
-  const cure = (problem.cure ?? row.cure?.(problem, evidence) ?? []).map((step) =>
+  const usual = problem.runbook ?? row.guide;
+  const cure = (problem.cure ?? row.cure?.(problem, evidence) ?? suspectsOf(problem, evidence, usual)).map((step) =>
     withStartCommand(step, problem, evidence.restarts),
   );
-  const usual = problem.runbook ?? row.guide;
   const offered = cure.find((step) => step.runbook && !step.isAlternative);
   const runbook = offered?.runbook ?? usual;
   return { ...problem, ...(runbook && { runbook }), ...(cure.length > 0 && { cure }) };
+}
+
+/** All are alternatives, so that a suspicion never becomes the problem's own runbook. */
+function suspectsOf(
+  problem: ProblemFinding,
+  evidence: Evidence,
+  guide: ProblemFinding['runbook'],
+): readonly CureStep[] {
+  const steps = diagnosisRowOf(problem).suspects?.flatMap((suspect) => suspect(problem, evidence)) ?? [];
+  if (steps.length > 0 && guide) steps.push({ text: engineText('cure.guide'), runbook: guide });
+  return steps.map(otherwise);
+}
+
+const SAID_DOWN: ProblemPatterns = ['redis.primary-down', 'redis.node-down', 'mongo.member-down'];
+
+/** A poll takes the peers' word for it. A server that has answered Marsad is running, even while the reason of its peers is unknown. */
+function unlessRunning(problem: ProblemFinding, looks: readonly Evidence[]): ProblemFinding {
+  if (!matchesProblem(SAID_DOWN, problem)) return problem;
+  const server = serverOfProblem(problem);
+  // The look may be older than a crash, so the poll or the peers' views of that moment must agree.
+  const isRunning = looks.some(
+    (look) =>
+      [...look.redis, ...look.mongo].some(({ address, failure }) => address === server && !failure) &&
+      (look.state.redisNodes[subjectOfProblem(problem)]?.troubleCode === null ||
+        findCauses(look).some((cause) => refutes(cause, problem))),
+  );
+  if (!isRunning) return problem;
+  const { cure: _cure, runbook: _runbook, ...rest } = problem;
+  return {
+    ...rest,
+    title: engineText('diagnosis.unheard.title', { server }),
+    cause: engineText('diagnosis.unheard.cause'),
+  };
 }

@@ -44,6 +44,8 @@ export interface DiagnosisRow {
   readonly refutes?: ProblemPatterns;
   /** For a problem that a poll finds. */
   readonly cure?: FindCure;
+  /** Where no cure follows from the evidence: the possible causes, the likeliest first. */
+  readonly suspects?: readonly FindCure[];
   /** Those that its cure may run, beside that of `guide`. The manual lists them. */
   readonly runbooks?: readonly string[];
   /** Offered where the evidence gives no cure. A parameter is empty where a person must fill it in. */

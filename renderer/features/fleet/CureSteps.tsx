@@ -17,13 +17,12 @@ export interface CureStepsProps {
   readonly steps: readonly CureStep[];
   /** Its first button has the accent. */
   readonly isFirst: boolean;
-  readonly isChecked: boolean;
 }
 
 /** A refused plan may be accepted a moment later, for example once the cluster has marked a node as failed. */
 const RECHECK_MS = 15_000;
 
-export function CureSteps({ steps, isFirst, isChecked }: CureStepsProps) {
+export function CureSteps({ steps, isFirst }: CureStepsProps) {
   return (
     <ol className="stack gap-6 basis-full ps-26">
       {steps.map((step, place) => (
@@ -40,7 +39,7 @@ export function CureSteps({ steps, isFirst, isChecked }: CureStepsProps) {
           {step.runbook && (
             <RunbookOffer
               runbook={step.runbook}
-              request={isChecked ? planRequestOf(step, place) : null}
+              request={planRequestOf(step, place)}
               isFirst={isFirst && place === 0}
             />
           )}

@@ -24,20 +24,11 @@ export interface ProblemCardProps {
   /** Names the others that share this row. Empty if there are none. */
   readonly alike: string;
   readonly effects: readonly Problem[];
-  /** The plans that it offers are checked. */
-  readonly isChecked: boolean;
 }
 
 const MOST_OPEN_EFFECTS = 3;
 
-export const ProblemCard = memo(function ProblemCard({
-  problem,
-  isOver,
-  isFirst,
-  alike,
-  effects,
-  isChecked,
-}: ProblemCardProps) {
+export const ProblemCard = memo(function ProblemCard({ problem, isOver, isFirst, alike, effects }: ProblemCardProps) {
   const t = useWords(en);
   const { health, title, sinceMs, runbook, runId, cure, clues = [] } = problem;
   const cause = useTextWithRunbookTitle(problem.cause);
@@ -80,15 +71,11 @@ export const ProblemCard = memo(function ProblemCard({
       {runId !== undefined ? (
         <ButtonLink href={href('runs', runId)}>{t('events.run')}</ButtonLink>
       ) : runbook && !cure ? (
-        <RunbookOffer
-          runbook={runbook}
-          request={isChecked ? planRequestOf(cureStepsOf(problem)[0]!, 0) : null}
-          isFirst={isFirst}
-        />
+        <RunbookOffer runbook={runbook} request={planRequestOf(cureStepsOf(problem)[0]!, 0)} isFirst={isFirst} />
       ) : (
         <ShowLink problem={problem} />
       )}
-      {cure && <CureSteps steps={cure} isFirst={isFirst} isChecked={isChecked} />}
+      {cure && <CureSteps steps={cure} isFirst={isFirst} />}
     </li>
   );
 });

@@ -3,7 +3,6 @@
 import { useState } from 'react';
 import { someOf } from '../../../shared/text.ts';
 import type { ProblemGroup } from '../../../shared/texts/problem-order.ts';
-import { CHECKED_PROBLEMS } from '../../../shared/views/cures.ts';
 import { Button } from '../../components/Button.tsx';
 import { SearchablePagedList } from '../../views/SearchablePagedList.tsx';
 import { useViewWords } from '../../views/view-words.ts';
@@ -33,12 +32,12 @@ export function ProblemList({ groups }: { readonly groups: readonly ProblemGroup
       <SearchablePagedList items={rows} namesOf={({ problem }) => sayText(problem.title)}>
         {(part) => (
           <ul className={styles.list} {...reading}>
-            {part.map(({ problem, isOver, alike }, place) => (
+            {part.map(({ problem, isOver, alike }) => (
               <ProblemCard
                 key={problem.id}
                 problem={problem}
                 isOver={isOver}
-                isChecked={place < CHECKED_PROBLEMS}
+
                 effects={groups.find((group) => group.problem === problem)?.effects ?? []}
                 isFirst={problem.id === firstWithRunbook}
                 alike={alike.length > 0 ? t('alike', { more: alike.length, names: someOf(alike, MOST_NAMES) }) : ''}

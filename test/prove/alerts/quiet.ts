@@ -1,4 +1,4 @@
-// A healthy lab under load tells nobody anything, though Marsad fails over a shard and takes a backup in it.
+// A healthy lab under load tells nobody anything, though Marsad fails over both databases, moves slots and takes a backup in it.
 
 import { join } from 'node:path';
 import { freePorts } from '../../../main/lab/servers/free-ports.ts';
@@ -53,6 +53,12 @@ export async function prove(minutes: number): Promise<ProofResult> {
       ),
     );
     runs.push(await runRunbook(console, 'redis.failover', { replica: replica.id }));
+    const other = Object.values(fleet!.redisNodes).find(
+      ({ id, ranges }) => ranges.length > 0 && id !== replica.id && id !== replica.primary,
+    )!;
+    const { from: first } = other.ranges[0]!;
+    runs.push(await runRunbook(console, 'redis.move-slots', { slots: `${first}-${first + 999}`, to: replica.id }));
+    runs.push(await runRunbook(console, 'mongo.failover'));
     runs.push(await runRunbook(console, 'backup.take', { what: 'all' }));
     await until(beganMs + lastsMs);
     const heard = told.all();

@@ -7,7 +7,7 @@ import { findRunbook } from '../../../../shared/runbook-id.ts';
 import { bidiIsolate } from '../../../../shared/text.ts';
 import { groupProblemsByCause } from '../../../../shared/texts/problem-order.ts';
 import { engineText } from '../../../../shared/texts/texts.ts';
-import { CHECKED_PROBLEMS, cureStepsOf, planRequestOf } from '../../../../shared/views/cures.ts';
+import { cureStepsOf, planRequestOf } from '../../../../shared/views/cures.ts';
 import type { MarsadCommand } from '../../../../shared/writers/marsad-command.ts';
 import { localiseError } from '../../../kit/app-error.ts';
 import type { TerminalRenderer } from '../../../terminal/draw.ts';
@@ -16,25 +16,31 @@ import { escapeForTerminal } from '../../../terminal/printable.ts';
 import { styleTerminalText } from '../../../terminal/printer.ts';
 import type { AppSession } from '../../../terminal/session.ts';
 import { runbookTranslator, spokenLanguage } from '../../../terminal/words.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 
 /** By the request for a plan: null where it is accepted, or why it is not. */
 export type PlanVerdicts = ReadonlyMap<string, string | null>;
 
 /** Without a verdict by then, the runbook is offered unchecked. */
 const PLAN_MS = 15_000;
+/** A plan reads the servers, which are in trouble already. */
+const PLANS_AT_ONCE = 4;
 const INDENT = ' '.repeat(10);
 
 export async function checkOfferedPlans(
   { app, signal }: AppSession,
   { problems, profile }: FleetState,
 ): Promise<PlanVerdicts> {
-  const requests = groupProblemsByCause(problems)
-    .slice(0, CHECKED_PROBLEMS)
-    .flatMap(({ problem }) => cureStepsOf(problem).flatMap((step, place) => planRequestOf(step, place) ?? []));
+  const requests = groupProblemsByCause(problems).flatMap(({ problem }) =>
+    cureStepsOf(problem).flatMap((step, place) => planRequestOf(step, place) ?? []),
+  );
   const verdicts = new Map<string, string | null>();
   const limit = AbortSignal.any([signal, AbortSignal.timeout(PLAN_MS)]);
-  await Promise.all(
-    [...new Map(requests.map((request) => [JSON.stringify(request), request]))].map(async ([key, request]) => {
+  await mapConcurrently(
+    [...new Map(requests.map((request) => [JSON.stringify(request), request]))],
+    PLANS_AT_ONCE,
+    async ([key, request]) => {
+      if (limit.aborted) return;
       try {
         const { steps } = await app.call('runbooks.plan', { profileId: profile.id, ...request }, { signal: limit });
         const failed = steps.find(({ reading }) => reading?.ok === false)?.reading;
@@ -49,7 +55,7 @@ export async function checkOfferedPlans(
         if (!(error instanceof AppError)) throw error;
         verdicts.set(key, localiseError(error, spokenLanguage()).message);
       }
-    }),
+    },
   );
   return verdicts;
 }

@@ -22,6 +22,7 @@ import {
   wrongSetName,
 } from './set-causes.ts';
 import { blockingOperation, collectionScans, waitingIndexBuild } from './work-causes.ts';
+import { longOperation, otherFilesOnDisk, overloadedMachine, pathFromHere, shownBy, slowLink } from '../suspects.ts';
 
 const OF_LOST_MAJORITY: ProblemPatterns = [
   'mongo.no-primary',
@@ -132,7 +133,7 @@ export const MONGO_ROWS: DiagnosisTable = {
     cure: reachServers,
   },
   'mongo.member-down': { near: OF_IDLE_MEMBER, anywhere: OF_LOST_MEMBER, cure: restartMember, guide: FAILOVER_GUIDE },
-  'mongo.member-state': { near: ['mongo.lag', 'mongo.outrun'], anywhere: OF_LOST_MEMBER },
+  'mongo.member-state': { near: ['mongo.lag', 'mongo.outrun'], anywhere: OF_LOST_MEMBER, suspects: [shownBy('logs')] },
   'mongo.no-primary': {
     anywhere: [...OF_LOST_MEMBER, ...OF_OUTAGE, ...OF_UNSAVED_WRITES, 'mongo.writes-refused'],
     cure: regainMajority,
@@ -147,20 +148,47 @@ export const MONGO_ROWS: DiagnosisTable = {
   'mongo.write-concern': { anywhere: ['mongo.wtimeouts'], cure: lowerWriteConcern, runbooks: ['mongo.unblock'] },
 
   // A member is at a limit.
-  'mongo.cache-dirty': { near: [...OF_SLOW_MEMBER, 'mongo.cache-full'], guide: SLOWNESS_GUIDE },
-  'mongo.cache-full': { near: OF_SLOW_MEMBER, guide: LOAD_GUIDE },
-  'mongo.queue': { near: OF_SLOW_MEMBER, guide: LOAD_GUIDE },
+  'mongo.cache-dirty': {
+    near: [...OF_SLOW_MEMBER, 'mongo.cache-full'],
+    suspects: [longOperation, shownBy('operations'), overloadedMachine],
+    runbooks: ['mongo.kill-operation'],
+    guide: SLOWNESS_GUIDE,
+  },
+  'mongo.cache-full': {
+    near: OF_SLOW_MEMBER,
+    suspects: [longOperation, shownBy('queries'), overloadedMachine],
+    runbooks: ['mongo.kill-operation'],
+    guide: LOAD_GUIDE,
+  },
+  'mongo.queue': {
+    near: OF_SLOW_MEMBER,
+    suspects: [longOperation, shownBy('queries'), overloadedMachine],
+    runbooks: ['mongo.kill-operation'],
+    guide: LOAD_GUIDE,
+  },
   'mongo.lag': {
     near: ['mongo.outrun'],
     anywhere: ['mongo.flow-control', 'mongo.wtimeouts', 'mongo.no-standby'],
+    suspects: [longOperation, overloadedMachine, slowLink],
+    runbooks: ['mongo.kill-operation'],
     guide: SLOWNESS_GUIDE,
   },
-  'mongo.flow-control': { guide: SLOWNESS_GUIDE },
+  'mongo.flow-control': {
+    suspects: [longOperation, shownBy('lag')],
+    runbooks: ['mongo.kill-operation'],
+    guide: SLOWNESS_GUIDE,
+  },
   'mongo.oplog-window': { anywhere: ['mongo.outrun', 'backup.oplog-outrun'], cure: growOplog, guide: RESIZE },
   'mongo.outrun': { cure: growOplog, guide: RESIZE },
-  'mongo.disk': { near: ['mongo.disk-soon'], guide: DISK_GUIDE },
-  'mongo.disk-soon': { near: ['mongo.disk'], guide: DISK_GUIDE },
+  'mongo.disk': { near: ['mongo.disk-soon'], suspects: [otherFilesOnDisk, shownBy('collections')], guide: DISK_GUIDE },
+  'mongo.disk-soon': { near: ['mongo.disk'], suspects: [otherFilesOnDisk, shownBy('collections')], guide: DISK_GUIDE },
   'mongo.certificate': { near: ['mongo.certificate-expired'], guide: RENEWAL },
   'mongo.certificate-expired': { guide: RENEWAL },
-  'mongo.sign-ins': { guide: guideTo('emergency.data-breach') },
+  'mongo.sign-ins': { suspects: [shownBy('logs')], guide: guideTo('emergency.data-breach') },
+
+  // These explain no other problem.
+  'mongo.writes-refused': { suspects: [shownBy('logs')] },
+  'mongo.wtimeouts': { suspects: [shownBy('lag')] },
+  'mongo.member-cut-off': { suspects: [pathFromHere] },
+  'mongo.member-silent': { suspects: [pathFromHere] },
 };

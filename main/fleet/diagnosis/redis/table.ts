@@ -45,6 +45,15 @@ import {
   unreachableQuorum,
   unreachableReplicas,
 } from './sentinel-causes.ts';
+import {
+  jumpingClock,
+  overloadedMachine,
+  pathFromHere,
+  pathToSentinel,
+  pathToSource,
+  shownBy,
+  slowLink,
+} from '../suspects.ts';
 
 const OF_REDIS_REPLICATION: ProblemPatterns = [
   'redis.link-down',
@@ -248,9 +257,9 @@ export const REDIS_ROWS: DiagnosisTable = {
   'redis.slots-open': { runbooks: ['redis.repair-slots'] },
   'redis.stray-primary': { cure: followAgreedPrimary, runbooks: ['redis.set-primary'] },
   'redis.sentinel-down': { anywhere: OF_LOST_SENTINEL, cure: restartSentinel, runbooks: ['redis.sentinel-reset'] },
-  'redis.sentinel-unheard': { anywhere: OF_LOST_SENTINEL },
+  'redis.sentinel-unheard': { anywhere: OF_LOST_SENTINEL, suspects: [pathToSentinel] },
   'redis.sentinel-unfit': { anywhere: OF_LOST_SENTINEL, cure: followAgreedPrimary, runbooks: ['redis.set-primary'] },
-  'redis.sentinel-tilt': { anywhere: OF_LOST_SENTINEL },
+  'redis.sentinel-tilt': { anywhere: OF_LOST_SENTINEL, suspects: [overloadedMachine, jumpingClock] },
   'redis.sentinel-settings': { cure: alignSentinelOption, runbooks: ['redis.sentinel-set'] },
 
   // A server is at a limit.
@@ -284,7 +293,10 @@ export const REDIS_ROWS: DiagnosisTable = {
   'redis.no-max-memory': { guide: configure('maxmemory') },
   'redis.clients': { near: ['redis.rejected'], cure: freeConnections, guide: configure('maxclients') },
   'redis.rejected': { cure: freeConnections, guide: configure('maxclients') },
-  'redis.refused': { guide: guideTo('emergency.data-breach') },
+  'redis.refused': {
+    suspects: [shownBy('logs')],
+    guide: guideTo('emergency.data-breach'),
+  },
 
   // A shard could not bear a failure.
   'redis.replica-unfit': {
@@ -292,12 +304,29 @@ export const REDIS_ROWS: DiagnosisTable = {
     cure: makeReplicaFit,
     runbooks: ['redis.configure', 'redis.follow'],
   },
-  'redis.link-down': { near: OF_REDIS_REPLICATION },
-  'redis.lag': { near: ['redis.no-healthy-replica', 'redis.full-copies'], guide: SLOWNESS_GUIDE },
-  'redis.lag-at-least': { near: ['redis.no-healthy-replica', 'redis.full-copies'], guide: SLOWNESS_GUIDE },
+  'redis.link-down': { near: OF_REDIS_REPLICATION, suspects: [pathToSource] },
+  'redis.lag': {
+    near: ['redis.no-healthy-replica', 'redis.full-copies'],
+    suspects: [shownBy('slowlog'), overloadedMachine, slowLink],
+    guide: SLOWNESS_GUIDE,
+  },
+  'redis.lag-at-least': {
+    near: ['redis.no-healthy-replica', 'redis.full-copies'],
+    suspects: [shownBy('slowlog'), overloadedMachine, slowLink],
+    guide: SLOWNESS_GUIDE,
+  },
   'redis.backlog': { near: ['redis.full-copies'], cure: raiseBacklog, guide: configure('repl-backlog-size') },
   'redis.full-copies': { cure: raiseBacklog, guide: configure('repl-backlog-size') },
   'redis.no-healthy-replica': { cure: provideReplica, runbooks: ['redis.add-node', 'redis.configure'] },
   'redis.shard-on-one-host': { guide: guideTo('redis.follow', { replica: '' }) },
   'redis.majority-on-one-host': { guide: guideTo('redis.failover', { replica: '' }) },
+
+  // These explain no other problem.
+  'redis.node-suspected': { suspects: [shownBy('slowlog'), overloadedMachine] },
+  'redis.node-unreached': { suspects: [pathFromHere] },
+  'redis.sentinel-unreached': { suspects: [pathFromHere] },
+  'redis.sentinel-quorum': { suspects: [shownBy('sentinels')] },
+  'redis.sentinel-no-successor': { suspects: [shownBy('sentinels')] },
+  'redis.sentinels-disagree': { suspects: [shownBy('sentinels')] },
+  'redis.hit-ratio': { suspects: [shownBy('cache-advice')] },
 };

@@ -70,6 +70,7 @@ async function readDetails(client: MongoClient): Promise<Omit<MongoServerView, '
         .filter((name) => !SYSTEM_DATABASES.has(name)),
     }),
     operations: longOperationsIn(operations),
+    ...longestWorkIn(operations),
     ...topClientIn(operations),
     ...(Array.isArray(log) && { log: parseLogEvidence(log, Number(hello['localTime'])) }),
   };
@@ -88,6 +89,8 @@ const OPERATION_FIELDS = Object.fromEntries(
     'type',
     'desc',
     'opid',
+    'op',
+    'cursor.tailable',
     'ns',
     'msg',
     'client',
@@ -132,6 +135,22 @@ function longOperationsIn(operations: readonly Document[]): readonly LongOperati
     return [{ kind, id: String(opid ?? lsid?.id), namespace, client: clientOf(operation), ageMs }];
   });
   return found.toSorted((a, b) => b.ageMs - a.ageMs).slice(0, MAX_OPERATIONS);
+}
+
+function longestWorkIn(operations: readonly Document[]): Pick<MongoServerView, 'longestWork'> {
+  // Change streams, replication and the drivers' monitors wait by design.
+  const [longest] = operations
+    .filter(({ client, appName, ns, cursor }) => client && appName !== 'marsad' && ns && !cursor?.tailable)
+    .filter(({ ns }) => !SYSTEM_DATABASES.has(String(ns).split('.', 1)[0]!))
+    .map((operation) => ({
+      id: String(operation['opid']),
+      namespace: String(operation['ns']),
+      client: clientOf(operation),
+      ageMs: Number(operation['microsecs_running'] ?? 0) / 1000,
+      isWrite: ['insert', 'update', 'remove'].includes(operation['op']),
+    }))
+    .toSorted((a, b) => b.ageMs - a.ageMs);
+  return longest && longest.ageMs >= LONG_MS ? { longestWork: longest } : {};
 }
 
 function clientOf({ client = '', appName }: Document): string {

@@ -18,6 +18,8 @@ export interface MongoServerView {
   readonly options?: { readonly replSet: string | null; readonly dbPath: string; readonly keyFile: string | null };
   readonly databases?: readonly string[];
   readonly operations?: readonly LongOperation[];
+  /** The oldest query or write that a client has running. */
+  readonly longestWork?: Omit<LongOperation, 'kind'> & { readonly isWrite: boolean };
   /** The machine and application with the most connections. */
   readonly topClient?: { readonly name: string; readonly count: number };
   readonly log?: MongoLogEvidence;

@@ -1,0 +1,93 @@
+// Where the evidence fits several causes, each suspect comes with the step that confirms it or rules it out. Pure.
+
+import { formatAddress } from '../../../shared/address.ts';
+import { roundedAge, type KeyAfter } from '../../../shared/text.ts';
+import { engineText, type ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
+import { marsadCommand } from '../../../shared/writers/marsad-command.ts';
+import { quoteShellCommand } from '../../../shared/writers/shell-words.ts';
+import {
+  byHand,
+  byRunbook,
+  hostOf,
+  portOf,
+  serverOfProblem,
+  subjectOfProblem,
+  type FindCure,
+  type Evidence,
+} from './evidence.ts';
+import { answeringMembers, primaryMemberView } from './mongo/views.ts';
+import type { ProblemFinding } from '../areas/finding.ts';
+import type { MongoServerView } from '../../servers/mongo/health/server-view.ts';
+
+export const shownBy =
+  (name: KeyAfter<typeof ENGLISH_ENGINE_TEXTS, 'cure.check.'>): FindCure =>
+  (_, { state }) => [
+    { text: engineText(`cure.check.${name}`), command: marsadCommand(name, [], { profile: state.profile.id }) },
+  ];
+
+export const overloadedMachine: FindCure = (problem) => [
+  byHand('machine-load', serverOfProblem(problem), ['vmstat', '1', '5']),
+];
+
+export const jumpingClock: FindCure = (problem) => [
+  byHand('clock', serverOfProblem(problem), ['timedatectl', 'status']),
+];
+
+export const pathFromHere: FindCure = (problem) => [
+  { text: engineText('cure.path-from-here'), command: quoteShellCommand(portTest(serverOfProblem(problem))) },
+];
+
+export const pathToSentinel: FindCure = ({ title }, { state }) => {
+  const { server, announced } = title.values ?? {};
+  const peer = state.redis?.sentinel?.sentinels.map(formatAddress).find((address) => address !== server);
+  const target = String(announced);
+  return peer ? [byHand('open-port', peer, portTest(target), { target })] : [];
+};
+
+export const pathToSource: FindCure = (problem, evidence) => {
+  const target = replicationSourceOf(problem, evidence);
+  return target ? [byHand('open-port', serverOfProblem(problem), portTest(target), { target })] : [];
+};
+
+export const slowLink: FindCure = (problem, evidence) => {
+  const target = replicationSourceOf(problem, evidence);
+  return target ? [byHand('slow-link', target, ['ss', '-tni', `sport = :${portOf(target)}`], { target })] : [];
+};
+
+/** A secondary also suffers from a long write on the primary, which it has to repeat. */
+export const longOperation: FindCure = (problem, evidence) => {
+  const [own, primary] = [memberViewOf(problem, evidence), primaryMemberView(evidence)];
+  const view = own?.longestWork ? own : primary?.longestWork?.isWrite ? primary : undefined;
+  if (view?.longestWork === undefined) return [];
+  const { id, client, namespace, ageMs } = view.longestWork;
+  return [
+    byRunbook(
+      'end-work',
+      'mongo.kill-operation',
+      { opid: id, member: view.address },
+      { client, namespace, ageMs: roundedAge(ageMs) },
+    ),
+  ];
+};
+
+export const otherFilesOnDisk: FindCure = (problem, evidence) => {
+  const folder = memberViewOf(problem, evidence)?.options?.dbPath;
+  if (folder === undefined) return [];
+  const command = `${quoteShellCommand(['df', '-h', folder])}; ${quoteShellCommand(['du', '-sh', folder])}`;
+  return [{ ...byHand('disk-use', serverOfProblem(problem), [], { folder }), command }];
+};
+
+const portTest = (address: string): readonly string[] => ['nc', '-vz', hostOf(address), portOf(address)];
+
+function memberViewOf(problem: ProblemFinding, evidence: Evidence): MongoServerView | undefined {
+  return answeringMembers(evidence).find(({ address }) => address === serverOfProblem(problem));
+}
+
+function replicationSourceOf(
+  problem: ProblemFinding,
+  { state: { redisNodes, mongoMembers } }: Evidence,
+): string | undefined {
+  const id = subjectOfProblem(problem);
+  const source = redisNodes[redisNodes[id]?.primary ?? ''] ?? mongoMembers[mongoMembers[id]?.syncSource ?? ''];
+  return source && formatAddress(source);
+}
