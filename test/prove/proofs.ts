@@ -2,8 +2,8 @@
 
 import type { ProofOptions, Prove } from './proof.ts';
 
-/** Each is a file in test/integration/proofs. They take about equally long. `.ci/run` runs those of recovery. */
-export const GROUPS = ['recovery-1', 'recovery-2', 'recovery-3', 'recovery-4', 1, 2, 3, 4] as const;
+/** Each is a file in test/integration/proofs. They take about equally long. `.ci/run` runs those with names. */
+export const GROUPS = ['recovery-1', 'recovery-2', 'recovery-3', 'recovery-4', 'core', 1, 2, 3, 4] as const;
 export type Group = (typeof GROUPS)[number];
 
 /** It runs beside other tests and gets no second try, so it must judge no speed. */
@@ -175,7 +175,7 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
   outages: {
     shows: 'in each outage of the class lab the first problem names the cause, and what the board prints cures it',
     fullCount: Infinity,
-    small: { group: 3, count: 2, only: 'three-primaries|forgotten-lock' },
+    small: { group: 'core', count: 2, only: 'three-primaries|forgotten-lock' },
     load: () => import('./outages/outages.ts'),
   },
   outage: {

@@ -15,13 +15,12 @@ const USAGE = `npm test [-- word… --bail], and npm run test:full likewise. A w
   an extension: readiness, web or school
   or a piece of the path of the test files to run, such as backup-until.
 --bail stops at the first failure.
---job runs one job of the full suite: ${JOBS.join(', ')}.`;
+--job, which may be repeated, runs a job of the full suite: ${JOBS.join(', ')}.`;
 
 export interface Choice {
   readonly suite: Suite;
   readonly bails: boolean;
-  /** Undefined: all jobs. */
-  readonly job: Job | undefined;
+  readonly jobs: readonly Job[];
   /** Empty: all files. */
   readonly paths: readonly string[];
   has(part: Part): boolean;
@@ -37,18 +36,20 @@ export function readChoice(): Choice {
   const files = [...testFilesOf(suite), ...globSync('test/e2e/**/*.spec.ts')];
   const unknown = paths.find((path) => !files.some((file) => file.includes(path)));
   if (unknown !== undefined) refuse(`No file of the ${suite} suite has "${unknown}" in its path.`);
-  const job = JOBS.find((each) => each === values.job);
-  if (job !== values.job || (job && suite !== 'full')) refuse(`The ${suite} suite has no job "${values.job}".`);
-  const isInJob = (part: Part): boolean => job === undefined || (part === 'e2e') === (job === 'stories');
+  const wrong = values.job?.find((name) => suite !== 'full' || !JOBS.includes(name as Job));
+  if (wrong !== undefined) refuse(`The ${suite} suite has no job "${wrong}".`);
+  const jobs = JOBS.filter((job) => values.job?.includes(job) ?? true);
+  const isInJob = (part: Part): boolean =>
+    jobs.some((job) => job === 'core' || (part === 'e2e') === (job === 'stories'));
   const has = (part: Part): boolean => isInJob(part) && (parts.length === 0 || parts.includes(part));
-  return { suite, bails: values.bail === true, job, paths, has };
+  return { suite, bails: values.bail === true, jobs, paths, has };
 }
 
 function readArguments() {
   try {
     return parseArgs({
       allowPositionals: true,
-      options: { full: { type: 'boolean' }, bail: { type: 'boolean' }, job: { type: 'string' } },
+      options: { full: { type: 'boolean' }, bail: { type: 'boolean' }, job: { type: 'string', multiple: true } },
     });
   } catch (error) {
     return refuse(`${(error as Error).message.split('. ')[0]}.`);

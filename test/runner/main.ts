@@ -32,10 +32,11 @@ const CHECKS = {
 /** What a lane takes with its servers, or a worker of Playwright with its browser and lab. */
 const LANE_BYTES = 1.5e9;
 
-const { suite, bails, job, paths, has } = readChoice();
+const { suite, bails, jobs, paths, has } = readChoice();
 
 const scratch = enterScratch();
 process.env['MARSAD_TEST_SUITE'] = suite;
+process.env['MARSAD_TEST_JOBS'] = jobs.join();
 const beganMs = Number(process.env['MARSAD_TEST_BEGAN_MS'] ?? Date.now());
 const report = createReport({ isCi: process.env['CI'] === 'true', beganMs });
 const over = new AbortController();
@@ -105,7 +106,7 @@ for (const name of ['SIGINT', 'SIGTERM'])
   process.once(name, () => (fail('the run', 'it was interrupted', name), end()));
 
 const files = testFilesOf(suite)
-  .filter((file) => job === undefined || jobOf(file) === job)
+  .filter((file) => jobs.includes(jobOf(file)))
   .filter((file) => paths.length === 0 || paths.some((path) => file.includes(path)));
 const unit = has('unit') || has('check') ? files.filter((file) => !isIntegration(file)) : [];
 const integration = has('integration') ? files.filter(isIntegration) : [];
@@ -118,7 +119,7 @@ if (findEngine(process.cwd(), 'command', process.execPath).file.endsWith('.ts'))
 
 // Downloads leave the processors idle, so what needs none runs beside them. A unit test that needs a server waits for its own.
 const needsServers = integration.length > 0 || has('e2e');
-const programs = needsServers ? bringPrograms(suite, job) : [];
+const programs = needsServers ? bringPrograms(suite, jobs) : [];
 // Here, because a second build would empty the folder from which the first console serves its pages.
 const screens = needsServers && ensureRendererBuilt(createPrinter({ isJson: false, stdout, stderr }));
 const checked = checks && check();
@@ -128,8 +129,9 @@ await screens;
 
 const runIntegration = () => runFiles(integration, { suite, lanes, mostLanes, ...forFiles });
 const runStories = async () => has('e2e') && stories();
-// In the full suite both build packages in dist/.
-if (suite === 'quick' && lanesInMemory > 2 * lanes + 1) await Promise.all([runIntegration(), runStories()]);
+// The desktop's stories build packages in dist/, as some integration tests do.
+if ((suite === 'quick' || !jobs.includes('stories')) && lanesInMemory > 2 * lanes + 1)
+  await Promise.all([runIntegration(), runStories()]);
 else await runIntegration().then(runStories);
 await checked;
 

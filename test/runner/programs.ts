@@ -71,17 +71,19 @@ const FULL: readonly Finders[] = [
 /** Resolves with the servers that could not be had. */
 export async function bringPrograms(
   suite: Suite,
-  job: Job | undefined,
+  jobs: readonly Job[],
 ): Promise<{ readonly name: string; readonly reason: string }[]> {
   const missing: { name: string; reason: string }[] = [];
   await Promise.all(
-    (suite === 'quick' ? QUICK : job === 'recovery' ? RECOVERY : FULL).map(async (row) => {
-      for (const [name, find] of Object.entries(row))
-        await find().catch(({ message, hint = '' }: Error & { readonly hint?: string }) => {
-          console.log(`      no ${name}: ${message}. ${hint}`);
-          if (name in SERVERS) missing.push({ name, reason: `${message}. ${hint}` });
-        });
-    }),
+    (suite === 'quick' ? QUICK : jobs.every((job) => job === 'recovery' || job === 'core') ? RECOVERY : FULL).map(
+      async (row) => {
+        for (const [name, find] of Object.entries(row))
+          await find().catch(({ message, hint = '' }: Error & { readonly hint?: string }) => {
+            console.log(`      no ${name}: ${message}. ${hint}`);
+            if (name in SERVERS) missing.push({ name, reason: `${message}. ${hint}` });
+          });
+      },
+    ),
   );
   return missing;
 }

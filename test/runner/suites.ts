@@ -31,10 +31,11 @@ export function testFilesOf(suite: Suite): string[] {
 
 /**
  * The full suite in parts that run on machines of their own. A file belongs to the first job whose pattern matches, so no file is left
- * out. `.ci/run` runs the first job, and .github/workflows/test.yml the others.
+ * out. `.ci/run` runs the first two jobs, and .github/workflows/test.yml the others.
  */
 const JOB_PATTERNS = {
   recovery: /^main\/backup\/|^test\/integration\/(?:backup|restore|revert|continuous)\/|\/proofs-recovery-/,
+  core: /\/(?:cli-runs|ssh-tunnel|recorder|readme|first-hour|redis-insight|alerts|harm-check|lease|runbook-files|incident|edge|mongo-suspects|proofs-core)\.full\./,
   proofs: /\/proofs-/,
   stories: /\.spec\.ts$/,
   systems: /^/,
@@ -49,7 +50,7 @@ const LONGEST = [
   /proofs/,
   /\/(?:redis-nodes|mongo-(?:members|reindex|insight)|rehearsal|examples|shop-and-faults|apps|road|package)\.full/,
   /\/(?:redis-until|redis-acl|redis-rename-keys|backup-drill|backup-cut-over|before-the-day)\.full/,
-  /\/(?:cli|redis-sentinel|edge|alerts|schedules)\.test/,
+  /\/(?:cli|redis-sentinel|schedules|mongo-failover|redis-failover|sign-in)\.test/,
 ];
 
 export const isIntegration = (file: string): boolean => file.startsWith('test/integration/');

@@ -19,7 +19,7 @@ test('every proof has a small run, which a test file runs', () => {
 test('continuous integration runs every job of the full suite once', () => {
   const commands = ['.ci/run', '.github/workflows/test.yml'].map((file) => readFileSync(file, 'utf8')).join('');
   assert.deepEqual(
-    [...commands.matchAll(/test:full -- --job (\w+)/g)].map(([, job]) => job),
+    [...commands.matchAll(/--job (\w+)/g)].map(([, job]) => job),
     JOBS,
   );
 });

@@ -106,7 +106,7 @@ for (const [area, target] of BOTH) {
     await grace.ask({ do: 'close' });
   });
 
-  test(`${area}: a holder that was paused is replaced with a reason, and can write no more when it wakes @full`, async () => {
+  test(`${area}: a holder that was paused is replaced with a reason, and can write no more when it wakes`, async () => {
     const [ada, grace] = await twoConsoles(servers, target);
     await open(ada, namesOf(area));
     assert.equal((await ada.ask({ do: 'write', area, value: 'before' })).error, null);

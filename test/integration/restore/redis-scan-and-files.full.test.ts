@@ -59,7 +59,7 @@ function refusalOf(bench: Bench, path: string): Promise<string | undefined> {
 }
 
 for (const version of ['redis-6.2', 'valkey-9.1'] as const)
-  test(`${version} without PSYNC is backed up by SCAN, into an RDB that it loads and that is adopted again @full`, async () => {
+  test(`${version} without PSYNC is backed up by SCAN, into an RDB that it loads and that is adopted again`, async () => {
     const { client, bench } = await start({ version, settings: { 'rename-command': 'PSYNC ""', appendonly: 'no' } });
     await fillRedis(client, random, KEYS);
     const expected = await contentOf(client, false);
@@ -117,7 +117,7 @@ test('a scan of a cluster holds every lasting key once while its tables shrink, 
   assert.deepEqual(await single.client.mget(lasting), lasting);
 });
 
-test('a scan holds every key once while slots move back and forth, and a tar of its files is adopted @full', async () => {
+test('a scan holds every key once while slots move back and forth, and a tar of its files is adopted', async () => {
   const { seeds, byId } = await servers.redisCluster({ replicasPerPrimary: 0 });
   const bench = await benchOn(seeds);
   const nodes = [...byId].map(([id, node]) => ({ id, port: node.port, client: node.connect() }));
@@ -174,7 +174,7 @@ test('a scan holds every key once while slots move back and forth, and a tar of 
   assert.match(await single.client.info('keyspace'), /keys=6000,expires=6000/);
 });
 
-test('an AOF is adopted in each of its forms @full', async () => {
+test('an AOF is adopted in each of its forms', async () => {
   for (const [version, preamble] of [
     [undefined, 'yes'],
     [undefined, 'no'],

@@ -262,7 +262,7 @@ test('MongoDB: a capped log that turns over is no loss, even beside a local comm
   assert.deepEqual({ status, harm }, { status: 'done', harm: '' });
 });
 
-test('MongoDB: a long bulk insert is no rejection, and hides none @full', async () => {
+test('MongoDB: a long bulk insert is no rejection, and hides none', async () => {
   const database = mongo.db('imports');
   const slowly = { $expr: { $size: { $map: { input: { $range: [0, '$cost'] }, in: 1 } } } };
   const rows = await database.createCollection('rows', { validator: slowly });

@@ -113,7 +113,7 @@ test('a server that comes back from a snapshot begins a branch, and the writes t
   assert.deepEqual(await client.db('back').collection('orders').distinct('n'), [1, 4, 5]);
 });
 
-test('where two deployments were live under one connection, the plan asks for the branch @full', async () => {
+test('where two deployments were live under one connection, the plan asks for the branch', async () => {
   const place = { storeFolder: await servers.newFolder('store'), passphrase: 'correct horse battery' };
   const [here, there] = [await bench(place), await bench({ ...place, mongo: other.mongo })];
   await write('two', 1);
@@ -133,7 +133,7 @@ test('where two deployments were live under one connection, the plan asks for th
   assert.deepEqual(await restored(here, 'two', { until, branch: 'main' }), [1]);
 });
 
-test('a time after a cut-back comes from a backup that has the old collections, and the next backup proves it @full', async () => {
+test('a time after a cut-back comes from a backup that has the old collections, and the next backup proves it', async () => {
   const own = await bench();
   await write('undone', 1);
   const first = await take(own);
@@ -197,7 +197,7 @@ test('an index that was only being built is not restored, and a TTL that caused 
 });
 
 for (const kind of ['folder', 'bucket'])
-  test(`with nothing but a ${kind}, its own guide leads to the last saved write @full`, async (t) => {
+  test(`with nothing but a ${kind}, its own guide leads to the last saved write`, async (t) => {
     const root = await servers.newFolder('buckets');
     const s3 = kind === 'bucket' ? await s3Server(servers, { root }) : undefined;
     if (s3 && 'unavailable' in s3) return t.skip(s3.unavailable);

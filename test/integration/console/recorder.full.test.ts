@@ -109,7 +109,7 @@ test('of two consoles one writes; when it ends, the other goes on', async () => 
   await waitFor(() => second.writer() === 'this');
 });
 
-test('a recorder that is killed with -9 loses no more than its last batch @full', async () => {
+test('a recorder that is killed with -9 loses no more than its last batch', async () => {
   const [cluster, folder] = await Promise.all([
     servers.sharedCluster({ replicasPerPrimary: 0 }),
     servers.newFolder('killed'),

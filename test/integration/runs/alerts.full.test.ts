@@ -47,7 +47,7 @@ test('a shard that is down is one message with its cause, though several things 
   assert.equal(alerts().length, 1);
 });
 
-test('a rule of people’s own is tried on what was recorded, tells them, and is answered @full', async () => {
+test('a rule of people’s own is tried on what was recorded, tells them, and is answered', async () => {
   const [server, { url, told }] = await Promise.all([servers.redisNode(), startWebhook<Told>(servers.lifetime)]);
   const about = {
     lifetime: servers.lifetime,

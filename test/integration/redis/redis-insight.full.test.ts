@@ -210,7 +210,7 @@ test('a scan can be stopped, and one at a time goes on', async () => {
   await app.call('redis.stopKeyScan', { profileId });
 });
 
-test('a dead node is named, and the others are read; a silent replica has its primary asked in its place @full', async () => {
+test('a dead node is named, and the others are read; a silent replica has its primary asked in its place', async () => {
   const { app, profileId, cluster, client } = await consoleOn({
     primaries: 3,
     replicas: [1, 0, 0],

@@ -1,0 +1,3 @@
+import { testSmallRuns } from './small-runs.ts';
+
+testSmallRuns('core');
