@@ -7,6 +7,8 @@ import { namedRedisModules } from '../../fixtures/test-servers.ts';
 
 /** A workload can neither stop the server nor point it at another address. */
 const WITHHELD = ['REPLICAOF', 'SLAVEOF', 'MIGRATE', 'FAILOVER', 'SHUTDOWN'];
+/** The module's default MAXSEARCHRESULTS. */
+const MOST_HITS = 10_000;
 
 export async function redisSide(servers: TestServers): Promise<Side> {
   async function start() {
@@ -52,6 +54,7 @@ async function factsOf(client: Redis): Promise<Facts> {
     asText(await client.callBuffer(name, ...words.map((word) => Buffer.from(String(word), 'latin1'))));
   for (const library of (await ask('FUNCTION', 'LIST', 'WITHCODE')) as string[][])
     facts.set(`function ${library[1]}`, { container: 'functions', value: digest(library.at(-1)!) });
+  await client.select(0);
   for (const index of (await ask('FT._LIST').catch(() => [])) as string[]) {
     const info = new Map(pairsOf(await ask('FT.INFO', index)));
     const parts = ['index_options', 'index_definition', 'attributes', 'stopwords_list'].map((part) => info.get(part));
@@ -59,6 +62,9 @@ async function factsOf(client: Redis): Promise<Facts> {
       .map(String)
       .sort();
     facts.set(`index ${index}`, { container: 'functions', value: JSON.stringify([parts, synonyms]) });
+    const found = new Map(pairsOf(await ask('FT.SEARCH', index, '*', 'NOCONTENT', 'TIMEOUT', 0, 'LIMIT', 0, MOST_HITS)));
+    const hits = (found.get('results') as Reply[]).map((hit) => String(new Map(pairsOf(hit)).get('id')));
+    facts.set(`hits of ${index}`, { container: 'functions', value: `${hits.length} ${digest(hits.sort().join())}` });
   }
   for (const [container, number] of (await client.info('keyspace')).matchAll(/^db(\d+)/gm)) {
     await client.select(number!);
@@ -121,6 +127,12 @@ async function partsOf(
       [await ask('VEMB', key, name), await ask('VGETATTR', key, name)],
     ];
     return Promise.all(((await ask('VRANDMEMBER', key, String(await ask('VCARD', key)))) as string[]).map(readElement));
+  }
+  // The order of suggestions in a DUMP differs from server to server.
+  if (type === 'trietype0') {
+    const flat = (await ask('FT.SUGGET', key, '', 'WITHSCORES', 'WITHPAYLOADS', 'MAX', MOST_HITS)) as string[];
+    const suggestions = flat.flatMap((_, at) => (at % 3 === 0 ? flat.slice(at, at + 3).join() : []));
+    return [['', [await ask('FT.SUGLEN', key), suggestions.sort()]]];
   }
   if (type !== 'stream') return [['', await ask('DUMP', key)]];
   // Redis does not always replicate the times and counts of deliveries, or how many entries a group has read.
