@@ -37,6 +37,7 @@ const READING: ReadonlyMap<string, readonly string[] | null> = new Map([
     ],
   ],
   ['CONFIG', ['GET']],
+  ['FUNCTION', ['LIST']],
   ['LATENCY', ['DOCTOR', 'GRAPH', 'HISTOGRAM', 'HISTORY', 'LATEST']],
   ['MEMORY', ['DOCTOR', 'MALLOC-STATS', 'STATS', 'USAGE']],
   ['MODULE', ['LIST']],
@@ -105,7 +106,7 @@ export function parseCommandInfo(entry: RedisBufferReply | undefined): RedisComm
 /** `CLUSTER FAILOVER`, `SET`: what may stand in an error. Never the arguments. */
 export function redisCommandName(command: RedisCommand): string {
   const name = wordOf(command, 0);
-  const isContainer = READING.get(name) != null || name === 'SCRIPT' || name === 'FUNCTION';
+  const isContainer = READING.get(name) != null || name === 'SCRIPT';
   return (isContainer ? `${name} ${wordOf(command, 1)}` : name).trim().slice(0, 60);
 }
 

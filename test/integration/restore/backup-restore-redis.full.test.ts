@@ -172,9 +172,12 @@ test('functions come back on every primary: where they are missing, in place of 
   assert.deepEqual(await answers(), [NONE, NONE, NONE, NONE]);
   assert.equal((await target.catalogue.list())[0]?.proven, null, 'without its functions the set is not proven');
   await nodes[1]!.call('FUNCTION', 'LOAD', library('two', 2));
+  await nodes[1]!.call('FUNCTION', 'LOAD', library('one', 1));
+  const { warnings } = await target.plan('backup.restore', { set: set.id });
+  assert.match(JSON.stringify(warnings), /functionsKept[^}]*"two"/);
   const kept = await target.run('backup.restore', { set: set.id, redisConflict: 'replace' });
-  assertDone(kept);
-  assert.match(JSON.stringify(kept.steps['redis-functions']?.reading), /redisFunctions\.left.*two/);
+  assert.equal(kept.run.status, 'incomplete');
+  assert.match(JSON.stringify(kept.missing), /redisFunctions\.left.*two/);
   assert.deepEqual(await answers(), [1, 1, 1, 2]);
   assert.equal((await target.catalogue.list())[0]?.proven, null);
   assertDone(await target.run('backup.restore', { set: set.id, redisConflict: 'replace', redisFunctions: 'replace' }));

@@ -21,6 +21,7 @@ import { readPersistenceModes } from '../../redis/restore/target.ts';
 import { defaultReplayServerId } from '../../scratch/spare-server.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
 import type { JobContext } from '../../context.ts';
+import { keptLibraryWarnings } from './forecast/kept-libraries.ts';
 import { withRestoreOutcomeSummary } from './forecast/outcome.ts';
 import { planRestoreFromBackup, definitionLabelsOf } from './plan.ts';
 import { runningWrites, runningWriteText } from '../../../steps/running-writes.ts';
@@ -83,7 +84,8 @@ async function planRequest(context: JobContext, request: RestoreRequest): Promis
       ? (mongo.set ?? (await planMongoPitr(context.backups, request.source, mongo)).set.id)
       : [mongo, redis].find((when) => when?.kind === 'backup')?.set;
   const ofBackup = set === undefined ? null : await planRestoreFromBackup(context, request, set);
-  return redis?.kind === 'time' ? withRedis(context, request, redis.time, ofBackup) : ofBackup!;
+  const draft = redis?.kind === 'time' ? await withRedis(context, request, redis.time, ofBackup) : ofBackup!;
+  return { ...draft, warnings: [...draft.warnings, ...(await keptLibraryWarnings(context, draft.data))] };
 }
 
 async function withRedis(

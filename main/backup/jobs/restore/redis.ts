@@ -236,9 +236,10 @@ export const restoreRedisFunctionsStep = (data: RestorePlanData): ActStep => {
         const options = { replaces, signal: context.signal };
         const { loaded, left, nodes } = await loadFunctionLibraries(context.redis!, libraries, options);
         await context.record(REDIS_FUNCTIONS_LEFT, left.length);
-        return left.length === 0
-          ? text('redisFunctions.done', { loaded, nodes })
-          : text('redisFunctions.left', { loaded, nodes, left: left.length, names: left.slice(0, 5).join(', ') });
+        if (left.length === 0) return text('redisFunctions.done', { loaded, nodes });
+        const kept = text('redisFunctions.left', { loaded, nodes, left: left.length, names: someOf(left, 50) });
+        await context.missing('redis-functions', kept);
+        return kept;
       } catch (error) {
         if (context.signal.aborted || !(error instanceof AppError) || !REFUSALS.has(error.code)) throw error;
         const missing = text('redisFunctions.missing', { reason: error.message });
