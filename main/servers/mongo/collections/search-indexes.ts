@@ -5,14 +5,16 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Document, type MongoClient, MongoServerError } from 'mongodb';
 import type { Wording } from '../../../../shared/text.ts';
 import { errorPart } from '../../../kit/app-error.ts';
-import { isRefused, isUnauthorized } from '../errors.ts';
+import { isUnauthorized } from '../errors.ts';
 import type { Namespace } from './names.ts';
 import { isTransientMongoError } from '../transient-errors.ts';
 
-/** CommandNotFound, CommandNotSupported, DocumentDB's and Atlas' refusals, SearchNotEnabled, an unknown stage, and "only on Atlas". */
-const NO_SEARCH_CODES: ReadonlySet<number> = new Set([59, 115, 303, 304, 8000, 31082, 40324, 6047401]);
+/** CommandNotFound, CommandNotSupported, DocumentDB's refusals, SearchNotEnabled, an unknown stage, and "only on Atlas". */
+const NO_SEARCH_CODES: ReadonlySet<number> = new Set([59, 115, 303, 304, 31082, 40324, 6047401]);
 /** The name is free, or that of a view or a time series. */
 const NO_COLLECTION_CODES: ReadonlySet<number> = new Set([26, 166, 40602]);
+/** The role `restore` may read it, unlike the collections that it writes. */
+const VERSION_COLLECTION: Namespace = { database: 'admin', name: 'system.version' };
 const ANSWER_MS = 30_000;
 /** A large index takes hours, and the documents must not wait for it. */
 const BUILD_WAIT_MS = 60_000;
@@ -38,10 +40,10 @@ export async function readSearchIndexSpecs(client: MongoClient, at: Namespace): 
   } catch (error) {
     if (!(error instanceof MongoServerError) || mayPass(error)) throw error;
     // A server checks the privilege first, so a refusal does not say whether it has search.
-    const cause = isUnauthorized(error) ? await searchError(client, at) : error;
+    let cause: MongoServerError | null = error;
+    for (const probed of [at, VERSION_COLLECTION]) if (isUnauthorized(cause)) cause = await searchError(client, probed);
     if (NO_SEARCH_CODES.has(Number(cause?.code))) withoutSearch.add(client);
-    const hasNone =
-      cause !== null && (withoutSearch.has(client) || isRefused(cause) || NO_COLLECTION_CODES.has(Number(cause.code)));
+    const hasNone = withoutSearch.has(client) || NO_COLLECTION_CODES.has(Number(cause?.code));
     return hasNone ? [] : [{ name: '*', unlisted: error.message }];
   }
 }
