@@ -13,7 +13,8 @@ import { redisSide } from '../../prove/passthrough/redis.ts';
 
 const servers = await testServers();
 const timeSeries = namedRedisModules().find((file) => file.includes('timeseries'));
-const withModules = { skip: !timeSeries && 'MARSAD_REDIS_MODULES names no folder with modules' };
+const search = namedRedisModules().find((file) => file.includes('search'));
+const withModules = { skip: !(timeSeries && search) && 'MARSAD_REDIS_MODULES names no folder with modules' };
 process.env['MARSAD_REDIS_SERVER'] = (await findTestServer('redis-8.8')).path;
 
 const library = (name: string, result: number): string =>
@@ -117,7 +118,7 @@ test('a cluster keeps its definitions', async (t) => {
     ...STEADY_CLUSTER,
     version: 'redis-8.8',
     replicasPerPrimary: 0,
-    settings: timeSeries ? { loadmodule: timeSeries } : {},
+    settings: timeSeries && search ? { loadmodule: timeSeries, LOADMODULE: search } : {},
   });
   const [first, second, third] = cluster.nodes.map((node) => node.connect()) as [Redis, Redis, Redis];
   t.after(() => [first, second, third].forEach((each) => each.disconnect()));
@@ -128,6 +129,24 @@ test('a cluster keeps its definitions', async (t) => {
     assertDone(await bench.run('redis.move-slots', { slots: '0', to: await second.cluster('MYID') }));
     assert.equal(await second.fcall('moved', 0), 1);
   });
+
+  await t.test(
+    'a search index follows its slot with the same hits, or the plan and run name it',
+    withModules,
+    async () => {
+      await send(first, 'FT.CREATE {f}cars PREFIX 1 {f}: SCHEMA name TEXT', 'FT.SYNUPDATE {f}cars same car auto');
+      await send(first, 'FT.ALIASADD {f}shop {f}cars', 'HSET {f}:1 name car', 'HSET {f}:2 name bus');
+      const query = 'FT.SEARCH {f}shop auto NOCONTENT';
+      const hits = await send(first, query);
+      assert.match(String(hits), /\{f\}:1/);
+      const to = await second.cluster('MYID');
+      // RediSearch 2 accepts an index only on the owner of the slot of its name.
+      assert.match(JSON.stringify((await bench.plan('redis.move-slots', { slots: '1', to })).warnings), /\{f\}cars/);
+      assert.match(JSON.stringify((await bench.run('redis.move-slots', { slots: '1', to })).missing), /\{f\}cars/);
+      assertDone(await bench.run('redis.move-slots', { slots: String(await first.cluster('KEYSLOT', 'f')), to }));
+      assert.deepEqual(await send(second, query), hits);
+    },
+  );
 
   await t.test('renamed series keep their compaction rule, or the run names it', withModules, async () => {
     await send(first, 'TS.CREATE {b}raw', 'TS.CREATE {b}avg', 'TS.CREATERULE {b}raw {b}avg AGGREGATION avg 10');

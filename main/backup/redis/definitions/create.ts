@@ -32,10 +32,12 @@ interface CreateOptions {
 export interface MissingDefinition {
   readonly label: string;
   readonly reason: Wording;
+  /** The definition, if the node answered it with MOVED. */
+  readonly redirected?: RedisDefinition;
 }
 
 type Reply = TextReply | Error | undefined;
-type OnMissing = (definition: RedisDefinition, reason: Wording) => void;
+type OnMissing = (definition: RedisDefinition, reason: Wording, isRedirected?: boolean) => void;
 
 const POLL_MS = 200;
 const STALLED_MS = 60_000;
@@ -50,8 +52,11 @@ export async function createDefinitions(
   const { redis, signal } = options;
   const owners = new SlotOwners(redis);
   if (options.node === undefined) await owners.refresh();
-  const missing = new Map<string, Wording>();
-  const onMissing: OnMissing = (definition, reason) => void missing.set(definitionLabel(definition), reason);
+  const missing = new Map<string, MissingDefinition>();
+  const onMissing: OnMissing = (definition, reason, isRedirected) => {
+    const label = definitionLabel(definition);
+    missing.set(label, { label, reason, ...(isRedirected && { redirected: definition }) });
+  };
   const nodes = options.node === undefined ? owners.nodes : [options.node];
   const spansSlots = ({ kind, words }: RedisDefinition): boolean =>
     kind === 'rule' && slotOfKey(definitionBytes(words[0]!)) !== slotOfKey(definitionBytes(words[1]!));
@@ -77,7 +82,7 @@ export async function createDefinitions(
   for (const index of definitions.filter(({ kind }) => kind === 'index'))
     for (const node of nodes)
       if (!(await untilIndexed(index, node, options))) onMissing(index, errorPart('definitions.stalled'));
-  return Array.from(missing, ([label, reason]) => ({ label, reason }));
+  return [...missing.values()];
 }
 
 /** For the servers of a drill. Aliases and synonyms go with their index, and rules with their keys. */
@@ -154,12 +159,17 @@ async function createOnNode(
   for (const [at, state] of (await statesOf(absent)).entries()) {
     const [each, reply] = [absent[at]!, replies[at]];
     // RediSearch 2 keeps an index only on the shard that owns the slot of its name.
-    if (goesToAllShards && kind !== 'rule' && reply instanceof AppError && reply.text?.key === 'redis.moved') continue;
+    const isRedirected = reply instanceof AppError && reply.text?.key === 'redis.moved';
+    if (goesToAllShards && kind !== 'rule' && isRedirected) continue;
     // A rule goes with its series, which may have expired or been deleted on purpose.
     if (kind === 'rule' && state !== 'present' && reply instanceof Error && /key does not exist/.test(reply.message))
       continue;
     if (state !== 'present')
-      onMissing(each, reply instanceof AppError ? errorWording(reply) : errorPart('definitions.unconfirmed'));
+      onMissing(
+        each,
+        reply instanceof AppError ? errorWording(reply) : errorPart('definitions.unconfirmed'),
+        isRedirected,
+      );
     else if (each.lacks) onMissing(each, errorPart('definitions.without-aliases'));
   }
 }

@@ -14,7 +14,7 @@ import { estimateMigrationSize } from './expected-load.ts';
 import type { LargeKey } from './lane.ts';
 import { createSlotMoveProgress } from './move-progress.ts';
 import { isSlotOwnerAgreed, isSlotMoved } from './move.ts';
-import { moveSlotsWithDefinitions, owesCompactionRules } from './safety/carry-definitions.ts';
+import { moveSlotsWithDefinitions, owesDefinitions, searchIndexWarnings } from './safety/carry-definitions.ts';
 import { isContinuousBackupActive, canMigrateAtomically } from './native/move.ts';
 import { withRaisedNodeTimeout, withNodeTimeoutCleanup } from '../large-keys/node-timeout.ts';
 import type { SlotMoveRequest } from './pairs.ts';
@@ -53,7 +53,12 @@ export async function planSlotMoves(
   const draft = slotMovePlanDraft(await clusterReading(context), data);
   return {
     ...draft,
-    warnings: [...draft.warnings, ...warnings, ...(await slotReceiverClientImpact.warnings(context, data))],
+    warnings: [
+      ...draft.warnings,
+      ...warnings,
+      ...(await slotReceiverClientImpact.warnings(context, data)),
+      ...(await searchIndexWarnings(context, data)),
+    ],
   };
 }
 
@@ -169,7 +174,7 @@ const moveAct = (data: SlotMovePlanData): ActStep =>
     async observe(context) {
       const words = await readClusterSlotViews(redisOf(context), context.signal).catch(() => null);
       if (words === null || words.primaries.length === 0) return 'unknown';
-      if (owesCompactionRules(context)) return 'not-done';
+      if (owesDefinitions(context)) return 'not-done';
       return leftOf(context, data).every((move) => isSlotMoved(words, move)) ? 'done' : 'not-done';
     },
     act: (context) => move(context, data),
