@@ -4,16 +4,18 @@ import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { BSON, type Document, Long } from 'mongodb';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { MODULE_DATA_RDB } from '../../fixtures/backup/module-data.ts';
+import { writeNewerValkey } from '../../fixtures/backup/newer-valkey.ts';
 import { assertDone, type BenchOptions, startBench } from '../../fixtures/bench/start-bench.ts';
 import { imitateNewerRedis } from '../../fixtures/network/newer-redis.ts';
 import { imitateMongoService } from '../../fixtures/network/service-proxy.ts';
 import { type TestNodeOptions, testServers } from '../../fixtures/servers.ts';
 import { findTestServer } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
-import { endOf, openDesk } from '../../prove/passthrough/desk.ts';
+import { type Desk, endOf, openDesk } from '../../prove/passthrough/desk.ts';
 import { redisSide } from '../../prove/passthrough/redis.ts';
 import { Redis } from 'ioredis';
 
@@ -66,6 +68,33 @@ for (const [version, real, shown, unknownType] of [
     }
   });
 
+async function runOfferedRevert(desk: Desk) {
+  const offered = async () =>
+    /marsad run backup\.revert.*/.exec((await desk.marsad('live', 'backups', 'timeline')).stdout)?.[0];
+  return desk.paste(await waitFor(offered, { what: 'the offer', intervalMs: 500 }), '--yes');
+}
+
+test('a Valkey with a higher RDB version, an unknown type and an unknown opcode is followed, reverted and restored', async (t) => {
+  process.env['MARSAD_REDIS_SERVER'] = await writeNewerValkey(await servers.newFolder(), ['version', 'type', 'opcode']);
+  const [side, own] = [await redisSide(servers), new Lifetime('desk')];
+  const client = new Redis(side.address.live);
+  t.after(() => own.dispose().then(() => client.disconnect()));
+  await Promise.all([client.sadd('saved', 'a'), client.sadd('grown', 'a'), client.pexpireat('saved', 2 ** 42)]);
+  const dump = await client.dumpBuffer('saved');
+  assert.deepEqual([dump[0], dump.at(-10)], [23, 81]);
+  const desk = await openDesk(own, [side], ['live', 'spare']);
+  await Promise.all([client.sadd('grown', 'b'), client.sadd('streamed', 'c'), client.hset('plain', 'a', 1)]);
+  const before = await side.read('live');
+  // A write counts by the time at which it reaches Marsad.
+  const until = await delay(1500).then(() => delay(100, new Date().toISOString()));
+  await client.flushall();
+
+  const reverted = await runOfferedRevert(desk);
+  assert.deepEqual([reverted.code, await side.read('live')], [0, before], endOf(reverted));
+  const restored = await desk.marsad('spare', 'run', 'backup.restore', 'from=live', `until=${until}`, '--yes');
+  assert.deepEqual([restored.code, await side.read('spare')], [0, before], endOf(restored));
+});
+
 test('the revert of a flush brings back a vector set with its TTL, and its undo finds no conflict', async (t) => {
   process.env['MARSAD_REDIS_SERVER'] = (await findTestServer('redis-8.8')).path;
   const [side, own] = [await redisSide(servers), new Lifetime('desk')];
@@ -81,9 +110,7 @@ test('the revert of a flush brings back a vector set with its TTL, and its undo 
     .exec();
   const before = await side.read('live');
   await client.flushall();
-  const offered = async () =>
-    /marsad run backup\.revert.*/.exec((await desk.marsad('live', 'backups', 'timeline')).stdout)?.[0];
-  const reverted = await desk.paste(await waitFor(offered, { what: 'the offer', intervalMs: 500 }), '--yes');
+  const reverted = await runOfferedRevert(desk);
   assert.equal(reverted.code, 0, endOf(reverted));
   assert.deepEqual(await side.read('live'), before);
   const [runId] = /[\d-]+T[\d-]+Z-\w{4}/.exec(reverted.stdout + reverted.stderr)!;
@@ -206,22 +233,29 @@ test('search indexes come back with their collection, or are named where there i
   assert.match(JSON.stringify(missing), /shop\.films › titles/);
 });
 
-test('search indexes that the user may not list are reported as left out, but only by a server with search', async () => {
+test('search indexes that the user may not list are reported as left out, unless the server has no search', async () => {
   await mongo.db('shop').collection('films').insertOne({ title: 'y' });
-  for (const hasSearch of [true, false]) {
+  const refused = { code: 13, codeName: 'Unauthorized', errmsg: 'not authorized' };
+  const onAtlas = { code: 8000, codeName: 'AtlasError', errmsg: 'user is not allowed to do action' };
+  const noHits = { ok: 1, cursor: { id: Long.ZERO, ns: 'shop.films', firstBatch: [] } };
+  // `searches` has the replies to $search by database. Otherwise the real server answers, which has no search.
+  const cases: readonly [listing: Document, searches: Record<string, Document>, isUnknown: boolean][] = [
+    [refused, { shop: noHits }, true],
+    [refused, {}, false],
+    [refused, { shop: refused }, false],
+    [refused, { shop: refused, admin: refused }, true],
+    [onAtlas, { shop: onAtlas, admin: onAtlas }, true],
+  ];
+  for (const [listing, searches, isUnknown] of cases) {
     const port = await imitateMongoService(lifetime, mongod.port, {
       refusal: () => undefined,
-      answer(_name, { pipeline: [stage] = [] }) {
-        if (stage?.$listSearchIndexes) return { code: 13, codeName: 'Unauthorized', errmsg: 'not authorized' };
-        return hasSearch && stage?.$search
-          ? { ok: 1, cursor: { id: Long.ZERO, ns: 'shop.films', firstBatch: [] } }
-          : undefined;
-      },
+      answer: (_name, { $db: database, pipeline: [stage] = [] }) =>
+        stage?.$listSearchIndexes ? listing : stage?.$search && searches[database],
     });
     const bench = await benchOn(mongoAt(port));
     const { id, leftOut } = await bench.take();
-    assert.equal(/search-indexes.*shop\.films/.test(JSON.stringify(leftOut)), hasSearch);
+    assert.equal(/search-indexes.*shop\.films/.test(JSON.stringify(leftOut)), isUnknown);
     const { run } = await bench.run('backup.restore', { set: id, collections: 'shop.films' });
-    assert.equal(run.status === 'incomplete', hasSearch);
+    assert.equal(run.status === 'incomplete', isUnknown);
   }
 });

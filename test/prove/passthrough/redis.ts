@@ -62,7 +62,9 @@ async function factsOf(client: Redis): Promise<Facts> {
       .map(String)
       .sort();
     facts.set(`index ${index}`, { container: 'functions', value: JSON.stringify([parts, synonyms]) });
-    const found = new Map(pairsOf(await ask('FT.SEARCH', index, '*', 'NOCONTENT', 'TIMEOUT', 0, 'LIMIT', 0, MOST_HITS)));
+    const found = new Map(
+      pairsOf(await ask('FT.SEARCH', index, '*', 'NOCONTENT', 'TIMEOUT', 0, 'LIMIT', 0, MOST_HITS)),
+    );
     const hits = (found.get('results') as Reply[]).map((hit) => String(new Map(pairsOf(hit)).get('id')));
     facts.set(`hits of ${index}`, { container: 'functions', value: `${hits.length} ${digest(hits.sort().join())}` });
   }

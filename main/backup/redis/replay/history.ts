@@ -3,6 +3,7 @@
 import { isOlderVersion } from '../../../../shared/model/server-version.ts';
 import type { RedisShardManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
+import { isValkeyRdbVersion } from '../rdb/rdb-grammar.ts';
 import { readBackupFile } from '../../set/read-file.ts';
 import type { ReplicationFrame } from '../stream/frames.ts';
 import type { SlotRange } from '../../../../shared/slots.ts';
@@ -70,7 +71,7 @@ export async function readRdbSourceServer({
   releases = [],
 }: Pick<ShardHistory, 'set' | 'base' | 'releases'>): Promise<RdbSourceServer> {
   let head = Buffer.alloc(0);
-  const { file, snapshotFile } = base ?? set.manifest.redis!.shards[0]!;
+  const { file, snapshotFile, rdbVersion } = base ?? set.manifest.redis!.shards[0]!;
   for await (const bytes of readBackupFile(set, snapshotFile ?? file)) {
     head = Buffer.from(bytes.subarray(0, HEAD_BYTES));
     break;
@@ -83,8 +84,9 @@ export async function readRdbSourceServer({
     if (head[at] === INT16) return String(head.readInt16LE(at + 1));
     return head.toString('latin1', at + 1, at + 1 + head[at]!);
   };
-  const ofValkey = field('valkey-ver');
-  const ofBase = ofValkey ? `Valkey ${ofValkey}` : `Redis ${field('redis-ver') ?? set.manifest.redis!.version}`;
+  // A file that was copied key by key has no such fields.
+  const isValkey = field('valkey-ver') !== undefined || isValkeyRdbVersion(rdbVersion);
+  const ofBase = `${isValkey ? 'Valkey' : 'Redis'} ${field('valkey-ver') ?? field('redis-ver') ?? set.manifest.redis!.version}`;
   const all = [ofBase, ...releases].map((name) => name.split(' ') as [RdbSourceServer['server'], string]);
   const [server, version] = all.reduce((a, b) => (isOlderVersion(a[1], b[1]) ? b : a));
   return {

@@ -14,6 +14,7 @@ const CHUNK_NUMBERS = { compressed: 10, plain: 3 } as const;
 const CONTENT_READERS = new Map([
   [TIME_SERIES_TYPE, timeSeriesContent],
   ['vectorset', vectorSetContent],
+  ['trietype0', suggestionsContent],
 ]);
 
 const digestOf = (...parts: readonly unknown[]): string => hash('sha256', JSON.stringify(parts));
@@ -39,5 +40,12 @@ function timeSeriesContent(items: ModuleItems): readonly string[] {
 function vectorSetContent(items: ModuleItems): readonly string[] {
   const parts = [digestOf(items.numbers())];
   while (!items.isAt('end')) parts.push(digestOf(items.strings(), items.numbers().at(-1)));
+  return parts.sort();
+}
+
+/** Their order differs from server to server, and the byte behind a payload is whatever the memory held. */
+function suggestionsContent(items: ModuleItems): readonly string[] {
+  const parts = items.list(() => digestOf(items.bytes(), items.double(), items.bytes().slice(0, -1)));
+  items.end();
   return parts.sort();
 }

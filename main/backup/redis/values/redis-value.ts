@@ -183,7 +183,7 @@ export class RedisValue {
 
   /** Returns it without the fields that have expired at that time, and with the expiry of the others later by `shiftMs`. */
   at(atMs: number, shiftMs = 0): RedisValue | null {
-    if (!HASH_FIELD_TTL_RDB_TYPES.has(this.dump[0]!)) return this;
+    if (this.isOpaque || !HASH_FIELD_TTL_RDB_TYPES.has(this.dump[0]!)) return this;
     const alive = [...this.members].filter(([, parts]) => fieldExpiryMs(parts) > atMs);
     if (alive.length === this.members.size && shiftMs === 0) return this;
     const shifted = (parts: readonly Buffer[]): readonly Buffer[] =>
