@@ -56,6 +56,17 @@ export const REDIS_CLOUD: RedisService = {
   refusal: (command) => (command === 'CLUSTER' ? 'ERR command is not allowed' : `ERR unknown command '${command}'`),
 };
 
+/** Under its default OSS policy. Of CLUSTER it has only HELP, INFO, KEYSLOT, NODES and SLOTS. */
+export const AZURE_MANAGED_REDIS: RedisService = {
+  withholds: [
+    ...REDIS_CLOUD.withholds.filter((command) => command !== 'CLUSTER'),
+    ...CLUSTER_CHANGES,
+    ...under('CLUSTER', 'COUNT-FAILURE-REPORTS COUNTKEYSINSLOT GETKEYSINSLOT MYID MYSHARDID REPLICAS REPLICATE'),
+    ...under('CLUSTER', 'RESET SAVECONFIG SET-CONFIG-EPOCH SHARDS SLAVES'),
+  ],
+  refusal: (command) => REDIS_CLOUD.refusal!(command.split(' ')[0]!),
+};
+
 const stagesOf = (command: Document): string[] => (command['pipeline'] ?? []).flatMap(Object.keys);
 const isOnCollection = (name: string, command: Document): boolean =>
   /^(find|aggregate|count|distinct|insert|update|delete|findAndModify|create|drop|listIndexes)$/.test(name) &&

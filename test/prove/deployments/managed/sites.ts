@@ -7,6 +7,7 @@ import { SAMPLE } from '../redis-sites.ts';
 import {
   ATLAS_FREE,
   AZURE_CACHE,
+  AZURE_MANAGED_REDIS,
   DOCUMENTDB,
   ELASTICACHE,
   ELASTICACHE_SERVERLESS,
@@ -95,6 +96,11 @@ export const MANAGED_SITES: readonly Site[] = [
       redisService('ElastiCache Serverless', ELASTICACHE_SERVERLESS, 'redis.configure', 'redis.delete-keys'),
       redisService('MemoryDB', MEMORYDB, 'redis.configure'),
       redisService('Azure Cache for Redis', AZURE_CACHE, 'redis.configure'),
+      {
+        ...redisService('Azure Managed Redis', AZURE_MANAGED_REDIS),
+        // Without READONLY a replica serves no keys.
+        backup: { parameters: { redisBy: 'scan', redisFrom: 'primary' }, restore: { neverSays: [NO_LEASE] } },
+      },
     ],
   },
   {
