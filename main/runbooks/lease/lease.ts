@@ -91,6 +91,8 @@ export interface AcquiredLease {
   confirm(): Promise<void>;
   /** Has the servers close the run's earlier connections, where they can. Never throws. */
   fenceOwnConnections?(): Promise<void>;
+  /** See `RedisRunOptions`. */
+  onOwnKill?(): void;
   release(): Promise<void>;
 }
 

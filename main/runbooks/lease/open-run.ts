@@ -130,6 +130,8 @@ export function createOpenLeasedRun<Context extends LeaseTarget>(
         await disconnect();
         if (mayWrite) for (const { lease } of taken) await lease?.fenceOwnConnections?.();
         context = connect();
+        // A command on the run's own client waits for its unanswered changes. A step may read through the session instead.
+        if (mayWrite && leaseOf('mongo')?.part.writes) await Promise.allSettled([pingPrimary(context)]);
       },
       leases: taken.flatMap(({ lease }) => lease?.views ?? []),
       remarks: taken.flatMap(({ remarks }) => remarks),
@@ -145,6 +147,10 @@ export function createOpenLeasedRun<Context extends LeaseTarget>(
       close,
     } satisfies LeasedRun<Context>;
   };
+}
+
+async function pingPrimary({ mongo }: LeaseTarget): Promise<void> {
+  await mongo?.client().db('admin').command({ ping: 1 });
 }
 
 /** Sorted, so that two consoles that want the same leases meet at the first one, and neither holds what the other waits for. */
@@ -218,7 +224,13 @@ function redisOf(redis: RedisAccess, taken: Taken | undefined, { lifetime, token
   if (taken === undefined) return redis;
   const { lease, part } = taken;
   const connectionName = lease === null || token === null ? null : runConnectionName(part.scopes, token);
-  return redis.forRun({ lifetime, permit, connectionName, confirm: async () => lease?.confirm() });
+  return redis.forRun({
+    lifetime,
+    permit,
+    connectionName,
+    confirm: async () => lease?.confirm(),
+    onOwnKill: () => lease?.onOwnKill?.(),
+  });
 }
 
 function readOnlyError({ profile }: LeaseTarget): AppError {

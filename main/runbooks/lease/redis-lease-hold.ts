@@ -143,6 +143,10 @@ export async function holdRedisLease(hold: HoldRedisLeaseOptions): Promise<Acqui
     if (heard < needed) throw leaseUnconfirmedError('redis', silentMs());
   }
 
+  function onOwnKill(): void {
+    for (const voter of open()) voter.kills = killsOn(voter);
+  }
+
   return {
     views: scopes.map((scope) => ({ area: 'redis', scope, holder, fence, silentMs: 0 })),
     remarks,
@@ -151,8 +155,9 @@ export async function holdRedisLease(hold: HoldRedisLeaseOptions): Promise<Acqui
     async fenceOwnConnections() {
       // To a holder with another token, this run's connections are those of a stranger.
       await fenceLeaseHolder(redis, { ...options, token: '' }).catch(() => undefined);
-      for (const voter of open()) voter.kills = killsOn(voter);
+      onOwnKill();
     },
+    onOwnKill,
     async release() {
       heartbeat.release();
       await closeLeaseVoters([...held.values()]);

@@ -2,6 +2,7 @@
 // it was lost. A host whose key nobody confirmed, or whose key changed, is refused before a user or a password is sent to it.
 
 import { createHash } from 'node:crypto';
+import { connect } from 'node:net';
 import type { Duplex } from 'node:stream';
 import ssh2, {
   type Client,
@@ -25,6 +26,7 @@ import {
 } from './ssh-errors.ts';
 import { quoteShellCommand } from '../../../shared/writers/shell-words.ts';
 import type { Argv, ProgramHost, StartedProgram } from './programs.ts';
+import { resetOnClose } from './reset-socket.ts';
 import type { Tunnel } from './tunnel.ts';
 import { appError } from '../../kit/app-error.ts';
 import { currentOs } from '../../kit/platform/system.ts';
@@ -131,8 +133,9 @@ export class SshTunnel implements Tunnel, ProgramHost {
   async #connect(): Promise<Client> {
     const { target, through } = this.#options;
     const login = await this.#login();
-    const sock = await through?.reach(target.host, target.port ?? 22);
+    const hop = await through?.reach(target.host, target.port ?? 22);
     if (this.#hasEnded) throw endedError();
+    const sock = hop ?? connect({ host: target.host, port: target.port ?? 22 });
     const client = new ssh2.Client();
     const { promise, resolve, reject } = Promise.withResolvers<Client>();
     let refusal: AppError | undefined;
@@ -164,7 +167,7 @@ export class SshTunnel implements Tunnel, ProgramHost {
       readyTimeout: OPEN_MS,
       keepaliveInterval: KEEP_ALIVE_MS,
       ...login,
-      ...(sock && { sock }),
+      sock,
     });
     try {
       await promise;
@@ -173,6 +176,7 @@ export class SshTunnel implements Tunnel, ProgramHost {
       client.destroy();
       throw error;
     }
+    resetOnClose(sock);
     client.setNoDelay(true);
     this.#trouble = null;
     return client;

@@ -2,6 +2,7 @@
 
 import type { Duplex } from 'node:stream';
 import type { AppError } from '../../../shared/errors.ts';
+import { resetOnClose } from './reset-socket.ts';
 
 export interface Tunnel {
   /** Opens the way itself, without going anywhere. Rejects with an AppError. */
@@ -12,8 +13,9 @@ export interface Tunnel {
   readonly trouble: AppError | null;
 }
 
-/** What one side says goes to the other, until either ends. */
+/** What one side says goes to the other, until either ends. A reset of `near` is passed on. */
 export function pipeBothWays(near: Duplex, far: Duplex): void {
+  resetOnClose(far, () => near.errored !== null);
   far.on('error', () => near.destroy());
   far.on('close', () => near.destroy());
   near.on('close', () => far.destroy());

@@ -26,6 +26,7 @@ import {
 } from './wire/client-settings.ts';
 import { isMongoDriverError, readOnlySessionError, splitError } from '../connect/server-error.ts';
 import { closeMongoClient, createGuardedMongoClient } from './wire/guarded-client.ts';
+import { UnansweredMongoChanges } from './wire/unanswered-changes.ts';
 import { MemberAddresses } from './wire/member-addresses.ts';
 import {
   DEFAULT_MONGO_PORT,
@@ -112,7 +113,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   let runningTimeoutMs = 0;
 
   /** Opened when first asked for, closed with its owner. */
-  function openedOnce(owner: Lifetime, permit: (database: string) => void) {
+  function openedOnce(owner: Lifetime, permit: (database: string) => void, changes?: UnansweredMongoChanges) {
     const opened = new Map<string, MongoClient>();
     return (hosts: readonly string[], options: MongoClientOptions): MongoClient => {
       if (owner.ended || own.ended) throw closedError();
@@ -121,7 +122,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
       const name = `${uri} ${options.proxyPort ?? ''}`;
       const known = opened.get(name);
       if (known !== undefined) return known;
-      const client = createGuardedMongoClient(uri, options, permit);
+      const client = createGuardedMongoClient(uri, options, permit, changes);
       opened.set(name, client);
       owner.add(() => closeMongoClient(client));
       return client;
@@ -264,9 +265,13 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     };
   }
 
+  /** Of all runs, because an undo must not be overtaken by a change of the run that it undoes. */
+  const unanswered = new UnansweredMongoChanges();
+
   function forRun({ lifetime: run, permit }: MongoRunOptions): MongoAccess {
     // A follower and a direct client may have one and the same address: they are kept apart.
-    const [following, direct, unsigned] = [openedOnce(run, permit), openedOnce(run, permit), openedOnce(run, permit)];
+    const clients = () => openedOnce(run, permit, unanswered);
+    const [following, direct, unsigned] = [clients(), clients(), clients()];
     return {
       ready,
       read: readUnlessSplit,

@@ -26,6 +26,7 @@ import { openRedisCommandPipe } from './wire/command-pipe.ts';
 import { subscribeKeyspaceEvents } from './wire/event-listener.ts';
 import { openKeyScanPipe } from './wire/key-pipe.ts';
 import { NodeCommandConnections } from './wire/node-actors.ts';
+import { UnansweredRedisChanges } from './wire/unanswered-changes.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import { openNodeConnection, type NodeConnectionSettings, type WriteGuard } from './wire/node-connection.ts';
 import type { RedisClientSettings } from './wire/open-client.ts';
@@ -215,6 +216,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
   }
 
   let watchers: NodeCommandConnections;
+  const unanswered = new UnansweredRedisChanges();
 
   /** Also for a run on the connections of the session: they are open already, and a run may watch every node of a cluster. */
   async function viewOf(
@@ -248,10 +250,15 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
   /** `run`: whose connections they are; null: the session's, which only read. `siblings`: its accesses so far, by database. */
   function accessOf(run: RedisRunOptions | null, database = 0, siblings = new Map<number, RedisAccess>()): RedisAccess {
     const safety = run ?? READ_ONLY;
+    const guardOf = (nodeId: string): WriteGuard => (run ? unanswered.guardOf(run, nodeId) : READ_ONLY);
     const name = run === null || run.connectionName === null ? {} : { name: run.connectionName };
     const owner = run === null ? own : run.lifetime;
     const actors = new NodeCommandConnections((place, nodeId) =>
-      openNodeConnection(place, { ...login(nodeId), ...name, database, clock, minTimeoutMs, safety }, owner),
+      openNodeConnection(
+        place,
+        { ...login(nodeId), ...name, database, clock, minTimeoutMs, safety: guardOf(nodeId) },
+        owner,
+      ),
     );
     if (run === null && database === 0) watchers = actors;
 
@@ -260,7 +267,9 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
       commands: readonly (readonly (string | Buffer)[])[],
       { signal, timeoutMs = COMMAND_TIMEOUT_MS }: RedisCommandOptions = {},
     ): Promise<(RedisBufferReply | Error)[]> {
-      return actors.send(nodeId, endpoint(nodeId), commands, { timeoutMs, signal });
+      const send = (some: typeof commands) => actors.send(nodeId, endpoint(nodeId), some, { timeoutMs, signal });
+      if (run && unanswered.has(run, nodeId)) await unanswered.fence(run, nodeId, send);
+      return send(commands);
     }
 
     async function commandBuffer(
@@ -317,7 +326,10 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
       openKeyPipe: async (nodeId, role, options) => openKeyScanPipe(placeOf(nodeId), role, owner, options),
       openKeyEvents: async (nodeId, onEvent) =>
         subscribeKeyspaceEvents(endpoint(nodeId), { ...login(), ...name, clock, safety }, onEvent, owner),
-      openPipe: async (nodeId, options) => openRedisCommandPipe(socketOptions(nodeId), safety, owner, options),
+      async openPipe(nodeId, options) {
+        await pipeline(nodeId, []); // fences the pipe that this one replaces
+        return openRedisCommandPipe(socketOptions(nodeId), guardOf(nodeId), owner, options);
+      },
       assertMayWrite: () => safety.permit(),
       inDatabase(other) {
         // `this`, so that a caller who wrapped this access keeps the wrapper.

@@ -228,6 +228,8 @@ export interface RedisRunOptions {
   permit(): void;
   /** Asked on every new connection, once it has its name: rejects where the run's lease is not held. */
   confirm(): Promise<void>;
+  /** The run has closed one of its own connections with CLIENT KILL, which its lease must not take for a take-over. */
+  onOwnKill?(): void;
 }
 
 /** Leases are named connections: nothing of them stands in the keyspace, and they end with their process. */

@@ -37,6 +37,8 @@ export function startOutageWatch(execution: RunExecutionContext): OutageWatch {
   let current: (Outage & { readonly sinceMs: number }) | null = null;
   let interruption: AppError | null = null;
   let phase: 'idle' | 'working' | 'waiting' | 'closed' = 'idle';
+  /** What an earlier process sent for this run may still be on its way. */
+  let isTakenUp = view.record().begun.length > 0;
   let shown: string | null = null;
   let looking: Promise<void> | undefined;
   let [awakeMs, waitedMs] = [0, 0];
@@ -128,6 +130,8 @@ export function startOutageWatch(execution: RunExecutionContext): OutageWatch {
 
   async function outlast<Result>(work: () => Promise<Result>): Promise<Result> {
     let failedMs: number | undefined;
+    if (isTakenUp) await opened.reconnect?.();
+    isTakenUp = false;
     for (let wasUnexplained = false; ;) {
       noticeSleep();
       const [beganMs, before] = [nowMs(), view.record().state];

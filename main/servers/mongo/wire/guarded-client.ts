@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { MongoServerError, type Document, type MongoClient, type MongoClientOptions } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
 import { commandNotSentError } from '../../connect/server-error.ts';
+import { resetOnClose } from '../../connect/reset-socket.ts';
 import { mongoCommandName, isReadOnlyCommand } from '../guard.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { MongoBulkConnection, type MongoDriverNamespace } from './bulk-connection.ts';
@@ -13,6 +14,7 @@ import { countMarsadOperation } from './own-operations.ts';
 import { withRotatingCredentials } from './renewed-login.ts';
 import type { GuardedMongoClientOptions } from './client-settings.ts';
 import { TimeLimitedClient } from './time-limit.ts';
+import type { UnansweredMongoChanges } from './unanswered-changes.ts';
 import { SYSTEM_DATABASES } from '../mongo-access.ts';
 
 /** Given the database the command is for. Throws an AppError where it may not be sent. */
@@ -27,6 +29,8 @@ const WRITE_CONCERN_WAIT_MS = 30_000;
 const ANY_TEXT = { enableUtf8Validation: false } as const;
 const INTERRUPTED = 11_601;
 const MAX_ATTEMPTS = 5;
+/** These do not wait for an unanswered change: they open and monitor a connection, or end work. */
+const NEVER_WAITS = /^(?:hello|is[mM]aster|sasl\w+|authenticate|logout|endSessions|kill\w+|currentOp)$/;
 
 /**
  * A client that asks `permit` in the moment a command that changes a server is about to be sent; where that throws, nothing
@@ -36,8 +40,9 @@ export function createGuardedMongoClient(
   uri: string,
   { renewed, ...options }: GuardedMongoClientOptions,
   permit: Permit,
+  unanswered?: UnansweredMongoChanges,
 ): MongoClient {
-  const guarded = guardedType(permit);
+  const guarded = guardedType(permit, unanswered);
   const connectionType = renewed ? withRotatingCredentials(guarded, renewed) : guarded;
   const client = new TimeLimitedClient(uri, { ...options, ...ANY_TEXT, connectionType } as MongoClientOptions);
   const taken = (client.options as { readonly connectionType?: unknown }).connectionType;
@@ -49,21 +54,33 @@ export function createGuardedMongoClient(
   return client;
 }
 
-function guardedType(permit: Permit): typeof MongoBulkConnection {
+function guardedType(permit: Permit, unanswered?: UnansweredMongoChanges): typeof MongoBulkConnection {
   /** DocumentDB has no retryable writes. It refuses the first before it runs it, and from then on writes go without their number. */
   let lacksRetryableWrites = false;
   return class GuardedConnection extends MongoBulkConnection {
+    #isChanging = false;
+
+    constructor(...parameters: unknown[]) {
+      super(...parameters);
+      resetOnClose(this.socket, () => this.#isChanging);
+      this.on('close', () => this.#isChanging && unanswered?.add(this.hello));
+    }
+
     override async command(namespace: MongoDriverNamespace, command: Document, ...rest: unknown[]): Promise<Document> {
       const [options, responseType] = rest as [{ readonly willRetryWrite?: boolean } | undefined, unknown];
+      if (unanswered?.isEmpty === false && dependsOnChanges(command))
+        await unanswered.settle(this.hello, (look) => super.command({ db: 'admin' }, look));
       for (let attempt = 1; ; attempt += 1) {
-        requirePermit(namespace, command, permit);
+        this.#isChanging = requirePermit(namespace, command, permit);
         countMarsadOperation(this.hello, command);
         const isRetryableWrite = options?.willRetryWrite === true && !lacksRetryableWrites;
         try {
           const how = { ...options, ...ANY_TEXT, willRetryWrite: isRetryableWrite };
           const reply = await super.command(namespace, withEnd(command), how, responseType);
+          this.#isChanging = false;
           return responseType ? withAnyText(reply) : reply;
         } catch (error) {
+          if (error instanceof MongoServerError) this.#isChanging = false;
           if (isRetryableWrite && isRetryableWriteRefused(error)) lacksRetryableWrites = true;
           else if (attempt >= MAX_ATTEMPTS || !mayRepeat(error, namespace, command)) throw error;
         }
@@ -75,6 +92,10 @@ function guardedType(permit: Permit): typeof MongoBulkConnection {
       super.exhaustCommand(namespace, command, ...rest);
     }
   };
+}
+
+function dependsOnChanges(command: Document): boolean {
+  return !NEVER_WAITS.test(mongoCommandName(command)) && command['pipeline']?.[0]?.$currentOp === undefined;
 }
 
 /** DocumentDB's manual shows code 9 for the field `txnNumber`, and its users report 301. */
@@ -109,10 +130,12 @@ function withEnd(command: Document): Document {
   return { ...command, writeConcern: { ...concern, wtimeout: WRITE_CONCERN_WAIT_MS } };
 }
 
-function requirePermit({ db }: MongoDriverNamespace, command: Document, permit: Permit): void {
-  if (isReadOnlyCommand(command)) return;
+/** False if the command only reads, and needs none. */
+function requirePermit({ db }: MongoDriverNamespace, command: Document, permit: Permit): boolean {
+  if (isReadOnlyCommand(command)) return false;
   try {
     permit(db);
+    return true;
   } catch (error) {
     throw error instanceof AppError ? commandNotSentError(mongoCommandName(command), error) : error;
   }

@@ -9,6 +9,7 @@ import { RespErrorReply, RespReplyReader, encodeRespCommand } from './resp.ts';
 import { isRedisError, selectDatabaseError, timeoutError, toRedisError } from '../errors.ts';
 import type { WriteGuard } from './node-connection.ts';
 import { resolveCurrentLogin } from '../../connect/sign-in/credentials.ts';
+import { resetOnClose } from '../../connect/reset-socket.ts';
 import { authCommandArgs, reauthenticateOnRenewal } from './auth.ts';
 import { openSocket } from './open-socket.ts';
 import { startsWithExistsCommand, OWN_TRAFFIC_MARKER_COMMAND, createOwnTrafficMarker } from './work-mark.ts';
@@ -61,6 +62,11 @@ export async function openPipelineSocket<Reply>(
   const forget = lifetime.add(() => void socket.destroy());
   socket.once('close', () => void forget());
   const waiting: Waiting<Reply>[] = [];
+  let clientId: unknown;
+  resetOnClose(socket, () => waiting.length > 0);
+  socket.once('close', () => {
+    if (waiting.length > 0 && typeof clientId === 'number') safety.onUnanswered?.(String(clientId));
+  });
   listen(socket, options, { waiting, reader, silenceMs });
 
   // A renewed login waits until it cannot land inside a value or a transaction, or use up an ASKING.
@@ -82,15 +88,15 @@ export async function openPipelineSocket<Reply>(
       socket.write(bytes);
       setMidway(LEADS_INTO_NEXT.test(bytes.toString('latin1', Math.max(0, bytes.length - 10))));
     });
-  const sayHello = async (...argv: string[]): Promise<void> => {
+  const sayHello = async (...argv: string[]): Promise<Reply | undefined> => {
     const reply = new Promise<readonly Reply[]>((resolve, reject) => {
       if (socket.destroyed) return reject(closed(options));
       waiting.push({ count: 1, replies: [], resolve, reject });
       socket.write(encodeRespCommand(argv));
     });
     const [answer] = await reply;
-    if (!(answer instanceof RespErrorReply) || isRedisError(answer, 'needs-no-password')) return;
-    if (argv[0] === 'CLIENT' && isRedisError(answer, 'withheld')) return;
+    if (!(answer instanceof RespErrorReply) || isRedisError(answer, 'needs-no-password')) return answer;
+    if (argv[0] === 'CLIENT' && isRedisError(answer, 'withheld')) return undefined;
     const refusal = new Error(answer.message);
     throw argv[0] === 'SELECT' ? selectDatabaseError(refusal, options, database) : toRedisError(refusal, options);
   };
@@ -105,7 +111,7 @@ export async function openPipelineSocket<Reply>(
     await sayHello(...(connectionName === null ? ['PING'] : ['CLIENT', 'SETNAME', connectionName]));
     // By its name the slow log tells Marsad from an application. A user who may not name a connection may read all the same.
     if (connectionName === null) sayHello('CLIENT', 'SETNAME', 'marsad').catch(() => undefined);
-    await safety.confirm?.();
+    [clientId] = await Promise.all([safety.onUnanswered && sayHello('CLIENT', 'ID'), safety.confirm?.()]);
   } catch (error) {
     socket.destroy();
     throw error;

@@ -30,6 +30,8 @@ export interface WriteGuard {
   permit(): void;
   /** Asked on every new socket, once it has its name and before anything is sent on it. */
   confirm?(): Promise<void>;
+  /** The connection with this CLIENT ID has sent a change and got no reply. */
+  onUnanswered?(clientId: string): void;
 }
 
 /** What every connection of one access shares. */
@@ -59,6 +61,13 @@ export interface NodeConnection {
   close(): Promise<void>;
 }
 
+interface Sending {
+  /** The caller has its error, so nothing may be sent for it once the socket opens. */
+  isGivenUp: boolean;
+  /** The CLIENT ID of the socket, once a change has been sent on it. */
+  changeOn?: unknown;
+}
+
 /** What servers call a connection that no run owns. Leases and runs have names of another form (main/runbooks/lease/redis-lease-names.ts). */
 const WATCHING = 'marsad';
 
@@ -70,6 +79,7 @@ export function openNodeConnection(
   const { clock, safety, minTimeoutMs = 0 } = settings;
   let opening: Promise<Redis> | undefined;
   let client: Redis | undefined;
+  let clientId: unknown;
   let isClosed = false;
   let certificate: CertificateValidity | null = null;
   /** What this server says of commands that were asked after; forgotten with the socket, for it may be another version then. */
@@ -99,7 +109,8 @@ export function openNodeConnection(
       // A user who may not name a connection may read all the same. The reply is awaited because a second write to a server that has hung up
       // fails the socket before the server's reason is read.
       if (settings.name === undefined) await redis.call('CLIENT', 'SETNAME', WATCHING).catch(noteTurnedAway);
-      await safety.confirm?.();
+      const id = safety.onUnanswered && redis.call('CLIENT', 'ID').catch(noteTurnedAway);
+      [clientId] = await Promise.all([id, safety.confirm?.()]);
       return redis;
     } catch (error) {
       redis.disconnect();
@@ -126,10 +137,26 @@ export function openNodeConnection(
     return (opening ??= open());
   }
 
-  async function exchange(commands: readonly RedisCommand[]): Promise<(RedisBufferReply | AppError)[]> {
+  async function send(commands: readonly RedisCommand[], options: SendCommandsOptions) {
+    const sending: Sending = { isGivenUp: false };
+    try {
+      return await inTime(exchange(commands, sending), options);
+    } catch (error) {
+      sending.isGivenUp = true;
+      if (typeof sending.changeOn === 'number') safety.onUnanswered?.(String(sending.changeOn));
+      throw error;
+    }
+  }
+
+  async function exchange(
+    commands: readonly RedisCommand[],
+    sending: Sending,
+  ): Promise<(RedisBufferReply | AppError)[]> {
     const redis = await opened();
+    if (sending.isGivenUp) return [];
     const refusal = refusalOf(commands);
     if (refusal !== null) await requireReading(redis, commands, refusal);
+    else if (!commands.every(isKnownReadOnlyCommand)) sending.changeOn = clientId;
     if (commands.some(needsOwnTrafficMarker)) markWork();
     // No pause between the permit and the socket.
     const pipeline = redis.pipeline();
@@ -209,7 +236,7 @@ export function openNodeConnection(
   });
   return {
     endpoint,
-    send: async (commands, options) => (commands.length === 0 ? [] : inTime(exchange(commands), options)),
+    send: async (commands, options) => (commands.length === 0 ? [] : send(commands, options)),
     withholds: (command, options) => inTime(withholds(command), options),
     drop,
     close: forgetOwner,

@@ -1,12 +1,12 @@
 // Opens one socket to one Redis node: connects, signs in, and gives it its name. It never reconnects by itself and never
 // queues. Whoever holds the client decides what is sent; only this folder holds clients.
 
-import { Socket } from 'node:net';
 import { Redis } from 'ioredis';
 import { socketConnectOptions } from '../../../../shared/address.ts';
 import { tlsOptionsFor, type TlsMaterial } from '../../connect/tls-files.ts';
 import { resolveCurrentLogin, type LoginSource } from '../../connect/sign-in/credentials.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { resetOnClose } from '../../connect/reset-socket.ts';
 import type { Tunnel } from '../../connect/tunnel.ts';
 import { isRedisError, selectDatabaseError, toRedisError } from '../errors.ts';
 import { authCommandArgs, reauthenticateOnRenewal } from './auth.ts';
@@ -53,14 +53,13 @@ export function openRedisClient(endpoint: RedisEndpoint, settings: RedisClientSe
   return { redis, ready: makeReady(redis, endpoint, settings) };
 }
 
-/**
- * After an orderly close, the kernel still delivers an unanswered command when the link returns, minutes later. A reset discards it. Node can
- * reset only a plain TCP socket.
- */
+/** Closes the client, and discards the commands that have not left this machine. */
 export function abandonRedisClient(redis: Redis): void {
   const { stream, commandQueue } = redis;
-  const isPlainTcp = stream?.constructor === Socket && stream.remotePort !== undefined && !stream.destroyed;
-  if (commandQueue.length > 0 && isPlainTcp) stream.resetAndDestroy();
+  if (stream && commandQueue.length > 0) {
+    resetOnClose(stream);
+    stream.destroy();
+  }
   redis.disconnect();
 }
 
