@@ -30,7 +30,7 @@ export interface PrimaryWritePause {
   /** The old primary follows the new one from here on, and nobody writes to it any more. */
   demote(newPrimary: string): Promise<void>;
   /** Sentinel may be promoting a replica. Until `demote`, the pause then ends only by itself, or writes to the old primary would be lost. */
-  keepUntilDemoted(): void;
+  keepUntilDemoted(isKept: boolean): void;
   /** Writes go on; safe to repeat. */
   release(): Promise<void>;
 }
@@ -60,7 +60,7 @@ export async function pausePrimaryWrites(
   }
   return {
     release,
-    keepUntilDemoted: () => void (isLeftToEnd = true),
+    keepUntilDemoted: (isKept) => void (isLeftToEnd = isKept),
     async demote(newPrimary) {
       clearInterval(renewing);
       const { host, port } = parseAddress(newPrimary);

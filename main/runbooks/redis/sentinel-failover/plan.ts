@@ -13,6 +13,7 @@ import { isOlderRedisVersion } from '../nodes/outsider.ts';
 import { sentinelServerName, requireAgreedPrimary, sentinelGroup } from '../sentinels/group.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
 import { defineClientImpactCheck, compareNodeConfigs } from '../parity/parity.ts';
+import { canKeepDeadline } from './deadline.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -99,6 +100,7 @@ export async function planSentinelFailover(
     warnings: [
       ...(keeping === 'bare' ? [text(mode === 'force' ? 'warning.force' : 'warning.bare')] : []),
       ...(keeping === 'paused' ? [text('warning.pause')] : []),
+      ...(keeping === 'paused' && !canKeepDeadline(leader.version) ? [text('warning.noDeadline')] : []),
       ...(successors.length > 1 ? [text('warning.several', names)] : []),
       ...(await newPrimaryClientImpact.warnings(context, data)),
     ],

@@ -17,6 +17,7 @@ import { verifySentinelsAgreeStep } from '../agreement/agreement.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { requireAgreedPrimary, sentinelGroup } from '../sentinels/group.ts';
 import { sentinelFailoverChecks } from './checks.ts';
+import { canKeepDeadline, openExpiringConnection, type ExpiringConnection } from './deadline.ts';
 import { pausePrimaryWrites, FAILOVER_WRITE_PAUSE_MS, type PrimaryWritePause } from './hold-writes.ts';
 import {
   sentinelReportedPrimaries,
@@ -107,17 +108,26 @@ async function failOver(context: StepContext, data: SentinelFailoverPlanData): P
   let leadsTo = data.primary.id;
   const probe = startSentinelProbe(context, data, () => leadsTo);
   let held: PrimaryWritePause | null = null;
+  let expiring: ExpiringConnection | null = null;
   let sentAtMs = performance.now();
   try {
     await probe.warm(data.mode === 'plain' ? WARM_MS : 1);
     await probe.calm();
+    // The timer starts before the pause, so it also ends before the pause, however long this machine sleeps in between.
+    if (data.keeping === 'paused') expiring = await startDeadline(context, data);
     sentAtMs = performance.now();
     if (data.keeping === 'paused') held = await pausePrimaryWrites(context, data);
     const how = data.keeping === 'coordinated' ? ['COORDINATED'] : [];
-    await sendFailover(context, data, how).catch(unlessUnheard);
-    held?.keepUntilDemoted();
+    const sending = expiring?.send(['SENTINEL', 'FAILOVER', data.master]) ?? sendFailover(context, data, how);
+    const unheard = await sending.then(() => null, unlessUnheard);
+    expiring?.close();
+    held?.keepUntilDemoted(true);
     recordStepDurationMs(context, 'accepted', performance.now() - sentAtMs);
-    const newPrimary = await newPrimaryOf(context, data);
+    const newPrimary = await newPrimaryOf(context, data, expiring !== null && unheard !== null);
+    if (newPrimary === null) {
+      held?.keepUntilDemoted(false);
+      throw unheard;
+    }
     recordStepDurationMs(context, 'promotion', performance.now() - sentAtMs);
     await held?.demote(newPrimary);
     const server = serverByAnnouncedAddress(data, newPrimary);
@@ -128,9 +138,18 @@ async function failOver(context: StepContext, data: SentinelFailoverPlanData): P
     await probe.calm();
     return text('act.done', { node: newPrimary });
   } finally {
+    expiring?.close();
     await held?.release();
     await probe.stop(sentAtMs);
   }
+}
+
+async function startDeadline(context: StepContext, { leader }: SentinelFailoverPlanData) {
+  const redis = redisOf(context);
+  const version = parseInfo(String(await redis.command(leader.id, ['INFO', 'server']))).get('redis_version') ?? '';
+  const expiring = canKeepDeadline(version) ? await openExpiringConnection(redis, leader.id) : null;
+  if (expiring === null) context.note(text('warning.noDeadline'));
+  return expiring;
 }
 
 /** A Sentinel refuses while it waits for votes, which it gives up after ten seconds at most. */
@@ -151,15 +170,35 @@ async function sendFailover(
 }
 
 /** Without an answer nobody knows whether it has begun, and after an outage it may be under way. Writes stay paused until the Sentinels tell. */
-function unlessUnheard(error: unknown): void {
+function unlessUnheard(error: unknown): AppError {
   if (!(error instanceof AppError) || !(error.retryable || isRedisError(error, 'INPROG'))) throw error;
+  return error;
 }
 
-/** Whoever leads the failover tells it first. Should that one be gone, the others know. */
-async function newPrimaryOf(context: StepContext, data: SentinelFailoverPlanData): Promise<string> {
+/** Before this command, the run has the Sentinel close the connection that got no reply. So the answer is final. */
+async function hasNotBegun(
+  context: StepContext,
+  { leader, master, primaryAddress }: SentinelFailoverPlanData,
+): Promise<boolean> {
+  const reply = await redisOf(context)
+    .command(leader.id, ['SENTINEL', 'MASTER', master], { timeoutMs: 1000 })
+    .catch(() => null);
+  if (!Array.isArray(reply)) return false;
+  const field = (name: string): string => String(reply[reply.lastIndexOf(name) + 1]);
+  const address = formatAddress({ host: field('ip'), port: Number(field('port')) });
+  return address === primaryAddress && !field('flags').includes('failover_in_progress');
+}
+
+/** The leader of the failover knows it first, and the others are asked if it is gone. Null: the command never arrived. */
+async function newPrimaryOf(
+  context: StepContext,
+  data: SentinelFailoverPlanData,
+  mayBeLost: boolean,
+): Promise<string | null> {
   const others = data.sentinels.filter(({ id }) => id !== data.leader.id);
   const deadlineMs = performance.now() + SWITCH_MS;
   while (performance.now() < deadlineMs) {
+    if (mayBeLost && (await hasNotBegun(context, data))) return null;
     for (const { id } of [data.leader, ...others]) {
       const reply = await redisOf(context)
         .command(id, ['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', data.master], { timeoutMs: 1000 })
