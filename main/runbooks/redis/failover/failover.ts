@@ -235,7 +235,10 @@ async function watch(context: StepContext, data: RedisFailoverPlanData, sentAtMs
   // Who has not answered when it is over is not waited for, and not cut off: its connection is needed again.
   void watchNode(data.replica);
   await watchTime();
-  if (!seen.isPromoted) throw notPromoted(data);
+  if (seen.isPromoted) return;
+  // A primary that has died meanwhile is an outage. The run waits for the cluster's own election, which may promote this replica.
+  if (data.mode === 'plain') await redisOf(context).command(data.primary.id, ['ROLE']);
+  throw notPromoted(data);
 }
 
 async function isPromoted(context: StepContext, data: RedisFailoverPlanData, node: NodeName): Promise<boolean> {

@@ -64,15 +64,18 @@ export async function pausePrimaryWrites(
     async demote(newPrimary) {
       clearInterval(renewing);
       const { host, port } = parseAddress(newPrimary);
-      await persistently(context, () => send('REPLICAOF', host, String(port)));
+      await persistently(context, async () => {
+        // In one message: Sentinel sends nobody away from a node that is a replica already, so its clients would stay for ever.
+        const [demoted] = await redis.pipeline(primary.id, [
+          ['REPLICAOF', host, String(port)],
+          ['CONFIG', 'REWRITE'], // refused where it runs without a file
+          ['CLIENT', 'KILL', 'TYPE', 'normal'],
+          ['CLIENT', 'KILL', 'TYPE', 'pubsub'],
+        ]);
+        if (demoted instanceof Error) throw demoted;
+      });
       isLeftToEnd = false;
-      const sendAway = redis.pipeline(primary.id, [
-        ['CONFIG', 'REWRITE'], // refused where it runs without a file
-        ['CLIENT', 'KILL', 'TYPE', 'normal'],
-        ['CLIENT', 'KILL', 'TYPE', 'pubsub'],
-        ['CLIENT', 'UNPAUSE'],
-      ]);
-      await sendAway.catch(() => undefined); // whoever stays is refused by a replica
+      await release();
       context.note(text('act.demoted'));
     },
   };

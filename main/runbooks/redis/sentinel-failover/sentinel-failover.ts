@@ -197,7 +197,9 @@ async function newPrimaryOf(
 ): Promise<string | null> {
   const others = data.sentinels.filter(({ id }) => id !== data.leader.id);
   const deadlineMs = performance.now() + SWITCH_MS;
-  while (performance.now() < deadlineMs) {
+  // The last look begins after the deadline, because this machine may have slept until then.
+  for (let isLast = false; !isLast;) {
+    isLast = performance.now() > deadlineMs;
     if (mayBeLost && (await hasNotBegun(context, data))) return null;
     for (const { id } of [data.leader, ...others]) {
       const reply = await redisOf(context)
