@@ -1,7 +1,7 @@
 // Objects as files of this machine. Others may write into the folder, so only ordinary files are opened.
 
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, stat } from 'node:fs/promises';
+import { mkdir, readdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { appError } from '../../kit/app-error.ts';
 import { readRegularFile, replaceRegularFile } from '../../kit/files/plain-file.ts';
@@ -53,10 +53,12 @@ export function createFolderObjectStore(options: FolderStoreOptions): ObjectStor
  * an error names.
  */
 export async function withStoreFolder<Answer>(
-  { folder, makesParents, isPart }: FolderStoreOptions,
+  options: FolderStoreOptions,
   about: string,
   work: () => Promise<Answer>,
 ): Promise<Answer> {
+  const { folder, makesParents, isPart } = options;
+  await requireMounted(options);
   // In JSON, "C:\backups\new" is valid, and holds a backspace and a line feed.
   if (!isPart && /\p{Cc}/u.test(folder) && !existsSync(folder))
     throw appError('bad_request', 'backup.control-character-in-folder', { folder: JSON.stringify(folder) });
@@ -66,6 +68,28 @@ export async function withStoreFolder<Answer>(
   return work().catch((error: unknown) => {
     throw toBackupStoreError(error, about);
   });
+}
+
+/** The mount point of each open store. */
+const mountPoints = new WeakMap<FolderStoreOptions, string>();
+
+/** An unmounted disk leaves an empty folder behind. Whatever is written there fills the system's disk, and is hidden by the next mount. */
+async function requireMounted(options: FolderStoreOptions): Promise<void> {
+  const known = mountPoints.get(options);
+  if (known === undefined) mountPoints.set(options, await mountPointOf(options.folder));
+  else if (!(await isMountPoint(known))) throw appError('not_found', 'backup.something-store-missing', { path: known });
+}
+
+async function mountPointOf(folder: string): Promise<string> {
+  const path = await realpath(folder).catch(() => folder); // it may be yet to be made
+  return (await isMountPoint(path)) ? path : mountPointOf(dirname(path));
+}
+
+async function isMountPoint(path: string): Promise<boolean> {
+  if (dirname(path) === path) return true;
+  // The dot makes an automounter mount it again.
+  const [own, above] = await Promise.all([`${path}/.`, dirname(path)].map((each) => stat(each).catch(() => null)));
+  return Boolean(own && above && own.dev !== above.dev);
 }
 
 function unlessMissing(path: string): (error: unknown) => null {

@@ -1,5 +1,5 @@
 // Says of a run that stopped before its end what is done and what is not, and which commands go on or back. The engine has accepted each
-// of them in the present state of the servers, unless its label says that they cannot be read.
+// of them in the present state of the servers, unless its label says what has to happen first.
 
 import { AppError } from '../../../shared/errors.ts';
 import type { RunbookInfo, RunState } from '../../../shared/model/run.ts';
@@ -37,13 +37,15 @@ export async function readWaysOn(session: AppSession, state: RunState, { texts }
     const isSeenDone = seen.some(({ stepId, does }) => stepId === id && does === 'is-done');
     changes[startedMs === null ? 'notDone' : status === 'done' || isSeenDone ? 'done' : 'begun'].push(say(title));
   }
-  if (canCancel) return { changes, next: recoveryCommands(state, ways) };
+  const next = canCancel ? recoveryCommands(state, ways) : [];
+  // A backup that could not clean up in its store has ended all the same.
+  if (canCancel && (run.status === 'interrupted' || plan.effect !== 'read')) return { changes, next };
   const isWorthRepeating = changes.begun.length + changes.notDone.length > 0;
   // A new run of a change that may have happened in part could apply it twice.
   const mayHaveHappened = Object.values(steps).some(
     ({ status }) => status === 'unknown' || (status === 'failed' && plan.effect !== 'read'),
   );
-  if (!isWorthRepeating || mayHaveHappened) return { changes, next: [] };
+  if (!isWorthRepeating || mayHaveHappened) return { changes, next };
   const isHidden = session.app.runbookInfo(run.runbookId)?.origin === 'own';
   const again = {
     profileId: run.profileId,
@@ -52,7 +54,9 @@ export async function readWaysOn(session: AppSession, state: RunState, { texts }
   };
   const planned = await session.app.call('runbooks.plan', again, options).catch(nullIfRefused);
   const command = runbookCommand('run', again.runbookId, again.parameters, run.profileId);
-  return { changes, next: planned?.blocked === false ? [{ label: t('on.again'), command }] : [] };
+  if (planned?.blocked === false) next.push({ label: t('on.again'), command });
+  else if (plan.effect === 'read') next.push({ label: t('on.again.later'), command });
+  return { changes, next };
 }
 
 function recoveryCommands({ run, canResume }: RunState, found: RunRecoveryOptions | null): RunbookOfferView[] {
