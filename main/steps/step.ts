@@ -105,7 +105,9 @@ export interface ActStep<Context = ServerContext> extends StepBase<Context> {
   /** True if it finds out by itself what is left to do. It is then run once more if the servers do not show it as done. */
   readonly goesOn?: boolean;
   /** A state that clients notice, and that only a later command of Marsad ends. The plan warns that it lasts while the console is away. */
-  readonly leavesMeanwhile?: 'open-slots' | 'stopped-server' | 'drained-server' | 'changed-setting' | undefined;
+  readonly leavesMeanwhile?: PassingState | readonly PassingState[] | undefined;
+  /** True if the counts in its result include what earlier tries did. Otherwise a run that takes it up again says that they may not. */
+  countsEveryTry?(journal: Pick<StepRun, 'recorded'>): boolean;
   /** Says what `cleanUp` does, for the undo plan. */
   readonly cleanUpTitle?: Text;
   /** Tells whether the act has happened. Must ask the servers, never memory. */
@@ -188,3 +190,5 @@ export interface Job<Context, Parameters extends z.ZodType, Data> {
   /** Makes the steps of that plan, in order. Pure: it reads nothing and changes nothing. */
   steps(data: Data): readonly Step<Context>[];
 }
+
+type PassingState = 'open-slots' | 'stopped-server' | 'drained-server' | 'changed-setting' | 'raised-timeout';

@@ -127,6 +127,7 @@ export interface UnrevertedSchemaChange {
     | 'added'
     | 'renamed'
     | 'failover'
+    | 'restart'
     | 'removed'
     | 'later'
     | 'unreplayed'

@@ -22,6 +22,8 @@ export interface RevertCheckpoint {
   readonly checksum: number;
   readonly counts: RevertCounts;
   readonly conflictPages: number;
+  /** Later pages of the undo log hold writes that `counts` lacks. */
+  readonly undoPages?: number;
   /** The same counts for each collection or family of keys. The journals of earlier releases have none. */
   readonly families?: Readonly<Record<string, RevertCounts>>;
 }
@@ -43,6 +45,8 @@ export interface RevertOptions {
   /** Awaited before each batch: the rate limit, a pause, a cancel. */
   beforeBatch(size: number, done: number): Promise<void>;
   onCheckpoint(checkpoint: RevertCheckpoint): Promise<void>;
+  /** Asked at the end. If so, every written value is read again. */
+  readonly mayHaveLostWrites?: (() => Promise<boolean>) | undefined;
 }
 
 const COLLECT_EVERY_BATCHES = 10;
@@ -59,7 +63,7 @@ export async function revertChangeSet<Value>(
   mistake: RevertChangeSet<Value>,
   live: LiveValueAccess<Value>,
   options: RevertOptions,
-): Promise<Required<Pick<RevertCheckpoint, 'counts' | 'families'>>> {
+): Promise<Required<Pick<RevertCheckpoint, 'counts' | 'families'>> & { readonly lost: number }> {
   const { log, batchSize } = options;
   // The numbers are others if retention has removed the backup since, or a collection is now left out. Going over everything again is harmless.
   const reached =
@@ -76,17 +80,19 @@ export async function revertChangeSet<Value>(
   let { done, conflictPages } = from;
   let postponed: SettledRevertMerge<Value>[] = [];
 
-  const count = (subject: RevertSubject<Value>, outcome: RevertOutcome): void => {
+  const wasWritten = await writtenByEarlierTries(log, live, from.undoPages ?? 0);
+
+  const count = (subject: RevertSubject<Value>, outcome: RevertOutcome, by = 1): void => {
     const own = options.familyOf(subject);
     const family = families.has(own) || families.size < MOST_FAMILIES ? own : '*';
     if (!families.has(family)) families.set(family, { ...ZERO_REVERT_COUNTS });
-    counts[outcome] += 1;
-    families.get(family)![outcome] += 1;
+    counts[outcome] += by;
+    families.get(family)![outcome] += by;
   };
   const report = async (batch: readonly SettledRevertMerge<Value>[]): Promise<void> => {
     const rows: RevertRow[] = [];
     for (const settled of batch)
-      for (const outcome of revertOutcomesOf(settled)) {
+      for (const outcome of revertOutcomesOf(wasWritten(settled) ? { ...settled, isChanged: true } : settled)) {
         count(settled.subject, outcome);
         if (outcome === 'reverted' || outcome === 'unchanged') continue;
         const reason = outcome === 'refused' ? settled.refusal!.reason : undefined;
@@ -123,14 +129,63 @@ export async function revertChangeSet<Value>(
     done = batch.done;
     if (done === mistake.size || postponed.length > limits.revertPostponedSubjects) await retryPostponed();
     if (postponed.length === 0)
-      await options.onCheckpoint({ done, checksum: checksumOf(batch.last, mistake.size), conflictPages, ...totals() });
+      await options.onCheckpoint({
+        done,
+        checksum: checksumOf(batch.last, mistake.size),
+        conflictPages,
+        undoPages: await log.lastPage(),
+        ...totals(),
+      });
   }
   // A flush or a drop may have come since the log was last read.
   if (counts.reverted > 0) {
     await mistake.untilSaved?.();
     await mistake.catchUp();
   }
-  return totals();
+  const { reverted } = counts;
+  if (await options.mayHaveLostWrites?.())
+    for await (const subject of lostWrites(log, live)) if (counts.reverted > 0) count(subject, 'reverted', -1);
+  return { ...totals(), lost: reverted - counts.reverted };
+}
+
+/** A value that an interrupted try has written needs no change now, like one that was never wrong. The undo log tells them apart. */
+async function writtenByEarlierTries<Value>(
+  log: UndoLog,
+  { model }: LiveValueAccess<Value>,
+  afterPage: number,
+): Promise<(settled: SettledRevertMerge<Value>) => boolean> {
+  const sent = new Map<string, number>();
+  for await (const { edits } of log.pagesAfter(afterPage))
+    for (const [container, id, , after] of edits) sent.set(`${container} ${id}`, crc32(after ?? ''));
+  return ({ subject: { container, id }, now, conflicts }) => {
+    const checksum = sent.size === 0 ? undefined : sent.get(`${container} ${id.toString('base64')}`);
+    return (
+      checksum !== undefined && (conflicts.length === 0 || checksum === crc32(now === null ? '' : model.encode(now)))
+    );
+  };
+}
+
+/** Those that are again as they were before the revert wrote them. */
+async function* lostWrites<Value>(log: UndoLog, live: LiveValueAccess<Value>): AsyncGenerator<RevertSubject<Value>> {
+  const named = new Set<string>();
+  for await (const { edits } of log.pagesAfter(0)) {
+    const subjects = edits.map(([container, id], number) => ({
+      number,
+      container,
+      id: Buffer.from(id, 'base64'),
+      changes: [],
+    }));
+    for (const [index, now] of (await live.read(subjects)).entries()) {
+      const [container, id, before] = edits[index]!;
+      if (
+        named.has(`${container} ${id}`) ||
+        !live.model.isSame(before === null ? null : live.model.decode(before), now)
+      )
+        continue;
+      named.add(`${container} ${id}`);
+      yield subjects[index]!;
+    }
+  }
 }
 
 /** The checkpoints of earlier releases have only the id in it. They must not match, because those releases took the subjects in another order. */

@@ -15,6 +15,7 @@ import { type RevertSession, type RevertSessionOptions, withRevertSession } from
 import { beginUndoLog } from './undo-log.ts';
 import { journalKey } from '../../../shared/model/runs/journal-key.ts';
 import { prepareDefinitions } from './redis/lost-definitions.ts';
+import { watchRedisRestarts } from './redis/restarts.ts';
 
 const SUMMARY_AHEAD_MS = 3000;
 
@@ -94,15 +95,20 @@ async function apply<Value>(
   observer.onWriting();
   const pace = createRateLimiter({ bytesPerSecond: rate ?? null, untilContinued: context.untilContinued });
   const [began, reached] = [journalKey<number>(`${database}-began`), journalKey<RevertCheckpoint>(database)];
-  // The oplog has the primary's times, and the saved stream of Redis has the console's.
+  // The oplog has the primary's times, and the saved stream of Redis has those of `context.clock`.
   const aheadMs = database === 'mongo' ? (await primaryTimeMs(context)) - context.clock.now() : 0;
   const now = (): number => context.clock.now() + aheadMs;
   const fromMs = context.recorded(began) ?? now();
   await context.record(began, fromMs);
   let summaryToMs = 0;
   const selected = ledgers.flatMap(({ groups }) => groups.filter(({ verdict }) => verdict === 'taken'));
-  const { counts, families } = await revertChangeSet(mistake, live, {
+  const {
+    counts,
+    families,
+    lost: lostKeys,
+  } = await revertChangeSet(mistake, live, {
     log,
+    mayHaveLostWrites: database === 'redis' ? await watchRedisRestarts(context) : undefined,
     familyOf: ({ container, id }) => (database === 'mongo' ? container : keyFamilyPattern(id)),
     oldWins: conflict === 'old',
     from: context.recorded(reached) ?? INITIAL_REVERT_CHECKPOINT,
@@ -128,6 +134,7 @@ async function apply<Value>(
     onCheckpoint: (checkpoint) => skip(open.skipped()).then(() => context.record(reached, checkpoint)),
   });
   await skip(open.skipped());
+  if (lostKeys > 0) await skip([{ namespace: 'Redis', name: String(lostKeys), reason: 'restart' }]);
 
   for (const each of definitions)
     await skip(
@@ -135,7 +142,7 @@ async function apply<Value>(
     );
   if (createDefinitions) await skip(await createDefinitions());
   const isPartial =
-    counts.refused > 0 ||
+    counts.refused + lostKeys > 0 ||
     [asked.id, asked.filter, asked.fields, asked.redisDatabase].some((each) => each !== undefined);
   const taken = [
     ...(asked.redisKeys === undefined ? rules : []),

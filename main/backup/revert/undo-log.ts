@@ -169,7 +169,7 @@ export class UndoLog {
     edits: LazyList<RevertMergeResult<Value>>,
     page?: number,
   ): Promise<number> {
-    page ??= this.#lastPage = (this.#lastPage ?? (await this.#countPages())) + 1;
+    page ??= this.#lastPage = (await this.lastPage()) + 1;
     const encoded = (value: Value | null): string | null => (value === null ? null : model.encode(value));
     // The text is made a few rows at a time, so that its strings die young.
     const parts: Buffer[] = [];
@@ -205,12 +205,23 @@ export class UndoLog {
     return this.#get(`conflicts-${page}`, (rows) => rows as RevertRow[]);
   }
 
+  async lastPage(): Promise<number> {
+    return (this.#lastPage ??= await this.#countPages());
+  }
+
+  /** An edit is the container, the id in base64, and the encoded values before and after. */
+  async *pagesAfter(after: number): AsyncGenerator<{ readonly page: number; readonly edits: z.infer<typeof Edits> }> {
+    for (let page = after + 1, pages = await this.lastPage(); page <= pages; page += 1) {
+      const edits = await this.#get(`undo-${page}`, Edits.parse);
+      if (edits === null) throw appError('damaged', 'revert.log-damaged', { name: `${this.#folder}/undo-${page}` });
+      yield { page, edits };
+    }
+  }
+
   /** The revert's own writes, as a mistake that can be reverted in turn. It knows no later writes. */
   async asMistake<Value>(model: RevertMergeStrategy<Value>, index: RevertWriteIndex): Promise<RevertChangeSet<Value>> {
     const containers: string[] = [];
-    for (let page = 1, pages = await this.#countPages(); page <= pages; page += 1) {
-      const edits = await this.#get(`undo-${page}`, Edits.parse);
-      if (edits === null) throw appError('damaged', 'revert.log-damaged', { name: `${this.#folder}/undo-${page}` });
+    for await (const { page, edits } of this.pagesAfter(0)) {
       for (const [container, id, ...values] of edits) {
         if (!containers.includes(container)) containers.push(container);
         const subject = index.add(containers.indexOf(container), Buffer.from(id, 'base64'));
@@ -254,6 +265,9 @@ export class UndoLog {
 
   async #put(page: string, json: string | Buffer): Promise<void> {
     const [name, salt] = [`${this.#folder}/${page}`, randomBytes(SALT_BYTES)];
+    // If the folder is gone, so is the disk. A new one would hold pages that no undo finds.
+    if (!this.#objects.isRemote && (await this.#objects.stat(`${this.#folder}/${HEADER}`)) === null)
+      throw appError('not_found', 'backup.something-store-missing', { path: this.#folder });
     const packed = zstdCompressSync(json, { params: ZSTD_PARAMETERS });
     await this.#objects.put(
       name,

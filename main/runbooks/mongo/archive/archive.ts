@@ -25,7 +25,7 @@ import { type Namespace, mongoCollectionHandle, queryCaughtUpSecondary } from '.
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import { checkArchiveDestination } from './destination.ts';
-import { moveDocuments } from './move-documents.ts';
+import { hasCountedEveryTry, moveDocuments } from './move-documents.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { mongoNowMs, parseFilterByServerClock } from '../../../steps/mongo-command.ts';
 import type en from './en.json';
@@ -139,6 +139,7 @@ export const mongoArchiveRunbook = defineRunbook({
       title: text(data.into === null ? 'act.delete' : 'act.archive'),
       commands: [{ where: 'primary', command: commandText(data) }],
       cancellable: true,
+      countsEveryTry: hasCountedEveryTry,
       observe: async (context) => (context.recorded(DONE) === undefined ? 'not-done' : 'done'),
       async act(context) {
         const beforeMs = context.recorded(BEFORE) ?? (await mongoNowMs(context)) - data.olderThanMs;

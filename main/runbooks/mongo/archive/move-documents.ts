@@ -6,6 +6,7 @@ import { MongoServerError, type Document, type MongoClient } from 'mongodb';
 import { LAG_SEVERE_MS } from '../../../../shared/readings/reading.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { mongoFigure } from '../../../../shared/model/mongo.ts';
+import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { eachBsonDocument } from '../../../servers/mongo/raw/bson.ts';
 import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../../../servers/mongo/raw/insert-raw.ts';
@@ -13,6 +14,7 @@ import { readRawCursorDocuments, readRawBatches } from '../../../servers/mongo/r
 import { appError } from '../../../kit/app-error.ts';
 import { toMongoError, withMongoErrors } from '../../../servers/mongo/errors.ts';
 import {
+  documentToBase64,
   toBsonElement,
   parseBsonElements,
   rawBsonDocument,
@@ -62,6 +64,19 @@ const GIVE_UP_MS = 120_000;
 /** The server forgets where a reader was who paused for ten minutes. */
 const CURSOR_NOT_FOUND = 43;
 
+/** What the tries so far have done. */
+interface Tally extends Pick<MoveDocumentsResult, 'removed' | 'changed'> {
+  /** The batch that got no reply, as `{ _id }` in base64. */
+  readonly open: readonly string[];
+  /** False while a try is under way, and for good if its process is killed. */
+  readonly isWhole: boolean;
+}
+
+const TALLY = journalKey<Tally>('tally');
+
+export const hasCountedEveryTry = ({ recorded }: Pick<StepContext, 'recorded'>): boolean =>
+  recorded(TALLY)?.isWhole === true;
+
 export async function moveDocuments(
   context: StepContext,
   options: MoveDocumentsOptions,
@@ -71,9 +86,14 @@ export async function moveDocuments(
   const others = into === null ? false : await comparesByLanguage(client, into);
   const languages: Languages = { from: await comparesByLanguage(client, from), into: others };
   const othersKeepUp = pacer(context, into);
-  const movedIds: BsonElement[] = [];
+  const earlier = context.recorded(TALLY) ?? { removed: 0, changed: 0, open: [], isWhole: true };
+  const unanswered = earlier.open.map((id) => Buffer.from(id, 'base64'));
+  const stayed = unanswered.length === 0 ? new Set() : await idsIn(client, from, unanswered);
+  const went = unanswered.filter((document) => !stayed.has(idText(document)));
+  const movedIds: BsonElement[] = went.length === 0 ? [] : [toBsonElement(went.map(idOf))];
   let movedIdBytes = 0;
-  let moved: MoveDocumentsResult = NOTHING;
+  let moved: MoveDocumentsResult = { ...NOTHING, removed: earlier.removed + went.length, changed: earlier.changed };
+  const all = total + moved.removed;
   let lastGoodMs = context.clock.now();
   /** Sent, and not known to be over. */
   let open: readonly Buffer[] = [];
@@ -91,8 +111,15 @@ export async function moveDocuments(
     open = [];
     lastGoodMs = context.clock.now();
     const done = moved.removed + moved.changed + moved.refused + moved.taken.length;
-    context.progress({ done, total: Math.max(total, done), unit: 'documents', detail: null });
+    context.progress({ done, total: Math.max(all, done), unit: 'documents', detail: null });
   };
+  const saveTally = (isWhole: boolean): Promise<void> => {
+    const ids = open.map((document) => documentToBase64({ _id: idOf(document) }));
+    return context.record(TALLY, { removed: moved.removed, changed: moved.changed, open: ids, isWhole });
+  };
+  await saveTally(false);
+  await using atEnd = new AsyncDisposableStack();
+  atEnd.defer(() => saveTally(earlier.isWhole));
   for (;;) {
     try {
       // As it was read: whoever was changed since its copy is found out, and the copy taken back.
