@@ -186,7 +186,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       backups,
       podOperatorOf,
       scratch,
-      clock,
+      clock: redis?.clock ?? clock,
       signal,
       otherConnections,
       passwords: createPasswordFiles(join(paths.data, 'passwords', profileId)),

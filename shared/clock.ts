@@ -7,6 +7,13 @@ export interface Clock {
   sleep(ms: number, signal?: AbortSignalLike): Promise<void>;
   /** How long this process stood still, in the stalls that ended within the last `withinMs`: it was asleep, stopped or starved. */
   stalledMs?(withinMs: number): number;
+  /** In a clock that follows a server's: how far it is ahead of this machine's. */
+  aheadMs?(): number;
+}
+
+/** For times that are compared with this machine's processes or journals. */
+export function machineNowMs(clock: Pick<Clock, 'now' | 'aheadMs'>): number {
+  return clock.now() - (clock.aheadMs?.() ?? 0);
 }
 
 /** True if a rest of `restMs` until `untilMs` is over. One that seems longer is: the clock was set back meanwhile. */

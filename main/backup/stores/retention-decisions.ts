@@ -1,6 +1,7 @@
 // What goes from which store now: the rules over what the stores hold, less what an object lock keeps, and what was left
 // unfinished for long. Reads only.
 
+import { machineNowMs } from '../../../shared/clock.ts';
 import type { OplogSlice } from '../../../shared/model/coverage.ts';
 import type { RetentionPolicy } from '../../../shared/model/profile.ts';
 import {
@@ -54,7 +55,10 @@ async function earliestNowMs({ mongo, redis, clock }: RetentionContext): Promise
     ...(mongo ? [(async () => mongoTimeMs(mongo.client(), clock))()] : []),
     ...(redis ? [redisClock(redis, clock).then((own) => own.now())] : []),
   ]);
-  return Math.min(clock.now(), ...answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : [])));
+  return Math.min(
+    machineNowMs(clock),
+    ...answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : [])),
+  );
 }
 
 /** Throws what is wrong with a store that cannot be read: nothing is decided about what is not seen. */

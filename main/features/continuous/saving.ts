@@ -80,6 +80,7 @@ async function keepFollowing(
   const { clock, log } = engine;
   const state = states[database]!;
   let failures = 0;
+  const dating = (database === 'redis' && session.redis?.clock) || clock;
   const onTrouble = (thrown: unknown): void => {
     const error = toClientSafeError(thrown, 'continuous', log);
     if (error.message !== state.error?.message) log.warn('continuous.retrying', { side: database, error });
@@ -90,12 +91,13 @@ async function keepFollowing(
     backups: session.backups,
     storeId: session.profile.stores[0]?.id ?? '',
     operator: engine.operator(),
-    clock,
+    clock: dating,
     sliceEveryMs: BACKUP_SLICE_INTERVAL_MS,
     signal,
     onSaved(atMs) {
       if (state.phase !== 'saving') state.error = null;
-      [state.phase, state.savedUpToMs, failures] = ['saving', atMs, 0];
+      // The RPO is measured by this machine's clock, also while no server answers.
+      [state.phase, state.savedUpToMs, failures] = ['saving', atMs - (dating.aheadMs?.() ?? 0), 0];
     },
     onTrouble,
     onNewModule: () => void (state.hasNewModule = true),

@@ -1,5 +1,6 @@
 // Makes the plan that an operator confirms: its steps, what every check reads now, and a hash over all of it. Changes nothing.
 
+import { machineNowMs } from '../../../shared/clock.ts';
 import type { Plan, PlannedStep } from '../../../shared/model/run.ts';
 import { text, type Text } from '../../../shared/text.ts';
 import { engineText } from '../../../shared/texts/texts.ts';
@@ -103,7 +104,7 @@ async function planRun(
     from,
     blocked: [...readings.values()].some((reading) => !reading.ok),
   };
-  return { plan: { ...contents, createdMs: clock.now(), hash: hashPlan(contents) }, data };
+  return { plan: { ...contents, createdMs: machineNowMs(clock), hash: hashPlan(contents) }, data };
 }
 
 /** Forms send empty strings for fields without a value, so those count only where a field may be empty. */

@@ -1,7 +1,7 @@
 // What the steps of a running run share, what one step may reach, and the limits of its time.
 
 import { randomBytes } from 'node:crypto';
-import type { Clock } from '../../../shared/clock.ts';
+import { machineNowMs, type Clock } from '../../../shared/clock.ts';
 import { AppError, isCancelled } from '../../../shared/errors.ts';
 import { say } from '../../../shared/text.ts';
 import type { LeasedRun } from '../lease/lease.ts';
@@ -56,7 +56,7 @@ export function createStepContext(parts: ContextParts, { id }: Step, signal: Abo
     progress: (reported) => view.progress(id, meter(reported, clock.now())),
     untilContinued: () => untilContinued(signal),
     measure: (name, measure) => view.measure(name, measure),
-    probe: (latencyMs) => view.probe([clock.now() - run.startedMs, latencyMs]),
+    probe: (latencyMs) => view.probe([machineNowMs(clock) - run.startedMs, latencyMs]),
     ...stepJournalOver(
       (name, data) => write({ type: 'record', name, data }),
       (name) => {

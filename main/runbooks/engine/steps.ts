@@ -1,7 +1,7 @@
 // Runs one step of each kind: a check reads, an act changes something, a verification proves it, a manual step asks an
 // operator. Each throws when it did not succeed.
 
-import type { Clock } from '../../../shared/clock.ts';
+import { machineNowMs, type Clock } from '../../../shared/clock.ts';
 import { AppError, isCancelled } from '../../../shared/errors.ts';
 import { say, text, type Text, type Wording } from '../../../shared/text.ts';
 import type { StepCompletionVerdict } from './records/journal.ts';
@@ -81,7 +81,7 @@ const NEWS_MS = 250;
 /** What the plan read of these checks, if that is news still. Null after an act, or anything else that takes its time. */
 function newsOfPlan({ view, opened }: RunExecutionContext, checks: readonly CheckStep[]): readonly Reading[] | null {
   const { createdMs, steps } = view.record().state.plan;
-  const ageMs = opened.context.clock.now() - createdMs;
+  const ageMs = machineNowMs(opened.context.clock) - createdMs;
   if (ageMs < 0 || ageMs > NEWS_MS) return null;
   const other = steps.findIndex(({ kind }) => kind !== 'check');
   const first = other < 0 ? steps : steps.slice(0, other);

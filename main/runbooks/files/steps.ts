@@ -319,12 +319,13 @@ function inlineAct(
   inner: (context: StepContext) => StepContext,
   words: (text: Text) => Text,
 ): ActStep {
-  const { cancellable, retry, cleanUpTitle, cleanUp } = step;
+  const { cancellable, retry, cleanUpTitle, cleanUp, leavesMeanwhile } = step;
   return {
     ...shared,
     kind: 'act',
     cancellable,
     ...(retry ? { retry } : {}),
+    leavesMeanwhile,
     ...(cleanUpTitle ? { cleanUpTitle: words(cleanUpTitle) } : {}),
     ...(cleanUp ? { cleanUp: (context: StepContext) => step.cleanUp!(inner(context)) } : {}),
     observe: (context) => step.observe(inner(context)),

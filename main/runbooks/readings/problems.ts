@@ -1,5 +1,6 @@
 // What the console itself finds wrong now, by the same rules as its screens, from one fresh reading.
 
+import { machineNowMs } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { inBothLanguages } from '../../../shared/text.ts';
 import { sortProblemsByCause } from '../../../shared/texts/problem-order.ts';
@@ -26,7 +27,7 @@ async function findNow(
       return { kind: 'failed', error: toRunError(error, () => undefined) } as const;
     }
   };
-  const startedMs = clock.now();
+  const startedMs = machineNowMs(clock);
   const hasStore = profile.stores.length > 0;
   const [redis, mongo, backups, oplog, apps, heartbeat] = await Promise.all([
     outcome(context.redis === null ? null : () => redisReading(context).catch(despiteSplit(context.redis!))),
@@ -38,7 +39,7 @@ async function findNow(
   ]);
   const state = applyPollToFleetState(initialFleetState(profile, true, 1000), {
     startedMs,
-    endedMs: clock.now(),
+    endedMs: machineNowMs(clock),
     intervalMs: 1000,
     redis,
     mongo,

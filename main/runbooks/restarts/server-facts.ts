@@ -1,5 +1,6 @@
 // What a server says of its own process, by which the machines find its service.
 
+import { machineNowMs } from '../../../shared/clock.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { ServerProcessInfo } from '../../servers/machines/machine-control.ts';
@@ -32,7 +33,7 @@ export const readRedisProcessInfo: ReadServerProcessInfo = async (context) =>
         label: formatAddress(node),
         process: info.get('run_id') ?? '',
         pid: Number(info.get('process_id')),
-        startedMs: context.clock.now() - Number(info.get('uptime_in_seconds')) * 1000,
+        startedMs: machineNowMs(context.clock) - Number(info.get('uptime_in_seconds')) * 1000,
         port: Number(info.get('tcp_port')),
         hostname: null,
         ip: /\bladdr=([\d.]+):/.exec(String(client))?.[1] ?? null,
@@ -50,7 +51,7 @@ export const readMongoProcessInfo: ReadServerProcessInfo = async (context) =>
         label: name.label,
         process: String(status['repl']?.['topologyVersion']?.['processId'] ?? status['pid']),
         pid: Number(status['pid']),
-        startedMs: context.clock.now() - Number(status['uptimeMillis']),
+        startedMs: machineNowMs(context.clock) - Number(status['uptimeMillis']),
         port: Number(port),
         hostname,
         ip: null,

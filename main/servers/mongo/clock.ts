@@ -1,7 +1,7 @@
 // The time by MongoDB's clock, which decides what has expired and what is old.
 
 import type { MongoClient } from 'mongodb';
-import type { Clock } from '../../../shared/clock.ts';
+import { machineNowMs, type Clock } from '../../../shared/clock.ts';
 import { measureClockAheadMs, shiftedClock } from '../connect/server-clock.ts';
 
 function mongoAheadMs(client: MongoClient): Promise<number> {
@@ -10,9 +10,10 @@ function mongoAheadMs(client: MongoClient): Promise<number> {
 }
 
 export async function mongoClock(client: MongoClient, clock: Clock): Promise<Clock> {
-  return shiftedClock(clock, await mongoAheadMs(client));
+  const aheadMs = await mongoAheadMs(client);
+  return shiftedClock(clock, () => aheadMs);
 }
 
 export async function mongoTimeMs(client: MongoClient, clock: Pick<Clock, 'now'>): Promise<number> {
-  return (await mongoAheadMs(client)) + clock.now();
+  return (await mongoAheadMs(client)) + machineNowMs(clock);
 }

@@ -12,7 +12,8 @@ export async function redisClock(redis: RedisAccess, clock: Clock): Promise<Cloc
   const asked = (live.length > 0 ? live : nodes).map(({ id }) => measureClockAheadMs(() => readRedisTimeMs(redis, id)));
   const answers = await Promise.allSettled(asked);
   const known = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
-  return shiftedClock(clock, known.length > 0 ? Math.min(...known) : ((await asked[0]) ?? 0));
+  const aheadMs = known.length > 0 ? Math.min(...known) : ((await asked[0]) ?? 0);
+  return shiftedClock(clock, () => aheadMs);
 }
 
 /** A user who may not run TIME often may run INFO. */

@@ -17,6 +17,7 @@ import {
 } from '../connect/tls-files.ts';
 import type { CredentialsProvider } from '../connect/sign-in/credentials.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
+import { followClocksMs, shiftedClock } from '../connect/server-clock.ts';
 import { openRawSocket } from '../connect/endpoint.ts';
 import { readOnlySessionError, splitError } from '../connect/server-error.ts';
 import { createRedisViewReader } from './health/read-views.ts';
@@ -132,6 +133,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
   });
   let hasRead = false;
   let readAtMs = 0;
+  let aheadMs = 0;
   let lastNodes: RedisReading['nodes'] = {};
   let lastExact: { readonly reading: RedisReading; readonly atMs: number } | undefined;
   let running: Promise<RedisReading> | undefined;
@@ -185,6 +187,10 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     hasRead = true;
     readAtMs = performance.now();
     lastNodes = reading.nodes;
+    const live = Object.values(lastNodes).flatMap(
+      ({ id, presence }) => (presence === 'live' && poller.answerOf(id)) || [],
+    );
+    aheadMs = followClocksMs(aheadMs, live);
     if (isUnderWay) return { ...reading, views: {} };
     if (isExact) lastExact = { reading, atMs: startMs };
     return reading;
@@ -310,6 +316,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
 
     const access: RedisAccess = {
       read: readUnlessSplit,
+      clock: shiftedClock(clock, () => aheadMs),
       serverViews,
       sentinels,
       viewOf,

@@ -1,6 +1,7 @@
 // What the rest of the engine may ask of Redis. Reading goes through `read`, acting through `command`;
 // nodes are named by node id (a standalone server by `standalone`). An access only reads, but for the one a run gets.
 
+import type { Clock } from '../../../shared/clock.ts';
 import type { ConnectionOptions } from 'node:tls';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { FiguresRow, RedisNode, RedisSummary } from '../../../shared/model/redis.ts';
@@ -172,6 +173,8 @@ export interface RedisAccess {
       readonly allowsSplit?: boolean;
     },
   ): Promise<RedisReading>;
+  /** Dates backups and saved writes. It is this machine's clock, unless the readings show that one to be off from all nodes. */
+  readonly clock: Clock;
   /** Asks the server at each address for its own view, on new connections. A server that does not answer has a view that says why. */
   serverViews(addresses: readonly string[]): Promise<readonly RedisServerView[]>;
   /** What each Sentinel thinks now, whether or not its servers can be read. Throws `unsupported` where the profile names none. */

@@ -37,6 +37,7 @@ export const loadMongoBackupStep = (data: RestorePlanData): ActStep =>
     estimate: (context) => estimateMongoRestoreChanges(context, data),
     ...(data.mongo?.mode === 'in-place' && { cleanUpTitle: text('cleanUp.load.inPlace') }),
     cleanUp: withPrimaryClient((context) => dropStagingCollections(context, data)),
+    countsEveryTry: () => true, // each try loads everything
     act: withPrimaryClient(async (context) => {
       for (const { where, reason } of data.mongo?.leftOut ?? [])
         await context.missing(where, text(`missing.${reason}`, { where }));
@@ -56,6 +57,7 @@ export const compareMongoRestoreStep = (data: RestorePlanData): ActStep =>
   journalledAct('mongo-equal', {
     id: 'mongo-compare',
     title: text('act.compare'),
+    countsEveryTry: () => true,
     cancellable: true,
     act: withPrimaryClient(async (context) => {
       const compared = await compareStagingCollections(mongoRestoreRunOf(context), data);

@@ -2,6 +2,7 @@
 // step up as it would after a crash, by asking the servers what has happened.
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { machineNowMs } from '../../../../shared/clock.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { limits } from '../../../../shared/limits.ts';
 import type { RunState } from '../../../../shared/model/run.ts';
@@ -11,7 +12,7 @@ import { isMongoDriverError, isOutageError } from '../../../servers/connect/serv
 import { SERVER_DOWN_AFTER_MS } from '../../../servers/connect/server-watch.ts';
 import { elapsedMs, monotonicNow } from '../../lease/machine.ts';
 import { OUTAGE_RECORD } from '../records/run-record.ts';
-import type { RunExecutionContext } from '../step-context.ts';
+import { createStepContext, type RunExecutionContext } from '../step-context.ts';
 import { findOutage, storeOutageOf, type Outage } from './find-outage.ts';
 
 export interface OutageWatch {
@@ -87,7 +88,7 @@ export function startOutageWatch(execution: RunExecutionContext): OutageWatch {
     shown = current?.what.en ?? null;
     const data = current && {
       what: wordingToText(errorPart('outage.waiting', { what: current.what })),
-      untilMs: Math.round(opened.context.clock.now() + current.sinceMs + limits.outageWaitMs - nowMs()),
+      untilMs: Math.round(machineNowMs(opened.context.clock) + current.sinceMs + limits.outageWaitMs - nowMs()),
     };
     write({ type: 'record', name: OUTAGE_RECORD, data }).catch(report);
   }
@@ -191,9 +192,12 @@ async function confirmed(look: () => Promise<Outage | null>): Promise<Outage | n
 }
 
 /** An act counts the replies that it gets. What the servers did for an earlier try may be in none of them. */
-function warnOfPartialCounts({ view, runbook }: RunExecutionContext, brokenOff: readonly string[]): void {
+function warnOfPartialCounts(execution: RunExecutionContext, brokenOff: readonly string[]): void {
+  const { view, runbook, signal } = execution;
   const { steps, measures } = view.record().state;
   const counted = brokenOff.filter((id) => {
+    const step = execution.steps.find((each) => each.id === id);
+    if (step?.kind === 'act' && step.countsEveryTry?.(createStepContext(execution, step, signal))) return false;
     const values = Object.values(steps[id]?.reading?.values ?? {});
     return steps[id]?.status === 'done' && values.some((value) => typeof value === 'number');
   });

@@ -256,6 +256,7 @@ const repairAct = (data: RepairData): ActStep =>
     commands: commandsOf(data),
     cancellable: true,
     goesOn: true,
+    leavesMeanwhile: data.movesLarge ? 'raised-timeout' : undefined,
     async observe(context) {
       const left = await openRepairs(context, data).catch(() => null);
       return left === null ? 'unknown' : left.length === 0 ? 'done' : 'not-done';

@@ -75,6 +75,7 @@ export class NodePoller {
   readonly #moved: NodeAddressChangeFinder;
   readonly #memory = new NodeReadingCache();
   readonly #watches = new Map<string, RedisNodeWatch>();
+  readonly answerOf = (id: string) => this.#watches.get(id)?.answer;
   /** Of nodes that have no watch any more. */
   readonly #lastSeen = new Map<string, number>();
   #mode: RedisMode = 'cluster';
@@ -148,8 +149,7 @@ export class NodePoller {
     const maps = freshClusterMaps(this.#watches, startMs);
     const nodes = this.#observe(startMs, maps);
     const reading = buildRedisReading({ mode: this.#mode, askedNode, nodes }, this.#memory);
-    if (this.#withUsers)
-      this.#users.compare(startMs, rowsOfTable(reading.nodes), (id) => this.#watches.get(id)?.answer?.users);
+    if (this.#withUsers) this.#users.compare(startMs, rowsOfTable(reading.nodes), (id) => this.answerOf(id)?.users);
     return {
       ...reading,
       summary: {

@@ -1,5 +1,6 @@
 // Purges the cache of an nginx on this machine. Open-source nginx has no command for that, but it fetches anew what it finds no file for.
 
+import { machineNowMs } from '../../../../../shared/clock.ts';
 import { hash } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { someOf, textsOf } from '../../../../../shared/text.ts';
@@ -85,7 +86,7 @@ export const cdnPurgeNginxRunbook = defineRunbook({
       outside: true,
       estimate: async (context) => ({ text: text('seen', sumOf((await chosenOf(context, data)).chosen)), changes: [] }),
       async act(context) {
-        await context.record(BEGAN_MS, context.clock.now());
+        await context.record(BEGAN_MS, machineNowMs(context.clock));
         const { chosen } = await chosenOf(context, data);
         for (const [done, { file }] of chosen.entries()) {
           await context.untilContinued();
