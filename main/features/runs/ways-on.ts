@@ -41,9 +41,10 @@ export async function readWaysOn(session: AppSession, state: RunState, { texts }
   // A backup that could not clean up in its store has ended all the same.
   if (canCancel && (run.status === 'interrupted' || plan.effect !== 'read')) return { changes, next };
   const isWorthRepeating = changes.begun.length + changes.notDone.length > 0;
+  const isHeldUp = plan.effect === 'read' || (run.error?.code === 'blocked' && changes.begun.length === 0);
   // A new run of a change that may have happened in part could apply it twice.
   const mayHaveHappened = Object.values(steps).some(
-    ({ status }) => status === 'unknown' || (status === 'failed' && plan.effect !== 'read'),
+    ({ status }) => status === 'unknown' || (status === 'failed' && !isHeldUp),
   );
   if (!isWorthRepeating || mayHaveHappened) return { changes, next };
   const isHidden = session.app.runbookInfo(run.runbookId)?.origin === 'own';
@@ -55,7 +56,7 @@ export async function readWaysOn(session: AppSession, state: RunState, { texts }
   const planned = await session.app.call('runbooks.plan', again, options).catch(nullIfRefused);
   const command = runbookCommand('run', again.runbookId, again.parameters, run.profileId);
   if (planned?.blocked === false) next.push({ label: t('on.again'), command });
-  else if (plan.effect === 'read') next.push({ label: t('on.again.later'), command });
+  else if (isHeldUp) next.push({ label: t('on.again.later'), command });
   return { changes, next };
 }
 
