@@ -75,16 +75,17 @@ export async function queryOrNullOnTimeout<Result>(
 }
 
 /** The same, once the secondary has what the primary has now: from MongoDB 8 a write is acknowledged before any secondary shows it. */
-export function queryCaughtUpSecondary<Result>(
+export async function queryCaughtUpSecondary<Result>(
   context: RunbookContext,
   namespace: Namespace,
   look: (options: AggregateOptions) => Promise<Result>,
 ): Promise<Result | null> {
+  // A first reading may find the members at other addresses, which replaces the client. A session belongs to one client.
+  const readPreference = scanReadPreference(await mongoReading(context));
   const database = mongoDatabaseHandle(context, namespace);
   return queryOrNullOnTimeout(namespace, () =>
     database.client.withSession({ causalConsistency: true }, async (session) => {
       await database.command({ ping: 1 }, { session, readPreference: 'primaryPreferred' });
-      const readPreference = scanReadPreference(await mongoReading(context));
       return look({ ...COLLECTION_SCAN_OPTIONS, readPreference, session });
     }),
   );
