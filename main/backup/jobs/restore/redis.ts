@@ -11,6 +11,7 @@ import {
 import { eachKeyNotInBackup } from '../../redis/restore/newer-keys.ts';
 import { readFunctionLibraries, loadFunctionLibraries } from '../../redis/restore/functions.ts';
 import { restoreKeys, type UnrestoredKeys } from '../../redis/restore/restore-keys.ts';
+import { countRestoredSince, readRestoreCounters, type RestoreCounters } from '../../redis/restore/restore-counters.ts';
 import { evictedKeysByNode } from '../../redis/restore/room-for-keys.ts';
 import { readPersistenceModes, readTargetRdbFormat, saveRdbSnapshot } from '../../redis/restore/target.ts';
 import {
@@ -40,6 +41,7 @@ export const REDIS_FUNCTIONS_LEFT = journalKey<number>('redis-functions-left');
 const MAX_CHANGED_SHARE = 0.05;
 /** Keys evicted on each node before the first was restored. */
 const EVICTED = journalKey<Readonly<Record<string, number>>>('redis-evicted-before');
+const COUNTERS = journalKey<RestoreCounters>('redis-restores-before');
 const BEGUN_MS = journalKey<number>('redis-begun-ms');
 
 /** Where no key may exist: looks at all of them before the first is written. */
@@ -72,6 +74,7 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
       { where: 'Redis', command: `RESTORE <key> <ms> <payload>${conflict === 'replace' ? ' REPLACE' : ''} ABSTTL` },
     ],
     cancellable: true,
+    countsEveryTry: ({ recorded }) => recorded('redis-uncounted') !== true,
     estimate: async (context) =>
       estimateRedisRestoreChanges(await keyRestoreOptions(context, data, async ({ clock }) => clock.now()), data),
     async act(context) {
@@ -82,12 +85,19 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
       const policy = wasBegun && conflict === 'fail' ? 'skip' : conflict;
       const redis = context.redis!;
       if (context.recorded(EVICTED) === undefined) await context.record(EVICTED, await evictedKeysByNode(redis));
-      const { restored, skipped, expired, left } = await restoreKeys({
+      if (!wasBegun && conflict !== 'replace') await context.record(COUNTERS, await readRestoreCounters(redis));
+      let isRepeated = wasBegun;
+      const { expired, left, ...replied } = await restoreKeys({
         ...(await keyRestoreOptions(context, data)),
         form: await readTargetRdbFormat(redis),
         conflict: policy,
-        onAgain: () => context.note(text('redis.again')),
+        onAgain() {
+          isRepeated = true;
+          context.note(text('redis.again'));
+        },
       });
+      const own = isRepeated && replied.skipped > 0 ? await countOwnAmongSkipped(context, replied) : 0;
+      const [restored, skipped] = [replied.restored + own, replied.skipped - own];
       for (const [index, { why, ...values }] of left.entries())
         await context.missing(`redis-${why}-${index}`, text(`redis.left.${why}`, { ...values }));
       const chosen = await keyRestoreOptions(context, data);
@@ -121,10 +131,20 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
   });
 };
 
+async function countOwnAmongSkipped(
+  context: StepContext,
+  { restored, skipped }: Readonly<Record<'restored' | 'skipped', number>>,
+): Promise<number> {
+  const all = await countRestoredSince(context.redis!, context.recorded(COUNTERS));
+  await context.record('redis-uncounted', all === null);
+  return Math.min(skipped, Math.max(0, (all ?? 0) - restored));
+}
+
 export const compareRedisRestoreStep = (data: RestorePlanData): ActStep =>
   journalledAct('redis-compared', {
     id: 'redis-compare',
     title: text('act.redisCompare'),
+    countsEveryTry: () => true,
     commands: [
       { where: 'Redis', command: 'PEXPIRETIME <key>' },
       {

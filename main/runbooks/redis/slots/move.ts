@@ -29,6 +29,8 @@ export interface MoveSlotsOptions extends Omit<PairMigrationOptions, 'staying' |
   readonly leavesHalf?: boolean;
   /** Hears of the slots whose handover met a failover of their source, however the move ends. */
   onDoubtful?(slots: readonly number[]): Promise<void>;
+  /** A lane has failed, so keys may have moved that `onMoved` has not heard of. */
+  onRetry?(): void;
   /** Is called around the moves of large keys; `bytes`: of the largest one. */
   aroundLarge(bytes: number, work: () => Promise<void>): Promise<void>;
 }
@@ -96,6 +98,7 @@ async function moveAll(
     const failure = results.find((result) => result.status === 'rejected');
     const why: unknown = failure?.reason;
     if (isNonRetryableError(why)) throw why;
+    if (failure !== undefined) options.onRetry?.();
     // Counted from when it began: servers may move a slot for long, and what breaks then is tried again.
     if (beganMs - movedAtMs > SLOT_MOVE_STALL_TIMEOUT_MS) throw why ?? noWay(left[0]!.slot);
     if (failure !== undefined || pairs.length === 0) await clock.sleep(SLOT_MOVE_POLL_INTERVAL_MS, signal);

@@ -170,7 +170,8 @@ const moveAct = (data: SlotMovePlanData): ActStep =>
     // Between two groups of slots none is open.
     cancellable: true,
     goesOn: true,
-    leavesMeanwhile: 'open-slots',
+    leavesMeanwhile: data.movesLarge ? ['open-slots', 'raised-timeout'] : 'open-slots',
+    countsEveryTry: () => true,
     async observe(context) {
       const words = await readClusterSlotViews(redisOf(context), context.signal).catch(() => null);
       if (words === null || words.primaries.length === 0) return 'unknown';
@@ -188,6 +189,8 @@ async function move(context: StepContext, data: SlotMovePlanData) {
   const expected = await estimateMigrationSize(redis, wanted, context.signal).catch(() => planned);
   const progress = createSlotMoveProgress(expected, context);
   const replaced: Buffer[] = [];
+  let hasAllReplies = context.recorded('move-begun') !== true;
+  await context.record('move-begun', true);
   const staying = await moveSlotsWithDefinitions(context, wanted, {
     redis,
     clock: context.clock,
@@ -198,6 +201,7 @@ async function move(context: StepContext, data: SlotMovePlanData) {
     untilContinued: () => context.untilContinued(),
     onMoved: (keys, bytes) => progress.moved(keys, bytes),
     onReplaced: (key) => void replaced.push(key),
+    onRetry: () => void (hasAllReplies = false),
     onDoubtful: (slots) => reportDoubtfulSlots(context, slots),
     aroundLarge: (bytes, work) => withRaisedNodeTimeout(context, bytes, work),
   })
@@ -207,7 +211,8 @@ async function move(context: StepContext, data: SlotMovePlanData) {
     })
     .finally(() => reportOverwrittenKeys(context, replaced));
   await reportSkippedSlots(context, staying);
-  return progress.summary();
+  if (hasAllReplies) return progress.summary();
+  return text('act.movedCounted', { keys: (await countMovedKeys(context, data)).arrived });
 }
 
 /** Says where a move stands that a full receiver has stopped. */
@@ -266,6 +271,23 @@ const agreedVerify = (data: SlotMovePlanData): VerifyStep => ({
 });
 
 /** Counts the keys of the moved slots at both ends. Clients write and keys expire meanwhile, so only the former owners' count is exact. */
+async function countMovedKeys(context: StepContext, data: SlotMovePlanData) {
+  const redis = redisOf(context);
+  const words = await readClusterSlotViews(redis, context.signal);
+  const moved = new Set(leftOf(context, data).map(({ slot }) => slot));
+  const counts = await Promise.all(
+    data.moves.map(({ from, to, ranges }) => {
+      const slots = slotsInRanges(ranges).filter((slot) => moved.has(slot));
+      const receiver = currentShardPrimary(words, to.id, to.replicas)?.id ?? to.id;
+      const former = currentShardPrimary(words, from.id, from.replicas)?.id;
+      const keysAt = async (node: string) => sumOf((await countKeysInSlots(redis, node, slots)).values());
+      // An owner that gave away its last slot follows the receiver now.
+      return Promise.all([keysAt(receiver), former === undefined || former === receiver ? 0 : keysAt(former)]);
+    }),
+  );
+  return { arrived: sumOf(counts.map(([keys]) => keys)), left: sumOf(counts.map(([, keys]) => keys)) };
+}
+
 const countedVerify = (data: SlotMovePlanData): VerifyStep => ({
   kind: 'verify',
   id: 'counted',
@@ -273,20 +295,7 @@ const countedVerify = (data: SlotMovePlanData): VerifyStep => ({
   timeoutMs: 30_000,
   pollMs: 200,
   async read(context) {
-    const redis = redisOf(context);
-    const words = await readClusterSlotViews(redis, context.signal);
-    const moved = new Set(leftOf(context, data).map(({ slot }) => slot));
-    const counts = await Promise.all(
-      data.moves.map(({ from, to, ranges }) => {
-        const slots = slotsInRanges(ranges).filter((slot) => moved.has(slot));
-        const receiver = currentShardPrimary(words, to.id, to.replicas)?.id ?? to.id;
-        const former = currentShardPrimary(words, from.id, from.replicas)?.id;
-        const keysAt = async (node: string) => sumOf((await countKeysInSlots(redis, node, slots)).values());
-        // An owner that gave away its last slot follows the receiver now.
-        return Promise.all([keysAt(receiver), former === undefined || former === receiver ? 0 : keysAt(former)]);
-      }),
-    );
-    const [arrived, left] = [sumOf(counts.map(([keys]) => keys)), sumOf(counts.map(([, keys]) => keys))];
+    const { arrived, left } = await countMovedKeys(context, data);
     const planned = sumOf(data.moves.map(({ keys }) => keys));
     return { ok: left === 0, text: text('counted.is', { arrived, left, planned }) };
   },
