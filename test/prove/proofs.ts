@@ -192,6 +192,7 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     small: {
       group: 'recovery-4',
       count: 1,
+      seed: 1,
       only: 'restore in place/drop 2 min|redis restore/(clock ahead|drop and reset)',
     },
     load: () => import('./desk/desk.ts'),

@@ -38,7 +38,7 @@ async function play({ row, servers, site, laptop }: Stage, fault: Fault, at: num
     await rm(laptop.store, { recursive: true, force: true });
     await mkdir(laptop.store, { recursive: true });
     await site.settle();
-    const { words, assertDone, assertUndone } = await row.prepare(site, laptop, servers);
+    const { words, counts, assertDone, assertUndone } = await row.prepare(site, laptop, servers);
     const primary = await site.primary();
     const stopApplication = startApplication(site);
     lifetime.add(async () => void (await stopApplication()));
@@ -47,6 +47,7 @@ async function play({ row, servers, site, laptop }: Stage, fault: Fault, at: num
     let striking: Promise<void> | undefined;
     laptop.points.on('point', (name: string) => {
       if (points.push(name) - 1 === at) striking = fault.strike?.({ laptop, job, primary });
+      striking?.catch(() => undefined); // it is awaited when the run has ended
     });
     // A failover is refused for some seconds after the one before it.
     const isBegun = async () => (await (job = laptop.start('run', ...words, '--yes')).ended) !== 3 || points.length > 0;
@@ -56,26 +57,25 @@ async function play({ row, servers, site, laptop }: Stage, fault: Fault, at: num
     await site.settle();
     const isHalfDone = /^interrupted: /m.test(job.said) && words[0] !== 'backup.take' && !site.isSecure;
     const problem = isHalfDone ? /has left its change half done/ : fault.onBoard;
-    if (problem) {
-      const board = laptop.start('fleet');
-      await board.ended;
-      assert.match(board.said, problem);
-    }
+    if (problem) assert.match((await whenServersAnswer(async () => laptop.start('fleet'))).said, problem);
     let [said, way] = [job.said, 'by itself'];
     if (!(await hasFinished(job, fault))) {
       assert.ok(fault.mayStop || row.mayStopWith?.test(said), `it did not finish by itself:\n${said}`);
       const printed = [...said.slice(said.lastIndexOf('\nHow to go on')).matchAll(/marsad runs? .*/g)].map(
         ([line]) => line,
       );
-      const line = (wantsUndo && assertUndone && printed.find((each) => each.includes(' undo '))) || printed[0];
+      const undo = assertUndone && printed.find((each) => each.includes(' undo '));
+      const line = (wantsUndo && undo) || printed.find((each) => !each.includes(' undo ')) || undo;
       assert.ok(line, `it printed no command:\n${said}`);
-      const next = await laptop.paste(line);
+      const next = await whenServersAnswer(() => laptop.paste(line));
       const isFinished = await hasFinished(next, fault);
       said += `\n$ ${line}\n${next.said}`;
       assert.ok(isFinished, `the printed command failed:\n${said}`);
       way = /^marsad runs (\w+)/.exec(line)?.[1] ?? 'new run';
     }
     if (striking && fault.waitsFor) assert.match(said, fault.waitsFor);
+    if (counts && way !== 'undo' && way !== 'new run' && (await job.ended) !== 5)
+      assert.ok(counts.test(said), `it did not report ${counts}:\n${said}`);
     const { gapMs, acknowledged } = await stopApplication();
     await (way === 'undo' ? assertUndone! : assertDone)().catch((error: Error) =>
       assert.fail(`${error.message}\n${said}`),
@@ -92,6 +92,15 @@ async function play({ row, servers, site, laptop }: Stage, fault: Fault, at: num
   } finally {
     laptop.points.removeAllListeners();
     await lifetime.dispose();
+  }
+}
+
+/** On a busy machine the servers can miss a command's first reading. It then says so, and changes nothing. */
+async function whenServersAnswer(start: () => Promise<Job>): Promise<Job> {
+  for (const untilMs = Date.now() + 240_000; ;) {
+    const job = await start();
+    await job.ended;
+    if (!/servers could not be read|critical +\w+ cannot be read/.test(job.said) || Date.now() > untilMs) return job;
   }
 }
 

@@ -1,7 +1,8 @@
 // The columns of the table: what happens to the laptop, its link, its store or a primary while a run is under way.
 
-import { rename, rm, writeFile } from 'node:fs/promises';
-import { renameSync, writeFileSync } from 'node:fs';
+import assert from 'node:assert/strict';
+import { readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdirSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Lifetime } from '../../../shared/lifetime.ts';
@@ -101,10 +102,12 @@ export const FAULTS: Readonly<Record<string, Fault>> = {
     async strike({ laptop, job }) {
       const disk = dirname(laptop.store);
       renameSync(disk, `${disk}-away`);
-      writeFileSync(disk, ''); // nobody can create a folder where a disk was mounted
+      mkdirSync(disk); // the mount point stays
       await untilEnd(job, 30_000);
-      await rm(disk);
+      const strays = (await readdir(disk, { recursive: true, withFileTypes: true })).filter((each) => each.isFile());
+      await rm(disk, { recursive: true });
       await rename(`${disk}-away`, disk);
+      assert.deepEqual(strays, [], 'files were written under the mount point');
     },
     mayStop: true,
     isOfStore: true,

@@ -1,6 +1,8 @@
 // The rows of the table. Each prepares its servers, names its command, and reads the result with the plain driver.
 
 import assert from 'node:assert/strict';
+import { cpSync, existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Db } from 'mongodb';
 import { serviceOf, standInsFor } from '../../fixtures/processes/service-managers.ts';
@@ -10,6 +12,8 @@ import { ask, clusterSite, COLLECTIONS, mongoSite, sentinelSite, type Site } fro
 
 export interface Prepared {
   readonly words: readonly string[];
+  /** The true count. A run that reaches its end has to report it, however often it was taken up. */
+  readonly counts?: RegExp;
   assertDone(): Promise<void>;
   /** Absent: the printed undo takes nothing back, so the proof always goes on. */
   assertUndone?(): Promise<void>;
@@ -82,6 +86,14 @@ const run = (laptop: Laptop, ...words: string[]) => laptop.must('run', ...words,
 const RESTORE_SHOP = ['backup.restore', 'set=newest', 'databases=shop'];
 const RESTORE_KEYS = ['backup.restore', 'set=newest', 'redisKeys=shop:*'];
 
+/** The shop is the same in every cell, so only a laptop with a wrong clock takes a backup of its own. */
+async function backUpShop(laptop: Laptop): Promise<void> {
+  const kept = join(laptop.folder, 'first-backup');
+  if (existsSync(kept) && !laptop.environment['LD_PRELOAD']) return cpSync(kept, laptop.store, { recursive: true });
+  await run(laptop, 'backup.take', 'verify=false');
+  if (!existsSync(kept)) cpSync(laptop.store, kept, { recursive: true });
+}
+
 async function failover(site: Site, words: readonly string[]): Promise<Prepared> {
   const before = await site.primary();
   return { words, assertDone: async () => assert.notEqual((await site.primary()).port, before.port) };
@@ -140,18 +152,20 @@ export const ROWS: Readonly<Record<string, Row>> = {
     STORE,
   ),
   'restore side by side': onMongo(async (site, laptop) => {
-    await run(laptop, 'backup.take', 'verify=false');
+    await backUpShop(laptop);
     return {
       words: RESTORE_SHOP,
+      counts: /6,000 documents in 3/,
       assertDone: () => assertBeside(site),
       assertUndone: async () => assert.deepEqual(await shopDatabases(site.client), ['shop']),
     };
   }, STORE),
   'restore in place': onMongo(async (site, laptop) => {
-    await run(laptop, 'backup.take', 'verify=false');
+    await backUpShop(laptop);
     await spoilPrices(site);
     return {
       words: [...RESTORE_SHOP, 'mode=in-place'],
+      counts: /6,000 documents in 3/,
       assertDone: () => assertShop(site.shop),
       assertUndone: () => assertShop(site.shop, { price: 0 }),
     };
@@ -159,7 +173,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
   'redis restore': onCluster(async (site, laptop) => {
     await run(laptop, 'backup.take', 'verify=false');
     await deleteKeys(site);
-    return { words: RESTORE_KEYS, assertDone: () => assertKeys(site) };
+    return { words: RESTORE_KEYS, counts: /600 keys restored, 0 already/, assertDone: () => assertKeys(site) };
   }, STORE),
   reindex: onMongo(async ({ shop }) => ({
     words: ['mongo.reindex', 'namespace=shop.orders', 'acceptShortOplog=true'],
@@ -170,8 +184,14 @@ export const ROWS: Readonly<Record<string, Row>> = {
     const from = await site.primary();
     const slot = Number(await ask(from, 'CLUSTER', 'KEYSLOT', 'app'));
     const [to] = /^\w+(?= \S+ master )/m.exec(await ask(from, 'CLUSTER', 'NODES'))!;
+    await site.request(0);
+    let keys = 0;
+    for (const offset of range(101))
+      keys += Number(await ask(from, 'CLUSTER', 'COUNTKEYSINSLOT', String(slot - 50 + offset)));
     return {
       words: ['redis.move-slots', `slots=${slot - 50}-${slot + 50}`, `to=${to}`],
+      // A step that is found done tells no count.
+      counts: new RegExp(` ${keys} keys moved|^(?![^]*keys? moved)`),
       async assertDone() {
         assert.equal(await ask(await site.primary(), 'CLUSTER', 'MYID'), to);
         for (const node of site.nodes) assert.doesNotMatch(await ask(node, 'CLUSTER', 'NODES'), /->-|-<-/);
@@ -192,6 +212,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
     await run(laptop, 'backup.oplog-slice');
     return {
       words: ['backup.revert', `from=${from}`, `to=${to}`, 'collections=shop.*'],
+      counts: /Reverted: 6,000 /,
       assertDone: () => assertShop(site.shop),
     };
   }, STORE),
@@ -201,6 +222,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
     await shop.collection('events').insertMany(events as never[]);
     return {
       words: ['mongo.archive', 'namespace=shop.events', 'date=at', 'olderThan=1 h'],
+      counts: /1,500 documents moved/,
       async assertDone() {
         const read = (name: string) => shop.collection(name).find().sort({ _id: 1 }).toArray();
         const [archived, kept] = [await read('events_archive'), await read('events')];
