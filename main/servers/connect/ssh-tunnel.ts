@@ -26,7 +26,7 @@ import {
 } from './ssh-errors.ts';
 import { quoteShellCommand } from '../../../shared/writers/shell-words.ts';
 import type { Argv, ProgramHost, StartedProgram } from './programs.ts';
-import { resetOnClose } from './reset-socket.ts';
+import { resetOnClose } from '../../kit/platform/reset-socket.ts';
 import type { Tunnel } from './tunnel.ts';
 import { appError } from '../../kit/app-error.ts';
 import { currentOs } from '../../kit/platform/system.ts';

@@ -2,7 +2,7 @@
 
 import type { Duplex } from 'node:stream';
 import type { AppError } from '../../../shared/errors.ts';
-import { resetOnClose } from './reset-socket.ts';
+import { resetOnClose } from '../../kit/platform/reset-socket.ts';
 
 export interface Tunnel {
   /** Opens the way itself, without going anywhere. Rejects with an AppError. */

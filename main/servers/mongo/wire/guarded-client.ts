@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { MongoServerError, type Document, type MongoClient, type MongoClientOptions } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
 import { commandNotSentError } from '../../connect/server-error.ts';
-import { resetOnClose } from '../../connect/reset-socket.ts';
+import { resetOnClose } from '../../../kit/platform/reset-socket.ts';
 import { mongoCommandName, isReadOnlyCommand } from '../guard.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { MongoBulkConnection, type MongoDriverNamespace } from './bulk-connection.ts';

@@ -9,7 +9,7 @@ import { RespErrorReply, RespReplyReader, encodeRespCommand } from './resp.ts';
 import { isRedisError, selectDatabaseError, timeoutError, toRedisError } from '../errors.ts';
 import type { WriteGuard } from './node-connection.ts';
 import { resolveCurrentLogin } from '../../connect/sign-in/credentials.ts';
-import { resetOnClose } from '../../connect/reset-socket.ts';
+import { resetOnClose } from '../../../kit/platform/reset-socket.ts';
 import { authCommandArgs, reauthenticateOnRenewal } from './auth.ts';
 import { openSocket } from './open-socket.ts';
 import { startsWithExistsCommand, OWN_TRAFFIC_MARKER_COMMAND, createOwnTrafficMarker } from './work-mark.ts';

@@ -6,7 +6,7 @@ import { socketConnectOptions } from '../../../../shared/address.ts';
 import { tlsOptionsFor, type TlsMaterial } from '../../connect/tls-files.ts';
 import { resolveCurrentLogin, type LoginSource } from '../../connect/sign-in/credentials.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { resetOnClose } from '../../connect/reset-socket.ts';
+import { resetOnClose } from '../../../kit/platform/reset-socket.ts';
 import type { Tunnel } from '../../connect/tunnel.ts';
 import { isRedisError, selectDatabaseError, toRedisError } from '../errors.ts';
 import { authCommandArgs, reauthenticateOnRenewal } from './auth.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { followClocksMs } from './server-clock.ts';
+import { followClocksMs } from '../connect/server-clock.ts';
 
 const read = (clockAheadMs: number, tookMs = 10) => ({ clockAheadMs, tookMs });
 
