@@ -50,7 +50,7 @@ export async function planRevertParts(
   );
   const windowLedgers = await ledgersOfWindow(context, asked, possible).catch((error: unknown) => {
     // They read beyond the window, and damage there must not prevent its revert.
-    if (asked.keep || asked.take || context.signal.aborted) throw error;
+    if (asked.keep || asked.take || asked.around || context.signal.aborted) throw error;
     return [];
   });
   return { ledgers, windowLedgers, parts };

@@ -44,7 +44,7 @@ async function marksAfter(accident: () => Promise<unknown>): Promise<TimelineMar
 }
 
 const SIZES = { users: 40, orders: 3000, settings: 1, prices: 300, stock: 150, reports: 250, batches: 900, slow: 3000 };
-for (const [name, length] of Object.entries(SIZES)) await fill(name, length);
+for (const [name, length] of Object.entries({ ...SIZES, rates: 60 })) await fill(name, length);
 await client.db('shop').createCollection('log', { capped: true, size: 4096 });
 await must('connections', 'add', 'shop', set.uri, '--environment', 'staging', '--backups', join(folder, 'store'));
 await must('run', 'backup.take', 'verify=false');
@@ -156,4 +156,22 @@ test('a typed window keeps the groups that are named, and leaves out a collectio
     [(await named('users').findOne({ _id: 1 }))!.n, await named('orders').countDocuments()],
     [5, SIZES.orders],
   );
+});
+
+test('a typed window names the like writes outside it, and with around it ends with 7 until they are reverted', async () => {
+  const spoil = ($lt: number) => named('rates').updateMany({ _id: { $lt } }, { $set: { n: 0 } });
+  const now = () => delay(20).then(() => delay(20, new Date().toISOString()));
+  const revert = ['run', 'backup.revert', 'collections=shop.rates', '--yes'];
+  await marksAfter(async () => {
+    await spoil(30);
+    revert.push(`from=${await now()}`);
+    await spoil(60);
+    revert.push(`to=${await now()}`);
+    await delay(1000);
+  });
+  assert.match(await must(...revert), /does not take back: shop\.rates \(30,/);
+  const { code, stdout } = await marsad([...revert, 'around=5m']);
+  assert.deepEqual([code, await named('rates').countDocuments({ n: 0 })], [7, 30]);
+  await must(...shellWords(/too, run: marsad (run .*)$/m.exec(stdout)![1]!), '--yes');
+  assert.deepEqual(await named('rates').distinct('n'), [1]);
 });

@@ -15,7 +15,6 @@ import {
   hullOf,
   PAUSE_MS,
   revisitsOf,
-  splitAtPauses,
   STALL_MS,
   widened,
   type Burst,
@@ -191,27 +190,17 @@ function constantsOf(log: CountedLog, cells: readonly Cell[]): ReadonlyMap<strin
   return new Map([...(first ?? [])].filter(([field, value]) => rest.every((each) => each.get(field) === value)));
 }
 
-/** The batches of one script agree in a value. This counts the writes of the batches that share none with the largest. */
+/** If most of these writes set one value, this counts the writes of the cells that lack it. */
 export function strangersOf(log: CountedLog, cells: readonly Cell[]): number {
-  const countIn = (batches: Cell[][]): number => {
-    const [largest = [], ...others] = batches.sort((a, b) => countOf(b) - countOf(a));
-    const constants = others.length > 0 ? [...constantsOf(log, largest)] : [];
-    const isStranger = (batch: readonly Cell[]): boolean => {
-      const own = constantsOf(log, batch);
-      return constants.every(([field, value]) => own.get(field) !== value);
-    };
-    return constants.length > 0 ? countOf(others.filter(isStranger).flat()) : 0;
+  const counts = new Map<string, number>();
+  for (const cell of cells)
+    for (const pair of constantsOf(log, [cell])) counts.set(`${pair}`, (counts.get(`${pair}`) ?? 0) + cell.count);
+  const [common, count = 0] = [...counts].sort(([, a], [, b]) => b - a)[0] ?? [];
+  const lacksIt = (cell: Cell): boolean => {
+    const pairs = samplesOf(log, [cell]).flatMap((sample) => [...sample].map(String));
+    return pairs.length > 0 && !pairs.includes(common!);
   };
-  // One command may follow another without a pause. Then only the values show where, provided that most writes have the same.
-  const byValues = splitAtPauses(cells, PAUSE_MS, (last, next) => {
-    const [earlier, later] = [samplesOf(log, [last]), samplesOf(log, [next])];
-    const pairs = new Set(earlier.flatMap((sample) => [...sample].map(String)));
-    return (
-      pairs.size > 0 && later.length > 0 && !later.some((sample) => [...sample].some((pair) => pairs.has(String(pair))))
-    );
-  });
-  const hasMost = byValues.some((batch) => 2 * countOf(batch) > countOf(cells));
-  return Math.max(countIn(splitAtPauses(cells, PAUSE_MS)), hasMost ? countIn(byValues) : 0);
+  return 2 * count >= countOf(cells) ? countOf(cells.filter(lacksIt)) : 0;
 }
 
 const isBelow = (field: string, parent: string): boolean => field === parent || field.startsWith(`${parent}.`);

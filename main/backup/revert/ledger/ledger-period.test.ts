@@ -15,6 +15,7 @@ import {
   SHOP,
   traffic,
   WHOLE,
+  type Write,
 } from '../../../../test/fixtures/backup/ledger-writes.ts';
 import { wholeGroupsOf } from '../earlier-reverts.ts';
 
@@ -113,4 +114,23 @@ test('deletes that a window has taken back are listed as reverted, after the gro
   );
   const leftOut = { ...groups[0]!, shapeId: 'other keys', verdict: 'kept' as const };
   assert.deepEqual(wholeGroupsOf({ groups: [...groups, leftOut] }), []);
+});
+
+test('traffic that spans a short log is usual, and deletes that begin with the event are not', () => {
+  const unsureOf = (others: readonly Write[]) =>
+    judge([...bulk(PRICE, 3000, 600), ...others], 'updates', [600, 900]).unsure;
+  const carts = traffic(deletes('carts'), 20);
+  assert.deepEqual(unsureOf([...SHOP, ...carts]), []);
+  assert.equal(unsureOf(carts.filter(({ atMs }) => atMs > 600)).length, 1);
+  assert.equal(unsureOf(carts.filter(({ atMs }) => atMs < 8000)).length, 1);
+  assert.equal(unsureOf([...carts, ...bulk(deletes('carts'), 500, 40_000)]).length, 1);
+});
+
+test('like writes and deletes outside a typed window are unsure', () => {
+  const writes = [...SHOP, ...batchesAt(-20, 0), ...bulk(deletes('users'), 80, AT_MS + 20_000)];
+  const { groups } = judgeWindow(writes, { fromMs: AT_MS, toMs: AT_MS + 1000 });
+  assert.deepEqual(
+    groups.flatMap(({ verdict, container, count }) => (verdict === 'unsure' ? `${container}: ${count}` : [])),
+    ['products: 1000', 'users: 80'],
+  );
 });

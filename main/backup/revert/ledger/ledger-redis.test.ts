@@ -103,17 +103,17 @@ test('one command that can remove data is unsure beside an event', () => {
   assert.deepEqual(unsureOf('RPUSH'), []);
 });
 
-test('what was written just before a purge is unsure, unless the purge deleted it', () => {
+test('what was written just before a purge is kept, and listed as unusual', () => {
   const set = ofRedis('user:*', 'SET', 'single');
-  const unsureOf = (purge: Write[], shape: WriteShape, firstId: number, others: Write[] = []) =>
-    judge([...others, ...purge, ...bulk(shape, 500, AT_MS - 200, (id) => ({ id: firstId + id }))], 'deletes', WHOLE)
-      .unsure;
-  for (const [purge, shape] of [
+  for (const [others, shape] of [
     [PURGE, set],
+    [[...PURGE, ...traffic(set, 5)], set],
     [bulk(deletes('users'), 3000), shapeOf('users', 'insert', 'session')],
-  ] as const)
-    assert.deepEqual([unsureOf(purge, shape, 3000).length, unsureOf(purge, shape, 0).length], [1, 0]);
-  assert.equal(unsureOf(PURGE, set, 3000, traffic(set, 5)).length, 1, 'the application sets such keys too');
+  ] as const) {
+    const writes = [...others, ...bulk(shape, 500, AT_MS - 200, (id) => ({ id: 3000 + id }))];
+    const { verdict, reason, count } = judge(writes, 'deletes', WHOLE).ledger.groups[1]!;
+    assert.deepEqual([verdict, reason, count >= 500], ['kept', 'outside', true]);
+  }
 });
 
 test('FLUSHDB explains no writes to another database', () => {

@@ -139,17 +139,13 @@ test('writes beyond the room for shapes are counted together, and are unsure', (
   );
 });
 
-test('the next statement of a script is unsure, whatever its session has written before', () => {
-  const plans = shapeOf('plans', 'update', 'session', 'price');
-  const lock = [-3000, 3500].map((ms) => ({ shape: shapeOf('lock', 'insert', 'session'), id: ms, atMs: AT_MS + ms }));
-  const unsureOf = (others: readonly Write[], count: number, session: string) =>
-    judge([...others, ...bulk(PRICE, 3000), ...bulk(plans, count, AT_MS + 400, () => ({ session }))], 'updates', WHOLE)
-      .unsure;
-  const migration = lock.map((write) => ({ ...write, session: 'script' }));
-  assert.deepEqual(unsureOf([...SHOP, ...migration], 2, 'script'), ['plans price: 2']);
-  assert.deepEqual(unsureOf([], 2, 'script'), ['plans price: 2'], 'the application only reads');
-  assert.deepEqual(unsureOf(SHOP, 50, 'pool'), ['plans price: 50']);
-  assert.deepEqual(unsureOf(SHOP, 2, 'pool'), [], 'later writes of the application');
+test('single updates beside an event are listed as unusual if they are few, and are unsure if they are many', () => {
+  const reasonOf = (count: number) => {
+    const plans = bulk(shapeOf('plans', 'update', 'session', 'price'), count, AT_MS + 400, () => ({ session: 'pool' }));
+    const { verdict, reason } = judge([...SHOP, ...bulk(PRICE, 3000), ...plans], 'updates', WHOLE).ledger.groups[1]!;
+    return `${verdict} ${reason}`;
+  };
+  assert.deepEqual([2, 50].map(reasonOf), ['kept outside', 'unsure unusual']);
 });
 
 test("what the event's session wrote amid like writes of the application is unsure, and is taken back alone", () => {

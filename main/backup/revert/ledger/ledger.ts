@@ -9,11 +9,12 @@ import {
 import type { TimePeriod } from '../../../../shared/model/redis-coverage.ts';
 import type { RevertLedger, WriteGroup, WriteShape } from '../../../../shared/model/revert.ts';
 import { EVENT_MERGE_WINDOW_MS } from '../../../../shared/timeline/activity.ts';
-import { revertThatTookBack, revertThatWrote } from '../earlier-reverts.ts';
+import { revertThatTookBack } from '../earlier-reverts.ts';
 import type { GroupRule } from '../selection.ts';
 import type { RevertSummary } from '../undo-log.ts';
-import { hasValuesOf, strangersOf, type CountedLog, type LoggedEvent } from './events.ts';
-import { isRefill, isRemoval, mayBelong, singleKeysOfScan, suggestSelection, type Suggestion } from './suggestion.ts';
+import { strangersOf, type CountedLog, type LoggedEvent } from './events.ts';
+import { isRemoval, judgeRest } from './doubts.ts';
+import { suggestSelection, type Suggestion } from './suggestion.ts';
 import { isWithin, OTHER_WRITES, shapeIdOf, type Cell, type Series } from './tally.ts';
 import * as traffic from './traffic.ts';
 import { alsoIn, burstOf, cellsIn, countOf, hullOf, widened, withoutPart, type Burst, type Part } from './traffic.ts';
@@ -44,14 +45,7 @@ interface Row extends Suggestion, Pick<WriteGroup, 'id' | 'verdict' | 'reason'> 
 
 const canTake = (shape: WriteShape): boolean => shape !== OTHER_WRITES && (shape.kind !== 'drop' || isRemoval(shape));
 
-/** The same writes, whoever sent them. */
-const isAlike = (a: WriteShape, b: WriteShape): boolean =>
-  a.container === b.container &&
-  a.kind === b.kind &&
-  a.operation === b.operation &&
-  a.fields.join() === b.fields.join();
-
-/** Without events, the user has typed the window, and nothing outside it is unsure. */
+/** Without events, the user has typed the window. */
 export function ledgerOf(log: CountedLog, events: readonly LoggedEvent[], choice: LedgerChoice): JudgedLedger {
   const period = hullOf([...log.covered, ...events, ...(choice.window ? [choice.window] : [])]);
   const rows = log.series.flatMap((series) => rowsOf(log, events, choice, series));
@@ -122,7 +116,7 @@ function rowsOf(log: CountedLog, events: readonly LoggedEvent[], choice: LedgerC
   const isOfEvent = !suggested.isUnsure;
   const reverted = rest.filter((cell) => revertThatTookBack(reverts, cell, series.id));
   if (window) {
-    const cells = withoutPart(cellsIn(series, window), { cells: own });
+    const cells = withoutPart(cellsIn(series, window), { cells: events.length > 0 ? own : [] });
     const has = (some: readonly Cell[]): boolean =>
       withoutPart(cellsIn({ cells: some }, window), { cells: reverted }).length > 0;
     const isUnsure = has([...doubted, ...suggested.cells]);
@@ -150,8 +144,7 @@ function rowsOf(log: CountedLog, events: readonly LoggedEvent[], choice: LedgerC
     const isTaken = isChosen(id, isUnsure);
     const isMoreOfTaken =
       reason === 'outside' &&
-      events.length > 0 &&
-      series.shape.kind === 'update' &&
+      (events.length === 0 || series.shape.kind === 'update') &&
       rows[0]?.verdict === 'taken' &&
       countOf(alsoIn(rest, cells)) >= traffic.LEAST_OF_SCRIPT;
     // Nobody means ten minutes of the application's writes.
@@ -168,65 +161,6 @@ function rowsOf(log: CountedLog, events: readonly LoggedEvent[], choice: LedgerC
   add({ cells: reverted }, idOf('reverted'), 'kept', 'reverted');
   add({ cells: rest }, idOf('rest'), 'kept', 'usual');
   return rows;
-}
-
-/** Exit code 0 rests on this count: no deletes, and no writes like those of an event, are far above their usual count. */
-function judgeRest(
-  log: CountedLog,
-  events: readonly LoggedEvent[],
-  { window, reverts = [] }: LedgerChoice,
-  series: Series,
-  suggested: Suggestion,
-) {
-  const { shape } = series;
-  const [rest, period] = [withoutPart(series.cells, suggested), hullOf(log.covered)];
-  const bursts = events.flatMap((event) => event.bursts);
-  const ofEvent = bursts.find((burst) => burst.series === series);
-  const sameValues = ofEvent ? rest.filter(hasValuesOf(log, ofEvent)) : [];
-  const others = withoutPart(rest, { cells: sameValues });
-  const found = traffic.unusualStretches(
-    others,
-    events.length > 0 ? hullOf(events) : window!,
-    period,
-    ofEvent !== undefined,
-  );
-  const unusual = found.flatMap(({ cells }) => cells);
-  const usual = withoutPart(others, { cells: unusual });
-  const usualPerMs = countOf(usual) / Math.max(1000, period.toMs - (usual[0]?.fromMs ?? 0));
-  const isCounted =
-    isRemoval(shape) || shape === OTHER_WRITES || bursts.some((burst) => isAlike(burst.series.shape, shape));
-  const firstRevertMs = hullOf(reverts.filter((revert) => isWithin(revert, period))).fromMs;
-  const own = reverts.flatMap((revert) => {
-    const during = widened(revert, traffic.PAUSE_MS);
-    const cells = events.length > 0 ? cellsIn({ cells: unusual }, during) : [];
-    // The mistake may have gone on during a revert. Then there are more writes than the revert has counted.
-    const isRival = (other: Series): boolean =>
-      isCounted &&
-      other !== series &&
-      other.shape.container === shape.container &&
-      other.cells[0]!.fromMs >= firstRevertMs - traffic.PAUSE_MS;
-    const rivals = cells.length > 0 ? log.series.filter(isRival).flatMap((other) => cellsIn(other, revert)) : [];
-    const count = countOf(cells) + countOf(rivals) - 2 * usualPerMs * (revert.toMs - revert.fromMs);
-    return revertThatWrote([revert], revert, [shape.container], count) ? cells : [];
-  });
-  const stretches = found
-    .map(({ cells }) => withoutPart(cells, { cells: own }))
-    .filter(({ length }) => length > 0)
-    .map(burstOf);
-  const refills = stretches.filter((each) => !ofEvent && events.some((event) => isRefill(event, each)));
-  const open = stretches.filter((each) => !refills.includes(each));
-  const isMany =
-    shape.kind === 'drop'
-      ? !log.createdMs?.has(shape.container)
-      : countOf(open.flatMap(({ cells }) => cells)) >= traffic.LEAST_OF_SCRIPT;
-  const isDoubted = (each: Burst): boolean =>
-    events.some((event) => (isCounted && isMany) || mayBelong(log, event, each));
-  const doubted = [
-    ...sameValues,
-    ...open.filter(isDoubted).flatMap(({ cells }) => cells),
-    ...events.flatMap((event) => singleKeysOfScan(log, event, series)),
-  ];
-  return { doubted, refill: refills.flatMap(({ cells }) => cells), unusual, own, usualPerMs };
 }
 
 const VERDICTS = ['taken', 'unsure', 'kept'];

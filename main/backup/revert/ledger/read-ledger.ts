@@ -112,7 +112,8 @@ export async function readWindowLedger(
   request: LedgerRequest,
 ): Promise<MarkLedger> {
   const { fromMs, toMs } = window.database === 'mongo' ? window.period : window;
-  const choice = { ...request, window: { fromMs, toMs } };
+  const reverts = await readRevertSummaries(context.backups, context.profile.id, window.database);
+  const choice = { ...request, reverts, window: { fromMs, toMs } };
   return {
     database: window.database,
     ...ledgerOf(await countOnce(context, window, choice, [choice.window]), [], choice),

@@ -43,8 +43,6 @@ interface CellDetail {
   readonly first: ClusterTime | undefined;
   last: ClusterTime | undefined;
   readonly example: Buffer;
-  /** It has the last write to a document or key that no delete has reached since. Updates of documents are not followed. */
-  hasSurvivor?: true;
   /** How often each of its first values was set. */
   values?: Map<number, number>;
   /** The bodies of some of its writes. */
@@ -67,9 +65,6 @@ export interface Series {
 
 /** The shape of the writes for which the tally had no more room. No rule can select them. */
 export const OTHER_WRITES: WriteShape = { container: '*', kind: 'update', operation: '*', fields: [], origin: 'mixed' };
-
-/** A session that writes in so many seconds besides an event is the application's. A migration that takes and releases a lock has fewer. */
-export const SESSION_SECONDS = 3;
 
 const FINEST_CELL_MS = 10;
 const MOST_CELLS_OF_SERIES = 20_000;
@@ -108,7 +103,7 @@ class LastWrites {
 }
 
 export class WriteTally {
-  /** The times of each session's first and last writes, a second or more apart. It is null if there were too many to tell. */
+  /** The times of each session's first and last write. It is null if there were too many to tell. */
   sessions: Map<string, number[]> | null = new Map();
   readonly #near: readonly TimePeriod[];
   readonly #cellMs: number;
@@ -117,7 +112,6 @@ export class WriteTally {
   /** The writes far from every mark must leave room for the shapes of the accident. */
   readonly #shapes = { near: 0, far: 0 };
   readonly #updated = new LastWrites();
-  readonly #existing = new LastWrites();
   #unit: { readonly id: string; readonly cells: Map<Cell, number> } | null = null;
 
   /** `near` are the periods of the marks, where cells are finer and documents and keys are followed. No cell crosses an edge of `window`. */
@@ -148,14 +142,11 @@ export class WriteTally {
     if (value !== undefined && ((detail.values ??= new Map()).has(value) || detail.values.size < VALUES_OF_CELL))
       increase(detail.values, value, 1);
     if (unit !== null) increase((this.#unit ??= { id: unit, cells: new Map() }).cells, cell, 1);
-    const { kind, operation } = cell.series.shape;
-    if (kind === 'update') this.#noteUpdate(cell, write);
-    if (kind !== 'update' || operation !== '') this.#noteExistence(cell, write);
+    if (cell.series.shape.kind === 'update') this.#noteUpdate(cell, write);
   }
 
   end(): readonly Series[] {
     this.#endUnit();
-    for (const { detail } of this.#existing.cells.values()) detail.hasSurvivor = true;
     for (const { cells } of this.#series.values()) cells.sort((a, b) => a.fromMs - b.fromMs);
     return [...this.#series.values()];
   }
@@ -188,10 +179,8 @@ export class WriteTally {
   }
 
   #noteSession(session: string, atMs: number): void {
-    const times = this.sessions?.get(session);
-    if (times === undefined) {
-      if ((this.sessions?.set(session, [atMs]).size ?? 0) > MOST_SESSIONS) this.sessions = null;
-    } else if (atMs - times.at(-1)! >= 1000 && times.push(atMs) > 2 * SESSION_SECONDS) times.splice(SESSION_SECONDS, 1);
+    const firstMs = this.sessions?.get(session)?.[0] ?? atMs;
+    if (this.sessions && this.sessions.set(session, [firstMs, atMs]).size > MOST_SESSIONS) this.sessions = null;
   }
 
   #noteUpdate(cell: Cell, { shape, subject, members }: LoggedWrite): void {
@@ -206,12 +195,6 @@ export class WriteTally {
       });
     }
     this.#updated.note(name, cell);
-  }
-
-  #noteExistence(cell: Cell, { shape, subject }: LoggedWrite): void {
-    const name = `${shape.container}\0${subject().toString('latin1')}`;
-    if (shape.kind === 'delete') this.#existing.cells.delete(name);
-    else this.#existing.note(name, cell);
   }
 
   #endUnit(): void {

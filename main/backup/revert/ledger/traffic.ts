@@ -10,7 +10,7 @@ export const PAUSE_MS = 250;
 /** A statement may search for this long before it writes, and a script may rest as long between its batches. */
 export const STALL_MS = 15_000;
 /** A rate means little over a shorter time. */
-const SHORTEST_BASELINE_MS = 3000;
+export const SHORTEST_BASELINE_MS = 3000;
 /** An application sends a few writes that are not usual at any time. So many documents, keys or members at once look like a script. */
 export const LEAST_OF_SCRIPT = 10;
 /** So many times the usual rate is far above it. */
@@ -150,15 +150,23 @@ export function unusualStretches(
 ): readonly Burst[] {
   const earlier = cells.filter(({ fromMs }) => fromMs < event.fromMs);
   const sides = [earlier, cells.slice(earlier.length)];
-  for (const baseline of [earlier, splitAtPauses(earlier, EVENT_MERGE_WINDOW_MS).at(-1) ?? []]) {
+  const baselines: (readonly Cell[])[] = [earlier, splitAtPauses(earlier, EVENT_MERGE_WINDOW_MS).at(-1) ?? []];
+  // A log that begins just before the event can show only afterwards that earlier writes recur.
+  if (!mayBeBatches && earlier[0] && event.fromMs - log.fromMs < STALL_MS && cells.length >= LEAST_OF_SCRIPT)
+    baselines.push(cells);
+  for (const baseline of baselines) {
     const seconds = [...bySecond(baseline).values()].map(weightOf).sort((a, b) => a - b);
     const { fromMs, toMs } = hullOf(baseline);
-    const [lengthMs, median = 0] = [event.fromMs - fromMs, seconds[seconds.length >> 1]];
+    const [lengthMs, median = 0] = [
+      (baseline === cells ? log.toMs : event.fromMs) - fromMs,
+      seconds[seconds.length >> 1],
+    ];
     if (seconds.length < 2 || toMs - fromMs < Math.max(1000, lengthMs) / 2) continue;
     const isEven = 2000 * seconds.length >= lengthMs || median < LEAST_OF_SCRIPT;
     const isFromStart = fromMs - log.fromMs <= (3 * lengthMs) / seconds.length;
     const goesOn = cells.at(-1)!.toMs > event.toMs && !(mayBeBatches && cells[0]!.series.shape.origin === 'command');
     const isScheduled = !mayBeBatches && lengthMs >= SCHEDULED_MS && splitAtPauses(baseline, PAUSE_MS).length > 2;
+    if (baseline === cells && !(isEven && isFromStart)) continue;
     if (!isScheduled && !(isEven && (isFromStart || goesOn))) continue;
     const perSecond = (1000 * seconds.reduce((sum, count) => sum + Math.min(count, FAR_ABOVE * median), 0)) / lengthMs;
     const byChance = LEAST_OF_SCRIPT + FAR_ABOVE * median;

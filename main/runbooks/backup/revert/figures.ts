@@ -24,7 +24,9 @@ export function selectionFigures(
   const unusual = ofMarks.filter(({ reason, canChoose }) => reason === 'outside' && canChoose);
   const usual = ofWindow.filter(({ verdict, usualCount }) => verdict === 'taken' && usualCount > 0);
   const usualWrites = usual.reduce((sum, { count, usualCount }) => sum + Math.min(count, usualCount), 0);
+  const outside = ofWindow.filter(({ verdict }) => verdict === 'unsure');
   return [
+    figure(text('figure.outsideWindow', { names: namesOf(outside, 'keep') }), outside.length),
     figure(text('figure.unsure'), ofMarks.filter(({ verdict }) => verdict === 'unsure').length),
     figure(text('figure.unusualKept', { names: namesOf(unusual, 'take') }), unusual.length),
     figure(text('figure.usualTaken', { names: namesOf(usual, 'keep') }), usualWrites),

@@ -3,6 +3,7 @@
 
 import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import { formatExactUtcTime, msToClusterTime, formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
+import type { WriteGroup } from '../../../../shared/model/revert.ts';
 import type { RunningWrite, TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
 import type { DataLossEventKey } from '../../../../shared/timeline/marks.ts';
@@ -40,6 +41,8 @@ export interface RevertPlanData {
   readonly ledgers?: readonly PlannedLedger[];
   /** What a typed window takes back, so that later ledgers show it as reverted. */
   readonly windowGroups?: Partial<Record<TimelineDatabaseKind, readonly TakenGroup[]>>;
+  /** What a typed window leaves, and its run is to report. */
+  readonly outsideWindow?: readonly WriteGroup[];
   /** The operations that were writing to its collections when it was planned. */
   readonly running?: readonly RunningWrite[];
 }
@@ -121,6 +124,10 @@ export async function planRevert(context: RunbookContext, asked: RevertRequest):
           .map((group) => ({ ...group, example: null, chart: [] })),
       })),
       windowGroups: Object.fromEntries(windowLedgers.map((ledger) => [ledger.database, wholeGroupsOf(ledger)])),
+      // Scripts of earlier releases have neither parameter, and rely on exit code 0 for a window that was reverted.
+      outsideWindow: (asked.around || asked.take ? windowLedgers : []).flatMap(({ groups: all }) =>
+        all.flatMap((group) => (group.verdict === 'unsure' ? { ...group, example: null, chart: [] } : [])),
+      ),
       mongoDatabases: [...new Set(collections.flatMap((name) => /^[^*.]+(?=\.)/.exec(name) ?? []))],
     },
   };

@@ -100,11 +100,13 @@ export async function reportUnended(
 /** `families` are those of the last database, which is Redis if the revert has it. */
 export async function reportDoubts(
   context: StepContext,
-  asked: RevertRequest,
+  { asked, outsideWindow = [] }: RevertPlanData,
   ledgers: readonly RevertLedger[],
   families: Readonly<Record<string, RevertCounts>>,
 ): Promise<void> {
-  const groups = ledgers.flatMap((ledger) => [...ledger.groups, ...falseRefills(ledger, families)]);
+  const groups = ledgers
+    .flatMap((ledger) => [...ledger.groups, ...falseRefills(ledger, families)])
+    .concat(outsideWindow);
   const valuesOf = (group: WriteGroup) => ({
     id: group.id,
     where: group.container,
@@ -129,12 +131,18 @@ export async function reportDoubts(
   for (const group of unsure.slice(0, MOST_SENTENCES))
     await context.missing(
       `unsure ${nameOf(group)}`,
-      text(group.canChoose ? 'missing.unsure' : 'missing.fixed', valuesOf(group)),
+      text(group.canChoose || !asked.mark ? 'missing.unsure' : 'missing.fixed', valuesOf(group)),
     );
   const more = [...new Set(unsure.slice(MOST_SENTENCES).map(({ container }) => container))];
   if (more.length > 0) await context.missing('unsure', text('missing.moreUnsure', { names: more.join(', ') }));
+  // A wider window would take usual writes too, so each group gets a window of its own.
+  for (const group of outsideWindow.slice(0, MOST_SENTENCES).filter(({ reason }) => reason !== 'not-revertible')) {
+    const [from, to] = [group.fromMs, group.toMs + 1].map((atMs) => new Date(atMs).toISOString());
+    const command = commandOf({ ...asked, from, to, take: [group.shapeId], keep: undefined }, context.profile.id);
+    await context.missing(`take ${nameOf(group)}`, text('missing.take', { command }));
+  }
   const ids = new Set(unsure.filter(({ canChoose }) => canChoose).map(({ id }) => id));
-  if (ids.size === 0) return;
+  if (ids.size === 0 || !asked.mark) return;
   const take = [...new Set([...(asked.take ?? []), ...(ids.size > MOST_SENTENCES ? ['unsure'] : ids)])];
   await context.output('take', take.join(','));
   await context.missing('take', text('missing.take', { command: commandOf({ ...asked, take }, context.profile.id) }));

@@ -131,7 +131,7 @@ function revertIn(database: TimelineDatabaseKind, data: RevertPlanData): ActStep
       await context.record(countsKey(database), counts);
       if (database === databases.at(-1)) {
         await reportUnended(context, data, ledgers);
-        await reportDoubts(context, asked, ledgers, families);
+        await reportDoubts(context, data, ledgers, families);
         const all = databases.map((each) => context.recorded(countsKey(each)));
         if (all.every((each) => each !== undefined)) await reportNoMatch(context, asked, all);
       }

@@ -86,7 +86,7 @@ function Groups({ ledger, isTaken, choose, onWindow }: GroupsProps) {
   const t = useWords(en);
   const say = useViewWords();
   const [showsUsual, setShowsUsual] = useState(false);
-  const isUsual = ({ reason }: WriteGroup): boolean => reason === 'usual' || reason === 'refill';
+  const isUsual = ({ reason }: WriteGroup): boolean => reason === 'usual';
   const usual = ledger.groups.filter(isUsual).length;
   const nameOf = (group: WriteGroup) => ({ where: group.container, what: say(describeWriteShape(group)) });
   const withCheckbox = (group: WriteGroup, cell: ReactNode): ReactNode => (
