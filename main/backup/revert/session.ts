@@ -107,6 +107,7 @@ export async function withRevertSession<Result>(
     });
   }
   return await withTemporaryMongo(context, onWaiting, async (server) => {
+    server.keepsResults = !isRun;
     const client = context.mongo!.client();
     const live = createLiveDocumentAccess(client, signal);
     if (asked.undo) return undo(live, asked.undo, () => live.skipped);

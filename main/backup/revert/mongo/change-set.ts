@@ -35,6 +35,7 @@ import { definitionToRecreate } from './dropped-definition.ts';
 import { DroppedDocuments } from './dropped-documents.ts';
 import { DeletesOfEqualIds } from './equal-ids.ts';
 import { idOfWrite, indexedWrite, KIND_OF_WRITE, readBackupWrites, type MongoRevertSource } from './indexed-writes.ts';
+import { hasKeptReplays } from './kept-replays.ts';
 import { OplogReader, writtenFieldPaths, type CommittedOperation } from './oplog-reader.ts';
 import { matchingDocuments, type TemporaryMongo } from './replay-documents.ts';
 import { shapeOfOperation } from '../ledger/mongo-writes.ts';
@@ -275,7 +276,7 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
         this.#gone.add(number, { drop: drops[0].position, last: affected.last, end });
     }
     // It starts while the backup is read. Whoever uses it hears of a failure.
-    if (needsServer) this.#server(() => Promise.resolve()).catch(() => undefined);
+    if (needsServer && !hasKeptReplays()) this.#server(() => Promise.resolve()).catch(() => undefined);
   }
 
   #whyNotInPlace(collection: TrackedCollection): AppError | null {

@@ -15,15 +15,17 @@ import { withoutIcuVersion } from '../../../servers/mongo/collections/metadata.t
 import { PendingOplogWrites } from '../../mongo/restore/pending-writes.ts';
 import { isPerItemMongoError } from '../../../servers/mongo/transient-errors.ts';
 import type { IndexedWrite } from '../write-index.ts';
+import { replayOnce } from './kept-replays.ts';
 
 /**
  * Starts the server when it is first needed. Work that stores nothing may be given the live one instead, and is then repeated after
  * an election.
  */
-export type TemporaryMongo = <Result>(
-  work: (client: MongoClient) => Promise<Result>,
-  options?: { readonly stores: true },
-) => Promise<Result>;
+export interface TemporaryMongo {
+  <Result>(work: (client: MongoClient) => Promise<Result>, options?: { readonly stores: true }): Promise<Result>;
+  /** A preview sets it, so that its run need not replay again. */
+  keepsResults?: boolean;
+}
 
 export interface DocumentReplayJob {
   readonly document: Buffer | null;
@@ -74,15 +76,16 @@ async function applyTogether(server: TemporaryMongo, group: readonly Pending[]):
   const joined = buildBsonDocument(
     group.map(({ document }, index) => [`d${index}`, { type: BSONType.object, bytes: document! }]),
   );
+  const stages = diffs.map((diff) => buildBsonDocument(diff));
   const pipeline = [
     { $documents: [{ $literal: rawBsonDocument(joined) }] },
-    ...diffs.map((diff) => ({
-      $_internalApplyOplogUpdate: { oplogUpdate: { $v: 2, diff: rawBsonDocument(buildBsonDocument(diff)) } },
+    ...stages.map((diff) => ({
+      $_internalApplyOplogUpdate: { oplogUpdate: { $v: 2, diff: rawBsonDocument(diff) } },
     })),
   ];
   const command = { aggregate: 1, pipeline };
-  const [result] = await server((client) =>
-    readRawCursorDocuments(client, WORK.database, command).catch(unlessRefused),
+  const [result] = await replayOnce([joined, ...stages], server.keepsResults, () =>
+    server((client) => readRawCursorDocuments(client, WORK.database, command).catch(unlessRefused)),
   );
   if (result === undefined) {
     // One document must not stop the others.
