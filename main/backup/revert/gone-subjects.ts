@@ -4,6 +4,7 @@
 import { limits } from '../../../shared/limits.ts';
 import type { LazyList } from './lazy-list.ts';
 import type { RevertSubject } from './merge.ts';
+import { isTurnOver, nextTurn } from '../continuous/turns.ts';
 
 export interface GoneValue {
   readonly container: string;
@@ -42,6 +43,7 @@ export class GoneSubjects<Value> implements AsyncDisposable {
     while (this.#taken < last && batch.sizeBytes <= limits.revertBatchBytes) {
       const gone = this.#portion[this.#at++];
       if (gone === undefined) {
+        if (isTurnOver()) await nextTurn();
         const next = await this.#portions.next();
         if (next.done) throw new RangeError('The backup has fewer values than it had when they were counted');
         [this.#portion, this.#at] = [next.value, 0];

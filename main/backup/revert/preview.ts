@@ -18,6 +18,7 @@ import {
 } from './merge.ts';
 import { revertSubjectBatches, revertOutcomesOf } from './revert.ts';
 import type { LiveValueAccess } from './write-batch.ts';
+import { nextTurn } from '../continuous/turns.ts';
 
 const SAMPLE_ROWS = 50;
 const CONFLICT_ROWS = 1000;
@@ -45,6 +46,7 @@ export async function previewRevertChangeSet<Value>(
   const [sample, conflicts]: [RevertRow[], RevertRow[]] = [[], []];
   await mistake.catchUp();
   for await (const { subjects: all, done, readAhead } of revertSubjectBatches(mistake, 0, limits.revertBatchSubjects)) {
+    await nextTurn();
     readAhead();
     const subjects = allItems(all).filter((subject) => hasChangesToRevert(live.model, subject, mistake.fields));
     const forcedUpTo = oldWins ? Infinity : undefined;

@@ -14,6 +14,7 @@ import {
   type RevertSubject,
 } from './merge.ts';
 import type { UndoLog } from './undo-log.ts';
+import { nextTurn } from '../continuous/turns.ts';
 
 /**
  * `changed`: the condition failed. `unsure`: it failed, or the reply was lost. `mayPass`: it may be accepted later, for example once other documents are reverted.
@@ -71,6 +72,7 @@ export async function writeRevertBatch<Value>(
   work: BatchWork<Value>,
 ): Promise<WrittenBatch<Value>> {
   const { mistake, live, onWrite } = work;
+  await nextTurn();
   const mayBeAbsent = onWrite !== undefined && mistake.isStreamComplete && subjects.at(0)!.isGone;
   if (mayBeAbsent) await mistake.catchUp();
   const [absent, others]: [number[], number[]] = [[], []];

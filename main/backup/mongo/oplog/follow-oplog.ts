@@ -19,6 +19,7 @@ import { findNextOplogSliceRange, type OplogSliceRange } from './slice-range.ts'
 import { oplogSliceEndLink } from '../../../../shared/backups/branches.ts';
 import type { SavedOplogHistory } from './lineage.ts';
 import { computeOplogCoverage } from '../../../../shared/backups/coverage.ts';
+import { prioritiseSlice } from '../../continuous/turns.ts';
 
 /** The history is read again this often, for what others have added to the store. */
 const LISTING_LASTS_MS = 5 * 60_000;
@@ -113,6 +114,7 @@ async function save(
   { from, upTo, lineage, previous, gap }: OplogSliceRange,
   { pool, signal, activity }: { pool: WorkerPool; signal: AbortSignal; activity: MongoWriteActivityRecorder },
 ): Promise<OplogSlice> {
+  using _priority = prioritiseSlice();
   const admin = access.client().db('admin');
   const [hello, build] = await Promise.all([admin.command({ hello: 1 }), admin.command({ buildInfo: 1 })]);
   const server = { version: `${build['version']}`, replicaSet: `${hello['setName']}`, readFrom: `${hello['me']}` };

@@ -6,6 +6,7 @@ import type { ReplicationFrame } from '../stream/frames.ts';
 import { readShardStream } from '../stream/read-stream.ts';
 import { ReplicationCommandCursor } from './command-cursor.ts';
 import { commandKeys, commandKind, spellAsMerged, type CommandKeys, type CommandKind } from './commands.ts';
+import { isTurnOver, nextTurn } from '../../continuous/turns.ts';
 
 export interface ReplicatedCommand extends CommandKeys {
   /** The real name in upper case, whatever `rename-command` has made of it. */
@@ -64,6 +65,7 @@ export class ReplicatedCommandReader {
     signal: AbortSignal,
   ): AsyncGenerator<readonly ReplicatedCommand[]> {
     for await (const frame of readShardStream(stream, { offset: this.offset, pieces }, { signal })) {
+      if (isTurnOver()) await nextTurn();
       const commands = this.push(frame);
       if (commands.length > 0) yield commands;
     }

@@ -25,6 +25,7 @@ import { limits } from '../../../../shared/limits.ts';
 import { readReplicationTails, type SavedReplicationTails } from './saved-tails.ts';
 import { SERIES_INCREMENTS } from '../replay/own-scripts.ts';
 import { modulesOfCommands } from '../../scratch/redis-modules.ts';
+import { prioritiseSlice } from '../../continuous/turns.ts';
 
 /** With this much in memory, nothing more is read until a slice is written. */
 const MOST_UNSAVED_BYTES = 64 * 1024 * 1024;
@@ -213,6 +214,7 @@ class Capture {
     // It stays attached while the store fails, for as long as memory lasts. Beginning again would need the backlog, and lose the writes' times.
     for (let tries = 1; ; tries += 1) {
       try {
+        using _priority = prioritiseSlice();
         this.#removals.add((await writeBackupSlice(target, (format) => writePieces(format, slice, renamed))).id);
         break;
       } catch (error) {

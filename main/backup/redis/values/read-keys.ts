@@ -11,6 +11,7 @@ import { buildRestorePayload, formatExpiryArgument } from '../rdb/restore-payloa
 import { valueForTarget } from '../restore/restore-keys.ts';
 import { readTargetRdbFormat } from '../restore/target.ts';
 import { RedisValue } from './redis-value.ts';
+import { isTurnOver, nextTurn } from '../../continuous/turns.ts';
 
 export interface DumpedRdbEntry {
   readonly database: number;
@@ -53,8 +54,10 @@ export async function* readRdbInPortions(
   }
   for await (const chunk of borrowBackupFile(set, file)) {
     signal.throwIfAborted();
-    for (let at = 0; at < chunk.length; yield* found())
+    for (let at = 0; at < chunk.length; yield* found()) {
+      if (isTurnOver()) await nextTurn();
       reader.push(chunk.subarray(at, (at += limits.revertSnapshotPieceBytes)));
+    }
   }
   reader.end();
   yield* found();

@@ -13,7 +13,6 @@ import type { RedisRestorableRange, TimePeriod } from '../../../../shared/model/
 import type { WriteShape } from '../../../../shared/model/revert.ts';
 import type { WriteActivity } from '../../../../shared/timeline/activity.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
-import { isTurnOver, nextTurn } from '../turns.ts';
 import { OVERWRITING_COMMANDS } from '../../activity/write-shapes.ts';
 import type { BackupCatalogue } from '../../catalogue.ts';
 import type { PlannedOplogSlice } from '../../mongo/oplog/open-slice.ts';
@@ -181,7 +180,6 @@ export async function countStream(source: StreamToCount, periods: readonly TimeP
   for await (const commands of readReplicatedCommands(backups.stream, shards, signal, whole.fromMs)) {
     const { atMs } = commands[0]!;
     if (atMs > whole.toMs) break;
-    if (isTurnOver()) await nextTurn();
     if (!covered.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs)) continue;
     for (const command of commands) {
       // A key that moves to another shard has not changed.

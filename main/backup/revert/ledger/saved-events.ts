@@ -7,7 +7,7 @@ import type { RedisPitrCoverage, ReplStreamSlice } from '../../../../shared/mode
 import type { DataLossEvent } from '../../../../shared/model/timeline.ts';
 import { exactNamePattern } from '../../../../shared/name-patterns.ts';
 import { isBulkWriteEvent } from '../../../../shared/timeline/marks.ts';
-import { nextTurn } from '../turns.ts';
+import { nextTurn } from '../../continuous/turns.ts';
 import type { RevertSummary } from '../undo-log.ts';
 import { AROUND_MS, clockSkewOf, countOplog, countStream, type LogSource } from './count-log.ts';
 import { eventsOfMark, type CountedLog, type LoggedEvent } from './events.ts';

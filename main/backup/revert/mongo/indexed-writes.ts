@@ -14,6 +14,7 @@ import { borrowBackupFile } from '../../set/read-file.ts';
 import type { IndexedWrite } from '../write-index.ts';
 import type { TrackedCollection } from './collection-tracker.ts';
 import type { CommittedOperation, OplogSource } from './oplog-reader.ts';
+import { isTurnOver, nextTurn } from '../../continuous/turns.ts';
 
 export interface MongoRevertSource extends OplogSource {
   readonly set: OpenedBackup;
@@ -74,6 +75,7 @@ export async function* pickBackupDocuments<Picked>(
     for await (const chunk of borrowBackupFile(set, file)) {
       signal.throwIfAborted();
       for (let at = 0; at < chunk.length;) {
+        if (isTurnOver()) await nextTurn();
         const all: Picked[] = [];
         splitter.push(chunk.subarray(at, (at += limits.revertSnapshotPieceBytes)), (bytes, from, to) => {
           const picked = pick(bytes.subarray(from, to));

@@ -25,7 +25,7 @@ import { originOf, TransactionAssembler, type OplogOrigin } from '../../mongo/op
 import type { OpenOplogSlice } from '../../mongo/oplog/open-slice.ts';
 import { retryReadAfterElection } from '../../../servers/mongo/transient-errors.ts';
 import { ROOT_FIELD_PATH, type FieldPath } from '../paths.ts';
-import { isTurnOver, nextTurn } from '../turns.ts';
+import { isTurnOver, nextTurn } from '../../continuous/turns.ts';
 
 export type Committed<Operation extends OplogOperation> = Operation & {
   /** Counts the operations since the reader began. */
@@ -90,6 +90,7 @@ export class OplogReader {
       })) {
         eachBsonDocument(array, (start, end) => this.#take(new OplogEntry(array.subarray(start, end)), onOperation));
         free();
+        if (isTurnOver()) await nextTurn();
       }
       if (compareClusterTimes((await oldestOplogEntry(client)).at, from) > 0)
         throw appError('conflict', 'revert.oplog-outrun');
