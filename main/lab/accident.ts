@@ -13,6 +13,8 @@ import { SAMPLE_DATABASE } from './sample/sample-shape.ts';
 import { QUIET_HANDSHAKE } from './servers/quiet-handshake.ts';
 
 const TIMEOUT_MS = 120_000;
+/** On a saturated machine, the lab's mongod may update only ten documents a second. It would go on after a timeout, and no drop would follow. */
+const UPDATE_TIMEOUT_MS = 30 * 60_000;
 
 /** A lab may run with only one of its databases. The collections are null without MongoDB. */
 export interface LabDataLoss {
@@ -33,7 +35,7 @@ export async function causeLabDataLoss(paths: Pick<HostPaths, 'cache'>): Promise
   await Promise.all(nodes!.map(flushIfPrimary));
   const flushed = nodes!.length > 0;
   if (members!.length === 0) return { flushed, dropped: null, updated: null };
-  await using client = new MongoClient(`mongodb://${members!.join(',')}/`, { socketTimeoutMS: TIMEOUT_MS });
+  await using client = new MongoClient(`mongodb://${members!.join(',')}/`, { socketTimeoutMS: UPDATE_TIMEOUT_MS });
   const shop = client.db(SAMPLE_DATABASE);
   try {
     await shop.collection('products').updateMany({}, { $set: { price: 0 } });
