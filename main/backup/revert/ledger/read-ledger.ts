@@ -37,6 +37,8 @@ export type RevertWindow =
 export type MarkLedger = RevertLedger & JudgedLedger;
 
 const remembered = new WeakMap<object, Map<string, { log: CountedLog; atMs: number }>>();
+/** The plan, its list and its preview ask for the same ledger, and judging a log holds the event loop. */
+const lastLedgers = new WeakMap<CountedLog, { choice: string; ledger: MarkLedger }>();
 
 async function countOnce(...given: Parameters<typeof countLog>): Promise<CountedLog> {
   const [{ backups, clock }, window, request, periods] = given;
@@ -97,13 +99,17 @@ export async function readMarkLedger(
       ? { database: 'redis', ...hullOf(periods), isPosition: true }
       : { database: 'mongo', period: hullOf(periods), after: before, upTo: nextClusterTime(before) };
   const log = await countOnce(context, window, request, request.window ? [...periods, request.window] : periods);
+  const reverts = await readRevertSummaries(context.backups, context.profile.id, database);
+  const [choice, last] = [JSON.stringify([request.take, request.keep, reverts]), lastLedgers.get(log)];
+  if (last?.choice === choice) return last.ledger;
   const events = marks.map((mark) => {
     const [event] = eventsOfMark(log, { ...mark, shards: Infinity });
     if (event) return event;
     throw appError('not_found', 'revert.no-such-mark', { mark: dataLossEventId(mark) }, { details: { field: 'mark' } });
   });
-  const reverts = await readRevertSummaries(context.backups, context.profile.id, database);
-  return { database, ...ledgerOf(log, events, { ...request, reverts }) };
+  const ledger = { database, ...ledgerOf(log, events, { ...request, reverts }) };
+  lastLedgers.set(log, { choice, ledger });
+  return ledger;
 }
 
 export async function readWindowLedger(
