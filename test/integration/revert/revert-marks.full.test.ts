@@ -169,7 +169,11 @@ test('a typed window names the like writes outside it, and with around it ends w
     revert.push(`to=${await now()}`);
     await delay(1000);
   });
-  assert.match(await must(...revert), /does not take back: shop\.rates \(30,/);
+  assert.match(
+    await must('plan', ...revert.slice(1).filter((word) => word !== '--yes')),
+    /does not take back: shop\.rates \(30,/,
+  );
+  await must(...revert);
   const { code, stdout } = await marsad([...revert, 'around=5m']);
   assert.deepEqual([code, await named('rates').countDocuments({ n: 0 })], [7, 30]);
   await must(...shellWords(/too, run: marsad (run .*)$/m.exec(stdout)![1]!), '--yes');
