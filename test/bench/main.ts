@@ -27,6 +27,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly bench: Bench }>>
   'revert-tenfold': async () => ({ bench: (await import('./backup/revert.ts')).tenfold }),
   'revert-drop': async () => ({ bench: (await import('./backup/revert.ts')).drop }),
   'revert-flush': () => import('./backup/revert-flush.ts'),
+  'revert-demo': () => import('./backup/revert-demo.ts'),
   near: () => import('./backup/near.ts'),
   tenfold: () => import('./backup/tenfold.ts'),
   archive: () => import('./archive.ts'),

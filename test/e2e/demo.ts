@@ -53,39 +53,44 @@ export interface CommandResult {
   readonly errors: string;
 }
 
+export async function withDemo<Result>(
+  options: readonly string[],
+  use: (demo: Demo) => Promise<Result>,
+): Promise<Result> {
+  const folder = await mkdtemp(join(tmpdir(), 'marsad-e2e-'));
+  const environment = environmentIn(folder);
+  const browser = await launchChromium();
+  const ends: (() => Promise<unknown>)[] = [
+    () => browser.close(),
+    () => rm(folder, { recursive: true, force: true, maxRetries: 5 }),
+  ];
+  try {
+    // One after the other: two that look for free ports at the same moment take the same ones.
+    const demo = await withFileLock(
+      join(tmpdir(), 'marsad-e2e-demo'),
+      { staleMs: 30_000, waitMs: 200_000, lookEveryMs: 200 },
+      () => {
+        const child = startMarsad(environment, ['demo', ...options, '--no-open', '--json']);
+        ends.splice(1, 0, () => stopped(child));
+        return enter(
+          child,
+          environment,
+          browser,
+          commandRunner(environment, (end) => ends.unshift(async () => end())),
+        );
+      },
+    );
+    ends.unshift(() => demo.mongo.close());
+    return await use(demo);
+  } finally {
+    for (const end of ends) await end();
+  }
+}
+
 export const test = base.extend<{ readonly open: OpenPage; readonly steadyLab: void }, { readonly demo: Demo }>({
   demo: [
     // oxlint-disable-next-line no-empty-pattern
-    async ({}, use) => {
-      const folder = await mkdtemp(join(tmpdir(), 'marsad-e2e-'));
-      const environment = environmentIn(folder);
-      const browser = await launchChromium();
-      const ends: (() => Promise<unknown>)[] = [
-        () => browser.close(),
-        () => rm(folder, { recursive: true, force: true, maxRetries: 5 }),
-      ];
-      try {
-        // One after the other: two that look for free ports at the same moment take the same ones.
-        const demo = await withFileLock(
-          join(tmpdir(), 'marsad-e2e-demo'),
-          { staleMs: 30_000, waitMs: 200_000, lookEveryMs: 200 },
-          () => {
-            const child = startMarsad(environment, ['demo', '--small', '--no-open', '--no-continuous', '--json']);
-            ends.splice(1, 0, () => stopped(child));
-            return enter(
-              child,
-              environment,
-              browser,
-              commandRunner(environment, (end) => ends.unshift(async () => end())),
-            );
-          },
-        );
-        ends.unshift(() => demo.mongo.close());
-        await use(demo);
-      } finally {
-        for (const end of ends) await end();
-      }
-    },
+    ({}, use) => withDemo(['--small', '--no-continuous'], use),
     { scope: 'worker', timeout: 240_000 },
   ],
   steadyLab: [
