@@ -18,7 +18,7 @@ export function prioritiseSlice(): Disposable {
   return { [Symbol.dispose]: () => void slices.delete(slice) };
 }
 
-const isSliceLate = (): boolean => slices.values().some(({ lateAtMs }) => lateAtMs < performance.now());
+const isSliceLate = (): boolean => [...slices].some(({ lateAtMs }) => lateAtMs < performance.now());
 
 export const isTurnOver = (): boolean => performance.now() > turnEndMs;
 

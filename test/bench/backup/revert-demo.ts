@@ -34,8 +34,11 @@ export const bench: Bench = () =>
     const worstRpo = rpo.worstMs / 1000;
     const after = await readShop(demo);
     assert.deepEqual(after.prices, before.prices);
-    assert.ok(after.orders.isSupersetOf(before.orders) && after.orders.has(`${placedSince.insertedId}`), 'orders');
-    assert.deepEqual([...before.keys.difference(after.keys)], []);
+    const lost = [
+      ...[...before.orders, `${placedSince.insertedId}`].filter((id) => !after.orders.has(id)),
+      ...[...before.keys].filter((key) => !after.keys.has(key)),
+    ];
+    assert.deepEqual(lost, []);
 
     const restore = await seconds('restore', () =>
       page.goto(`${demo.origin}/${restoreLink}`).then(() => runPlan(page)),
