@@ -107,6 +107,7 @@ function revertIn(database: TimelineDatabaseKind, data: RevertPlanData): ActStep
     commands: COMMANDS[database].map((command) => ({ where: DATABASE_KIND_LABELS[database], command })),
     cancellable: true,
     goesOn: true,
+    countsEveryTry: () => true,
     cleanUpTitle: text('cleanUp'),
     cleanUp: (context) =>
       reportUnfinished(
