@@ -1,4 +1,4 @@
-# docs/near-the-data.md explains these values.
+# docs/near-the-data.md explains how to install and use this chart.
 
 # Built from the Dockerfile of this repository, for example registry.example/marsad:0.2.0.
 image: ''
@@ -13,7 +13,7 @@ secret: ''
 tlsSecret: ''
 env: {}
 
-# Each becomes a CronJob. `run` holds the words after `marsad run`.
+# Each becomes a CronJob. `run` holds the words after `marsad run`, and `suspend: true` pauses it.
 schedules:
   backup:
     cron: '0 2 * * *'
@@ -32,7 +32,9 @@ continuous: false
 parts:
   # How many pods copy a backup at a time. With 0 the CronJob's own pod copies everything, and the chart grants no rights.
   count: 0
+  # How often Kubernetes retries one index.
   retries: 3
+  # The limit of the whole Job.
   deadlineSeconds: 86400
 
 # The consoles' worker, each schedule and continuous backup have a claim for their journals and audit log.
@@ -40,6 +42,7 @@ storage:
   size: 1Gi
   className: ''
 
+# For a cloud role that may use the bucket.
 serviceAccountAnnotations: {}
 resources:
   requests: { cpu: '1', memory: 512Mi }

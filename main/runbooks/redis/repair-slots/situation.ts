@@ -1,4 +1,4 @@
-// Tells what clients meet at a slot, and how it came to that: each row of the table in docs/redis.md has its own sentence. Pure.
+// Describes what clients see at a broken slot, and its cause. docs/redis.md lists the repairs.
 
 import type { SlotRepair, SlotOwnershipState } from './diagnosis.ts';
 
