@@ -1,7 +1,7 @@
 // How `backup.revert` merges the values of Redis with later writes. A twin server that never got the mistake is the judge.
 
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
 import { readRevertConflicts } from '../../../main/backup/revert/undo-summary.ts';
@@ -14,9 +14,11 @@ import { assertDone, startBench } from '../../fixtures/bench/start-bench.ts';
 import { MERGE_CASES } from './merge-cases.ts';
 
 const servers = await testServers();
-const { lifetime } = servers;
 
-async function openSite(version?: ServerVersion) {
+/** Each test has its own, because a revert reads every slice since the full backup, and a follower adds three a second. */
+async function openSite(t: TestContext, version?: ServerVersion) {
+  const lifetime = servers.lifetime.child('site');
+  t.after(() => lifetime.dispose());
   if (version) process.env['MARSAD_REDIS_SERVER'] = (await findTestServer(version)).path;
   const [node, other] = await Promise.all([0, 1].map(() => servers.redisNode(version && { version })));
   const connection = { host: '127.0.0.1', port: node!.port };
@@ -75,15 +77,13 @@ async function readKey(redis: Redis, key: string): Promise<unknown> {
   return { type, content, expiry: ttl < 0 ? null : Math.round((Date.now() + ttl) / 1e6) };
 }
 
-const usual = await openSite();
-
-test('counters, queues and streams are merged while clients keep writing to them', async () => {
-  const { live, twin, bench, windowOf } = usual;
+test('counters, queues and streams are merged while clients keep writing to them', async (t) => {
+  const { live, twin, bench, windowOf, listedBy } = await openSite(t);
   let serial = 0;
   const write = async (): Promise<void> => {
     serial += 1;
-    for (const redis of [live, twin])
-      await redis
+    const send = (redis: Redis) =>
+      redis
         .pipeline()
         .incr('views')
         .hincrby('store', `orders:${serial % 1800}`, 2)
@@ -93,8 +93,9 @@ test('counters, queues and streams are merged while clients keep writing to them
         .pfadd('visitors', serial % 300)
         .incr(`first:${serial % 2000}`)
         .exec();
+    await Promise.all([live, twin].map(send));
   };
-  while (serial < 2000) await write();
+  await Promise.all(Array.from({ length: 2000 }, write));
   const window = await windowOf(() => live.flushall());
   let isOver = false;
   const clients = (async () => {
@@ -103,14 +104,14 @@ test('counters, queues and streams are merged while clients keep writing to them
   await waitFor(() => serial > 2010);
   const state = await bench.run('backup.revert', { ...window, kinds: 'drop' }).finally(() => (isOver = true));
   await clients;
-  assert.deepEqual(await usual.listedBy(state.run.id), []);
+  assert.deepEqual(await listedBy(state.run.id), []);
   assertDone(state);
-  for (const key of await twin.keys('*')) assert.deepEqual(await readKey(live, key), await readKey(twin, key), key);
-  await Promise.all([live.flushall(), twin.flushall()]);
+  const compare = async (key: string) => assert.deepEqual(await readKey(live, key), await readKey(twin, key), key);
+  await Promise.all((await twin.keys('*')).map(compare));
 });
 
-test('a flushed BullMQ queue gets its waiting jobs back, ahead of the newer ones and none twice', async () => {
-  const { live, bench, connection, windowOf, listedBy } = usual;
+test('a flushed BullMQ queue gets its waiting jobs back, ahead of the newer ones and none twice', async (t) => {
+  const { live, bench, connection, windowOf, listedBy } = await openSite(t);
   const queue = new Queue('mail', { connection });
   const add = (from: number, to: number) =>
     queue.addBulk(Array.from({ length: to - from }, (_, index) => ({ name: 'send', data: from + index })));
@@ -129,11 +130,10 @@ test('a flushed BullMQ queue gets its waiting jobs back, ahead of the newer ones
   await waitFor(() => ran.includes(2000));
   await Promise.all([worker.close(), queue.close()]);
   assert.deepEqual(ran, [...Array.from({ length: 197 }, (_, index) => index + 3), 1000, 1001, 1002, 2000]);
-  await live.flushall();
 });
 
-test('a revert evicts nothing, and a key that does not fit stops no other', async () => {
-  const { live, bench, windowOf, listedBy } = usual;
+test('a revert evicts nothing, and a key that does not fit stops no other', async (t) => {
+  const { live, bench, windowOf, listedBy } = await openSite(t);
   const fill = (family: string, count: number) =>
     live.eval(`for i = 1, ${count} do redis.call('set', '${family}:' .. i, string.rep('x', 2000)) end`, 0);
   await fill('page', 3500);
@@ -165,11 +165,10 @@ test('a revert evicts nothing, and a key that does not fit stops no other', asyn
     [['long', 'proto-max-bulk-len']],
   );
   assert.equal(await live.dbsize(), 6001);
-  await live.multi().config('SET', 'proto-max-bulk-len', '512mb').flushall().exec();
 });
 
-test('large values are merged', async () => {
-  const { live, twin, bench, windowOf } = usual;
+test('large values are merged', async (t) => {
+  const { live, twin, bench, windowOf } = await openSite(t);
   await live.pfadd('visitors', 'old');
   await live.eval("for i = 1, 150000 do redis.call('zadd', 'board', i, i) redis.call('rpush', 'jobs', i) end", 0);
   const window = await windowOf(() => live.flushall());
@@ -182,11 +181,10 @@ test('large values are merged', async () => {
     [150_001, ['149999', '150000', 'new']],
   );
   assert.equal(await live.pfcount('visitors'), await twin.pfcount('visitors'));
-  await Promise.all([live.flushall(), twin.flushall()]);
 });
 
-test('a key that the user may not touch is listed, and stops no other', async () => {
-  const { live, bench, windowOf, listedBy } = usual;
+test('a key that the user may not touch is listed, and stops no other', async (t) => {
+  const { live, bench, windowOf, listedBy } = await openSite(t);
   await live.mset('open', 1, 'secret', 2);
   const window = await windowOf(() => live.mset('open', 0, 'secret', 0));
   await live.acl('SETUSER', 'default', 'resetkeys', '~[^s]*');
@@ -196,12 +194,11 @@ test('a key that the user may not touch is listed, and stops no other', async ()
     [['secret', 'refused']],
   );
   assert.deepEqual(await live.mget('open', 'secret'), ['1', '0']);
-  await live.flushall();
 });
 
 for (const version of [undefined, ...SERVER_VERSIONS])
-  test(`each key equals its twin or is listed, also after a second run, ${onServer(version)}`, async () => {
-    const { live, twin, bench, windowOf, settled, listedBy } = version ? await openSite(version) : usual;
+  test(`each key equals its twin or is listed, also after a second run, ${onServer(version)}`, async (t) => {
+    const { live, twin, bench, windowOf, settled, listedBy } = await openSite(t, version);
     if (version) setSmallLimits(['revertScriptMembers', 'revertBatchSubjects', 'pipelineCommands']);
     const known = new Set((await live.command()).map((info) => String((info as unknown[])[0])));
     const cases = Object.entries(MERGE_CASES).filter(([, { needs }]) => !needs || known.has(needs));
