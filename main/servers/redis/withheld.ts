@@ -25,6 +25,7 @@ const PROBES = {
   'MEMORY USAGE': [],
   PEXPIRETIME: [],
   PSYNC: [],
+  READONLY: ['invalid'],
   REPLCONF: ['invalid'],
   RESTORE: [],
 } as const satisfies Readonly<Record<string, readonly string[]>>;

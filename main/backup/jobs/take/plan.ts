@@ -62,12 +62,13 @@ export async function prepareBackupPlan(
   context: JobContext,
   parameters: TakeBackupParameters,
 ): Promise<{ readonly data: TakeBackupPlanData; readonly stores: readonly BackupSetStore[] }> {
-  const { what, store: storeId, redisFrom, compression } = parameters;
+  const { what, store: storeId, compression } = parameters;
   const mongo = what !== 'redis' && context.mongo !== null;
   const redis = what !== 'mongo' && context.redis !== null;
   if (!mongo && !redis) {
     throw appError('bad_request', 'backup.profile-no-take-backup', { value: what === 'all' ? 'server' : what });
   }
+  const redisFrom = redis ? await redisSourceRole(context, parameters) : parameters.redisFrom;
   const { made, copies } = await chooseBackupStores(context, storeId);
   const stores = [...new Set([made, ...copies])];
   const runner = made.kind !== 'local' ? await context.partRunner?.() : null;
@@ -94,6 +95,16 @@ export async function prepareBackupPlan(
     },
   };
   return { data, stores };
+}
+
+/** A replica of a cluster serves keys only after READONLY, which some managed services withhold. */
+async function redisSourceRole(
+  { redis }: JobContext,
+  { redisFrom, redisBy }: TakeBackupParameters,
+): Promise<RedisBackupSourceRole> {
+  if (redisFrom !== 'auto' || redisBy !== 'scan' || (await redis!.withheld(['READONLY'])).length === 0)
+    return redisFrom;
+  return (await readRedisWithRetry(redis!)).summary.mode === 'cluster' ? 'primary' : redisFrom;
 }
 
 export const backupLeaseAreas = ({ mongo, redis }: TakeBackupPlanData) => [

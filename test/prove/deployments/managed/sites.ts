@@ -96,11 +96,7 @@ export const MANAGED_SITES: readonly Site[] = [
       redisService('ElastiCache Serverless', ELASTICACHE_SERVERLESS, 'redis.configure', 'redis.delete-keys'),
       redisService('MemoryDB', MEMORYDB, 'redis.configure'),
       redisService('Azure Cache for Redis', AZURE_CACHE, 'redis.configure'),
-      {
-        ...redisService('Azure Managed Redis', AZURE_MANAGED_REDIS),
-        // Without READONLY a replica serves no keys.
-        backup: { parameters: { redisBy: 'scan', redisFrom: 'primary' }, restore: { neverSays: [NO_LEASE] } },
-      },
+      redisService('Azure Managed Redis', AZURE_MANAGED_REDIS),
     ],
   },
   {
