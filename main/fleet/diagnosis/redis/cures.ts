@@ -99,7 +99,9 @@ export const serveClientsAgain: FindCure = (problem, evidence) => {
       ),
     ];
   if (code !== 'NOREPLICAS' || good === undefined) return [];
-  return [otherwise(configureStep('fewer-replicas', 'min-replicas-to-write', String(good)))];
+  // The setting goes to all nodes, and must rise on none.
+  const values = answeringNodes(evidence).map(({ settings }) => Number(settings['min-replicas-to-write'] ?? good));
+  return [otherwise(configureStep('fewer-replicas', 'min-replicas-to-write', Math.min(Number(good), ...values)))];
 };
 
 export const replaceClusterPrimary: FindCure = (problem) => {

@@ -30,6 +30,7 @@ const SETTINGS = [
   'dir',
   'client-output-buffer-limit',
   'timeout',
+  'min-replicas-to-write',
   'activedefrag',
   'tls-cert-file',
   'tls-replication',
