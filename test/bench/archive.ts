@@ -5,10 +5,10 @@ import type { Collection, Document, MongoClient } from 'mongodb';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { runRunbook, startConsole } from '../fixtures/console.ts';
 import { serversIn } from '../fixtures/servers.ts';
-import { inTurn, median, timed, type BenchRow } from './bench.ts';
+import { inTurn, median, timed, type BenchRow, scaled, turns } from './bench.ts';
 
-const RUNS = 3;
-const DOCUMENTS = 60_000;
+const RUNS = turns(3);
+const DOCUMENTS = scaled(60_000);
 const BATCH = 500;
 const TEXT = 'x'.repeat(400);
 const MAX_LAG_MS = 10_000;

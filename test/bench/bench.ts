@@ -9,8 +9,8 @@ export interface BenchRow {
   /** The peer's, measured in the same run; null where the bar is absolute. */
   readonly peer: { readonly name: string; readonly value: number } | null;
   readonly unit: string;
-  /** The verdict is read from it: `≤ 2 ms` in the row's unit, `≥ 0.9×` of the peer, or `≤ 100 ms more` than the peer. */
-  readonly bar: string;
+  /** The verdict is read from it: `≤ 2 ms` in the row's unit, `≥ 0.9×` of the peer, or `≤ 100 ms more` than the peer. Null: it has no goal. */
+  readonly bar: string | null;
   /**
    * The verdict on what the bar asks in other words, such as `no gap`. It cannot make a missed figure hold. Null: it was not measured, and the
    * note says why.
@@ -20,7 +20,16 @@ export interface BenchRow {
   readonly note?: string;
 }
 
-export type Bench = () => Promise<readonly BenchRow[]>;
+/** A benchmark with several measurements yields each row when it has it. */
+export type Bench = () => Promise<readonly BenchRow[]> | AsyncIterable<BenchRow>;
+
+/** `--short` sets both variables, so that a benchmark of another commit inherits them. */
+export const scaled = (size: number): number => Math.ceil(size * Number(process.env['MARSAD_BENCH_SCALE'] ?? 1));
+export const turns = (usual: number): number => Number(process.env['MARSAD_BENCH_TURNS'] ?? usual);
+
+export function showProgress(line: string): void {
+  console.error(`${(performance.now() / 1000).toFixed(0).padStart(5)} s  ${line}`);
+}
 
 export function median(values: readonly number[]): number {
   return quantile(values, 0.5);
@@ -42,6 +51,7 @@ export async function inTurn(
   for (let run = 0; run < runs; run += 1) {
     figures.a.push(await a());
     figures.b.push(await b());
+    showProgress(`turn ${run + 1} of ${runs}`);
   }
   return figures;
 }
@@ -55,6 +65,7 @@ export async function timed(action: () => Promise<unknown>): Promise<number> {
 
 /** Null: it was not measured. */
 function verdictOf({ name, ours, peer, unit, bar, holds }: BenchRow): boolean | null {
+  if (bar === null) return null;
   const [, sign, digits, measure = ''] = /^([<≤≥]) ([\d.]+) ?([^,]*)/.exec(bar) ?? [];
   const theirs = peer?.value ?? Number.NaN;
   const figure = { [unit]: ours, '×': ours / theirs, [`${unit} more`]: ours - theirs }[measure];
@@ -74,8 +85,8 @@ export function formatRow(row: BenchRow): string[] {
     `${number(ours)} ${unit}`,
     peer ? `${peer.name} ${number(peer.value)} ${unit}` : '',
     peer && peer.value !== 0 ? `${(ours / peer.value).toFixed(2)}×` : '',
-    bar,
-    holds === null ? 'not measured' : holds ? 'holds' : 'falls short',
+    bar ?? '',
+    bar === null ? '' : holds === null ? 'not measured' : holds ? 'holds' : 'falls short',
     note ?? '',
   ];
 }

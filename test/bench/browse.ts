@@ -11,9 +11,9 @@ import { Lifetime } from '../../shared/lifetime.ts';
 import { startConsole } from '../fixtures/console.ts';
 import { openConsolePage } from '../fixtures/page/console-page.ts';
 import { serversIn, type TestServers } from '../fixtures/servers.ts';
-import { median, quantile, type BenchRow } from './bench.ts';
+import { median, quantile, type BenchRow, scaled } from './bench.ts';
 
-const COUNT = 5_000_000 * Number(process.env['MARSAD_BENCH_SCALE'] ?? '1');
+const COUNT = scaled(5_000_000);
 const FIRST_PAGE_MS = 300;
 const MAX_RISE = 1.1;
 const TURNS = 15;

@@ -7,12 +7,12 @@ import { toolBesideMongodump } from '../fixtures/backup/vendor-tool.ts';
 import { environmentOf, storeProfiles } from '../fixtures/processes/command-line.ts';
 import { serversIn } from '../fixtures/servers.ts';
 import { fillOrders } from './backup/mongo-backup.ts';
-import type { BenchRow } from './bench.ts';
+import { type BenchRow, scaled, turns } from './bench.ts';
 import { measureInTurn, memoryRow, runTool, speedRow } from './measured.ts';
 import { MAIN } from '../fixtures/processes/engine-file.ts';
 
-const RUNS = 2;
-export const DOCUMENTS = 200_000 * Number(process.env['MARSAD_BENCH_SCALE'] ?? '1');
+const RUNS = turns(2);
+export const DOCUMENTS = scaled(200_000);
 const FIELDS = '_id,status,customer,total,at,items,note';
 
 /** A server with `bench.orders_0`, and the command line on it. */

@@ -7,11 +7,11 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { toolBesideMongodump } from '../fixtures/backup/vendor-tool.ts';
-import type { BenchRow } from './bench.ts';
+import { type BenchRow, turns } from './bench.ts';
 import { measureInTurn, memoryRow, runTool, speedRow, type Measured } from './measured.ts';
 import { DOCUMENTS, startOrders } from './export.ts';
 
-const RUNS = 2;
+const RUNS = turns(2);
 const CSV = { ending: 'csv', flags: ['--type', 'csv', '--headerline'] };
 /** By default Marsad also converts the dates and the embedded JSON of a CSV file, which mongoimport stores as text. */
 const CASES = [
@@ -20,7 +20,7 @@ const CASES = [
   { ...CSV, name: 'CSV, with dates and JSON as text', types: 'at: string, items: string' },
 ];
 
-export async function bench(): Promise<readonly BenchRow[]> {
+export async function* bench(): AsyncGenerator<BenchRow> {
   const lifetime = new Lifetime('import');
   try {
     const { folder, set, client, marsad } = await startOrders(lifetime);
@@ -32,7 +32,6 @@ export async function bench(): Promise<readonly BenchRow[]> {
       await target.drop();
       return measured;
     };
-    const rows: BenchRow[] = [];
     const all: Measured[] = [];
     for (const { name, ending, flags, types } of CASES) {
       console.error(`  ${name} …`);
@@ -49,18 +48,16 @@ export async function bench(): Promise<readonly BenchRow[]> {
         }),
       });
       all.push(...ours!);
-      rows.push(
-        speedRow({
-          name: `Import of ${name}`,
-          tool: 'mongoimport',
-          bytes: (await stat(file)).size,
-          ours: ours!,
-          peer,
-          least: 1,
-        }),
-      );
+      yield speedRow({
+        name: `Import of ${name}`,
+        tool: 'mongoimport',
+        bytes: (await stat(file)).size,
+        ours: ours!,
+        peer,
+        least: 1,
+      });
     }
-    return [...rows, memoryRow('Import, peak memory', all)];
+    yield memoryRow('Import, peak memory', all);
   } finally {
     await lifetime.dispose();
   }

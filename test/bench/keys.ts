@@ -12,11 +12,11 @@ import { slotOfKey } from '../../shared/slots.ts';
 import { startConsole, type TestConsole } from '../fixtures/console.ts';
 import { serversIn } from '../fixtures/servers.ts';
 import { findTestServer, lacksTestServer } from '../fixtures/test-servers.ts';
-import { inTurn, median, timed, type BenchRow } from './bench.ts';
+import { inTurn, median, timed, type BenchRow, scaled, turns } from './bench.ts';
 
 const run = promisify(execFile);
-const TURNS = 3;
-const KEYS = 900_000 * Number(process.env['MARSAD_BENCH_SCALE'] ?? '1');
+const TURNS = turns(3);
+const KEYS = scaled(900_000);
 /** Elements of the list that both must find. */
 const LARGEST = 5000;
 const PAGE = 5000;

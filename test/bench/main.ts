@@ -1,11 +1,12 @@
-// `npm run bench -- [name …] [--against commit]`: runs the benchmarks and prints them as one table. Exit code 1 only when a benchmark itself fails:
+// `npm run bench -- [name …] [--short] [--against commit]`: prints each row when it has it, and then all as one table. Exit code 1 only when a benchmark itself fails:
 // a figure that falls short is said, not hidden, and not judged on a noisy machine.
 
 import { cpus, totalmem } from 'node:os';
 import { parseArgs } from 'node:util';
-import { formatRow, type Bench } from './bench.ts';
+import { formatRow, type Bench, showProgress } from './bench.ts';
 
 const BENCHES: Readonly<Record<string, () => Promise<{ readonly bench: Bench }>>> = {
+  desk: () => import('./desk/bench.ts'),
   'slot-map': () => import('./slot-map.ts'),
   screens: () => import('./screens.ts'),
   'wire-bytes': () => import('./wire-bytes.ts'),
@@ -44,9 +45,15 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly bench: Bench }>>
 
 const {
   positionals: chosen,
-  values: { against },
-} = parseArgs({ allowPositionals: true, options: { against: { type: 'string' } } });
+  values: { against, short },
+} = parseArgs({ allowPositionals: true, options: { against: { type: 'string' }, short: { type: 'boolean' } } });
 const names = chosen.length > 0 ? chosen : Object.keys(BENCHES);
+if (short) {
+  // These take ten times their usual data.
+  process.env['MARSAD_BENCH_SCALE'] ??= names.some((name) => name.includes('tenfold')) ? '0.03' : '0.25';
+  process.env['MARSAD_BENCH_TURNS'] ??= '1';
+  process.env['MARSAD_BENCH_SECONDS'] ??= '5';
+}
 const rows: string[][] = [];
 for (const name of names) {
   const load = Object.hasOwn(BENCHES, name) ? BENCHES[name] : undefined;
@@ -55,14 +62,20 @@ for (const name of names) {
     process.exitCode = 2;
     continue;
   }
-  console.error(`${name} …`);
+  showProgress(`${name} …`);
+  const heartbeat = setInterval(showProgress, 30_000, `${name} is still running`);
   try {
-    if (against === undefined) rows.push(...(await (await load()).bench()).map(formatRow));
+    if (against === undefined)
+      for await (const row of await (await load()).bench()) {
+        rows.push(formatRow(row));
+        showProgress(rows.at(-1)!.filter(Boolean).join(' | '));
+      }
     else rows.push(...(await import('./against.ts')).compareWithCommit(name, against));
   } catch (error) {
     console.error(`${name} could not be measured:`, error);
     process.exitCode = 1;
   }
+  clearInterval(heartbeat);
 }
 const HEAD =
   against === undefined

@@ -11,7 +11,7 @@ import { programsFolder } from '../../main/lab/programs/programs.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import { connectTestProfile, runRunbook, type TestProfileOptions } from '../fixtures/console.ts';
 import { findTestServer } from '../fixtures/test-servers.ts';
-import { median, type BenchRow } from './bench.ts';
+import { median, type BenchRow, showProgress } from './bench.ts';
 import { startDesktopEngine } from './desktop-engine.ts';
 
 export interface Measured {
@@ -76,12 +76,14 @@ export async function toolOfRedis(name: 'cli' | 'benchmark'): Promise<string> {
 /** Runs a program to its end; it must succeed. */
 export async function runTool(path: string, words: readonly string[], env = process.env): Promise<Measured> {
   const [startMs, cpuBefore] = [performance.now(), endedChildrenCpuSeconds()];
-  const child = spawn(path, words, { stdio: 'ignore', env });
+  const child = spawn(path, words, { stdio: ['ignore', 'ignore', 'pipe'], env });
+  let said = '';
+  child.stderr.on('data', (part) => (said = (said + part).slice(-2000)));
   let last: Look | null = null;
   const timer = setInterval(() => void look(child.pid!).then((seen) => (last = seen ?? last)), LOOK_EVERY_MS);
   try {
     const [code] = (await once(child, 'exit')) as [number | null];
-    if (code !== 0) throw new Error(`${path} ended with ${code}`);
+    if (code !== 0) throw new Error(`${path} ended with ${code}\n${said}`);
   } finally {
     clearInterval(timer);
   }
@@ -132,6 +134,9 @@ export async function measureInTurn<Name extends string>(
   for (let turn = 0; turn <= turns; turn += 1) {
     for (const [name, action] of all) {
       const measured = await action();
+      showProgress(
+        `${turn === 0 ? 'warm-up' : `turn ${turn} of ${turns}`}, ${name}: ${(measured.ms / 1000).toFixed(1)} s`,
+      );
       if (turn > 0) (figures[name] ??= []).push(measured);
     }
   }

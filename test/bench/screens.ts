@@ -24,7 +24,7 @@ steps:
     wait: 120 s
 `;
 
-export async function bench(): Promise<readonly BenchRow[]> {
+export async function* bench(): AsyncGenerator<BenchRow> {
   const lifetime = new Lifetime('screens');
   try {
     const lab = await testLab(lifetime);
@@ -36,17 +36,15 @@ export async function bench(): Promise<readonly BenchRow[]> {
       mongo: { seeds: mongo!.seeds, name: mongo!.replicaSet! },
     });
     const { browser, open } = await openConsolePage(lifetime, console);
-    const rows: BenchRow[] = [];
-    const look = async (name: string, screen: string): Promise<void> => {
+    const look = async (name: string, screen: string): Promise<BenchRow> => {
       await open(screen);
       await rest(SETTLE_MS);
-      rows.push(rowOf(name, await shareOf(browser)));
+      return rowOf(name, await shareOf(browser));
     };
-    for (const screen of SCREENS) await look(screen, screen);
+    for (const screen of SCREENS) yield look(screen, screen);
     const runId = await startWaiting(console);
-    await look('runs, with a run under way', 'runs');
-    await look('a run under way', `runs/${runId}`);
-    return rows;
+    yield look('runs, with a run under way', 'runs');
+    yield look('a run under way', `runs/${runId}`);
   } finally {
     await lifetime.dispose();
   }

@@ -8,11 +8,11 @@ import { Lifetime } from '../../shared/lifetime.ts';
 import { formatSlotRanges, toSlotRanges } from '../../shared/slots.ts';
 import { serversIn } from '../fixtures/servers.ts';
 import { waitFor } from '../fixtures/wait-for.ts';
-import { median, quantile, type BenchRow } from './bench.ts';
+import { median, quantile, type BenchRow, scaled, turns } from './bench.ts';
 import { openEngine, runTool, type Measured } from './measured.ts';
 
-const TURNS = 5;
-const KEYS = 400_000 * Number(process.env['MARSAD_BENCH_SCALE'] ?? '1');
+const TURNS = turns(5);
+const KEYS = scaled(400_000);
 const VALUE = 'x'.repeat(200);
 /** Slots that the second primary gets from the first before each turn: what is to be undone. */
 const SKEW = 3000;

@@ -9,12 +9,12 @@ import { Worker } from 'node:worker_threads';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
-import { quantile, timed, type Bench, type BenchRow } from '../bench.ts';
+import { quantile, timed, type Bench, type BenchRow, scaled, turns } from '../bench.ts';
 import { openEngine, runTool } from '../measured.ts';
 import { insertOrders } from './mongo-backup.ts';
 
-const RUNS = 3;
-const DOCUMENTS = 200_000;
+const RUNS = turns(3);
+const DOCUMENTS = scaled(200_000);
 
 export const bench: Bench = async () => {
   const lifetime = new Lifetime('backup-latency');

@@ -4,11 +4,11 @@ import type { Redis } from 'ioredis';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
-import { median, type Bench, type BenchRow } from '../bench.ts';
+import { median, type Bench, type BenchRow, scaled, turns } from '../bench.ts';
 import { MAX_MEMORY_MB, openEngine, runTool, toolOfRedis } from '../measured.ts';
 
-const RUNS = 3;
-const WRITES = 5_000_000;
+const RUNS = turns(3);
+const WRITES = scaled(5_000_000);
 const LOAD = `-t set -n ${WRITES} -P 16 -r 100000 -d 100 -q`;
 const MOST_RPO_MS = 10_000;
 

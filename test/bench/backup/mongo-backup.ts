@@ -1,6 +1,5 @@
 // A MongoDB backup and restore beside mongodump and mongorestore, in turn on the same set. Ours also hash every file and every
 // document, and the restore compares before it puts anything in place. Without the tools, ours alone is shown.
-// `MARSAD_BENCH_SCALE=0.1` measures with a tenth of the data.
 
 import { spawnSync } from 'node:child_process';
 import { rm } from 'node:fs/promises';
@@ -13,10 +12,10 @@ import { Lifetime } from '../../../shared/lifetime.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
 import { findRclone } from '../../fixtures/test-servers.ts';
-import type { BenchRow } from '../bench.ts';
+import { type BenchRow, turns } from '../bench.ts';
 import { measureInTurn, memoryRow, openEngine, runTool, speedRow } from '../measured.ts';
 
-const RUNS = 5;
+const RUNS = turns(5);
 const SCALE = Number(process.env['MARSAD_BENCH_SCALE'] ?? '1');
 const SHAPES = {
   'one large collection': { collections: 1, documents: 400_000, gzipBar: 2 },
@@ -34,13 +33,11 @@ interface Shape {
   readonly gzipBar: number;
 }
 
-export async function bench(): Promise<readonly BenchRow[]> {
-  const rows: BenchRow[] = [];
-  for (const [shape, size] of Object.entries(SHAPES)) rows.push(...(await benchShape(shape, size)));
-  return rows;
+export async function* bench(): AsyncGenerator<BenchRow> {
+  for (const [shape, size] of Object.entries(SHAPES)) yield* benchShape(shape, size);
 }
 
-async function benchShape(shape: string, { collections, documents, gzipBar }: Shape): Promise<BenchRow[]> {
+async function* benchShape(shape: string, { collections, documents, gzipBar }: Shape): AsyncGenerator<BenchRow> {
   const lifetime = new Lifetime('mongo-backup');
   try {
     const servers = await serversIn(lifetime);
@@ -78,17 +75,9 @@ async function benchShape(shape: string, { collections, documents, gzipBar }: Sh
         }),
       }),
     });
-    const intoBucket = await measureBucket(servers, set, mongodump);
-    const restoring = await measureInTurn(RUNS, {
-      ours: () => engine.run('backup.restore', { set: newest, what: 'mongo', mode: 'in-place', keepOld: 'false' }),
-      ...(mongorestore !== null &&
-        mongodump !== null && {
-          peer: () => runTool(mongorestore, ['--quiet', '--gzip', '--drop', '--uri', set.uri, dump]),
-        }),
-    });
-    const [take, restore] = [taking.ours!, restoring.ours!];
+    const take = taking.ours!;
     const backup = `MongoDB backup, ${shape}`;
-    return [
+    yield* [
       speedRow({ name: backup, tool: 'mongodump --gzip', bytes, ours: take, peer: taking.gzip, least: gzipBar }),
       ...(hasZstd
         ? [
@@ -104,19 +93,27 @@ async function benchShape(shape: string, { collections, documents, gzipBar }: Sh
             }),
           ]
         : []),
-      ...(intoBucket === null
-        ? []
-        : [
-            speedRow({
-              name: `${backup}, into a bucket`,
-              tool: 'the same pipeline, into rclone rcat',
-              bytes,
-              ours: intoBucket.ours!,
-              peer: intoBucket.rclone,
-              least: ONE_LINER_BAR,
-            }),
-          ]),
       speedRow({ name: backup, tool: 'mongodump', bytes, ours: take, peer: taking.plain, least: PLAIN_BAR }),
+    ];
+    const intoBucket = await measureBucket(servers, set, mongodump);
+    if (intoBucket !== null)
+      yield speedRow({
+        name: `${backup}, into a bucket`,
+        tool: 'the same pipeline, into rclone rcat',
+        bytes,
+        ours: intoBucket.ours!,
+        peer: intoBucket.rclone,
+        least: ONE_LINER_BAR,
+      });
+    const restoring = await measureInTurn(RUNS, {
+      ours: () => engine.run('backup.restore', { set: newest, what: 'mongo', mode: 'in-place', keepOld: 'false' }),
+      ...(mongorestore !== null &&
+        mongodump !== null && {
+          peer: () => runTool(mongorestore, ['--quiet', '--gzip', '--drop', '--uri', set.uri, dump]),
+        }),
+    });
+    const restore = restoring.ours!;
+    yield* [
       speedRow({
         name: `MongoDB restore, compared, ${shape}`,
         tool: 'mongorestore --drop',

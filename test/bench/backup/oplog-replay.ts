@@ -9,13 +9,13 @@ import { mapConcurrently } from '../../../main/kit/at-once.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
-import { median, timed, type BenchRow } from '../bench.ts';
+import { median, timed, type BenchRow, scaled, turns } from '../bench.ts';
 import { memoryRow, openEngine, runTool, type Measured } from '../measured.ts';
 import { insertOrders, orderOf, toolPath } from './mongo-backup.ts';
 
-const RUNS = 3;
+const RUNS = turns(3);
 const BAR = 0.5;
-const DOCUMENTS = 16_000;
+const DOCUMENTS = scaled(16_000);
 /** mongorestore sends a command for each write, so it gets only the first ones. */
 const TOOL_WRITES = 600;
 
@@ -53,8 +53,7 @@ const WORKLOADS: Readonly<Record<string, Workload>> = {
   },
 };
 
-export async function bench(): Promise<readonly BenchRow[]> {
-  const rows: BenchRow[] = [];
+export async function* bench(): AsyncGenerator<BenchRow> {
   const restores: Measured[] = [];
   for (const [kind, workload] of Object.entries(WORKLOADS)) {
     const lifetime = new Lifetime('oplog-replay');
@@ -62,7 +61,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
     const { ours, secondary, tool, version } = measured;
     const row = { name: `replay of the oplog, ${kind}`, ours, unit: 'writes/ms' };
     restores.push(...measured.restores);
-    rows.push(
+    yield* [
       {
         ...row,
         peer: { name: 'a secondary', value: secondary },
@@ -78,9 +77,9 @@ export async function bench(): Promise<readonly BenchRow[]> {
         note:
           tool === null ? 'mongorestore is not on this machine' : `the peer replays the first ${TOOL_WRITES} writes`,
       },
-    );
+    ];
   }
-  return [...rows, memoryRow('replay of the oplog, most memory', restores)];
+  yield memoryRow('replay of the oplog, most memory', restores);
 }
 
 async function measure(servers: TestServers, { writes, write }: Workload) {

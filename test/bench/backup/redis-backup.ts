@@ -1,6 +1,5 @@
 // A Redis backup (stream, CRC, SHA-256, manifest, fsync, journal) beside `redis-cli --rdb` of the same servers, in turn. Both take
 // the same snapshot over the replication protocol; the servers' sync delay is 0 for both.
-// `MARSAD_BENCH_SCALE=0.1` measures with a tenth of the data.
 
 import { randomBytes } from 'node:crypto';
 import { rm, stat } from 'node:fs/promises';
@@ -10,10 +9,10 @@ import { computeBackupKeyId, formatKeyRecoveryText } from '../../../main/backup/
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
-import type { BenchRow } from '../bench.ts';
+import { type BenchRow, turns } from '../bench.ts';
 import { measureInTurn, memoryRow, openEngine, runTool, speedRow, type Measured } from '../measured.ts';
 
-const RUNS = 5;
+const RUNS = turns(5);
 const SCALE = Number(process.env['MARSAD_BENCH_SCALE'] ?? '1');
 const VALUE_BYTES = 1_000;
 
@@ -32,10 +31,8 @@ const SHAPES: readonly Shape[] = [
   { name: 'three shards, encrypted', megabytes: 303, shards: 3, isEncrypted: true, least: 1.2 },
 ];
 
-export async function bench(): Promise<readonly BenchRow[]> {
-  const rows: BenchRow[] = [];
-  for (const shape of SHAPES) rows.push(...(await benchShape(shape)));
-  return rows;
+export async function* bench(): AsyncGenerator<BenchRow> {
+  for (const shape of SHAPES) yield* await benchShape(shape);
 }
 
 async function benchShape({ name, megabytes, shards, isEncrypted, least }: Shape): Promise<BenchRow[]> {

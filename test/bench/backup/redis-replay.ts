@@ -9,11 +9,11 @@ import { Lifetime } from '../../../shared/lifetime.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { serversIn } from '../../fixtures/servers.ts';
 import { startBench } from '../../fixtures/bench/start-bench.ts';
-import { inTurn, median, timed, type BenchRow } from '../bench.ts';
-import { COMPILE_CACHE, runTool, toolOfRedis } from '../measured.ts';
+import { inTurn, median, timed, type BenchRow, scaled, turns } from '../bench.ts';
+import { COMPILE_CACHE, runTool } from '../measured.ts';
 
-const RUNS = 3;
-const COMMANDS = 5_000_000;
+const RUNS = turns(3);
+const COMMANDS = scaled(5_000_000);
 const KEYS = 100_000;
 const AT_ONCE = 5000;
 const VALUE = 'x'.repeat(64);

@@ -13,11 +13,11 @@ import { Lifetime } from '../../../shared/lifetime.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { runRunbook, startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { serversIn } from '../../fixtures/servers.ts';
-import { inTurn, median, timed, type BenchRow } from '../bench.ts';
+import { inTurn, median, timed, type BenchRow, scaled, turns } from '../bench.ts';
 import { newestSets } from './newest-sets.ts';
 
-const RUNS = 5;
-const KEYS = 200_000;
+const RUNS = turns(5);
+const KEYS = scaled(200_000);
 const VALUE_BYTES = 1_000;
 
 export async function bench(): Promise<readonly BenchRow[]> {
@@ -29,7 +29,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
     lifetime.add(() => client.disconnect());
     await client.config('SET', 'repl-diskless-sync-delay', '0');
     const commands = join(servers.folder, 'commands.resp');
-    await pipeline(writtenOut(), createWriteStream(commands));
+    await writeCommandFile(commands);
     const { path: redisCli } = await findProgram('redis-cli');
     const load = (): Promise<void> => pipe(redisCli, node.port, commands);
     await load();
@@ -76,6 +76,8 @@ async function restoringMs(console: TestConsole, set: string): Promise<number> {
   const { startedMs, endedMs } = steps['redis-restore']!;
   return endedMs! - startedMs!;
 }
+
+export const writeCommandFile = (file: string): Promise<void> => pipeline(writtenOut(), createWriteStream(file));
 
 async function* writtenOut(): AsyncGenerator<Buffer> {
   const filler = 'x'.repeat(VALUE_BYTES - 12);

@@ -19,16 +19,15 @@ interface Deployment {
   write(scale: number): Promise<unknown>;
 }
 
-export async function bench(): Promise<readonly BenchRow[]> {
+export async function* bench(): AsyncGenerator<BenchRow> {
   process.env['NODE_COMPILE_CACHE'] ??= COMPILE_CACHE; // the scratch server's supervisor has one under every launcher
-  const rows: BenchRow[] = [];
   for (const [database, start] of Object.entries({ MongoDB: startMongo, Redis: startRedis })) {
     const lifetime = new Lifetime('rto');
     try {
       const servers = await serversIn(lifetime);
       const { estimates, tookMs } = await measure(servers, await start(servers));
       for (const [where, ms] of Object.entries(estimates))
-        rows.push({
+        yield {
           name: `estimated restore time of ${database}, in the ${where}`,
           ours: ms / 1000,
           peer: { name: 'the restore', value: tookMs / 1000 },
@@ -36,12 +35,11 @@ export async function bench(): Promise<readonly BenchRow[]> {
           bar: `within a factor of ${FACTOR}`,
           holds: Math.max(ms / tookMs, tookMs / ms) <= FACTOR,
           note: `${GROWTH} times the data and writes of the drill`,
-        });
+        };
     } finally {
       await lifetime.dispose();
     }
   }
-  return rows;
 }
 
 async function measure({ lifetime, folder }: TestServers, { servers, fill, write }: Deployment) {

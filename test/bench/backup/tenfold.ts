@@ -30,14 +30,13 @@ const SHAPES = [
   { unit: 'keys', small: 2_000_000, start: withKeys },
 ];
 
-export async function bench(): Promise<readonly BenchRow[]> {
-  const rows: BenchRow[] = [];
+export async function* bench(): AsyncGenerator<BenchRow> {
   for (const { unit, small, start } of SHAPES.filter((shape) => shape.unit.includes(ONLY))) {
     const count = Math.round(small * SCALE);
     const [once, tenfold] = [await measure(start, count), await measure(start, 10 * count)];
     const size = `${(10 * count).toLocaleString('en')} ${unit}`;
     for (const action of ['backup', 'restore'] as const) {
-      rows.push({
+      yield {
         name: `${action} of ${size}`,
         ours: tenfold[action].ms / 1000,
         peer: { name: 'a tenth', value: once[action].ms / 1000 },
@@ -45,11 +44,10 @@ export async function bench(): Promise<readonly BenchRow[]> {
         bar: `≤ ${MAX_RATIO}×`,
         holds: tenfold[action].ms <= MAX_RATIO * once[action].ms,
         note: `one run each; processor ${tenfold[action].cpuSeconds!.toFixed(1)} s against ${once[action].cpuSeconds!.toFixed(1)} s`,
-      });
-      rows.push(memoryRow(`${action} of ${size}, most memory`, [once[action], tenfold[action]]));
+      };
+      yield memoryRow(`${action} of ${size}, most memory`, [once[action], tenfold[action]]);
     }
   }
-  return rows;
 }
 
 async function measure(

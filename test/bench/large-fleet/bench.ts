@@ -39,7 +39,7 @@ const SCREENS = [
   { screen: 'lag', marker: 'lagMs', selector: 'tbody tr', pattern: '(\\d{3}) ms' },
 ] as const;
 
-export async function bench(): Promise<readonly BenchRow[]> {
+export async function* bench(): AsyncGenerator<BenchRow> {
   const lifetime = new Lifetime('large fleet');
   try {
     const ticks: TickTimes[] = [];
@@ -52,7 +52,6 @@ export async function bench(): Promise<readonly BenchRow[]> {
     const idle = await browser.newPage();
     await idle.setContent('<div id="screen">Nothing happens here.</div>');
 
-    const rows: BenchRow[] = [];
     for (const { screen, marker, ...place } of SCREENS) {
       await idle.bringToFront();
       const still = await idle.evaluate(watchScreen, { forMs: WATCH_MS / 2, place: null });
@@ -63,9 +62,9 @@ export async function bench(): Promise<readonly BenchRow[]> {
       const shown = await page.evaluate(watchScreen, { forMs: UPDATES_MS, place });
       const slowed = median(paces.slice(since)) / Math.min(...paces);
       const moving = await page.evaluate(watchScreen, { forMs: WATCH_MS, place: null });
-      rows.push(pixelRow(screen, delaysOf(shown, marker, ticks), slowed), lateRow(screen, moving, still));
+      yield* [pixelRow(screen, delaysOf(shown, marker, ticks), slowed), lateRow(screen, moving, still)];
     }
-    return [...rows, byteRow(await countSocketBytes(await engine.nextAddress(), COUNTED_TICKS))];
+    yield byteRow(await countSocketBytes(await engine.nextAddress(), COUNTED_TICKS));
   } finally {
     await lifetime.dispose();
   }

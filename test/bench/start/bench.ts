@@ -7,16 +7,14 @@ import { desktopRow } from './desktop.ts';
 import { idleRows } from './idle.ts';
 import { CLONE, sceneIn } from './scene.ts';
 
-export async function bench(): Promise<readonly BenchRow[]> {
+export async function* bench(): AsyncGenerator<BenchRow> {
   const lifetime = new Lifetime('start');
   try {
     const scene = await sceneIn(lifetime);
-    return [
-      ...(await commandRows(scene, 'clone', CLONE)),
-      ...(await commandRows(scene, 'package', await installPackage(scene))),
-      await desktopRow(scene, lifetime),
-      ...(await idleRows(scene)),
-    ];
+    yield* await commandRows(scene, 'clone', CLONE);
+    yield* await commandRows(scene, 'package', await installPackage(scene));
+    yield await desktopRow(scene, lifetime);
+    yield* await idleRows(scene);
   } finally {
     await lifetime.dispose();
   }

@@ -4,11 +4,11 @@ import { execFile } from 'node:child_process';
 import { cp, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { median, timed, type BenchRow } from '../bench.ts';
+import { median, timed, type BenchRow, turns } from '../bench.ts';
 import { CLONE, type Scene } from './scene.ts';
 
 const run = promisify(execFile);
-const ROUNDS = 5;
+const ROUNDS = turns(5);
 
 interface Group {
   readonly peer: { readonly name: string; readonly args: readonly string[] };

@@ -11,10 +11,10 @@ import type { Lifetime } from '../../../shared/lifetime.ts';
 import { display } from '../../fixtures/page/display.ts';
 import { startDrivenShell } from '../../fixtures/page/driven-shell.ts';
 import { electronRuntime } from '../../fixtures/page/electron-runtime.ts';
-import { inTurn, median, type BenchRow } from '../bench.ts';
+import { inTurn, median, type BenchRow, turns } from '../bench.ts';
 import { CLONE, type Scene } from './scene.ts';
 
-const ROUNDS = 3;
+const ROUNDS = turns(3);
 const MAX_RATIO = 3;
 const EMPTY_WINDOW = `const { app, BrowserWindow } = require('electron');
 app.whenReady().then(() => new BrowserWindow({ width: 1440, height: 900 }).loadURL('data:text/html,<p>empty'));
