@@ -122,6 +122,11 @@ export const LIMIT_VALUES = {
   importBatchBytes: [MIB, 200],
   /** The server explains the errors of one batch only up to a megabyte of text. */
   importBatchRows: [5000, 3],
+
+  /** If even the fastest reply of MongoDB takes longer, batches are compressed and small collections are worked on side by side. */
+  slowLinkMs: [10, 0],
+  /** Smaller collections share the memory that two large ones would take. */
+  largeCollectionBytes: [4 * MIB, 4 * KIB],
 } as const satisfies Readonly<Record<string, readonly [usual: number, small: number]>>;
 
 export type LimitName = keyof typeof LIMIT_VALUES;

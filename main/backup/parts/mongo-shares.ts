@@ -19,6 +19,7 @@ import { CollectionDroppedError, MongoSnapshotReader, type DumpSource } from '..
 import { isPerItemMongoError, retryOnTransientError } from '../../servers/mongo/transient-errors.ts';
 import { BACKUP_JOURNAL_SCHEMAS } from '../unfinished/journal.ts';
 import { decodeListedCollection, encodeListedCollection } from '../unfinished/kept-dump.ts';
+import { limits } from '../../../shared/limits.ts';
 
 /** A smaller collection is not worth a process. */
 const MIN_SHARED_BYTES = 1024 * 1024;
@@ -105,7 +106,7 @@ export async function dumpMongoPart(
     stopped: AbortSignal,
   ): Promise<void> {
     const found = decodeListedCollection(range.found);
-    const batchSize = batchSizeOf(range.documentBytes, bytesPerSecond ?? Infinity);
+    const batchSize = batchSizeOf(range.documentBytes, Math.min(bytesPerSecond ?? Infinity, limits.cursorBatchBytes));
     const reading = { ...options, snapshots, found, batchSize, signal: stopped, onReading: ignore, onBatch: ignore };
     try {
       await readIdRange(

@@ -18,6 +18,8 @@ import { journalledAct } from '../../../steps/make-steps.ts';
 import { recordCutOverTimings } from '../cut-over/restored.ts';
 import { mongoRestoreRunOf } from './report.ts';
 import type { RestoreWords } from '../word-keys.ts';
+import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 
 const text = textsOf<RestoreWords>();
 
@@ -72,7 +74,9 @@ export const dropReplacedCollectionsStep = (data: RestorePlanData): ActStep => (
     const { client, id } = await openMongoRestoreContext(context, data);
     const kept = await listReplacedCollections(data, client, id);
     if (isRestoreIncomplete(context)) return text('dropKept.missing', { collections: kept.length, restored: id });
-    for (const { database, name } of kept) await client.db(database).command({ drop: name, ...MAJORITY_WRITE_CONCERN });
+    await mapConcurrently(kept, collectionsAtOnce(client, 1), ({ database, name }) =>
+      client.db(database).command({ drop: name, ...MAJORITY_WRITE_CONCERN }),
+    );
     await clearRestoredRecord(client, id);
     return text('dropKept.done', { collections: kept.length });
   }),

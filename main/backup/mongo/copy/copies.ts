@@ -24,6 +24,8 @@ import {
 import { FULL_ID_RANGE } from './read-segments.ts';
 import { CollectionDroppedError } from './snapshots.ts';
 import { EMPTY_COLLECTION_TOTALS } from './write-documents.ts';
+import { ByteBudget, LARGE_COLLECTIONS_AT_ONCE } from '../collections/byte-budget.ts';
+import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
 
 export interface CollectionCopierOptions
   extends
@@ -39,11 +41,10 @@ export interface CollectionCopierOptions
 
 type Turn = Pick<DumpCollectionOptions, 'ownsName' | 'signal'>;
 
-const COLLECTIONS_AT_ONCE = 2;
-
 export class CollectionCopier {
   readonly #options: CollectionCopierOptions;
   readonly #kept: Map<string, CollectionResumeState>;
+  readonly #budget = new ByteBudget();
   readonly #copied = new Map<string, CopiedCollection>();
   readonly #refusals = new Map<string, unknown>();
 
@@ -69,7 +70,12 @@ export class CollectionCopier {
   }
 
   async copy(all: readonly ListedCollection[], { ownsName, signal }: Turn): Promise<void> {
-    const lanes = this.#options.isGentle ? 1 : COLLECTIONS_AT_ONCE;
+    const { isGentle, bytesPerSecond, source } = this.#options;
+    // Under a rate limit, more cursors would only stay open for longer.
+    const most = bytesPerSecond
+      ? LARGE_COLLECTIONS_AT_ONCE
+      : collectionsAtOnce(source.client(), LARGE_COLLECTIONS_AT_ONCE);
+    const lanes = isGentle ? 1 : most;
     await mapConcurrently(all, lanes, (found, stopped) => this.#copyOne(found, { ownsName, signal: stopped }), signal);
   }
 
@@ -118,6 +124,7 @@ export class CollectionCopier {
       const copied = await dumpCollection(found, {
         ...this.#options,
         ...turn,
+        budget: this.#budget,
         pace,
         bytesPerSecond,
         isGentle,

@@ -7,7 +7,7 @@ import { isRefused } from '../../../servers/mongo/errors.ts';
 import type { BackupWriteContext } from '../../set/file-writer.ts';
 import type { ServerDocumentCount } from '../../set/manifest.ts';
 import type { RateLimiter } from '../../workers/pace.ts';
-import { batchSizeOf } from '../../../servers/mongo/raw/raw-batches.ts';
+import { batchSizeOf, batchBytesOf } from '../../../servers/mongo/raw/raw-batches.ts';
 import {
   type ListedCollection,
   storageStatsOf,
@@ -28,6 +28,7 @@ import {
 } from './read-segments.ts';
 import type { DumpSource, SnapshotReadConcern, MongoSnapshotReader } from './snapshots.ts';
 import { withholdsFindOption } from '../../../servers/mongo/withheld.ts';
+import type { ByteBudget } from '../collections/byte-budget.ts';
 
 /** All documents of a collection. */
 export interface CopiedCollection {
@@ -57,6 +58,7 @@ export interface DumpCollectionOptions {
   readonly source: DumpSource;
   readonly snapshots: MongoSnapshotReader;
   readonly format: BackupWriteContext;
+  readonly budget: ByteBudget;
   readonly pace: RateLimiter;
   /** The limit of `pace`, if it has one. */
   readonly bytesPerSecond: number | null;
@@ -107,7 +109,7 @@ export async function dumpCollection(
     onBatch(figuresOf(covered.segments));
     return { segments: covered.segments, counted: kept.counted };
   }
-  const copied = isView ? { segments: [], counted: null } : await copyDocuments(found, options);
+  const copied = isView ? { segments: [], counted: null } : await copyWithinBudget(found, options);
   const documents = sumOfSegments(copied.segments, 'documents');
   await onNote({ kind: 'collection', key: stableCollectionKey(found), counted: copied.counted, documents });
   return copied;
@@ -117,12 +119,25 @@ function figuresOf(segments: readonly CollectionSegment[]) {
   return { documents: sumOfSegments(segments, 'documents'), bytes: sumOfSegments(segments, 'sizeBytes') };
 }
 
-async function copyDocuments(found: ListedCollection, options: DumpCollectionOptions): Promise<CopiedCollection> {
+async function copyWithinBudget(found: ListedCollection, options: DumpCollectionOptions): Promise<CopiedCollection> {
+  const stats = await readStatsForDump(found, options);
+  return options.budget.during(Number(stats['size'] ?? Infinity), options.signal, () =>
+    copyDocuments(found, stats, options),
+  );
+}
+
+async function copyDocuments(
+  found: ListedCollection,
+  { size, avgObjSize }: Document,
+  options: DumpCollectionOptions,
+): Promise<CopiedCollection> {
   const { kept, bytesPerSecond, rangeBytes, ownsName, onNote } = options;
-  const { size, avgObjSize } = await readStatsForDump(found, options);
   const sizeBytes = Number(size ?? 0);
   const key = stableCollectionKey(found);
-  const batchSize = batchSizeOf(Number(avgObjSize ?? 0), bytesPerSecond ?? Infinity);
+  const batchSize = batchSizeOf(
+    Number(avgObjSize ?? 0),
+    Math.min(bytesPerSecond ?? Infinity, batchBytesOf(options.source.client())),
+  );
   const onBegin = (): void => options.onBegin(sizeBytes);
 
   /** Null if it was given up, and `false` if the server counts other documents. */

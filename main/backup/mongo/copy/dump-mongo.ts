@@ -40,6 +40,7 @@ import { MongoSnapshotReader } from './snapshots.ts';
 import { writeCollectionMetadata } from './write-documents.ts';
 import { formatClusterTime, canReadOplog } from '../oplog/find-entry.ts';
 import { readSearchIndexSpecs } from '../../../servers/mongo/collections/search-indexes.ts';
+import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
 
 export interface DumpMongoOptions extends Omit<CollectionCopierOptions, 'snapshots' | 'kept' | 'onNote'> {
   /** Default: every user database. */
@@ -330,7 +331,9 @@ async function describe({ options, copies, oplog, start }: Dump, outcome: Outcom
     if (searchIndexes.length > 0) collection.searchIndexNames = searchIndexes.map(({ name }) => String(name));
     return [{ collection, files: [...copied.segments.flatMap(({ file }) => file ?? []), metadata] }];
   };
-  const written = (await mapConcurrently(all, METADATA_AT_ONCE, describeOne, signal))
+  const written = (
+    await mapConcurrently(all, collectionsAtOnce(source.client(), METADATA_AT_ONCE), describeOne, signal)
+  )
     .flat()
     .sort((a, b) => (a.collection.metadataFile < b.collection.metadataFile ? -1 : 1));
   const isOneTime = start !== null && apart.length === 0;

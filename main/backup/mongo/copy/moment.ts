@@ -21,6 +21,8 @@ import { readRawBatches } from '../../../servers/mongo/raw/raw-batches.ts';
 import { OPLOG_NAMESPACE } from '../oplog/find-entry.ts';
 import { decodeOplogEntry } from '../oplog/model/decode.ts';
 import { OplogEntry } from '../oplog/model/oplog-entry.ts';
+import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 
 export interface CollectionsAtSnapshot {
   /** A majority has confirmed it, so no election takes it back. Null if no majority confirms anything now. */
@@ -79,9 +81,10 @@ export async function listCollectionsToDump({
   Pick<CollectionsAtSnapshot, 'databases' | 'collections'>
 > {
   const databases = (only ?? (await listUserDatabases(client))).filter((name) => !without?.has(name));
-  const collections: ListedCollection[] = [];
-  for (const database of databases) collections.push(...(await listCollections(client, database)));
-  return { databases, collections };
+  const listed = await mapConcurrently(databases, collectionsAtOnce(client, 1), (database) =>
+    listCollections(client, database),
+  );
+  return { databases, collections: listed.flat() };
 }
 
 /** Namespaces that are in only one of the lists, or differ. */

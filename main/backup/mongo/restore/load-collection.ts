@@ -15,7 +15,7 @@ import type { WorkerPool } from '../../workers/worker-pool.ts';
 import { eachBsonDocument } from '../../../servers/mongo/raw/bson.ts';
 import { combineContentHashes, ContentHash, hashKindOf, type HashKind } from '../bson/content-hash.ts';
 import { insertRawDocuments } from '../../../servers/mongo/raw/insert-raw.ts';
-import { batchSizeOf, readRawBatches } from '../../../servers/mongo/raw/raw-batches.ts';
+import { batchSizeOf, readRawBatches, batchBytesOf } from '../../../servers/mongo/raw/raw-batches.ts';
 import { type DocumentBatch, splitDocumentBatches } from '../../../servers/mongo/raw/split-documents.ts';
 import { collectionDataFiles } from '../collections/data-files.ts';
 import { changeCollectionLimits, exceededCappedLimits } from '../../../servers/mongo/collections/limits.ts';
@@ -244,7 +244,7 @@ export async function readCollectionDigest(options: CollectionDigestOptions): Pr
     collection.contentHash === undefined ? 'murmur3' : hashKindOf(collection.contentHash),
   );
   const { name, ...place } = await findStorageNamespace(client, at, collection.type);
-  const batchSize = batchSizeOf(collection.sizeBytes / Math.max(collection.documents, 1));
+  const batchSize = batchSizeOf(collection.sizeBytes / Math.max(collection.documents, 1), batchBytesOf(client));
   const batches = readRawBatches({ client, ...place, collection: name, level: 'local', batchSize, signal });
   for await (const { array, free } of batches) {
     await pace.take(array.length, signal);

@@ -1,6 +1,5 @@
 // The last work on the staged collections: it builds their indexes, makes the views, and records on the server what was restored.
 
-import { mapConcurrently } from '../../../kit/at-once.ts';
 import {
   withPostponedExpiry,
   collectionExpiryOf,
@@ -24,7 +23,7 @@ import {
   reportIndexBuildFailures,
   skipFailedCollection,
 } from './left-out.ts';
-import { COLLECTIONS_AT_ONCE } from './load.ts';
+import { eachSideBySide } from './load.ts';
 import { type MongoRestoreContext, openMongoRestoreContext, createStagedView, buildRestoredRecord } from './staging.ts';
 import { applyRestoreTtlPolicy } from './ttl.ts';
 import { createSearchIndexes, readSearchIndexSpecs } from '../../../servers/mongo/collections/search-indexes.ts';
@@ -54,8 +53,7 @@ export async function finishStagedCollections(
   let lasting = 0;
   const stored = work.made.filter(({ type }) => type !== 'view');
   let done = 0;
-  await mapConcurrently(stored, COLLECTIONS_AT_ONCE, async (collection) => {
-    context.signal.throwIfAborted();
+  await eachSideBySide(context, stored, async (collection) => {
     const metadata = await collection.metadata();
     const side = work.sideOf(collection);
     const isFinal = work.inPlace && !isUnrenamableCollection(collection);

@@ -2,7 +2,7 @@
 
 import { sum } from '../../../../shared/backups/rto/restore-time.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
-import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
+import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/names.ts';
 import { registerRestoreId } from '../../mongo/in-place/restored-record.ts';
 import {
   compareDocuments,
@@ -18,11 +18,25 @@ import { isCollectionSkipped, rejectedDocumentsOf, collectionLoadFailure } from 
 import { skipFailedCollection, reportRejectedDocuments, type MongoRestoreRun } from './left-out.ts';
 import { dropStagingCollections } from './remove-staged.ts';
 import { type MongoRestoreContext, openMongoRestoreContext } from './staging.ts';
-
-/** While one waits for the server to have its documents on disk, the other one sends. */
-export const COLLECTIONS_AT_ONCE = 2;
+import { ByteBudget, LARGE_COLLECTIONS_AT_ONCE } from '../../mongo/collections/byte-budget.ts';
+import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
 
 type Loaded = { readonly documents: number; readonly collections: number };
+
+/** Works on as many collections at once as the link and the budget of bytes allow. */
+export function eachSideBySide<Collection extends Namespace & { readonly sizeBytes?: number }>(
+  { mongo, signal }: MongoRestoreRun,
+  collections: readonly Collection[],
+  work: (collection: Collection) => Promise<void>,
+): Promise<unknown> {
+  const [budget, lanes] = [new ByteBudget(), collectionsAtOnce(mongo!.client(), LARGE_COLLECTIONS_AT_ONCE)];
+  return mapConcurrently(
+    collections,
+    lanes,
+    (each, stopped) => budget.during(each.sizeBytes, stopped, () => work(each)),
+    signal,
+  );
+}
 
 /** Goes over collections of the set, a few at a time, and shows how far it is. One that the server refuses is left out. */
 async function eachStored(
@@ -34,8 +48,7 @@ async function eachStored(
   const total = sum(stored.map(({ sizeBytes }) => sizeBytes));
   const progress = context.progressOf(total);
   let documents = 0;
-  await mapConcurrently(stored, COLLECTIONS_AT_ONCE, async (collection) => {
-    context.signal.throwIfAborted();
+  await eachSideBySide(context, stored, async (collection) => {
     const name = namespaceOf(collection);
     progress.begin(name, collection.sizeBytes);
     const onDocuments = (count: number, bytes: number): void => {

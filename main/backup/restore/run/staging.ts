@@ -37,6 +37,8 @@ import {
 import { incompleteNamespaces, isCollectionSkipped, namespacesToReplay, replayedCollections } from './journal.ts';
 import { withRenamedSources } from './renamed-view.ts';
 import { withSuspendedTtl } from './ttl.ts';
+import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 
 export interface MongoRestoreContext {
   readonly client: MongoClient;
@@ -116,21 +118,20 @@ export async function buildRestoredRecord(
 ): Promise<RestoredRecord> {
   const { client, id, made, targetOf: finallyAt, sideOf } = work;
   const upTo = mongo!.replay?.upTo ?? work.set.manifest.mongo!.clusterTime;
-  const names = new Map<string, CollectionsByName>();
-  const collections: RestoredCollection[] = [];
+  const names = new Map<string, Promise<CollectionsByName>>();
   const isRecorded = (each: RestoredCollectionSpec): boolean =>
     !isCollectionSkipped(context, each) && !(work.inPlace && isUnrenamableCollection(each));
-  for (const collection of made.filter(isRecorded)) {
+  const describe = async (collection: RestoredCollectionSpec): Promise<RestoredCollection> => {
     const side = sideOf(collection);
-    if (!names.has(side.database)) names.set(side.database, await readCollectionsByName(client, side.database));
-    const found = names.get(side.database)!.get(side.name);
+    if (!names.has(side.database)) names.set(side.database, readCollectionsByName(client, side.database));
+    const found = (await names.get(side.database)!).get(side.name);
     const isView = collection.type === 'view';
     if (!isView && !found) {
       const where = `${side.database}.${side.name}`;
       throw appError('conflict', 'backup.gone-before-finished-somebody-dropped', { where });
     }
     const expiry = isView || work.inPlace ? null : collectionExpiryOf(await collection.metadata());
-    collections.push({
+    return {
       ...finallyAt(collection),
       restored: isView
         ? { type: 'view', definition: viewDefinition((await collection.metadata()).options) }
@@ -139,8 +140,9 @@ export async function buildRestoredRecord(
           : { type: 'collection', uuid: found?.uuid ?? null },
       documents: isView ? null : await client.db(side.database).collection(side.name).estimatedDocumentCount(),
       ...(expiry && { expiry }),
-    });
-  }
+    };
+  };
+  const collections = await mapConcurrently(made.filter(isRecorded), collectionsAtOnce(client, 1), describe);
   const lacking = incompleteNamespaces(context).map((namespace) => namespaceOf(finallyAt(parseNamespace(namespace))));
   const notInSet = missingFromBackup(work.set.manifest, mongo!).map(({ namespace }) => namespace);
   const incomplete = [...new Set([...lacking, ...notInSet])];

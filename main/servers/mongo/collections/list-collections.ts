@@ -10,6 +10,7 @@ import { readRawCursorDocuments } from '../raw/raw-batches.ts';
 import { timeSeriesOptions } from './metadata.ts';
 import { isServerCollection, timeSeriesName, type Namespace } from './names.ts';
 import { isTransientMongoError } from '../transient-errors.ts';
+import { collectionsAtOnce } from '../wire/distance.ts';
 
 /** What it takes to list collections and to read their documents. */
 export const MONGO_READ_COMMANDS = ['listDatabases', 'listCollections', 'listIndexes', 'find', 'getMore'] as const;
@@ -88,7 +89,7 @@ export async function listCollections(
   });
   const found = await mapConcurrently(
     [...entries, ...unfinished].filter(isWanted),
-    INDEX_LISTS_AT_ONCE,
+    collectionsAtOnce(client, INDEX_LISTS_AT_ONCE),
     async (entry) => {
       const { name, type = 'collection', options = {} } = entry;
       const storedUuid = uuidOf(entry) ?? uuids.get(storageCollectionName({ name, type })) ?? null;
@@ -129,9 +130,6 @@ async function listFinishedIndexes(
   client: MongoClient,
   at: Namespace & Pick<ListedCollection, 'type'>,
 ): Promise<readonly Document[]> {
-  const all = await listIndexes(client, at.database, at.name);
-  if (all.every(({ name }) => name === '_id_')) return all;
-
   const { database, name, ...raw } = await findStorageNamespace(client, at, at.type);
   const command = { listIndexes: name, includeBuildUUIDs: true, ...raw };
   const listed = await readRawCursorDocuments(client, database, command).catch((error: unknown) => {
@@ -139,10 +137,12 @@ async function listFinishedIndexes(
     if (error instanceof MongoServerError && !isTransientMongoError(error)) return null;
     throw error;
   });
-  if (listed === null) return all;
   // An unfinished one comes as `{ spec, buildUUID }`, without a name of its own.
-  const finished = new Set(listed.map((spec) => decodeDocument(spec)['name']));
-  return all.filter((spec) => finished.has(spec['name']));
+  const finished = listed?.map(decodeDocument).filter((spec) => 'name' in spec);
+  if (finished && at.type !== 'timeseries') return finished.map(withoutIndexNamespace);
+  // The buckets of a time series list its indexes in another form than its user gave them.
+  const all = await listIndexes(client, at.database, at.name);
+  return all.filter((spec) => finished?.some((each) => each['name'] === spec['name']) ?? true);
 }
 
 /** Servers before MongoDB 4.4 put the namespace into every spec. */

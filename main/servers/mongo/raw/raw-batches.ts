@@ -9,6 +9,7 @@ import { isUnknownOptionError, isWithheld, isRefused } from '../errors.ts';
 import { rawBsonDocument } from '../values/documents.ts';
 import { canFreeReplyBuffers } from '../wire/bulk-connection.ts';
 import { eachBsonDocument } from './bson.ts';
+import { isFarAway } from '../wire/distance.ts';
 
 export type DumpReadConcern = 'snapshot' | 'majority' | 'local';
 
@@ -40,21 +41,26 @@ export interface ReadRawBatchesOptions {
   readonly signal: AbortSignal;
 }
 
+/** A cursor waits one round trip for each batch, so batches from far away are larger. */
+export function batchBytesOf(client: MongoClient): number {
+  return limits.cursorBatchBytes * (isFarAway(client) ? 4 : 1);
+}
+
 /** Documents that make about one batch. */
-export function batchSizeOf(averageDocumentBytes: number, maxBytes = limits.cursorBatchBytes): number {
-  return Math.max(10, Math.floor(Math.min(maxBytes, limits.cursorBatchBytes) / Math.max(averageDocumentBytes, 50)));
+export function batchSizeOf(averageDocumentBytes: number, batchBytes = limits.cursorBatchBytes): number {
+  return Math.max(10, Math.floor(batchBytes / Math.max(averageDocumentBytes, 50)));
 }
 
 /**
  * A server counts a batch in documents, and fills it up to 16 MB. But an entry of the oplog may hold hundreds of inserts, and a
  * collection's large documents may lie together. The size at most doubles, since more large ones may follow.
  */
-function nextBatchSize(last: Buffer, size: number, most: number): number {
-  if (last.length <= limits.cursorBatchBytes) return Math.min(most, 2 * size);
-  if (last.length <= 2 * limits.cursorBatchBytes) return size;
+function nextBatchSize(last: Buffer, size: number, most: number, batchBytes: number): number {
+  if (last.length <= batchBytes) return Math.min(most, 2 * size);
+  if (last.length <= 2 * batchBytes) return size;
   let documents = 0;
   eachBsonDocument(last, () => (documents += 1));
-  return Math.max(1, Math.floor((documents * 2 * limits.cursorBatchBytes) / last.length));
+  return Math.max(1, Math.floor((documents * 2 * batchBytes) / last.length));
 }
 
 export function readRawBatches({
@@ -109,7 +115,7 @@ async function* rawBatchesOf(
     for (;;) {
       const { array } = reply;
       cursorId = reply.cursorId;
-      size &&= { batchSize: nextBatchSize(array, size.batchSize, batchSize!) };
+      size &&= { batchSize: nextBatchSize(array, size.batchSize, batchSize!, batchBytesOf(client)) };
       const next = cursorId === 0n ? undefined : more(cursorId);
       next?.catch(() => undefined); // it is awaited below, or given up together with the cursor
       yield { array, isLast: !next, free: () => void (canFreeReplyBuffers(client) && freeChunk(array)) };

@@ -7,6 +7,7 @@ import { createRequire } from 'node:module';
 import type { Writable } from 'node:stream';
 import { BSON, MongoServerError, type Binary, type Document, type MongoClient } from 'mongodb';
 import { encodeMongoMessage, MORE_TO_COME } from './bare-command.ts';
+import { hasSlowLink, noteReplyTime } from './distance.ts';
 
 export interface MongoDriverNamespace {
   readonly db: string;
@@ -108,7 +109,11 @@ export class MongoBulkConnection extends Connection {
   /** The driver leaves the error of a raw command undecoded too, and then fails on its `topologyVersion` when a primary steps down. */
   override async command(namespace: MongoDriverNamespace, command: Document, ...rest: unknown[]): Promise<Document> {
     try {
-      return await super.command(namespace, command, ...rest);
+      const sentMs = performance.now();
+      const reply = await super.command(namespace, command, ...rest);
+      // The driver does not wait for the reply to an unacknowledged write.
+      if (command['writeConcern']?.w !== 0) noteReplyTime(this.constructor, performance.now() - sentMs);
+      return reply;
     } catch (error) {
       if (error instanceof MongoServerError && error.topologyVersion instanceof Uint8Array)
         Object.assign(error, { topologyVersion: BSON.deserialize(error.topologyVersion) });
@@ -122,8 +127,11 @@ export class MongoBulkConnection extends Connection {
     if (first !== undefined)
       return void this.socket.write(Buffer.concat([encodeMongoMessage(first, MORE_TO_COME), ...message.toBin()]));
     const field = Object.keys(command).find((name) => command[name] instanceof DocumentSequence);
-    if (field === undefined || options.agreedCompressor !== 'none')
-      return this.#untilClosed(super.writeCommand(message, options));
+    // A server compresses its reply if the request was compressed. That pays only for batches of documents, and only over a slow link.
+    const isBatch = field !== undefined || 'batchSize' in command;
+    const agreedCompressor = (isBatch && hasSlowLink(this.constructor) && options.agreedCompressor) || 'none';
+    if (field === undefined || agreedCompressor !== 'none')
+      return this.#untilClosed(super.writeCommand(message, { ...options, agreedCompressor }));
     const { chunks } = command[field] as DriverSequence;
     delete command[field];
     const parts = [...message.toBin(), ...chunks];

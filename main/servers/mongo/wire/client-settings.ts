@@ -13,6 +13,7 @@ import {
   type ReadFile,
 } from '../../connect/tls-files.ts';
 import { checkServerIdentity as checkName } from 'node:tls';
+import { MAX_RUN_CONNECTIONS } from './distance.ts';
 
 export interface GuardedMongoClientOptions extends MongoClientOptions {
   /** Takes the place of `auth`, which is then a placeholder. */
@@ -68,7 +69,6 @@ export function mongoClientSettings(
   const direct: MongoClientOptions = {
     ...common,
     directConnection: true,
-    // A backup reads two collections at once, each with three cursors and a count.
     maxPoolSize: 8,
     // Polled, not streamed: one connection less on every member.
     serverMonitoringMode: 'poll',
@@ -101,6 +101,16 @@ function loginOptions(
   if (signIn?.method === 'certificate')
     return { authMechanism: 'MONGODB-X509', authSource: '$external', ...(username && { auth: { username } }) };
   return username === undefined ? {} : { auth: { username, password }, authSource };
+}
+
+/** A run moves data. Its pool grows only on demand, and `MongoBulkConnection` decides which messages are compressed. */
+export function withRunSettings(options: MongoClientOptions): MongoClientOptions {
+  return {
+    ...options,
+    maxPoolSize: MAX_RUN_CONNECTIONS,
+    maxConnecting: MAX_RUN_CONNECTIONS / 2,
+    compressors: ['zstd'],
+  };
 }
 
 /** The same by way of a proxy, which knows where each name leads. */
