@@ -1,4 +1,4 @@
-// Takes the pictures of the READMEs and docs from the demo, and writes them to assets/.
+// Takes the pictures of the READMEs and docs from the demo, and writes them to assets/ and docs/pictures/.
 
 import { join } from 'node:path';
 import type { Page } from 'playwright/test';
@@ -6,7 +6,7 @@ import sharp from 'sharp';
 import { REPOSITORY_ROOT } from '../../../main/cli/repository.ts';
 import { expect, test } from '../demo.ts';
 import { settled } from '../page-checks.ts';
-import { startAndFinish } from '../runbook-page.ts';
+import { startAndFinish, expectDone, startButton, startPlan } from '../runbook-page.ts';
 
 /** The shortest timeline spans five minutes. */
 const FILL_CHARTS_MS = 180_000;
@@ -14,7 +14,7 @@ const FILL_CHARTS_MS = 180_000;
 async function save(name: string, picture: Buffer): Promise<void> {
   await sharp(picture)
     .png({ palette: true, dither: 0 })
-    .toFile(join(REPOSITORY_ROOT, 'assets', `${name}.png`));
+    .toFile(join(REPOSITORY_ROOT, `${name}.png`));
 }
 
 async function saveOverview(page: Page, name: string): Promise<void> {
@@ -23,6 +23,56 @@ async function saveOverview(page: Page, name: string): Promise<void> {
   await page.mouse.move(0, 0);
   await save(name, await page.screenshot());
 }
+
+test('the steps of the guide in both languages', async ({ demo, open }) => {
+  const page = await open('#/fleet', { width: 1280, height: 800, theme: 'light' });
+  async function saveStep(name: string, openDialog?: () => Promise<void>): Promise<void> {
+    for (const [language, other] of [
+      ['en', 'العربية'],
+      ['ar', 'English'],
+    ] as const) {
+      await expect(page.locator('html')).toHaveAttribute('lang', language);
+      await openDialog?.();
+      await settled(page);
+      await page.mouse.move(0, 0);
+      await save(`docs/pictures/${name}.${language}`, await page.screenshot());
+      if (openDialog) await page.keyboard.press('Escape');
+      await page.getByRole('button', { name: other }).click();
+    }
+  }
+  const show = (address: string) => page.goto(`${demo.origin}/#/${address}`);
+  async function savePlan(name: string): Promise<void> {
+    await expect(startButton(page)).toBeEnabled();
+    await saveStep(name);
+  }
+  await saveStep('connect', async () => {
+    await page.getByRole('button', { name: /^(?:Connection|ملف الاتصال):/ }).click();
+    await page.getByRole('menuitem', { name: /New connection…|ملف اتصال جديد…/ }).click();
+    await expect(page.getByRole('dialog')).toBeVisible();
+  });
+  await show('runbooks/backup.take');
+  await startPlan(page);
+  await expectDone(page);
+  await saveStep('backup');
+  await show('runbooks/backup.restore?set=newest&collections=almashooq.products');
+  await savePlan('restore');
+  await show('runbooks/mongo.reindex?namespace=almashooq.products&index=sku_1');
+  await savePlan('reindex');
+  await show('fleet');
+  await expect(page.locator('[data-all-well]')).toBeVisible();
+  await saveStep('board');
+  await page.getByRole('button', { name: 'Fail over…' }).click();
+  await page.getByRole('menuitem', { name: /Redis shard \W?1/ }).click();
+  await savePlan('failover');
+
+  const requireReplicas = (count: number) =>
+    demo.marsad('run', 'redis.configure', 'setting=min-replicas-to-write', `value=${count}`, 'impact=accept', '--yes');
+  await requireReplicas(2);
+  await show('fleet');
+  await expect(page.getByText('Its plan passes all checks now.').first()).toBeVisible();
+  await saveStep('outage');
+  expect(await requireReplicas(0)).toMatchObject({ code: 0 });
+});
 
 test('the Overview in both languages, and the timeline after an accident', async ({ demo, open }) => {
   test.slow();
@@ -38,10 +88,10 @@ test('the Overview in both languages, and the timeline after an accident', async
   await startAndFinish(page);
   await page.goto(`${demo.origin}/#/fleet`);
   await page.waitForTimeout(Math.max(0, filledMs - Date.now()));
-  await saveOverview(page, 'screenshot');
+  await saveOverview(page, 'assets/screenshot');
   await page.getByRole('button', { name: 'العربية' }).click();
   await expect(page.locator('html')).toHaveAttribute('lang', 'ar');
-  await saveOverview(page, 'screenshot-ar');
+  await saveOverview(page, 'assets/screenshot-ar');
   await page.getByRole('button', { name: 'English' }).click();
 
   await marsad('lab', 'accident');
@@ -49,5 +99,5 @@ test('the Overview in both languages, and the timeline after an accident', async
   const timeline = page.getByRole('region', { name: 'Timeline' });
   for (const mark of [/Bulk update/, /Collection dropped/, /FLUSHALL/])
     await expect(timeline.getByRole('listitem').filter({ hasText: mark }).first()).toBeVisible();
-  await save('screenshot-timeline', await timeline.screenshot());
+  await save('assets/screenshot-timeline', await timeline.screenshot());
 });
