@@ -1,11 +1,9 @@
 // Restores a set, or a point in time, and previews one.
 
-export { redisRestoreTargetCheck } from './jobs/restore/checks.ts';
 export { restoreJob } from './jobs/restore/restore.ts';
 export { withScratchMongoRestore } from './jobs/restore/scratch-restore.ts';
 export { deniedRestoreCommands } from './redis/restore/target.ts';
 export type { RestorePlanData } from './restore/plan/choice.ts';
-export { redisDatabaseMeant } from './restore/plan/request.ts';
 export { compareRestoredWithLive } from './restore/preview-mongo.ts';
 export { compareReplayedWithLive } from './restore/preview-redis.ts';
 export { requireReadableOplog } from './restore/run/slices.ts';

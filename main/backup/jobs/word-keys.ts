@@ -15,6 +15,7 @@ export type ReleaseWords = typeof import('../../runbooks/backup/release/en.json'
 export type RestoreWords = typeof import('../../runbooks/backup/restore/en.json');
 export type ResumeWords = typeof import('../../runbooks/backup/resume/en.json');
 export type RetainWords = typeof import('../../runbooks/backup/retain/en.json');
+export type RevertWords = typeof import('../../runbooks/backup/revert/en.json');
 export type RotateKeyWords = typeof import('../../runbooks/backup/rotate-key/en.json');
 export type TakeWords = typeof import('../../runbooks/backup/take/en.json');
 export type UnpackWords = typeof import('../../runbooks/backup/unpack/en.json');

@@ -23,7 +23,6 @@ import {
   type MongoClientSettings,
   type MongoAuthSecrets,
   withCertificateListener,
-  withRunSettings,
 } from './wire/client-settings.ts';
 import { isMongoDriverError, readOnlySessionError, splitError } from '../connect/server-error.ts';
 import { closeMongoClient, createGuardedMongoClient } from './wire/guarded-client.ts';
@@ -284,15 +283,12 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
       client() {
         // The driver finds the other primary even where the connection does not name it.
         if (split) throw splitError(split);
-        return following(poller.seeds, withRunSettings(settings().follower));
+        return following(poller.seeds, settings().follower);
       },
       member(key) {
         const place = addressOfNewServerKey(key);
         if (place !== null) return unsigned([place], settings().unsigned);
-        return direct(
-          [addressOfMovedMemberKey(key) ?? required(key, poller.host(key))],
-          withRunSettings(settings().direct),
-        );
+        return direct([addressOfMovedMemberKey(key) ?? required(key, poller.host(key))], settings().direct);
       },
       signIn,
       certificate,

@@ -1,50 +1,9 @@
-// Reverts the writes of one mistake, and keeps everything that was written since. docs/revert.md has the rules, and main/backup/revert the
-// merge. The journal gets counts only: values go to the backup store.
+// The name and form of `backup.revert`. Its plan and steps are in main/backup/jobs/revert/revert.ts.
 
-import { textsOf } from '../../../../shared/text.ts';
-import { inViewWords } from '../../../../shared/timeline/ledger-view.ts';
-import { describeUnrevertedChange } from '../../../../shared/timeline/revert-view.ts';
-import {
-  RevertParameters,
-  runRevert,
-  installedMongoVersion,
-  previewRevert,
-  ledgersOfMarks,
-  rulesIn,
-} from '../../../backup/revert.ts';
-import { check, journalledAct } from '../../../steps/make-steps.ts';
 import { wordsIn } from '../../parts.ts';
-import { writablePrimaryCheck, mongoPrivilegesCheck } from '../../../steps/mongo-primary.ts';
-import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
-import type { RevertCounts } from '../../../../shared/model/revert.ts';
-import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
-import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
-import type { DeclaredSideEffect } from '../../../steps/intents.ts';
-import {
-  defineRunbook,
-  type ActStep,
-  type CheckStep,
-  type StepContext,
-  type RunbookContext,
-} from '../../engine/runbook.ts';
-import { redisRestoreTargetCheck } from '../../../backup/restore.ts';
-import { REVERT_FORM_FIELDS } from './parameters.ts';
-import { planRevert, type RevertPlanData } from './plan.ts';
-import { reportDoubts, reportLeftValues, reportNoMatch, reportUnended, reportUnfinished } from './report.ts';
-import type en from './en.json';
-
-const text = textsOf<typeof en>();
-
-const countsKey = (database: TimelineDatabaseKind) => journalKey<RevertCounts>(`${database}-counts`);
-
-const COMMANDS = {
-  mongo: [
-    'db.<collection>.updateOne({_id: <id>, <field>: <current>}, {$set: {<field>: <old>}})',
-    'db.<collection>.insertOne(<deleted>)',
-    'db.<collection>.deleteOne(<inserted>)',
-  ],
-  redis: ['RESTORE <absent key> <ms> <old> ABSTTL', 'EVALSHA <compare-and-set> 1 <key> <current> <old>'],
-} as const;
+import { defineRunbook } from '../../engine/runbook.ts';
+import { REVERT_FORM_FIELDS } from './form.ts';
+import { revertJob } from '../../../backup/revert.ts';
 
 export const backupRevertRunbook = defineRunbook({
   id: 'backup.revert',
@@ -52,91 +11,5 @@ export const backupRevertRunbook = defineRunbook({
   effect: 'destroy',
   texts: wordsIn(import.meta.dirname, '../../../steps'),
   fields: REVERT_FORM_FIELDS,
-  parameters: RevertParameters,
-  plan: planRevert,
-  holds: ({ databases }: RevertPlanData) => databases,
-  intends: ({ databases }: RevertPlanData) =>
-    databases.flatMap((each): DeclaredSideEffect[] =>
-      each === 'redis' ? ['removes-keys'] : ['removes-documents', 'changes-collections'],
-    ),
-  database: ({ redisDatabase }: RevertPlanData) => redisDatabase,
-  steps: (data: RevertPlanData) => [...checksOf(data), ...data.databases.map((database) => revertIn(database, data))],
+  ...revertJob,
 });
-
-function checksOf({ asked, databases, mongoDatabases }: RevertPlanData): readonly CheckStep[] {
-  const kinds = { mongo: databases.includes('mongo'), redis: databases.includes('redis') };
-  const needs = mongoDatabases.map((database) => ({
-    database,
-    actions: ['find', 'insert', 'update', 'remove'],
-    role: 'readWrite',
-  }));
-  const programs = check<RunbookContext>('programs', async ({ scratch }) => {
-    const versions = {
-      ...(await scratch.versions({ ...kinds, mongo: false })),
-      mongo: kinds.mongo && (await installedMongoVersion(scratch)),
-    };
-    if (versions.mongo === null) return { ok: true, text: text('programs.onPrimary') };
-    return {
-      ok: true,
-      text: text('programs.ok', {
-        programs: databases.map((each) => `${DATABASE_KIND_LABELS[each]} ${versions[each]}`).join(', '),
-      }),
-    };
-  });
-  return [
-    ...(kinds.mongo ? [writablePrimaryCheck()] : []),
-    ...(needs.length > 0 ? [mongoPrivilegesCheck(needs)] : []),
-    ...(kinds.redis ? [redisRestoreTargetCheck()] : []),
-    ...(asked.undo ? [] : [programs]),
-  ];
-}
-
-function revertIn(database: TimelineDatabaseKind, data: RevertPlanData): ActStep {
-  const { asked, databases } = data;
-  const ledgersOf = async (context: StepContext) => data.ledgers ?? (await ledgersOfMarks(context, asked, databases));
-  const request = async (context: StepContext) => ({
-    asked,
-    database,
-    rules: rulesIn(await ledgersOf(context), database),
-    windowGroups: data.windowGroups?.[database],
-    onWaiting: () => context.note(text('waiting')),
-  });
-  return journalledAct(`${database}-reverted`, {
-    id: `revert-${database}`,
-    title: text(`act.${database}`),
-    commands: COMMANDS[database].map((command) => ({ where: DATABASE_KIND_LABELS[database], command })),
-    cancellable: true,
-    goesOn: true,
-    countsEveryTry: () => true,
-    cleanUpTitle: text('cleanUp'),
-    cleanUp: (context) =>
-      reportUnfinished(
-        context,
-        databases.filter((each) => !context.recorded(countsKey(each))),
-      ),
-    async estimate(context) {
-      const { counts } = await previewRevert(context, await request(context), () => undefined);
-      return { text: text(counts.refused > 0 ? 'foreseen.refused' : 'foreseen', counts), changes: [] };
-    },
-    async act(context) {
-      context.note(text('reading'));
-      const ledgers = await ledgersOf(context);
-      const { counts, families, isEmpty } = await runRevert(context, await request(context), ledgers, {
-        onLogBegun: () => context.output('revert', context.runId),
-        onSkipped: (each) =>
-          context.missing(`${each.namespace} ${each.name}`, inViewWords(describeUnrevertedChange(each))),
-        onWriting: () => context.note(text('writing')),
-      });
-      context.measure(database, { label: text(`measure.${database}`), value: counts.reverted, unit: 'count' });
-      await reportLeftValues(context, database, counts, families);
-      await context.record(countsKey(database), counts);
-      if (database === databases.at(-1)) {
-        await reportUnended(context, data, ledgers);
-        await reportDoubts(context, data, ledgers, families);
-        const all = databases.map((each) => context.recorded(countsKey(each)));
-        if (all.every((each) => each !== undefined)) await reportNoMatch(context, asked, all);
-      }
-      return isEmpty ? text('nothing') : text('done', counts);
-    },
-  });
-}

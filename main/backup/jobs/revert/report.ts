@@ -5,15 +5,18 @@ import type { RevertCounts, RevertLedger, WriteGroup } from '../../../../shared/
 import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { describeWriteShape, formatTimesOfDay, viewWording } from '../../../../shared/timeline/ledger-view.ts';
-import { falseRefills, ledgersOfMarks, leftToRevert, type RevertRequest } from '../../../backup/revert.ts';
-import type { StepContext } from '../../engine/runbook.ts';
+import { falseRefills } from '../../revert/ledger/refills.ts';
+import { ledgersOfMarks } from '../../revert/ledger/request-ledgers.ts';
+import { leftToRevert } from '../../revert/run.ts';
+import type { RevertRequest } from '../../revert/parameters.ts';
+import type { StepContext } from '../job.ts';
 import { runbookCommand } from '../../../../shared/writers/marsad-command.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import type { RevertPlanData } from './plan.ts';
 import { runningWrites, runningWriteText } from '../../../steps/running-writes.ts';
-import type en from './en.json';
+import type { RevertWords } from '../word-keys.ts';
 
-const text = textsOf<typeof en>();
+const text = textsOf<RevertWords>();
 
 const MOST_SENTENCES = 20;
 const MOST_FAMILIES = 10;

@@ -7,26 +7,21 @@ import type { WriteGroup } from '../../../../shared/model/revert.ts';
 import type { RunningWrite, TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
 import type { DataLossEventKey } from '../../../../shared/timeline/marks.ts';
-import { redisDatabaseMeant } from '../../../backup/restore.ts';
-import {
-  type RevertRequest,
-  type RevertPart,
-  planRevertParts,
-  parseRevertTimelineMarks,
-  parseRevertTime,
-  type PlannedLedger,
-  type TakenGroup,
-  wholeGroupsOf,
-} from '../../../backup/revert.ts';
+import { redisDatabaseMeant } from '../../restore/plan/request.ts';
+import type { RevertRequest } from '../../revert/parameters.ts';
+import { type RevertPart, planRevertParts } from '../../revert/plan.ts';
+import { parseRevertTimelineMarks, parseRevertTime } from '../../revert/read-request.ts';
+import type { PlannedLedger } from '../../revert/ledger/request-ledgers.ts';
+import { type TakenGroup, wholeGroupsOf } from '../../revert/earlier-reverts.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
-import type { RunbookContext } from '../../engine/runbook.ts';
+import type { JobContext } from '../../context.ts';
 import { describeWriteShape, inViewWords } from '../../../../shared/timeline/ledger-view.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import { runningWrites, runningWriteText } from '../../../steps/running-writes.ts';
 import { selectionFigures } from './figures.ts';
-import type en from './en.json';
+import type { RevertWords } from '../word-keys.ts';
 
-const text = textsOf<typeof en>();
+const text = textsOf<RevertWords>();
 
 /** The run of a plan that has been open for a while counts the log again. */
 const MAX_LEDGER_AGE_MS = 10_000;
@@ -47,7 +42,7 @@ export interface RevertPlanData {
   readonly running?: readonly RunningWrite[];
 }
 
-export async function planRevert(context: RunbookContext, asked: RevertRequest): Promise<PlanDraft<RevertPlanData>> {
+export async function planRevert(context: JobContext, asked: RevertRequest): Promise<PlanDraft<RevertPlanData>> {
   const { ledgers, windowLedgers, parts } = await planRevertParts(
     context,
     asked,

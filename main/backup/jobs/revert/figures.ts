@@ -3,9 +3,9 @@
 
 import type { WriteGroup } from '../../../../shared/model/revert.ts';
 import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
-import type en from './en.json';
+import type { RevertWords } from '../word-keys.ts';
 
-const text = textsOf<typeof en>();
+const text = textsOf<RevertWords>();
 
 const MOST_NAMES = 10;
 
