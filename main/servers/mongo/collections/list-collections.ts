@@ -155,7 +155,11 @@ export async function storageStatsOf(
   client: MongoClient,
   { database, name, ...raw }: StorageNamespace,
 ): Promise<Document> {
-  const pipeline = [{ $collStats: { storageStats: {} } }];
+  // The storage engine's statistics are 60 kB for a collection with two indexes.
+  const pipeline = [
+    { $collStats: { storageStats: {} } },
+    { $project: { 'storageStats.wiredTiger': 0, 'storageStats.indexDetails': 0 } },
+  ];
   // The driver passes `rawData` on, though its types do not list it.
   const [stats] = await client
     .db(database)

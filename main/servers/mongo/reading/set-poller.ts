@@ -94,9 +94,12 @@ export class ReplicaSetPoller {
     await this.#options.openWay();
     const startMs = this.#options.clock.now();
     const leftMs = (): number => Math.max(1, startMs + timeoutMs - this.#options.clock.now());
-    if (this.#watches.size === 0) await this.#discover(leftMs());
+    const isFirst = this.#watches.size === 0;
+    if (isFirst) await this.#discover(leftMs());
     const asked = this.#askedNext();
-    await this.#askAll([...this.#watches.keys()], asked, leftMs());
+    // The seeds have just answered the same questions.
+    const unasked = [...this.#watches].flatMap(([key, { answer }]) => (isFirst && answer !== null ? [] : key));
+    await this.#askAll(unasked, asked, leftMs());
     await this.#comparison.compare([...this.#watches.values()], startMs, leftMs());
     const status = await this.#statusOf(asked, startMs, leftMs());
     if (status === null) throw this.#noAnswer();

@@ -37,6 +37,10 @@ export class ReplicaSetMetadataCache {
   }
 
   async refresh(status: ReplicaSetStatus, source: MongoClient, nowMs: number): Promise<void> {
+    await Promise.all([this.#refreshConfig(status, source, nowMs), this.#refreshOplog(source, nowMs)]);
+  }
+
+  async #refreshConfig(status: ReplicaSetStatus, source: MongoClient, nowMs: number): Promise<void> {
     const isOutdated =
       status.configVersion !== 0 && this.#config !== null && this.#config.version !== status.configVersion;
     if (isOutdated || nowMs - this.#configReadMs >= EVERY_MS) {
@@ -44,6 +48,9 @@ export class ReplicaSetMetadataCache {
       const reply = await this.#read('replSetGetConfig', source, 'admin', { replSetGetConfig: 1 });
       if (reply !== null) this.#config = parseReplicaSetConfig(reply);
     }
+  }
+
+  async #refreshOplog(source: MongoClient, nowMs: number): Promise<void> {
     if (nowMs - this.#oplogReadMs >= EVERY_MS) {
       this.#oplogReadMs = nowMs;
       const reply = await this.#read('collStats on local.oplog.rs', source, 'local', { collStats: 'oplog.rs' });

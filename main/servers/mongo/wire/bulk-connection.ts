@@ -112,7 +112,7 @@ export class MongoBulkConnection extends Connection {
       const sentMs = performance.now();
       const reply = await super.command(namespace, command, ...rest);
       // The driver does not wait for the reply to an unacknowledged write.
-      if (command['writeConcern']?.w !== 0) noteReplyTime(this.constructor, performance.now() - sentMs);
+      if (command['writeConcern']?.w !== 0) noteReplyTime(this.constructor, sentMs, performance.now());
       return reply;
     } catch (error) {
       if (error instanceof MongoServerError && error.topologyVersion instanceof Uint8Array)

@@ -1,4 +1,4 @@
-// How the driver is set up for one profile: small pools, short timeouts, signed in, TLS always checked.
+// How the driver is set up for one profile: pools that grow on demand, short timeouts, signed in, TLS always checked.
 
 import type { MongoClientOptions } from 'mongodb';
 import { isSocketPath } from '../../../../shared/address.ts';
@@ -13,7 +13,7 @@ import {
   type ReadFile,
 } from '../../connect/tls-files.ts';
 import { checkServerIdentity as checkName } from 'node:tls';
-import { MAX_RUN_CONNECTIONS } from './distance.ts';
+import { MAX_CONNECTIONS } from './distance.ts';
 
 export interface GuardedMongoClientOptions extends MongoClientOptions {
   /** Takes the place of `auth`, which is then a placeholder. */
@@ -61,6 +61,10 @@ export function mongoClientSettings(
     serverSelectionTimeoutMS: timeoutMs,
     connectTimeoutMS: timeoutMs,
     minPoolSize: 0,
+    maxPoolSize: MAX_CONNECTIONS,
+    maxConnecting: MAX_CONNECTIONS / 4,
+    // `MongoBulkConnection` decides which messages are compressed.
+    compressors: ['zstd'],
     maxIdleTimeMS: 60_000,
     retryWrites: target.retryWrites ?? true,
     ...(target.tls === undefined ? {} : { tls: true, ...loadTlsOptions(target.tls, readFile) }),
@@ -69,7 +73,6 @@ export function mongoClientSettings(
   const direct: MongoClientOptions = {
     ...common,
     directConnection: true,
-    maxPoolSize: 8,
     // Polled, not streamed: one connection less on every member.
     serverMonitoringMode: 'poll',
   };
@@ -77,7 +80,6 @@ export function mongoClientSettings(
     follower: {
       ...common,
       ...login,
-      maxPoolSize: 10,
       ...(target.replicaSet === undefined ? {} : { replicaSet: target.replicaSet }),
     },
     direct: { ...direct, ...login },
@@ -101,16 +103,6 @@ function loginOptions(
   if (signIn?.method === 'certificate')
     return { authMechanism: 'MONGODB-X509', authSource: '$external', ...(username && { auth: { username } }) };
   return username === undefined ? {} : { auth: { username, password }, authSource };
-}
-
-/** A run moves data. Its pool grows only on demand, and `MongoBulkConnection` decides which messages are compressed. */
-export function withRunSettings(options: MongoClientOptions): MongoClientOptions {
-  return {
-    ...options,
-    maxPoolSize: MAX_RUN_CONNECTIONS,
-    maxConnecting: MAX_RUN_CONNECTIONS / 2,
-    compressors: ['zstd'],
-  };
 }
 
 /** The same by way of a proxy, which knows where each name leads. */

@@ -4,19 +4,26 @@
 import type { MongoClient } from 'mongodb';
 import { limits } from '../../../../shared/limits.ts';
 
-/** A run may open so many connections to one member. */
-export const MAX_RUN_CONNECTIONS = 32;
+/** A client may open so many connections to one member. */
+export const MAX_CONNECTIONS = 32;
+
+/** A laptop may leave the office while its console is open, so only the replies of this period and the one before it count. */
+const PERIOD_MS = 60_000;
 
 /** By the class of its connections, which each client has to itself. */
-const fastestReplyMs = new WeakMap<object, number>();
+const fastestReplies = new WeakMap<object, Readonly<Record<'sinceMs' | 'currentMs' | 'previousMs', number>>>();
 
 /** A busy server or console only makes replies slower, so the fastest one shows the link. */
-export function noteReplyTime(connectionType: object, ms: number): void {
-  fastestReplyMs.set(connectionType, Math.min(ms, fastestReplyMs.get(connectionType) ?? Infinity));
+export function noteReplyTime(connectionType: object, sentMs: number, nowMs: number): void {
+  const [tookMs, known] = [nowMs - sentMs, fastestReplies.get(connectionType)];
+  if (known === undefined || nowMs - known.sinceMs > PERIOD_MS)
+    fastestReplies.set(connectionType, { sinceMs: nowMs, currentMs: tookMs, previousMs: known?.currentMs ?? tookMs });
+  else if (tookMs < known.currentMs) fastestReplies.set(connectionType, { ...known, currentMs: tookMs });
 }
 
 export function hasSlowLink(connectionType: object): boolean {
-  return (fastestReplyMs.get(connectionType) ?? 0) > limits.slowLinkMs;
+  const { currentMs = 0, previousMs = 0 } = fastestReplies.get(connectionType) ?? {};
+  return Math.min(currentMs, previousMs) > limits.slowLinkMs;
 }
 
 /** False until the client has had a reply. */
@@ -26,5 +33,5 @@ export function isFarAway({ options }: MongoClient): boolean {
 
 /** How many collections to work on at once. `nearby` is the number for servers that are not far away. */
 export function collectionsAtOnce(client: MongoClient, nearby: number): number {
-  return isFarAway(client) ? MAX_RUN_CONNECTIONS : nearby;
+  return isFarAway(client) ? MAX_CONNECTIONS : nearby;
 }

@@ -1,0 +1,36 @@
+// Over a slow link MongoDB's batches are compressed, and small collections are worked on side by side.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { runRunbook, startConsole } from '../../fixtures/console.ts';
+import { slowLink } from '../../fixtures/network/slow-link.ts';
+import { testServers } from '../../fixtures/servers.ts';
+
+const servers = await testServers();
+const { lifetime, folder } = servers;
+const set = await servers.mongoSet({ members: [{}] });
+const client = await set.connect();
+lifetime.add(() => client.close());
+
+test('a backup and a restore in place bring back every collection, and send a fraction of their bytes', async () => {
+  const shop = client.db('shop');
+  const documents = (count: number) =>
+    Array.from({ length: count }, (_, number) => ({ note: `order ${number} `.repeat(200) }));
+  // More small collections than connections, and more large ones than the budget takes.
+  const sizes = [3000, 3000, 3000, ...Array.from({ length: 35 }, () => 5)];
+  await Promise.all(sizes.map((count, number) => shop.collection(`c${number}`).insertMany(documents(count))));
+  const hashes = async () => (await shop.command({ dbHash: 1 }))['collections'];
+  const [before, { dataSize }] = [await hashes(), await shop.stats()];
+  const link = slowLink(lifetime, { roundTripMs: 20, bytesPerSecond: 50e6 });
+  const far = `127.0.0.1:${await link.to(set.members[0]!.port)}`;
+  const mongo = { seeds: [far], replicaSet: set.name, addressMap: { [set.seeds[0]!]: far } };
+  const marsad = await startConsole({ lifetime, folder, profile: { mongo } });
+
+  await runRunbook(marsad, 'backup.take');
+  await Promise.all(sizes.map((_, number) => shop.collection(`c${number}`).deleteOne({})));
+  await runRunbook(marsad, 'backup.restore', { set: 'newest', mode: 'in-place', keepOld: 'false' });
+
+  assert.deepEqual(await hashes(), before);
+  // The documents cross the link three times: for the backup, the restore and its comparison.
+  assert.ok(link.used().bytes < dataSize, `${link.used().bytes} bytes for ${dataSize}`);
+});
