@@ -65,15 +65,13 @@ export function chooseProfile(
       throw appError('not_found', 'terminal.profiles-none-named', { length: rows.length, idsOf: idsOf(rows) });
     throw appError('not_found', 'terminal.no-lab-running-no-profile');
   }
-  const found = rows.find(({ profile }) => profile.id === wanted) ?? onlyByName(rows, wanted);
+  const found = rows.find(({ profile }) => profile.id === wanted);
   if (found) return found;
+  const named = rows.filter(({ profile }) => profile.name === wanted);
+  if (named.length > 1) throw appError('not_found', 'terminal.profile-name-twice', { wanted, ids: idsOf(named) });
+  if (named[0]) return named[0];
   if (rows.length === 0) throw appError('not_found', 'terminal.no-profile-yet', { wanted });
   throw appError('not_found', 'terminal.no-profile', { wanted, ids: idsOf(rows) });
-}
-
-function onlyByName(rows: readonly ProfileRow[], name: string): ProfileRow | undefined {
-  const named = rows.filter(({ profile }) => profile.name === name);
-  return named.length === 1 ? named[0] : undefined;
 }
 
 function idsOf(rows: readonly ProfileRow[]): string {

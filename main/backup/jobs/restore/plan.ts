@@ -15,7 +15,7 @@ import {
 import type { RestoreRequest } from '../../restore/plan/request.ts';
 import { resolveBackupCopy } from '../../stores/planned-copy.ts';
 import type { Manifest, CollectionManifest } from '../../set/manifest.ts';
-import { readCollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
+import { readCollectionsByName, storageNamespaceOf } from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf, parseNamespace } from '../../../servers/mongo/collections/names.ts';
 import { isRefused, withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { readInternalNamespaces } from '../../../servers/mongo/own-names.ts';
@@ -125,7 +125,11 @@ async function mongoChanges(
         const replaced = mine.filter(({ name }) => names.has(name));
         const counts = replaced
           .filter(({ name }) => names.get(name)?.type !== 'view')
-          .map(({ name }) => client.db(database).collection(name).estimatedDocumentCount());
+          .map(async ({ name }) => {
+            // A backup counts the buckets of a time series, and not its measurements.
+            const { name: count, rawData } = storageNamespaceOf({ database, name, ...names.get(name)! });
+            return Number((await client.db(database).command({ count, ...(rawData && { rawData }) }))['n']);
+          });
         const documents = await Promise.all(counts).catch(nullIfRefused);
         return {
           where: database,
