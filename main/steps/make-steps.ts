@@ -1,4 +1,4 @@
-// Makes checks that block with the words of an error, and acts that only the journal remembers.
+// Builds checks that block with an error message, and actions whose completion only the journal records.
 
 import { AppError } from '../../shared/errors.ts';
 import type { SuggestedRunbook } from '../../shared/model/run.ts';
@@ -24,7 +24,7 @@ export const failedCheckResult = (reason: AppError | string | Wording): Reading 
   text: text('check.failed', { reason: reason instanceof AppError ? errorWording(reason) : reason }),
 });
 
-/** Says it in the words of an error. */
+/** A failed check result with the message of the given error key. */
 export const failedCheckFromErrorKey = (
   ...why: Parameters<typeof appError> extends [unknown, ...infer Rest] ? Rest : never
 ): Reading => failedCheckResult(appError('blocked', ...why));
@@ -52,7 +52,7 @@ export function check<Context = ServerContext>(id: string, read: Read<Context>):
   return checkStep(`check-${id}`, text(`check.${id}`), read);
 }
 
-/** An act that no server tells of: the journal remembers, under `name`, that it was done. */
+/** An action whose effect cannot be read from a server. The journal records its completion under `name`. */
 export function journalledAct<Context = ServerContext>(
   name: string,
   step: Omit<ActStep<Context>, 'kind' | 'observe'>,

@@ -1,5 +1,5 @@
-// Operations of MongoDB that take long: those that run now ($currentOp), and those the profiler wrote down. Bounded in time
-// and number; what a query looked for is never shown, only where, how long, and by which plan.
+// Reads slow MongoDB operations from $currentOp and the profiler, with limits on time and count. Shows the namespace,
+// duration and query plan, never the filter.
 
 import type { Document } from 'mongodb';
 import { formatDuration } from '../../shared/text.ts';
@@ -25,11 +25,11 @@ export interface RunningOperation {
   readonly runningMs: number;
   readonly plan: string;
   readonly client: string;
-  /** It was killed, and ends where it next looks for that. */
+  /** The operation was killed, and ends at its next interrupt point. */
   readonly isEnding: boolean;
 }
 
-/** The primary, where writes and their trouble are. Throws `unreachable` while there is none. */
+/** Returns the primary. Throws `unreachable` if there is none. */
 export async function requireMongoPrimary(context: ServerContext): Promise<MemberName> {
   const reading = await mongoReading(context);
   const key =

@@ -1,5 +1,5 @@
-// What runbooks ask of the primary of MongoDB before they change anything: that it takes writes a majority acknowledges, and that
-// the user of the connection may do what a plan is about. What is missing is named together with the role that grants it.
+// Checks on the MongoDB primary before a change: it accepts majority writes, and the user has the privileges that the
+// plan needs. A missing privilege is reported with the role that grants it.
 
 import type { Document, MongoClient } from 'mongodb';
 import { joinWordings, textsOf, type Wording } from '../../shared/text.ts';
@@ -17,7 +17,7 @@ import type en from './en.json';
 
 const text = textsOf<typeof en>();
 
-/** Work of a step on the primary, which is in no plan without one. */
+/** Runs a step with a client for the primary. Only plans that include MongoDB have such steps. */
 export function withPrimaryClient<Context extends ServerContext, Result>(
   work: (context: Context, client: MongoClient) => Promise<Result>,
 ): (context: Context) => Promise<Result> {
@@ -49,7 +49,7 @@ export const writablePrimaryCheck = (): CheckStep =>
   });
 
 interface Need {
-  /** Null: on every database, also on those that are made on the way. */
+  /** Null means every database, including those that the run creates. */
   readonly database: string | null;
   readonly actions: readonly string[];
   /** The built-in role that has all of them. */
@@ -64,7 +64,7 @@ export function privilegesForRename(databases: readonly string[]): readonly Need
   return [...new Set(databases)].map((database) => ({ database, actions, role: 'readWrite' }));
 }
 
-/** To give documents their time again after which they expire. */
+/** The privileges needed to restore `expireAfterSeconds`. */
 export function privilegesForTtlChange(databases: readonly string[]): readonly Need[] {
   return [...new Set(databases)].map((database) => ({ database, actions: ['collMod'], role: 'dbAdmin' }));
 }
@@ -98,7 +98,7 @@ export function privilegesForOplogReplay(databases: readonly string[], isInPlace
   ];
 }
 
-/** Null if the server lists no privileges: nobody has authenticated, so that everybody may, or a service keeps them to itself. */
+/** Null if the server lists no privileges: access control is disabled, or a managed service hides them. */
 export async function findMissingPrivileges(
   client: MongoClient,
   needs: readonly Need[],
@@ -119,7 +119,7 @@ export const mongoPrivilegesCheck = (needs: readonly Need[]): CheckStep =>
       : { ok: false, text: text('rights.not', { missing: joinWordings(missing) }) };
   });
 
-/** The member with the least free space, of those that tell. */
+/** The member with the least free disk space, among those that report it. */
 export async function memberWithLeastFreeDisk(
   context: ServerContext,
   members: readonly MemberName[],
@@ -127,7 +127,7 @@ export async function memberWithLeastFreeDisk(
 ): Promise<{ readonly node: string; readonly freeBytes: number } | undefined> {
   const frees = await Promise.all(
     members.map(async (member) => {
-      // Whether a member answers is asked by a check of its own; here it only has no figure.
+      // A separate check reports unreachable members. Here they only have no value.
       const stats = await runMemberCommand(context, member, { dbStats: 1 }, { database, timeoutMs: 10_000 }).catch(
         () => null,
       );

@@ -1,4 +1,4 @@
-// Finds a mistake that is still running. A revert or restore would be overwritten by it.
+// Finds an erroneous write operation that is still running, and would overwrite a revert or restore.
 
 import { AppError } from '../../shared/errors.ts';
 import type { RunningWrite } from '../../shared/model/timeline.ts';
@@ -10,7 +10,7 @@ import { runbookCommand } from '../../shared/writers/marsad-command.ts';
 import type { ServerContext } from './step.ts';
 import { runningOperations } from './mongo-operations.ts';
 
-/** An application's own writes are over sooner. */
+/** Normal application writes finish sooner than this. */
 const LEAST_RUNNING_MS = 2000;
 
 /** The longest first. Null if the primary does not tell, for example without the `inprog` privilege. */

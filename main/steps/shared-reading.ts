@@ -1,4 +1,4 @@
-// One reading of the servers for all steps that look at the same moment: checks read together ask once.
+// Shares one reading of the servers between checks that run together.
 
 import type { MongoAccess, MongoReading } from '../servers/mongo/mongo-access.ts';
 import type { RedisAccess, RedisReading } from '../servers/redis/redis-access.ts';
@@ -17,14 +17,14 @@ export function mongoOf(context: ServerContext): MongoAccess {
   throw appError('bad_request', 'readings.profile-no-mongodb', { name: context.profile.name });
 }
 
-/** Longer than a tick of the screen: here a node that is only slow must not count as lost. */
+/** Longer than the refresh interval of the screen, so that a slow node does not count as down. */
 const REDIS_TIMEOUT_MS = 2500;
 const MONGO_TIMEOUT_MS = 5000;
 
 const redisReadings = new WeakMap<ServerContext, Promise<RedisReading>>();
 const mongoReadings = new WeakMap<ServerContext, Promise<MongoReading>>();
 
-/** The engine gives steps a new context whenever they shall look anew; within one context this reads once. */
+/** Reads once per context. The engine creates a new context whenever steps need a fresh reading. */
 export function redisReading(context: ServerContext): Promise<RedisReading> {
   return readOnce(redisReadings, context, () => redisOf(context).read({ timeoutMs: REDIS_TIMEOUT_MS, isExact: true }));
 }

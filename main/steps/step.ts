@@ -44,7 +44,7 @@ export interface StepRun extends StepJournal {
   untilContinued(): Promise<void>;
   measure(name: string, measure: RunMeasure): void;
   probe(latencyMs: number | null): void;
-  /** Tells whoever started the run what it made, for example `output('set', id)`. Stands in the journal. */
+  /** Reports an output of the run, for example `output('set', id)`, and records it in the journal. */
   output(name: string, value: string): Promise<void>;
   /**
    * Names something that could not be done. The run goes on and ends as `incomplete`. Stands in the journal; a later one of the
@@ -58,7 +58,7 @@ export interface StepRun extends StepJournal {
 export interface Reading {
   readonly ok: boolean;
   readonly text: Text;
-  /** These runbooks clear the way where a check does not hold. */
+  /** Runbooks that can resolve a failed check. */
   readonly offers?: readonly SuggestedRunbook[];
 }
 
@@ -148,13 +148,16 @@ export interface PlanDraft<Data> {
   readonly warnings: readonly Text[];
   readonly wayBack: Text | null;
   readonly next?: Plan['next'];
-  /** True if this plan only adds, though others of its runbook could lose data. It is told so; it is guarded as they are. */
+  /**
+   * True if this plan only adds data, although its runbook can be destructive. It is labelled so, but has the same
+   * safeguards.
+   */
   readonly onlyAdds?: boolean;
   readonly writesElsewhere?: Plan['writesElsewhere'];
   readonly data: Data;
 }
 
-/** A run of the same runbook on the same profile, for what the servers do not remember. Never a dry run. */
+/** An earlier run of the same runbook and profile, for state that the servers do not keep. Never a dry run. */
 export interface EarlierRun<Data> {
   readonly state: RunState;
   readonly data: Data;

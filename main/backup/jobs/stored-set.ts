@@ -93,7 +93,7 @@ export function verifyFilesWithProgress(
   });
 }
 
-/** Every byte of it, with what is to be kept of the result. */
+/** Verifies every byte of the backup, and returns the result to store. */
 export async function verifyWholeBackup(
   context: StepContext,
   set: string,
@@ -143,7 +143,7 @@ export async function copyBackupToStore(
   return text('copy.done', { files: files.length, bytes: total });
 }
 
-/** The copy is a whole set of its store. */
+/** Verifies that the target store has the copy as a complete backup. */
 export const verifyBackupCopyStep = ({ set, to }: { readonly set: string; readonly to: string }): VerifyStep => ({
   kind: 'verify',
   id: 'there',

@@ -82,14 +82,14 @@ export const importMongodumpJob = defineJob({
     dumpImportSteps(data, 'tar' in data ? tarUnchangedCheck(data) : sourceCheck(data), importMongodumpStep(data)),
 });
 
-/** No file tells more; a clock that was wrong must not date a set into the future. */
+/** The files give no better dates. A wrong clock must not date a backup in the future. */
 function datesOf({ beganMs, endedMs }: MongodumpSource, nowMs: number): AdoptData['dated'] {
   return { startedMs: Math.min(beganMs, nowMs), finishedMs: Math.min(endedMs, nowMs) };
 }
 
 interface AdoptData extends DumpImportPlanData {
   readonly path: string;
-  /** What was planned with: a dump that is being written, or was replaced, is another one. */
+  /** The dump at planning time, to detect one that is still being written or was replaced. */
   readonly seen: { readonly sizeBytes: number; readonly collections: number; readonly endedMs: number };
   readonly dated: NonNullable<DumpImportPlanData['dated']>;
 }

@@ -37,7 +37,7 @@ import type { AdoptRdbWords, BackupWords, TakeWords } from '../word-keys.ts';
 const text = textsOf<AdoptRdbWords & BackupWords & TakeWords>();
 
 interface AdoptRdbData extends DumpImportPlanData {
-  /** As they were planned with. */
+  /** The shards at planning time. */
   readonly shards: readonly ShardToImport[];
   readonly beforeFlush?: FlushChoice | undefined;
 }

@@ -32,7 +32,7 @@ import type { BackupWords, TakeWords, AdoptRdbWords } from '../word-keys.ts';
 const text = textsOf<BackupWords & TakeWords & AdoptRdbWords>();
 
 export interface DumpImportPlanData extends NewBackupPlanData {
-  /** In the store, at most. */
+  /** The maximum space needed in the store. */
   readonly needsBytes: number;
   readonly copies: readonly string[];
   readonly encrypts: boolean;

@@ -1,5 +1,5 @@
-// What must hold before collections change their names: nobody moved anything since it was planned, what waits is what was
-// compared, it fits the application as the old one did, and the user of the connection may rename.
+// Preconditions of a cut-over: no collection has moved since the plan, the restored collections are unchanged and have
+// the indexes and validators of the live ones, and the user may rename collections.
 
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { isInStagingDatabase, type CutOverPlanData, type CutOverEntry } from '../../mongo/in-place/cut-over-plan.ts';
@@ -32,7 +32,7 @@ async function namesOf(
   return names;
 }
 
-/** What waits and what bears the names are the very ones that were planned with. */
+/** The restored and live collections are the same ones as at planning time. */
 export const unchangedSincePlanCheck = ({ entries }: CutOverPlanData): CheckStep =>
   checkStepOnPrimary('still', async (context) => {
     const names = await namesOf(
@@ -48,7 +48,7 @@ export const unchangedSincePlanCheck = ({ entries }: CutOverPlanData): CheckStep
     return judged('still', entries.filter(isOther).map(namespaceOf), entries.length);
   });
 
-/** Nobody has written to what waits since it was compared with the set: by count. */
+/** The document counts of the restored collections are unchanged since the comparison with the backup. */
 export const restoredCountsCheck = ({ entries, acceptDifferences }: CutOverPlanData): CheckStep =>
   checkStepOnPrimary('counts', async (_context, client) => {
     const changed: string[] = [];
@@ -63,7 +63,7 @@ export const restoredCountsCheck = ({ entries, acceptDifferences }: CutOverPlanD
     return judged('counts', changed, documents, acceptDifferences);
   });
 
-/** An application that counts on an index or a validator finds it in the restored one, too. */
+/** The restored collections have the indexes and validators that the application relies on. */
 export const indexesAndValidatorsCheck = ({ entries, acceptDifferences }: CutOverPlanData): CheckStep =>
   checkStepOnPrimary('same', async (_context, client) => {
     const both = entries.filter(({ live, type }) => live?.type === 'collection' && type === 'collection');
@@ -86,7 +86,7 @@ function judged(id: 'counts' | 'same' | 'still', wrong: readonly string[], count
   return { ok: isAccepted, text: text(key, { names: someOf(wrong), count: wrong.length }) };
 }
 
-/** What is brought is there twice until its copy is whole, one collection after the other; on every member. */
+/** Collections are moved one at a time. Each takes twice its space on every member until its copy is complete. */
 export const cutOverDiskSpaceCheck = ({ entries }: CutOverPlanData): CheckStep =>
   checkStepOnPrimary('space', async (context, client) => {
     let neededBytes = 0;

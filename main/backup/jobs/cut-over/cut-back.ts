@@ -1,5 +1,5 @@
-// The way back from a cut-over, or from a restore in place: the old collections get their names again, in one step, and the
-// restored ones wait under side names as they did before. Nothing is dropped.
+// Rolls back a cut-over or an in-place restore in one step: the old collections get their names back, and the restored
+// ones return to their temporary names. Nothing is dropped.
 
 import { z } from 'zod';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
@@ -80,7 +80,7 @@ function changesOf(context: JobContext, { id, placements }: CutBackPlanData): Pr
   )(context);
 }
 
-/** What bears the names is still what was restored, and what it replaced is still kept. */
+/** The live collections are still the restored ones, and the replaced collections still exist. */
 const stillPlacedCheck = ({ id, placements }: CutBackPlanData): CheckStep =>
   checkStepOnPrimary('still', async (_context, client) => {
     const found = (await findRestoresOnServer(client)).find((each) => each.id === id);
@@ -113,7 +113,7 @@ const putBack = ({ id, placements }: CutBackPlanData): ActStep => {
       if (context.recorded('put-back') !== true) return 'not-done';
       return (await isCutoverUndone(mongoOf(context).client(), placements)) ? 'done' : 'not-done';
     },
-    /** All or nothing: where it cannot be brought to its end, the restored ones stay in place. */
+    /** All or nothing: if the cut-back cannot finish, the restored collections stay in place. */
     cleanUp: withPrimaryClient(async (context) => {
       if (context.recorded('put-back') !== true) await swapInRestoredCollections(options(context));
     }),

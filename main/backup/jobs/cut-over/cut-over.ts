@@ -1,5 +1,5 @@
-// Puts what was restored beside in place, in one step: checked against what bears its names now, then all names change back to
-// back. The old collections are kept until they are released; backup.cut-back is the way back.
+// Replaces live collections with restored ones in one step: compares them, then runs all renames back to back. The old
+// collections are kept until they are released, so backup.cut-back can roll this back.
 
 import { z } from 'zod';
 import { textsOf } from '../../../../shared/text.ts';
@@ -125,7 +125,7 @@ export const cutOverJob = defineJob({
 
 const VERIFY = { timeoutMs: 60_000, pollMs: 500 } as const;
 
-/** The server itself copies them, with all that belongs to them, while nobody uses either name. */
+/** The server copies the collections with their metadata, while no client uses either namespace. */
 const bringBeside = ({ id, entries }: CutOverPlanData): ActStep => {
   const away = entries.filter(isInStagingDatabase);
   return journalledAct('brought', {
@@ -192,7 +192,7 @@ const placeBeside = (data: CutOverPlanData): ActStep => {
   };
 };
 
-/** Asked of the server once more, after everything. */
+/** A final check against the server. */
 const standsVerified = ({ entries }: CutOverPlanData): VerifyStep => ({
   kind: 'verify',
   id: 'stands',
@@ -204,7 +204,7 @@ const standsVerified = ({ entries }: CutOverPlanData): VerifyStep => ({
   },
 });
 
-/** Side databases in which only views are left that are in place too. */
+/** Drops side databases that contain only views which also exist in the live database. */
 const removeEmptied = ({ entries, copies = [] }: CutOverPlanData): ActStep => {
   const databases = [...new Set([...entries.filter(isInStagingDatabase), ...copies].map(({ at }) => at.database))];
   const placedViews = new Set(entries.filter(({ type }) => type === 'view').map(({ at }) => namespaceOf(at)));
@@ -235,7 +235,7 @@ const copyBeside = ({ copies = [] }: CutOverPlanData): ActStep =>
   journalledAct('copied', {
     id: 'copy',
     title: text('act.copy'),
-    // What is begun bears the name clients use.
+    // This step works on collections that clients already use.
     cancellable: false,
     act: withPrimaryClient(async (context) => {
       let collections = 0;

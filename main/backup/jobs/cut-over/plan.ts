@@ -1,4 +1,4 @@
-// What a cut-over puts in place: which of the collections that wait beside, and what bears their names now.
+// Plans a cut-over: selects the restored collections, and finds the live ones that they replace.
 
 import type { MongoClient } from 'mongodb';
 import type { Clock } from '../../../../shared/clock.ts';

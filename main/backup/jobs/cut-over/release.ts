@@ -1,5 +1,5 @@
-// Drops what a restore has left on the servers: the old collections it keeps, and what it made that is not in place. What goes is
-// listed one by one, and only after the restore's id was typed. Never drops a collection that bears its own name.
+// Drops the leftovers of a restore: the replaced collections, and restored ones that are not in place. The plan lists
+// each, and the user must type the id of the restore. Never drops a live collection.
 
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
@@ -98,7 +98,7 @@ function changesOf(context: JobContext, data: ReleaseData): Promise<readonly Pla
   ])(context);
 }
 
-/** On every profile, production or not: what goes does not come back. */
+/** Required on every profile, not only production, because a drop cannot be undone. */
 const typedCheck = ({ id, isTyped }: ReleaseData): CheckStep =>
   check('typed', async () => ({ ok: isTyped, text: text(isTyped ? 'typed.ok' : 'typed.not', { restored: id }) }));
 

@@ -1,4 +1,4 @@
-// The words that a restore in place, a cut-over and the ways back share.
+// Helpers and texts shared by in-place restores, cut-overs and their rollbacks.
 
 import type { PlannedCommand } from '../../../../shared/model/run.ts';
 import { joinWordings, textsOf } from '../../../../shared/text.ts';
@@ -21,7 +21,7 @@ export function renameCollectionCommand(from: Namespace, to: Namespace): Planned
   return { where: to.database, command: `db.adminCommand({renameCollection: ${old}, to: ${name}})` };
 }
 
-/** Throws `not_found` naming what there is. */
+/** Throws `not_found` with a list of the existing restores. */
 export async function findRestoreById(context: JobContext, id: string): Promise<RestoreOnServer> {
   const all = await withMongoErrors(errorPart('server.primary'), () => findRestoresOnServer(mongoOf(context).client()));
   const found = all.find((each) => each.id === id.trim());

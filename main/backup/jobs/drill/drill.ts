@@ -1,5 +1,5 @@
-// Proves a set by doing what it is there for: restores it into empty servers, compares all of it with what the set says, and notes
-// the verdict beside the set. The console starts those servers itself, unless the user names some. Changes no server of the profile.
+// Tests a backup: restores it into empty servers, compares the result with the backup, and stores the verdict beside
+// it. The console starts those servers unless the user specifies some. Changes no server of the profile.
 
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
@@ -80,7 +80,7 @@ export const drillJob = defineJob({
       data,
     };
   },
-  // Nothing of the profile's servers: a drill may go on beside anything.
+  // A drill takes no lease on the profile's servers, so it can run alongside any other run.
   holds: () => [],
   steps: (data: RestoreDrillPlanData): readonly Step[] =>
     hasExternalDrillTarget(data)
@@ -163,7 +163,7 @@ const confirmRemoved = (data: ExternalDrillPlanData): ActStep =>
 
 const DIFFERENCES_IN_WORDS = 3;
 
-/** The set is at fault; anything else says nothing about it. */
+/** Error codes that indicate a faulty backup. Any other error is inconclusive. */
 const FAULTS_OF_THE_SET: ReadonlySet<string> = new Set(['damaged', 'conflict', 'unsupported']);
 
 const drill = (data: RestoreDrillPlanData): ActStep =>
@@ -222,7 +222,7 @@ const drill = (data: RestoreDrillPlanData): ActStep =>
 
 interface Drilled extends DrillComparison {
   readonly restoredMs: number;
-  /** False: the scratch servers did not take all of it, which the run names; that proves nothing of the rest. */
+  /** False if the scratch servers rejected part of the backup. The run reports that part, which stays unproven. */
   readonly isWhole: boolean;
 }
 
@@ -277,12 +277,12 @@ async function restoreAndCompare(
   }
 }
 
-/** A set that lacks something from the start is restored as it is, and proves nothing of the rest. */
+/** An incomplete backup is restored as it is. The drill proves nothing about the data that it lacks. */
 async function lacksAnything({ backups }: StepContext, { set, fetchFrom }: RestoreDrillPlanData): Promise<boolean> {
   return (await backups.manifestOf(set, fetchFrom ?? undefined)).mongo?.missing !== undefined;
 }
 
-/** What was brought from a bucket for this. */
+/** Discards the data that the drill fetched from a bucket. */
 async function forget({ backups }: StepContext, { set, fetchFrom }: RestoreDrillPlanData): Promise<void> {
   if (fetchFrom !== null) await (await backups.find(fetchFrom)).dropFetched(set);
 }

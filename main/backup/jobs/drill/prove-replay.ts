@@ -142,7 +142,7 @@ const OF_THIS_MACHINE: readonly (string | undefined)[] = [
   'lab.not-on-machine',
 ];
 
-/** A replay that cannot be done says as much about the saved writes as one that differs, unless this machine is the reason. */
+/** A failed replay counts against the saved writes like a mismatch, unless this machine caused the failure. */
 function asFinding(error: unknown): ReplayComparison | { readonly reason: Wording } {
   if (!(error instanceof AppError)) throw error;
   if (error.code === 'limited' || OF_THIS_MACHINE.includes(error.text?.key))

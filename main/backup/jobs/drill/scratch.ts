@@ -27,7 +27,7 @@ const LEFT_TO_CALLER: ReadonlySet<string> = new Set(['redis-compare', 'redis-for
 
 const IN_PART = 'in-part';
 
-/** The scratch servers did not take all of it: no comparison proves the rest. */
+/** True if the scratch servers rejected part of the backup, which then cannot be compared. */
 export function isPartialDrillRestore(inside: StepContext): boolean {
   return inside.recorded(IN_PART) === true;
 }
@@ -39,7 +39,7 @@ interface DrilledCopy {
   readonly store: string;
 }
 
-/** What a step may reach inside a drill: the scratch servers instead of the profile's. */
+/** The context of a step in a drill, with the scratch servers in place of the profile's. */
 export function scratchStepContext(context: StepContext, scratch: DrillServers, signal: AbortSignal): StepContext {
   const records = new Map<string, unknown>();
   return {
@@ -111,7 +111,9 @@ async function perform(context: StepContext, step: Step): Promise<void> {
     : appError('blocked', 'runbook.way-not-possible', { reason });
 }
 
-/** A restore beside leaves users and roles alone, for they have no beside; scratch servers have no others. */
+/**
+ * A side-by-side restore skips users and roles, which would replace the live ones. Scratch servers have none to lose.
+ */
 function withAccounts(data: RestorePlanData, { mongo }: Manifest): RestorePlanData {
   const { users, roles } = accountCollections(mongo?.collections ?? []);
   return data.mongo === null ? data : { ...data, mongo: { ...data.mongo, accounts: users !== null || roles !== null } };

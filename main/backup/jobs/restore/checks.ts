@@ -1,5 +1,5 @@
-// What must hold of the servers before anything is given to them: that Redis takes writes, the largest value and all keys together. And
-// what is to be known: what the servers have no form for, and whether keys survive a restart.
+// Preconditions of a restore: Redis accepts writes, and can hold the largest value and all keys. The checks also report
+// data that the servers do not support, and whether keys survive a restart.
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { SLOT_COUNT } from '../../../../shared/slots.ts';
@@ -50,7 +50,7 @@ const text = textsOf<RestoreWords>();
 
 const READ_AT_ONCE = 8;
 
-/** What an older server refuses is named before; the rest is restored. */
+/** Reports in advance what an older server would reject. The rest is restored. */
 export const mongoCompatibilityCheck = (
   { set, fetchFrom }: RestorePlanData,
   choice: MongoRestoreSelection,
@@ -106,7 +106,7 @@ export function definitionChecks({ redis: asked }: RestorePlanData): readonly Ch
   return labels.length > 0 ? [named] : [];
 }
 
-/** Those that depend on the keys. */
+/** The checks that depend on the keys to restore. */
 export const keyRestoreChecks = (data: RestorePlanData): readonly CheckStep[] => [
   formCheck(data),
   fitCheck(data),
@@ -133,7 +133,7 @@ export const redisRestoreTargetCheck = (): CheckStep =>
     return { ok: true, text: text('redis.ok', { mode: summary.mode, nodes: summary.known }) };
   });
 
-/** Keys that the target cannot be given, whatever is tried, are named before; the rest is restored. */
+/** Reports in advance the keys that the target cannot accept in any format. The rest is restored. */
 const formCheck = (data: RestorePlanData): CheckStep =>
   check('redisForm', async (context) => {
     const shards = (await manifestOf(context, data)).redis!.shards;
@@ -161,7 +161,7 @@ const fitCheck = (data: RestorePlanData): CheckStep =>
     const values = { largest, limit: limits.pieceBytes };
     if (!isLarge && elsewhere === 0) return { ok: true, text: text('redisLargest.ok', values) };
     if (leavesUnfit) return { ok: true, text: text('redisLargest.leaves') };
-    // Of a set in a bucket only the figures are known, not the keys.
+    // For a backup in a bucket, only the totals are known, not the keys.
     const unfit = data.fetchFrom
       ? { large: isLarge ? 1 : 0, database: limits.databases === 1 ? elsewhere : 0 }
       : await countUnrestorableKeys({

@@ -40,7 +40,7 @@ export const mongoCutOverStep = (data: RestorePlanData): ActStep => ({
   cancellable: false,
   cleanUpTitle: text('cleanUp.place'),
   observe: observeCutOver,
-  /** All or nothing: what is in place already goes aside again. */
+  /** All or nothing: collections that are already in place are renamed back. */
   cleanUp: withPrimaryClient((context) => rollBackCutOver(context)),
   act: withPrimaryClient(async (context) => {
     const { client, id } = await openMongoRestoreContext(context, data);
@@ -86,7 +86,7 @@ export const restoreUnrenamableStep = (data: RestorePlanData): ActStep => ({
   ...journalledAct('mongo-direct', {
     id: 'mongo-direct',
     title: text('act.direct'),
-    // What is begun bears the name clients use.
+    // This step works on collections that clients already use.
     cancellable: false,
     act: withPrimaryClient(async (context) => {
       const collections = await restoreUnrenamableCollections(mongoRestoreRunOf(context), data);

@@ -97,7 +97,7 @@ function wayBackKey({ mongo, redis }: RestorePlanData): Parameters<typeof text>[
   return replacesKeys ? 'wayBack.beside' : 'wayBack.onlyBeside';
 }
 
-/** Says of both what happens to them: `beside` is about MongoDB, and Redis keys have no beside. */
+/** The title covers both databases, because `beside` applies only to MongoDB: Redis keys are restored in place. */
 function titleKey(mongo: 'beside' | 'in-place' | null, redis: RedisRestoreOptions | null): Parameters<typeof text>[0] {
   if (redis === null) return mongo === 'in-place' ? 'plan.inPlace' : 'plan.title';
   const keys = redis.conflict === 'replace' ? 'replace' : 'missing';
@@ -158,7 +158,7 @@ async function mongoChanges(
   );
 }
 
-/** The check of rights tells what is missing; the plan is there to show it. */
+/** The plan must not fail here, so that its privilege check can report what is missing. */
 function nullIfRefused(error: unknown): null {
   if (isRefused(error)) return null;
   throw error;
@@ -168,13 +168,13 @@ function withoutFunctions({ functions: _functions, ...options }: RedisRestoreOpt
   return options;
 }
 
-/** With shifted times the result is not what the set holds, either. */
+/** A restore with shifted expiry times also differs from the backup. */
 function isPartOfRedis({ keys, database, shiftsTimes, functions }: RedisRestoreOptions, manifest: Manifest): boolean {
   const leavesFunctions = functions === undefined && backupRedisFunctionCount(manifest) > 0;
   return keys !== undefined || database !== undefined || shiftsTimes === true || leavesFunctions;
 }
 
-/** Of one shard: all hold the same. */
+/** Counts one shard, because all shards have the same functions. */
 export function backupRedisFunctionCount({ redis }: Manifest): number {
   return Math.max(0, ...(redis?.shards ?? []).map(({ functions }) => functions));
 }
@@ -201,7 +201,7 @@ function functionsChange(manifest: Manifest, functions: 'missing' | 'replace'): 
   };
 }
 
-/** Where Redis is left out because it would not be beside: what it would do. */
+/** Describes what restoring Redis would do, for a side-by-side restore that skips it. */
 function redisLeft({ redis }: Manifest): Text {
   return text('warning.redisBeside', { keys: redis!.shards.reduce((sum, { keys }) => sum + keys, 0) });
 }
@@ -211,7 +211,7 @@ async function warnings(context: JobContext, manifest: Manifest, data: RestorePl
   const { profileId, mongo } = manifest;
   const signsIn = (profile.mongo?.username ?? profile.mongo?.signIn) !== undefined;
   const hasKeysWithTtl = manifest.redis?.shards.some(({ keysWithTtl }) => keysWithTtl > 0);
-  // Where it cannot be read now, the checks say so.
+  // The checks report a Redis that cannot be read.
   const nodes = data.redis && redis ? await readPersistenceModes(redis).catch(() => []) : [];
   return [
     ...(profileId === profile.id ? [] : [text('warning.otherProfile', { profileId })]),

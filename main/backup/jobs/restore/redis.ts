@@ -1,4 +1,4 @@
-// The acts of a restore that give Redis its keys and functions back, and hold the keys against the set.
+// The steps that restore Redis keys and functions, and compare the keys with the backup.
 
 import { AppError } from '../../../../shared/errors.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
@@ -37,14 +37,14 @@ const LEFT = journalKey<number>('redis-left');
 export const REDIS_SAMPLED = journalKey<number | null>('redis-sampled');
 export const REDIS_FUNCTIONS_LEFT = journalKey<number>('redis-functions-left');
 
-/** More than this share of keys that are not as in the set cannot be clients writing meanwhile. */
+/** Concurrent client writes cannot explain a larger share of keys that differ from the backup. */
 const MAX_CHANGED_SHARE = 0.05;
 /** Keys evicted on each node before the first was restored. */
 const EVICTED = journalKey<Readonly<Record<string, number>>>('redis-evicted-before');
 const COUNTERS = journalKey<RestoreCounters>('redis-restores-before');
 const BEGUN_MS = journalKey<number>('redis-begun-ms');
 
-/** Where no key may exist: looks at all of them before the first is written. */
+/** If an existing key must fail the restore, checks all keys before the first is written. */
 export const checkKeyConflicts = (data: RestorePlanData): ActStep =>
   journalledAct('redis-free', {
     id: 'redis-look',
@@ -112,7 +112,7 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
       if (lacksFunctions) await context.missing('redis-functions', text('redis.left.functions'));
       if (left.length > 0 || lacksFunctions) await context.record('redis-in-part', true);
       await context.record(SKIPPED, skipped);
-      // Those that do not fit are not compared, either.
+      // Keys that the target cannot hold are not compared either.
       await context.record(LEFT, keysIn(left.filter(({ why }) => why !== 'large' && why !== 'database')));
       const figures = { restored, skipped, expired, left: keysIn(left) };
       const { keys: pattern = '*', database, removesNewer } = data.redis!;
@@ -161,7 +161,7 @@ export const compareRedisRestoreStep = (data: RestorePlanData): ActStep =>
       const skipped = context.recorded(SKIPPED) ?? 0;
       const left = context.recorded(LEFT) ?? 0;
       const evicted = await evictedSince(context);
-      // Of a key that stayed as it was, the time and the value may differ.
+      // A key that was not overwritten may differ in both TTL and value.
       const mayDiffer = 2 * (skipped + left);
       // The stream shows an eviction as it shows a client's DEL.
       const asksStream = evicted === 0 && (found.missing > left || found.otherTtl + found.otherValue > mayDiffer);
@@ -176,7 +176,7 @@ export const compareRedisRestoreStep = (data: RestorePlanData): ActStep =>
         );
       const absent = missing - left - evicted;
       if (absent > 0) {
-        // Of several reasons one key tells nothing.
+        // An example key would mislead if keys are missing for several reasons.
         const example = left + evicted === 0 ? missingExample : null;
         await context.missing(
           'redis-absent',

@@ -162,7 +162,7 @@ const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestorePlanData):
       const { used, shards } = filesToRestore(manifest, { mongo, redis });
       const { faults, files, bytes } = await verifyFilesWithProgress(context, source, {
         only: ({ path }) => used.has(path),
-        // Documents are loaded beside, and compared before they count. Keys go among those in use.
+        // Documents are loaded into side collections and compared before use. Keys go straight into live data.
         onlyBytesOf: ({ path }) => !shards.has(path),
       });
       if (faults.length > 0) {
@@ -201,7 +201,7 @@ const markProven = ({ set, fetchFrom, isWhole, mongo, redis }: RestorePlanData):
       await (await readFrom(context, set, fetchFrom)).recordVerification(set, { proven });
     }
     await context.record('proof', isProof);
-    // A hash proves the backup. What a replay makes of it is only counted.
+    // The backup is verified by hash. The result of a replay is verified only by count.
     const uncounted = uncountedNamespaces(context);
     const isEqual = isMongoEqual && isRedisEqual && !isMissing && !isUncompared && !keepsFunctions;
     if (mongo?.replay && isEqual)

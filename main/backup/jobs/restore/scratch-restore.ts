@@ -24,7 +24,7 @@ export async function withScratchMongoRestore<Result>(
   const scratch = await context.scratch.open({ mongo: true, redis: false, signal, onWaiting });
   try {
     const inside = stepContext({ ...context, mongo: scratch.mongo, redis: null }, progress);
-    // That a collection did not exist at the time is an answer here, and no gap.
+    // A collection that did not exist at that time is a valid result here, not missing data.
     const replay = data.mongo!.replay && { ...data.mongo!.replay, asked: [] };
     const own = { ...data, mongo: { ...data.mongo!, ...(replay && { replay }) } };
     // No index is built: a TTL index would delete what was there at that time.

@@ -1,4 +1,4 @@
-// What a plan says of the groups that its selection may have wrong.
+// Tests how a plan reports write groups that may be wrongly selected.
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

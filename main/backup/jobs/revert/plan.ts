@@ -32,11 +32,11 @@ export interface RevertPlanData {
   readonly redisDatabase?: number | undefined;
   /** The databases of MongoDB that are known to be written to. */
   readonly mongoDatabases: readonly string[];
-  /** Of its marks, without their examples and the groups that are kept. The journals of earlier releases have none. */
+  /** The ledgers of its marks, without examples and kept groups. Absent in the journals of earlier releases. */
   readonly ledgers?: readonly PlannedLedger[];
   /** What a typed window takes back, so that later ledgers show it as reverted. */
   readonly windowGroups?: Partial<Record<TimelineDatabaseKind, readonly TakenGroup[]>>;
-  /** What a typed window leaves, and its run is to report. */
+  /** Write groups outside a typed window, which the run must report. */
   readonly outsideWindow?: readonly WriteGroup[];
   /** The operations that were writing to its collections when it was planned. */
   readonly running?: readonly RunningWrite[];

@@ -1,4 +1,4 @@
-// What a revert says of everything that it has left, or cannot be sure of. Each of these ends the run with exit code 7.
+// Reports the writes that a revert has left or is unsure of. Each report ends the run with exit code 7.
 
 import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import type { RevertCounts, RevertLedger, WriteGroup } from '../../../../shared/model/revert.ts';

@@ -1,5 +1,5 @@
-// Accepts that a set is rightly as small as it is, which ends the hold on retention. The acceptance is written beside every copy of
-// the set, so that any machine that reads one of its stores sees it. Nothing is deleted here.
+// Accepts the small size of a backup as expected, which ends the retention hold. The acceptance is written beside every
+// copy, so that any machine that reads one of its stores sees it. Nothing is deleted here.
 
 import { z } from 'zod';
 import { describeBackupShrinks, describeBackupShrink } from '../../../../shared/backups/mark-words.ts';

@@ -1,4 +1,4 @@
-// Copies a set from one store to another, or finishes a copy that was cut. Only reads the one it copies from.
+// Copies a backup to another store, or resumes an interrupted copy. The source is only read.
 
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
@@ -61,7 +61,7 @@ export const backupCopyJob = defineJob({
   ],
 });
 
-/** Null where it lies on this machine only because it was made here. */
+/** Null if the backup exists only on the machine that took it, outside any store. */
 async function sourceOf({ backups }: JobContext, set: string): Promise<BackupSetStore | null> {
   try {
     return await backups.holderOf(set);

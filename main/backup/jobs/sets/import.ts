@@ -87,7 +87,7 @@ const verifyAll = ({ set, folder }: ImportData): ActStep =>
     },
   });
 
-/** What was verified is the folder's; of the copy every file is compared while it is written. */
+/** The verification covered the source folder. Each file of the copy is compared as it is written. */
 const copyIn = ({ set, folder, to }: ImportData): ActStep => ({
   kind: 'act',
   id: 'copy',

@@ -1,5 +1,5 @@
-// Removes sets whose time in their store is over, and what was left unfinished there. What stays and what goes is decided in
-// shared/backups/retention.ts; it is decided again right before removing, and nothing goes that was not in the confirmed plan.
+// Removes expired and unfinished backups. shared/backups/retention.ts selects them, and the selection is repeated just
+// before removal. Only backups in the confirmed plan are removed.
 
 import { z } from 'zod';
 import type { RetentionPolicy } from '../../../../shared/model/profile.ts';
@@ -99,7 +99,7 @@ export const backupRetentionJob = defineJob({
   ],
 });
 
-/** Stores without a rule keep everything; throws `bad_request` where that is every one of them. */
+/** A store without a retention policy keeps everything. Throws `bad_request` if no store has one. */
 async function chooseRuledStores(
   { backups, profile }: JobContext,
   wanted: string | undefined,
@@ -156,7 +156,7 @@ function nowText({ set, elsewhere }: BackupRetentionDecision): Text {
     : text('now.also', { ...about, stores: elsewhere.join(', ') });
 }
 
-/** Which parts of the rule there are, and that none of them keeps it. */
+/** The reason for a removal: lists the rules of the policy, none of which keeps the backup. */
 function goesText({ days, count, ...calendar }: RetentionPolicy): Text {
   const hasCalendar = Object.values(calendar).some((part) => part !== undefined);
   const key =
@@ -204,19 +204,19 @@ interface PlannedStore {
   readonly id: string;
   readonly place: string;
   readonly kind: BackupSetStore['kind'];
-  /** Ids of the sets that go. */
+  /** Ids of the backups to remove. */
   readonly sets: readonly string[];
-  /** Names, as the store tells them. */
+  /** Names of unfinished backups, as the store lists them. */
   readonly unfinished: readonly string[];
-  /** Ids of the slices of the oplog that go. */
+  /** Ids of the oplog slices to remove. */
   readonly slices: readonly string[];
-  /** Absent if none of Redis' replication stream goes. */
+  /** Absent if no slice of the Redis replication stream is to be removed. */
   readonly redisSlices?: readonly string[];
-  /** Absent if no undo log of a revert goes. */
+  /** Absent if no undo log is to be removed. */
   readonly undoLogs?: readonly string[];
 }
 
-/** The words for what goes: of nothing that goes nobody should read. */
+/** Selects a text that mentions only the kinds of item being removed. */
 function whichOf(sets: number, unfinished: number): 'both' | 'sets' | 'unfinished' | 'none' {
   if (sets > 0) return unfinished > 0 ? 'both' : 'sets';
   return unfinished > 0 ? 'unfinished' : 'none';
@@ -231,14 +231,14 @@ const readableCheck = ({ id, sets }: PlannedStore): CheckStep =>
     return { ok: true, text: hold ? text('store.held', { ...figures, set: hold.set.id }) : text('store.ok', figures) };
   });
 
-/** What goes of a store: sets with what was left unfinished, or slices of the oplog. */
+/** Items to remove from a store: backups, including unfinished ones, or oplog slices. */
 interface Going extends Pick<ActStep, 'id' | 'title' | 'commands'> {
   readonly whole: readonly string[];
   readonly unfinished: readonly string[];
-  /** The name in the journal of what stays all the same. */
+  /** The journal key for items that were planned for removal but are kept. */
   readonly spared: string;
   catalogueOf(backups: BackupCatalogue): BackupSetCatalogue;
-  /** By the rules as they are right before removing. */
+  /** The items that the policy allows to be removed, evaluated just before removal. */
   mayGo(now: StoreRetentionDecision): readonly string[];
   done(going: number, spared: number): Text;
 }
@@ -282,8 +282,8 @@ const redisSlicesOf = ({ redisSlices = [], ...store }: PlannedStore): Going => (
 });
 
 /**
- * A set that is being removed stops being one first, so that a failure in the middle leaves no set that is there by half: what it
- * leaves is unfinished, and the next try removes it.
+ * A backup is invalidated before its files are removed. A failure midway therefore leaves an unfinished backup, never
+ * one that looks complete, and the next attempt removes it.
  */
 function removal(data: RetainData, { id: storeId }: PlannedStore, planned: Going): ActStep {
   const { whole, unfinished, spared: journalName, catalogueOf, mayGo, done, ...step } = planned;
@@ -308,7 +308,8 @@ function removal(data: RetainData, { id: storeId }: PlannedStore, planned: Going
       const free = new Set(now === undefined ? [] : mayGo(now));
       const store = await freshStore(catalogueOf(context.backups), storeId);
       const isWhole = new Set((await store.read()).sets.map(({ header }) => header.id));
-      // A planned set that is none any more is the rest of an earlier try; an unfinished one may have been gone on with.
+      // A planned backup that is now invalid is left over from an earlier attempt. An unfinished one may have been
+      // resumed.
       const spared = [
         ...whole.filter((id) => isWhole.has(id) && !free.has(id)),
         ...unfinished.filter((name) => !free.has(name)),
@@ -355,7 +356,9 @@ const leftAsPlanned = ({ stores }: RetainData): VerifyStep => ({
   },
 });
 
-/** Their time was over when this was planned, and is not any more: a newer set was lost, or a store's rule was changed. */
+/**
+ * Items that had expired at planning time but are now retained, because a newer backup was lost or the policy changed.
+ */
 function sparedOf(context: StepContext, journalName: string): readonly string[] {
   return context.recorded(sparedKey(journalName)) ?? [];
 }

@@ -1,5 +1,5 @@
-// Gives encrypted sets the key the profile encrypts by now: the data key of each is wrapped anew, in every store, and nothing else
-// of a set is touched. Each manifest is replaced whole, so that a set opens by the old key or by the new one, never by none.
+// Rotates encrypted backups to the profile's current key by rewrapping each data key in every store. Nothing else
+// changes. Each manifest is replaced atomically, so either the old or the new key always opens the backup.
 
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
@@ -53,7 +53,7 @@ function hasBucket(stores: JobContext['profile']['stores']): boolean {
   return stores.some(({ kind }) => kind !== 'local');
 }
 
-/** A key that is missing is said before the first set gets another. */
+/** Reports a missing key before any backup is changed. */
 const openCheck = ({ copies }: RotateData): CheckStep =>
   check('open', async ({ backups }) => {
     await backups.keys.create('canary');

@@ -10,7 +10,7 @@ import type { RetainWords } from '../word-keys.ts';
 const text = textsOf<RetainWords>();
 
 export function undoLogRemoval(storeId: string, planned: readonly string[], unfinishedDays: number): ActStep {
-  /** Only what was planned goes, and only if it is still expired. */
+  /** An undo log is removed only if it is in the plan and is still expired. */
   const going = async (context: JobContext): Promise<readonly string[]> => {
     const [now] = await readRetentionDecisions(context, [storeId], unfinishedDays);
     return planned.filter((folder) => now?.undoLogs.includes(folder));

@@ -1,5 +1,5 @@
-// Writes what is in a set, packed and encrypted as it may be, as plain files that mongorestore and redis-server read. Reads the set,
-// changes no server; the folder bears its name only when all of it is there.
+// Decrypts and decompresses a backup into plain files for mongorestore and redis-server. Changes no server. The folder
+// gets its final name only when it is complete.
 
 import { mkdir, readdir, rmdir, stat, unlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
@@ -75,7 +75,7 @@ export const backupUnpackJob = defineJob({
   ],
 });
 
-/** Throws `bad_request` where anything is in it. */
+/** Throws `bad_request` if the folder is not empty. */
 async function requireFree(folder: string): Promise<void> {
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
@@ -155,7 +155,7 @@ async function verifyWhatHasNoChunks(
   if (faults.length > 0) throw damagedBackupError(manifest.id, faults);
 }
 
-/** Only onto nothing, or onto a folder that is empty. */
+/** The destination must be absent or an empty folder. */
 async function place(partial: string, folder: string): Promise<void> {
   try {
     const names = await readdir(folder).catch((): string[] => []);
@@ -188,7 +188,7 @@ function manifestOf({ backups }: StepContext, { set, fetchFrom }: UnpackData): P
   return backups.manifestOf(set, fetchFrom ?? undefined);
 }
 
-/** Beside it, so that one rename is enough. */
+/** The temporary folder is next to the destination, so that one rename is enough. */
 function partialOf({ runId }: StepContext, { folder }: UnpackData): string {
   return `${folder}.${shortRestoreId(runId)}.partial`;
 }

@@ -31,7 +31,7 @@ export const mongoBackupSourceCheck = ({ mongoFrom, leavesDenied }: TakeBackupPl
     text('check.mongo'),
     async ({ mongo, signal }) => {
       const { member, client, instead } = await chooseMongoBackupSource(mongo!, mongoFrom);
-      // Who may not see what a database holds cannot copy it: said before the run, not by it.
+      // A database that the user cannot list cannot be backed up. Report that before the run starts.
       const { denied } = await withMongoErrors(member.host, () => groupDatabasesByAccess(client));
       const [first] = denied.values();
       if (first !== undefined) {
@@ -77,7 +77,7 @@ export const backupSpaceCheck = (data: TakeBackupPlanData): CheckStep =>
     async (context) =>
       (data.mongo ? await estimateMongoBackupBytes(context) : 0) +
       (data.redis ? await estimateRedisBackupBytes(context) : 0),
-    // Of a set that is gone on with, what is there needs no room again; what failed before makes room for a new one.
+    // Existing files of a resumed backup need no new space, and those of failed backups are freed for a new one.
     async (context) => sumFileSizes(await unfinishedNow(context, data)),
   );
 

@@ -16,7 +16,10 @@ import type { TakeWords } from '../word-keys.ts';
 
 const text = textsOf<TakeWords>();
 
-/** What the last plan said of the window. It crosses the limit by itself, and a start with another warning than its plan would be refused. */
+/**
+ * Whether the last plan warned of a short oplog window. The window can cross the limit at any time, and a run whose
+ * warnings differ from its plan would be refused.
+ */
 const wasWindowShort = new WeakMap<MongoAccess, boolean>();
 
 /** Null if the servers cannot be asked now: the checks say that. */

@@ -47,7 +47,10 @@ export const noConcurrentBackupCheck = ({ store: storeId }: Pick<NewBackupPlanDa
 
 const CANARY = 'canary';
 
-/** A lost key or a mistyped passphrase is said before the backup: it must open what it seals, and its newest set of the store. */
+/**
+ * Detects a lost key or mistyped passphrase before the backup. The key must decrypt its own output, and its newest
+ * backup in the store.
+ */
 export const encryptionKeyCheck = ({ store: storeId }: Pick<NewBackupPlanData, 'store'>): CheckStep =>
   check('key', async ({ backups, profile }) => {
     const canary = await backups.keys.create(CANARY);
@@ -97,7 +100,9 @@ export const copyNewBackupStep = (data: Pick<NewBackupPlanData, 'store'>, storeI
 
 const VERIFIED = journalKey<BackupVerification['verified']>('verified');
 
-/** What it finds stands beside the set, and with every copy: a store takes only files whose hash it has computed itself. */
+/**
+ * The result is stored beside the backup and every copy, because a store accepts only files that it has hashed itself.
+ */
 export const readBackNewBackupStep = (
   { store: storeId }: Pick<NewBackupPlanData, 'store'>,
   isGentle: boolean,
@@ -132,7 +137,7 @@ function unlessArchived(error: unknown): null {
   throw error;
 }
 
-/** Of this very content, which was read before it was copied. */
+/** The verification also applies to the copy, because the same content was verified before copying. */
 async function learnVerified(context: StepContext, store: BackupSetStore, id: string): Promise<void> {
   const verified = context.recorded(VERIFIED);
   if (verified) await store.recordVerification(id, { verified });

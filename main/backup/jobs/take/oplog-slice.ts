@@ -1,5 +1,5 @@
-// Saves what was written to MongoDB since the last slice, so that any moment in between can be restored. Meant to run every few
-// minutes; only reads the servers. A slice that did not finish is none.
+// Saves the oplog since the last slice, for point-in-time restores. Meant to run every few minutes; only reads the
+// servers. An unfinished slice is ignored.
 
 import { z } from 'zod';
 import { encryptsBackups } from '../../../../shared/model/profile.ts';
@@ -111,7 +111,7 @@ const verifyCovered = (): VerifyStep => ({
   },
 });
 
-/** Nothing was written since the last slice: then there is none. */
+/** No slice is created if nothing was written since the last one. */
 const hasEntries = async (context: StepContext): Promise<boolean> => context.recorded('nothing-new') !== true;
 
 const pieceOf = (context: StepContext) => context.recorded(OPLOG_PART);
@@ -159,7 +159,7 @@ const finishSlice = (data: OplogSlicePlanData): ActStep => ({
   },
 });
 
-/** With it go those of the profile that this store lacks: a copy that failed yesterday is made up for today. */
+/** Also copies the profile's earlier slices that this store lacks, which makes up for failed copies. */
 const copySlices = (data: OplogSlicePlanData, storeId: string): ActStep => ({
   kind: 'act',
   id: `copy-${storeId}`,

@@ -1,4 +1,4 @@
-// What a set is taken by, made from the words of its form: the same for a new set and one that is gone on with.
+// Builds the plan of a new or resumed backup from its parameters.
 
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
@@ -112,7 +112,7 @@ export const backupLeaseAreas = ({ mongo, redis }: TakeBackupPlanData) => [
   ...(redis ? ['redis' as const] : []),
 ];
 
-/** As the manifest keeps them. */
+/** The parameters as strings, which is how the manifest stores them. */
 function stringsOf(parameters: object): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(parameters).map(([name, value]) => [name, String(value)]));
 }

@@ -1,5 +1,5 @@
-// Goes on with a set that a failed or interrupted backup left unfinished, as it was asked for then. What is finished stays
-// where it is of use: Redis with all its shards, MongoDB while the oplog reaches back to where the backup stopped.
+// Resumes a failed or interrupted backup with its original parameters. Finished parts are reused: Redis if all shards
+// are complete, and MongoDB if the oplog still reaches back to where the backup stopped.
 
 import { z } from 'zod';
 import { textsOf } from '../../../../shared/text.ts';
@@ -72,7 +72,7 @@ function askedThen(parameters: Readonly<Record<string, string>>): TakeBackupPara
   throw damaged('damage.unfinished-set-asked-for-in');
 }
 
-/** What is finished of servers the profile does not name any more would belong to no manifest. */
+/** The manifest could not include finished parts from servers that are no longer in the profile. */
 function requireServers(setId: string, kept: ResumableBackupParts, { mongo, redis }: TakeBackupPlanData): void {
   const gone = [
     ...(kept.redis !== null && !redis ? ['Redis'] : []),
@@ -85,7 +85,7 @@ function requireServers(setId: string, kept: ResumableBackupParts, { mongo, redi
 const redisTime = ({ redis }: ResumableBackupParts): string =>
   formatUtcTime(Math.min(...(redis?.redis.shards ?? []).map(({ startedMs }) => startedMs)));
 
-/** All shards are copied together, or the set would say less of them than it seems to: half of them is nothing. */
+/** All shards must be copied together to be consistent, so a copy of only some shards is not reused. */
 const redisRest = (data: ResumeData): CheckStep =>
   check('redisRest', async (context) => {
     const kept = await readFinishedParts(context, data);

@@ -39,7 +39,7 @@ import type { RestoreWords } from '../../word-keys.ts';
 
 const text = textsOf<RestoreWords>();
 
-/** More than a screen is read of; the rest is one row. */
+/** Rows beyond this limit are summarised in one row. */
 const MAX_ROWS = 500;
 const READ_AT_ONCE = 8;
 
@@ -121,7 +121,7 @@ function afterOf(
   return text(key, { ...values, differences: differences.join(', ') });
 }
 
-/** What is in the same databases and not in the set. */
+/** Collections that are in the same databases but not in the backup. */
 async function untouched(
   client: MongoClient,
   mongo: NonNullable<RestorePlanData['mongo']>,
@@ -146,7 +146,7 @@ const rest = (more: number): PlannedChange => ({
   after: text('after.more'),
 });
 
-/** Every key is counted; whether it exists is asked of all, or of every n-th where there are very many. */
+/** Counts every key. Checks each for existence, or every n-th key in a large keyspace. */
 export async function estimateRedisRestoreChanges(
   options: KeyRestoreContext,
   data: RestorePlanData,
@@ -170,7 +170,7 @@ export async function estimateRedisRestoreChanges(
   };
 }
 
-/** Of all, as far as those that were asked tell. */
+/** Extrapolates the number of existing keys from the sample. */
 function existingOf({ keys, over, asked, existing }: KeyConflictEstimate): number {
   return asked === 0 ? 0 : Math.round((existing / asked) * (keys - over));
 }

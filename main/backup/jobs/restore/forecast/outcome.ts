@@ -1,4 +1,4 @@
-// What a restore comes to, in one sentence and a few figures, and what TTLs will make of it.
+// Summarises the expected result of a restore, including the effect of TTLs.
 
 import { roundUpEstimateMs } from '../../../../../shared/backups/rto/restore-time.ts';
 import { AppError } from '../../../../../shared/errors.ts';

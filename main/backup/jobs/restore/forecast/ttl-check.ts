@@ -1,4 +1,4 @@
-// The plan's answer to whether a TTL would delete the very documents that a restore is to bring back.
+// Checks whether a TTL index would delete the restored documents.
 
 import { AppError } from '../../../../../shared/errors.ts';
 import { textsOf } from '../../../../../shared/text.ts';
