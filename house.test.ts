@@ -167,7 +167,7 @@ const DOORS: Readonly<Record<string, readonly string[]>> = {
   'workers/where.ts': ['approvals', 'audit', 'runbooks', 'runs'],
 };
 
-test('a feature imports another only through a declared door, and every door is in use', () => {
+test('a feature imports another only through a declared entry file, and every entry file is used', () => {
   const featureOf = (file: string) => /^main\/(?:(?:\w+\/)?features|school\/commands)\/[^/]+(?=\/)/.exec(file)?.[0];
   const short = (path: string): string => path.replace(/^main\/(?:features\/)?/, '');
   const used = new Set(

@@ -36,7 +36,7 @@ test('ids are unique and named after their files', () => {
   for (const id of ids) assert.match(id, /^[a-z]+\.[a-z-]+$/);
 });
 
-test('the parts that every runbook may use need no words of the runbook', () => {
+test('shared steps need no texts from the runbook that uses them', () => {
   assert.equal(say({}, failedCheckResult('nothing listens').text), 'nothing listens');
   const keys = keysIn(readFileSync(new URL('parts.ts', import.meta.url), 'utf8'));
   assert.deepEqual(
@@ -46,13 +46,13 @@ test('the parts that every runbook may use need no words of the runbook', () => 
 });
 
 for (const runbook of builtInRunbooks) {
-  test(`${runbook.id} says all of it in Arabic, with the same values`, () => {
+  test(`${runbook.id} has every text in Arabic, with the same placeholders`, () => {
     const { en, ar = {} } = runbook.texts;
     assert.deepEqual(Object.keys(ar).toSorted(), Object.keys(en).toSorted());
     for (const [key, words] of Object.entries(en)) assert.deepEqual(placesOf(ar[key]!), placesOf(words), key);
   });
 
-  test(`${runbook.id} has words for everything it says`, () => {
+  test(`${runbook.id} defines every text that it uses`, () => {
     const { en } = runbook.texts;
     const fields = runbook.fields.flatMap(({ label, help, choices }) => [
       label.key,

@@ -85,7 +85,7 @@ test('every command, flag, runbook, parameter, screen and label that a task name
   );
 });
 
-test('a task that names what is not there is noticed', () => {
+test('a broken reference in a task is detected', () => {
   const words = { en: 'Press **Make it so**, or `marsad backupz`.', ar: 'نفّذ `backup.takes`.' };
   const wrong: HelpTask = {
     ...tasks[0]!,
@@ -124,7 +124,7 @@ test('every screen has a place and a task, and every link to the help leads to a
   );
 });
 
-test('words find their task first, in Arabic also without the hamza', () => {
+test('a search ranks the matching task first, in Arabic also without the hamza', () => {
   assert.equal(searchHelpTasks(tasks, 'restore point', 'en')[0]?.id, 'restore-to-a-moment');
   assert.equal(searchHelpTasks(tasks, 'اخذ نسخة', 'ar')[0]?.id, 'first-backup');
   assert.deepEqual(searchHelpTasks(tasks, 'restore zebra', 'en'), []);
@@ -211,7 +211,7 @@ test('keywords belong to runbooks and screens that exist', () => {
   assert.deepEqual(Object.keys(keywords.screens).flatMap(addressFaults), []);
 });
 
-test('docs/manual is what the tasks make: `npm run manual` writes it', () => {
+test('docs/manual matches the output of `npm run manual`', () => {
   const pages = manualPages(tasks);
   const written = globSync('**/*.md', { cwd: MANUAL }).map((path) => path.replaceAll('\\', '/'));
   assert.deepEqual(written.toSorted(), [...pages.keys()].toSorted());
@@ -221,7 +221,7 @@ test('docs/manual is what the tasks make: `npm run manual` writes it', () => {
   );
 });
 
-test('docs/reference.md and docs/outages.md are what the code makes', async () => {
+test('docs/reference.md and docs/outages.md match the generated text', async () => {
   assert.equal(read('docs/outages.md'), outagesPage(), 'it is out of date: run `npm run manual`');
   assert.equal(read('docs/reference.md'), await referencePage(), 'it is out of date: run `npm run manual`');
 });

@@ -186,7 +186,7 @@ async function openDesktop(engineFolder: string): Promise<Desktop> {
   };
 }
 
-test('the engine of a package serves the desktop: a restore drill, a restore and a report on paper', async () => {
+test('the packaged engine runs a drill, a restore and a printable report for the desktop application', async () => {
   const { app, home, close } = await openDesktop(installed);
   const profileId = 'shop';
   const profile: Profile = {

@@ -45,7 +45,7 @@ test('the upgrade notes of both languages name every allowed change', () => {
   }
 });
 
-test('additions are no break, unless they demand something of a script', () => {
+test('an addition is a breaking change only if it requires new input from existing scripts', () => {
   const released = parseRecord('call a\n  takes .x as object\n  requires .x\ncall b\n');
   const breaksIn = (text: string): readonly string[] => breaksOf(released, parseRecord(text));
   assert.deepEqual(

@@ -108,7 +108,7 @@ function saves(app: App): Readonly<Record<string, () => Promise<unknown>>> {
 }
 
 for (const release of RELEASES) {
-  test(`the files of ${basename(release)} tell all that they told that release, and reading changes none`, async (context) => {
+  test(`the files of ${basename(release)} return the same data as in that release, and reading changes none`, async (context) => {
     const { files, nowMs, answers, open } = await copyOf(release, context);
     const contents = contentsOf(files.filter((file) => !file.endsWith('.db'))); // the database gets its version
     const asked = questions(await open(), nowMs);

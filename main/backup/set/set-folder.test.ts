@@ -45,7 +45,7 @@ async function write(folder: string, path: string, content: string): Promise<Man
   return file.finish();
 }
 
-test('what was removed while a backup was interrupted is missed before the set gets its name', async () => {
+test('a resumed backup is not committed if one of its earlier files was removed', async () => {
   const store = await mkdtemp(join(tmpdir(), 'marsad-set-'));
   try {
     const earlier = await write(await openPartialBackup(store, id, 1), 'redis/0.rdb', 'keys');
@@ -64,7 +64,7 @@ test('what was removed while a backup was interrupted is missed before the set g
   }
 });
 
-test('a set is listed as it was written, whatever its databases are called and whoever has looked into it', async () => {
+test('backup files are listed for any database name, and file manager metadata is ignored', async () => {
   const store = await mkdtemp(join(tmpdir(), 'marsad-set-'));
   try {
     const paths: string[] = [];

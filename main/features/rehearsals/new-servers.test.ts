@@ -4,7 +4,7 @@ import type { Plan } from '../../../shared/model/run.ts';
 import { planBootstrapRehearsal, canSubstituteLabServers } from './new-servers.ts';
 import { builtInRunbooks } from '../../../test/fixtures/processes/built-in-runbooks.ts';
 
-test('built-in runbooks have stand-ins for their new servers; the road and a file that calls one have none', () => {
+test('lab servers replace new servers in built-in runbooks, with four exceptions, but not in user runbooks', () => {
   assert.deepEqual(
     builtInRunbooks.filter((runbook) => !canSubstituteLabServers(runbook)).map(({ id }) => id),
     // The class lab is where outages and the road are practised.

@@ -52,7 +52,7 @@ test('a step whose condition does not hold is left out, and blocks nothing', () 
     assert.equal(texts.en['engine.skipped'], 'Skipped: its condition is not met');
   }));
 
-test('what a step could not do is named, the rest is done, and the run does not end as done', () =>
+test('a run reports the work that a step could not do, continues, and does not end as done', () =>
   engineBench(async ({ open }) => {
     const told: string[] = [];
     const partly = tellingAct('partly', told, {
@@ -71,7 +71,7 @@ test('what a step could not do is named, the rest is done, and the run does not 
     assert.match((await engine.report(runId, 'markdown')).content, /## Missing\n\n- two is in the way/);
   }));
 
-test('checks that are read together see one reading, and none that is older than an act or a moment', () =>
+test('consecutive checks share one reading, which is refreshed after an action or a delay', () =>
   engineBench(async ({ open }) => {
     const looks: { readonly id: string; readonly context: unknown }[] = [];
     const looking = (id: string): CheckStep =>
@@ -101,7 +101,7 @@ test('checks that are read together see one reading, and none that is older than
     assert.deepEqual([looksAt('one'), looksAt('two')], [3, 3], 'what was planned is old by now');
   }));
 
-test('what may be done twice is tried again after growing pauses; a cancel ends them', () =>
+test('an idempotent step is retried with backoff, and cancelling the run ends the retries', () =>
   engineBench(async ({ open }) => {
     const told: string[] = [];
     const shaky = tellingAct('shaky', told, {
@@ -133,7 +133,7 @@ test('what may be done twice is tried again after growing pauses; a cancel ends 
     assert.equal((await other.settled(second)).run.status, 'cancelled');
   }));
 
-test('every kind of step fails when its limit is over', () =>
+test('every kind of step fails at its time limit', () =>
   engineBench(async ({ open }) => {
     const never = (): Promise<never> => new Promise(() => {});
     const waitForAbort = (signal: AbortSignal): Promise<never> =>
@@ -153,7 +153,7 @@ test('every kind of step fails when its limit is over', () =>
     }
   }));
 
-test('a run says what it made', () =>
+test('a run reports its outputs', () =>
   engineBench(async ({ open }) => {
     const told: string[] = [];
     const making = tellingAct('making', told, {
@@ -169,7 +169,7 @@ test('a run says what it made', () =>
     assert.deepEqual((await open(stepsRunbook([making]))).run(runId).get().state.outputs, { set: 'one' });
   }));
 
-test('a dry run reads the checks, looks at the acts, asks nobody and changes nothing', () =>
+test('a dry run reads the checks and inspects the actions, without prompts or changes', () =>
   engineBench(async ({ open }) => {
     const told = ['before'];
     const steps = [
@@ -236,7 +236,7 @@ test('a dry run tells what an act would change, or why that cannot be told', () 
     assert.match((await engine.report(runId, 'markdown')).content, /shop\.orders: .* → /);
   }));
 
-test('run again from here leaves out earlier acts and questions, and keeps the checks', () =>
+test('a run that starts at a later step skips earlier actions and prompts, and keeps the checks', () =>
   engineBench(async ({ open }) => {
     const told: string[] = [];
     const engine = await open(
@@ -286,7 +286,7 @@ test('a plan that needs a second person starts only with an approval of this ver
 
 const at = (done: number, total: number | null = 1000) => ({ done, total, unit: 'bytes' as const, detail: null });
 
-test('there is no rate before there is a span to measure it over', () => {
+test('no rate is reported until enough time has passed to measure it', () => {
   const meter = createProgressMeter();
   assert.equal(meter(at(0), 0).perSecond, null);
   assert.equal(meter(at(10), 100).perSecond, null);
@@ -304,7 +304,7 @@ test('the rate follows a change of speed', () => {
   assert.equal(last.perSecond, 1000);
 });
 
-test('without a total, or standing still, no time is promised', () => {
+test('no remaining time is estimated without a total or without progress', () => {
   const meter = createProgressMeter();
   meter(at(0, null), 0);
   assert.equal(meter(at(500, null), 1000).remainingMs, null);
@@ -313,7 +313,7 @@ test('without a total, or standing still, no time is promised', () => {
   assert.equal(still(at(5), 5000).remainingMs, null);
 });
 
-test('starting over starts the rate over', () => {
+test('the rate resets when progress restarts', () => {
   const meter = createProgressMeter();
   meter(at(0), 0);
   meter(at(900), 1000);
@@ -325,7 +325,7 @@ function told(): { readonly last: () => ReportedProgress; readonly report: (prog
   return { last: () => last!, report: (progress) => void (last = progress) };
 }
 
-test('the whole is what has ended and what is under way; only the latter is named', () => {
+test('progress counts finished and running parts, and lists only the running ones', () => {
   const { last, report } = told();
   const progress = createMultiPartProgress({ report, unit: 'bytes', total: 100, items: 'documents' });
   progress.begin('shop.orders', 60);
@@ -355,7 +355,7 @@ test('a part that begins again is not counted twice', () => {
   assert.equal(last().done, 10);
 });
 
-test('more than was said before moves the total along', () => {
+test('the total grows when progress exceeds it', () => {
   const { last, report } = told();
   const progress = createMultiPartProgress({ report, unit: 'bytes', total: 10 });
   progress.begin('a', 5);
@@ -382,7 +382,7 @@ test('each part has a rate and a time of its own', () => {
   );
 });
 
-test('an act that can go on is done once more where the servers do not show it, and no more than once', () =>
+test('a resumable action is retried once if the servers do not show it as done', () =>
   engineBench(async ({ open }) => {
     const told: string[] = [];
     const shownAt = (times: number) => async () => (told.length >= times ? ('done' as const) : ('not-done' as const));

@@ -54,7 +54,7 @@ test('every shipped file and every template is without faults, and is named afte
   for (const name of RUNBOOK_TEMPLATE_NAMES) assert.deepEqual(faults(runbookTemplate(name, 'own.first')), [], name);
 });
 
-test('the runbook that leads out of a problem is offered with every parameter that it requires', () => {
+test('the runbook offered for a problem gets every required parameter', () => {
   const lacking = Object.values(DIAGNOSIS_TABLE)
     .flatMap(({ guide }) => guide ?? [])
     .flatMap(({ id, parameters }) =>
@@ -65,7 +65,7 @@ test('the runbook that leads out of a problem is offered with every parameter th
   assert.deepEqual([...new Set(lacking)], []);
 });
 
-test('the runbook that leads out of a problem is there, and takes what it is given', async () => {
+test('the runbook offered for a problem exists, and accepts the offered parameters', async () => {
   const shipped = await readRunbookFolder(shippedRunbooksFolder(), 'shipped');
   const files = new Set(shipped.map(({ fileName }) => fileName));
   for (const { id, parameters } of Object.values(DIAGNOSIS_TABLE).flatMap(({ guide }) => guide ?? [])) {
@@ -78,7 +78,7 @@ test('the runbook that leads out of a problem is there, and takes what it is giv
   }
 });
 
-describe('faults have a place, say what is wrong, and what is right', () => {
+describe('a validation error gives its position, its cause and the correction', () => {
   const cases: readonly (readonly [string, string])[] = [
     [
       'check: { reading: mongo.lag.max, belwo: 10 s }',
@@ -123,20 +123,20 @@ describe('faults have a place, say what is wrong, and what is right', () => {
     });
   }
 
-  test('several at once, in their order', () => {
+  test('several errors are reported together, in line order', () => {
     const found = faults(`${HEAD.replace('operations', 'operatoins')}steps:\n  - id: A\n    title: x\n`);
     assert.deepEqual(
       found.map((each) => each.split(':')[0]),
       ['4', '6'],
     );
   });
-  test('a step does one thing', () => {
+  test('a step must have exactly one action', () => {
     assert.match(faultsOfStep('wait: 1 s\n    manual: true')[0]!, /A step does one thing/);
     assert.match(faultsOfStep('why: x')[0]!, /The step does nothing/);
   });
 });
 
-describe('hostile texts', () => {
+describe('malicious YAML is rejected', () => {
   const hostile: Readonly<Record<string, string>> = {
     'alias bomb': `a: &a [1]\nb: &b [*a, *a]\n${HEAD}`,
     prototype: `${HEAD}__proto__: { x: 1 }\nsteps: []\n`,
@@ -158,7 +158,7 @@ describe('hostile texts', () => {
   }
 });
 
-test('files that call each other in a circle are told so, and the others work', () => {
+test('circular calls between runbook files are reported, and the other files work', () => {
   const file = (id: string, calls: string) => ({
     fileName: `${id}.yaml`,
     origin: 'own' as const,
@@ -176,7 +176,7 @@ test('files that call each other in a circle are told so, and the others work', 
   assert.match(taken!.problems[0]!.message, /another runbook named backup\.take/);
 });
 
-test('values are put in whole, and cannot become more than a value', () => {
+test('a template value cannot inject a placeholder, an option or an unsafe URL', () => {
   assert.equal(fillTemplate('{a} {{a}} {b}', { a: '{b}', b: '1' }), '{b} {a} 1');
   for (const template of ['{n: {$lt: {a}}}', '{{n: {{$lt: {a}}}}}', '{n: {$lt: {a}}}}}'])
     assert.equal(fillParameterTemplate(template, { a: '5' }), '{n: {$lt: 5}}');

@@ -22,7 +22,7 @@ import { systemClock } from '../../kit/system-clock.ts';
 import type { OpenLeasedRun } from './lease.ts';
 import type { RunbookContext } from '../engine/runbook.ts';
 
-test('a run holds leases by what it does, is journalled with them, and gives them back', () =>
+test('a run acquires the leases that its runbook needs, records them in the journal, and releases them', () =>
   engineBench(async ({ folder, server, open }) => {
     const lease = fakeLeases();
     const engine = await open({ ...fileRunbook(server, 'destroy'), area: 'backup' }, { openRun: lease.openRun });
@@ -45,7 +45,7 @@ test('a run holds leases by what it does, is journalled with them, and gives the
     assert.match((await engine.report(runId, 'markdown')).content, /Held: redis\.change \(fence 7\)/);
   }));
 
-test('a run holds no more than its very plan is about', () =>
+test('a run holds leases only on the databases in its plan', () =>
   engineBench(async ({ folder, server, open }) => {
     const lease = fakeLeases();
     const runbook = {
@@ -87,7 +87,7 @@ test('a run that loses its lease during an act is interrupted, and cleans nothin
     assert.equal(state.canCancel, true, 'it can be cleaned up later');
   }));
 
-test('a lease that is lost while a run waits for people leaves the run to be gone on with', () =>
+test('a run that loses its lease while waiting for an operator can be resumed', () =>
   engineBench(async ({ folder, open }) => {
     const told: string[] = [];
     const first = tellingAct('first', told, { cleanUp: async () => void told.push('cleaned') });

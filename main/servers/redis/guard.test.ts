@@ -118,22 +118,22 @@ const CHANGES = [
   [],
 ];
 
-test('what reads passes', () => {
+test('read-only commands are allowed', () => {
   for (const command of READ) assert.equal(isReadOnlyCommand(command, infoOf(command)), true, command.join(' '));
 });
 
-test('whatever changes a server, may change it, or is not known, is refused', () => {
+test('commands that write, may write or are unknown are rejected', () => {
   for (const command of CHANGES) assert.equal(isReadOnlyCommand(command, infoOf(command)), false, command.join(' '));
 });
 
-test('a server that tells nothing of its commands: only what is known by name passes', () => {
+test('only known read-only commands are allowed if the server provides no COMMAND INFO', () => {
   assert.equal(isReadOnlyCommand(['BITCOUNT', 'key'], undefined), false);
   assert.equal(isReadOnlyCommand(['GET', 'key'], undefined), true);
   assert.equal(isReadOnlyCommand(['CLUSTER', 'NODES'], undefined), true);
   assert.equal(isKnownReadOnlyCommand(['BITCOUNT', 'key']), false);
 });
 
-test('before Redis 7 a container is flagged as a whole', () => {
+test('subcommands are classified before Redis 7, where only the container command has flags', () => {
   const object = parseCommandInfo(entry('object', ['readonly'], ['@read']));
   assert.equal(isReadOnlyCommand(['OBJECT', 'FREQ', 'key'], object), true);
   const config = parseCommandInfo(entry('config', ['admin'], ['@admin', '@dangerous']));
@@ -141,7 +141,7 @@ test('before Redis 7 a container is flagged as a whole', () => {
   assert.equal(isReadOnlyCommand(['CONFIG', 'GET', 'a'], config), true);
 });
 
-test('bytes are judged like text, and an error names the command without its arguments', () => {
+test('binary arguments are checked like strings, and an error names the command without its arguments', () => {
   assert.equal(isReadOnlyCommand([Buffer.from('set'), Buffer.from('key')], infoOf(['set'])), false);
   assert.equal(redisCommandName(['SET', 'secret-key', 'secret']), 'SET');
   assert.equal(redisCommandName(['config', 'set', 'requirepass', 'secret']), 'CONFIG SET');

@@ -12,7 +12,7 @@ import { connectToPage } from '../../fixtures/page/devtools.ts';
 import { expect } from '../demo.ts';
 import { test } from '../desktop.ts';
 
-test('a clone opens the same window', async ({ installed, shells }) => {
+test('the desktop application also starts from a source checkout', async ({ installed, shells }) => {
   test.skip('unavailable' in installed, 'unavailable' in installed ? installed.unavailable : '');
   const { page } = await shells.open(fileURLToPath(new URL('../../..', import.meta.url)));
   await expect(page.getByText('16 384 / 16 384')).toBeVisible();

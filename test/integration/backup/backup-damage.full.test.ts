@@ -127,7 +127,7 @@ for (const { what, file, reason, damage } of DAMAGES) {
   });
 }
 
-test('damage nobody has seen yet stops a restore before anything is written', async () => {
+test('previously undetected damage stops a restore before anything is written', async () => {
   await rm(folder, { recursive: true });
   await cp(unharmed, folder, { recursive: true });
   await flipBit(join(folder, RDB), 0.5);
@@ -138,7 +138,7 @@ test('damage nobody has seen yet stops a restore before anything is written', as
   assert.equal((await bench.catalogue.list())[0]?.verified?.ok, false);
 });
 
-test('a copy of what is known to be damaged is known to be damaged', async () => {
+test('a copy of a backup that is marked as damaged is also marked as damaged', async () => {
   const damaged = (await bench.catalogue.list())[0]!;
   assert.equal(damaged.verified?.ok, false);
   assertDone(await bench.run('backup.copy', { set, to: 'there' }));
@@ -147,7 +147,7 @@ test('a copy of what is known to be damaged is known to be damaged', async () =>
   await (await bench.catalogue.find('there')).remove(set);
 });
 
-test('an edited manifest is found, and the set is no set any more', async () => {
+test('an edited manifest is detected, and invalidates the backup', async () => {
   await rm(folder, { recursive: true });
   await cp(unharmed, folder, { recursive: true });
   const path = join(folder, 'manifest.json');
@@ -159,7 +159,7 @@ test('an edited manifest is found, and the set is no set any more', async () => 
   await assert.rejects(bench.engine.plan('bench', 'backup.restore', { set }), { code: 'damaged' });
 });
 
-test('a manifest written by hand, with a right checksum, still has to fit the content', async () => {
+test('verification fails if a manifest has a valid checksum but does not match the data', async () => {
   await rm(folder, { recursive: true });
   await cp(unharmed, folder, { recursive: true });
   const { serialiseManifest } = await import('../../../main/backup/set/manifest.ts');
@@ -176,7 +176,7 @@ test('a manifest written by hand, with a right checksum, still has to fit the co
   );
 });
 
-test('folders that are no sets are not listed; unfinished ones are, and can be removed', async () => {
+test('unrelated folders are not listed; unfinished backups are listed and can be removed', async () => {
   await rm(folder, { recursive: true });
   await cp(unharmed, folder, { recursive: true });
   const partial = '2026-01-01T00-00-00Z-abcd.partial';
@@ -196,7 +196,7 @@ test('folders that are no sets are not listed; unfinished ones are, and can be r
   assertDone(await bench.run('backup.verify', { set }));
 });
 
-test('a store that is not there is trouble, in words, and takes no backup', async () => {
+test('a missing store is reported, and a backup to it is refused', async () => {
   const away = await startBench({
     dataFolder: await servers.newFolder('data'),
     lifetime: servers.lifetime,

@@ -126,7 +126,7 @@ test('a plan warns only of what applies to this restore', async () => {
   ]);
 });
 
-test('in place and with keys replaced: every collection and family is told, and nothing changes', async () => {
+test('a dry run of an in-place restore lists every collection and key family, and changes nothing', async () => {
   const [earlier, keys] = [await describeDatabase(client, 'shop'), await keysNow()];
   const state = await dryRun({ set: set.id, mode: 'in-place', redisConflict: 'replace' });
   assert.deepEqual(foreseen(state, 'mongo-load'), {
@@ -145,7 +145,7 @@ test('in place and with keys replaced: every collection and family is told, and 
   assert.equal(await redis.get('user:300'), 'then');
 });
 
-test('of very many keys every n-th is asked: counts are exact, what exists is an estimate', async () => {
+test('a large keyspace is sampled: key counts are exact, and existing keys are estimated', async () => {
   const access = createRedisAccess({ target: { seeds: [...seeds] }, lifetime: servers.lifetime, clock: systemClock });
   const opened = await bench.catalogue.open(set.id);
   const families = await estimateKeyConflicts(
@@ -169,7 +169,7 @@ test('of very many keys every n-th is asked: counts are exact, what exists is an
   assert.ok(Math.abs(estimate - 500) < 100, `${estimate} for 500`);
 });
 
-test('the policy and the choice count; the restore itself does what was told', async () => {
+test('a dry run applies the conflict policy and the selection, and the restore matches it', async () => {
   const chosen = { set: set.id, what: 'redis', redisKeys: 'user:*', redisConflict: 'skip' };
   const told = await dryRun(chosen);
   assert.deepEqual(foreseen(told, 'redis-restore'), { 'user:*': ['now.keys', 500, 'after.keys.skip', 200] });

@@ -35,7 +35,7 @@ function sentences({ title, changes, warnings }: Plan): string {
   return of.map((each) => say(backupRetentionRunbook.texts.en, each)).join('\n');
 }
 
-test('what is past its time goes, with what was left unfinished; the last proven set, and what is being written, stay', async () => {
+test('retention removes expired and unfinished backups, and keeps the last proven one and any in progress', async () => {
   const dataFolder = await servers.newFolder('data');
   const bench = await startBench({ dataFolder, lifetime: servers.lifetime, keep: { days: 7 } });
   const ids = new Map<number, string>();
@@ -73,7 +73,7 @@ test('what is past its time goes, with what was left unfinished; the last proven
   assertDone(await bench.run('backup.retain'));
 });
 
-test('a store without a rule is not touched, and said to have none', async () => {
+test('a store without a retention policy is reported and left unchanged', async () => {
   const dataFolder = await servers.newFolder('data');
   const bench = await startBench({ dataFolder, lifetime: servers.lifetime });
   await makeSet(bench.storeFolder, 900);
@@ -84,7 +84,7 @@ test('a store without a rule is not touched, and said to have none', async () =>
     });
 });
 
-test('where the sets are others than when it was planned, nothing starts', async () => {
+test('retention does not start if the backups have changed since the plan', async () => {
   const dataFolder = await servers.newFolder('data');
   const bench = await startBench({ dataFolder, lifetime: servers.lifetime, keep: { count: 1 } });
   const [newest, older, oldest] = await Promise.all([1, 2, 3].map((daysAgo) => makeSet(bench.storeFolder, daysAgo)));
@@ -99,7 +99,7 @@ test('where the sets are others than when it was planned, nothing starts', async
   assert.ok(!existsSync(join(bench.storeFolder, oldest!)));
 });
 
-test('of several stores only those with a rule are gone through', async () => {
+test('retention processes only the stores that have a policy', async () => {
   const dataFolder = await servers.newFolder('data');
   const archive = { kind: 'local' as const, id: 'archive', folder: join(dataFolder, 'archive') };
   const bench = await startBench({ dataFolder, lifetime: servers.lifetime, keep: { days: 7 }, stores: [archive] });
@@ -117,7 +117,7 @@ test('of several stores only those with a rule are gone through', async () => {
   });
 });
 
-test('7 days here, 30 in a bucket: each store by its own rule; a right that is revoked in the middle leaves no half set', async (context) => {
+test('each store follows its own retention policy, and a permission revoked midway leaves no partial backup', async (context) => {
   const server = await s3Server(servers, { program: 'minio' });
   if ('unavailable' in server) return context.skip(server.unavailable);
   const gateway = await httpGateway(servers.lifetime, server.port);
@@ -173,7 +173,7 @@ test('7 days here, 30 in a bucket: each store by its own rule; a right that is r
   assert.deepEqual(await inStore(bench), [recent, today].sort());
 });
 
-test('what an object lock keeps is said with its end, and what is free of it goes with every version', async (context) => {
+test('a backup under Object Lock is reported with its end date, and an unlocked one is removed with all versions', async (context) => {
   const server = await s3Server(servers, { program: 'minio', withObjectLock: true });
   if ('unavailable' in server) return context.skip(server.unavailable);
   const target = { ...server.target, keep: { count: 1 }, objectLock: { mode: 'governance' as const, days: 1 } };
@@ -214,7 +214,7 @@ test('what an object lock keeps is said with its end, and what is free of it goe
   assert.equal(await server.versionsOf(`${target.prefix}/${free}/`), 0);
 });
 
-test('slices of the oplog go once no kept moment needs them; the last one stays', async () => {
+test('oplog slices are removed when no retained restore point needs them, except the last one', async () => {
   const dataFolder = await servers.newFolder('data');
   const bench = await startBench({ dataFolder, lifetime: servers.lifetime, keep: { days: 7 } });
   await makeSet(bench.storeFolder, 0);
@@ -266,7 +266,7 @@ test('an emptied server holds retention until its set is accepted; a machine wit
   assert.equal((await bench.take()).shrinks, undefined);
 });
 
-test('the undo log of a revert goes once it is older than the policy and than every backup that stays', async () => {
+test('an undo log is removed when it is older than the retention period and every retained backup', async () => {
   const bench = await startBench({
     dataFolder: await servers.newFolder('data'),
     lifetime: servers.lifetime,

@@ -50,7 +50,7 @@ describe('plan and run', () => {
     assert.equal((await aReplica()).primary, replica);
   });
 
-  it('a check that blocks ends with 3, before anything is changed', async () => {
+  it('a blocking check exits with code 3 before anything is changed', async () => {
     const { replica, primary } = await aReplica();
     const args = ['redis.failover', `replica=${replica}`, 'mode=takeover'];
     assert.equal((await marsad(['plan', ...args])).code, 3);
@@ -61,7 +61,7 @@ describe('plan and run', () => {
     assert.equal((await aReplica()).primary, primary);
   });
 
-  it('a plan that is not the named one ends with 3', async () => {
+  it('a run exits with code 3 if its plan differs from the specified one', async () => {
     const { replica } = await aReplica();
     const { code, stderr } = await marsad([
       'run',
@@ -104,7 +104,7 @@ steps:
     await writeFile(join(own, 'ask.twice.yaml'), ASKING);
   });
 
-  it('a script ends with 6 where a run waits, and answers it to its end', async () => {
+  it('a waiting run exits with code 6, and a script can answer its prompts until it completes', async () => {
     const started = await marsad(['run', 'ask.twice', '--json']);
     assert.equal(started.code, 6, started.stderr);
     assert.match(started.stderr, /marsad runs answer \S+ first done\|stop/);
@@ -140,7 +140,7 @@ steps:
     assert.equal((await readFile(pdf)).subarray(0, 5).toString(), '%PDF-');
   });
 
-  it('a run that nobody wants any more is stopped as it is', async () => {
+  it('runs stop ends a waiting run, which then cannot be resumed', async () => {
     const { runId } = JSON.parse((await marsad(['run', 'ask.twice', '--json'])).stdout) as Run;
     assert.equal((await marsad(['runs', 'stop', runId, '--hash', 'f'.repeat(64)])).code, 3);
     assert.equal((await json<Run>('runs', 'stop', runId, '--reason', 'not needed')).status, 'stopped');
@@ -158,7 +158,7 @@ steps:
 });
 
 describe('backups', () => {
-  it('a run that is cancelled stops where it is safe and ends with 5', async () => {
+  it('a cancelled run stops at a safe point and exits with code 5', async () => {
     const earlier = await json<{ sets: object[] }>('backups');
     let asked = false;
     // At this rate it is still copying when the signal arrives.

@@ -43,7 +43,7 @@ await mkdir(join(folder, 'config', 'marsad', 'runbooks'), { recursive: true });
 await writeFile(join(folder, 'config', 'marsad', 'runbooks', 'own.bad.yaml'), BAD);
 await writeFile(join(folder, 'config', 'marsad', 'runbooks', 'own.pauses.yaml'), PAUSES);
 
-describe('wrong input ends with 2, says what and writes nothing to stdout', () => {
+describe('invalid input exits with code 2, reports the cause and writes nothing to stdout', () => {
   const CASES: readonly (readonly [string, readonly string[], RegExp])[] = [
     ['an unknown command', ['bogus'], /unknown command/],
     ['an unknown option', ['fleet', '--bogus'], /unknown option/],
@@ -72,7 +72,7 @@ describe('wrong input ends with 2, says what and writes nothing to stdout', () =
     });
   }
 
-  it('no lab and no profile', async () => {
+  it('fleet exits with code 2 if there is no lab and no profile', async () => {
     const { code, stderr } = await marsad(['fleet'], {
       env: environmentOf(join(folder, 'empty'), join(folder, 'no-lab')),
     });
@@ -80,7 +80,7 @@ describe('wrong input ends with 2, says what and writes nothing to stdout', () =
     assert.match(stderr, /No lab is running[^]*marsad lab start/);
   });
 
-  it('ends as it would, also where nobody reads any more', async () => {
+  it('a command completes with its usual exit code when its output pipe is closed', async () => {
     const lines = ['--help | true', 'runbooks | true', 'fleet --profile nope | true', 'run own.pauses | head -n 1'].map(
       (line) => `"$0" "$1" ${line.replace('|', '2>&1 |')} >&2; echo \${PIPESTATUS[0]}`,
     );
@@ -213,7 +213,7 @@ describe('reading', () => {
     assert.equal(about.running.lab, join(folder, 'lab'));
   });
 
-  it('every figure there is, in lines of plain text @full', async () => {
+  it('the reporting commands print plain text without escape codes @full', async () => {
     const commands = [
       ...['fleet', 'slots', 'lag', 'cache', 'keys', 'slowlog', 'clients', 'commands', 'settings', 'cache-advice'],
       ...[
@@ -238,7 +238,7 @@ describe('reading', () => {
     }
   });
 
-  it('a collection that is not there is no empty one', async () => {
+  it('a missing collection is an error, not an empty result', async () => {
     for (const command of ['fields shop.nope', 'documents shop.nope', 'documents orders']) {
       const { code, stderr } = await marsad(command.split(' '));
       assert.equal(code, 2, command);
@@ -277,8 +277,8 @@ describe('lab', () => {
   });
 });
 
-describe('what goes on until it is interrupted', () => {
-  it('logs --follow: it ends when nobody reads any more, or the terminal is gone', async () => {
+describe('commands that run until interrupted', () => {
+  it('logs --follow exits when its output pipe or terminal is closed', async () => {
     const env = environmentOf(folder, join(folder, 'lab'));
     const follow = async (leave: (child: ChildProcess) => void): Promise<void> => {
       const args = [MAIN, 'logs', '--follow', '--all'];
@@ -291,7 +291,7 @@ describe('what goes on until it is interrupted', () => {
     await Promise.all([follow((child) => child.stdout!.destroy()), follow((child) => child.kill('SIGHUP'))]);
   });
 
-  it('logs --file -: what another program writes is told as it comes', async () => {
+  it('logs --file - reports standard input as it arrives', async () => {
     const args = [MAIN, 'logs', '--file', '-'];
     const child = spawn(process.execPath, args, { env: environmentOf(folder, folder), stdio: 'pipe' });
     const ended = once(child, 'exit');
@@ -302,7 +302,7 @@ describe('what goes on until it is interrupted', () => {
     assert.deepEqual(await ended, [0, null]);
   });
 
-  it('serve: an address that works once; Ctrl-C stops it with nothing left behind', async () => {
+  it('serve prints a sign-in URL, and shuts down cleanly on Ctrl-C', async () => {
     let asked = false;
     const result = await marsad(['serve'], {
       onStderr(text, kill) {

@@ -73,7 +73,7 @@ test('a seed that is a replica without its link is on the board', async (context
   await waitFor(async () => Object.keys((await redis.read()).nodes).length === 2, { what: 'both servers' });
 });
 
-test('a password that is not known is asked for; one that is typed works and is kept nowhere', async (context) => {
+test('a missing password is requested, and a typed password works without being stored', async (context) => {
   const made = await fleetFor(context);
   await made.fleet.saveProfile(guarded, {}, false);
   assert.deepEqual(rowOf(made, 'guarded')?.missingSecrets, ['redisPassword']);
@@ -105,7 +105,7 @@ test('backups can be looked at while a password is missing, until the profile is
   assert.equal(await made.fleet.storesOf('guarded'), session);
 });
 
-test('a password without a user is missed after a restart like any other', async (context) => {
+test('a password without a username is requested again after a restart', async (context) => {
   const locked = await servers.redisNode({ password: PASSWORD });
   const made = await fleetFor(context);
   const profile: Profile = { ...plain, id: 'locked', redis: { seeds: [`127.0.0.1:${locked.port}`] } };
@@ -182,7 +182,7 @@ test('without a keystore nothing is stored, and the reason is said', async (cont
   assert.equal(rowOf(made, 'guarded'), undefined);
 });
 
-test('a wrong password is told as such; the right one replaces the connection', async (context) => {
+test('a wrong password is reported, and the correct one replaces the connection', async (context) => {
   const made = await fleetFor(context);
   await made.fleet.saveProfile(guarded, {}, false);
   const wrong = await made.fleet.connect('guarded', { redisPassword: 'nope-canary' });
@@ -212,7 +212,7 @@ test('connecting twice is one session; disconnecting ends it and every connectio
   await waitFor(async () => (await clientsOf(open)) === before, { what: 'the connections to close' });
 });
 
-test('production starts read-only in every session, and leaving that takes its name', async (context) => {
+test('a production profile starts every session read-only, and enabling changes requires its name', async (context) => {
   const made = await fleetFor(context);
   await made.fleet.saveProfile(guarded, { redisPassword: PASSWORD }, true);
   assert.equal(rowOf(made, 'guarded')?.readOnly, true);
@@ -240,7 +240,7 @@ test('production that was opened for changes is read-only again by itself, and s
   assert.equal(rowOf(made, 'guarded')?.locksAtMs, null);
 });
 
-test('a new name keeps the session, other servers end it', async (context) => {
+test('renaming a profile keeps its session, and changing its servers ends it', async (context) => {
   const made = await fleetFor(context);
   await made.fleet.saveProfile(plain, {}, false);
   const session = await made.fleet.connect('plain', {});
@@ -267,7 +267,7 @@ test('the lab’s profile is there while the lab runs, cannot be changed, and is
   assert.deepEqual((await readdir(made.folder)).sort(), ['settings.json']);
 });
 
-test('a profile is tried before it is stored: what is there, or what is wrong', async (context) => {
+test('a connection test reports the servers or the error before the profile is saved', async (context) => {
   const made = await fleetFor(context);
   const good = await made.fleet.testProfile(guarded, { redisPassword: PASSWORD });
   assert.deepEqual([good.redis?.ok, good.mongo], [true, null]);
@@ -312,7 +312,7 @@ test('an unknown profile is said to be unknown', async (context) => {
   assert.throws(() => made.fleet.session('nobody'), { code: 'not_found' });
 });
 
-test('a change of the interval counts at once', async (context) => {
+test('a new polling interval takes effect immediately', async (context) => {
   const made = await fleetFor(context, { pollIntervalMs: 60_000 });
   await made.fleet.saveProfile(plain, {}, false);
   const session = await made.fleet.connect('plain', {});

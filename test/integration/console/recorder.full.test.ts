@@ -87,7 +87,7 @@ test('figures and events are on disk after the console ended, and the time witho
   assert.ok(gaps[0]!.toMs - gaps[0]!.fromMs >= 18_000);
 });
 
-test('of two consoles one writes; when it ends, the other goes on', async () => {
+test('only one of two consoles records, and the other takes over when it exits', async () => {
   const [cluster, folder] = await Promise.all([
     servers.sharedCluster({ replicasPerPrimary: 0 }),
     servers.newFolder('recorders'),

@@ -92,7 +92,7 @@ const isWhole = (): boolean =>
 const tryOut = (change: Partial<Profile>, secrets = PASSWORDS): Promise<ProfileTestResult> =>
   app.call('profiles.test', { profile: { ...profile, id: 'tried', stores: [], ...change }, secrets });
 
-test('a cluster and a set are read, backed up and restored through it, and by no other way', async () => {
+test('a cluster and a replica set are read, backed up and restored only through the SSH tunnel', async () => {
   await waitFor(isWhole, { what: 'the board' });
   const orders = mongo.db('shop').collection('orders');
   await redis.set(KEY, 'kept');
@@ -105,7 +105,7 @@ test('a cluster and a set are read, backed up and restored through it, and by no
   assert.deepEqual([...reachedDirectly], []);
 });
 
-test('after the connection was cut the board is live again by itself; while the host is gone, it is what is named', async () => {
+test('the board reports an unreachable SSH host, and reconnects automatically', async () => {
   await jump.stop();
   await waitFor(() => fleet?.trouble.redis != null && fleet.trouble.mongo != null, { what: 'the trouble' });
   for (const trouble of [fleet!.trouble.redis, fleet!.trouble.mongo])
@@ -118,7 +118,7 @@ test('after the connection was cut the board is live again by itself; while the 
   assert.deepEqual([...reachedDirectly], []);
 });
 
-test('the host goes away as a run ends: the run ends all the same, and the next one is not held up', async () => {
+test('a run ends even if the SSH host is lost at that moment, and does not block the next run', async () => {
   onJournal = async ({ type }, phase) => {
     if (type === 'end' && phase === 'before') await jump.stop();
   };
@@ -161,7 +161,7 @@ test('keys: with and without a passphrase, from the agent, not known to the host
   assert.deepEqual((await tried(byAgent, {})).found, signedIn);
 });
 
-test('a server that the host does not reach is told apart from the host', async () => {
+test('an unreachable server is distinguished from an unreachable SSH host', async () => {
   const { ssh: host, ...servers } = await tryOut({
     redis: { seeds: ['nowhere.invalid:7000'] },
     mongo: { seeds: ['127.0.0.1:1'] },

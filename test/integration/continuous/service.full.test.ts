@@ -12,7 +12,7 @@ import { waitFor } from '../../fixtures/wait-for.ts';
 
 const servers = await testServers();
 
-test('it takes its own first backup, saves the last write on SIGTERM, and tells every console', async () => {
+test('the service takes its first backup, saves the last write on SIGTERM, and reports to every console', async () => {
   const [set, folder] = await Promise.all([servers.sharedSet(), servers.newFolder('console')]);
   const client = await set.connect();
   servers.lifetime.add(() => client.close());

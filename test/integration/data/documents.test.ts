@@ -341,7 +341,7 @@ test('an import keeps the types of the collection, and names other types that di
   );
 });
 
-test('a page cannot name a path, and keeps its queries on a read-only connection', async () => {
+test('the browser cannot import from a local path, and can save queries on a read-only connection', async () => {
   const folder = await servers.newFolder();
   const page = await startConsole({ lifetime, folder, mongo, face: 'browser', profile: { environment: 'production' } });
   const namespace = 'shop.uploaded';

@@ -24,7 +24,7 @@ test('continuous integration runs every job of the full suite once', () => {
   );
 });
 
-test('what could not run is named, and neither holds nor hides a failure', async () => {
+test('a proof that could not run is reported, does not count as passed, and hides no failure', async () => {
   const ran = (holds: boolean): ProofResult => ({ rows: [['tried']], closing: 'Tried.', holds });
   const lacking = await unlessUnavailable('wine', () => Promise.reject(new Unavailable('it takes Wine')));
   const verdict = (...parts: readonly ProofResult[]) => [joined(parts).holds, joined(parts).notRun];

@@ -173,7 +173,7 @@ test('outside a cluster a primary and its replica are one shard', async () => {
   assert.ok(uneven!.elements.length <= 10, `${uneven!.elements.length}`);
 });
 
-test('who may not read replicas has the primaries asked, and is told of every key', async () => {
+test('a scan reads every key from the primaries if the user may not run READONLY', async () => {
   const cluster = await servers.redisCluster(STEADY_CLUSTER);
   const client = new Cluster([{ host: '127.0.0.1', port: cluster.nodes[0]!.port }]);
   servers.lifetime.add(() => client.disconnect());
@@ -194,7 +194,7 @@ test('who may not read replicas has the primaries asked, and is told of every ke
   assert.ok(Object.values(shards).every(({ role, status }) => role === 'primary' && status === 'done'));
 });
 
-test('a scan can be stopped, and one at a time goes on', async () => {
+test('a scan can be stopped, and only one runs at a time', async () => {
   const { app, profileId, client } = await consoleOn({ primaries: 3, replicasPerPrimary: 0 });
   // Fewer than 400,000 keys are all seen before anybody can stop it.
   for (let tag = 0; tag < 400; tag += 1)
@@ -210,7 +210,7 @@ test('a scan can be stopped, and one at a time goes on', async () => {
   await app.call('redis.stopKeyScan', { profileId });
 });
 
-test('a dead node is named, and the others are read; a silent replica has its primary asked in its place', async () => {
+test('a scan reports a failed node, reads the others, and uses the primary of an unresponsive replica', async () => {
   const { app, profileId, cluster, client } = await consoleOn({
     primaries: 3,
     replicas: [1, 0, 0],

@@ -75,7 +75,7 @@ function writer({ seeds }: Pick<SentinelSetupHandle, 'seeds'> = setup) {
   };
 }
 
-test('one Sentinel leads to the others, to the primary and to its replicas', async () => {
+test('the other Sentinels, the primary and its replicas are discovered from one Sentinel', async () => {
   const reading = await redis.read();
   const { sentinel, state } = reading.summary;
   assert.equal(state, 'ok');
@@ -167,7 +167,7 @@ test('an option is set on all Sentinels, and on none where one is down', async (
   await waitFor(async () => !(await isBlocked()));
 });
 
-test('killed in the middle, each run is brought to its end by the next console, and no acknowledged write is lost @full', async () => {
+test('the next console completes each killed run, and no acknowledged write is lost @full', async () => {
   const other = await servers.redisNode({ password: redisPassword });
   const ledger = writer();
   await waitFor(() => ledger.acknowledged.length > 20);
@@ -191,7 +191,7 @@ test('killed in the middle, each run is brought to its end by the next console, 
   assert.equal(await ledger.lost(), 0);
 });
 
-test('Sentinels watch another primary, and stop', async () => {
+test('Sentinels start and stop monitoring another primary', async () => {
   const other = await servers.redisNode({ password: redisPassword });
   const address = `127.0.0.1:${other.port}`;
   assertEveryStepDone(await bench.run('redis.sentinel-monitor', { address, master: 'other' }));
@@ -235,7 +235,7 @@ for (const [version, how] of [
   ['valkey-9.1', / SENTINEL FAILOVER lab COORDINATED$/],
   ['redis-6.2', / CLIENT PAUSE 30000 WRITE$/],
 ] as const) {
-  test(`${version} fails over under writes without losing one, in its own way @full`, async () => {
+  test(`${version} fails over with the command for its version, and loses no acknowledged write @full`, async () => {
     const passwords = { password: redisPassword, sentinelPassword };
     const theirs = await servers.redisSentinel({ version, ...passwords });
     const own = await startBench({

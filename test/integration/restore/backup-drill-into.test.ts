@@ -142,7 +142,7 @@ test('servers that are the source, are not empty, or are protected are refused i
   await setReadOnly(false);
 });
 
-test('servers that lose data or fail, and a cancel, say nothing about the backup and leave nothing', async () => {
+test('a drill that is cancelled, or whose servers fail or lose data, gives no verdict and is cleaned up', async () => {
   const flushed = await drill(() => redis.flushall().then(() => redis.function('FLUSH')));
   assert.equal(flushed.error?.text?.key, 'drill.into-inconclusive');
   assert.deepEqual(await onSpare(), EMPTY);
@@ -166,7 +166,7 @@ test('servers that lose data or fail, and a cancel, say nothing about the backup
   assert.deepEqual(incidents, {});
 });
 
-test('it proves the backup under the leases of the named servers, and keeps what others wrote meanwhile', async () => {
+test('a drill holds the leases of the target servers, proves the backup, and keeps the writes of other clients', async () => {
   const run = await drill(async () => {
     const { databases, keyspace, libraries, users } = await onSpare();
     assert.deepEqual([databases.length, keyspace, libraries.length, users], [1, ['db0:keys=3', 'db3:keys=1'], 1, 0]);
@@ -183,7 +183,7 @@ test('it proves the backup under the leases of the named servers, and keeps what
   assert.deepEqual([ok, into, compared.documents, compared.keys, compared.accounts], [true, 'Spare', 2, 3, 0]);
 });
 
-test('a backup that is not what it says is still found out', async () => {
+test('a drill detects a backup that does not match its manifest', async () => {
   await Promise.all([redis.flushall(), mongo.db('theirs__restore_00000000').dropDatabase()]);
   const folder = join(source.store, set);
   const manifest = (await readManifestJson(folder)) as {
@@ -198,7 +198,7 @@ test('a backup that is not what it says is still found out', async () => {
   await waitForStreamState(app, 'incidents.watch', {}, { ...waiting, holds });
 });
 
-test('a cluster takes the drill, and is left empty @full', async () => {
+test('a drill restores into a cluster, and leaves it empty @full', async () => {
   const cluster = await servers.sharedCluster();
   await save({ ...SPARE, redis: { seeds: [...cluster.seeds] } });
   await sourceRedis.pipeline().del('other:1').select(0).mset('a', 1, 'b', 2, 'c', 3).exec();

@@ -31,7 +31,7 @@ before(async () => {
   servers.lifetime.add(() => client.close());
 });
 
-test('between the two renames of a collection: it is finished or taken back, and latecomers are kept', async () => {
+test('a cut-over interrupted between its two renames is completed or rolled back, and late writes are kept', async () => {
   const db = client.db('swap');
   const names = () => readCollectionsByName(client, 'swap');
   const settled = { client, id: 'x', settle: async () => undefined };
@@ -106,7 +106,7 @@ test('a cut-back includes a collection that was left between its two renames', a
   assert.deepEqual(cutoverEntriesToUndo(found), [placement]);
 });
 
-test('views with numbers of every type and with collations: changed, taken back, and gone where there was none', async () => {
+test('views with any numeric type or a collation are replaced and rolled back, and a rollback drops new views', async () => {
   const db = client.db('views');
   const names = () => readCollectionsByName(client, 'views');
   const settled = { client, id: 'x', settle: async () => undefined };

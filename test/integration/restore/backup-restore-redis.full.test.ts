@@ -98,7 +98,7 @@ async function describeLarge(client: Redis): Promise<Map<string, string>> {
   return digests;
 }
 
-test('a family of keys, one database, and times that are shifted', async () => {
+test('a restore can select a key family or one database, and shift expiry times', async () => {
   const [from, to] = [await servers.redisNode(), await servers.redisNode()];
   const client = connect(from);
   await client.config('SET', 'repl-diskless-sync-delay', '0');
@@ -147,7 +147,7 @@ test('a family of keys, one database, and times that are shifted', async () => {
   );
 });
 
-test('functions come back on every primary: where they are missing, in place of others, or not at all', async () => {
+test('functions are added, replaced or skipped on every primary', async () => {
   const from = await servers.redisNode();
   const client = connect(from);
   await client.config('SET', 'repl-diskless-sync-delay', '0');
@@ -194,7 +194,7 @@ test('a primary that is late for one reading is still restored into', async () =
   assert.equal((await primariesOf({ ...redis, read })).length, 3);
 });
 
-test('a pattern names the keys that KEYS names', async () => {
+test('a pattern matches the same keys as KEYS', async () => {
   const node = await servers.redisNode();
   const client = connect(node);
   const keys = ['a', 'ab', 'abc', 'a*c', 'a\\c', 'a[b]c', 'b-c', 'été', 'x'.repeat(50), ']', '^a', 'a-z'];

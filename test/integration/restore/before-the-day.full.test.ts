@@ -54,7 +54,7 @@ async function problemOn({ app, profileId }: TestConsole, kind: RegExp) {
   return Object.values(problems).find(({ id }) => kind.test(id))!;
 }
 
-test('a primary that goes back begins a branch, and the one that it left is restored by name', async () => {
+test('a primary that restarts from an older RDB begins a branch, and the abandoned branch is restored by name', async () => {
   const { server, client, bench, settledMs, stop } = await site();
   await client.save();
   await client.set('lost', 1);
@@ -116,7 +116,7 @@ test('a clone with the same replication id, and an upgrade, are restored as they
   }
 });
 
-test('a FAILOVER that waits for continuous backup is named, and the offer ends it', async () => {
+test('a FAILOVER that waits for continuous backup is reported, and the offered runbook ends it', async () => {
   const { client, open, stop } = await site();
   // Before its first write, the primary even takes Marsad for a replica that has caught up.
   for (const order of [1, 2]) {
@@ -129,7 +129,7 @@ test('a FAILOVER that waits for continuous backup is named, and the offer ends i
   await stop();
 });
 
-test('a spare server replays by the clock of the past, and only an empty one that is not the source', async () => {
+test('a replay on a spare server keeps the original expiry times, and refuses a non-empty server or the source', async () => {
   const library = "#!lua name=shop\nredis.register_function('one', function() return 1 end)";
   const { server, client, open, settledMs, stop } = await site((own) => own.set('old', 1, 'EX', 86_400));
   await client
@@ -162,7 +162,7 @@ test('a spare server replays by the clock of the past, and only an empty one tha
   assert.match(await spare.client.info('commandstats'), /cmdstat_incr/);
 });
 
-test('idempotent adds and trims give the entries of the past, on a spare server too', async () => {
+test('idempotent stream adds and trims replay to the original entries, also on a spare server', async () => {
   const newer = { version: 'redis-8.8' };
   const { client, open, settledMs, stop } = await site(undefined, newer);
   const add = (options: string) => client.call('XADD', 'events', ...options.split(' '), '*', 'limit', 1);
@@ -184,7 +184,7 @@ test('idempotent adds and trims give the entries of the past, on a spare server 
   }
 });
 
-test('a key that differs after a restore is no fault only if the saved stream shows who wrote it', async () => {
+test('a key may differ after a restore only if the saved replication stream shows a write to it', async () => {
   const { client, bench, open, stop } = await site((own) => own.mset('a', 1, 'b', 2, 'c', 3));
   let meanwhile = (): Promise<unknown> => client.multi().incr('a').del('b').expire('c', 3600).exec();
   const hook = journalledAct('hook', {
@@ -215,7 +215,7 @@ test('a key that differs after a restore is no fault only if the saved stream sh
   await assert.rejects(requireRestorable(bench.context, 'redis', false), /lacks: RESTORE/);
 });
 
-test('the board says why a backup by SCAN proves nothing', async () => {
+test('the board reports that a backup taken by SCAN cannot verify a replay', async () => {
   const { bench, open, stop } = await site((own) => own.set('a', 1));
   await stop();
   await bench.take({ redisBy: 'scan' });
@@ -235,7 +235,7 @@ test('the plan of a point in time is blocked where live keys would be evicted', 
   assert.deepEqual([await isBlocked(full), await isBlocked(empty)], [true, false]);
 });
 
-test('background work runs at low priority, gives way, and begins again', async () => {
+test('background work runs at low priority, yields, and restarts', async () => {
   const { context } = await startBench({ dataFolder: await servers.newFolder('data'), lifetime });
   const kinds = { redis: true, mongo: false, onWaiting: () => undefined };
   const order: string[] = [];

@@ -197,7 +197,7 @@ test('an index that was only being built is not restored, and a TTL that caused 
 });
 
 for (const kind of ['folder', 'bucket'])
-  test(`with nothing but a ${kind}, its own guide leads to the last saved write`, async (t) => {
+  test(`the recovery guide in a ${kind} is enough to restore up to the last saved write`, async (t) => {
     const root = await servers.newFolder('buckets');
     const s3 = kind === 'bucket' ? await s3Server(servers, { root }) : undefined;
     if (s3 && 'unavailable' in s3) return t.skip(s3.unavailable);

@@ -149,7 +149,7 @@ test('a cancelled revert counts what is still wrong, and its undo keeps a key th
   assert.deepEqual([run.status, await redis.keys('*')], ['incomplete', [key]]);
 });
 
-test('a revert whose pattern or fields match nothing ends with 7', async () => {
+test('a revert whose pattern or fields match nothing exits with code 7', async () => {
   const { bench, window } = await flushed((redis, key) => redis.hset(key, 'name', 'Ada'));
   const { run, missing } = await bench.run('backup.revert', { ...window, redisKeys: 'key:1,key:2' });
   assert.deepEqual([run.status, Object.keys(missing)], ['incomplete', ['match']]);
@@ -171,7 +171,7 @@ test('a second run with conflict=old keeps what clients have added, and gives a 
   );
 });
 
-test('the undo of an undo repeats the revert, with the increments that lay on top', async () => {
+test('the undo of an undo repeats the revert, and keeps later increments', async () => {
   const { redis, bench, window } = await flushed((redis, key) => redis.set(key, 10));
   await redis.incr('key:1');
   const revert = await bench.run('backup.revert', window);

@@ -75,7 +75,7 @@ test('the small collections that a script emptied are named, and the printed com
   assert.equal((await marsad(['plan', 'backup.revert', ...wordsOf(mark!.revert!), 'take=00000000'])).code, 2);
 });
 
-test("marks that were joined to save room are told apart, and a revert's own writes are shown as such", async () => {
+test('merged marks are listed separately, and the writes of a revert are labelled', async () => {
   const marks = await marksAfter(async () => {
     for (let run = 0; run < 10; run += 1) {
       await named(run === 4 ? 'prices' : 'reports').updateMany({}, { $inc: { n: 1 } });
@@ -126,7 +126,7 @@ test('an update that is still running is named first, with the command that ends
   assert.deepEqual(await named('slow').distinct('n'), [1]);
 });
 
-test('a loop that is the last thing before a slice has its mark', async () => {
+test('a loop of updates at the very end of a slice gets a mark', async () => {
   const [mark] = await marksAfter(async () => {
     await delay(500);
     await named('stock').bulkWrite(
@@ -158,7 +158,7 @@ test('a typed window keeps the groups that are named, and leaves out a collectio
   );
 });
 
-test('a typed window names the like writes outside it, and with around it ends with 7 until they are reverted', async () => {
+test('a typed window reports similar writes outside it, and with `around` exits with code 7 until they are reverted', async () => {
   const spoil = ($lt: number) => named('rates').updateMany({ _id: { $lt } }, { $set: { n: 0 } });
   const now = () => delay(20).then(() => delay(20, new Date().toISOString()));
   const revert = ['run', 'backup.revert', 'collections=shop.rates', '--yes'];

@@ -197,7 +197,7 @@ test('a key that the user may not touch is listed, and stops no other', async (t
 });
 
 for (const version of [undefined, ...SERVER_VERSIONS])
-  test(`each key equals its twin or is listed, also after a second run, ${onServer(version)}`, async (t) => {
+  test(`each reverted key matches the reference server or is reported, also after a second run, ${onServer(version)}`, async (t) => {
     const { live, twin, bench, windowOf, settled, listedBy } = await openSite(t, version);
     if (version) setSmallLimits(['revertScriptMembers', 'revertBatchSubjects', 'pipelineCommands']);
     const known = new Set((await live.command()).map((info) => String((info as unknown[])[0])));

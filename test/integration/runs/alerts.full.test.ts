@@ -16,7 +16,7 @@ interface Told {
 
 const servers = await testServers();
 
-test('a shard that is down is one message with its cause, though several things are wrong', async () => {
+test('a shard that is down sends one alert with its cause, although it has several problems', async () => {
   const [cluster, { url, told }] = await Promise.all([
     servers.redisCluster({ replicasPerPrimary: 0 }),
     startWebhook<Told>(servers.lifetime),
@@ -47,7 +47,7 @@ test('a shard that is down is one message with its cause, though several things 
   assert.equal(alerts().length, 1);
 });
 
-test('a rule of people’s own is tried on what was recorded, tells them, and is answered', async () => {
+test('a user-defined alert rule is tested on recorded metrics, sends an alert, and is acknowledged', async () => {
   const [server, { url, told }] = await Promise.all([servers.redisNode(), startWebhook<Told>(servers.lifetime)]);
   const about = {
     lifetime: servers.lifetime,

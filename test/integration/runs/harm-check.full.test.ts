@@ -129,7 +129,7 @@ test('harm in the last step is counted as the server counts it, and the run is n
   assert.match(harm, new RegExp(`evicted ${(await counted('evicted_keys')).toLocaleString('en')} keys`));
 });
 
-test('what was going on before is no harm: evictions, refusals, expiry and deletions', async (context) => {
+test('evictions, rejections, expiry and deletions that began before the run do not count as harm', async (context) => {
   const { target, send, counted } = await redisWithApplication(context, {
     settings: { maxmemory: '3mb', 'maxmemory-policy': 'allkeys-lru' },
     work: (client, n) =>
@@ -164,7 +164,7 @@ test('MongoDB: documents that no client deleted stop the run', async () => {
   assert.match(harm, /documents in database shop fell from 300 to 0/);
 });
 
-test('MongoDB: what a client has been deleting is no loss, however long the server was idle', async () => {
+test('MongoDB: ongoing client deletes do not count as data loss, however long the server was idle', async () => {
   const queue = mongo.db('jobs').collection('queue');
   await queue.insertMany(Array.from({ length: 20_000 }, (_, n) => ({ _id: n })));
   let isWorking = true;
@@ -211,7 +211,7 @@ async function runBeside(
   return { status: ended.status, harm: harm!, noted: noted! };
 }
 
-test("a neighbour's flush or bulk deletion is a note, and its refused handshakes are nothing", async (context) => {
+test('a flush or bulk deletion by another client is only noted, and its rejected handshakes are ignored', async (context) => {
   const { target, admin, counted } = await redisWithApplication(context, { work: (client) => client.ping() });
   await admin.acl('SETUSER', 'library', 'on', '>secret', '~*', '+@read');
   const library = new Redis({
@@ -240,7 +240,7 @@ test("a neighbour's flush or bulk deletion is a note, and its refused handshakes
   );
 });
 
-test('MongoDB: a run answers for the collections that it writes to, and for no other', async () => {
+test('MongoDB: lost documents count as harm only in the collections that the run writes to', async () => {
   const database = mongo.db('mixed');
   for (const name of ['own', 'scratch'])
     await database.collection(name).insertMany(Array.from({ length: 300 }, () => ({})));
@@ -253,7 +253,7 @@ test('MongoDB: a run answers for the collections that it writes to, and for no o
   assert.match(own.harm, /mixed\.own fell from 300 to 0/);
 });
 
-test('MongoDB: a capped log that turns over is no loss, even beside a local command', async () => {
+test('MongoDB: rollover of a capped collection does not count as data loss, even during a local command', async () => {
   const log = await mongo.db('logs').createCollection('lines', { capped: true, size: 100_000 });
   await log.insertMany(Array.from({ length: 1500 }, () => ({ line: 'x'.repeat(30) })));
   const turn = `for (let n = 0; n < 40; n += 1) await client.db('logs').collection('lines').insertOne({ line: 'x'.repeat(3000) })`;
@@ -262,7 +262,7 @@ test('MongoDB: a capped log that turns over is no loss, even beside a local comm
   assert.deepEqual({ status, harm }, { status: 'done', harm: '' });
 });
 
-test('MongoDB: a long bulk insert is no rejection, and hides none', async () => {
+test('MongoDB: a long bulk insert does not count as rejected inserts, and does not hide them', async () => {
   const database = mongo.db('imports');
   const slowly = { $expr: { $size: { $map: { input: { $range: [0, '$cost'] }, in: 1 } } } };
   const rows = await database.createCollection('rows', { validator: slowly });

@@ -58,7 +58,7 @@ function story(state: IncidentState): string {
 }
 
 test(
-  'killed nodes stand in the timeline, kill -9 loses nothing, two consoles tell nothing twice',
+  'the timeline records killed nodes, survives kill -9, and has no duplicates with two consoles',
   { timeout: LIMIT_MS },
   async () => {
     const cluster = await servers.redisCluster();

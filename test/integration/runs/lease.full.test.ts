@@ -59,7 +59,7 @@ async function runConnections(): Promise<readonly string[]> {
 }
 
 for (const [area, target] of BOTH) {
-  test(`${area}: one holder at a time, who is named to the other; scopes apart; nothing stays behind`, async () => {
+  test(`${area}: a lease has one holder per scope, a conflict names the holder, and release leaves no data`, async () => {
     const [ada, grace] = await twoConsoles(servers, target);
     const first = await open(ada, namesOf(area));
     const { code, message, details } = refusal(await grace.ask({ do: 'open', names: namesOf(area) }));
@@ -98,7 +98,7 @@ for (const [area, target] of BOTH) {
     }
   });
 
-  test(`${area}: kill -9 of the holder frees it at once, without a reason`, async () => {
+  test(`${area}: kill -9 of the holder releases the lease immediately, and no takeover reason is needed`, async () => {
     const [ada, grace] = await twoConsoles(servers, target);
     await open(ada, namesOf(area, 'change', 'content'));
     await kill(ada);
@@ -106,7 +106,7 @@ for (const [area, target] of BOTH) {
     await grace.ask({ do: 'close' });
   });
 
-  test(`${area}: a holder that was paused is replaced with a reason, and can write no more when it wakes`, async () => {
+  test(`${area}: the lease of a paused holder is taken over with a reason, and that holder can no longer write`, async () => {
     const [ada, grace] = await twoConsoles(servers, target);
     await open(ada, namesOf(area));
     assert.equal((await ada.ask({ do: 'write', area, value: 'before' })).error, null);
@@ -163,7 +163,7 @@ test('redis: the lease on a standalone server survives a restart, and is lost by
   await grace.ask({ do: 'close' });
 });
 
-test('mongo: a standalone server', async () => {
+test('mongo: a lease on a standalone server has one holder at a time', async () => {
   const server = await servers.mongod();
   const [ada, grace] = await twoConsoles(servers, { mongo: { seeds: [`127.0.0.1:${server.port}`] } });
   await open(ada, namesOf('mongo'));
@@ -173,7 +173,7 @@ test('mongo: a standalone server', async () => {
   await grace.ask({ do: 'close' });
 });
 
-test('mongo: whoever only reads the content is refused beside a holder, and learns of one that came later', async () => {
+test('mongo: a read-only run is refused while the content lease is held, and detects a later holder', async () => {
   const lifetime = servers.lifetime.child('reader');
   const reader = await startLeaseConsole(lifetime, { name: 'reader', ...onMongo, isReadOnly: true });
   const writer = await startLeaseConsole(lifetime, { name: 'writer', ...onMongo });
@@ -250,7 +250,7 @@ test('safe mode: a session’s accesses, a read-only profile and a dry run send 
   await lifetime.dispose();
 });
 
-test('a user without the right to see or keep leases: what copies goes on and says so, what changes is refused by name', async () => {
+test('a user without permission for leases can copy data with a notice, but cannot make changes', async () => {
   const node = await servers.redisNode();
   const client = node.connect();
   await client.call('ACL', 'SETUSER', 'copier', 'on', '>secret', '~*', '+@all', '-client');

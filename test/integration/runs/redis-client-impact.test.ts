@@ -37,7 +37,7 @@ const warningsOf = ({ warnings }: Plan): readonly string[] =>
 
 const shared = await scene({});
 
-test('what would refuse clients blocks a failover and a move, and is a warning once it is accepted', async () => {
+test('a setting that would reject clients blocks a failover or slot migration, or warns with impact=accept', async () => {
   const { bench, nodes, owner, receiver, replicaOf } = shared;
   const replica = replicaOf(owner);
   const app = ['ACL', 'SETUSER', 'app', 'reset', 'on', '>secret', '~cart:*', '+@read', '+@write'] as const;
@@ -101,7 +101,7 @@ test('changes that the present clients would not survive are blocked', async () 
   await replica.client.acl('DELUSER', 'unsaved');
 });
 
-test('a move is sized by its own keys, and stops before the receiver evicts', async (context) => {
+test('a slot migration is sized by its own keys, and stops before the target node evicts', async (context) => {
   const { bench, owner, receiver, replicaOf } = shared;
   await fill(owner.client, '{f}small:', 2000, 10);
   await fill(owner.client, '{b}report:', 20, 500_000);

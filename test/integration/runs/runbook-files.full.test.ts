@@ -56,7 +56,7 @@ async function answer(runId: string, stepId: string, value: string): Promise<voi
   await bench.engine.answer(runId, { stepId, value, note: '' });
 }
 
-test('every reading says something of servers that are well', async () => {
+test('every applicable reading returns a value on healthy servers', async () => {
   await bench.context.mongo!.client().db('shop').collection('orders').insertOne({ n: 1 });
   const { members } = await bench.context.mongo!.read();
   const member = Object.values(members)[0]!;
@@ -98,7 +98,7 @@ test('every shipped file can be planned', async () => {
   }
 });
 
-test('a call runs the called steps here, under names of their own, and later conditions see what they did', async () => {
+test('called steps run within the calling run under their own ids, and later conditions see their results', async () => {
   use(`runbook: try.call
 ${HEAD}
 steps:
@@ -122,7 +122,7 @@ steps:
     assert.equal(step.status, step.id.startsWith('backup.') ? 'skipped' : 'done', step.id);
 });
 
-test('loops, answers, commands, HTTP and places', async () => {
+test('a runbook file runs loops, prompts, commands and HTTP requests, and fills placeholders', async () => {
   const asked: string[] = [];
   const web = createServer((request, response) => {
     asked.push(`${request.method} ${request.url}`);
@@ -237,7 +237,7 @@ test('commands on this machine are refused unless the profile allows them', asyn
   await assert.rejects(careful.plan('try.none'), { code: 'denied' });
 });
 
-test('mongo.kill-operation ends the very operation, and no other', async () => {
+test('mongo.kill-operation kills only the specified operation', async () => {
   const orders = bench.context.mongo!.client().db('shop').collection('orders');
   await orders.insertMany(Array.from({ length: 200 }, (_, n) => ({ n })));
   const slow = orders.find({ $where: 'sleep(300) || true' }).toArray();
@@ -302,7 +302,7 @@ test('the readings of problems include the rules of the user', async () => {
   assert.match(JSON.stringify(lines ?? []), /critical: Redis: clients/);
 });
 
-test('mongo.profiler sets it, its readings follow, and the way back is the former setting', async () => {
+test('mongo.profiler configures the profiler, the readings show it, and a timed change reverts automatically', async () => {
   assertEveryStepDone(await bench.run('mongo.profiler', { level: 'slow', slowMs: '20', for: '0' }));
   const read = (name: string) => READING_DEFINITIONS.get(name)!.read({ ...bench.context }, null);
   assert.equal((await read('mongo.profiler')).value, 'slow');

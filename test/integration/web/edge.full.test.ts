@@ -161,7 +161,7 @@ test('a purge at Cloudflare goes in batches, waits when it is told to, and its t
   }
 });
 
-test('a slow, shifting page is found so, with what to change, and the click on it orders nothing', async () => {
+test('a slow page gets low Web Vitals ratings and advice, and the test click submits no order', async () => {
   await findChromium();
   const { profileId } = await withSite(at(origin.url, ['/']));
   const measurement = await app.call('vitals.measure', { profileId, address: '/slow.html', loads: 1 });

@@ -51,7 +51,7 @@ for (const server of RECORDED_SERVERS) {
     );
   });
 
-  test(`${server}: a write has its effect and members, and a read is no write`, () => {
+  test(`${server}: a write is decoded with its effect and members, and a read is not decoded as a write`, () => {
     const expected = {
       'set s 3 keepttl': ['s overwrite'],
       'msetnx c first c last': ['c replace', 'c replace'],

@@ -59,7 +59,7 @@ function read(bytes: Buffer, portion = bytes.length, totalBytes?: number): { ent
   return { entries, reader };
 }
 
-test('finds every key, its database and its time', () => {
+test('the reader finds every key with its database and expiry time', () => {
   const { entries, reader } = read(rdb);
   const summary = reader.end();
   assert.equal(summary.keys, 11);
@@ -72,7 +72,7 @@ test('finds every key, its database and its time', () => {
   assert.ok(entries.find(({ key }) => key.toString() === 'timed')!.expiresAtMs! > Date.now());
 });
 
-test('portions of any size give the same', () => {
+test('the result does not depend on the chunk size', () => {
   const whole = read(rdb).entries;
   for (const portion of [1, 7, 64, 1000]) {
     const { entries, reader } = read(rdb, portion, rdb.length);
@@ -122,14 +122,14 @@ test('any changed byte is found', () => {
   );
 });
 
-test('any cut is found', () => {
+test('any truncation is detected', () => {
   fc.assert(
     fc.property(fc.nat(rdb.length - 1), (length) => assert.ok(refusal(rdb.subarray(0, length)))),
     { numRuns: 500 },
   );
 });
 
-test('hostile structures under a right checksum end in a clear refusal or a plain reading, never in a hang', () => {
+test('a malformed RDB with a valid checksum is read or rejected, and never hangs the reader', () => {
   const harm = fc.array(fc.tuple(fc.nat(rdb.length - 9), fc.nat(255)), { minLength: 1, maxLength: 8 });
   fc.assert(
     fc.property(harm, fc.boolean(), (changes, isKnown) => {
@@ -155,7 +155,7 @@ MODULE_ID.writeBigUInt64BE(
   1,
 );
 
-test('what a module wrote is carried as it is, and counted by the name of its type', () => {
+test('module values are copied unchanged, and counted by type name', () => {
   // A number, a float, a double, a string and a packed number of 64 bits; then the end.
   const items = Buffer.concat([
     Buffer.of(2, 5, 3, 0, 0, 0, 0, 4, ...Buffer.alloc(8), 5, 3, 0x61, 0x62, 0x63, 1),
@@ -200,7 +200,7 @@ test('a key to which a module attached something is read without it, and that is
   }
 });
 
-test('what only a module can tell the end of is refused by the module’s name', () => {
+test('a module value that only its module can parse is rejected with the name of the module type', () => {
   assert.equal(decodeRedisModuleName(MODULE_ID.readBigUInt64BE(1)), 'ReJSON-RL');
   const error = refusal(Buffer.concat([Buffer.from('REDIS0010'), Buffer.from([6, 1, 107]), MODULE_ID]));
   assert.equal(error?.code, 'unsupported');

@@ -38,7 +38,7 @@ test('the single keys of a loop over SCAN are unsure in every family that it rea
   assert.equal(judge(writes, 'deletes', WHOLE).unsure.length, 2);
 });
 
-test('like writes to another numbered database are not taken back', () => {
+test('similar writes to another logical database are not reverted', () => {
   const set = ofRedis('price:*', 'SET', 'single');
   const withFirstIn = (session: string) =>
     judge(
@@ -65,7 +65,7 @@ test('a revert of flushes of two numbered databases says that some may have been
   assert.deepEqual([flushesIn('1', '0', '1').mixed, flushesIn('0', '0').mixed], [1, 0]);
 });
 
-test('a later command of the same shape with other values is a doubt, and a further batch is none', () => {
+test('a later command of the same shape is reported as possibly valid only if it sets other values', () => {
   const mixedOf = (shape: WriteShape, valuesOf: (id: number) => Record<string, number>) =>
     judge(
       [
@@ -87,7 +87,7 @@ test('a later command of the same shape with other values is a doubt, and a furt
   }
 });
 
-test("one command on many members is not the application's usual command on one", () => {
+test('a command on many members is unsure if the application usually sends it with one', () => {
   const srem = ofRedis('users', 'SREM', 'single');
   const many = bulk(srem, 1, AT_MS + 400, () => ({ members: 3000 }));
   const unsureOf = (members: number) =>
@@ -116,7 +116,7 @@ test('what was written just before a purge is kept, and listed as unusual', () =
   }
 });
 
-test('FLUSHDB explains no writes to another database', () => {
+test('deletes just after FLUSHDB are unsure if they are in another database', () => {
   const flush = {
     shape: { ...ofRedis('*', 'FLUSHDB', 'command'), kind: 'drop' },
     id: 0,

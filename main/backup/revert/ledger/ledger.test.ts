@@ -20,7 +20,7 @@ import {
   type Write,
 } from '../../../../test/fixtures/backup/ledger-writes.ts';
 
-test('one updateMany is taken back, and the application is kept without a doubt, whatever its rate', () => {
+test('an updateMany is reverted and application writes are kept, at any write rate', () => {
   for (let seed = 1; seed <= 5; seed += 1) {
     const shop = [1, 5, 50, 300].flatMap((rate) =>
       traffic(shapeOf(`c${rate}`, 'delete', 'session'), rate, seed * rate),
@@ -36,7 +36,7 @@ test('a good update that shares a field with the bad one is not taken back', () 
   assert.deepEqual([taken, unsure], [['products price updatedAt: 3000'], ['products shipped updatedAt: 30']]);
 });
 
-test('documents that had a value already belong to the same command, unless the log says otherwise', () => {
+test('updates that change only updatedAt join the bulk update if they set the same value on other documents', () => {
   const stamp = shapeOf('products', 'update', 'command', 'updatedAt');
   const bad = bulk(PRICE, 3000, AT_MS, () => ({ values: { price: 0, updatedAt: 1 } }));
   const withOthers = (firstId: number, updatedAt: number) =>
@@ -79,7 +79,7 @@ test('what one transaction deleted is taken back together', () => {
   assert.deepEqual([taken, unsure], [['products: 3000', 'users: 2'], []]);
 });
 
-test('a job that ran twice is two events, or one that says how much of it may be good', () => {
+test('a job that ran twice is two events, or one event with a count of possibly valid writes', () => {
   const twice = (pauseMs: number) => [...SHOP, ...bulk(PRICE, 2000, AT_MS - 200 - pauseMs), ...bulk(PRICE, 2000)];
   for (const pauseMs of [400, 4000]) {
     assert.equal(judge(twice(pauseMs), 'updates', [AT_MS - 5000, AT_MS + 200]).events.length, 2);
@@ -89,7 +89,7 @@ test('a job that ran twice is two events, or one that says how much of it may be
   assert.equal(judge(twice(0), 'updates', WHOLE).mixed, 2000);
 });
 
-test('the rest of a command that stalled is never left in silence', () => {
+test('the remaining writes of a stalled command are reverted or reported as unsure', () => {
   const rest = (atMs: number) => bulk(PRICE, 500, atMs, (id) => ({ id: 3000 + id }));
   assert.deepEqual(judge([...SHOP, ...bulk(PRICE, 3000), ...rest(AT_MS + 1500)], 'updates', WHOLE).taken, [
     'products price updatedAt: 3500',
@@ -99,7 +99,7 @@ test('the rest of a command that stalled is never left in silence', () => {
   ]);
 });
 
-test("a loop is told from the application's like writes by its session, or else their number is estimated", () => {
+test('the session separates a loop from similar application writes; otherwise their number is estimated', () => {
   const stock = shapeOf('products', 'update', 'session', 'stock');
   const loop = (session: string) => bulk(stock, 2000, AT_MS, (id) => ({ session, atMs: AT_MS + id }));
   const apart = judge([...SHOP, ...loop('script')], 'updates', [AT_MS, AT_MS + 2000]);
@@ -108,7 +108,7 @@ test("a loop is told from the application's like writes by its session, or else 
   assert.ok(mixed > 25 && mixed < 60, `the application writes 40 in that time, not ${mixed}`);
 });
 
-test('marks that were joined are told apart, each with its own group', () => {
+test('merged marks are split into events, each with its own group', () => {
   const job = shapeOf('reports', 'update', 'command', 'total');
   const writes = [
     ...SHOP,
@@ -124,7 +124,7 @@ test('marks that were joined are told apart, each with its own group', () => {
   assert.deepEqual([taken, unsure], [['products price updatedAt: 1000'], ['reports total: 15000']]);
 });
 
-test('writes beyond the room for shapes are counted together, and are unsure', () => {
+test('writes beyond the limit on shapes form one unsure group', () => {
   const many = Array.from({ length: limits.ledgerShapes + 10 }, (_, id) => ({
     shape: deletes(`c${id}`),
     id,
@@ -148,7 +148,7 @@ test('single updates beside an event are listed as unusual if they are few, and 
   assert.deepEqual([2, 50].map(reasonOf), ['kept outside', 'unsure unusual']);
 });
 
-test("what the event's session wrote amid like writes of the application is unsure, and is taken back alone", () => {
+test("writes of the event's session among similar application writes are unsure, and are reverted separately", () => {
   const own = (id: number) => ({ session: 'import', atMs: AT_MS + Math.floor(id / 10) });
   const writes = [
     ...SHOP,
@@ -159,7 +159,7 @@ test("what the event's session wrote amid like writes of the application is unsu
   assert.deepEqual(judge(writes, 'updates', WHOLE, { take: ['unsure'] }).taken, ['orders: 3000', 'orders: 3']);
 });
 
-test('replacements do not take another update with them', () => {
+test('an update during a bulk replacement is unsure, and is not reverted with it', () => {
   const replaced = bulk(shapeOf('stock', 'update', 'command'), 3000, AT_MS, (id) => ({ values: { qty: id } }));
   const good = bulk(shapeOf('stock', 'update', 'command', 'recalled'), 30, AT_MS + 100, (id) => ({ id: -1 - id }));
   assert.deepEqual(judge([...replaced, ...good], 'updates', WHOLE).unsure, ['stock recalled: 30']);
@@ -211,7 +211,7 @@ test('an import into the dropped collection is unsure after some seconds too, an
   assert.deepEqual([0, 20, 40].map(unsureOf), [['users: 40'], ['users: 40'], []]);
 });
 
-test("taking back a group that has the application's writes too takes what was named, and says that some are good", () => {
+test('a selected group that includes application writes is reverted, with an estimate of their number', () => {
   const copies = bulk(shapeOf('orders', 'insert', 'session'), 1200, AT_MS - 500, () => ({ session: 'script' }));
   const writes = [...SHOP, ...copies, ...bulk(deletes('users'), 3000)];
   const { ledger, unsure } = judge(writes, 'deletes', WHOLE);
@@ -262,7 +262,7 @@ test("a script's next statements are unsure within 15 seconds", () => {
   assert.deepEqual(unsureOf(PURGE, 'deletes', bulk(ofRedis('users', 'DEL', 'single'), 1, AT_MS + 4000)), ['users: 1']);
 });
 
-test('a slow loop that begins or ends with the event is not its own usual traffic', () => {
+test('a slow loop that begins or ends with the event does not count as usual traffic', () => {
   const loop = (shape: WriteShape, ms: number) =>
     bulk(shape, 60, 0, (id) => ({ id: 5000 + id, atMs: AT_MS + ms + 120 * id }));
   const purge = [...SHOP, ...bulk(deletes('users'), 3000)];
@@ -284,7 +284,7 @@ test('a slow loop that begins or ends with the event is not its own usual traffi
   assert.deepEqual(unsureOf(purge, briefly), [], 'the application runs on both sides');
 });
 
-test('a command with other values is a doubt without a pause too, and values that vary are none', () => {
+test('a change of value within a burst is reported as possibly valid, unless the values vary throughout', () => {
   for (const shape of [PRICE, ofRedis('price:*', 'SET', 'single')]) {
     const mixedOf = (valueOf: (id: number) => number) =>
       judge(

@@ -26,7 +26,7 @@ test('a set without a primary says whether one can be elected', () => {
   );
 });
 
-test('what the user may not read is not judged: no advice on votes, on priorities, or to start a member', () => {
+test('no advice on votes, priorities or starting a member is given if the user cannot read that state', () => {
   const unread = { voters: null, votersUp: null, writeMajority: null };
   const unknown = { priority: null, votes: null, hidden: null };
   assert.deepEqual(problemsOf(withMongo({ 0: unknown, 1: { ...unknown, priority: 5 } }, unread)), []);
@@ -51,7 +51,7 @@ test('with the data-bearing secondary of a set with an arbiter down, majority wr
   ]);
 });
 
-test('members: down, in another state, behind (a delayed one by more than its delay)', () => {
+test('members that are down, in another state or lagging beyond their configured delay are reported', () => {
   assert.deepEqual(problemsOf(withMongo({ 2: { presence: 'down', state: 'DOWN' } }, { votersUp: 2 })), [
     'mongo.no-spare-voter',
     `mongo.member-down/${memberKey(2)}`,
@@ -70,7 +70,7 @@ test('members: down, in another state, behind (a delayed one by more than its de
   assert.deepEqual(problemsOf(behind(60_500, 60)), []);
 });
 
-test('a member that falls out of the oplog window is seen an hour before, and near the limit it does not flicker', () => {
+test('a member is reported an hour before it falls off the oplog, and the problem does not flap', () => {
   const HOUR_MS = 3_600_000;
   const at = (lagMs: number, windowMs: number, before?: FleetState): FleetState => {
     const reading = mongoReading({}, { oplogWindowMs: windowMs, oplogFull: true });
@@ -99,7 +99,7 @@ test('where no member can be read for its expired certificate, the renewal is of
   assert.equal(state.problems['mongo.unreachable']?.runbook?.id, 'mongo.renew-certificates');
 });
 
-test('a secondary that is down is to be started, and nothing speaks of a lost primary', () => {
+test('a secondary that is down gets advice to start it, with no mention of a lost primary', () => {
   const state = withMongo({ 2: { presence: 'down', state: 'DOWN', cutOffHere: false } }, { votersUp: 2 });
   const offered = Object.values(withFleetProblems(state, wellBackups).problems).flatMap(
     ({ runbook }) => runbook?.id ?? [],
@@ -107,7 +107,7 @@ test('a secondary that is down is to be started, and nothing speaks of a lost pr
   assert.deepEqual(offered, ['mongo.restart-members']);
 });
 
-test('votes, priorities, versions, privileges', () => {
+test('an even number of voters, a priority mismatch, mixed versions and missing privileges are reported', () => {
   assert.deepEqual(problemsOf(withMongo({}, { voters: 4, votersUp: 4 })), ['mongo.even-voters']);
   const state = withFleetProblems(withMongo({ 0: { priority: 1 }, 1: { priority: 5 } }), wellBackups);
   assert.deepEqual(state.problems['mongo.priority']?.runbook, {

@@ -29,7 +29,7 @@ test('a failed primary is critical and leads to the failover of its replica', ()
   assert.equal(state.redis?.health, 'critical');
 });
 
-test('a replica that may not take over by itself is not promised, and a person can still choose it', () => {
+test('a nofailover replica does not count for automatic failover, but is offered for a manual one', () => {
   const excluded = { flags: ['nofailover'] };
   const standing = withFleetProblems(withRedis(redisReading(3, { 3: excluded })), wellBackups).problems;
   assert.deepEqual(Object.keys(standing), [`redis.no-healthy-replica/${nodeId(0)}`]);
@@ -41,7 +41,7 @@ test('a replica that may not take over by itself is not promised, and a person c
   assert.deepEqual(problem.runbook?.parameters, { replica: nodeId(3), mode: 'force' });
 });
 
-test('a replica that lacks writes of its dead primary is not just said to be able to take over', () => {
+test('a primary failure reports how much data its replica is missing', () => {
   const reading = redisReading(3, { 0: { presence: 'down', flags: ['fail'] }, 3: { lacksBytes: 208_000 } });
   const { problems } = withFleetProblems(
     withRedis({ ...reading, summary: redisSummary({ votersUp: 2 }) }),
@@ -57,7 +57,7 @@ test('two primaries cannot elect a replica', () => {
   ]);
 });
 
-test('a primary and its replica down: no runbook that could not work', () => {
+test('no unusable runbook is offered when a primary and its replica are both down', () => {
   const reading = redisReading(3, { 0: { presence: 'down' }, 3: { presence: 'down' } });
   const state = withFleetProblems(
     withRedis({
@@ -74,7 +74,7 @@ test('a primary and its replica down: no runbook that could not work', () => {
   assert.equal(state.problems[`redis.primary-down/${nodeId(0)}`]?.runbook, undefined);
 });
 
-test('who is not read, and not missed either, is not down', () => {
+test('an unpolled node is not down unless its peers report it', () => {
   const unread = { presence: 'unread', health: 'unknown', peers: { hearing: 5, asked: 5 } } as const;
   const refused = {
     ...unread,
@@ -91,7 +91,7 @@ test('who is not read, and not missed either, is not down', () => {
   for (const { runbook } of Object.values(state.problems)) assert.equal(runbook, undefined);
 });
 
-test('without a majority of primaries nobody takes over, and only takeover is offered', () => {
+test('no replica is promoted without a majority of primaries, and only TAKEOVER is offered', () => {
   const lost = { presence: 'down', flags: ['fail?'] } as const;
   const find = (reading: Redis, summary: Parameters<typeof redisSummary>[0]) =>
     withFleetProblems(withRedis({ ...reading, summary: redisSummary(summary) }), wellBackups).problems[
@@ -108,7 +108,7 @@ test('without a majority of primaries nobody takes over, and only takeover is of
   assert.equal(early.runbook, undefined, 'no mode works before the cluster has lost it');
 });
 
-test('a node without an address is named by its id; a server that loads is not well', () => {
+test('a noaddr node is reported by its id, and a primary that is loading is critical', () => {
   const lost = { presence: 'down', host: '', port: 0, flags: ['noaddr'] } as const;
   const state = withFleetProblems(withRedis(redisReading(3, { 4: lost, 0: { loadingMs: 7000 } })), wellBackups);
   const entry = state.problems[`redis.node-without-address/${nodeId(4)}`]!;
@@ -118,7 +118,7 @@ test('a node without an address is named by its id; a server that loads is not w
   assert.match(say(ENGLISH_ENGINE_TEXTS, loading.cause), /another 7 s/);
 });
 
-test('a machine is known by what the cluster calls it, not by the gateway that leads there', () => {
+test('a host is identified by its announced address, not by its gateway', () => {
   const behindGateway = (...machines: readonly number[]): Redis =>
     redisReading(
       3,
@@ -130,7 +130,7 @@ test('a machine is known by what the cluster calls it, not by the gateway that l
   assert.deepEqual(problemsOf(withRedis(behindGateway(1, 2, 3, 1, 5, 6))), [`redis.shard-on-one-host/${nodeId(0)}`]);
 });
 
-test('whether a replica could take over is not told where it cannot be read', () => {
+test('failover eligibility is reported as unknown if the replicas cannot be read', () => {
   const hidden = { replicationLink: null, trouble: { en: 'may not run INFO', ar: 'may not run INFO' } } as const;
   assert.deepEqual(problemsOf(withRedis(redisReading(3, { 3: hidden, 4: hidden, 5: hidden }))), [
     'redis.replicas-unknown',
@@ -143,7 +143,7 @@ test('whether a replica could take over is not told where it cannot be read', ()
   );
 });
 
-test('replicas: down, cut off, behind', () => {
+test('replicas that are down, disconnected or lagging are reported', () => {
   assert.deepEqual(
     problemsOf(withRedis({ ...redisReading(3, { 4: { presence: 'down' } }), summary: redisSummary({ agreeing: 5 }) })),
     [`redis.no-healthy-replica/${nodeId(1)}`, `redis.node-down/${nodeId(4)}`],
@@ -177,7 +177,7 @@ test('open slots, suspected nodes, epochs and versions', () => {
   assert.deepEqual(problemsOf(withRedis(redisReading(3, { 1: { version: '7.2.4' } }))), ['redis.versions-differ']);
 });
 
-test('a standalone Redis is not blamed for having neither slots nor replicas', () => {
+test('a standalone Redis reports no problem for having no slots or replicas', () => {
   const node = { ...redisReading().nodes[nodeId(0)]!, id: 'standalone', ranges: [] };
   const standalone: Redis = {
     summary: redisSummary({ mode: 'standalone', slotsCovered: 0, agreeing: 1, known: 1 }),

@@ -16,7 +16,7 @@ function progressOf(expected: Parameters<typeof createSlotMoveProgress>[0]) {
   return { told, after, moved };
 }
 
-test('bytes that have travelled are known, the rest is estimated, and both meet at the end', () => {
+test('the byte total adds measured bytes to an estimate of the rest, and is exact at the end', () => {
   const { told, after, moved } = progressOf({ keys: 100, bytesPerKey: 50 });
   after(0, 40, 4000);
   after(10, 10, 1000); // too soon to say anything
@@ -31,14 +31,14 @@ test('bytes that have travelled are known, the rest is estimated, and both meet 
   assert.deepEqual(moved.summary().values, { keys: 100, bytes: 10_000 });
 });
 
-test('where only the servers know which keys have gone, all bytes are called an estimate', () => {
+test('the byte count is labelled as an estimate if the moved keys could not be measured', () => {
   const { told, after, moved } = progressOf({ keys: 100, bytesPerKey: 50 });
   after(0, 100, null);
   assert.equal(told[0]?.detail?.key, 'progress.estimated');
   assert.equal(moved.summary().key, 'act.movedAbout');
 });
 
-test('without a sample nothing is said about bytes that have not been seen', () => {
+test('unmeasured bytes are not estimated without a sample', () => {
   const { told, after } = progressOf({ keys: 100, bytesPerKey: null });
   after(0, 10, 500);
   assert.deepEqual(told, [{ done: 10, total: 100, unit: 'keys', detail: null }]);

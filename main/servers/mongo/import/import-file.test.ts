@@ -30,7 +30,7 @@ test('the same table is read from CSV as people save it', async () => {
     assert.deepEqual(await read(content), { documents, rejected: [] }, String(content));
 });
 
-test('what only looks like a number, or could be read in two ways, stays text until a type is chosen', async () => {
+test('ambiguous values, and text that resembles a number, stay strings until a type is chosen', async () => {
   const content = 'zip,phone,day,n,id,a.b,a.c[0]\n01234,+963911222333,01/02/2026,"1,234",9007199254740993,true,x\n';
   const row = {
     zip: '01234',
@@ -149,7 +149,7 @@ test("the user's types come first, then those of the collection, then the file's
   assert.deepEqual(documents, [{ zip: 11_564, sku: '12', n: '3', big: 4n, phone: '966501234567' }]);
 });
 
-test('a total in the last row is named, and the line of the last row leaves it out', async () => {
+test('a totals row causes a warning, and lastLine excludes it', async () => {
   const content = 'id,price\n1,0.1\n2,0.2\nTotal,0.3\n';
   assert.deepEqual((await readAsImport(content)).warnings, ['total price', 'mixed id']);
   assert.deepEqual(
@@ -181,7 +181,7 @@ test('values at the edges of their types are converted', async () => {
   ]);
 });
 
-test('a chosen type rejects what does not fit, and the plan names a choice against the file', async () => {
+test('a chosen type rejects invalid values, and the plan warns if it contradicts the format of the file', async () => {
   const types = new Map([
     ['day', 'date-dmy'],
     ['n', 'int'],
@@ -234,7 +234,7 @@ test('a column without a name is imported, unless the user leaves it out', async
   assert.deepEqual((await read('0,tea\n', { names: ['', 'name'] })).documents, [{ name: 'tea' }]);
 });
 
-test('a stray quote costs one row', async () => {
+test('a stray quote causes only one row to be rejected', async () => {
   for (const odd of [
     { 10: '"Best" tea' },
     { 10: '"Best tea' },
@@ -283,7 +283,7 @@ test('no byte is searched more than a few times, whatever the quotes are', () =>
   }
 });
 
-test('what is no table is refused, and a list with one column is read', async () => {
+test('a file that is not a table is rejected, and a single-column list is read', async () => {
   for (const [content, cause] of [
     [JSON.stringify([['name'], ['Amal']], null, 2), /not a document/],
     [JSON.stringify(['tea', 'rice'], null, 2), /not a document/],
@@ -376,7 +376,7 @@ test('joined files whose columns have other positions are refused', async () => 
   assert.equal((await read('id,name,price\n1,Pen,5\nid,name,price\n2,name,7\n')).documents.length, 2);
 });
 
-test('a year with its month or week is no fraction', async () => {
+test('year.month and year.week values are not read as decimals', async () => {
   const { documents } = await read('month,Fiscal Week,rent per month\n2026.10,2026.40,950.50\n2026.1,2026.4,2026.10\n');
   assert.deepEqual(documents, [
     { month: '2026.10', 'Fiscal Week': '2026.40', 'rent per month': 950.5 },
