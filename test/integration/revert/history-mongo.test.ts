@@ -5,7 +5,9 @@ import { test } from 'node:test';
 import { previewMongoAtTime } from '../../../main/features/timeline/preview-mongo.ts';
 import { valueHistory } from '../../../main/backup/revert/value-history.ts';
 import { assertDone } from '../../fixtures/bench/start-bench.ts';
-import { client, bench, named, all, quiet, windowOf } from './mongo-shop.ts';
+import { openShop } from './mongo-shop.ts';
+
+const { client, bench, named, all, quiet, windowOf } = await openShop();
 
 test('the history of a document lists its changes, and each can be reverted @full', async () => {
   const carts = named('carts');

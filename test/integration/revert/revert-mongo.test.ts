@@ -16,7 +16,9 @@ import { stallTemporaryServers } from '../../fixtures/backup/temporary-servers.t
 import { SCENES } from '../../fixtures/oplog/workload.ts';
 import { assertDone } from '../../fixtures/bench/start-bench.ts';
 import { describeDatabase } from '../backup-mongo-data.ts';
-import { lifetime, client, dataFolder, bench, named, all, quiet, conflictsOf, now, windowOf } from './mongo-shop.ts';
+import { openShop } from './mongo-shop.ts';
+
+const { lifetime, client, dataFolder, bench, named, all, quiet, conflictsOf, now, windowOf } = await openShop();
 
 test('a bulk update is marked, and its revert keeps later writes, lists them, and can be undone', async () => {
   const products = named('products');
