@@ -64,7 +64,7 @@ export function createLocalBackupStore(options: LocalBackupStoreOptions): Backup
     notFound,
     isFinished: async (setId) => (await folderOf(setId)) !== null,
     async readRest() {
-      if (isPart && (await isYetToBeMade(folder))) return { freeBytes: null, unfinished: [] };
+      if (isPart && (await isYetToBeMade(options))) return { freeBytes: null, unfinished: [] };
       return withStoreFolder(options, folder, async () => {
         const abandoned = (await listPartialBackups(folder)).filter(({ writer }) => writer === null);
         const unfinished = await Promise.all(
@@ -160,12 +160,12 @@ async function copySet(
   }
 }
 
-/** The store's folder is missing, but its parent exists. */
-async function isYetToBeMade(folder: string): Promise<boolean> {
+/** A part's folder is missing, and the store around it exists or can be created. Another reader may be creating that store right now. */
+async function isYetToBeMade({ folder, makesParents }: FolderStoreOptions): Promise<boolean> {
   const isThere = async (path: string): Promise<boolean> =>
     stat(path).then(
       () => true,
       (error: NodeJS.ErrnoException) => error.code !== 'ENOENT',
     );
-  return !(await isThere(folder)) && (await isThere(dirname(folder)));
+  return !(await isThere(folder)) && (makesParents || (await isThere(dirname(dirname(folder)))));
 }
