@@ -33,6 +33,7 @@ import {
   nodeViewAt,
   ownLineOf,
   sendCommandStep,
+  raisedLimit,
 } from './views.ts';
 
 /** How much a limit is raised beyond what is used now. */
@@ -54,7 +55,7 @@ export const raiseMemory: FindCure = (_, evidence) => {
 
 export const freeConnections: FindCure = (problem, evidence) => {
   const limit = infoFigure(viewOf(problem, evidence), 'maxclients');
-  if (limit > 0) return [configureStep('raise', 'maxclients', limit * 2)];
+  if (limit > 0) return [configureStep('raise', 'maxclients', raisedLimit(evidence, 'maxclients', limit * 2))];
   return evidence.redis.length > 0 ? [findConnectionsStep(serverOfProblem(problem))] : [];
 };
 
@@ -62,7 +63,8 @@ export const raiseBacklog: FindCure = (problem, evidence) => {
   const bytes = infoFigure(viewOf(problem, evidence), 'repl_backlog_size');
   const { value, goal } = problem.title.values ?? {};
   const factor = problemKindOf(problem) === 'redis.backlog' ? Number(goal) / Math.max(1000, Number(value)) : 2;
-  return bytes > 0 ? [configureStep('raise', 'repl-backlog-size', megabytesSetting(bytes * factor * HEADROOM))] : [];
+  const size = raisedLimit(evidence, 'repl_backlog_size', bytes * factor * HEADROOM);
+  return bytes > 0 ? [configureStep('raise', 'repl-backlog-size', megabytesSetting(size))] : [];
 };
 
 export const reloadCertificate: FindCure = (problem, evidence) => {
