@@ -309,6 +309,24 @@ test('kill -9 of a restore in place amid the renames, then undo: what clients wr
   for (const name of MANY) await many.collection(name).deleteMany({ late: true });
 });
 
+test('a cut-over that leaves a time series behind is incomplete, and finishes once the live one is dropped', async () => {
+  const metrics = client.db('metrics');
+  await metrics.createCollection('readings', { timeseries: { timeField: 'at' } });
+  for (const name of ['readings', 'sensors']) await metrics.collection(name).insertOne({ at: new Date() });
+  const { id } = await bench.take();
+  const { restored } = (await bench.run('backup.restore', { set: id, databases: 'metrics' })).outputs;
+  for (const name of ['readings', 'sensors']) await metrics.collection(name).insertOne({ at: new Date() });
+  const counts = () => Promise.all(['readings', 'sensors'].map((name) => metrics.collection(name).countDocuments()));
+
+  const state = await bench.run('backup.cut-over', { restored: restored! });
+  assert.deepEqual([state.run.status, await counts()], ['incomplete', [2, 1]]);
+  assert.match(JSON.stringify(state.missing), /metrics\.readings/);
+
+  await metrics.dropCollection('readings');
+  assertDone(await bench.run('backup.cut-over', { restored: restored! }));
+  assert.deepEqual(await counts(), [1, 1]);
+});
+
 test('an election in the middle is waited for, and all names change', async () => {
   const many = client.db('many');
   for (const name of MANY) await many.collection(name).updateMany({}, { $set: { state: 'now' } });

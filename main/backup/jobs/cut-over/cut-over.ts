@@ -68,6 +68,7 @@ export const cutOverJob = defineJob({
       id: found.id,
       acceptDifferences: acceptDifferences === 'true',
       ...(incomplete.length > 0 && { incomplete }),
+      ...(waiting.left.length > 0 && { left: waiting.left.map(namespaceOf) }),
       copies: waiting.copied.map(({ database, name, at, expiry }) => ({
         database,
         name,
@@ -90,7 +91,7 @@ export const cutOverJob = defineJob({
       changes: await withMongoErrors(errorPart('server.primary'), () =>
         plannedCutOverChanges(client, context.clock, found, chosen),
       ),
-      warnings: cutOverWarnings(found, data, waiting.left),
+      warnings: cutOverWarnings(found, data),
       wayBack: text('wayBack', { restored: found.id }),
       data,
     };
@@ -180,6 +181,7 @@ const placeBeside = (data: CutOverPlanData): ActStep => {
       const wasBegun = recordedCutOverRenames(context) !== undefined;
       if (!wasBegun) await retryAfterElection(() => loadRestoreRecord(context, id));
       for (const where of data.incomplete ?? []) await context.missing(where, text('missing.restore', { where }));
+      for (const where of data.left ?? []) await context.missing(where, text('missing.left', { where }));
       const placed = await cutOverCollections(
         context,
         (result) => recordCutOverTimings(context, result),

@@ -70,8 +70,7 @@ function indexesOf(
 
 export function cutOverWarnings(
   { record, kept }: RestoreOnServer,
-  { entries, copies = [], incomplete = [] }: CutOverPlanData,
-  left: readonly RestoredCollectionLocation[],
+  { entries, copies = [], incomplete = [], left = [] }: CutOverPlanData,
 ): readonly Text[] {
   const expiring = [...entries, ...copies].filter(({ expiry }) => expiry);
   return [
@@ -79,7 +78,7 @@ export function cutOverWarnings(
     text('warning.lost', { moment: formatUtcTime(record!.momentMs) }),
     text('warning.gap'),
     ...(entries.some(isInStagingDatabase) ? [text('warning.brings')] : []),
-    ...(left.length > 0 ? [text('warning.left', { names: left.map(namespaceOf).join(', ') })] : []),
+    ...(left.length > 0 ? [text('warning.left', { names: left.join(', ') })] : []),
     ...(copies.length > 0 ? [text('warning.copied', { names: copies.map(namespaceOf).join(', ') })] : []),
     ...(expiring.length > 0 ? [text('warning.expiry', { names: expiring.map(namespaceOf).join(', ') })] : []),
     ...(kept.length > 0 ? [text('warning.keptAlready', { kept: kept.length })] : []),

@@ -28,6 +28,8 @@ export interface CutOverPlanData {
   readonly copies?: readonly CutOverCopyEntry[];
   /** Namespaces that the restore left out or did not restore completely. */
   readonly incomplete?: readonly string[];
+  /** Namespaces that stay where they were restored, because MongoDB cannot rename them or what has their name. */
+  readonly left?: readonly string[];
   readonly acceptDifferences: boolean;
 }
 
