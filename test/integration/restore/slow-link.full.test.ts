@@ -34,3 +34,26 @@ test('a backup and a restore in place bring back every collection, and send a fr
   // The documents cross the link three times: for the backup, the restore and its comparison.
   assert.ok(link.used().bytes < dataSize, `${link.used().bytes} bytes for ${dataSize}`);
 });
+
+test('a backup and a restore leave a member near its connection limit room for the application', async () => {
+  const crowded = await servers.mongoSet({ members: [{}], args: ['--maxConns', '60'] });
+  const application = await crowded.connect();
+  lifetime.add(() => application.close());
+  const shop = application.db('shop');
+  for (let number = 0; number < 40; number += 1) await shop.collection(`c${number}`).insertOne({ number });
+  const link = slowLink(lifetime, { roundTripMs: 20, bytesPerSecond: 50e6 });
+  const far = `127.0.0.1:${await link.to(crowded.members[0]!.port)}`;
+  const mongo = { seeds: [far], replicaSet: crowded.name, addressMap: { [crowded.seeds[0]!]: far } };
+  const marsad = await startConsole({ lifetime, folder: await servers.newFolder(), profile: { mongo } });
+  let fewestFree = Infinity;
+  const look = async () => (await shop.admin().serverStatus())['connections'].available;
+  const timer = setInterval(() => void look().then((free) => (fewestFree = Math.min(fewestFree, free))), 100);
+
+  try {
+    await runRunbook(marsad, 'backup.take');
+    await runRunbook(marsad, 'backup.restore', { set: 'newest', mode: 'in-place' });
+  } finally {
+    clearInterval(timer);
+  }
+  assert.ok(fewestFree >= 20 && fewestFree < 60, `${fewestFree} connections were free`);
+});

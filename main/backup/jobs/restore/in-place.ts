@@ -74,7 +74,7 @@ export const dropReplacedCollectionsStep = (data: RestorePlanData): ActStep => (
     const { client, id } = await openMongoRestoreContext(context, data);
     const kept = await listReplacedCollections(data, client, id);
     if (isRestoreIncomplete(context)) return text('dropKept.missing', { collections: kept.length, restored: id });
-    await mapConcurrently(kept, collectionsAtOnce(client, 1), ({ database, name }) =>
+    await mapConcurrently(kept, await collectionsAtOnce(client, 1), ({ database, name }) =>
       client.db(database).command({ drop: name, ...MAJORITY_WRITE_CONCERN }),
     );
     await clearRestoredRecord(client, id);

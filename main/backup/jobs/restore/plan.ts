@@ -23,9 +23,13 @@ import type { PlanDraft } from '../../../steps/step.ts';
 import type { JobContext } from '../../context.ts';
 import { backupQualityWarnings } from './forecast/mark-warnings.ts';
 import { errorPart } from '../../../kit/app-error.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
+import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
 import type { RestoreWords } from '../word-keys.ts';
 
 const text = textsOf<RestoreWords>();
+
+const COUNTS_AT_ONCE = 4;
 
 /** Plans what comes from the backup `id`: MongoDB, and Redis unless it goes to a point in time. */
 export async function planRestoreFromBackup(
@@ -123,14 +127,13 @@ async function mongoChanges(
         const names = await readCollectionsByName(client, database);
         const mine = placed.filter((each) => each.database === database);
         const replaced = mine.filter(({ name }) => names.has(name));
-        const counts = replaced
-          .filter(({ name }) => names.get(name)?.type !== 'view')
-          .map(async ({ name }) => {
-            // A backup counts the buckets of a time series, and not its measurements.
-            const { name: count, rawData } = storageNamespaceOf({ database, name, ...names.get(name)! });
-            return Number((await client.db(database).command({ count, ...(rawData && { rawData }) }))['n']);
-          });
-        const documents = await Promise.all(counts).catch(nullIfRefused);
+        const stored = replaced.filter(({ name }) => names.get(name)?.type !== 'view');
+        const counts = mapConcurrently(stored, await collectionsAtOnce(client, COUNTS_AT_ONCE), async ({ name }) => {
+          // A backup counts the buckets of a time series, and not its measurements.
+          const { name: count, rawData } = storageNamespaceOf({ database, name, ...names.get(name)! });
+          return Number((await client.db(database).command({ count, ...(rawData && { rawData }) }))['n']);
+        });
+        const documents = await counts.catch(nullIfRefused);
         return {
           where: database,
           now: text('change.now', {

@@ -74,7 +74,7 @@ export class CollectionCopier {
     // Under a rate limit, more cursors would only stay open for longer.
     const most = bytesPerSecond
       ? LARGE_COLLECTIONS_AT_ONCE
-      : collectionsAtOnce(source.client(), LARGE_COLLECTIONS_AT_ONCE);
+      : await collectionsAtOnce(source.client(), LARGE_COLLECTIONS_AT_ONCE);
     const lanes = isGentle ? 1 : most;
     await mapConcurrently(all, lanes, (found, stopped) => this.#copyOne(found, { ownsName, signal: stopped }), signal);
   }

@@ -332,7 +332,7 @@ async function describe({ options, copies, oplog, start }: Dump, outcome: Outcom
     return [{ collection, files: [...copied.segments.flatMap(({ file }) => file ?? []), metadata] }];
   };
   const written = (
-    await mapConcurrently(all, collectionsAtOnce(source.client(), METADATA_AT_ONCE), describeOne, signal)
+    await mapConcurrently(all, await collectionsAtOnce(source.client(), METADATA_AT_ONCE), describeOne, signal)
   )
     .flat()
     .sort((a, b) => (a.collection.metadataFile < b.collection.metadataFile ? -1 : 1));

@@ -81,7 +81,7 @@ export async function listCollectionsToDump({
   Pick<CollectionsAtSnapshot, 'databases' | 'collections'>
 > {
   const databases = (only ?? (await listUserDatabases(client))).filter((name) => !without?.has(name));
-  const listed = await mapConcurrently(databases, collectionsAtOnce(client, 1), (database) =>
+  const listed = await mapConcurrently(databases, await collectionsAtOnce(client, 1), (database) =>
     listCollections(client, database),
   );
   return { databases, collections: listed.flat() };

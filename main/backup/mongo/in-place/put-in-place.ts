@@ -13,12 +13,19 @@ import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/
 import { retryAfterElection } from '../../../servers/mongo/transient-errors.ts';
 import { preRestoreCollectionName, stagingCollectionName } from './restore-names.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
+import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
 import { precededBy } from '../../../servers/mongo/wire/bulk-connection.ts';
 
 const NAMESPACE_NOT_FOUND = 26;
 const NAMESPACE_EXISTS = 48;
 /** How often a collection may come back between two renames because clients keep writing to it. */
 const MAX_LATECOMERS = 10;
+/**
+ * Over a slow link. Most of them are then on the wire and not at the server, where another rename could come between the two of one name.
+ * The database shows a mix of old and restored collections for a quarter of the time.
+ */
+const EXCHANGES_UNDER_WAY = 4;
 /** Otherwise servers since MongoDB 5.0 wait for a majority each time. */
 const AT_ONCE = { writeConcern: { w: 1 } } as const;
 
@@ -141,7 +148,16 @@ async function exchange(
       const before = renamed;
       for (const [database, mine] of Map.groupBy(changes, (each) => each.database)) {
         const names = await readCollectionsByName(client, database);
-        for (const change of mine) renamed += await exchangeOne(client, change, names, watch);
+        const exchangeEach = (some: readonly Change[], most: number) =>
+          mapConcurrently(some, most, async (change) => {
+            const count = await exchangeOne(client, change, names, watch);
+            renamed += count;
+          });
+        const { collections = [], views = [] } = Object.groupBy(mine, ({ comes }) =>
+          comes?.type === 'view' ? 'views' : 'collections',
+        );
+        await exchangeEach(collections, Math.min(EXCHANGES_UNDER_WAY, await collectionsAtOnce(client, 1)));
+        await exchangeEach(views, 1);
       }
       await settle();
       isQuiet = renamed === before;

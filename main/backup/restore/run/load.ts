@@ -24,12 +24,12 @@ import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
 type Loaded = { readonly documents: number; readonly collections: number };
 
 /** Works on as many collections at once as the link and the budget of bytes allow. */
-export function eachSideBySide<Collection extends Namespace & { readonly sizeBytes?: number }>(
+export async function eachSideBySide<Collection extends Namespace & { readonly sizeBytes?: number }>(
   { mongo, signal }: MongoRestoreRun,
   collections: readonly Collection[],
   work: (collection: Collection) => Promise<void>,
 ): Promise<unknown> {
-  const [budget, lanes] = [new ByteBudget(), collectionsAtOnce(mongo!.client(), LARGE_COLLECTIONS_AT_ONCE)];
+  const [budget, lanes] = [new ByteBudget(), await collectionsAtOnce(mongo!.client(), LARGE_COLLECTIONS_AT_ONCE)];
   return mapConcurrently(
     collections,
     lanes,

@@ -142,7 +142,7 @@ export async function buildRestoredRecord(
       ...(expiry && { expiry }),
     };
   };
-  const collections = await mapConcurrently(made.filter(isRecorded), collectionsAtOnce(client, 1), describe);
+  const collections = await mapConcurrently(made.filter(isRecorded), await collectionsAtOnce(client, 1), describe);
   const lacking = incompleteNamespaces(context).map((namespace) => namespaceOf(finallyAt(parseNamespace(namespace))));
   const notInSet = missingFromBackup(work.set.manifest, mongo!).map(({ namespace }) => namespace);
   const incomplete = [...new Set([...lacking, ...notInSet])];

@@ -89,7 +89,7 @@ export async function listCollections(
   });
   const found = await mapConcurrently(
     [...entries, ...unfinished].filter(isWanted),
-    collectionsAtOnce(client, INDEX_LISTS_AT_ONCE),
+    await collectionsAtOnce(client, INDEX_LISTS_AT_ONCE),
     async (entry) => {
       const { name, type = 'collection', options = {} } = entry;
       const storedUuid = uuidOf(entry) ?? uuids.get(storageCollectionName({ name, type })) ?? null;

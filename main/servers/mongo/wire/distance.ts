@@ -31,7 +31,24 @@ export function isFarAway({ options }: MongoClient): boolean {
   return hasSlowLink((options as { readonly connectionType?: object }).connectionType ?? options);
 }
 
+/** A run has up to three clients, and each lane may take two connections. Together they leave the application more than half of what is free. */
+const FREE_CONNECTIONS_PER_LANE = 16;
+
+const freeConnections = new WeakMap<MongoClient, Promise<number>>();
+
 /** How many collections to work on at once. `nearby` is the number for servers that are not far away. */
-export function collectionsAtOnce(client: MongoClient, nearby: number): number {
-  return isFarAway(client) ? MAX_CONNECTIONS : nearby;
+export async function collectionsAtOnce(client: MongoClient, nearby: number): Promise<number> {
+  if (!isFarAway(client)) return nearby;
+  if (!freeConnections.has(client)) freeConnections.set(client, readFreeConnections(client));
+  const affordable = Math.floor((await freeConnections.get(client)!) / FREE_CONNECTIONS_PER_LANE);
+  return Math.max(1, Math.min(MAX_CONNECTIONS, affordable));
+}
+
+/** The role `restore` may not ask, and any other failure shows again in the work that follows. */
+async function readFreeConnections(client: MongoClient): Promise<number> {
+  const status = await client
+    .db('admin')
+    .command({ serverStatus: 1, metrics: 0, wiredTiger: 0 }, { readPreference: 'primaryPreferred' })
+    .catch(() => null);
+  return Number(status?.['connections']?.available ?? Infinity);
 }
