@@ -230,6 +230,17 @@ test('the oplog of every member grows', async () => {
   });
   const stats = await bench.context.mongo!.member(summary.primary!).db('local').command({ collStats: 'oplog.rs' });
   assert.equal(stats['maxSize'], 1200 * 2 ** 20);
+
+  const keys = Object.values((await readSet()).members).flatMap(({ key, arbiter }) => (arbiter ? [] : key));
+  const larger = keys.find((key) => key !== summary.primary)!;
+  const local = (key: string) => bench.context.mongo!.member(key).db('local');
+  const { host, port } = (await readSet()).members[larger]!;
+  assertEveryStepDone(await bench.run('mongo.resize-oplog', { sizeMb: '2000', member: `${host}:${port}` }));
+  assertEveryStepDone(await bench.run('mongo.resize-oplog', { sizeMb: '1500', only: 'smaller' }));
+  for (const key of keys) {
+    const { maxSize } = await local(key).command({ collStats: 'oplog.rs' });
+    assert.equal(Number(maxSize) / 2 ** 20, key === larger ? 2000 : 1500);
+  }
 });
 
 test('a rolling restart ends with the primary, which steps down first', async () => {

@@ -72,6 +72,31 @@ test('a setting that would reject clients blocks a failover or slot migration, o
     }
 });
 
+test('only=tighter loosens a limit, and leaves the nodes that already allow more', async () => {
+  const { bench, nodes } = shared;
+  const [tight, loose] = [nodes[0]!.client, nodes.slice(1).map(({ client }) => client)];
+  const valueOn = async (client: Redis, setting: string) => ((await client.config('GET', setting)) as string[])[1];
+  for (const [setting, before, value, expected] of [
+    ['maxmemory', '100mb', '200mb', /^209715200$/],
+    ['maxclients', '100', '200', /^200$/],
+    ['repl-backlog-size', '16kb', '32kb', /^32768$/],
+    ['min-replicas-to-write', '2', '1', /^1$/],
+    ['client-output-buffer-limit', 'replica 1mb 0 0', 'replica 8mb 0 0', /(?:slave|replica) 8388608 0 0/],
+  ] as const) {
+    const usual = await Promise.all(nodes.map(({ client }) => valueOn(client, setting)));
+    await tight.config('SET', setting, before);
+    assertEveryStepDone(await bench.run('redis.configure', { setting, value, only: 'tighter', impact: 'accept' }));
+    assert.match((await valueOn(tight, setting))!, expected);
+    assert.deepEqual(await Promise.all(loose.map((client) => valueOn(client, setting))), usual.slice(1), setting);
+    await assert.rejects(bench.plan('redis.configure', { setting, value, only: 'tighter' }), /limit of no node/);
+    await tight.config('SET', setting, usual[0]!);
+  }
+  await assert.rejects(
+    bench.plan('redis.configure', { setting: 'hz', value: '20', only: 'tighter' }),
+    /cannot compare/,
+  );
+});
+
 test('changes that the present clients would not survive are blocked', async () => {
   const { bench, owner, replicaOf } = shared;
   const replica = replicaOf(owner);

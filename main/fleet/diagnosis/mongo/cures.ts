@@ -59,6 +59,7 @@ export const growOplog: FindCure = (_, { state }) => {
     ? [
         byRunbook('resize-oplog', 'mongo.resize-oplog', {
           sizeMb: String(Math.max(MIN_OPLOG_MB, Math.ceil((2 * bytes) / 2 ** 20))),
+          only: 'smaller',
         }),
       ]
     : [];

@@ -4,7 +4,7 @@ import type { CureStep } from '../../../../shared/model/health.ts';
 import type { LoggedSlowCommand } from '../../../servers/redis/health/server-view.ts';
 import { isFragmented, isLargeBuffer } from '../../../servers/redis/health/signs.ts';
 import { byHand, byRunbook } from '../evidence.ts';
-import { configureStep, infoFigure, infoOfView, onEachNode, raisedLimit } from './views.ts';
+import { configureStep, infoFigure, infoOfView, loosenStep, onEachNode } from './views.ts';
 
 const RECENT_MS = 10_000;
 /** Of the recent time. The server has one thread for commands, so every client waits meanwhile. */
@@ -30,7 +30,7 @@ export const largeClientBuffer = onEachNode('redis.client-buffer', 'attention', 
   return { values, cure: [disconnectStep(view.address, client.id, client.address)] };
 });
 
-export const leakedConnections = onEachNode('redis.idle-clients', 'attention', (view, evidence) => {
+export const leakedConnections = onEachNode('redis.idle-clients', 'attention', (view) => {
   const [idle, limit] = [view.idleClients, infoFigure(view, 'maxclients')];
   if (
     idle === undefined ||
@@ -43,11 +43,7 @@ export const leakedConnections = onEachNode('redis.idle-clients', 'attention', (
     view.settings['timeout'] === '0' ? [configureStep('idle-timeout', 'timeout', IDLE_TIMEOUT_SECONDS)] : [];
   return {
     values: { ...idle, limit },
-    cure: [
-      configureStep('raise', 'maxclients', raisedLimit(evidence, 'maxclients', limit * 2)),
-      ...timeout,
-      byHand('stop-leak', idle.host),
-    ],
+    cure: [loosenStep('raise', 'maxclients', limit * 2), ...timeout, byHand('stop-leak', idle.host)],
   };
 });
 

@@ -33,7 +33,7 @@ import {
   nodeViewAt,
   ownLineOf,
   sendCommandStep,
-  raisedLimit,
+  loosenStep,
 } from './views.ts';
 
 /** How much a limit is raised beyond what is used now. */
@@ -43,19 +43,19 @@ const viewOf = (problem: ProblemFinding, evidence: Evidence): RedisServerView | 
   nodeViewAt(evidence, serverOfProblem(problem));
 const causeOf = ({ cause }: ProblemFinding): string => cause.key.split('.cause.')[1] ?? '';
 
-/** The setting goes to all nodes, so it must suit the fullest. Nothing is offered that a machine has no memory for. */
+/** The value suits the fullest node that has a limit. Nothing is offered that a machine has no memory for. */
 export const raiseMemory: FindCure = (_, evidence) => {
-  const views = answeringNodes(evidence);
+  const views = answeringNodes(evidence).filter((view) => infoFigure(view, 'maxmemory') > 0);
   const bytes = Math.max(
     ...views.flatMap((view) => [infoFigure(view, 'used_memory') * HEADROOM, infoFigure(view, 'maxmemory')]),
   );
   const fits = views.length > 0 && views.every((view) => bytes < infoFigure(view, 'total_system_memory'));
-  return fits ? [configureStep('raise-memory', 'maxmemory', megabytesSetting(bytes))] : [];
+  return fits ? [loosenStep('raise-memory', 'maxmemory', megabytesSetting(bytes))] : [];
 };
 
 export const freeConnections: FindCure = (problem, evidence) => {
   const limit = infoFigure(viewOf(problem, evidence), 'maxclients');
-  if (limit > 0) return [configureStep('raise', 'maxclients', raisedLimit(evidence, 'maxclients', limit * 2))];
+  if (limit > 0) return [loosenStep('raise', 'maxclients', limit * 2)];
   return evidence.redis.length > 0 ? [findConnectionsStep(serverOfProblem(problem))] : [];
 };
 
@@ -63,8 +63,7 @@ export const raiseBacklog: FindCure = (problem, evidence) => {
   const bytes = infoFigure(viewOf(problem, evidence), 'repl_backlog_size');
   const { value, goal } = problem.title.values ?? {};
   const factor = problemKindOf(problem) === 'redis.backlog' ? Number(goal) / Math.max(1000, Number(value)) : 2;
-  const size = raisedLimit(evidence, 'repl_backlog_size', bytes * factor * HEADROOM);
-  return bytes > 0 ? [configureStep('raise', 'repl-backlog-size', megabytesSetting(size))] : [];
+  return bytes > 0 ? [loosenStep('raise', 'repl-backlog-size', megabytesSetting(bytes * factor * HEADROOM))] : [];
 };
 
 export const reloadCertificate: FindCure = (problem, evidence) => {
@@ -101,9 +100,7 @@ export const serveClientsAgain: FindCure = (problem, evidence) => {
       ),
     ];
   if (code !== 'NOREPLICAS' || good === undefined) return [];
-  // The setting goes to all nodes, and must rise on none.
-  const values = answeringNodes(evidence).map(({ settings }) => Number(settings['min-replicas-to-write'] ?? good));
-  return [otherwise(configureStep('fewer-replicas', 'min-replicas-to-write', Math.min(Number(good), ...values)))];
+  return [otherwise(loosenStep('fewer-replicas', 'min-replicas-to-write', String(good)))];
 };
 
 export const replaceClusterPrimary: FindCure = (problem) => {

@@ -11,6 +11,7 @@ import { byHand, byRunbook, hostOf, otherwise, portOf, type Evidence, type FindC
 import {
   answeringNodes,
   configureStep,
+  loosenStep,
   infoFigure,
   infoOfView,
   keyCountOf,
@@ -137,10 +138,13 @@ export const smallReplicaBuffer = onEachNode('redis.sync-buffer', 'attention', (
   );
   if (!isCutting || !isWaiting || !repeatsSyncs(view) || limitBytes === Infinity) return null;
   const hardBytes = Math.max(DEFAULT_BUFFER_BYTES, limitBytes * 8);
-  const value = `replica ${megabytesSetting(hardBytes)} ${megabytesSetting(hardBytes / 4)} 60`;
+  // A limit of 0 is none, and stays so.
+  const raised = [hardBytes, hardBytes / 4].map((bytes, index) =>
+    limits[index] === '0' ? '0' : megabytesSetting(Math.max(bytes, Number(limits[index]))),
+  );
   return {
     values: { limitBytes, syncs: infoFigure(view, 'sync_full') },
-    cure: [configureStep('raise', 'client-output-buffer-limit', value)],
+    cure: [loosenStep('raise', 'client-output-buffer-limit', `replica ${raised.join(' ')} 60`)],
   };
 });
 

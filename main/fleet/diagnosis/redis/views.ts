@@ -51,13 +51,13 @@ export function onEachNode(
     });
 }
 
-/** A setting goes to all nodes, so a raised limit must not be below that of any node. */
-export function raisedLimit(evidence: Evidence, field: string, wanted: number): number {
-  return Math.max(wanted, ...answeringNodes(evidence).map((view) => infoFigure(view, field)));
-}
-
 export function configureStep(key: Parameters<typeof byRunbook>[0], setting: string, value: string | number): CureStep {
   return byRunbook(key, 'redis.configure', { setting, value: String(value) });
+}
+
+/** The value comes from one node, and must not tighten the limit of another. */
+export function loosenStep(key: Parameters<typeof byRunbook>[0], setting: string, value: string | number): CureStep {
+  return byRunbook(key, 'redis.configure', { setting, value: String(value), only: 'tighter' });
 }
 
 export function sendCommandStep(node: string, command: string): CureStep {

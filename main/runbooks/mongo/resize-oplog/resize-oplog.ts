@@ -10,7 +10,7 @@ import { runMemberCommand } from '../../../steps/mongo-command.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import { memberWithLeastFreeDisk } from '../../../steps/mongo-primary.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import type en from './en.json';
@@ -32,19 +32,26 @@ export const mongoResizeOplogRunbook = defineRunbook({
   area: 'mongo',
   effect: 'write',
   texts: wordsIn(import.meta.dirname),
-  fields: [{ ...field('sizeMb', 'number'), required: true }, field('member', 'mongo-member')],
+  fields: [
+    { ...field('sizeMb', 'number'), required: true },
+    field('member', 'mongo-member'),
+    { ...choiceField('only', 'all', ['all', 'smaller'], { hasHelp: false }), rare: true },
+  ],
   parameters: z.strictObject({
     sizeMb: numberParameterSchema(z.number().int().min(SMALLEST_MB).max(LARGEST_MB), 'MiB'),
     member: z.string().min(1).optional(),
+    only: z.enum(['all', 'smaller']).default('all'),
   }),
-  async plan(context, { sizeMb, member: wanted }) {
+  async plan(context, { sizeMb, member: wanted, only }) {
     const reading = await mongoReading(context);
     if (reading.summary.mode !== 'replica-set') throw appError('unsupported', 'mongo.no-oplog');
     const chosen = wanted === undefined ? Object.values(reading.members) : [findMember(reading, wanted)];
     const holding = chosen.filter(({ arbiter }) => !arbiter).map(toMemberName);
-    const members = await Promise.all(
+    const read = await Promise.all(
       holding.map(async (member) => ({ member, formerMb: Math.round((await oplogBytes(context, member)) / MEGABYTE) })),
     );
+    const members = read.filter(({ formerMb }) => only === 'all' || formerMb < sizeMb);
+    if (only === 'smaller' && members.length === 0) throw appError('conflict', 'mongo.no-oplog-smaller', { sizeMb });
     const smallest = Math.min(...members.map(({ formerMb }) => formerMb));
     return {
       title: text('plan.title', { size: sizeMb * MEGABYTE }),

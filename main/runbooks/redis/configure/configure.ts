@@ -5,7 +5,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { field, wordsIn } from '../../parts.ts';
+import { choiceField, field, wordsIn } from '../../parts.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { testFreshNodeLogins } from '../nodes/passwords.ts';
 import {
@@ -37,6 +37,7 @@ export const redisConfigureRunbook = defineRunbook({
   fields: [
     { ...field('setting', 'text'), required: true },
     { ...field('value', 'text'), required: true },
+    { ...choiceField('only', 'all', ['all', 'tighter']), rare: true },
     CLIENT_IMPACT_FIELD,
   ],
   parameters: RedisConfigureParameters,

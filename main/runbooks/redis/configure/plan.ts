@@ -12,7 +12,13 @@ import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { findConfigDrift, classifyRedisSetting, parseRedisConfigNumber } from './settings.ts';
+import {
+  findConfigDrift,
+  classifyRedisSetting,
+  loosensLimit,
+  parseRedisConfigNumber,
+  REDIS_LIMIT_SETTINGS,
+} from './settings.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
 import { configSetClientImpact } from './impact.ts';
 import type en from './en.json';
@@ -26,6 +32,7 @@ export const RedisConfigureParameters = z.strictObject({
     .toLowerCase()
     .regex(/^[a-z][a-z0-9_-]*$/, 'maxmemory-policy'),
   value: z.string().transform((value) => (value === '""' ? '' : value)),
+  only: z.enum(['all', 'tighter']).default('all'),
   impact: ClientImpactPolicy,
 });
 
@@ -44,11 +51,13 @@ export interface RedisConfigurePlanData extends WithClientImpactPolicy {
 
 export async function planRedisConfigure(
   context: RunbookContext,
-  { setting, value, impact }: z.output<typeof RedisConfigureParameters>,
+  { setting, value, only, impact }: z.output<typeof RedisConfigureParameters>,
 ): Promise<PlanDraft<RedisConfigurePlanData>> {
   const kind = classifyRedisSetting(setting);
   if (kind !== 'common')
     throw appError('bad_request', `redis.setting-${kind}`, { setting, value: formatSettingValue(value) });
+  if (only === 'tighter' && !REDIS_LIMIT_SETTINGS.includes(setting))
+    throw appError('bad_request', 'redis.setting-no-limit', { setting, limits: REDIS_LIMIT_SETTINGS.join(', ') });
   const { nodes: all, figures } = await clusterReading(context);
   const live = Object.values(all).filter(({ presence }) => presence === 'live');
   const ordered = live.toSorted(
@@ -60,7 +69,7 @@ export async function planRedisConfigure(
   if (without.length > 0) {
     throw appError('bad_request', 'redis.setting-unknown-to-some', { setting, nodes: someOf(without) });
   }
-  const nodes = await Promise.all(
+  const read = await Promise.all(
     ordered.map(async (node, index) => ({
       id: node.id,
       label: formatAddress(node),
@@ -68,6 +77,10 @@ export async function planRedisConfigure(
       hasFile: await hasFile(context, node.id),
     })),
   );
+  const { nodes = [], looser = [] } = Object.groupBy(read, ({ before }) =>
+    only === 'all' || loosensLimit(setting, before, value) ? 'nodes' : 'looser',
+  );
+  if (nodes.length === 0) throw appError('conflict', 'redis.setting-nowhere-tighter', { setting, value });
   const silent = presentIn(all).filter(({ presence }) => presence !== 'live');
   const fileless = nodes.filter((node) => !node.hasFile).map(({ label }) => label);
   const limit = setting === 'maxmemory' ? parseRedisConfigNumber(value) : undefined;
@@ -76,7 +89,7 @@ export async function planRedisConfigure(
   const old = [...new Set(nodes.map(({ before }) => before))];
   const data: RedisConfigurePlanData = { setting, value, nodes, impact };
   return {
-    title: text('plan.title', { setting, value: formatSettingValue(value) }),
+    title: text(looser.length > 0 ? 'plan.title.tighter' : 'plan.title', { setting, value: formatSettingValue(value) }),
     changes: nodes.map(({ label, before }) => ({
       where: label,
       now: text('setting.is', { setting, value: formatSettingValue(before) }),
@@ -86,6 +99,7 @@ export async function planRedisConfigure(
       ...(fuller.length > 0 ? [text('warning.evicts', { nodes: someOf(fuller.map(({ label }) => label)) })] : []),
       ...(await configSetClientImpact.warnings(context, data)),
       ...(old.length > 1 ? [text('warning.differs', { setting, values: someOf(old.map(formatSettingValue), 5) })] : []),
+      ...(looser.length > 0 ? [text('warning.looser', { nodes: someOf(looser.map(({ label }) => label)) })] : []),
       ...(fileless.length > 0 ? [text('warning.noFile', { nodes: someOf(fileless) })] : []),
       ...(silent.length > 0 ? [text('warning.silent', { nodes: someOf(silent.map(formatAddress)) })] : []),
       ...(drift.length > 0 ? [text('warning.drift', { settings: someOf(drift) })] : []),

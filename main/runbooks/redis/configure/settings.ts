@@ -42,6 +42,26 @@ export function parseRedisConfigNumber(word: string): number | undefined {
   return digits === undefined ? undefined : Number(digits) * (UNITS[unit.toLowerCase()] ?? 1);
 }
 
+const zeroIsUnlimited = (word = ''): number => parseRedisConfigNumber(word) || Infinity;
+
+/** For each setting that is a limit, the figures of a value. A higher figure allows more. */
+const ALLOWANCES: Readonly<Record<string, (value: string) => readonly number[]>> = {
+  maxmemory: (value) => [zeroIsUnlimited(value)],
+  maxclients: (value) => [Number(value)],
+  'repl-backlog-size': (value) => [parseRedisConfigNumber(value) ?? Number.NaN],
+  'min-replicas-to-write': (value) => [-Number(value)],
+  'client-output-buffer-limit': (value) =>
+    /(?:slave|replica) (\S+) (\S+)/i.exec(value)?.slice(1).map(zeroIsUnlimited) ?? [],
+};
+
+export const REDIS_LIMIT_SETTINGS = Object.keys(ALLOWANCES);
+
+/** True if `value` allows more than `before`, and in no respect less. Of the output buffers, it compares those of replicas. */
+export function loosensLimit(setting: string, before: string, value: string): boolean {
+  const [now, after] = [ALLOWANCES[setting]!(before), ALLOWANCES[setting]!(value)];
+  return after.every((figure, index) => figure >= now[index]!) && after.some((figure, index) => figure > now[index]!);
+}
+
 /** The settings in which these nodes differ, but for those that are each node's own. */
 export function findConfigDrift(nodes: readonly ReadonlyMap<string, string>[]): readonly string[] {
   const names = new Set(nodes.flatMap((settings) => [...settings.keys()]));
