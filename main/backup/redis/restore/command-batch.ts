@@ -11,6 +11,8 @@ export interface KeyCommand<Note> {
   readonly head: Buffer;
   /** Writes the arguments behind the key. It is called at once. */
   readonly rest?: (out: RespCommandWriter) => void;
+  /** Default: the reply is short. */
+  readonly replyBytes?: number;
   /** Comes back with the reply. It must not refer to borrowed memory. */
   readonly note: Note;
 }
@@ -21,6 +23,7 @@ export class KeyCommandBatch<Note> {
   readonly #places: number[] = [];
   readonly #notes: (Note | undefined)[] = [];
   #count = 0;
+  #replyBytes = 0;
 
   get count(): number {
     return this.#count;
@@ -30,11 +33,13 @@ export class KeyCommandBatch<Note> {
     return this.#out.written();
   }
 
+  /** Of its commands and their replies. */
   get sizeBytes(): number {
-    return this.#out.at;
+    return this.#out.at + this.#replyBytes;
   }
 
-  add({ key, head, rest, note }: KeyCommand<Note>): void {
+  add({ key, head, rest, replyBytes = 0, note }: KeyCommand<Note>): void {
+    this.#replyBytes += replyBytes;
     const out = this.#out;
     out.raw(head);
     out.argument(key);
@@ -65,5 +70,6 @@ export class KeyCommandBatch<Note> {
     this.#out.at = 0;
     this.#notes.fill(undefined);
     this.#count = 0;
+    this.#replyBytes = 0;
   }
 }

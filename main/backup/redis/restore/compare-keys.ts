@@ -155,6 +155,7 @@ export async function compareRestoredKeys(options: KeyRestoreContext): Promise<R
         key,
         database,
         head: DUMP,
+        replyBytes: value.length,
         note: { database, type, rdbVersion, value: Buffer.from(value) },
       });
       return waiting && also ? Promise.all([waiting, also]).then(() => undefined) : (waiting ?? also);

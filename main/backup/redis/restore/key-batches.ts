@@ -1,6 +1,7 @@
 // Sends one command per key to the node that owns the key's slot, many keys at once, to all nodes in parallel. Follows slots that move and
 // nodes that fail over: it sends unanswered commands again, wherever they belong then.
 
+import { sum } from '../../../../shared/backups/rto/restore-time.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { limits } from '../../../../shared/limits.ts';
@@ -32,8 +33,8 @@ export interface KeyCommandBatcherOptions {
   readonly sendsOnce?: boolean;
 }
 
-/** The server works on one batch while the next arrives. */
-const BATCHES_AT_ONCE_PER_NODE = 4;
+/** The server works on one batch while the next arrives. Smaller batches go out in greater numbers, so that they fill a slow link. */
+const FULL_BATCHES_PER_NODE = 4;
 /** A failover takes the node timeout (15 s by default) and an election. */
 const TRIES = 300;
 const PAUSE_MS = 200;
@@ -66,7 +67,8 @@ export class KeyCommandBatcher<Note> {
   /** By node and database. */
   readonly #open = new Map<string, Map<number, KeyCommandBatch<Note>>>();
   readonly #spare: KeyCommandBatch<Note>[] = [];
-  readonly #inFlight = new Map<string, Set<Promise<void>>>();
+  /** By node: the batches that wait for their replies, each with its size as a share of a full one. */
+  readonly #inFlight = new Map<string, Map<Promise<void>, number>>();
   readonly #pipes = new Map<string, Promise<RedisCommandPipe>>();
   readonly #selectable = new WeakMap<RedisCommandPipe, Set<number>>();
   #lostConnections = 0;
@@ -177,18 +179,19 @@ export class KeyCommandBatcher<Note> {
   }
 
   async #settle(): Promise<void> {
-    for (const jobs of this.#inFlight.values()) await Promise.all(jobs);
+    for (const jobs of this.#inFlight.values()) await Promise.all(jobs.keys());
   }
 
   async #send(owner: string, sending: Sending<Note>): Promise<void> {
-    const jobs = this.#inFlight.get(owner) ?? new Set();
+    const jobs = this.#inFlight.get(owner) ?? new Map<Promise<void>, number>();
     this.#inFlight.set(owner, jobs);
-    while (jobs.size >= BATCHES_AT_ONCE_PER_NODE) await Promise.race(jobs);
+    while (sum([...jobs.values()]) >= FULL_BATCHES_PER_NODE) await Promise.race(jobs.keys());
     if (this.#failure !== undefined) throw this.#failure;
+    const share = Math.min(1, sending.batch.sizeBytes / limits.pipelineBytes);
     const job: Promise<void> = this.#deliver(owner, sending)
       .catch((error: unknown) => void (this.#failure ??= error))
       .finally(() => jobs.delete(job));
-    jobs.add(job);
+    jobs.set(job, share);
   }
 
   async #deliver(owner: string, sending: Sending<Note>): Promise<void> {
