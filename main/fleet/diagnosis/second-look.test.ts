@@ -8,13 +8,15 @@ import { withFleetProblems } from '../state.ts';
 import { SecondLookScheduler, type LookSources } from './second-look.ts';
 
 /** The seconds at which the servers are asked in an hour of this state. */
-async function looksAt(read: FleetState, signs: readonly string[] = []): Promise<number[]> {
-  const [state, seconds] = [withFleetProblems(read, wellBackups), [] as number[]];
+async function looksAt(read: FleetState, signs: readonly string[] = [], after10s = read): Promise<number[]> {
+  const [first, later] = [read, after10s].map((state) => withFleetProblems(state, wellBackups));
+  const seconds: number[] = [];
   let second = 0;
   const redis = { serverViews: async () => (seconds.push(second), []) };
   const sources = { profile: {}, redis, mongo: null, clock: { now: () => second * 1000 }, signal: AbortSignal.any([]) };
   const scheduler = new SecondLookScheduler(sources as unknown as LookSources, assert.ifError);
-  for (; second < 3600; second += 1) if (scheduler.notice(state, { redis: signs, mongo: [] })) await settled();
+  for (; second < 3600; second += 1)
+    if (scheduler.notice(second < 10 ? first! : later!, { redis: signs, mongo: [] })) await settled();
   return seconds;
 }
 
@@ -25,6 +27,15 @@ test('healthy servers are asked nothing more, and neither are those that only ge
 
 test('a sign that leads to nothing costs one look', async () => {
   assert.deepEqual(await looksAt(withRedis(redisReading()), ['imports']), [0]);
+});
+
+test('a sign that appears during an outage is looked into once more when the servers have recovered', async () => {
+  const seconds = await looksAt(
+    withRedis(redisReading(3, { 4: { presence: 'down' } })),
+    ['imports'],
+    withRedis(redisReading()),
+  );
+  assert.equal(seconds.filter((second) => second >= 10).length, 1, seconds.join());
 });
 
 test('a symptom is looked into at once, and ever more rarely while it stays', async () => {

@@ -150,6 +150,8 @@ export class SecondLookScheduler {
     const allSigns = AREAS.flatMap((area) => signs[area] ?? []);
     const isExplained = AREAS.some((area) => hasCause(state, area));
     const isUnwell = symptoms !== '' || isExplained;
+    // What a sign points to, such as the summary of a rollback, may be written only as the servers recover.
+    if (!isUnwell && this.#seen.symptoms !== '') this.#seen.signs.clear();
     if (!isUnwell) [this.latest, this.#seen.symptoms] = [NO_LOOK, ''];
     const isNews = symptoms !== this.#seen.symptoms;
     const steadyMs = Math.min(
