@@ -21,7 +21,7 @@ import {
 } from '../../fixtures/bench/start-bench.ts';
 
 const servers = await testServers();
-const set = await servers.mongoSet(STEADY_SET);
+const set = await servers.mongoSet({ ...STEADY_SET, args: ['--setParameter', 'enableTestCommands=1'] });
 const target = { mongo: { seeds: set.seeds, replicaSet: set.name } };
 const bench = await startBench({
   ...target,
@@ -57,6 +57,19 @@ async function heldConsole(onJournal: NonNullable<BenchOptions['onJournal']>): P
     dataFolder: await servers.newFolder('held'),
     lifetime: servers.lifetime,
     onJournal,
+  });
+}
+
+/** A console whose build of this index stands still after the old one was dropped, until `meanwhile` has ended. */
+async function consoleWithoutIndex(name: string, meanwhile: () => Promise<unknown>): Promise<Bench> {
+  const direct = await set.connect();
+  servers.lifetime.add(() => direct.close());
+  const holdBuilds = (mode: string) =>
+    direct.db('admin').command({ configureFailPoint: 'hangBeforeInitializingIndexBuild', mode });
+  return heldConsole(async (entry, phase) => {
+    if (phase !== 'before' || entry.type !== 'record') return;
+    if (entry.name === `spec:${name}`) await holdBuilds('alwaysOn');
+    if (entry.name === `dropped:${name}`) await meanwhile().finally(() => holdBuilds('off'));
   });
 }
 
@@ -138,9 +151,7 @@ test('while an index is away queries have one to use, and duplicates are refused
   };
   const looks: Awaited<ReturnType<typeof look>>[] = [];
   let withoutOriginal = 0;
-  // The run stands still at each entry of its journal. One of them lies between the drop and the new build.
-  const held = await heldConsole(async (_, phase) => {
-    if (phase === 'before') return;
+  const held = await consoleWithoutIndex('email_unique', async () => {
     looks.push(await look());
     if (!(await collection.indexExists('email_unique'))) withoutOriginal += 1;
   });
@@ -163,8 +174,7 @@ test('an index that the server rejects is named, and the others are rebuilt', as
     { key: { email: 1 }, name: 'changed' },
     { key: { group: 1 }, name: 'last' },
   ]);
-  const held = await heldConsole(async (entry, phase) => {
-    if (phase !== 'before' || entry.type !== 'record' || entry.name !== 'dropped:words_text') return;
+  const held = await consoleWithoutIndex('words_text', async () => {
     // Only a text index refuses this document, and it is away.
     await collection.insertOne({ words: 'qapla', language: 'klingon' });
     await client.db('shop').command({ collMod: 'rejected', index: { name: 'changed', hidden: true } });
