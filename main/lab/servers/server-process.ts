@@ -156,12 +156,16 @@ class ServerProcess<Kind extends string> implements ServerHandle<Kind> {
     const atParentsEnd = hasWorkers ? 'TERM' : 'KILL';
     const log = openSync(join(folder, 'server.log'), 'a');
     const before = [SETPRIV, '--pdeathsig', atParentsEnd, ...(this.kind === 'redis' ? OUTLIVES_FILE_LIMIT : [])];
-    const bound = [...(existsSync(SETPRIV) ? before : []), change.program ?? program, ...args, ...(change.args ?? [])];
+    const endsWithParent = existsSync(SETPRIV);
+    // Linux schedules each session as one group. Some builds of mongod yield the processor at every lock, and in the session of busy
+    // processes each yield costs them a time slice: updates become hundreds of times slower. Ctrl-C does not reach another session.
+    const hasOwnSession = hasWorkers || (this.kind === 'mongod' && endsWithParent);
+    const bound = [...(endsWithParent ? before : []), change.program ?? program, ...args, ...(change.args ?? [])];
     try {
       return spawn(bound[0]!, bound.slice(1), {
         cwd: folder,
         stdio: ['ignore', log, log],
-        detached: hasWorkers,
+        detached: hasOwnSession,
         ...(env && { env: { ...process.env, ...env } }),
       });
     } finally {
