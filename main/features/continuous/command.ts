@@ -156,7 +156,8 @@ function isWell({ rpoMs, error }: ContinuousBackupDbStatus): boolean {
 
 function statusLines({ enabled, sides: databases, leftOut }: ContinuousBackupStatus): readonly string[] {
   const followed = databases.filter(({ phase }) => phase !== 'off').map(sideLine);
-  return [t(enabled ? 'isOn' : 'isOff'), ...followed, ...leftOut.map((side) => t(`leftOut.${side}`))];
+  const state = enabled ? 'isOn' : followed.length > 0 ? 'isOnElsewhere' : 'isOff';
+  return [t(state), ...followed, ...leftOut.map((side) => t(`leftOut.${side}`))];
 }
 
 function sideLine({ side, phase, rpoMs, error }: ContinuousBackupDbStatus): string {
