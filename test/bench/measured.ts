@@ -106,7 +106,7 @@ interface Look {
   readonly peakBytes: number;
 }
 
-async function look(pid: number): Promise<Look | null> {
+export async function look(pid: number): Promise<Look | null> {
   try {
     const [stat, status] = await Promise.all([
       readFile(`/proc/${pid}/stat`, 'utf8'),

@@ -2,6 +2,7 @@
 // `redis-cli --pipe` loading the same keys from commands that were written out before, in turn into the same emptied server.
 
 import { spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createReadStream, createWriteStream } from 'node:fs';
 import { join } from 'node:path';
@@ -77,11 +78,15 @@ async function restoringMs(console: TestConsole, set: string): Promise<number> {
   return endedMs! - startedMs!;
 }
 
-export const writeCommandFile = (file: string): Promise<void> => pipeline(writtenOut(), createWriteStream(file));
+export type ValueKind = 'repetitive' | 'random';
 
-async function* writtenOut(): AsyncGenerator<Buffer> {
-  const filler = 'x'.repeat(VALUE_BYTES - 12);
-  for (let key = 0; key < KEYS; key += 1) yield encodeRespCommand(['SET', `bench:${key}`, `${key}:${filler}`]);
+export const writeCommandFile = (file: string, values: ValueKind = 'repetitive'): Promise<void> =>
+  pipeline(writtenOut(values), createWriteStream(file));
+
+async function* writtenOut(values: ValueKind): AsyncGenerator<Buffer> {
+  const length = VALUE_BYTES - 12;
+  const filler = () => (values === 'random' ? randomBytes(length / 2).toString('hex') : 'x'.repeat(length));
+  for (let key = 0; key < KEYS; key += 1) yield encodeRespCommand(['SET', `bench:${key}`, `${key}:${filler()}`]);
 }
 
 async function pipe(redisCli: string, port: number, file: string): Promise<void> {

@@ -5,12 +5,18 @@ import { Redis } from 'ioredis';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
-import { writeCommandFile } from '../backup/redis-restore.ts';
+import { writeCommandFile, type ValueKind } from '../backup/redis-restore.ts';
 import { median, type BenchRow } from '../bench.ts';
 import { costOf, openDesk, race, type Desk } from './desk.ts';
 import { largeCollection, smallCollections } from './mongo.ts';
 
-const PARTS = { fleet, large: largeCollection, small: smallCollections, redis: redisRestore };
+const PARTS = {
+  fleet,
+  large: largeCollection,
+  small: smallCollections,
+  redis: (servers: TestServers, desk: Desk) => redisRestore(servers, desk, 'repetitive'),
+  random: (servers: TestServers, desk: Desk) => redisRestore(servers, desk, 'random'),
+};
 
 export async function* bench(): AsyncGenerator<BenchRow> {
   for (const [name, part] of Object.entries(PARTS)) {
@@ -28,32 +34,33 @@ export async function* bench(): AsyncGenerator<BenchRow> {
 async function* fleet(servers: TestServers, desk: Desk): AsyncGenerator<BenchRow> {
   const [cluster, set] = await Promise.all([servers.redisCluster(), servers.mongoSet()]);
   await desk.connect({
-    redis: await desk.reach(cluster.seeds),
-    mongo: { ...(await desk.reach(set.seeds)), replicaSet: set.name },
+    redis: await desk.reach(cluster.nodes),
+    mongo: { ...(await desk.reach(set.members)), replicaSet: set.name },
   });
   const runs = [await desk.marsad('fleet'), await desk.marsad('fleet'), await desk.marsad('fleet')];
   const ours = median(runs.map(({ roundTrips }) => roundTrips));
   yield { name: 'marsad fleet, nine servers', ours, peer: null, unit: 'trips', bar: '≤ 15 trips', note: costOf(runs) };
 }
 
-async function* redisRestore(servers: TestServers, desk: Desk): AsyncGenerator<BenchRow> {
-  const { port } = await servers.redisNode();
+/** Redis compresses repetitive values in a dump, so a restore sends far fewer bytes than their commands have. */
+async function* redisRestore(servers: TestServers, desk: Desk, values: ValueKind): AsyncGenerator<BenchRow> {
+  const node = await servers.redisNode();
+  const { port } = node;
   const client = new Redis(port, '127.0.0.1');
   servers.lifetime.add(() => client.disconnect());
-  const [far, { path }, file] = [
-    await desk.reach([`127.0.0.1:${port}`]),
-    await findProgram('redis-cli'),
-    join(desk.folder, 'keys'),
-  ];
+  const [far, { path }, file] = [await desk.reach([node]), await findProgram('redis-cli'), join(desk.folder, 'keys')];
   const pipe = (address: string) =>
     desk.run('sh', '-c', 'exec "$0" -u "redis://$1" --pipe < "$2"', path, address, file);
-  await writeCommandFile(file);
+  await writeCommandFile(file, values);
   await pipe(`127.0.0.1:${port}`);
   await desk.connect({ redis: far });
   await desk.marsad('run', 'backup.take');
   await client.flushall();
   yield* race({
-    ours: { 'Redis restore with its checks': () => desk.marsad('run', 'backup.restore', 'set=newest', '--yes') },
+    ours: {
+      [`Redis restore with its checks, ${values} values`]: () =>
+        desk.marsad('run', 'backup.restore', 'set=newest', '--yes'),
+    },
     peers: { 'redis-cli --pipe': () => pipe(far.seeds[0]!) },
     goal: 1,
     afterEach: () => client.flushall(),

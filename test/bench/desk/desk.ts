@@ -8,9 +8,9 @@ import { slowLink } from '../../fixtures/network/slow-link.ts';
 import { environmentOf, storeProfiles } from '../../fixtures/processes/command-line.ts';
 import type { TestServers } from '../../fixtures/servers.ts';
 import { median, showProgress, turns, type BenchRow } from '../bench.ts';
-import { runTool, type Measured } from '../measured.ts';
+import { look, runTool, type Measured } from '../measured.ts';
 
-export type Crossing = Measured & Record<'bytes' | 'roundTrips', number>;
+export type Crossing = Measured & Record<'bytes' | 'roundTrips' | 'serverSeconds', number>;
 export type Desk = Awaited<ReturnType<typeof openDesk>>;
 type Command = () => Promise<Crossing>;
 
@@ -18,11 +18,19 @@ export async function openDesk(servers: TestServers) {
   const folder = await servers.newFolder();
   const link = slowLink(servers.lifetime, { roundTripMs: 60, bytesPerSecond: 50e6 / 8 });
   const env = { ...environmentOf(folder, join(folder, 'lab')), MARSAD_PROGRAMS_DIR: programsFolder() };
+  const serverPids: number[] = [];
+  const serverSeconds = async () =>
+    (await Promise.all(serverPids.map(look))).reduce((sum, used) => sum + (used?.cpuSeconds ?? Number.NaN), 0);
   async function run(program: string, ...words: string[]): Promise<Crossing> {
-    const before = link.used();
+    const [before, serverBefore] = [link.used(), await serverSeconds()];
     const measured = await runTool(program, words, env);
     const { bytes, roundTrips } = link.used();
-    return { ...measured, bytes: bytes - before.bytes, roundTrips: roundTrips - before.roundTrips };
+    return {
+      ...measured,
+      bytes: bytes - before.bytes,
+      roundTrips: roundTrips - before.roundTrips,
+      serverSeconds: (await serverSeconds()) - serverBefore,
+    };
   }
   const marsad = (...words: string[]) => run(process.execPath, join(REPOSITORY_ROOT, 'main/cli/marsad.mjs'), ...words);
   return {
@@ -30,10 +38,12 @@ export async function openDesk(servers: TestServers) {
     run,
     marsad,
     /** The seeds and the address map by which the desk reaches these servers. */
-    async reach(addresses: readonly string[]) {
+    async reach(handles: readonly { readonly port: number; readonly pid: number }[]) {
       const addressMap: Record<string, string> = {};
-      for (const address of addresses)
-        addressMap[address] = `127.0.0.1:${await link.to(Number(address.split(':')[1]))}`;
+      for (const { port, pid } of handles) {
+        addressMap[`127.0.0.1:${port}`] = `127.0.0.1:${await link.to(port)}`;
+        serverPids.push(pid);
+      }
       return { seeds: Object.values(addressMap), addressMap };
     },
     async connect(targets: Pick<Profile, 'redis' | 'mongo'>): Promise<void> {
@@ -81,5 +91,5 @@ export async function* race({ ours, peers, goal, afterEach }: Race): AsyncGenera
 
 export function costOf(runs: readonly Crossing[]): string {
   const of = (figure: keyof Crossing, unit = 1): number => median(runs.map((run) => run[figure] ?? Number.NaN)) / unit;
-  return `${of('ms', 1000).toFixed(1)} s, ${of('roundTrips')} round trips, ${of('bytes', 1e6).toFixed(1)} MB sent, ${of('peakBytes', 1e6).toFixed(0)} MB of memory`;
+  return `${of('ms', 1000).toFixed(1)} s, ${of('roundTrips')} round trips, ${of('bytes', 1e6).toFixed(1)} MB sent, ${of('peakBytes', 1e6).toFixed(0)} MB of memory, ${of('serverSeconds').toFixed(1)} s of the servers' processors`;
 }

@@ -12,14 +12,14 @@ async function replicaSetFar(servers: TestServers, desk: Desk) {
   const set = await servers.mongoSet({ members: [{}] });
   const client = await set.connect();
   servers.lifetime.add(() => client.close());
-  const far = await desk.reach(set.seeds);
+  const far = await desk.reach(set.members);
   await desk.connect({ mongo: { ...far, replicaSet: set.name } });
   /** With its defaults, and with its best options for this link. */
   async function peers(tool: 'mongodump' | 'mongorestore', ...words: string[]) {
     const [{ path }, uri] = [await findProgram(tool), `mongodb://${far.seeds[0]}/?directConnection=true`];
     return {
       [tool]: () => desk.run(path, '--uri', uri, ...words),
-      [`${tool} -j32 with zstd`]: () => desk.run(path, '--uri', `${uri}&compressors=zstd`, '-j32', ...words),
+      [`${tool} -j32 with zstd`]: () => desk.run(path, '--uri', uri, '--compressors=zstd', '-j32', ...words),
     };
   }
   return { client, peers, dump: join(desk.folder, 'dump'), take: () => desk.marsad('run', 'backup.take') };
