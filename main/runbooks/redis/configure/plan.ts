@@ -78,7 +78,7 @@ export async function planRedisConfigure(
     })),
   );
   const { nodes = [], looser = [] } = Object.groupBy(read, ({ before }) =>
-    only === 'all' || loosensLimit(setting, before, value) ? 'nodes' : 'looser',
+    only !== 'tighter' || loosensLimit(setting, before, value) ? 'nodes' : 'looser',
   );
   if (nodes.length === 0) throw appError('conflict', 'redis.setting-nowhere-tighter', { setting, value });
   const silent = presentIn(all).filter(({ presence }) => presence !== 'live');
