@@ -9,7 +9,7 @@ import type {
 } from '../../../shared/model/timeline.ts';
 import { matchesWildcard, splitCommaList } from '../../../shared/name-patterns.ts';
 import { errorPart, appError } from '../../kit/app-error.ts';
-import { listUserDatabases, readCollectionsByName } from '../../servers/mongo/collections/list-collections.ts';
+import { listUserDatabases, readCollectionsOfDatabases } from '../../servers/mongo/collections/list-collections.ts';
 import {
   isServerCollection,
   namespaceOf,
@@ -81,8 +81,8 @@ async function collectionsCreatedSince(
   const isNew = (namespace: string): boolean =>
     !known.has(namespace) && splitCommaList(patterns).some((pattern) => matchesWildcard(pattern, namespace));
   const found: Namespace[] = [];
-  for (const database of await listUserDatabases(live))
-    for (const [name, { type }] of await readCollectionsByName(live, database))
+  for (const [database, names] of await readCollectionsOfDatabases(live, await listUserDatabases(live)))
+    for (const [name, { type }] of names)
       if (type !== 'view' && !isServerCollection(name) && !own.hasCollection(name)) found.push({ database, name });
   return found.filter((each) => isNew(namespaceOf(each)));
 }

@@ -2,10 +2,12 @@
 
 import type { MongoClient } from 'mongodb';
 import { formatAddress } from '../../../shared/address.ts';
+import { sum } from '../../../shared/backups/rto/restore-time.ts';
 import { cacheTotals } from '../../../shared/readings/cache-totals.ts';
 import { readCollectionTotals } from '../../servers/mongo/collections/collection-totals.ts';
 import { listUserDatabases } from '../../servers/mongo/collections/list-collections.ts';
 import { isRefused, withMongoErrors } from '../../servers/mongo/errors.ts';
+import { mapSideBySide } from '../../servers/mongo/wire/distance.ts';
 import { readRedisWithRetry } from '../../servers/redis/reading/read-with-retry.ts';
 import type { ReplayContext } from '../context.ts';
 import { chooseMongoBackupSource } from '../mongo/copy/backup-source.ts';
@@ -14,9 +16,9 @@ import { chooseMongoBackupSource } from '../mongo/copy/backup-source.ts';
 export async function estimateMongoBackupBytes({ mongo }: ReplayContext): Promise<number> {
   const { client, member } = await chooseMongoBackupSource(mongo!);
   return withMongoErrors(formatAddress(member), async () => {
-    let bytes = 0;
-    for (const database of await listUserDatabases(client)) bytes += await databaseBytes(client, database);
-    return bytes;
+    return sum(
+      await mapSideBySide(client, await listUserDatabases(client), 1, (database) => databaseBytes(client, database)),
+    );
   });
 }
 

@@ -134,15 +134,17 @@ export function backUpMongo(
     // What was denied when the moment was chosen may be allowed by now, and is not in it.
     const kept = await keptMongo(context, part, source, allowed, observer);
     let startedMs = kept === null ? context.clock.now() : part.kept.mongo!.begunMs;
-    const total = await estimateMongoBackupBytes(context);
+    const [total, isOfShard, hasHistory] = await withMongoErrors(formatAddress(member), () =>
+      Promise.all([
+        estimateMongoBackupBytes(context),
+        isShard(first.client),
+        reading.summary.mode === 'replica-set' && hasSnapshotReads(first.client),
+      ]),
+    );
     const validatedFiles = new Set<string>();
     const format = { ...part.format(total), ...(data.verifies && { validatedFiles }) };
     let progress = observer.progressOf(total, format.room);
     if (part.kept.mongo !== null) await removeUnusedDumpFiles({ format }, kept ? resumableDumpFiles(kept) : []);
-    const isOfShard = await withMongoErrors(formatAddress(member), () => isShard(first.client));
-    const hasHistory =
-      reading.summary.mode === 'replica-set' &&
-      (await withMongoErrors(formatAddress(member), () => hasSnapshotReads(first.client)));
     const parts = await createBackupPartDispatcher(context, data, format, observer.onHandOut);
     const dump = dumpMongo({
       source,

@@ -4,7 +4,7 @@
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { isInStagingDatabase, type CutOverPlanData, type CutOverEntry } from '../../mongo/in-place/cut-over-plan.ts';
 import { withExpiry } from '../../../servers/mongo/collections/expiry.ts';
-import { readCollectionsByName, type CollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
+import { readCollectionsOfDatabases } from '../../../servers/mongo/collections/list-collections.ts';
 import { diffCollectionMetadata } from '../../../servers/mongo/collections/metadata.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
 import {
@@ -12,31 +12,21 @@ import {
   readCollectionDefinitions,
 } from '../../../servers/mongo/collections/collection-totals.ts';
 import { toMemberName } from '../../../servers/mongo/member-name.ts';
-import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
+import { mongoReading } from '../../../steps/shared-reading.ts';
 import type { CheckStep } from '../job.ts';
-import type { JobContext } from '../../context.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { memberWithLeastFreeDisk, checkStepOnPrimary } from '../../../steps/mongo-primary.ts';
 import type { CutOverWords } from '../word-keys.ts';
+import { sum } from '../../../../shared/backups/rto/restore-time.ts';
+import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 
 const text = textsOf<CutOverWords>();
 
-/** All collections of a check by their names, database by database. */
-async function namesOf(
-  context: JobContext,
-  databases: readonly string[],
-): Promise<ReadonlyMap<string, CollectionsByName>> {
-  const client = mongoOf(context).client();
-  const names = new Map<string, CollectionsByName>();
-  for (const database of new Set(databases)) names.set(database, await readCollectionsByName(client, database));
-  return names;
-}
-
 /** The restored and live collections are the same ones as at planning time. */
 export const unchangedSincePlanCheck = ({ entries }: CutOverPlanData): CheckStep =>
-  checkStepOnPrimary('still', async (context) => {
-    const names = await namesOf(
-      context,
+  checkStepOnPrimary('still', async (_context, client) => {
+    const names = await readCollectionsOfDatabases(
+      client,
       entries.flatMap(({ database, at }) => [database, at.database]),
     );
     const isOther = ({ database, name, at, uuid, live, type }: CutOverEntry): boolean => {
@@ -51,16 +41,17 @@ export const unchangedSincePlanCheck = ({ entries }: CutOverPlanData): CheckStep
 /** The document counts of the restored collections are unchanged since the comparison with the backup. */
 export const restoredCountsCheck = ({ entries, acceptDifferences }: CutOverPlanData): CheckStep =>
   checkStepOnPrimary('counts', async (_context, client) => {
-    const changed: string[] = [];
-    let documents = 0;
-    for (const entry of entries) {
-      if (entry.documents === null) continue;
-      const figures = await readCollectionTotals(client, entry.at);
-      documents += figures.documents;
-      if (figures.documents !== entry.documents)
-        changed.push(`${namespaceOf(entry)} (${figures.documents} ≠ ${entry.documents})`);
-    }
-    return judged('counts', changed, documents, acceptDifferences);
+    const counted = entries.filter(({ documents }) => documents !== null);
+    const counts = await mapSideBySide(
+      client,
+      counted,
+      1,
+      async ({ at }) => (await readCollectionTotals(client, at)).documents,
+    );
+    const changed = counted.flatMap((entry, index) =>
+      counts[index] === entry.documents ? [] : `${namespaceOf(entry)} (${counts[index]} ≠ ${entry.documents})`,
+    );
+    return judged('counts', changed, sum(counts), acceptDifferences);
   });
 
 /** The restored collections have the indexes and validators that the application relies on. */
@@ -89,9 +80,10 @@ function judged(id: 'counts' | 'same' | 'still', wrong: readonly string[], count
 /** Collections are moved one at a time. Each takes twice its space on every member until its copy is complete. */
 export const cutOverDiskSpaceCheck = ({ entries }: CutOverPlanData): CheckStep =>
   checkStepOnPrimary('space', async (context, client) => {
-    let neededBytes = 0;
-    for (const { at } of entries.filter(isInStagingDatabase))
-      neededBytes += (await readCollectionTotals(client, at)).sizeBytes;
+    const totals = await mapSideBySide(client, entries.filter(isInStagingDatabase), 1, ({ at }) =>
+      readCollectionTotals(client, at),
+    );
+    const neededBytes = sum(totals.map(({ sizeBytes }) => sizeBytes));
     const members = Object.values((await mongoReading(context)).members);
     const serving = members.filter(({ presence, arbiter }) => presence === 'live' && !arbiter);
     const least = await memberWithLeastFreeDisk(context, serving.map(toMemberName));

@@ -13,10 +13,10 @@ import {
   MAX_NEW_DOCUMENTS_COUNTED,
   readCollectionDefinitions,
 } from '../../../servers/mongo/collections/collection-totals.ts';
-import { mapConcurrently } from '../../../kit/at-once.ts';
 import { formatUtcTime } from '../../../../shared/backups/moment.ts';
 import { mongoTimeMs } from '../../../servers/mongo/clock.ts';
 import type { CutOverWords } from '../word-keys.ts';
+import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 
 const text = textsOf<CutOverWords>();
 
@@ -33,7 +33,7 @@ export async function plannedCutOverChanges(
     chosen.flatMap(({ at, database, name }) => [at, { database, name }]),
   );
   const nowMs = await mongoTimeMs(client, clock);
-  return mapConcurrently(chosen, READ_AT_ONCE, async (each) => {
+  return mapSideBySide(client, chosen, READ_AT_ONCE, async (each) => {
     const { live, at, restored } = each;
     const isView = restored.type === 'view';
     const [now, after] = await Promise.all([

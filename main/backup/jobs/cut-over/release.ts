@@ -13,7 +13,7 @@ import {
 } from '../../mongo/in-place/find-restored.ts';
 import { preRestoreCollectionName } from '../../mongo/in-place/restore-names.ts';
 import { clearRestoredRecord } from '../../mongo/in-place/restored-record.ts';
-import { readCollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
+import { readCollectionsOfDatabases } from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
 import { readCollectionTotals } from '../../../servers/mongo/collections/collection-totals.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
@@ -27,6 +27,7 @@ import { check } from '../../../steps/make-steps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { findRestoreById } from './restored.ts';
 import type { ReleaseWords } from '../word-keys.ts';
+import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 
 const text = textsOf<ReleaseWords>();
 
@@ -106,8 +107,12 @@ const typedCheck = ({ id, isTyped }: ReleaseData): CheckStep =>
 const notNeededCheck = ({ collections }: ReleaseData): CheckStep =>
   checkStepOnPrimary('needed', async (_context, client) => {
     const needed: string[] = [];
+    const all = await readCollectionsOfDatabases(
+      client,
+      collections.map(({ database }) => database),
+    );
     for (const [database, mine] of Map.groupBy(collections, (each) => each.database)) {
-      const names = await readCollectionsByName(client, database);
+      const names = all.get(database)!;
       for (const { name } of mine) {
         const working = parseRestoreCollectionName(name);
         if (working?.kind !== 'before' || names.has(working.collection)) continue;
@@ -144,17 +149,17 @@ const drop = ({ id, collections, databases }: ReleaseData): ActStep => ({
   },
   act: withPrimaryClient(async (context, client) => {
     let done = 0;
-    for (const each of collections) {
+    await mapSideBySide(client, collections, 1, async (each) => {
       context.signal.throwIfAborted();
       await dropLeftoverCollection(client, each);
       done += 1;
       const detail = text('reading', { file: namespaceOf(each) });
       context.progress({ done, total: collections.length + databases.length, unit: 'files', detail });
-    }
-    for (const database of databases) {
+    });
+    await mapSideBySide(client, databases, 1, (database) => {
       context.signal.throwIfAborted();
-      await client.db(database).dropDatabase(MAJORITY_WRITE_CONCERN);
-    }
+      return client.db(database).dropDatabase(MAJORITY_WRITE_CONCERN);
+    });
     if (!(await findRestoresOnServer(client)).some((each) => each.id === id)) await clearRestoredRecord(client, id);
     return text('drop.done', { collections: collections.length, databases: databases.length });
   }),

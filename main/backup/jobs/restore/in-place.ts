@@ -4,7 +4,7 @@
 import { textsOf } from '../../../../shared/text.ts';
 import { clearRestoredRecord } from '../../mongo/in-place/restored-record.ts';
 import { cutOverCollections, rollBackCutOver, observeCutOver } from '../../mongo/in-place/cut-over.ts';
-import { listReplacedCollections } from '../../restore/run/remove-staged.ts';
+import { listWorkingCollections } from '../../restore/run/remove-staged.ts';
 import { openMongoRestoreContext } from '../../restore/run/staging.ts';
 import { restoreUnrenamableCollections } from '../../restore/run/unrenamable.ts';
 import { restoreUsersAndRoles } from '../../restore/run/users.ts';
@@ -18,8 +18,7 @@ import { journalledAct } from '../../../steps/make-steps.ts';
 import { recordCutOverTimings } from '../cut-over/restored.ts';
 import { mongoRestoreRunOf } from './report.ts';
 import type { RestoreWords } from '../word-keys.ts';
-import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
-import { mapConcurrently } from '../../../kit/at-once.ts';
+import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 
 const text = textsOf<RestoreWords>();
 
@@ -47,7 +46,7 @@ export const mongoCutOverStep = (data: RestorePlanData): ActStep => ({
     const { collections, longestGapMs } = await cutOverCollections(context, (result) =>
       recordCutOverTimings(context, result),
     );
-    const kept = await listReplacedCollections(data, client, id);
+    const kept = await listWorkingCollections(data, client, id, 'before');
     return text(kept.length > 0 && data.mongo!.keepOld ? 'place.kept' : 'place.done', {
       collections,
       kept: kept.length,
@@ -68,13 +67,13 @@ export const dropReplacedCollectionsStep = (data: RestorePlanData): ActStep => (
   cancellable: false,
   async observe(context) {
     const { client, id } = await openMongoRestoreContext(context, data);
-    return (await listReplacedCollections(data, client, id)).length === 0 ? 'done' : 'not-done';
+    return (await listWorkingCollections(data, client, id, 'before')).length === 0 ? 'done' : 'not-done';
   },
   act: withPrimaryClient(async (context) => {
     const { client, id } = await openMongoRestoreContext(context, data);
-    const kept = await listReplacedCollections(data, client, id);
+    const kept = await listWorkingCollections(data, client, id, 'before');
     if (isRestoreIncomplete(context)) return text('dropKept.missing', { collections: kept.length, restored: id });
-    await mapConcurrently(kept, await collectionsAtOnce(client, 1), ({ database, name }) =>
+    await mapSideBySide(client, kept, 1, ({ database, name }) =>
       client.db(database).command({ drop: name, ...MAJORITY_WRITE_CONCERN }),
     );
     await clearRestoredRecord(client, id);

@@ -23,8 +23,7 @@ import type { PlanDraft } from '../../../steps/step.ts';
 import type { JobContext } from '../../context.ts';
 import { backupQualityWarnings } from './forecast/mark-warnings.ts';
 import { errorPart } from '../../../kit/app-error.ts';
-import { mapConcurrently } from '../../../kit/at-once.ts';
-import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
+import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 import type { RestoreWords } from '../word-keys.ts';
 
 const text = textsOf<RestoreWords>();
@@ -121,43 +120,41 @@ async function mongoChanges(
     documents: collection.documents,
   }));
   const databases = restoreTargetDatabases(chosen).filter((name) => placed.some(({ database }) => database === name));
-  return Promise.all(
-    databases.map((database) =>
-      withMongoErrors(database, async () => {
-        const names = await readCollectionsByName(client, database);
-        const mine = placed.filter((each) => each.database === database);
-        const replaced = mine.filter(({ name }) => names.has(name));
-        const stored = replaced.filter(({ name }) => names.get(name)?.type !== 'view');
-        const counts = mapConcurrently(stored, await collectionsAtOnce(client, COUNTS_AT_ONCE), async ({ name }) => {
-          // A backup counts the buckets of a time series, and not its measurements.
-          const { name: count, rawData } = storageNamespaceOf({ database, name, ...names.get(name)! });
-          return Number((await client.db(database).command({ count, ...(rawData && { rawData }) }))['n']);
-        });
-        const documents = await counts.catch(nullIfRefused);
-        return {
-          where: database,
-          now: text('change.now', {
-            collections: [...names.keys()].filter((name) => !name.startsWith('system.') && !own.hasCollection(name))
-              .length,
-          }),
-          // How many documents a replay leaves is known only afterwards.
-          after: text(`change.${mode === 'in-place' ? 'inPlace' : 'beside'}${replay ? '.until' : ''}`, {
-            ...(replay && { moment: formatClusterTimeUtc(replay.upTo), names: someOf(mine.map(({ name }) => name)) }),
-            collections: mine.length,
-            documents: mine.reduce((sum, { documents }) => sum + documents, 0),
-            replaced: replaced.length,
-            database,
-          }),
-          ...(replaced.length > 0 &&
-            documents && {
-              seen: text('change.seen', {
-                documents: documents.reduce((sum, count) => sum + count, 0),
-                replaced: replaced.length,
-              }),
+  return mapSideBySide(client, databases, COUNTS_AT_ONCE, (database) =>
+    withMongoErrors(database, async () => {
+      const names = await readCollectionsByName(client, database);
+      const mine = placed.filter((each) => each.database === database);
+      const replaced = mine.filter(({ name }) => names.has(name));
+      const stored = replaced.filter(({ name }) => names.get(name)?.type !== 'view');
+      const counts = mapSideBySide(client, stored, COUNTS_AT_ONCE, async ({ name }) => {
+        // A backup counts the buckets of a time series, and not its measurements.
+        const { name: count, rawData } = storageNamespaceOf({ database, name, ...names.get(name)! });
+        return Number((await client.db(database).command({ count, ...(rawData && { rawData }) }))['n']);
+      });
+      const documents = await counts.catch(nullIfRefused);
+      return {
+        where: database,
+        now: text('change.now', {
+          collections: [...names.keys()].filter((name) => !name.startsWith('system.') && !own.hasCollection(name))
+            .length,
+        }),
+        // How many documents a replay leaves is known only afterwards.
+        after: text(`change.${mode === 'in-place' ? 'inPlace' : 'beside'}${replay ? '.until' : ''}`, {
+          ...(replay && { moment: formatClusterTimeUtc(replay.upTo), names: someOf(mine.map(({ name }) => name)) }),
+          collections: mine.length,
+          documents: mine.reduce((sum, { documents }) => sum + documents, 0),
+          replaced: replaced.length,
+          database,
+        }),
+        ...(replaced.length > 0 &&
+          documents && {
+            seen: text('change.seen', {
+              documents: documents.reduce((sum, count) => sum + count, 0),
+              replaced: replaced.length,
             }),
-        };
-      }),
-    ),
+          }),
+      };
+    }),
   );
 }
 

@@ -33,8 +33,11 @@ export const takeBackupJob = defineJob({
   async plan(context, parameters) {
     const { data, stores } = await prepareBackupPlan(context, parameters);
     const { mongo, redis } = data;
-    const failed = await earlierFailedBackups(context, data);
-    const inconsistencies = mongo ? await backupConsistencyWarnings(context, data) : null;
+    const [failed, inconsistencies, figures] = await Promise.all([
+      earlierFailedBackups(context, data),
+      mongo ? backupConsistencyWarnings(context, data) : null,
+      context.isConfirmed ? [] : sizesOf(context, data),
+    ]);
     const signsIn = (context.profile.mongo?.username ?? context.profile.mongo?.signIn) !== undefined;
     const what = mongo && redis ? 'all' : mongo ? 'mongo' : 'redis';
     const consistent = inconsistencies?.length === 0 ? '.consistent' : '';
@@ -43,7 +46,7 @@ export const takeBackupJob = defineJob({
       title: text('plan.title'),
       outcome: {
         sentence: text(what === 'redis' ? 'outcome.redis' : `outcome.${what}${consistent}`, places),
-        figures: context.isConfirmed ? [] : await sizesOf(context, data),
+        figures,
       },
       changes: [
         ...stores.map(({ place }) => ({

@@ -25,7 +25,7 @@ import { FULL_ID_RANGE } from './read-segments.ts';
 import { CollectionDroppedError } from './snapshots.ts';
 import { EMPTY_COLLECTION_TOTALS } from './write-documents.ts';
 import { ByteBudget, LARGE_COLLECTIONS_AT_ONCE } from '../collections/byte-budget.ts';
-import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
+import { collectionsAtOnce, isFarAway } from '../../../servers/mongo/wire/distance.ts';
 
 export interface CollectionCopierOptions
   extends
@@ -114,7 +114,8 @@ export class CollectionCopier {
       pace = NO_RATE_LIMIT,
       bytesPerSecond = null,
       isGentle = false,
-      rangeBytes = limits.idRangeBytes,
+      // One cursor leaves a slow link idle while it waits for each batch, so a second one pays for much smaller collections.
+      rangeBytes = limits.idRangeBytes / (isFarAway(this.#options.source.client()) ? 8 : 1),
     } = this.#options;
     const { onBegin, onBatch, onEnd } = this.#options;
     const [key, namespace] = [stableCollectionKey(found), namespaceOf(found)];

@@ -134,10 +134,11 @@ async function copyDocuments(
   const { kept, bytesPerSecond, rangeBytes, ownsName, onNote } = options;
   const sizeBytes = Number(size ?? 0);
   const key = stableCollectionKey(found);
-  const batchSize = batchSizeOf(
-    Number(avgObjSize ?? 0),
-    Math.min(bytesPerSecond ?? Infinity, batchBytesOf(options.source.client())),
-  );
+  const batchSizeFor = (cursors: number): number =>
+    batchSizeOf(
+      Number(avgObjSize ?? 0),
+      Math.min(bytesPerSecond ?? Infinity, batchBytesOf(options.source.client(), cursors)),
+    );
   const onBegin = (): void => options.onBegin(sizeBytes);
 
   /** Null if it was given up, and `false` if the server counts other documents. */
@@ -149,7 +150,7 @@ async function copyDocuments(
       const segment = await readWholeCollection({
         ...options,
         found,
-        batchSize,
+        batchSize: batchSizeFor(1),
         onReading,
         path,
         sizeBytes,
@@ -173,9 +174,11 @@ async function copyDocuments(
         segments.push(segment);
         return onNote({ kind: 'segment', key, segment });
       };
+      const cursors = options.isGentle ? 1 : RANGES_AT_ONCE;
+      const batchSize = batchSizeFor(Math.min(cursors, before.gaps.length));
       await mapConcurrently(
         before.gaps,
-        options.isGentle ? 1 : RANGES_AT_ONCE,
+        cursors,
         (gap, stopped) => readIdRange(gap, { ...options, found, batchSize, onReading, signal: stopped }, onSegment),
         signal,
       );

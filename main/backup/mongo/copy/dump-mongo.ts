@@ -5,7 +5,6 @@
 import type { Clock } from '../../../../shared/clock.ts';
 import type { TimeSpan } from '../../../../shared/model/backup.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { mapConcurrently } from '../../../kit/at-once.ts';
 import { readInternalNamespaces } from '../../../servers/mongo/own-names.ts';
 import type {
   InconsistentCollection,
@@ -40,7 +39,7 @@ import { MongoSnapshotReader } from './snapshots.ts';
 import { writeCollectionMetadata } from './write-documents.ts';
 import { formatClusterTime, canReadOplog } from '../oplog/find-entry.ts';
 import { readSearchIndexSpecs } from '../../../servers/mongo/collections/search-indexes.ts';
-import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
+import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 
 export interface DumpMongoOptions extends Omit<CollectionCopierOptions, 'snapshots' | 'kept' | 'onNote'> {
   /** Default: every user database. */
@@ -331,9 +330,7 @@ async function describe({ options, copies, oplog, start }: Dump, outcome: Outcom
     if (searchIndexes.length > 0) collection.searchIndexNames = searchIndexes.map(({ name }) => String(name));
     return [{ collection, files: [...copied.segments.flatMap(({ file }) => file ?? []), metadata] }];
   };
-  const written = (
-    await mapConcurrently(all, await collectionsAtOnce(source.client(), METADATA_AT_ONCE), describeOne, signal)
-  )
+  const written = (await mapSideBySide(source.client(), all, METADATA_AT_ONCE, describeOne, signal))
     .flat()
     .sort((a, b) => (a.collection.metadataFile < b.collection.metadataFile ? -1 : 1));
   const isOneTime = start !== null && apart.length === 0;

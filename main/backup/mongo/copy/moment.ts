@@ -21,8 +21,7 @@ import { readRawBatches } from '../../../servers/mongo/raw/raw-batches.ts';
 import { OPLOG_NAMESPACE } from '../oplog/find-entry.ts';
 import { decodeOplogEntry } from '../oplog/model/decode.ts';
 import { OplogEntry } from '../oplog/model/oplog-entry.ts';
-import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
-import { mapConcurrently } from '../../../kit/at-once.ts';
+import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 
 export interface CollectionsAtSnapshot {
   /** A majority has confirmed it, so no election takes it back. Null if no majority confirms anything now. */
@@ -81,9 +80,7 @@ export async function listCollectionsToDump({
   Pick<CollectionsAtSnapshot, 'databases' | 'collections'>
 > {
   const databases = (only ?? (await listUserDatabases(client))).filter((name) => !without?.has(name));
-  const listed = await mapConcurrently(databases, await collectionsAtOnce(client, 1), (database) =>
-    listCollections(client, database),
-  );
+  const listed = await mapSideBySide(client, databases, 1, (database) => listCollections(client, database));
   return { databases, collections: listed.flat() };
 }
 

@@ -5,7 +5,7 @@ import type { CollectionExpiry } from '../../../servers/mongo/collections/expiry
 import {
   readCollectionsByName,
   type CollectionEntry,
-  type CollectionsByName,
+  readCollectionsOfDatabases,
 } from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/names.ts';
 import { retryAfterElection } from '../../../servers/mongo/transient-errors.ts';
@@ -93,7 +93,10 @@ async function beginPlacing(
   isChosen: (collection: RestoredCollection) => boolean,
 ): Promise<readonly CollectionPlacement[]> {
   const { id } = recordOf(context);
-  const names = new Map<string, CollectionsByName>();
+  const databases = recordOf(context)
+    .collections.filter(isChosen)
+    .map(({ database }) => database);
+  const names = await readCollectionsOfDatabases(context.mongo!.client(), databases);
   const placements: CollectionPlacement[] = [];
   const collections: RestoredCollection[] = [];
   for (const collection of recordOf(context).collections) {
@@ -102,7 +105,6 @@ async function beginPlacing(
       collections.push(collection);
       continue;
     }
-    if (!names.has(database)) names.set(database, await readCollectionsByName(context.mongo!.client(), database));
     const live = names.get(database)!.get(name);
     const placement = {
       database,

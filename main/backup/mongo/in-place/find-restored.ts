@@ -8,7 +8,7 @@ import {
   listDatabases,
   type CollectionEntry,
   type CollectionsByName,
-  readCollectionsByName,
+  readCollectionsOfDatabases,
 } from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/names.ts';
 import { readCollectionTotals } from '../../../servers/mongo/collections/collection-totals.ts';
@@ -51,8 +51,7 @@ type AllNames = ReadonlyMap<string, CollectionsByName>;
 export async function findRestoresOnServer(client: MongoClient): Promise<readonly RestoreOnServer[]> {
   const records = await readRestoredRecords(client);
   const databases = await listDatabases(client);
-  const read = databases.map(async (name) => [name, await readCollectionsByName(client, name)] as const);
-  const all: AllNames = new Map(await Promise.all(read));
+  const all = await readCollectionsOfDatabases(client, databases);
   /** Every collection that has a working name. */
   const working = [...all].flatMap(([database, names]) =>
     [...names]

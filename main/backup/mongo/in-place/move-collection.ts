@@ -7,7 +7,10 @@ import {
   collectionLimitsToLift,
   type CollectionLimit,
 } from '../../../servers/mongo/collections/limits.ts';
-import { readCollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
+import {
+  readCollectionsByName,
+  readCollectionsOfDatabases,
+} from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/names.ts';
 import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
 import { isPerItemMongoError } from '../../../servers/mongo/transient-errors.ts';
@@ -23,15 +26,14 @@ export async function requireFreeStagingNames(
   away: readonly CutOverEntry[],
 ): Promise<void> {
   const client = context.mongo!.client();
-  const taken: string[] = [];
-  for (const [database, mine] of Map.groupBy(away, (each) => each.database)) {
-    const names = await readCollectionsByName(client, database);
-    for (const { name, at } of mine) {
-      const side = stagingCollectionName(id, { database, name });
-      if (names.has(side) && (await readCollectionsByName(client, at.database, at.name)).has(at.name))
-        taken.push(`${database}.${side}`);
-    }
-  }
+  const all = await readCollectionsOfDatabases(
+    client,
+    away.flatMap(({ database, at }) => [database, at.database]),
+  );
+  const taken = away.flatMap(({ database, name, at }) => {
+    const side = stagingCollectionName(id, { database, name });
+    return all.get(database)!.has(side) && all.get(at.database)!.has(at.name) ? `${database}.${side}` : [];
+  });
   if (taken.length === 0) return;
   throw appError('conflict', 'backup.names-taken-what-restored-needs', { taken: taken.join(', ') });
 }

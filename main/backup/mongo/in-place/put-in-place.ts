@@ -6,6 +6,7 @@ import {
   type CollectionEntry,
   type CollectionsByName,
   readCollectionsByName,
+  readCollectionsOfDatabases,
 } from '../../../servers/mongo/collections/list-collections.ts';
 import { documentFromBase64, documentToBase64 } from '../../../servers/mongo/values/documents.ts';
 import { parseMetadataEjson, withoutIcuVersion } from '../../../servers/mongo/collections/metadata.ts';
@@ -103,11 +104,11 @@ async function holdsForAll(
   placements: readonly CollectionPlacement[],
   holds: (there: CollectionEntry | undefined, placement: CollectionPlacement) => boolean,
 ): Promise<boolean> {
-  for (const [database, mine] of Map.groupBy(placements, (each) => each.database)) {
-    const names = await readCollectionsByName(client, database);
-    if (!mine.every((each) => holds(names.get(each.name), each))) return false;
-  }
-  return true;
+  const all = await readCollectionsOfDatabases(
+    client,
+    placements.map(({ database }) => database),
+  );
+  return placements.every((each) => holds(all.get(each.database)!.get(each.name), each));
 }
 
 export function hasCollectionIdentity(entry: CollectionEntry | undefined, bearer: CollectionIdentity): boolean {
@@ -141,24 +142,25 @@ async function exchange(
     from: waiting!(id, each),
     aside: (number) => aside!(id, each, number),
   }));
+  const { collections = [], views = [] } = Object.groupBy(changes, ({ comes }) =>
+    comes?.type === 'view' ? 'views' : 'collections',
+  );
   const watch = new GapWatch();
   let renamed = 0;
   await retryAfterElection(async () => {
     for (let isQuiet = false; !isQuiet;) {
       const before = renamed;
-      for (const [database, mine] of Map.groupBy(changes, (each) => each.database)) {
-        const names = await readCollectionsByName(client, database);
-        const exchangeEach = (some: readonly Change[], most: number) =>
-          mapConcurrently(some, most, async (change) => {
-            const count = await exchangeOne(client, change, names, watch);
-            renamed += count;
-          });
-        const { collections = [], views = [] } = Object.groupBy(mine, ({ comes }) =>
-          comes?.type === 'view' ? 'views' : 'collections',
-        );
-        await exchangeEach(collections, Math.min(EXCHANGES_UNDER_WAY, await collectionsAtOnce(client, 1)));
-        await exchangeEach(views, 1);
-      }
+      const all = await readCollectionsOfDatabases(
+        client,
+        changes.map(({ database }) => database),
+      );
+      const exchangeEach = (some: readonly Change[], most: number) =>
+        mapConcurrently(some, most, async (change) => {
+          const count = await exchangeOne(client, change, all.get(change.database)!, watch);
+          renamed += count;
+        });
+      await exchangeEach(collections, Math.min(EXCHANGES_UNDER_WAY, await collectionsAtOnce(client, 1)));
+      await exchangeEach(views, 1);
       await settle();
       isQuiet = renamed === before;
     }

@@ -24,6 +24,7 @@ import {
   OPLOG_NAMESPACE,
   toBsonTimestamp,
 } from './find-entry.ts';
+import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 
 export interface SavedOplogHistory {
   readonly sets: readonly MongoBaseBackup[];
@@ -102,11 +103,11 @@ export async function readBackupLineage(
   const hello = await client.db('admin').command({ hello: 1 });
   const upTo = hello['isWritablePrimary'] === true ? undefined : formatClusterTime(hello['lastWrite'].opTime.ts);
   const [own, omits] = [await readInternalNamespaces(client), new Set<string>()];
-  for (const database of databases) {
+  await mapSideBySide(client, databases, 1, async (database) => {
     const filter = { name: /^__(restore|before)_/ };
     for await (const { name } of client.db(database).listCollections(filter, { nameOnly: true }))
       if (own.hasCollection(name)) omits.add(parseRestoreCollectionName(name)!.id);
-  }
+  });
   const entry = await readOplogFingerprintAt(client, moment);
   return {
     ...(await locateOplogBranch(client, saved, upTo)),

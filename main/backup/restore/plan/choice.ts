@@ -307,7 +307,7 @@ export interface InPlaceRestorePlan {
  * collection. Throws `unsupported` where nothing would be left.
  */
 export async function planInPlaceRestore(
-  liveCollectionsOf: (database: string) => Promise<CollectionsByName>,
+  liveCollectionsOf: (databases: readonly string[]) => Promise<ReadonlyMap<string, CollectionsByName>>,
   collections: readonly CollectionManifest[],
   choice: MongoRestoreSelection,
   isReplayed: boolean,
@@ -318,9 +318,7 @@ export async function planInPlaceRestore(
     type: each.type,
     ...restoreTargetNamespace(choice, each),
   }));
-  const names = new Map<string, CollectionsByName>();
-  for (const database of new Set(all.map((each) => each.database)))
-    names.set(database, await liveCollectionsOf(database));
+  const names = await liveCollectionsOf(all.map(({ database }) => database));
   const { taken = [], free = [] } = Object.groupBy(all, (each) =>
     hasRestoreNameConflict(names.get(each.database)!, each) ? 'taken' : 'free',
   );

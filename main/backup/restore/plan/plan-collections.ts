@@ -1,7 +1,7 @@
 // Plans which collections a restore of MongoDB loads, replays and puts in place.
 
 import { appError } from '../../../kit/app-error.ts';
-import { readCollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
+import { readCollectionsOfDatabases } from '../../../servers/mongo/collections/list-collections.ts';
 import { accountCollections } from '../../../servers/mongo/collections/names.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import type { RecoveryContext } from '../../context.ts';
@@ -17,6 +17,7 @@ import {
 import { planOplogReplay } from './oplog-replay.ts';
 import type { MongoRestoreRequest } from './request.ts';
 import { namespacesCreatedInOplog } from '../run/slices.ts';
+import { someOf } from '../../../../shared/text.ts';
 
 /** `taken`: names that cannot be taken over. `direct`: collections that MongoDB cannot rename, which are made under their own names. */
 export async function planRestoreCollections(
@@ -33,8 +34,10 @@ export async function planRestoreCollections(
   const created =
     replay && mayMatchNewerCollections(manifest, what) ? await namespacesCreatedInOplog(context, manifest, replay) : [];
   const chosen = chooseRestoreCollections(manifest, what, created);
-  const liveCollectionsOf = (database: string) =>
-    withMongoErrors(database, () => readCollectionsByName(context.mongo!.client(), database));
+  const liveCollectionsOf = (databases: readonly string[]) =>
+    withMongoErrors(someOf([...new Set(databases)]), () =>
+      readCollectionsOfDatabases(context.mongo!.client(), databases),
+    );
   const isInPlace = where.mode === 'in-place';
   const { choice, leftOut, ...named } = isInPlace
     ? await planInPlaceRestore(liveCollectionsOf, collectionsToRestore(manifest, chosen), chosen, replay !== undefined)

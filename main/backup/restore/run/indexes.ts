@@ -5,7 +5,7 @@ import {
   collectionExpiryOf,
   enableCollectionTtl,
 } from '../../../servers/mongo/collections/expiry.ts';
-import { readCollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
+import { readCollectionsOfDatabases } from '../../../servers/mongo/collections/list-collections.ts';
 import { sum } from '../../../../shared/backups/rto/restore-time.ts';
 import { saveRestoreRecord } from '../../mongo/in-place/cut-over.ts';
 import { buildIndexes } from '../../mongo/restore/build-indexes.ts';
@@ -99,13 +99,14 @@ async function restoreSearchIndexes(
 /** After a replay it is known only now what each name stands for. One that cannot be taken over must not hold up the others. */
 async function leaveOutUnplaceable(context: MongoRestoreRun, work: MongoRestoreContext): Promise<void> {
   if (!work.inPlace) return;
-  for (const [database, mine] of Map.groupBy(work.made, (each) => work.targetOf(each).database)) {
-    const names = await readCollectionsByName(work.client, database);
-    for (const collection of mine) {
-      const target = work.targetOf(collection);
-      if (!hasRestoreNameConflict(names, { ...collection, ...target })) continue;
-      await skipConflictingCollection(context, collection, target);
-      await dropCollection(work.client, work.sideOf(collection));
-    }
+  const all = await readCollectionsOfDatabases(
+    work.client,
+    work.made.map((each) => work.targetOf(each).database),
+  );
+  for (const collection of work.made) {
+    const target = work.targetOf(collection);
+    if (!hasRestoreNameConflict(all.get(target.database)!, { ...collection, ...target })) continue;
+    await skipConflictingCollection(context, collection, target);
+    await dropCollection(work.client, work.sideOf(collection));
   }
 }

@@ -2,17 +2,22 @@
 
 import type { MongoClient } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
-import { readCollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
+import {
+  readCollectionsByName,
+  readCollectionsOfDatabases,
+} from '../../../servers/mongo/collections/list-collections.ts';
 import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
 import type { RunContext } from '../../context.ts';
 import type { LeftoverCollection } from '../../mongo/in-place/find-restored.ts';
 import { shortRestoreId, sideBySideDatabase } from '../../mongo/in-place/restore-names.ts';
 import { clearRestoredRecord } from '../../mongo/in-place/restored-record.ts';
+import type { Namespace } from '../../../servers/mongo/collections/names.ts';
 import { isRefused } from '../../../servers/mongo/errors.ts';
-import { parseRestoreCollectionName } from '../../../servers/mongo/own-names.ts';
+import { parseRestoreCollectionName, type RestoreCollectionName } from '../../../servers/mongo/own-names.ts';
 import { recordedCutOverRenames } from '../../mongo/in-place/cut-over.ts';
 import { restoreTargetDatabases, type RestorePlanData } from '../plan/choice.ts';
 import { databasesOfReplay } from './journal.ts';
+import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 
 /**
  * Drops what this run has made and nobody has used yet. What it made beside stays once it is compared and indexed; in place, all of
@@ -22,19 +27,14 @@ export async function dropStagingCollections(context: RunContext, data: RestoreP
   const [client, id] = [context.mongo!.client(), shortRestoreId(context.runId)];
   if (data.mongo!.mode === 'beside') {
     if (context.recorded('mongo-indexed') === true) return;
-    for (const database of new Set([...restoreTargetDatabases(data.mongo!), ...databasesOfReplay(context)]))
-      await dropSideBySideDatabase(client, sideBySideDatabase(id, database));
+    const databases = [...new Set([...restoreTargetDatabases(data.mongo!), ...databasesOfReplay(context)])];
+    await mapSideBySide(client, databases, 1, (name) => dropSideBySideDatabase(client, sideBySideDatabase(id, name)));
     return;
   }
   if (recordedCutOverRenames(context) !== undefined) return;
-  for (const database of restoreTargetDatabases(data.mongo!)) {
-    const isOwn = (name: string): boolean => {
-      const working = parseRestoreCollectionName(name);
-      return working?.kind === 'side' && working.id === id;
-    };
-    for (const side of [...(await readCollectionsByName(client, database)).keys()].filter(isOwn))
-      await client.db(database).command({ drop: side, ...MAJORITY_WRITE_CONCERN });
-  }
+  await mapSideBySide(client, await listWorkingCollections(data, client, id, 'side'), 1, ({ database, name }) =>
+    client.db(database).command({ drop: name, ...MAJORITY_WRITE_CONCERN }),
+  );
   await clearRestoredRecord(client, id);
 }
 
@@ -52,21 +52,19 @@ export async function dropSideBySideDatabase(client: MongoClient, database: stri
   }
 }
 
-export async function listReplacedCollections(
+/** `side`: the staged collections of this restore. `before`: those that it has replaced. */
+export async function listWorkingCollections(
   { mongo }: RestorePlanData,
-  client: Parameters<typeof readCollectionsByName>[0],
+  client: MongoClient,
   id: string,
-): Promise<readonly { readonly database: string; readonly name: string }[]> {
-  const isKept = (name: string): boolean => {
+  kind: RestoreCollectionName['kind'],
+): Promise<readonly Namespace[]> {
+  const isOwn = (name: string): boolean => {
     const working = parseRestoreCollectionName(name);
-    return working?.kind === 'before' && working.id === id;
+    return working?.kind === kind && working.id === id;
   };
-  const found = await Promise.all(
-    restoreTargetDatabases(mongo!).map(async (database) =>
-      [...(await readCollectionsByName(client, database)).keys()].filter(isKept).map((name) => ({ database, name })),
-    ),
-  );
-  return found.flat();
+  const all = await readCollectionsOfDatabases(client, restoreTargetDatabases(mongo!));
+  return [...all].flatMap(([database, names]) => [...names.keys()].filter(isOwn).map((name) => ({ database, name })));
 }
 
 /** Nothing to do where an interrupted release did it already; what bears the name since then was never listed. */

@@ -4,7 +4,10 @@ import type { MongoClient } from 'mongodb';
 import { clusterTimeToMs } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { collectionExpiryOf } from '../../../servers/mongo/collections/expiry.ts';
-import { readCollectionsByName, type CollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
+import {
+  readCollectionsByName,
+  readCollectionsOfDatabases,
+} from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf, parseNamespace, isInAdminDatabase } from '../../../servers/mongo/collections/names.ts';
 import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
 import type { RunContext } from '../../context.ts';
@@ -37,8 +40,7 @@ import {
 import { incompleteNamespaces, isCollectionSkipped, namespacesToReplay, replayedCollections } from './journal.ts';
 import { withRenamedSources } from './renamed-view.ts';
 import { withSuspendedTtl } from './ttl.ts';
-import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
-import { mapConcurrently } from '../../../kit/at-once.ts';
+import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 
 export interface MongoRestoreContext {
   readonly client: MongoClient;
@@ -118,13 +120,16 @@ export async function buildRestoredRecord(
 ): Promise<RestoredRecord> {
   const { client, id, made, targetOf: finallyAt, sideOf } = work;
   const upTo = mongo!.replay?.upTo ?? work.set.manifest.mongo!.clusterTime;
-  const names = new Map<string, Promise<CollectionsByName>>();
   const isRecorded = (each: RestoredCollectionSpec): boolean =>
     !isCollectionSkipped(context, each) && !(work.inPlace && isUnrenamableCollection(each));
+  const recorded = made.filter(isRecorded);
+  const names = await readCollectionsOfDatabases(
+    client,
+    recorded.map((each) => sideOf(each).database),
+  );
   const describe = async (collection: RestoredCollectionSpec): Promise<RestoredCollection> => {
     const side = sideOf(collection);
-    if (!names.has(side.database)) names.set(side.database, readCollectionsByName(client, side.database));
-    const found = (await names.get(side.database)!).get(side.name);
+    const found = names.get(side.database)!.get(side.name);
     const isView = collection.type === 'view';
     if (!isView && !found) {
       const where = `${side.database}.${side.name}`;
@@ -142,7 +147,7 @@ export async function buildRestoredRecord(
       ...(expiry && { expiry }),
     };
   };
-  const collections = await mapConcurrently(made.filter(isRecorded), await collectionsAtOnce(client, 1), describe);
+  const collections = await mapSideBySide(client, recorded, 1, describe);
   const lacking = incompleteNamespaces(context).map((namespace) => namespaceOf(finallyAt(parseNamespace(namespace))));
   const notInSet = missingFromBackup(work.set.manifest, mongo!).map(({ namespace }) => namespace);
   const incomplete = [...new Set([...lacking, ...notInSet])];

@@ -1,9 +1,9 @@
 // Counts the documents of MongoDB for the harm check, and asks the oplog what removed some.
 
 import { Timestamp, type Db, type MongoClient } from 'mongodb';
-import { mapConcurrently } from '../../../kit/at-once.ts';
 import { SYSTEM_DATABASES } from '../../../servers/mongo/mongo-access.ts';
 import { HARM_SAMPLE_TIMEOUT_MS, nullIfUnreadable, type KeyOrDocumentCount } from './sample.ts';
+import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 
 const LIMITED = { maxTimeMS: HARM_SAMPLE_TIMEOUT_MS } as const;
 const AT_ONCE = 4;
@@ -16,7 +16,12 @@ export async function documentCountsByDatabase(client: MongoClient): Promise<Rea
   const { databases } = await client.db('admin').command({ listDatabases: 1, nameOnly: true }, LIMITED);
   const names = (databases as { name: string }[]).map(({ name }) => name).filter((name) => !SYSTEM_DATABASES.has(name));
   return new Map(
-    await mapConcurrently(names, AT_ONCE, async (name) => [name, stockOf(await countIn(client.db(name)))] as const),
+    await mapSideBySide(
+      client,
+      names,
+      AT_ONCE,
+      async (name) => [name, stockOf(await countIn(client.db(name)))] as const,
+    ),
   );
 }
 
@@ -25,7 +30,7 @@ export async function documentCountsByNamespace(
   client: MongoClient,
   namespaces: readonly string[],
 ): Promise<ReadonlyMap<string, KeyOrDocumentCount>> {
-  const counts = await mapConcurrently(namespaces, AT_ONCE, async (namespace) => {
+  const counts = await mapSideBySide(client, namespaces, AT_ONCE, async (namespace) => {
     const dot = namespace.indexOf('.');
     const count = await countUncapped(client.db(namespace.slice(0, dot)), { name: namespace.slice(dot + 1) });
     return [namespace, stockOf(count)] as const;
@@ -46,7 +51,7 @@ async function countUncapped(database: Db, filter: object): Promise<number> {
   const names = (await namesIn(database, { ...filter, type: 'collection', 'options.capped': { $ne: true } })).filter(
     (name) => !/^system\.(?!buckets\.)/.test(name),
   );
-  const counts = await mapConcurrently(names, AT_ONCE, (name) =>
+  const counts = await mapSideBySide(database.client, names, AT_ONCE, (name) =>
     database.collection(name).estimatedDocumentCount(LIMITED),
   );
   return counts.reduce((sum, count) => sum + count, 0);

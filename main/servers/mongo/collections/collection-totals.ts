@@ -3,6 +3,7 @@
 import { type MongoClient, MongoServerError, ObjectId } from 'mongodb';
 import { listCollections, storageStatsOf, type ListedCollection } from './list-collections.ts';
 import type { Namespace } from './names.ts';
+import { mapSideBySide } from '../wire/distance.ts';
 
 export interface CollectionTotals {
   readonly documents: number;
@@ -51,10 +52,10 @@ export async function readCollectionDefinitions(
   places: readonly Namespace[],
 ): Promise<ReadonlyMap<string, ListedCollection>> {
   const shapes = new Map<string, ListedCollection>();
-  for (const [database, mine] of Map.groupBy(places, (place) => place.database)) {
+  await mapSideBySide(client, [...Map.groupBy(places, (place) => place.database)], 1, async ([database, mine]) => {
     const wanted = new Set(mine.map(({ name }) => name));
     for (const found of await listCollections(client, database, ({ name }) => wanted.has(String(name))))
       shapes.set(`${database}.${found.name}`, found);
-  }
+  });
   return shapes;
 }

@@ -1,7 +1,6 @@
 // Lists the collections of users, with all that is needed to make them again: options, indexes, kind.
 
 import { type AggregateOptions, type BSON, type Document, type MongoClient, MongoServerError } from 'mongodb';
-import { mapConcurrently } from '../../../kit/at-once.ts';
 import { isRefused } from '../errors.ts';
 import { SYSTEM_DATABASES } from '../mongo-access.ts';
 import { type InternalNamespaces, readInternalNamespaces } from '../own-names.ts';
@@ -10,7 +9,7 @@ import { readRawCursorDocuments } from '../raw/raw-batches.ts';
 import { timeSeriesOptions } from './metadata.ts';
 import { isServerCollection, timeSeriesName, type Namespace } from './names.ts';
 import { isTransientMongoError } from '../transient-errors.ts';
-import { collectionsAtOnce } from '../wire/distance.ts';
+import { mapSideBySide } from '../wire/distance.ts';
 
 /** What it takes to list collections and to read their documents. */
 export const MONGO_READ_COMMANDS = ['listDatabases', 'listCollections', 'listIndexes', 'find', 'getMore'] as const;
@@ -52,18 +51,18 @@ export interface DatabasesByAccess {
 }
 
 export async function groupDatabasesByAccess(client: MongoClient): Promise<DatabasesByAccess> {
-  const allowed: string[] = [];
-  const denied = new Map<string, unknown>();
-  for (const database of await listUserDatabases(client)) {
+  const databases = await listUserDatabases(client);
+  const refusals = await mapSideBySide(client, databases, 1, async (database) => {
     try {
       await client.db(database).listCollections({}, { nameOnly: true }).toArray();
-      allowed.push(database);
+      return [];
     } catch (error) {
       if (!isRefused(error)) throw error;
-      denied.set(database, error);
+      return [[database, error] as const];
     }
-  }
-  return { allowed, denied };
+  });
+  const denied = new Map<string, unknown>(refusals.flat());
+  return { allowed: databases.filter((database) => !denied.has(database)), denied };
 }
 
 const INDEX_LISTS_AT_ONCE = 8;
@@ -87,9 +86,10 @@ export async function listCollections(
     const isBare = name !== null && !uuids.has(name) && options?.timeseries;
     return isBare ? [{ name, type: 'timeseries', options: timeSeriesOptions(options) }] : [];
   });
-  const found = await mapConcurrently(
+  const found = await mapSideBySide(
+    client,
     [...entries, ...unfinished].filter(isWanted),
-    await collectionsAtOnce(client, INDEX_LISTS_AT_ONCE),
+    INDEX_LISTS_AT_ONCE,
     async (entry) => {
       const { name, type = 'collection', options = {} } = entry;
       const storedUuid = uuidOf(entry) ?? uuids.get(storageCollectionName({ name, type })) ?? null;
@@ -226,4 +226,15 @@ export async function readCollectionsByName(
       },
     ]),
   );
+}
+
+const DATABASES_AT_ONCE = 4;
+
+/** The same for several databases, by their names. A name may be repeated. */
+export async function readCollectionsOfDatabases(
+  client: MongoClient,
+  databases: readonly string[],
+): Promise<ReadonlyMap<string, CollectionsByName>> {
+  const read = async (database: string) => [database, await readCollectionsByName(client, database)] as const;
+  return new Map(await mapSideBySide(client, [...new Set(databases)], DATABASES_AT_ONCE, read));
 }

@@ -41,9 +41,9 @@ export interface ReadRawBatchesOptions {
   readonly signal: AbortSignal;
 }
 
-/** A cursor waits one round trip for each batch, so batches from far away are larger. */
-export function batchBytesOf(client: MongoClient): number {
-  return limits.cursorBatchBytes * (isFarAway(client) ? 4 : 1);
+/** A cursor waits one round trip for each batch, so batches from far away are larger. The `cursors` of one collection share that memory. */
+export function batchBytesOf(client: MongoClient, cursors = 1): number {
+  return limits.cursorBatchBytes * (isFarAway(client) ? 4 / Math.max(1, cursors) : 1);
 }
 
 /** Documents that make about one batch. */

@@ -3,6 +3,7 @@
 
 import type { MongoClient } from 'mongodb';
 import { limits } from '../../../../shared/limits.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 
 /** A client may open so many connections to one member. */
 export const MAX_CONNECTIONS = 32;
@@ -42,6 +43,17 @@ export async function collectionsAtOnce(client: MongoClient, nearby: number): Pr
   if (!freeConnections.has(client)) freeConnections.set(client, readFreeConnections(client));
   const affordable = Math.floor((await freeConnections.get(client)!) / FREE_CONNECTIONS_PER_LANE);
   return Math.max(1, Math.min(MAX_CONNECTIONS, affordable));
+}
+
+/** As `mapConcurrently`, with as many at once as the link calls for. */
+export async function mapSideBySide<Item, Result>(
+  client: MongoClient,
+  items: readonly Item[],
+  nearby: number,
+  work: (item: Item, stopped: AbortSignal) => Promise<Result>,
+  signal?: AbortSignal,
+): Promise<Result[]> {
+  return mapConcurrently(items, items.length > 1 ? await collectionsAtOnce(client, nearby) : 1, work, signal);
 }
 
 /** The role `restore` may not ask, and any other failure shows again in the work that follows. */

@@ -23,8 +23,8 @@ import { openPlannedBackup } from '../../../stores/planned-copy.ts';
 import type { CollectionManifest } from '../../../set/manifest.ts';
 import {
   type ListedCollection,
-  readCollectionsByName,
   type CollectionEntry,
+  readCollectionsOfDatabases,
 } from '../../../../servers/mongo/collections/list-collections.ts';
 import { diffCollectionMetadata } from '../../../../servers/mongo/collections/metadata.ts';
 import { namespaceOf, parseNamespace } from '../../../../servers/mongo/collections/names.ts';
@@ -132,12 +132,9 @@ async function untouched(
   const own = await readInternalNamespaces(client);
   const isOfUser = ([name, { type }]: readonly [string, CollectionEntry]): boolean =>
     !name.startsWith('system.') && !own.hasCollection(name) && type !== 'view';
-  const found = await Promise.all(
-    restoreTargetDatabases(mongo).map(async (database) =>
-      [...(await readCollectionsByName(client, database))].filter(isOfUser).map(([name]) => `${database}.${name}`),
-    ),
-  );
-  return found.flat().filter((where) => !named.has(where));
+  return [...(await readCollectionsOfDatabases(client, restoreTargetDatabases(mongo)))]
+    .flatMap(([database, names]) => [...names].filter(isOfUser).map(([name]) => `${database}.${name}`))
+    .filter((where) => !named.has(where));
 }
 
 const rest = (more: number): PlannedChange => ({
