@@ -1,6 +1,8 @@
 // Makes docs/reference.md from the commands, runbooks and metrics in the code.
 
 import { readFileSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { createProgram } from '../../main/cli/program.ts';
@@ -30,7 +32,8 @@ export async function referencePage(): Promise<string> {
 
 export async function shippedRunbooks(): Promise<readonly Runbook[]> {
   const lifetime = new Lifetime('manual');
-  const ownFolder = join(import.meta.dirname, 'no-such-folder');
+  const ownFolder = await mkdtemp(join(tmpdir(), 'marsad-manual-'));
+  lifetime.add(() => rm(ownFolder, { recursive: true }));
   const runbooks = (await createRunbookFileLibrary({ code, ownFolder, lifetime, report: () => undefined })).runbooks();
   await lifetime.dispose();
   return runbooks;

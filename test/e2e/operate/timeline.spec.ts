@@ -13,6 +13,7 @@ const ACCIDENT = /npm run marsad -- (.+?) {2}/.exec(readme)![1]!.split(' ');
 
 test('continuous backup is turned on, and two clicks undo a flush and a drop', async ({ demo, open }) => {
   const page = await open('#/backups');
+  await dismissEarlierLosses(page);
   const panel = page.getByRole('region', { name: 'Timeline' });
   const toggle = panel.getByText('Continuous backup', { exact: true });
   const orders = demo.mongo.db('almashooq').collection<{ _id: number; total: number }>('orders');
@@ -71,6 +72,7 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
 
 test('two clicks revert the accident, and keep what was written since @full', async ({ demo, open }) => {
   const page = await open('#/backups');
+  await dismissEarlierLosses(page);
   const panel = page.getByRole('region', { name: 'Timeline' });
   const shop = demo.mongo.db('almashooq');
   const [orders, products] = [shop.collection<{ _id: number }>('orders'), shop.collection('products')];
@@ -116,6 +118,11 @@ test('two clicks revert the accident, and keep what was written since @full', as
     await tidy(demo);
   }
 });
+
+/** Earlier stories on this lab have dropped collections, and restored them from other consoles. */
+async function dismissEarlierLosses(page: Page): Promise<void> {
+  await page.evaluate(() => localStorage.setItem('marsad.loss-seen.lab', String(Date.now())));
+}
 
 /** Goes to the Overview, and waits until its notice has these events: its buttons undo only those that it lists. */
 async function showLosses(page: Page, events: readonly RegExp[]): Promise<void> {
