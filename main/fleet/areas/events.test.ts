@@ -63,7 +63,7 @@ test('nodes that go, come back, leave and join', () => {
   assert.deepEqual(sentences(healthy, down), ['Redis node 127.0.0.1:7004 went down']);
   assert.deepEqual(sentences(down, stateAfter(allRead(), down)), ['Redis node 127.0.0.1:7004 is back']);
   const gone = stateAfter(allRead(redisReading(3, { 4: { presence: 'gone' } })), healthy);
-  assert.deepEqual(sentences(healthy, gone), ['Redis node 127.0.0.1:7004 left the cluster']);
+  assert.deepEqual(sentences(healthy, gone), ['Redis node 127.0.0.1:7004 is no longer listed']);
   assert.deepEqual(sentences(gone, stateAfter(allRead(), gone)), ['Redis node 127.0.0.1:7004 joined']);
 });
 

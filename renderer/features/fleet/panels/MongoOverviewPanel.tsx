@@ -6,6 +6,7 @@ import { ReplicaSetDiagram, type ReplicaSetDiagramProps } from '../../topology/R
 import { OverviewAreaPanel } from './OverviewAreaPanel.tsx';
 import { LAG_CHART_MIN_SCALE_MS, MetricTrend, TREND_GRID_CLASSES } from './MetricTrend.tsx';
 import en from '../en.json';
+import { SplitSides } from '../../topology/SplitSides.tsx';
 
 const COLOUR = 'var(--shard-3)';
 
@@ -27,6 +28,7 @@ export function MongoOverviewPanel(props: ReplicaSetDiagramProps) {
         <>
           {/* Beside a cluster, whose shards are taller, the links take up the difference. */}
           <div className={fleet.redis?.mode === 'cluster' ? '@min-[1100px]/screen:[--link-length:76px]' : ''}>
+            <SplitSides {...fleet.mongo} />
             <ReplicaSetDiagram {...props} />
           </div>
           <div className={TREND_GRID_CLASSES}>

@@ -18,6 +18,7 @@ import { OverviewAreaPanel } from './OverviewAreaPanel.tsx';
 import { unhealthyShards, healthOfShard, slotTrafficByShard } from './shard-picture.ts';
 import { LAG_CHART_MIN_SCALE_MS, MetricTrend, TREND_GRID_CLASSES } from './MetricTrend.tsx';
 import en from '../en.json';
+import { SplitSides } from '../../topology/SplitSides.tsx';
 
 /** So many shards stand side by side with full cards. */
 const ABREAST = 4;
@@ -60,6 +61,7 @@ export function RedisOverviewPanel(props: ShardRowsProps) {
         <>
           {isLarge && <ShardCells shards={shards} exceptions={exceptions.length} shown={shown.length} />}
           <div>
+            <SplitSides {...redis} />
             <ul
               className={`grid gap-x-10 gap-y-12 ${isLarge ? 'grid-cols-3' : 'grid-cols-[repeat(auto-fit,minmax(136px,1fr))]'}`}
             >
