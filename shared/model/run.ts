@@ -240,7 +240,7 @@ export interface RunSummary {
 export interface Progress {
   readonly done: number;
   readonly total: number | null;
-  readonly unit: 'bytes' | 'documents' | 'keys' | 'files' | 'percent';
+  readonly unit: 'bytes' | 'documents' | 'keys' | 'collections' | 'files' | 'percent';
   readonly perSecond: number | null;
   readonly remainingMs: number | null;
   readonly detail: Text | null;

@@ -12,7 +12,7 @@ const set = await servers.mongoSet({ members: [{}] });
 const client = await set.connect();
 lifetime.add(() => client.close());
 
-test('a backup and a restore in place bring back every collection, and send a fraction of their bytes', async () => {
+test('a backup, a restore in place and a cut-over bring back every collection, and send a fraction of their bytes', async () => {
   const shop = client.db('shop');
   const documents = (count: number) =>
     Array.from({ length: count }, (_, number) => ({ note: `order ${number} `.repeat(200) }));
@@ -33,6 +33,12 @@ test('a backup and a restore in place bring back every collection, and send a fr
   assert.deepEqual(await hashes(), before);
   // The documents cross the link three times: for the backup, the restore and its comparison.
   assert.ok(link.used().bytes < dataSize, `${link.used().bytes} bytes for ${dataSize}`);
+
+  await Promise.all(sizes.map((_, number) => shop.collection(`c${number}`).deleteOne({})));
+  const { restored } = (await runRunbook(marsad, 'backup.restore', { set: 'newest' })).outputs;
+  await runRunbook(marsad, 'backup.cut-over', { restored: restored! });
+  await runRunbook(marsad, 'backup.release', { restored: restored!, typed: restored! });
+  assert.deepEqual(await hashes(), before);
 });
 
 test('a backup and a restore leave a member near its connection limit room for the application', async () => {

@@ -77,7 +77,7 @@ function judged(id: 'counts' | 'same' | 'still', wrong: readonly string[], count
   return { ok: isAccepted, text: text(key, { names: someOf(wrong), count: wrong.length }) };
 }
 
-/** Collections are moved one at a time. Each takes twice its space on every member until its copy is complete. */
+/** Each collection takes twice its space on every member until its copy is complete. */
 export const cutOverDiskSpaceCheck = ({ entries }: CutOverPlanData): CheckStep =>
   checkStepOnPrimary('space', async (context, client) => {
     const totals = await mapSideBySide(client, entries.filter(isInStagingDatabase), 1, ({ at }) =>

@@ -48,6 +48,8 @@ import { plannedCutOverChanges, cutOverWarnings } from './plan.ts';
 import { errorPart } from '../../../kit/app-error.ts';
 import { keepSearchIndexes } from './search-indexes.ts';
 import type { CutOverWords } from '../word-keys.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
+import { renamesAtOnce } from '../../mongo/in-place/put-in-place.ts';
 
 const text = textsOf<CutOverWords>();
 
@@ -136,19 +138,21 @@ const bringBeside = ({ id, entries }: CutOverPlanData): ActStep => {
       renameCollectionCommand(at, { database, name: stagingCollectionName(id, { database, name }) }),
     ),
     cancellable: true,
-    act: withPrimaryClient(async (context) => {
+    act: withPrimaryClient(async (context, client) => {
       if (context.recorded('bringing') !== true) {
         await retryAfterElection(() => requireFreeStagingNames(context, id, away), context.signal);
         await context.record('bringing', true);
       }
-      for (const [index, entry] of away.entries()) {
+      let done = 0;
+      await mapConcurrently(away, await renamesAtOnce(client), async (entry) => {
         context.signal.throwIfAborted();
         const detail = text('reading', { file: namespaceOf(entry) });
-        context.progress({ done: index, total: away.length, unit: 'files', detail });
+        context.progress({ done, total: away.length, unit: 'collections', detail });
         const side = { database: entry.database, name: stagingCollectionName(id, entry) };
         const move = () => moveToTargetDatabase(context, id, entry);
         await retryAfterElection(() => keepSearchIndexes(context, entry, side, move), context.signal);
-      }
+        done += 1;
+      });
       return text('bring.done', { collections: away.length });
     }),
   });

@@ -154,7 +154,7 @@ const drop = ({ id, collections, databases }: ReleaseData): ActStep => ({
       await dropLeftoverCollection(client, each);
       done += 1;
       const detail = text('reading', { file: namespaceOf(each) });
-      context.progress({ done, total: collections.length + databases.length, unit: 'files', detail });
+      context.progress({ done, total: collections.length + databases.length, unit: 'collections', detail });
     });
     await mapSideBySide(client, databases, 1, (database) => {
       context.signal.throwIfAborted();

@@ -22,11 +22,6 @@ const NAMESPACE_NOT_FOUND = 26;
 const NAMESPACE_EXISTS = 48;
 /** How often a collection may come back between two renames because clients keep writing to it. */
 const MAX_LATECOMERS = 10;
-/**
- * Over a slow link. Most of them are then on the wire and not at the server, where another rename could come between the two of one name.
- * The database shows a mix of old and restored collections for a quarter of the time.
- */
-const EXCHANGES_UNDER_WAY = 4;
 /** Otherwise servers since MongoDB 5.0 wait for a majority each time. */
 const AT_ONCE = { writeConcern: { w: 1 } } as const;
 
@@ -40,6 +35,14 @@ export interface CollectionPlacement extends Namespace {
   readonly restored: CollectionIdentity;
   /** Null: nothing. */
   readonly was: CollectionIdentity | null;
+}
+
+/**
+ * Four over a slow link. Most of them are then on the wire and not at the server, where another rename could come between the two of one
+ * name. The database shows a mix of old and restored collections for a quarter of the time.
+ */
+export async function renamesAtOnce(client: MongoClient): Promise<number> {
+  return Math.min(4, await collectionsAtOnce(client, 1));
 }
 
 export function collectionIdentityOf({ type, options, uuid }: CollectionEntry): CollectionIdentity {
@@ -159,7 +162,7 @@ async function exchange(
           const count = await exchangeOne(client, change, all.get(change.database)!, watch);
           renamed += count;
         });
-      await exchangeEach(collections, Math.min(EXCHANGES_UNDER_WAY, await collectionsAtOnce(client, 1)));
+      await exchangeEach(collections, await renamesAtOnce(client));
       await exchangeEach(views, 1);
       await settle();
       isQuiet = renamed === before;

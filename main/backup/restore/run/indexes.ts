@@ -66,7 +66,7 @@ export async function finishStagedCollections(
     if (expiry !== null && !work.inPlace) lasting += 1;
     indexes += metadata.indexes.length - faults.refused.length - faults.different.length;
     done += 1;
-    context.progress({ done, total: stored.length, unit: 'files', detail: null });
+    context.progress({ done, total: stored.length, unit: 'collections', detail: null });
   });
   for (const view of work.made.filter(({ type }) => type === 'view'))
     await createStagedView(work, view).catch((error: unknown) => skipFailedCollection(context, data, view, error));
