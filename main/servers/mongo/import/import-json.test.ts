@@ -18,11 +18,16 @@ test('JSON as shells print it is read, without its banner', async () => {
 
 test('numbers are read as JSON.parse reads them, and malformed ones are rejected', async () => {
   const lines = Array.from({ length: 3000 }, (_, n) => `{"n":${((n * 7919) / 10 ** (n % 7)).toFixed(n % 9)}}`);
-  const malformed = ['01', '1.', '.5', '1.2.3', '1e', '1e999', '9223372036854775808'].map((n) => `{"n":${n}}`);
+  const malformed = ['01', '1.', '.5', '1.2.3', '1e', '1e999', '9'.repeat(35)].map((n) => `{"n":${n}}`);
   assert.deepEqual(await read([...malformed, ...lines].join('\n')), {
     documents: lines.map((line) => JSON.parse(line)),
     rejected: [1, 2, 3, 4, 5, 6, 7],
   });
+});
+
+test('an integer beyond 64 bits stays exact as a Decimal128', async () => {
+  const { documents } = await read('{"n":18446744073709551615}');
+  assert.deepEqual(documents, [{ n: new BSON.Decimal128('18446744073709551615') }]);
 });
 
 test('what mongosh prints is read, and what it has shortened is rejected', async () => {

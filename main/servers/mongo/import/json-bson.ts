@@ -112,7 +112,10 @@ class Transcoder {
     const number = this.#take(NUMBER);
     if (number) {
       const digits = number[0];
-      const type = (number[1] ?? number[2]) === undefined ? out.integer(digits) : writeFraction(digits, out);
+      const type =
+        (number[1] ?? number[2]) === undefined
+          ? (out.integer(digits) ?? writeExactDecimal128(digits, out))
+          : writeFraction(digits, out);
       if (type === null) throw rejectedRowError('import.number-range', { value: digits.slice(0, 60) });
       return type;
     }
