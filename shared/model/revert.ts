@@ -71,6 +71,8 @@ export interface RevertLedger extends TimePeriod {
   readonly mayGoOn: boolean;
   /** If they go on, the next comes within this time. */
   readonly dueInMs?: number;
+  /** They reach an edge of the period, and the log goes on beyond it. */
+  readonly reachesEdge?: true;
   /** The bounds of the selected writes, and whether those are all writes of their shapes within them. */
   readonly window: TimePeriod;
   readonly isWholeWindow: boolean;

@@ -6,6 +6,8 @@ import { parseDuration } from '../../../shared/input/numbers.ts';
 import { WRITE_KINDS } from '../../../shared/model/revert.ts';
 import { splitCommaList } from '../../../shared/name-patterns.ts';
 
+export const LONGEST_AROUND_MS = 86_400_000;
+
 const typed = (most: number) => z.string().min(1).max(most).optional();
 
 const groupIds = (id: RegExp) =>
@@ -27,7 +29,7 @@ export const RevertParameters = z.strictObject({
   around: z
     .string()
     .transform((text) => parseDuration(text) ?? 0)
-    .refine((ms) => ms >= 5000 && ms <= 86_400_000, 'schema.around')
+    .refine((ms) => ms >= 5000 && ms <= LONGEST_AROUND_MS, 'schema.around')
     .optional(),
   /** Ids of groups of the ledger that are taken back or kept, whatever it says. `take=unsure` takes all that are unsure. */
   take: groupIds(/^(?:[0-9a-f]{8}|unsure)$/),

@@ -196,6 +196,7 @@ export function formatRevertLedgers(
       draw.say(describeLedger(ledger)),
       ...draw.table([{ id: 'id', title: 'ledger.column.id' }, ...LEDGER_COLUMNS], ledger.groups),
       ...(ledger.mayGoOn ? [draw.health('attention', viewText('ledger.mayGoOn'))] : []),
+      ...(ledger.reachesEdge ? [draw.health('attention', viewText('ledger.reachesEdge'))] : []),
     ]),
     '',
   ]);

@@ -68,7 +68,7 @@ function hasOnlyNewerValues({ run, missing, aftermath }: RunState): boolean {
 }
 
 /** The panel below the banner has a table or a button for these. */
-const SHOWN_IN_REVERT_RESULT = ['missing.newer', 'missing.take'];
+const SHOWN_IN_REVERT_RESULT = ['missing.newer', 'missing.take', 'missing.take.several'];
 
 function revertedCounts({ measures }: RunState, texts: RunBannerProps['texts']): string {
   return Object.values(measures)

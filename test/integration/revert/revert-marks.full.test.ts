@@ -44,7 +44,7 @@ async function marksAfter(accident: () => Promise<unknown>): Promise<TimelineMar
 }
 
 const SIZES = { users: 40, orders: 3000, settings: 1, prices: 300, stock: 150, reports: 250, batches: 900, slow: 3000 };
-for (const [name, length] of Object.entries({ ...SIZES, rates: 60 })) await fill(name, length);
+for (const [name, length] of Object.entries({ ...SIZES, rates: 60, long: 1500 })) await fill(name, length);
 await client.db('shop').createCollection('log', { capped: true, size: 4096 });
 await must('connections', 'add', 'shop', set.uri, '--environment', 'staging', '--backups', join(folder, 'store'));
 await must('run', 'backup.take', 'verify=false');
@@ -178,4 +178,17 @@ test('a typed window reports similar writes outside it, and with `around` exits 
   assert.deepEqual([code, await named('rates').countDocuments({ n: 0 })], [7, 30]);
   await must(...shellWords(/too, run: marsad (run .*)$/m.exec(stdout)![1]!), '--yes');
   assert.deepEqual(await named('rates').distinct('n'), [1]);
+});
+
+test('a period that cuts a migration short ends with 7, and the printed commands lead to all its batches', async () => {
+  const wrong = () => named('long').countDocuments({ n: 0 });
+  const [last] = await marksAfter(async () => {
+    for (const $lt of [300, 600, 900, 1200, 1500])
+      await delay(2500).then(() => named('long').updateMany({ _id: { $lt } }, { $set: { n: 0 } }));
+  });
+  const first = await marsad(['run', 'backup.revert', ...wordsOf(last!.revert!), 'around=6s', 'take=unsure', '--yes']);
+  assert.deepEqual([first.code, (await wrong()) > 0], [7, true]);
+  assert.match(first.stdout, /reach the edge of the counted period/);
+  await marsad([...shellWords(/run: marsad (run .* around=300s.*)$/m.exec(first.stdout)![1]!), '--yes']);
+  assert.equal(await wrong(), 0);
 });

@@ -4,17 +4,23 @@ import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import type { RevertCounts, RevertLedger, WriteGroup } from '../../../../shared/model/revert.ts';
 import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
-import { describeWriteShape, formatTimesOfDay, viewWording } from '../../../../shared/timeline/ledger-view.ts';
+import {
+  describeWriteShape,
+  formatTimesOfDay,
+  viewWording,
+  inViewWords,
+} from '../../../../shared/timeline/ledger-view.ts';
 import { falseRefills } from '../../revert/ledger/refills.ts';
 import { ledgersOfMarks } from '../../revert/ledger/request-ledgers.ts';
 import { leftToRevert } from '../../revert/run.ts';
-import type { RevertRequest } from '../../revert/parameters.ts';
+import { LONGEST_AROUND_MS, type RevertRequest } from '../../revert/parameters.ts';
 import type { StepContext } from '../job.ts';
 import { runbookCommand } from '../../../../shared/writers/marsad-command.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import type { RevertPlanData } from './plan.ts';
 import { runningWrites, runningWriteText } from '../../../steps/running-writes.ts';
 import type { RevertWords } from '../word-keys.ts';
+import { AROUND_MS } from '../../revert/ledger/count-log.ts';
 
 const text = textsOf<RevertWords>();
 
@@ -92,7 +98,7 @@ export async function reportUnended(
     const hasMore = fresh.groups.some(
       ({ verdict, shapeId, toMs }) => verdict !== 'kept' && shapes.includes(shapeId) && toMs > planned.toMs,
     );
-    if (hasMore || fresh.mayGoOn)
+    if (hasMore || fresh.mayGoOn || (fresh.reachesEdge && !planned.reachesEdge))
       await context.missing(
         `unended ${fresh.database}`,
         text('missing.unended', { database: DATABASE_KIND_LABELS[fresh.database] }),
@@ -145,11 +151,21 @@ export async function reportDoubts(
     await context.missing(`take ${nameOf(group)}`, text('missing.take', { command }));
   }
   const ids = new Set(unsure.filter(({ canChoose }) => canChoose).map(({ id }) => id));
-  if (ids.size === 0 || !asked.mark) return;
+  const isCut = ledgers.some(({ reachesEdge }) => reachesEdge);
+  if ((ids.size === 0 && !isCut) || !asked.mark) return;
   const take = [...new Set([...(asked.take ?? []), ...(ids.size > MOST_SENTENCES ? ['unsure'] : ids)])];
-  await context.output('take', take.join(','));
-  await context.missing('take', text('missing.take', { command: commandOf({ ...asked, take }, context.profile.id) }));
+  if (ids.size > 0) await context.output('take', take.join(','));
+  const around = isCut ? widerAround(asked.around) : asked.around;
+  if (isCut) {
+    await context.missing('edge', inViewWords(viewText('ledger.reachesEdge')));
+    await context.output('around', `${around! / 1000}s`);
+  }
+  const command = commandOf({ ...asked, around, take: take.length > 0 ? take : undefined }, context.profile.id);
+  const key = ids.size === 0 ? 'missing.take.wider' : ids.size === 1 ? 'missing.take' : 'missing.take.several';
+  await context.missing('take', text(key, { command }));
 }
+
+const widerAround = (ms = AROUND_MS): number => Math.min(LONGEST_AROUND_MS, Math.max(AROUND_MS, 4 * ms));
 
 function commandOf({ what, conflict, ...asked }: RevertRequest, profileId: string): string {
   const given = {

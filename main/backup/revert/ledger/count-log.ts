@@ -149,6 +149,7 @@ export async function countOplog(source: OplogToCount, periods: readonly TimePer
     series: tally.end(),
     sessions: tally.sessions,
     covered,
+    wanted: hullOf(ranges),
     createdMs,
     valuesOf: writes.valuesOfUpdate,
     overwrites: ({ kind }) => kind === 'update',
@@ -192,6 +193,7 @@ export async function countStream(source: StreamToCount, periods: readonly TimeP
     series: tally.end(),
     sessions: null,
     covered,
+    wanted: whole,
     overwrites: ({ operation }) => OVERWRITING_COMMANDS.has(operation),
     subjectText: printableBytes,
   };

@@ -26,6 +26,8 @@ export interface CountedLog {
   readonly sessions: ReadonlyMap<string, readonly number[]> | null;
   /** The periods that were read. */
   readonly covered: readonly TimePeriod[];
+  /** The period that was to be read. The log may begin or end within it. */
+  readonly wanted: TimePeriod;
   /** When collections were created. */
   readonly createdMs?: ReadonlyMap<string, number>;
   /** The values that the body of an update writes, by field. */
@@ -164,12 +166,13 @@ function companionsOf(log: CountedLog, burst: Burst): readonly Burst[] {
     const together = cells.reduce((sum, { detail }) => sum + (detail.together?.get(burst.series) ?? 0), 0);
     return together > 0 && together === countOf(cells) ? [burstOf(cells)] : [];
   });
-  // The keys that a wrong EXPIRE reached are deleted by the server soon after it.
+  // The server deletes the keys that a wrong EXPIRE reached when their time is up.
+  const { ttlMs } = burst.cells[0]!.detail;
   const expired = log.series.flatMap((series) => {
     const { origin, container } = series.shape;
-    const isOwn = origin === 'expiry' && container === burst.series.shape.container;
-    const cells = cellsIn(series, { ...burst, toMs: burst.toMs + EVENT_MERGE_WINDOW_MS });
-    return isOwn && /^P?EXPIRE/.test(burst.series.shape.operation) && cells.length > 0 ? [burstOf(cells)] : [];
+    if (ttlMs === undefined || origin !== 'expiry' || container !== burst.series.shape.container) return [];
+    const cells = cellsIn(series, { fromMs: burst.fromMs + ttlMs, toMs: burst.toMs + ttlMs + EVENT_MERGE_WINDOW_MS });
+    return cells.length > 0 ? [burstOf(cells)] : [];
   });
   return [
     ...new Map([...ofUnits, ...expired, ...variantsOf(log, burst, others)].map((each) => [each.series, each])).values(),

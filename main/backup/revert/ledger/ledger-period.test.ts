@@ -78,6 +78,19 @@ test('batches may go on until they have rested for longer than between them', ()
   assert.deepEqual([mayGoOn(0), mayGoOn(0, 5, 10), mayGoOn(0, last / 2, last)], [false, false, true]);
 });
 
+test('batches that reach an edge of the period are reported, unless the log ends there', () => {
+  const [first, last] = [2 - AT_MS / 1000, (END_MS - AT_MS) / 1000 - 2];
+  const edgeOf = (wanted, ...seconds: number[]) => {
+    const { reachesEdge = false, mayGoOn } = judge(batchesAt(...seconds), 'updates', WHOLE, { wanted }).ledger;
+    return { reachesEdge, mayGoOn };
+  };
+  const [cut, whole] = [{ fromMs: 0, toMs: END_MS }, undefined];
+  assert.deepEqual(edgeOf(cut, first, first / 2, 0), { reachesEdge: true, mayGoOn: false });
+  assert.deepEqual(edgeOf(cut, 0, last / 2, last), { reachesEdge: true, mayGoOn: false });
+  assert.deepEqual(edgeOf(cut, -5, 0, 5), { reachesEdge: false, mayGoOn: false });
+  assert.equal(edgeOf(whole, first, first / 2, 0).reachesEdge, false);
+});
+
 test("deletes that go on during a revert are not taken for the revert's own", () => {
   const writes = [
     ...bulk(deletes('users'), 3000),

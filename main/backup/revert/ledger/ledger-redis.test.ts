@@ -38,6 +38,16 @@ test('the single keys of a loop over SCAN are unsure in every family that it rea
   assert.equal(judge(writes, 'deletes', WHOLE).unsure.length, 2);
 });
 
+test('the expiries that a wrong EXPIRE causes are taken back with it, and earlier deletes are not', () => {
+  const [expire, expiry] = [ofRedis('cart:*', 'PEXPIREAT', 'single'), ofRedis('cart:*', 'DEL', 'expiry')];
+  const writes = [
+    ...bulk(expire, 1500, AT_MS, () => ({ ttlMs: 20_000 })),
+    ...bulk(expiry, 5, AT_MS + 1000),
+    ...bulk(expiry, 1500, AT_MS + 20_100),
+  ];
+  assert.deepEqual(judge(writes, 'updates', WHOLE).taken, ['cart:*: 1500', 'cart:*: 1500']);
+});
+
 test('similar writes to another logical database are not reverted', () => {
   const set = ofRedis('price:*', 'SET', 'single');
   const withFirstIn = (session: string) =>

@@ -54,7 +54,14 @@ export function ledgerOf(log: CountedLog, events: readonly LoggedEvent[], choice
   const window = choice.window ?? hullOf(taken.length > 0 ? taken.flatMap(({ cells }) => cells) : events);
   const selected = [...new Set(taken.map(({ cells }) => cells[0]!.series))];
   const open = rows.flatMap(({ verdict, cells }) => (verdict === 'kept' || events.length === 0 ? [] : cells));
-  const dueMs = Math.max(0, ...selected.map((series) => nextWriteDue(open.filter((cell) => cell.series === series))));
+  const dueOf = (cells: readonly Cell[]): number =>
+    Math.max(...selected.map((series) => nextWriteDue(cells.filter((cell) => cell.series === series))));
+  const [dueMs, beganMs] = [
+    dueOf(open),
+    -dueOf(open.map((cell) => ({ ...cell, fromMs: -cell.toMs, toMs: -cell.fromMs }))),
+  ];
+  const [isCutBefore, isCutAfter] = [period.fromMs <= log.wanted.fromMs, period.toMs >= log.wanted.toMs];
+  const mayGoOn = dueMs > period.toMs && !isCutAfter;
   const fastRefills = rows.flatMap(({ reason, cells }, index) => {
     if (reason !== 'refill' || cells[0]!.series.shape.kind !== 'update') return [];
     const since = cellsIn({ cells }, { fromMs: window.fromMs, toMs: window.toMs + EVENT_MERGE_WINDOW_MS });
@@ -71,16 +78,17 @@ export function ledgerOf(log: CountedLog, events: readonly LoggedEvent[], choice
       taken.every((row) => cellsIn(row, window).length === row.cells.length) &&
       countOf(selected.flatMap((series) => cellsIn(series, window))) === countOf(taken.flatMap(({ cells }) => cells)),
     groups: sorted(groups),
-    mayGoOn: dueMs > period.toMs,
-    ...(dueMs > period.toMs && { dueInMs: Math.ceil(dueMs - period.toMs) }),
+    mayGoOn,
+    ...(mayGoOn && { dueInMs: Math.ceil(dueMs - period.toMs) }),
+    ...(((isCutBefore && beganMs < period.fromMs) || (isCutAfter && dueMs > period.toMs)) && { reachesEdge: true }),
     ...(fastRefills.length > 0 && { fastRefills }),
     rules: taken.flatMap(rulesOf),
   };
 }
 
-/** Writes have stopped once they have rested for longer than between their last batches. */
+/** Writes have stopped once they have rested for longer than between their last batches. With negated times it tells when they began. */
 function nextWriteDue(cells: Cell[]): number {
-  if (cells[0] === undefined || cells[0].series.shape.kind === 'drop') return 0;
+  if (cells[0] === undefined || cells[0].series.shape.kind === 'drop') return -Infinity;
   const batches = traffic
     .splitAtPauses(
       cells.sort((a, b) => a.fromMs - b.fromMs),

@@ -43,6 +43,14 @@ export function loggedCommand(command: ReplicatedCommand, write: KeyWrite | unde
     session: write || name === 'FLUSHDB' ? String((write ?? command).database) : null,
     subject: () => write?.key ?? Buffer.alloc(0),
     members: write?.members,
+    ttlMs: write && ttlSetBy(command, write),
     value: set && transaction === null ? crc32(set) : undefined,
   };
+}
+
+/** Redis 7 replicates the four commands as PEXPIREAT. */
+function ttlSetBy({ name, atMs }: ReplicatedCommand, { words }: KeyWrite): number | undefined {
+  const [command, isInMs, isAbsolute] = /^(P?)EXPIRE(AT)?$/.exec(name) ?? [];
+  if (command === undefined) return undefined;
+  return Math.max(0, Number(String(words[2])) * (isInMs ? 1 : 1000) - (isAbsolute ? atMs : 0));
 }

@@ -24,6 +24,8 @@ export interface LoggedWrite {
   readonly members?: readonly Buffer[] | undefined;
   /** Redis: a checksum of the value that a client has set. */
   readonly value?: number | undefined;
+  /** Redis: how long after this write its key expires. */
+  readonly ttlMs?: number | undefined;
   /** The update, as far as it shows which values were written. */
   readonly body?: Buffer | undefined;
 }
@@ -43,6 +45,8 @@ interface CellDetail {
   readonly first: ClusterTime | undefined;
   last: ClusterTime | undefined;
   readonly example: Buffer;
+  /** Of its first write. */
+  readonly ttlMs: number | undefined;
   /** How often each of its first values was set. */
   values?: Map<number, number>;
   /** The bodies of some of its writes. */
@@ -159,7 +163,7 @@ export class WriteTally {
     const index = 3 * slot + Number(atMs >= fromMs) + Number(atMs > toMs);
     let cell = series.byTime.get(index);
     if (cell) return cell;
-    const detail = { first: at, last: at, example: Buffer.from(write.subject()), bodies: [] };
+    const detail = { first: at, last: at, example: Buffer.from(write.subject()), ttlMs: write.ttlMs, bodies: [] };
     cell = { fromMs: atMs, toMs: atMs, count: 0, moreMembers: 0, series, detail };
     series.byTime.set(index, cell);
     series.cells.push(cell);

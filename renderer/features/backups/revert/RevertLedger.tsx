@@ -148,6 +148,7 @@ function Groups({ ledger, isTaken, choose, onWindow }: GroupsProps) {
         />
       </div>
       {ledger.mayGoOn && <p className="text-attention">{say('ledger.mayGoOn')}</p>}
+      {ledger.reachesEdge && <p className="text-attention">{say('ledger.reachesEdge')}</p>}
     </div>
   );
 }

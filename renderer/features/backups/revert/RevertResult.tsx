@@ -57,7 +57,13 @@ export function RevertResult({ state: { run, plan, outputs, missing } }: { reado
           </p>
           {hasConflicts && <Button onPress={save}>{t('result.save')}</Button>}
           {outputs['take'] && (
-            <ButtonLink href={href('runbooks', 'backup.revert', { ...plan.parameters, take: outputs['take'] })}>
+            <ButtonLink
+              href={href('runbooks', 'backup.revert', {
+                ...plan.parameters,
+                take: outputs['take'],
+                ...(outputs['around'] && { around: outputs['around'] }),
+              })}
+            >
               {t('result.take')}
             </ButtonLink>
           )}
