@@ -35,7 +35,7 @@ export function testFilesOf(suite: Suite): string[] {
  */
 const JOB_PATTERNS = {
   recovery: /^main\/backup\/|^test\/integration\/(?:backup|restore|revert|continuous)\/|\/proofs-recovery-/,
-  core: /\/(?:cli-runs|ssh-tunnel|recorder|readme|first-hour|redis-insight|alerts|harm-check|lease|runbook-files|incident|edge|mongo-suspects|loading|install|roadmap|scorecard|redis-ask|class-lab|proofs-core)\.full\./,
+  core: /\/(?:cli|cli-runs|redis-slots|ssh-tunnel|recorder|readme|first-hour|redis-insight|alerts|harm-check|lease|runbook-files|incident|edge|mongo-suspects|loading|install|roadmap|scorecard|redis-ask|class-lab|proofs-core)\.full\./,
   proofs: /\/proofs-/,
   stories: /\.spec\.ts$/,
   systems: /^/,
@@ -49,8 +49,8 @@ export const jobOf = (file: string): Job => JOBS.find((job) => JOB_PATTERNS[job]
 const LONGEST = [
   /proofs/,
   /\/(?:redis-nodes|mongo-(?:members|reindex|insight)|rehearsal|examples|shop-and-faults|apps|road|package)\.full/,
-  /\/(?:redis-until|redis-acl|redis-rename-keys|backup-drill|backup-cut-over|before-the-day)\.full/,
-  /\/(?:cli|redis-sentinel|schedules|mongo-failover|redis-failover|sign-in)\.test/,
+  /\/(?:cli|redis-until|redis-acl|redis-rename-keys|backup-drill|backup-cut-over|before-the-day)\.full/,
+  /\/(?:redis-sentinel|schedules|mongo-failover|redis-failover|sign-in)\.test/,
 ];
 
 export const isIntegration = (file: string): boolean => file.startsWith('test/integration/');

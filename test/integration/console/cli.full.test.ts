@@ -213,7 +213,7 @@ describe('reading', () => {
     assert.equal(about.running.lab, join(folder, 'lab'));
   });
 
-  it('the reporting commands print plain text without escape codes @full', async () => {
+  it('the reporting commands print plain text without escape codes', async () => {
     const commands = [
       ...['fleet', 'slots', 'lag', 'cache', 'keys', 'slowlog', 'clients', 'commands', 'settings', 'cache-advice'],
       ...[
@@ -259,7 +259,7 @@ describe('lab', () => {
     assert.equal((await json<{ load: string }>('lab', 'load', 'off')).load, 'off');
   });
 
-  it('servers with a login and TLS beside the rest, whose passwords nobody has to type @full', async () => {
+  it('servers with a login and TLS beside the rest, whose passwords nobody has to type', async () => {
     const status = await json<{ hasSecure: boolean }>('lab', 'start', '--login');
     assert.equal(status.hasSecure, true);
     // A command looks but once; on a busy machine a server may answer later than that.
