@@ -173,7 +173,11 @@ export const ROWS: Readonly<Record<string, Row>> = {
   'redis restore': onCluster(async (site, laptop) => {
     await run(laptop, 'backup.take', 'verify=false');
     await deleteKeys(site);
-    return { words: RESTORE_KEYS, counts: /600 keys restored, 0 left as they were/, assertDone: () => assertKeys(site) };
+    return {
+      words: RESTORE_KEYS,
+      counts: /600 keys restored, 0 left as they were/,
+      assertDone: () => assertKeys(site),
+    };
   }, STORE),
   reindex: onMongo(async ({ shop }) => ({
     words: ['mongo.reindex', 'namespace=shop.orders', 'acceptShortOplog=true'],
