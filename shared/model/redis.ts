@@ -68,6 +68,8 @@ export interface RedisClientRejection {
   readonly evidence: 'state' | 'counters' | 'reply' | 'script';
   readonly commands?: readonly string[];
   readonly users?: readonly string[];
+  /** Of NOPERM: the commands that one user lacks, and all its rules with those added. */
+  readonly grant?: { readonly user: string; readonly commands: readonly string[]; readonly rules: string };
   /** Of NOREPLICAS. */
   readonly replicas?: { readonly good: number; readonly needed: number };
 }

@@ -90,6 +90,22 @@ describe('Redis and its clients', () => {
       );
     });
 
+  test('the offer for NOPERM adds the missing command, and no other permission', async () => {
+    const node = await servers.redisNode({ users: [SHOP] });
+    await errorOf(node, 'ACL SETUSER shop resetkeys ~cart* -@all +@read -strlen');
+    const bench = await benchOn(node);
+    let offer;
+    await waitFor(async () => {
+      assert.equal(await writeAsShop(node), 'NOPERM');
+      offer = (await problemsOn(bench)).find(({ id }) => id.endsWith('/NOPERM'))?.runbook;
+      return offer !== undefined;
+    });
+    assert.equal((await bench.run(offer.id, offer.parameters)).run.status, 'done');
+    assert.equal(await writeAsShop(node), null);
+    for (const command of ['DEL cart', 'STRLEN cart', 'GET other'])
+      assert.equal(await errorOf(node, `AUTH shop ${SHOP.password}`, command), 'NOPERM', command);
+  });
+
   test('a flush is an event, and the deletion of some keys is none', async () => {
     const node = await servers.redisNode();
     const each = (count: number, call: string) => ['EVAL', `for key = 1, ${count} do redis.call(${call}) end`, '0'];

@@ -91,6 +91,7 @@ test('a primary with another password is not down, and nobody is to take over', 
       new RegExp(`^Marsad cannot authenticate to 127.0.0.1:${primary.port}.*5 of 5 nodes checked can reach it`),
     );
     assert.equal(runbook, undefined);
+    assert.match(words, /an application that uses it fails on this node alone/);
   } finally {
     await client.call('CONFIG', 'SET', 'requirepass', '');
     client.disconnect();

@@ -33,7 +33,7 @@ export const REDIS_CLUSTER_SITES: readonly Site[] = [
         name: 'a password that was changed on one node only',
         steps: ['2: CONFIG SET requirepass another', '2: CONFIG SET masterauth another'],
         undo: ['2: CONFIG SET requirepass ""', '2: CONFIG SET masterauth ""'],
-        board: 'unknown',
+        board: 'attention',
         shows: ['redis.node-refuses'],
         says: [/{port 2}/],
         neverShows: [...DOWN, ...AUTOMATIC_FAILOVER, 'problem.redis.primary-down.cause.stale'],

@@ -90,8 +90,9 @@ function nodeProblem(node: RedisNode, state: FleetState): ProblemFinding | null 
   }
   if (node.presence === 'unread') {
     const { hearing, asked } = node.peers ?? { hearing: 0, asked: 0 };
-    const kind = node.troubleCode === 'denied' ? 'redis.node-refuses' : 'redis.node-unreached';
-    return found('unknown', kind, { trouble, hearing, asked });
+    // The other nodes accept this login, so the refusal is a fact about the node, whereas silence may be the fault of the path.
+    if (node.troubleCode === 'denied') return found('attention', 'redis.node-refuses', { trouble, hearing, asked });
+    return found('unknown', 'redis.node-unreached', { trouble, hearing, asked });
   }
   if (node.presence !== 'live') return null;
   const { loadingMs } = node;

@@ -87,7 +87,7 @@ test('an unpolled node is not down unless its peers report it', () => {
     `redis.node-refuses/${nodeId(0)}`,
     `redis.node-unreached/${nodeId(4)}`,
   ]);
-  assert.equal(state.redis?.health, 'unknown', 'its own cluster does not miss it');
+  assert.equal(state.redis?.health, 'attention', 'the login differs, but no node is down');
   for (const { runbook } of Object.values(state.problems)) assert.equal(runbook, undefined);
 });
 

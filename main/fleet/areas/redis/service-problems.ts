@@ -27,27 +27,29 @@ export const redisServiceProblems: ProblemRule = ({ state }) => {
 };
 
 function refusalProblem(node: RedisNode, refusal: RedisClientRejection): ProblemFinding {
-  const { code, evidence, commands = [], users = [], replicas } = refusal;
+  const { code, evidence, commands = [], users = [], replicas, grant } = refusal;
   const server = formatAddress(node);
   if (code === 'maxclients')
     return problemFinding('critical', 'redis.rejected', { subject: node.id, values: { server } });
   const refused = someOf(users.length > 0 ? users : commands, MAX_NAMED);
+  const lack = grant && { user: grant.user, lacking: someOf(grant.commands, MAX_NAMED).toUpperCase() };
   return problemFinding(evidence === 'script' ? 'attention' : 'critical', 'redis.refuses-clients', {
     subject: `${node.id}/${code}`,
     cause: causeOf(refusal),
     grave: evidence !== 'script' && !['WRONGPASS', 'NOAUTH', 'NOPERM'].includes(code),
-    values: { server, code, refused, policy: node.maxMemoryPolicy, ...replicas },
-    runbook: wayOut(code, server, users),
+    values: { server, code, refused, policy: node.maxMemoryPolicy, ...replicas, ...lack },
+    runbook: wayOut(refusal, server),
   });
 }
 
-function causeOf({ code, evidence, users = [], replicas }: RedisClientRejection): string {
+function causeOf({ code, evidence, users = [], replicas, grant }: RedisClientRejection): string {
   if (!EXPLAINED.has(code)) return evidence;
   if (replicas !== undefined) return `${code}-counted`;
+  if (grant !== undefined) return `${code}-commands`;
   return users.length > 0 ? `${code}-users` : code;
 }
 
-function wayOut(code: string, node: string, [user = '']: readonly string[]): ProblemFinding['runbook'] {
+function wayOut({ code, users, grant }: RedisClientRejection, node: string): ProblemFinding['runbook'] {
   switch (code) {
     case 'NOREPLICAS':
       return { id: 'redis.configure', parameters: { setting: 'min-replicas-to-write', value: '' } };
@@ -64,7 +66,7 @@ function wayOut(code: string, node: string, [user = '']: readonly string[]): Pro
       return { id: 'redis.kill-script', parameters: { node } };
     case 'WRONGPASS':
     case 'NOPERM':
-      return { id: 'redis.acl-user', parameters: { user, rules: '' } };
+      return { id: 'redis.acl-user', parameters: { user: grant?.user ?? users?.[0] ?? '', rules: grant?.rules ?? '' } };
     default:
       return undefined;
   }

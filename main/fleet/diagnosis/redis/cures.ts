@@ -22,6 +22,8 @@ import {
   subjectOfProblem,
   type Evidence,
   type FindCure,
+  hostOf,
+  portOf,
 } from '../evidence.ts';
 import { setPrimaryStep } from './replication-causes.ts';
 import {
@@ -35,6 +37,7 @@ import {
   sendCommandStep,
   loosenStep,
 } from './views.ts';
+import { FILL_IN } from '../../../../shared/writers/marsad-command.ts';
 
 /** How much a limit is raised beyond what is used now. */
 const HEADROOM = 1.5;
@@ -101,6 +104,13 @@ export const serveClientsAgain: FindCure = (problem, evidence) => {
     ];
   if (code !== 'NOREPLICAS' || good === undefined) return [];
   return [otherwise(loosenStep('fewer-replicas', 'min-replicas-to-write', String(good)))];
+};
+
+/** Marsad cannot sign in there. The command adds a password, so clients that have the node's present one keep working. */
+export const restoreLogin: FindCure = (problem) => {
+  const server = serverOfProblem(problem);
+  const login = ['redis-cli', '-h', hostOf(server), '-p', portOf(server), '--askpass'];
+  return [byHand('same-login', server, [...login, 'ACL', 'SETUSER', FILL_IN, 'on', `>${FILL_IN}`])];
 };
 
 export const replaceClusterPrimary: FindCure = (problem) => {

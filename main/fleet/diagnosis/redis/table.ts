@@ -27,6 +27,7 @@ import {
   replaceLostPrimary,
   restartNode,
   restartSentinel,
+  restoreLogin,
   serveClientsAgain,
 } from './cures.ts';
 import {
@@ -276,6 +277,7 @@ export const REDIS_ROWS: DiagnosisTable = {
     guide: DISK_GUIDE,
     runbooks: ['redis.command'],
   },
+  'redis.node-refuses': { near: [...OF_FAILED_LOGIN, 'redis.replicas-unknown'], cure: restoreLogin },
   'redis.user-differs': { anywhere: OF_FAILED_LOGIN, runbooks: ['redis.acl-user'] },
   'redis.refuses-clients': {
     near: ['redis.refused'],

@@ -155,15 +155,24 @@ export class NodeServingCheck {
     const entries = (Array.isArray(log) ? log.map(replyFields) : []).filter(
       (entry) => Number(entry.get('age-seconds')) <= ACL_LOG_MAX_AGE_SECONDS,
     );
-    const usersOf = ({ code }: RedisClientRejection): string[] =>
-      entries
-        .filter((entry) =>
-          entry.get('reason') === 'auth'
-            ? code === 'WRONGPASS' && Number(entry.get('count')) > 1
-            : code === 'NOPERM' && !isMonitoringCommand(entry.get('object') ?? ''),
-        )
-        .map((entry) => (entry.get('username') ?? '').slice(0, 64));
-    return refusals.map((one) => (isLogged(one) ? { ...one, users: [...new Set(usersOf(one))].toSorted() } : one));
+    const entriesOf = ({ code }: RedisClientRejection) =>
+      entries.filter((entry) =>
+        entry.get('reason') === 'auth'
+          ? code === 'WRONGPASS' && Number(entry.get('count')) > 1
+          : code === 'NOPERM' && !isMonitoringCommand(entry.get('object') ?? ''),
+      );
+    const described = async (refusal: RedisClientRejection): Promise<RedisClientRejection> => {
+      const own = entriesOf(refusal);
+      const users = [...new Set(own.map((entry) => (entry.get('username') ?? '').slice(0, 64)))].toSorted();
+      // Which keys or channels a user should reach cannot be told from single names.
+      const lacksOnlyCommands = users.length === 1 && own.every((entry) => entry.get('reason') === 'command');
+      const user = lacksOnlyCommands ? (await this.users())?.get(users[0]!) : undefined;
+      if (user === undefined) return { ...refusal, users };
+      const commands = [...new Set(own.map((entry) => entry.get('object')!))].toSorted();
+      const rules = [user.rules, ...commands.map((command) => `+${command}`)].join(' ');
+      return { ...refusal, users, grant: { user: user.name, commands, rules } };
+    };
+    return Promise.all(refusals.map(async (one) => (isLogged(one) ? described(one) : one)));
   }
 
   /** No replies where the server refuses the question. A broken connection throws. */
