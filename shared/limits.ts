@@ -125,7 +125,7 @@ export const LIMIT_VALUES = {
 
   /** If even the fastest reply of MongoDB takes longer, batches are compressed and small collections are worked on side by side. */
   slowLinkMs: [10, 0],
-  /** Smaller collections share the memory that two large ones would take. */
+  /** Smaller collections share the memory that two large ones would take, and a restore creates their indexes first. */
   largeCollectionBytes: [4 * MIB, 4 * KIB],
 } as const satisfies Readonly<Record<string, readonly [usual: number, small: number]>>;
 

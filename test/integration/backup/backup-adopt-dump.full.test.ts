@@ -336,6 +336,7 @@ test('what a server refuses is named, and everything else comes back', async () 
       (await db.collection('same').indexes()).map(({ name }) => name),
       ['_id_', 'a_1'],
     );
+    assert.equal(await db.collection('same').countDocuments(), 2, 'a unique index costs no document');
   }
   assert.equal((await own.catalogue.verificationOf(set)).proven, null, 'the backup is not proven by it');
   const cutOver = await own.run('backup.cut-over', { restored });

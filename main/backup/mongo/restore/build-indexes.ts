@@ -32,13 +32,16 @@ export interface IndexBuildFailures {
 const OF_DEFINITION =
   /^(?:InvalidIndexSpecificationOption|CannotCreateIndex|InvalidOptions|FailedToParse|TypeMismatch|Index\w+Conflict)$/;
 
+export const secondaryIndexesOf = (indexes: readonly Document[]): Document[] =>
+  indexes.filter((spec) => !isIdOrClusteredIndex(spec)).map(withoutIndexNamespace);
+
 export async function buildIndexes(
   client: MongoClient,
   at: Namespace,
   { indexes, options }: CollectionMetadata,
   signal: AbortSignal,
 ): Promise<IndexBuildFailures> {
-  const specs = indexes.filter((spec) => !isIdOrClusteredIndex(spec)).map(withoutIndexNamespace);
+  const specs = secondaryIndexesOf(indexes);
   await dropDefaultTimeSeriesIndex(client, at, { indexes, options });
   if (specs.length === 0) return { refused: [], different: [] };
   const builder = await indexBuilder(client, at, options, signal);
@@ -74,6 +77,8 @@ export function isAcceptedByServer(work: Promise<unknown>): Promise<boolean> {
 
 type IndexBuilder = (specs: readonly Document[]) => Promise<void>;
 
+const setNames = new WeakMap<MongoClient, string | undefined>();
+
 /** `options` are those of the collection. */
 export async function indexBuilder(
   client: MongoClient,
@@ -81,7 +86,8 @@ export async function indexBuilder(
   options: Document,
   signal: AbortSignal,
 ): Promise<IndexBuilder> {
-  const { setName } = await client.db('admin').command({ hello: 1 });
+  if (!setNames.has(client)) setNames.set(client, (await client.db('admin').command({ hello: 1 }))['setName']);
+  const setName = setNames.get(client);
   const run = async (command: Document): Promise<void> => {
     // Without a majority the server waits for ever. The run ends that when it loses its lease.
     await client.db(at.database).command({ ...command, writeConcern: { w: 'majority' } }, { signal });

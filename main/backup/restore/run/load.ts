@@ -9,6 +9,8 @@ import {
   createCollection,
   restoreDocuments,
   readCollectionMetadata,
+  dropCollection,
+  type RestoreDocumentsOptions,
 } from '../../mongo/restore/load-collection.ts';
 import type { CollectionManifest } from '../../set/manifest.ts';
 import { createRateLimiter } from '../../workers/pace.ts';
@@ -20,6 +22,10 @@ import { dropStagingCollections } from './remove-staged.ts';
 import { type MongoRestoreContext, openMongoRestoreContext } from './staging.ts';
 import { ByteBudget, LARGE_COLLECTIONS_AT_ONCE } from '../../mongo/collections/byte-budget.ts';
 import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
+import { secondaryIndexesOf, indexBuilder, isAcceptedByServer } from '../../mongo/restore/build-indexes.ts';
+import { limits } from '../../../../shared/limits.ts';
+import { collectionExpiryOf } from '../../../servers/mongo/collections/expiry.ts';
+import type { CollectionMetadata } from '../../../servers/mongo/collections/metadata.ts';
 
 type Loaded = { readonly documents: number; readonly collections: number };
 
@@ -82,13 +88,36 @@ export async function loadBackupCollections(
   return eachStored(context, data, stored, async (collection, onDocuments) => {
     const to = sideOf(collection);
     const metadata = await readCollectionMetadata(set, collection);
+    const options = { client, set, collection, to, signal, onDocuments };
+    const isFinal = !data.mongo!.replay && !collection.replay;
+    if (isFinal && (await loadWithIndexes(options, metadata)))
+      return reportRejectedDocuments(context, data, collection, null);
     await createCollection(client, to, metadata);
-    const refused = await restoreDocuments({ client, set, collection, to, signal, onDocuments }, metadata);
-    await reportRejectedDocuments(context, data, collection, refused);
+    await reportRejectedDocuments(context, data, collection, await restoreDocuments(options, metadata));
   });
 }
 
-/** Before any index is built: a TTL index would begin to delete at once. The replay of the set's oplog compares what it changes. */
+/**
+ * Loads a small collection after its indexes. MongoDB creates an index of an empty collection at once, whereas each build waits for its
+ * turn and for the votes of the members. An index must never cost a document, so after any refusal this drops the collection and returns
+ * false.
+ */
+async function loadWithIndexes(options: RestoreDocumentsOptions, metadata: CollectionMetadata): Promise<boolean> {
+  const { client, collection, to, signal, onDocuments } = options;
+  const specs = secondaryIndexesOf(metadata.indexes);
+  const isSmall = collection.type === 'collection' && collection.sizeBytes < limits.largeCollectionBytes;
+  if (!isSmall || specs.length === 0 || collectionExpiryOf(metadata) !== null) return false;
+  await createCollection(client, to, metadata);
+  const build = await indexBuilder(client, to, metadata.options, signal);
+  const isLoaded =
+    (await isAcceptedByServer(build(specs))) &&
+    (await restoreDocuments({ ...options, onDocuments: () => undefined }, metadata)) === null;
+  if (isLoaded) onDocuments(collection.documents, collection.sizeBytes);
+  else await dropCollection(client, to);
+  return isLoaded;
+}
+
+/** Before a TTL index is built, which would begin to delete at once. The replay of the set's oplog compares what it changes. */
 export async function compareStagingCollections(context: MongoRestoreRun, data: RestorePlanData): Promise<Loaded> {
   const { stored } = await openMongoRestoreContext(context, data);
   return compareBackupCollections(
