@@ -149,10 +149,10 @@ export interface RunbookLibrary extends RunbookSource {
 
 /** Calls both functions every time, because files come and go. If two runbooks have one id, the first counts. */
 export function createRunbookLibrary(
-  current: () => readonly Runbook[],
+  current: (wantedId?: string) => readonly Runbook[],
   ownFiles: () => readonly CustomRunbookFileRow[] = () => [],
 ): RunbookLibrary {
-  const find = (id: string): Runbook | undefined => findRunbook(current(), id);
+  const find = (id: string): Runbook | undefined => findRunbook(current(id), id);
   const library: RunbookLibrary = {
     infos: () => current().map(infoOf),
     info: (id) => infoOf(library.get(id)),

@@ -73,7 +73,7 @@ async function confirmPlan(
     type: 'plan',
     version: JOURNAL_VERSION,
     runId,
-    plan,
+    plan: withFiguresSeen(plan, before),
     origin: runbook.origin,
     data,
     operator: options.operator(),
@@ -102,6 +102,11 @@ async function confirmPlan(
     throw error;
   }
   return { ...entry, auditHead };
+}
+
+/** A runbook may skip, in the confirmed plan, figures that are only there to inform. The run keeps those that the operator saw. */
+function withFiguresSeen(plan: Plan, before: Plan | undefined): Plan {
+  return { ...plan, changes: plan.changes.map((change, index) => ({ ...before?.changes[index], ...change })) };
 }
 
 /** What the plan changes, for the audit log: each place as it is now, and as it will be. */

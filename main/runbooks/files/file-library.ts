@@ -49,8 +49,8 @@ interface FileLibraryOptions {
 }
 
 export interface RunbookFileLibrary {
-  /** In the order they are offered. */
-  runbooks(): readonly Runbook[];
+  /** In the order they are offered. If `wantedId` is a runbook in code, the files are left out, and need not be parsed. */
+  runbooks(wantedId?: string): readonly Runbook[];
   /** The user's files, faulty ones too. */
   readonly own: Live<CustomRunbookFilesState>;
   readonly ownFolder: string;
@@ -76,6 +76,7 @@ export async function createRunbookFileLibrary(options: FileLibraryOptions): Pro
   const shipped = await readShipped(options.shippedFolder ?? shippedRunbooksFolder());
   let sources: readonly RunbookSourceFile[] = shipped;
   let resolved: readonly ResolvedRunbookFile[] | undefined;
+  let inCode: readonly Runbook[] | undefined;
   let runbooks: readonly Runbook[] | undefined;
   /** Understood only when somebody asks: it takes a fifth of the start of a command, and most commands need no file. */
   const files = (): readonly ResolvedRunbookFile[] => {
@@ -93,7 +94,7 @@ export async function createRunbookFileLibrary(options: FileLibraryOptions): Pro
 
   async function readAll(): Promise<void> {
     sources = [...shipped, ...(await readRunbookFolder(ownFolder, 'own'))];
-    resolved = runbooks = undefined;
+    resolved = inCode = runbooks = undefined;
     const ofUser = sources.length === shipped.length ? [] : files().filter(({ origin }) => origin === 'own');
     own.update(() => ({ files: Object.fromEntries(ofUser.map((file) => [file.fileName, rowOf(file)])) }));
   }
@@ -104,11 +105,11 @@ export async function createRunbookFileLibrary(options: FileLibraryOptions): Pro
   await reload();
   watchFolder(ownFolder, { lifetime, report, changed: () => void reload().catch(report) });
   return {
-    runbooks: () =>
-      (runbooks ??= [
-        ...renameOverriddenRunbooks(code, overriddenRunbookIds(code, sources)),
-        ...files().flatMap(({ runbook }) => runbook ?? []),
-      ]),
+    runbooks(wantedId) {
+      inCode ??= renameOverriddenRunbooks(code, overriddenRunbookIds(code, sources));
+      if (inCode.some(({ id }) => id === wantedId)) return inCode;
+      return (runbooks ??= [...inCode, ...files().flatMap(({ runbook }) => runbook ?? [])]);
+    },
     own,
     ownFolder,
     files,

@@ -16,7 +16,7 @@ import type { RestoreRequest } from '../../restore/plan/request.ts';
 import { resolveBackupCopy } from '../../stores/planned-copy.ts';
 import type { Manifest, CollectionManifest } from '../../set/manifest.ts';
 import { readCollectionsByName, storageNamespaceOf } from '../../../servers/mongo/collections/list-collections.ts';
-import { namespaceOf, parseNamespace } from '../../../servers/mongo/collections/names.ts';
+import { namespaceOf, parseNamespace, type Namespace } from '../../../servers/mongo/collections/names.ts';
 import { isRefused, withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { readInternalNamespaces } from '../../../servers/mongo/own-names.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
@@ -57,13 +57,17 @@ export async function planRestoreFromBackup(
       manifest.mongo?.missing === undefined,
   };
   const own = context.profile.redis?.database;
+  // The engine asks next which commands the server withholds. That needs other connections, so they are opened beside the counts.
+  const [ofCollections = []] = await Promise.all(
+    mongo ? [mongoChanges(context, collectionsToRestore(manifest, mongo), mongo), context.mongo!.withheld([])] : [],
+  );
   return {
     title:
       mongo?.replay && !redis
         ? text(`plan.mongo.${mongo.mode}`, { set, moment: formatClusterTimeUtc(mongo.replay.upTo) })
         : text(titleKey(mongo?.mode ?? null, redis), { set }),
     changes: [
-      ...(mongo ? await mongoChanges(context, collectionsToRestore(manifest, mongo), mongo) : []),
+      ...ofCollections,
       ...(redis ? [redisChange(manifest, redis)] : []),
       ...(redis?.functions ? [functionsChange(manifest, redis.functions)] : []),
     ],
@@ -108,7 +112,7 @@ function titleKey(mongo: 'beside' | 'in-place' | null, redis: RedisRestoreOption
 }
 
 async function mongoChanges(
-  { mongo }: JobContext,
+  { mongo, isConfirmed }: JobContext,
   collections: readonly CollectionManifest[],
   { mode, replay, ...chosen }: NonNullable<RestorePlanData['mongo']>,
 ): Promise<Plan['changes']> {
@@ -126,12 +130,14 @@ async function mongoChanges(
       const mine = placed.filter((each) => each.database === database);
       const replaced = mine.filter(({ name }) => names.has(name));
       const stored = replaced.filter(({ name }) => names.get(name)?.type !== 'view');
-      const counts = mapSideBySide(client, stored, COUNTS_AT_ONCE, async ({ name }) => {
+      const countOf = async ({ name }: Namespace): Promise<number> => {
         // A backup counts the buckets of a time series, and not its measurements.
         const { name: count, rawData } = storageNamespaceOf({ database, name, ...names.get(name)! });
         return Number((await client.db(database).command({ count, ...(rawData && { rawData }) }))['n']);
-      });
-      const documents = await counts.catch(nullIfRefused);
+      };
+      const documents = isConfirmed
+        ? null
+        : await mapSideBySide(client, stored, COUNTS_AT_ONCE, countOf).catch(nullIfRefused);
       return {
         where: database,
         now: text('change.now', {

@@ -32,16 +32,13 @@ export interface IndexBuildFailures {
 const OF_DEFINITION =
   /^(?:InvalidIndexSpecificationOption|CannotCreateIndex|InvalidOptions|FailedToParse|TypeMismatch|Index\w+Conflict)$/;
 
-export const secondaryIndexesOf = (indexes: readonly Document[]): Document[] =>
-  indexes.filter((spec) => !isIdOrClusteredIndex(spec)).map(withoutIndexNamespace);
-
 export async function buildIndexes(
   client: MongoClient,
   at: Namespace,
   { indexes, options }: CollectionMetadata,
   signal: AbortSignal,
 ): Promise<IndexBuildFailures> {
-  const specs = secondaryIndexesOf(indexes);
+  const specs = indexes.filter((spec) => !isIdOrClusteredIndex(spec)).map(withoutIndexNamespace);
   await dropDefaultTimeSeriesIndex(client, at, { indexes, options });
   if (specs.length === 0) return { refused: [], different: [] };
   const builder = await indexBuilder(client, at, options, signal);

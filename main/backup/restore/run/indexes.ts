@@ -28,6 +28,7 @@ import { type MongoRestoreContext, openMongoRestoreContext, createStagedView, bu
 import { applyRestoreTtlPolicy } from './ttl.ts';
 import { createSearchIndexes, readSearchIndexSpecs } from '../../../servers/mongo/collections/search-indexes.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
+import { finishedCollections } from './journal.ts';
 
 interface FinishedCollections {
   /** The id by which a cut-over names the restore. */
@@ -52,13 +53,16 @@ export async function finishStagedCollections(
   let indexes = 0;
   let lasting = 0;
   const stored = work.made.filter(({ type }) => type !== 'view');
+  const finished = finishedCollections(context);
   let done = 0;
   await eachSideBySide(context, stored, async (collection) => {
     const metadata = await collection.metadata();
     const side = work.sideOf(collection);
     const isFinal = work.inPlace && !isUnrenamableCollection(collection);
     const built = isFinal ? metadata : await withPostponedExpiry(work.client, metadata);
-    const faults = await buildIndexes(work.client, side, built, context.signal);
+    const faults = finished.has(namespaceOf(collection))
+      ? { refused: [], different: [] }
+      : await buildIndexes(work.client, side, built, context.signal);
     await reportIndexBuildFailures(context, collection, faults);
     if (!isUnrenamableCollection(collection)) await restoreSearchIndexes(context, work, collection);
     const expiry = collectionExpiryOf(metadata);

@@ -84,6 +84,7 @@ const POINT = journalKey<(Reached & { readonly collections: Recorded }) | null>(
 const FURTHER = journalKey<Reached | null>('replay-further');
 const NEEDED = journalKey<readonly string[]>('replay-needed');
 const COUNTS = journalKey<CountsByNamespace>('own-oplog-counts');
+const FINISHED = journalKey<CountsByNamespace>('mongo-finished');
 const UNCOUNTED = journalKey<readonly string[]>('replay-uncounted');
 
 type CountsByNamespace = readonly (readonly [namespace: string, documents: number | null])[];
@@ -95,6 +96,16 @@ export function recordOwnOplogCounts(context: RunContext, counts: CountsByNamesp
 
 export function ownOplogCounts(context: RunContext): CountsByNamespace {
   return context.recorded(COUNTS) ?? [];
+}
+
+/** The collections that got their indexes while they were loaded, and that no replay or TTL changes afterwards. */
+export function recordFinishedCollections(context: RunContext, counts: CountsByNamespace): Promise<void> {
+  return context.record(FINISHED, counts);
+}
+
+/** Their numbers of documents, by namespace. */
+export function finishedCollections(context: RunContext): ReadonlyMap<string, number | null> {
+  return new Map(context.recorded(FINISHED));
 }
 
 export function recordUncountedNamespaces(context: RunContext, namespaces: readonly string[]): Promise<void> {

@@ -16,13 +16,18 @@ import type { CollectionManifest } from '../../set/manifest.ts';
 import { createRateLimiter } from '../../workers/pace.ts';
 import { withWorkerPool } from '../../workers/worker-pool.ts';
 import type { RestorePlanData } from '../plan/choice.ts';
-import { isCollectionSkipped, rejectedDocumentsOf, collectionLoadFailure } from './journal.ts';
+import {
+  isCollectionSkipped,
+  rejectedDocumentsOf,
+  collectionLoadFailure,
+  recordFinishedCollections,
+} from './journal.ts';
 import { skipFailedCollection, reportRejectedDocuments, type MongoRestoreRun } from './left-out.ts';
 import { dropStagingCollections } from './remove-staged.ts';
 import { type MongoRestoreContext, openMongoRestoreContext } from './staging.ts';
 import { ByteBudget, LARGE_COLLECTIONS_AT_ONCE } from '../../mongo/collections/byte-budget.ts';
 import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
-import { secondaryIndexesOf, indexBuilder, isAcceptedByServer } from '../../mongo/restore/build-indexes.ts';
+import { buildIndexes } from '../../mongo/restore/build-indexes.ts';
 import { limits } from '../../../../shared/limits.ts';
 import { collectionExpiryOf } from '../../../servers/mongo/collections/expiry.ts';
 import type { CollectionMetadata } from '../../../servers/mongo/collections/metadata.ts';
@@ -75,7 +80,12 @@ export async function loadStagingCollections(context: MongoRestoreRun, data: Res
   const { client, id, stored } = await openMongoRestoreContext(context, data);
   // Before the first name is there: what it makes is never taken for a user's.
   await registerRestoreId(client, id);
-  return loadBackupCollections(context, data, stored);
+  const { finished, ...loaded } = await loadBackupCollections(context, data, stored);
+  await recordFinishedCollections(
+    context,
+    finished.map((each) => [namespaceOf(each), each.documents]),
+  );
+  return loaded;
 }
 
 export async function loadBackupCollections(
@@ -85,16 +95,18 @@ export async function loadBackupCollections(
 ) {
   const { client, set, sideOf } = await openMongoRestoreContext(context, data);
   const { signal } = context;
-  return eachStored(context, data, stored, async (collection, onDocuments) => {
+  const finished: CollectionManifest[] = [];
+  const loaded = await eachStored(context, data, stored, async (collection, onDocuments) => {
     const to = sideOf(collection);
     const metadata = await readCollectionMetadata(set, collection);
     const options = { client, set, collection, to, signal, onDocuments };
-    const isFinal = !data.mongo!.replay && !collection.replay;
-    if (isFinal && (await loadWithIndexes(options, metadata)))
-      return reportRejectedDocuments(context, data, collection, null);
-    await createCollection(client, to, metadata);
-    await reportRejectedDocuments(context, data, collection, await restoreDocuments(options, metadata));
+    const isFinished = !data.mongo!.replay && !collection.replay && (await loadWithIndexes(options, metadata));
+    if (isFinished) finished.push(collection);
+    else await createCollection(client, to, metadata);
+    const refused = isFinished ? null : await restoreDocuments(options, metadata);
+    await reportRejectedDocuments(context, data, collection, refused);
   });
+  return { ...loaded, finished };
 }
 
 /**
@@ -104,13 +116,12 @@ export async function loadBackupCollections(
  */
 async function loadWithIndexes(options: RestoreDocumentsOptions, metadata: CollectionMetadata): Promise<boolean> {
   const { client, collection, to, signal, onDocuments } = options;
-  const specs = secondaryIndexesOf(metadata.indexes);
   const isSmall = collection.type === 'collection' && collection.sizeBytes < limits.largeCollectionBytes;
-  if (!isSmall || specs.length === 0 || collectionExpiryOf(metadata) !== null) return false;
+  if (!isSmall || collectionExpiryOf(metadata) !== null) return false;
   await createCollection(client, to, metadata);
-  const build = await indexBuilder(client, to, metadata.options, signal);
+  const { refused, different } = await buildIndexes(client, to, metadata, signal);
   const isLoaded =
-    (await isAcceptedByServer(build(specs))) &&
+    refused.length + different.length === 0 &&
     (await restoreDocuments({ ...options, onDocuments: () => undefined }, metadata)) === null;
   if (isLoaded) onDocuments(collection.documents, collection.sizeBytes);
   else await dropCollection(client, to);

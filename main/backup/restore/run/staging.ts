@@ -37,7 +37,13 @@ import {
   type RestoredCollectionSpec,
   type RestorePlanData,
 } from '../plan/choice.ts';
-import { incompleteNamespaces, isCollectionSkipped, namespacesToReplay, replayedCollections } from './journal.ts';
+import {
+  incompleteNamespaces,
+  isCollectionSkipped,
+  namespacesToReplay,
+  replayedCollections,
+  finishedCollections,
+} from './journal.ts';
 import { withRenamedSources } from './renamed-view.ts';
 import { withSuspendedTtl } from './ttl.ts';
 import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
@@ -127,6 +133,7 @@ export async function buildRestoredRecord(
     client,
     recorded.map((each) => sideOf(each).database),
   );
+  const compared = finishedCollections(context);
   const describe = async (collection: RestoredCollectionSpec): Promise<RestoredCollection> => {
     const side = sideOf(collection);
     const found = names.get(side.database)!.get(side.name);
@@ -143,7 +150,10 @@ export async function buildRestoredRecord(
         : collection.type === 'timeseries'
           ? { type: 'timeseries' }
           : { type: 'collection', uuid: found?.uuid ?? null },
-      documents: isView ? null : await client.db(side.database).collection(side.name).estimatedDocumentCount(),
+      documents: isView
+        ? null
+        : (compared.get(namespaceOf(collection)) ??
+          (await client.db(side.database).collection(side.name).estimatedDocumentCount())),
       ...(expiry && { expiry }),
     };
   };
