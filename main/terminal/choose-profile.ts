@@ -13,6 +13,7 @@ import { problemKindOf } from '../../shared/texts/problem-order.ts';
 import { terminalWords } from './words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
+import { LAG_ALERT_MS } from '../../shared/readings/reading.ts';
 
 export interface ChosenProfile {
   readonly profile: Profile;
@@ -111,7 +112,8 @@ export function readConnectedFleet(
 ): Promise<FleetState> {
   const quickStart = isEnough !== undefined;
   const untilMs = performance.now() + MAX_DECISION_MS;
-  const isDecided = ({ redis }: FleetState): boolean => !redis?.isUndecided || performance.now() > untilMs;
+  const isDecided = (state: FleetState): boolean =>
+    (!state.redis?.isUndecided && !hasUnjudgedLag(state)) || performance.now() > untilMs;
   const isRead = (state: FleetState): boolean =>
     isComplete(state, quickStart ? 3 : 2) || (quickStart && allAnswer(state) && isEnough(state));
   const input = { profileId, quickStart };
@@ -122,6 +124,10 @@ export function readConnectedFleet(
     return false;
   });
 }
+
+/** A replica that stalled before the first reading shows only the time since then, which must first pass the threshold. */
+const hasUnjudgedLag = ({ redisFigures }: FleetState): boolean =>
+  Object.values(redisFigures).some((row) => (redisFigure(row, 'leastLagMs') ?? Infinity) <= LAG_ALERT_MS);
 
 /** There are rates, every lag is measured, and no problem rests on the short time between the two readings alone. */
 export const areLagsMeasured: FleetStatePredicate = ({ clock, redisFigures, problems }) =>

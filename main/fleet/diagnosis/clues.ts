@@ -32,6 +32,7 @@ export function needsSecondLook(problem: ProblemFinding): boolean {
 const DOUBTS: ProblemPatterns = [
   'redis.node-unreached',
   'redis.node-suspected',
+  'redis.lag-at-least',
   'redis.sentinel-quorum',
   'redis.sentinel-no-successor',
   'redis.refused',

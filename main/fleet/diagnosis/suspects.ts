@@ -18,6 +18,7 @@ import {
 import { answeringMembers, primaryMemberView } from './mongo/views.ts';
 import type { ProblemFinding } from '../areas/finding.ts';
 import type { MongoServerView } from '../../servers/mongo/health/server-view.ts';
+import { infoFigure, nodeViewAt } from './redis/views.ts';
 
 export const shownBy =
   (name: KeyAfter<typeof ENGLISH_ENGINE_TEXTS, 'cure.check.'>): FindCure =>
@@ -52,6 +53,15 @@ export const pathToSource: FindCure = (problem, evidence) => {
 export const slowLink: FindCure = (problem, evidence) => {
   const target = replicationSourceOf(problem, evidence);
   return target ? [byHand('slow-link', target, ['ss', '-tni', `sport = :${portOf(target)}`], { target })] : [];
+};
+
+/** A paused replica holds up its primary's connection. Only newer servers report the pause itself. */
+export const pausedReplica: FindCure = (problem, evidence) => {
+  const view = nodeViewAt(evidence, serverOfProblem(problem));
+  if (view === undefined) return [];
+  const actions = view.info['paused_actions'];
+  const mayBePaused = actions === undefined ? infoFigure(view, 'blocked_clients') > 0 : actions !== 'none';
+  return mayBePaused ? [byRunbook('unpause', 'redis.command', { command: 'CLIENT UNPAUSE', node: view.address })] : [];
 };
 
 /** A secondary also suffers from a long write on the primary, which it has to repeat. */

@@ -52,6 +52,7 @@ import {
   pathFromHere,
   pathToSentinel,
   pathToSource,
+  pausedReplica,
   shownBy,
   slowLink,
 } from '../suspects.ts';
@@ -309,12 +310,12 @@ export const REDIS_ROWS: DiagnosisTable = {
   'redis.link-down': { near: OF_REDIS_REPLICATION, suspects: [pathToSource] },
   'redis.lag': {
     near: ['redis.no-healthy-replica', 'redis.full-copies'],
-    suspects: [shownBy('slowlog'), overloadedMachine, slowLink],
+    suspects: [pausedReplica, shownBy('slowlog'), overloadedMachine, slowLink],
     guide: SLOWNESS_GUIDE,
   },
   'redis.lag-at-least': {
     near: ['redis.no-healthy-replica', 'redis.full-copies'],
-    suspects: [shownBy('slowlog'), overloadedMachine, slowLink],
+    suspects: [pausedReplica, shownBy('slowlog'), overloadedMachine, slowLink],
     guide: SLOWNESS_GUIDE,
   },
   'redis.backlog': { near: ['redis.full-copies'], cure: raiseBacklog, guide: configure('repl-backlog-size') },

@@ -42,3 +42,23 @@ test('a lagging secondary names the bulk write on its primary, and the printed c
   assert.equal(killed.code, 0, killed.stdout + killed.stderr);
   assert.equal((await bulk).code, 11_601);
 });
+
+test('a replica that was paused before the command began is reported, with the command that ends the pause', async () => {
+  const primary = await servers.redisNode();
+  const replica = await servers.redisNode({ settings: { replicaof: `${primary.host} ${primary.port}` } });
+  const [writer, reader] = [primary.connect(), replica.connect()];
+  servers.lifetime.add(() => [writer, reader].forEach((each) => each.disconnect()));
+  await writer.set('cart', 1);
+  await waitFor(async () => (await reader.get('cart')) === '1');
+  const address = `redis://${primary.host}:${primary.port}`;
+  assert.equal((await marsad(['connections', 'add', 'Cache', address, '--environment', 'staging'])).code, 0);
+  await reader.call('CLIENT', 'PAUSE', '600000', 'WRITE');
+  await writer.incr('cart');
+
+  const { stdout } = await marsad(['fleet', '--profile', 'cache']);
+  const printed = /marsad plan (redis\.command.*)/.exec(stdout)?.[1] ?? assert.fail(stdout);
+  assert.equal(await reader.get('cart'), '1');
+  const ended = await marsad(['run', ...shellWords(printed), '--yes']);
+  assert.equal(ended.code, 0, ended.stdout + ended.stderr);
+  await waitFor(async () => (await reader.get('cart')) === (await writer.get('cart')));
+});
