@@ -63,7 +63,12 @@ test('one collection and a pattern, in place: these are as in the set, all other
     plan.changes.map(({ where, after, seen }) => [where, after.values?.['collections'], seen?.values?.['documents']]),
     [['shop', 3, 150]],
   );
-  assertDone(await bench.run('backup.restore', { set: set.id, mode: 'in-place', collections }));
+  const restored = await bench.run('backup.restore', { set: set.id, mode: 'in-place', collections });
+  assertDone(restored);
+  assert.deepEqual(restored.plan.changes, plan.changes, 'the run keeps the counts that the operator saw');
+  assert.ok(await shop.collection('orders').indexExists('index_1'));
+  const builds = { ns: 'shop.$cmd', 'o.startIndexBuild': new RegExp(`^__restore_${restored.outputs['restored']}`) };
+  assert.equal(await client.db('local').collection('oplog.rs').countDocuments(builds), 0, 'small ones need no build');
   const changed = (name: string): Promise<number> => shop.collection(name).countDocuments({ now: true });
   assert.deepEqual([await changed('orders'), await changed('audit_1'), await changed('users')], [0, 0, 50]);
   assert.equal((await bench.catalogue.list())[0]?.proven, null, 'a part proves no set');
