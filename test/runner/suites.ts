@@ -49,6 +49,7 @@ export const jobOf = (file: string): Job => JOBS.find((job) => JOB_PATTERNS[job]
 const LONGEST = [
   /proofs/,
   /\/(?:redis-nodes|mongo-(?:members|reindex|insight)|rehearsal|examples|shop-and-faults|apps|road|package)\.full/,
+  /\/(?:offers-redis|revert-(?:redis-merge|flush|marks))\.full/,
   /\/(?:cli|redis-until|redis-acl|redis-rename-keys|backup-drill|backup-cut-over|before-the-day)\.full/,
   /\/(?:redis-sentinel|schedules|mongo-failover|redis-failover|sign-in)\.test/,
 ];
