@@ -151,8 +151,7 @@ export const OUTAGE_CASES: readonly OutageCase[] = [
     {
       fault: 'dead-sentinels',
       says: /Dead Sentinels block/,
-      runs: ['redis.sentinel-failover', 'redis.sentinel-reset'],
-      rounds: 2,
+      runs: [],
     },
   ]),
   ...on('sentinel-auth', [

@@ -59,9 +59,7 @@ export const movedMembers: FindCause = (evidence) => {
     servers: someOf(pairs.map(([, now]) => now)),
     configured: someOf(pairs.map(([old]) => old)),
   };
-  const cure = [
-    forceReconfigureStep('force-hosts', config.name, { hosts: pairs.map((pair) => pair.join('=')).join(',') }),
-  ];
+  const cure = [forceReconfigureStep('force-hosts', config.name, { hosts: '' })];
   return [
     problemFinding(primaryMemberView(evidence) ? 'attention' : 'critical', 'mongo.members-moved', { values, cure }),
   ];

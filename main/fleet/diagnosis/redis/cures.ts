@@ -62,13 +62,6 @@ export const freeConnections: FindCure = (problem, evidence) => {
   return evidence.redis.length > 0 ? [findConnectionsStep(serverOfProblem(problem))] : [];
 };
 
-export const raiseBacklog: FindCure = (problem, evidence) => {
-  const bytes = infoFigure(viewOf(problem, evidence), 'repl_backlog_size');
-  const { value, goal } = problem.title.values ?? {};
-  const factor = problemKindOf(problem) === 'redis.backlog' ? Number(goal) / Math.max(1000, Number(value)) : 2;
-  return bytes > 0 ? [loosenStep('raise', 'repl-backlog-size', megabytesSetting(bytes * factor * HEADROOM))] : [];
-};
-
 export const reloadCertificate: FindCure = (problem, evidence) => {
   const file = viewOf(problem, evidence)?.settings['tls-cert-file'];
   return file
@@ -115,11 +108,7 @@ export const restoreLogin: FindCure = (problem) => {
 
 export const replaceClusterPrimary: FindCure = (problem) => {
   const [server, { runbook }] = [serverOfProblem(problem), problem];
-  if (runbook)
-    return [
-      byRunbook('failover', runbook.id, runbook.parameters, problem.title.values),
-      otherwise(byHand('start', server)),
-    ];
+  if (runbook) return [byRunbook('failover', runbook.id, runbook.parameters, problem.title.values)];
   if (causeOf(problem) !== 'no-replica') return [];
   return [...restartSteps(server), otherwise(giveUpStep(server))];
 };
@@ -141,9 +130,7 @@ export function promoteOrRestart(server: string, evidence: Evidence): readonly C
     .filter((view) => view.info['role'] === 'slave' && keyCountOf(view) > 0)
     .toSorted((a, b) => infoFigure(b, 'slave_repl_offset') - infoFigure(a, 'slave_repl_offset'))
     .map(({ address }) => address);
-  return replicas.length === 0
-    ? restartSteps(server)
-    : [setPrimaryStep('promote', replicas[0]!, replicas), otherwise(byHand('start', server))];
+  return replicas.length === 0 ? restartSteps(server) : [setPrimaryStep('promote', replicas[0]!, replicas)];
 }
 
 export const forgetNode: FindCure = (problem) => [
@@ -166,7 +153,6 @@ export const provideReplica: FindCure = (problem, evidence) => {
 };
 
 export const makeReplicaFit: FindCure = (problem, evidence) => {
-  if (causeOf(problem) === 'priority') return [configureStep('set', 'replica-priority', 100)];
   return causeOf(problem) === 'memory' ? raiseMemory(problem, evidence) : [];
 };
 

@@ -92,7 +92,6 @@ export const replicationLogin = onEachNode('redis.replication-login', 'attention
   const { kind, user } = view.loginFault;
   const cures = {
     password: byRunbook('node-password', 'redis.node-password'),
-    rights: byRunbook('replication-rights', 'redis.acl-user', { user, rules: 'on +psync +replconf +ping' }),
     needless: byHand('clear-password', view.address, [
       'redis-cli',
       '-h',
@@ -105,7 +104,7 @@ export const replicationLogin = onEachNode('redis.replication-login', 'attention
       '',
     ]),
   };
-  return { cause: kind, values: { primary, user }, cure: [cures[kind]] };
+  return { cause: kind, values: { primary, user }, cure: kind === 'rights' ? [] : [cures[kind]] };
 });
 
 const versionOf = ({ info }: RedisServerView): string => info['valkey_version'] ?? info['redis_version'] ?? '';

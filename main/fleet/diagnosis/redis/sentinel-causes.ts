@@ -9,7 +9,7 @@ import {
 } from '../../../../shared/sentinel.ts';
 import { someOf } from '../../../../shared/text.ts';
 import { problemFinding, type ProblemFindingDetails } from '../../areas/finding.ts';
-import { byHand, byRunbook, hostOf, otherwise, portOf, type Evidence, type FindCause } from '../evidence.ts';
+import { byHand, byRunbook, hostOf, portOf, type Evidence, type FindCause } from '../evidence.ts';
 import { promoteOrRestart } from './cures.ts';
 import { nodeViewAt, onEachNode } from './views.ts';
 
@@ -83,13 +83,7 @@ export const deadSentinels: FindCause = (evidence) => {
   if (dead.length === 0) return [];
   const values = { servers: someOf(dead), answering: opinions.length, known: countKnownSentinels(group) };
   const start = byHand('start-sentinels', dead[0]!, [], values);
-  const failover = opinions.some(isPrimaryDown)
-    ? [byRunbook('force-failover', 'redis.sentinel-failover', { mode: 'force' })]
-    : [];
-  const cure =
-    failover.length > 0
-      ? [...failover, otherwise(start)]
-      : [start, otherwise(byRunbook('reset-sentinels', 'redis.sentinel-reset'))];
+  const cure = [start];
   return [problemFinding('critical', 'redis.sentinels-lost', { values, cure })];
 };
 

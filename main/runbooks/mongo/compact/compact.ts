@@ -50,7 +50,8 @@ export const mongoCompactRunbook = defineRunbook({
     for (const collection of collections) await requireCollection(context, collection);
     const [reading, sizes] = await Promise.all([mongoReading(context), mongoOf(context).readCollections()]);
     const { members, summary } = reading;
-    const isSet = summary.mode === 'replica-set';
+    // The only member of a set has no successor, so it compacts as a standalone server does.
+    const isSet = summary.mode === 'replica-set' && presentIn(members).length > 1;
     const isPrimary = ({ key }: { readonly key: string }): boolean => isSet && key === summary.primary;
     const all = presentIn(members).filter(({ arbiter }) => !arbiter);
     const chosen = all

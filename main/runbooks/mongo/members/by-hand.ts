@@ -202,7 +202,7 @@ export function stepDownSteps(data: StepDownPlanData): readonly Step[] {
     (await mongoReading(context)).summary.primary === data.primary.key;
   return mongoFailoverRunbook
     .steps(data)
-    .filter(({ kind }) => kind === 'act')
+    .filter(({ kind, id }) => kind === 'act' || id === 'successor')
     .map((step) => ({ ...step, when: leads }));
 }
 
