@@ -145,7 +145,7 @@ export function withFleetProblems(
   ))
     problems[found.id] = { ...found, sinceMs: before[found.id]?.sinceMs ?? nowMs };
   for (const [id, stood] of Object.entries(before))
-    if (!(id in problems) && (isUnanswered(id, state) || isAppProblemUnanswered(id, state, known.rules)))
+    if (!(id in problems) && (isUnanswered(stood, state) || isAppProblemUnanswered(id, state, known.rules)))
       problems[id] = stood;
   const summaries = FLEET_AREAS.flatMap(({ name, part }) => {
     const summary = state[part];
@@ -166,17 +166,14 @@ export function withFleetProblems(
 }
 
 /** One such problem speaks of several servers, and its id names none of them. */
-const OF_ANY_SERVER = /^((?:redis|mongo)\.own-rule\/|redis\.no-max-memory$)/;
+const OF_ANY_SERVER: readonly Problem['kind'][] = ['redis.own-rule', 'mongo.own-rule', 'redis.no-max-memory'];
 
 /** A server that is late has said nothing new: what stood of it stands on. */
-function isUnanswered(problemId: string, { redisNodes, mongoMembers }: FleetState): boolean {
-  const servers: Readonly<Record<string, { readonly presence: string }>> = problemId.startsWith('redis.')
-    ? redisNodes
-    : mongoMembers;
+function isUnanswered({ kind, area, subject }: Problem, { redisNodes, mongoMembers }: FleetState): boolean {
+  const servers: Readonly<Record<string, { readonly presence: string }>> = area === 'redis' ? redisNodes : mongoMembers;
   const isLate = ({ presence }: { readonly presence: string }): boolean => presence === 'late';
-  if (OF_ANY_SERVER.test(problemId)) return Object.values(servers).some(isLate);
-  const subject = problemId.slice(problemId.indexOf('/') + 1);
-  const server = servers[subject] ?? servers[subject.split('/')[0]!];
+  if (OF_ANY_SERVER.includes(kind)) return Object.values(servers).some(isLate);
+  const server = servers[subject.id ?? ''];
   return server !== undefined && isLate(server);
 }
 

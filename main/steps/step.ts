@@ -21,8 +21,8 @@ import type { MongoAccess } from '../servers/mongo/mongo-access.ts';
 import type { RedisAccess } from '../servers/redis/redis-access.ts';
 import type { DeclaredSideEffect } from './intents.ts';
 import type { ReportedProgress } from './progress.ts';
-import type { WithholdableRedisCommand } from '../servers/redis/withheld.ts';
 import type { StepJournal } from '../../shared/model/runs/journal-key.ts';
+import type { DeclaredNeeds } from './needs.ts';
 
 /** The servers of one connection. `redis` and `mongo` are null when the profile has no such servers. */
 export interface ServerContext {
@@ -167,11 +167,7 @@ export interface EarlierRun<Data> {
 export interface Job<Context, Parameters extends z.ZodType, Data> {
   /** The servers that a plan is about, if the runbook's area does not tell. Pure, like `steps`. */
   holds?(data: Data): readonly FleetSubsystem[];
-  /** The commands that a plan cannot do without, where that depends on the plan. It is refused if the servers withhold one. Pure, like `steps`. */
-  needsCommands?(data: Data): {
-    readonly redis?: readonly WithholdableRedisCommand[];
-    readonly mongo?: readonly string[];
-  };
+  readonly needs?: DeclaredNeeds<Data>;
   /** The changes that a plan makes on purpose. The harm check stops the run for all others. Pure, like `steps`. */
   intends?(data: Data): readonly DeclaredSideEffect[];
   /** The namespaces of a plan that changes collections. The harm check blames it for losses in no other. Pure, like `steps`. */

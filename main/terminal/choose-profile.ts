@@ -9,7 +9,6 @@ import { appError, errorWording } from '../kit/app-error.ts';
 import { fleetReadErrorToAppError, type FleetState } from '../../shared/model/fleet.ts';
 import { redisFigure } from '../../shared/model/redis.ts';
 import { formatNumber } from '../../shared/text.ts';
-import { problemKindOf } from '../../shared/texts/problem-order.ts';
 import { terminalWords } from './words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -133,7 +132,7 @@ const hasUnjudgedLag = ({ redisFigures }: FleetState): boolean =>
 export const areLagsMeasured: FleetStatePredicate = ({ clock, redisFigures, problems }) =>
   clock.tick >= 2 &&
   Object.values(redisFigures).every((row) => redisFigure(row, 'leastLagMs') === null) &&
-  Object.values(problems).every((problem) => problem.sinceMs < clock.atMs && problemKindOf(problem) !== 'mongo.lag');
+  Object.values(problems).every((problem) => problem.sinceMs < clock.atMs && problem.kind !== 'mongo.lag');
 
 /** Also, no refusal or eviction can have fallen outside that short time, and the traffic has not. */
 export const isBoardComplete: FleetStatePredicate = (state) =>

@@ -3,6 +3,7 @@
 import { memoiseByObject } from '../once-per.ts';
 import type { Text } from '../text.ts';
 import { rowsOfTable } from '../wire/table.ts';
+import type { ProblemKind } from '../texts/texts.ts';
 
 export type Health = 'healthy' | 'attention' | 'critical' | 'unknown';
 
@@ -59,14 +60,44 @@ export interface CureStep {
   /** What a person types into the runbook's empty parameters to accept a loss. Marsad uses it only to check the plan. */
   readonly consent?: Readonly<Record<string, string>>;
   readonly machine?: string;
+  /** The address of the server that this step starts. */
+  readonly starts?: string;
   readonly command?: string;
   /** It takes the place of the steps before it, where those cannot be done or do not help. */
   readonly isAlternative?: true;
 }
 
+/** What a problem is about. It is empty for a deployment as a whole. */
+export interface ProblemSubject {
+  /** A node's id, a member's key (which includes its set), or the name of a user, setting, rule or backup. */
+  readonly id?: string;
+  readonly server?: string;
+}
+
+/** What cures, links and screens decide by. The sentences may quote these facts, but nothing is read back from a sentence. */
+export interface ProblemFacts {
+  /** The error that clients get. */
+  readonly code?: string;
+  /** How many replicas count towards `min-replicas-to-write`. */
+  readonly good?: number;
+  /** The address that a server gives to its peers. */
+  readonly announced?: string;
+  /** The address of the replica that could take over. */
+  readonly replica?: string;
+  /** Of a MongoDB member. */
+  readonly state?: string;
+  /** The metric of a user's alert rule. */
+  readonly metric?: string;
+}
+
 /** Something that is wrong now: a sentence, its cause, and the runbook that helps. */
 export interface Problem {
   readonly id: string;
+  readonly kind: ProblemKind;
+  /** Which one it is, where a kind has several causes. */
+  readonly variant?: string;
+  readonly subject: ProblemSubject;
+  readonly facts: ProblemFacts;
   /** `operations`: what Marsad was to do by itself. */
   readonly area: FleetSubsystem | 'apps' | 'operations';
   readonly health: 'attention' | 'critical' | 'unknown';

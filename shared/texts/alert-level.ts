@@ -2,7 +2,6 @@
 
 import type { Problem } from '../model/health.ts';
 import type { ProblemKind } from './texts.ts';
-import { problemKindOf } from './problem-order.ts';
 
 type Tell = NonNullable<Problem['tell']>;
 
@@ -202,8 +201,8 @@ const ROWS: Readonly<Record<ProblemKind, Row>> = {
 };
 
 /** Null: nobody is told of it. */
-export function alertPolicyForProblem({ id, tell, grave }: Pick<Problem, 'id' | 'tell' | 'grave'>): Tell | null {
-  const row = ROWS[problemKindOf({ id })] as Row | undefined; // an earlier version may have told of what is no problem any more
+export function alertPolicyForProblem({ kind, tell, grave }: Pick<Problem, 'kind' | 'tell' | 'grave'>): Tell | null {
+  const row = ROWS[kind] as Row | undefined; // an earlier version may have told of what is no problem any more
   return tell ?? (grave ? row?.grave : undefined) ?? row?.usual ?? null;
 }
 

@@ -8,7 +8,9 @@ function inOrder(
 ): string[] {
   const rest = { area: 'redis', title: { key: 'a' }, cause: { key: 'b' } } as const;
   return sortProblemsBySeverity(
-    Object.fromEntries(problems.map(([id, health, sinceMs]) => [id, { ...rest, id, health, sinceMs }])),
+    Object.fromEntries(
+      problems.map(([id, health, sinceMs]) => [id, { ...rest, id, kind: id.split('/')[0], health, sinceMs }]),
+    ),
   ).map(({ id }) => id);
 }
 

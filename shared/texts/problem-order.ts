@@ -188,11 +188,8 @@ export function sortProblemsBySeverity(problems: Readonly<Record<string, Problem
   );
 }
 
-/** An id is its kind, or kind/subject. */
-export const problemKindOf = ({ id }: Pick<Problem, 'id'>): ProblemKind => id.split('/', 1)[0] as ProblemKind;
-
-export function problemImpactRank(problem: Pick<Problem, 'id'>): number {
-  return HARM[problemKindOf(problem)] ?? Infinity;
+export function problemImpactRank(problem: Pick<Problem, 'kind'>): number {
+  return HARM[problem.kind] ?? Infinity;
 }
 
 export interface ProblemGroup {

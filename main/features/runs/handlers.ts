@@ -13,7 +13,7 @@ export function runsHandlers(engine: RunsServices): Handlers<typeof runsContract
   return routeToWorkers(engine, ownHandlers(engine));
 }
 
-function ownHandlers({ fleet, runbooks, operator, audit }: RunsServices): ReturnType<typeof runsHandlers> {
+function ownHandlers({ fleet, library, runbooks, operator, audit }: RunsServices): ReturnType<typeof runsHandlers> {
   const nothing = (work: Promise<void>): Promise<null> => work.then(() => null);
   return {
     'backups.watch': async ({ profileId }) => {
@@ -30,7 +30,7 @@ function ownHandlers({ fleet, runbooks, operator, audit }: RunsServices): Return
     'runbooks.list': () => runbooks.list(),
     'runbooks.unavailable': async ({ profileId }) => {
       const { unavailableRunbooks } = await import('../../runbooks/engine/harm/service-limits.ts');
-      const reasons = await unavailableRunbooks(fleet.session(profileId));
+      const reasons = await unavailableRunbooks(fleet.session(profileId), (await library.load()).list());
       return Object.fromEntries([...reasons].map(([id, reason]) => [id, reason.toData()]));
     },
     'runbooks.plan': ({ profileId, runbookId, parameters, from }) =>

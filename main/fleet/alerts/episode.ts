@@ -4,7 +4,7 @@
 import type { Problem } from '../../../shared/model/health.ts';
 import { isNonClusterNodeId } from '../../../shared/model/redis.ts';
 import { alertPolicyForProblem, type AlertLevel } from '../../../shared/texts/alert-level.ts';
-import { problemImpactRank, problemKindOf, sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
+import { problemImpactRank, sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
 import { canCause, isServerLoss, linkedProblems, type ShardOfNode } from '../diagnosis/links.ts';
 
 /** A problem that belongs to an alert. */
@@ -169,12 +169,12 @@ function standingOf(
 const isOver = ({ goneMs }: NotifiedProblem, nowMs: number): boolean => goneMs !== null && nowMs - goneMs >= WELL_MS;
 
 /** No problem is found in an area that cannot be read, and no value on a server that is down. What was wrong there is not over. */
-function isUnreadable({ id, title, measured }: Problem, problems: AlertObservation['problems']): boolean {
-  if (`${id.split('.', 1)[0]}.unreachable` in problems) return true;
-  const server = measured && title.values?.['server'];
+function isUnreadable({ area, subject, measured }: Problem, problems: AlertObservation['problems']): boolean {
+  if (`${area}.unreachable` in problems) return true;
+  const server = measured && subject.server;
   return (
     server !== undefined &&
-    Object.values(problems).some((other) => isServerLoss(other) && other.title.values?.['server'] === server)
+    Object.values(problems).some((other) => isServerLoss(other) && other.subject.server === server)
   );
 }
 
@@ -189,7 +189,7 @@ function withGone(
     goneMs === null &&
     episode.answeredBy === null &&
     problem.area === 'redis' &&
-    isNonClusterNodeId(problem.id.split('/', 2)[1] ?? '') &&
+    isNonClusterNodeId(problem.subject.id ?? '') &&
     isUnlisted(problem);
   const notified = episode.told.map((each) => {
     const isGone = !(each.problem.id in problems) && !isUnreadable(each.problem, problems) && !isStillMissing(each);
@@ -231,7 +231,7 @@ function groupOf(
   serious: readonly Problem[],
   shardOf: ShardOfNode,
 ): readonly Problem[] {
-  const alike = fresh.filter((each) => problemKindOf(each) === problemKindOf(problem) && serious.includes(each));
+  const alike = fresh.filter((each) => each.kind === problem.kind && serious.includes(each));
   return linkedProblems(alike.length >= MANY_ALIKE && problem.tell === undefined ? alike : [problem], fresh, shardOf);
 }
 

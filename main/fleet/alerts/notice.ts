@@ -80,10 +80,9 @@ export function buildAlertNotification(about: AlertToNotify, library: KnownRunbo
 }
 
 /** The rule that raised the problem is gone, or allows its value now. So the end of the alert says nothing about that value. */
-function isRuleWithdrawn({ id, measured }: Problem, rules: readonly AlertRule[]): boolean {
-  const [, ruleId] = id.split('.own-rule/');
-  if (ruleId === undefined) return false;
-  const rule = rules.find((each) => each.id === ruleId);
+function isRuleWithdrawn({ kind, subject, measured }: Problem, rules: readonly AlertRule[]): boolean {
+  if (!kind.endsWith('.own-rule')) return false;
+  const rule = rules.find((each) => each.id === subject.id);
   if (rule === undefined) return true;
   return measured !== undefined && rule.limit !== measured.limit && !breachesAlertThreshold(rule, measured.value);
 }

@@ -15,26 +15,28 @@ export interface AlertEpisodeStore {
 /** An episode is forgotten after this time when nobody watches its connection any more. */
 const FORGOTTEN_MS = 90 * 86_400_000;
 
-const Words = z.looseObject({ key: z.string() });
-const ToldProblem = z.looseObject({
-  id: z.string(),
-  area: z.string(),
-  health: z.string(),
-  title: Words,
-  cause: Words,
-  sinceMs: z.number(),
-}) as unknown as z.ZodType<Problem>;
+const Words = z.looseObject({ key: z.string(), values: z.record(z.string(), z.unknown()).optional() });
+const StoredProblem = z
+  .looseObject({
+    id: z.string(),
+    area: z.string(),
+    health: z.string(),
+    title: Words,
+    cause: Words,
+    sinceMs: z.number(),
+  })
+  .transform((stored) => ({ ...identityOf(stored), ...stored })) as unknown as z.ZodType<Problem>;
 const Kept = z.object({
   id: z.string(),
   sinceMs: z.number(),
-  cause: ToldProblem,
+  cause: StoredProblem,
   level: z.enum(['page', 'notify']),
   toldMs: z.number(),
   askedMs: z.number().nullable(),
   answeredBy: z.string().nullable(),
   isEscalated: z.boolean().default(false),
   told: z.array(
-    z.object({ problem: ToldProblem, atMs: z.number(), named: z.boolean(), goneMs: z.number().nullable() }),
+    z.object({ problem: StoredProblem, atMs: z.number(), named: z.boolean(), goneMs: z.number().nullable() }),
   ),
 });
 /** Earlier releases know one episode for each connection. They read the first, and pass over `others`. */
@@ -69,4 +71,11 @@ export function createAlertEpisodeStore({ folder, lifetime, report }: SettingsSt
       });
     },
   };
+}
+
+/** Earlier releases stored a problem with only its id and its sentences. */
+function identityOf({ id, title }: { readonly id: string; readonly title: z.infer<typeof Words> }): object {
+  const [kind, ...parts] = id.split('/');
+  const facts = kind === 'redis.refuses-clients' ? { code: parts.pop() } : {};
+  return { kind, facts, subject: { id: parts.join('/') || undefined, server: title.values?.['server'] } };
 }

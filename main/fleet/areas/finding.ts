@@ -6,7 +6,7 @@ import type { BackupsState } from '../../../shared/model/backup.ts';
 import type { BackupHeartbeat, OplogBackupStatus } from '../../backup/status.ts';
 import type { RunSlotMigration, RunTopologyChanges } from '../run-work.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import type { Problem } from '../../../shared/model/health.ts';
+import type { Problem, ProblemFacts } from '../../../shared/model/health.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { FailingSchedule } from '../../../shared/model/schedule.ts';
 import { text, type TextPlaceholderValue } from '../../../shared/text.ts';
@@ -53,8 +53,10 @@ export type ProblemRule = (view: ProblemRuleContext) => readonly ProblemFinding[
 export interface ProblemFindingDetails {
   /** Tells problems of one kind apart: a node, a member, a set. */
   readonly subject?: string;
-  /** Where one kind has several causes: the part of the key after `.cause.`. */
+  /** The variant, where one kind has several causes. Its text is `problem.<kind>.cause.<variant>`. */
   readonly cause?: string;
+  readonly facts?: ProblemFacts;
+  /** What the texts quote beside the facts. `server` is the address of the subject. */
   readonly values?: Readonly<Record<string, TextPlaceholderValue>>;
   readonly runbook?: Problem['runbook'] | undefined;
   readonly cure?: Problem['cure'];
@@ -66,10 +68,16 @@ export interface ProblemFindingDetails {
 export function problemFinding(
   health: ProblemFinding['health'],
   kind: ProblemKind,
-  { subject, cause, values, runbook, cure, runId, grave }: ProblemFindingDetails = {},
+  { subject, cause, facts, values: quoted, runbook, cure, runId, grave }: ProblemFindingDetails = {},
 ): ProblemFinding {
+  const values = facts ? { ...facts, ...quoted } : quoted;
+  const server = quoted?.['server'];
   return {
-    id: subject === undefined ? kind : `${kind}/${subject}`,
+    id: [kind, subject, facts?.code].filter((part) => part !== undefined).join('/'),
+    kind,
+    ...(cause !== undefined && { variant: cause }),
+    subject: { ...(subject !== undefined && { id: subject }), ...(typeof server === 'string' && { server }) },
+    facts: facts ?? {},
     area: /^(?:schedule|run|clock)\./.test(kind) ? 'operations' : (kind.split('.', 1)[0] as ProblemFinding['area']),
     health,
     title: text(`problem.${kind}.title`, values),

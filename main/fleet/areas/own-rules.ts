@@ -53,7 +53,12 @@ export const customAlertRuleProblems: ProblemRule = ({ state, rules = [], wasPro
     const level = rule.escalates ? 'page' : rule.level;
     return [
       {
-        ...problemFinding(level === 'page' ? 'critical' : 'attention', kind, { subject: rule.id, cause, values }),
+        ...problemFinding(level === 'page' ? 'critical' : 'attention', kind, {
+          subject: rule.id,
+          cause,
+          facts: { metric: rule.figure },
+          values,
+        }),
         tell: { level, lastsMs: rule.minutes * MINUTE_MS, ...(rule.escalates && { escalates: true }) },
         measured: { value: worst.value, limit: rule.limit, as: RECORDED_FIGURE_DEFINITIONS[rule.figure].as },
       },

@@ -2,7 +2,6 @@
 
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { alertPolicyForProblem } from '../../../shared/texts/alert-level.ts';
-import { problemKindOf } from '../../../shared/texts/problem-order.ts';
 import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { engineText } from '../../../shared/texts/texts.ts';
 import type { ProblemFinding } from '../areas/finding.ts';
@@ -20,7 +19,7 @@ import { withStartCommand } from './start-command.ts';
 import type { CureStep } from '../../../shared/model/health.ts';
 
 const PLACES = new Map(Object.keys(DIAGNOSIS_TABLE).map((kind, place) => [kind, place]));
-const placeOf = (problem: ProblemFinding): number => PLACES.get(problemKindOf(problem)) ?? PLACES.size;
+const placeOf = (problem: ProblemFinding): number => PLACES.get(problem.kind) ?? PLACES.size;
 
 export function findCauses(evidence: Evidence): readonly ProblemFinding[] {
   // The state keeps what was last read of an area, which is no evidence once it cannot be read.
@@ -73,7 +72,7 @@ function rootsOf(problems: readonly ProblemFinding[], state: FleetState): Readon
   const kinds = [
     ...Map.groupBy(
       problems.toSorted((a, b) => placeOf(a) - placeOf(b)),
-      problemKindOf,
+      ({ kind }) => kind,
     ).values(),
   ];
   const shardOf = (nodeId: string): string | null => shardIdOf(state, nodeId);

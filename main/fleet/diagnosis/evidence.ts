@@ -28,7 +28,7 @@ export interface Evidence extends ServerViews {
   readonly redisBackups: readonly { readonly id: string; readonly finishedMs: number }[];
 }
 
-/** A kind, or a kind with the last part of an id: `redis.refuses-clients/OOM`. */
+/** A kind, or a kind with the code of an error: `redis.refuses-clients/OOM`. */
 export type ProblemPatterns = readonly (ProblemKind | `${ProblemKind}/${string}`)[];
 
 export type FindCause = (evidence: Evidence) => readonly ProblemFinding[];
@@ -77,6 +77,7 @@ export function byHand(
   return {
     text: text(`cure.${key}`, { server, ...values }),
     machine: hostOf(server),
+    ...(key === 'start' && { starts: server }),
     ...(command.length > 0 && { command: quoteShellCommand(command) }),
   };
 }
@@ -100,9 +101,5 @@ export function findConnectionsStep(server: string): CureStep {
 export const hostOf = (address: string): string => address.replace(/:\d+$/, '').replaceAll(/[[\]]/g, '');
 export const portOf = (address: string): string => /:(\d+)$/.exec(address)?.[1] ?? '';
 
-export const subjectOfProblem = ({ id }: Pick<Problem, 'id'>): string =>
-  id
-    .split('/')
-    .slice(1, id.startsWith('mongo.') ? 3 : 2)
-    .join('/');
-export const serverOfProblem = ({ title }: Pick<Problem, 'title'>): string => String(title.values?.['server'] ?? '');
+export const subjectOfProblem = ({ subject }: Pick<Problem, 'subject'>): string => subject.id ?? '';
+export const serverOfProblem = ({ subject }: Pick<Problem, 'subject'>): string => subject.server ?? '';

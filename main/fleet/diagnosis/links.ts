@@ -4,7 +4,6 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { presentIn, type Problem } from '../../../shared/model/health.ts';
 import { isDataBearingPrimary } from '../../../shared/model/redis.ts';
-import { problemKindOf } from '../../../shared/texts/problem-order.ts';
 import type { ProblemFinding } from '../areas/finding.ts';
 import { OTHER_ROWS } from './common-rows.ts';
 import { subjectOfProblem, type DiagnosisRow, type DiagnosisTable, type ProblemPatterns } from './evidence.ts';
@@ -13,23 +12,22 @@ import { REDIS_ROWS } from './redis/table.ts';
 
 export const DIAGNOSIS_TABLE: DiagnosisTable = { ...REDIS_ROWS, ...MONGO_ROWS, ...OTHER_ROWS };
 
-export const diagnosisRowOf = (problem: Pick<Problem, 'id'>): DiagnosisRow =>
-  DIAGNOSIS_TABLE[problemKindOf(problem)] ?? {};
+export const diagnosisRowOf = (problem: Pick<Problem, 'kind'>): DiagnosisRow => DIAGNOSIS_TABLE[problem.kind] ?? {};
 
-export function matchesProblem(patterns: ProblemPatterns | undefined, problem: Pick<Problem, 'id'>): boolean {
-  const kind = problemKindOf(problem);
-  return (
-    patterns !== undefined && (patterns.includes(kind) || patterns.includes(`${kind}/${problem.id.split('/').at(-1)}`))
-  );
+export function matchesProblem(
+  patterns: ProblemPatterns | undefined,
+  { kind, facts }: Pick<Problem, 'kind' | 'facts'>,
+): boolean {
+  return patterns !== undefined && (patterns.includes(kind) || patterns.includes(`${kind}/${facts.code}`));
 }
 
 const LOSSES: ProblemPatterns = ['redis.primary-down', 'redis.primary-lost', 'redis.node-down', 'mongo.member-down'];
 
-export const isServerLoss = (problem: Problem): boolean => LOSSES.includes(problemKindOf(problem));
+export const isServerLoss = (problem: Problem): boolean => LOSSES.includes(problem.kind);
 
 /** Whether the server that was lost has left the topology. Then nobody knows if it is up again. */
 export function isLostServerUnlisted(problem: Problem, { redisNodes, mongoMembers }: FleetState): boolean {
-  const server = problem.title.values?.['server'];
+  const { server } = problem.subject;
   if (!isServerLoss(problem) || server === undefined) return false;
   return ![...presentIn(redisNodes), ...presentIn(mongoMembers)].some((each) => formatAddress(each) === server);
 }

@@ -13,8 +13,8 @@ export function withStartCommand(
   problem: ProblemFinding,
   targets: readonly RestartTarget[] = [],
 ): CureStep {
-  if (step.text.key !== 'cure.start') return step;
-  const server = String(step.text.values?.['server']);
+  const server = step.starts;
+  if (server === undefined) return step;
   const units = targets.flatMap((target) =>
     target.manager === 'systemd' && (target.ssh ? target.ssh.host === hostOf(server) : isLoopback(hostOf(server)))
       ? target.units.map((name) => ({ name, sudo: target.sudo, port: /\d{4,5}/.exec(name)?.[0] }))
@@ -27,7 +27,7 @@ export function withStartCommand(
   return { ...step, command: quoteShellCommand([...(unit.sudo ? ['sudo'] : []), 'systemctl', 'start', unit.name]) };
 }
 
-function programOf({ id, area }: ProblemFinding): RegExp {
+function programOf({ kind, area }: ProblemFinding): RegExp {
   if (area === 'mongo') return /mongod/;
-  return id.startsWith('redis.sentinel-down') ? /sentinel/ : /^(?!.*sentinel).*(?:redis|valkey)/;
+  return kind === 'redis.sentinel-down' ? /sentinel/ : /^(?!.*sentinel).*(?:redis|valkey)/;
 }

@@ -38,11 +38,9 @@ export const pathFromHere: FindCure = (problem) => [
   { text: engineText('cure.path-from-here'), command: quoteShellCommand(portTest(serverOfProblem(problem))) },
 ];
 
-export const pathToSentinel: FindCure = ({ title }, { state }) => {
-  const { server, announced } = title.values ?? {};
+export const pathToSentinel: FindCure = ({ subject: { server }, facts: { announced: target } }, { state }) => {
   const peer = state.redis?.sentinel?.sentinels.map(formatAddress).find((address) => address !== server);
-  const target = String(announced);
-  return peer ? [byHand('open-port', peer, portTest(target), { target })] : [];
+  return peer && target ? [byHand('open-port', peer, portTest(target), { target })] : [];
 };
 
 export const pathToSource: FindCure = (problem, evidence) => {

@@ -89,31 +89,10 @@ export type Step = steps.Step<RunbookContext>;
 
 export interface Runbook<Parameters extends z.ZodType = z.ZodType, Data = unknown>
   extends RunbookInfo, steps.Job<RunbookContext, Parameters, Data> {
-  /** What else no two runs may work on at once, and only this machine can lock: its nginx. Pure, like `steps`. */
-  locks?(data: Data): readonly string[];
   /** True if the run is done only when every item has passed. An item that is skipped, unknown or not met leaves it incomplete. */
   readonly isChecklist?: boolean;
   /** True if it is about application servers. The lab of a rehearsal has none that stand for them. */
   readonly needsApps?: boolean;
-  /** Redis servers that are in no cluster yet, by the names of `unjoinedNodeId`: the lease is held on them. Pure, like `steps`. */
-  newServers?(data: Data): readonly string[];
-  /**
-   * True if it gives MongoDB a primary, where a set is new or has lost its majority. Nothing could keep a lease there until then: the rules
-   * of the servers keep two consoles apart, which initiate a set once and take no older configuration.
-   */
-  readonly bringsPrimary?: boolean;
-  /** True if it restarts the only Redis, which would end a lease there. Only the locks of this machine keep other runs away. */
-  readonly restartsRedis?: boolean;
-  /**
-   * True if the plan repairs a Redis that may be unable to keep a lease, with commands that are safe to send twice. The lease is taken on
-   * the nodes that can keep it, or on none. A lease that another run holds there is still respected. Pure, like `steps`.
-   */
-  healsRedis?(data: Data): boolean;
-  /**
-   * True if it goes on while too few members of a MongoDB set acknowledge writes, because it takes a member out or waits for one. Then the
-   * primary alone may keep the lease: another console meets it there, too.
-   */
-  readonly needsNoMajority?: boolean;
   /** True if it is given servers that are not the connection's yet: a rehearsal needs others in their place, or is refused. */
   readonly namesNewServers?: boolean;
 }

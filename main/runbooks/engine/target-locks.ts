@@ -15,6 +15,7 @@ import { appError } from '../../kit/app-error.ts';
 import { escapeFileName } from '../../kit/platform/file-names.ts';
 import { loadRun } from './records/run-list.ts';
 import { isRunFinished } from '../../../shared/model/run.ts';
+import { needsOf } from '../../steps/needs.ts';
 
 type TargetArea = LeaseName['area'];
 type Unlock = () => Promise<void>;
@@ -58,17 +59,14 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
       const areas = runbookTargetAreas(runbook, data).filter((area) => profile[area] !== undefined);
       const names = dryRun ? [] : leaseNamesOf(runbook, areas);
       const targets = names.map(({ area, scope }) => `${profileId}.${area}.${scope}`);
-      const own = new Set(dryRun ? [] : runbook.locks?.(data));
+      const needs = needsOf(runbook, data);
+      const own = dryRun ? [] : (needs.locks ?? []);
       const unlock = await lock([...targets, ...own, ...(isKnownRun ? [`run.${runId}`] : [])], runId, onLost);
       try {
         const opened = await openRun({
           profileId,
           names,
-          newServers: runbook.newServers?.(data) ?? [],
-          withoutPrimary: runbook.bringsPrimary === true,
-          restartsRedis: runbook.restartsRedis === true,
-          healsRedis: runbook.healsRedis?.(data) === true,
-          needsNoMajority: runbook.needsNoMajority === true,
+          ...needs,
           holder: { operator, host: hostname(), pid: process.pid, runId, runbookId: runbook.id },
           hasEnded: (holder) => hasRunEnded(dataFolder, holder),
           mayWrite: !dryRun && runbook.effect !== 'read',

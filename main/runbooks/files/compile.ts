@@ -18,6 +18,7 @@ import { fillWordingTemplate, toBilingualWording, type TemplateValues } from './
 import { appError } from '../../kit/app-error.ts';
 import { parseNumber } from '../../../shared/input/numbers.ts';
 import { normaliseTypedInput } from '../../../shared/input/typed-text.ts';
+import { mergeNeeds, needsOf, type Needs } from '../../steps/needs.ts';
 
 interface CompileOptions {
   readonly hash: string;
@@ -52,7 +53,7 @@ export function compileRunbookFile(file: RunbookFile, { hash, origin, find }: Co
     asksApproval: file.approval === true || called.some(({ asksApproval }) => asksApproval),
     isChecklist: file.checklist === true || called.some(({ isChecklist }) => isChecklist === true),
     holds: (data) => [...(file.area === 'operations' ? [] : [file.area]), ...ofCalls(data, runbookTargetAreas)],
-    locks: (data) => ofCalls(data, (runbook, given) => runbook.locks?.(given) ?? []),
+    needs: { ofPlan: (data) => mergeNeeds(ofCalls(data, needsOfCall)) },
     intends: (data) => [...(file.intends ?? []), ...ofCalls(data, (runbook, given) => runbook.intends?.(given) ?? [])],
     collections: (data) => [
       ...(file.intends?.includes('changes-collections') ? [ANY_COLLECTION] : []),
@@ -95,6 +96,12 @@ export function compileRunbookFile(file: RunbookFile, { hash, origin, find }: Co
     },
     steps: (data) => buildRunbookFileSteps(data as RunbookFilePlanData, find),
   };
+}
+
+function needsOfCall(runbook: Runbook, data: unknown): readonly Needs[] {
+  const needs = needsOf(runbook, data);
+  const isOrdinaryChange = runbook.effect !== 'read' && !needs.healsRedis && !needs.bringsPrimary;
+  return isOrdinaryChange ? [needs, { alsoChanges: runbookTargetAreas(runbook, data) }] : [needs];
 }
 
 const isNewServer = ({ kind }: ParameterField): boolean => kind === 'redis-server' || kind === 'redis-servers';

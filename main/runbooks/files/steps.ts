@@ -265,6 +265,7 @@ function inlineSteps(steps: readonly Step[], options: InlineOptions): readonly S
   return steps.map((step, index) => inlineStep(step, options, index === 0 ? options.firstGuide : undefined));
 }
 
+/** The step keeps all its fields. Only those that hold words or get a context are wrapped. */
 function inlineStep(step: Step, options: InlineOptions, guide: Step['guide']): Step {
   const { prefix, base, later } = options;
   const words = createTextKeyPrefixer(options);
@@ -280,12 +281,10 @@ function inlineStep(step: Step, options: InlineOptions, guide: Step['guide']): S
     title: words(step.title),
     ...(base.phase ? { phase: base.phase } : {}),
     ...(step.guide || guide ? { guide: { ...guide, ...mapGuide(step.guide ?? {}, words) } } : {}),
-    ...(step.commands ? { commands: step.commands } : {}),
-    ...(step.outside ? { outside: true } : {}),
-    ...(step.limitMs === undefined ? {} : { limitMs: step.limitMs }),
     ...(when === undefined ? {} : { when }),
   };
-  const said = ({ ok, text, offers }: Reading): Reading => ({
+  const said = ({ ok, text, offers, ...rest }: Reading): Reading => ({
+    ...rest,
     ok,
     text: (ok ? undefined : options.explain(text)) ?? words(text),
     ...(offers && {
@@ -296,36 +295,40 @@ function inlineStep(step: Step, options: InlineOptions, guide: Step['guide']): S
     case 'check':
     case 'verify': {
       if (step.kind === 'check' && !later)
-        return { ...shared, kind: 'check', read: async (context) => said(await step.read(context)) };
+        return { ...step, ...shared, kind: 'check', read: async (context) => said(await step.read(context)) };
       const { timeoutMs, pollMs } = step.kind === 'verify' ? step : ONE_LOOK;
       const read = async (context: StepContext): Promise<Reading> => said(await step.read(inner(context)));
-      return { ...shared, kind: 'verify', timeoutMs, pollMs, read };
+      return { ...step, ...shared, kind: 'verify', timeoutMs, pollMs, read };
     }
     case 'manual':
       return {
+        ...step,
         ...shared,
-        kind: 'manual',
         answers: step.answers.map((answer) => ({ ...answer, label: words(answer.label) })),
-        ...(step.offers ? { offers: step.offers } : {}),
       };
     case 'act':
-      return inlineAct(step, shared, inner, words);
+      return { ...inlineAct(step, prefix, words), ...shared };
   }
 }
 
-function inlineAct(
-  step: ActStep,
-  shared: Pick<ActStep, 'id' | 'title'>,
-  inner: (context: StepContext) => StepContext,
-  words: (text: Text) => Text,
-): ActStep {
-  const { cancellable, retry, cleanUpTitle, cleanUp, leavesMeanwhile } = step;
+function inlineAct(step: ActStep, prefix: string, words: (text: Text) => Text): ActStep {
+  const { cleanUpTitle, cleanUp, countsEveryTry, estimate } = step;
+  const inner = (context: StepContext): StepContext => innerContext(context, prefix, words);
   return {
-    ...shared,
-    kind: 'act',
-    cancellable,
-    ...(retry ? { retry } : {}),
-    leavesMeanwhile,
+    ...step,
+    ...(countsEveryTry && {
+      countsEveryTry: (journal) =>
+        countsEveryTry({ recorded: (key) => journal.recorded((prefix + key) as typeof key) }),
+    }),
+    ...(estimate && {
+      async estimate(context) {
+        const { text, changes } = await estimate(inner(context));
+        return {
+          text: words(text),
+          changes: changes.map((each) => ({ ...each, now: words(each.now), after: words(each.after) })),
+        };
+      },
+    }),
     ...(cleanUpTitle ? { cleanUpTitle: words(cleanUpTitle) } : {}),
     ...(cleanUp ? { cleanUp: (context: StepContext) => step.cleanUp!(inner(context)) } : {}),
     observe: (context) => step.observe(inner(context)),

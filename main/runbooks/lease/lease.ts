@@ -8,6 +8,7 @@ import type { Profile } from '../../../shared/model/profile.ts';
 import type { MongoAccess } from '../../servers/mongo/mongo-access.ts';
 import type { RedisAccess } from '../../servers/redis/redis-access.ts';
 import type { Wording } from '../../../shared/text.ts';
+import type { LeaseNeeds } from '../../steps/needs.ts';
 
 export type { LeaseHolder, LeaseView };
 
@@ -27,19 +28,9 @@ export interface LeaseName {
   readonly writes: boolean;
 }
 
-export interface OpenLeasedRunRequest {
+export interface OpenLeasedRunRequest extends LeaseNeeds {
   readonly profileId: string;
   readonly names: readonly LeaseName[];
-  /** Redis servers that are in no cluster yet. The lease on Redis is then held on them, whichever of them a console is connected to. */
-  readonly newServers?: readonly string[];
-  /** MongoDB has no primary that could keep a lease: see `Runbook.bringsPrimary`. */
-  readonly withoutPrimary?: boolean;
-  /** See `Runbook.restartsRedis`. */
-  readonly restartsRedis?: boolean;
-  /** See `Runbook.healsRedis`. */
-  readonly healsRedis?: boolean;
-  /** See `Runbook.needsNoMajority`. */
-  readonly needsNoMajority?: boolean;
   readonly holder: LeaseHolder;
   /** True if this console's own journal shows that the holder's run is no longer going on. Its lease is then taken without a question. */
   hasEnded?(holder: LeaseHolder): Promise<boolean>;
@@ -96,14 +87,8 @@ export interface AcquiredLease {
   release(): Promise<void>;
 }
 
-export interface TakeLeaseOptions extends Pick<OpenLeasedRunRequest, 'hasEnded'> {
+export interface TakeLeaseOptions extends LeaseNeeds, Pick<OpenLeasedRunRequest, 'hasEnded'> {
   readonly scopes: readonly LeaseView['scope'][];
-  /** See `Runbook.needsNoMajority`. */
-  readonly needsNoMajority?: boolean;
-  /** See `Runbook.healsRedis`. */
-  readonly healsRedis?: boolean;
-  /** See `OpenLeasedRunRequest`. */
-  readonly newServers?: readonly string[];
   readonly holder: LeaseHolder;
   /** Unique to this holding: the same run gets another one next time. */
   readonly token: string;

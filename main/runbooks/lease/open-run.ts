@@ -7,15 +7,7 @@ import { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { readOnlySessionError } from '../../servers/connect/server-error.ts';
 import type { RedisAccess } from '../../servers/redis/redis-access.ts';
-import type {
-  LeaseName,
-  LeasedRun,
-  OpenLeasedRun,
-  OpenLeasedRunRequest,
-  TakeLeaseOptions,
-  LeaseTarget,
-  AcquiredLease,
-} from './lease.ts';
+import type { LeaseName, LeasedRun, OpenLeasedRun, TakeLeaseOptions, LeaseTarget, AcquiredLease } from './lease.ts';
 import { type LeaseFenceWatch, watchLeaseFence, takeMongoLease } from './mongo-lease.ts';
 import { runConnectionName } from './redis-lease-names.ts';
 import { takeRedisLease } from './redis-lease.ts';
@@ -42,6 +34,7 @@ interface Part {
 
 interface Taken {
   readonly part: Part;
+  readonly isExempt?: boolean;
   readonly lease: AcquiredLease | null;
   readonly reader: LeaseFenceWatch | null;
   readonly remarks: readonly Wording[];
@@ -85,7 +78,8 @@ export function createOpenLeasedRun<Context extends LeaseTarget>(
     }
 
     try {
-      for (const part of parts) taken.push(await take(part, base, { ...request, token, scopes: part.scopes, onLost }));
+      for (const part of parts)
+        taken.push(await takeStrictest(part, base, { ...request, token, scopes: part.scopes, onLost }));
     } catch (error) {
       await close();
       throw error;
@@ -109,7 +103,7 @@ export function createOpenLeasedRun<Context extends LeaseTarget>(
       }
 
       // A busy server refuses CLIENT SETNAME, so the connections of a healing run have no name.
-      const armed = { lifetime, token: request.healsRedis ? null : token, permit: () => permit('redis') };
+      const armed = { lifetime, token: leaseOf('redis')?.isExempt ? null : token, permit: () => permit('redis') };
       return {
         ...base,
         assertMayChange,
@@ -171,9 +165,20 @@ const UNKEPT: AcquiredLease = {
   release: async () => undefined,
 };
 
-type TakePart = TakeLeaseOptions & Pick<OpenLeasedRunRequest, 'withoutPrimary' | 'restartsRedis'>;
+/** A repair beside other changes is exempt from the lease only if the servers cannot keep one. */
+async function takeStrictest(part: Part, servers: LeaseTarget, options: TakeLeaseOptions): Promise<Taken> {
+  const isExempt = (part.area === 'redis' ? options.healsRedis : options.bringsPrimary) === true;
+  if (isExempt && options.alsoChanges?.includes(part.area)) {
+    try {
+      return await take(part, servers, { ...options, healsRedis: false, bringsPrimary: false });
+    } catch (error) {
+      if (!(error instanceof AppError) || error.code === 'conflict' || options.signal.aborted) throw error;
+    }
+  }
+  return { ...(await take(part, servers, options)), isExempt };
+}
 
-async function take(part: Part, { redis, mongo }: LeaseTarget, options: TakePart): Promise<Taken> {
+async function take(part: Part, { redis, mongo }: LeaseTarget, options: TakeLeaseOptions): Promise<Taken> {
   const none: Taken = { part, lease: null, reader: null, remarks: [] };
   try {
     if (part.area === 'redis') {
@@ -186,7 +191,7 @@ async function take(part: Part, { redis, mongo }: LeaseTarget, options: TakePart
       return { ...none, lease, remarks: lease.remarks };
     }
     if (mongo === null) return none;
-    if (options.withoutPrimary) return { ...none, lease: UNKEPT };
+    if (options.bringsPrimary) return { ...none, lease: UNKEPT };
     if (!part.writes) return { ...none, reader: await watchLeaseFence(mongo, options) };
     const lease = await takeMongoLease(mongo, options);
     return { ...none, lease, remarks: lease.remarks };

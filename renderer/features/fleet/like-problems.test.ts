@@ -6,6 +6,9 @@ import { joinLikeProblems } from './like-problems.ts';
 function entry(kind: string, values: Record<string, string | number>, health: Problem['health'] = 'attention') {
   const problem: Problem = {
     id: `${kind}/${Object.values(values).join()}`,
+    kind,
+    subject: { server: values['server'] },
+    facts: { metric: values['figure'] },
     area: 'mongo',
     health,
     title: { key: `problem.${kind}.title`, values },

@@ -8,18 +8,14 @@ export interface ProblemRow extends ProblemListEntry {
   readonly alike: readonly string[];
 }
 
-const NAMING_VALUES = ['server', 'name', 'shard'];
-
-function subjectOf({ title: { values = {} } }: Problem): string | undefined {
-  const subject = NAMING_VALUES.map((name) => values[name]).find((value) => value !== undefined);
-  return typeof subject === 'object' ? undefined : subject?.toString();
+function subjectOf({ area, subject }: Problem): string | undefined {
+  return subject.server ?? (area === 'apps' ? subject.id : undefined);
 }
 
 function likenessOf(problem: Problem): string {
-  const { id, health, title, cause, runId } = problem;
+  const { id, health, kind, variant, runId, facts } = problem;
   if (subjectOf(problem) === undefined) return id;
-  const { figure, code, state } = title.values ?? {};
-  return JSON.stringify([health, title.key, cause.key, runId, figure, code, state]);
+  return JSON.stringify([health, kind, variant, runId, facts.metric, facts.code, facts.state]);
 }
 
 /** A row stands where its first problem stood, and shows the first one that is still open. */

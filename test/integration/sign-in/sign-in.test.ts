@@ -22,10 +22,6 @@ import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import { createMongoAccess } from '../../../main/servers/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../../main/servers/redis/create-redis-access.ts';
 import { encodeRespCommand } from '../../../main/servers/redis/wire/resp.ts';
-import {
-  KUBE_OPERATOR_BLOCKLIST,
-  RUNBOOKS_NEEDING_COMMAND,
-} from '../../../main/runbooks/engine/harm/service-limits.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Problem } from '../../../shared/model/health.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
@@ -268,17 +264,14 @@ test('runbooks that need a command which the servers lack are named before any p
     folder: await servers.newFolder(),
     redisSeeds: [`127.0.0.1:${node.port}`],
   });
-  assert.deepEqual(Object.keys(await app.call('runbooks.unavailable', { profileId })), RUNBOOKS_NEEDING_COMMAND.CONFIG);
+  assert.deepEqual(Object.keys(await app.call('runbooks.unavailable', { profileId })).toSorted(), [
+    'redis.announce',
+    'redis.configure',
+    'redis.node-password',
+  ]);
   await assert.rejects(
     app.call('runbooks.plan', { profileId, runbookId: 'redis.configure', parameters: {} }),
     /needs CONFIG/,
-  );
-  const known = new Set((await app.call('runbooks.list', {})).map(({ id }) => id));
-  assert.deepEqual(
-    Object.values({ ...RUNBOOKS_NEEDING_COMMAND, ...KUBE_OPERATOR_BLOCKLIST })
-      .flat()
-      .filter((id) => !known.has(id)),
-    [],
   );
 });
 

@@ -68,19 +68,21 @@ export const restoreJob = defineJob({
   parameters: TypedRestoreParameters,
   plan: planRestore,
   database: ({ redis }: RestorePlanData) => redis?.database,
-  needsCommands: ({ mongo, redis }: RestorePlanData) => ({
-    redis: redis ? ['RESTORE', 'EXISTS', ...(redis.saves ? (['BGSAVE'] as const) : [])] : [],
-    mongo: mongo
-      ? [
-          ...MONGO_READ_COMMANDS,
-          ...['aggregate', 'count', 'create', 'insert', 'createIndexes', 'collMod', 'drop'],
-          ...(mongo.mode === 'in-place' ? ['renameCollection'] : []),
-          ...(mongo.replay || mongo.hasOplog ? ['delete'] : []),
-          ...(mongo.replay && !mongo.replay.isOfDump ? ['applyOps'] : []),
-          ...(mongo.accounts ? ['_mergeAuthzCollections'] : []),
-        ]
-      : [],
-  }),
+  needs: {
+    ofPlan: ({ mongo, redis }: RestorePlanData) => ({
+      redisCommands: redis ? ['RESTORE', 'EXISTS', ...(redis.saves ? (['BGSAVE'] as const) : [])] : [],
+      mongoCommands: mongo
+        ? [
+            ...MONGO_READ_COMMANDS,
+            ...['aggregate', 'count', 'create', 'insert', 'createIndexes', 'collMod', 'drop'],
+            ...(mongo.mode === 'in-place' ? ['renameCollection'] : []),
+            ...(mongo.replay || mongo.hasOplog ? ['delete'] : []),
+            ...(mongo.replay && !mongo.replay.isOfDump ? ['applyOps'] : []),
+            ...(mongo.accounts ? ['_mergeAuthzCollections'] : []),
+          ]
+        : [],
+    }),
+  },
   holds: ({ mongo, redis }: RestorePlanData) => [
     ...(mongo ? ['mongo' as const] : []),
     ...(redis ? ['redis' as const] : []),

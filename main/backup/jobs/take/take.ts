@@ -74,7 +74,7 @@ export const takeBackupJob = defineJob({
     };
   },
   holds: backupLeaseAreas,
-  needsCommands: ({ mongo }: TakeBackupPlanData) => ({ mongo: mongo ? MONGO_READ_COMMANDS : [] }),
+  needs: { ofPlan: ({ mongo }: TakeBackupPlanData) => ({ mongoCommands: mongo ? MONGO_READ_COMMANDS : [] }) },
   steps: (data: TakeBackupPlanData): readonly Step[] => [
     ...backupDestinationChecks(data),
     ...(data.encrypts ? [encryptionKeyCheck(data)] : []),

@@ -138,5 +138,9 @@ function memberProblem(member: MongoMember, { mode, primary }: MongoSummary): Pr
   if (member.trouble !== null) return found('mongo.member-partial', { trouble });
   return mode === 'standalone' || WORKING_STATES.has(member.state)
     ? null
-    : found('mongo.member-state', { state: member.state });
+    : problemFinding('attention', 'mongo.member-state', {
+        subject: member.key,
+        facts: { state: member.state },
+        values: { server: formatAddress(member) },
+      });
 }

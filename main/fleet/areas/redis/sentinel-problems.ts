@@ -62,7 +62,7 @@ function sentinelProblem(view: SentinelView, group: SentinelGroup): ProblemFindi
   if (presence === 'down') return [problemFinding('attention', 'redis.sentinel-down', { subject, values })];
   if (presence === 'live' && peers.length > 0 && !isHeard) {
     const announced = peers[0]!.address;
-    return [problemFinding('attention', 'redis.sentinel-unheard', { subject, values: { ...values, announced } })];
+    return [problemFinding('attention', 'redis.sentinel-unheard', { subject, facts: { announced }, values })];
   }
   if (view.isTilted) return [problemFinding('attention', 'redis.sentinel-tilt', { subject, values })];
   return trouble === null ? [] : [problemFinding('attention', 'redis.sentinel-unfit', { subject, values })];

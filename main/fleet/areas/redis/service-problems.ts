@@ -34,10 +34,11 @@ function refusalProblem(node: RedisNode, refusal: RedisClientRejection): Problem
   const refused = someOf(users.length > 0 ? users : commands, MAX_NAMED);
   const lack = grant && { user: grant.user, lacking: someOf(grant.commands, MAX_NAMED).toUpperCase() };
   return problemFinding(evidence === 'script' ? 'attention' : 'critical', 'redis.refuses-clients', {
-    subject: `${node.id}/${code}`,
+    subject: node.id,
+    facts: { code, ...(replicas && { good: replicas.good }) },
     cause: causeOf(refusal),
     grave: evidence !== 'script' && !['WRONGPASS', 'NOAUTH', 'NOPERM'].includes(code),
-    values: { server, code, refused, policy: node.maxMemoryPolicy, ...replicas, ...lack },
+    values: { server, refused, policy: node.maxMemoryPolicy, ...replicas, ...lack },
     runbook: wayOut(refusal, server),
   });
 }

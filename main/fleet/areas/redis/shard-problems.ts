@@ -115,11 +115,11 @@ function primaryDown(
     subject: primary.id,
     cause: successor === undefined ? withoutSuccessor : lacksBytes > 0 && !isMajorityLost ? 'stale' : outlook,
     grave: successor === undefined || isMajorityLost,
+    facts: { replica: successor === undefined ? '' : formatAddress(successor) },
     values: {
       shard: index + 1,
       server: formatAddress(primary),
       slots: countSlots(primary.ranges),
-      replica: successor === undefined ? '' : formatAddress(successor),
       voters,
       votersUp,
       needed,

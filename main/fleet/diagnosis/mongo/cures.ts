@@ -19,8 +19,8 @@ const MIN_OPLOG_MB = 990;
 
 export const restartMember: FindCure = (problem) => restartSteps(serverOfProblem(problem));
 
-export const regainMajority: FindCure = ({ cause }, { state }) =>
-  cause.key.endsWith('no-majority') ? [otherwise(forceReconfigureStep('force-survivors', state.mongo!.name))] : [];
+export const regainMajority: FindCure = ({ variant }, { state }) =>
+  variant === 'no-majority' ? [otherwise(forceReconfigureStep('force-survivors', state.mongo!.name))] : [];
 
 /** A member without a vote does not count towards the majority. */
 export const removeVotes: FindCure = (_, { state }) =>
@@ -38,9 +38,9 @@ export const removeVotes: FindCure = (_, { state }) =>
       ),
     );
 
-export const lowerWriteConcern: FindCure = ({ cause }, { state }) => {
+export const lowerWriteConcern: FindCure = ({ variant }, { state }) => {
   const step = unblockStep(formatAddress(state.mongoMembers[state.mongo!.primary!]!), 'write-concern');
-  return [cause.key.endsWith('waits') ? otherwise(step) : step];
+  return [variant === 'waits' ? otherwise(step) : step];
 };
 
 export const unblockMember =

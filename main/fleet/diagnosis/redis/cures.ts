@@ -8,7 +8,6 @@ import {
   sentinelPreferredReplicas,
   type SentinelSetting,
 } from '../../../../shared/sentinel.ts';
-import { problemKindOf } from '../../../../shared/texts/problem-order.ts';
 import { quoteShellCommand } from '../../../../shared/writers/shell-words.ts';
 import type { RedisServerView } from '../../../servers/redis/health/server-view.ts';
 import type { ProblemFinding } from '../../areas/finding.ts';
@@ -44,7 +43,6 @@ const HEADROOM = 1.5;
 
 const viewOf = (problem: ProblemFinding, evidence: Evidence): RedisServerView | undefined =>
   nodeViewAt(evidence, serverOfProblem(problem));
-const causeOf = ({ cause }: ProblemFinding): string => cause.key.split('.cause.')[1] ?? '';
 
 /** The value suits the fullest node that has a limit. Nothing is offered that a machine has no memory for. */
 export const raiseMemory: FindCure = (_, evidence) => {
@@ -86,7 +84,7 @@ export const repairFolder: FindCure = (problem, evidence) => {
 };
 
 export const serveClientsAgain: FindCure = (problem, evidence) => {
-  const { code, good } = problem.title.values ?? {};
+  const { code, good } = problem.facts;
   if (code === 'MISCONF') return repairFolder(problem, evidence);
   if (code === 'OOM')
     return [
@@ -108,8 +106,8 @@ export const restoreLogin: FindCure = (problem) => {
 
 export const replaceClusterPrimary: FindCure = (problem) => {
   const [server, { runbook }] = [serverOfProblem(problem), problem];
-  if (runbook) return [byRunbook('failover', runbook.id, runbook.parameters, problem.title.values)];
-  if (causeOf(problem) !== 'no-replica') return [];
+  if (runbook) return [byRunbook('failover', runbook.id, runbook.parameters, { ...problem.facts })];
+  if (problem.variant !== 'no-replica') return [];
   return [...restartSteps(server), otherwise(giveUpStep(server))];
 };
 
@@ -134,7 +132,12 @@ export function promoteOrRestart(server: string, evidence: Evidence): readonly C
 }
 
 export const forgetNode: FindCure = (problem) => [
-  byRunbook('remove-node', 'redis.remove-node', { node: subjectOfProblem(problem) }, problem.title.values),
+  byRunbook(
+    'remove-node',
+    'redis.remove-node',
+    { node: subjectOfProblem(problem) },
+    { server: serverOfProblem(problem) },
+  ),
 ];
 
 export const restartNode: FindCure = (problem, evidence) => [
@@ -143,17 +146,17 @@ export const restartNode: FindCure = (problem, evidence) => [
 ];
 
 export const provideReplica: FindCure = (problem, evidence) => {
-  if (causeOf(problem) === 'excluded') return [configureStep('set', 'cluster-replica-no-failover', 'no')];
+  if (problem.variant === 'excluded') return [configureStep('set', 'cluster-replica-no-failover', 'no')];
   const spare = answeringNodes(evidence).find(
     (view) => view.map.length === 1 && ownLineOf(view)?.ranges.length === 0 && keyCountOf(view) === 0,
   );
-  return spare && causeOf(problem) === 'none'
+  return spare && problem.variant === 'none'
     ? [byRunbook('add-replica', 'redis.add-node', { server: spare.address, primary: subjectOfProblem(problem) })]
     : [];
 };
 
 export const makeReplicaFit: FindCure = (problem, evidence) => {
-  return causeOf(problem) === 'memory' ? raiseMemory(problem, evidence) : [];
+  return problem.variant === 'memory' ? raiseMemory(problem, evidence) : [];
 };
 
 export const restartSentinel: FindCure = (problem) => [
@@ -165,13 +168,7 @@ export const restartSentinel: FindCure = (problem) => [
 export const followAgreedPrimary: FindCure = (problem, { state }) => {
   const primary = state.redis?.sentinel && sentinelAgreedPrimary(state.redis.sentinel);
   return primary
-    ? [
-        setPrimaryStep(
-          'repoint',
-          primary,
-          problemKindOf(problem) === 'redis.stray-primary' ? [serverOfProblem(problem)] : [],
-        ),
-      ]
+    ? [setPrimaryStep('repoint', primary, problem.kind === 'redis.stray-primary' ? [serverOfProblem(problem)] : [])]
     : [];
 };
 

@@ -45,6 +45,7 @@ export const addAppServersRunbook = defineRunbook({
   id: 'road.add-apps',
   area: 'operations',
   effect: 'write',
+  needs: { ofPlan: (data: AddData) => ({ locks: nginxLocks(data) }) },
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '../../../web/runbooks/apps', '..'),
   fields: [{ ...field('servers', 'list'), required: true }],
@@ -72,7 +73,6 @@ export const addAppServersRunbook = defineRunbook({
       data: { tier, like, apps, inLab: context.lab !== undefined },
     };
   },
-  locks: (data: AddData) => nginxLocks(data),
   steps: (data: AddData): readonly Step[] => [
     nginxCheck(data.tier, [data.like]),
     ...(data.inLab ? [] : data.apps).map((app) =>

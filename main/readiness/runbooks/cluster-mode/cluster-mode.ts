@@ -37,9 +37,13 @@ export const enableClusterModeRunbook = defineRunbook({
   id: 'road.cluster-mode',
   area: 'redis',
   effect: 'write',
+  needs: {
+    noOperatorOn: ['redis'],
+    restartsRedis: true,
+    ofPlan: (data: RequestHoldPlanData) => ({ locks: requestHoldLocks(data) }),
+  },
   intends: () => ['stops-servers'],
   needsApps: true,
-  restartsRedis: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../../web/runbooks/apps', '..', '../restart'),
   fields: [REQUEST_HOLD_TIMEOUT_FIELD],
@@ -57,7 +61,6 @@ export const enableClusterModeRunbook = defineRunbook({
       data,
     };
   },
-  locks: (data: RequestHoldPlanData) => requestHoldLocks(data),
   steps: (data: RequestHoldPlanData): readonly Step[] => [
     recentBackupCheck('redis'),
     ...requestHoldChecks(data),

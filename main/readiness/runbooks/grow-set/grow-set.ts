@@ -29,6 +29,7 @@ export const growReplicaSetRunbook = defineRunbook({
   id: 'road.grow-set',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['replSetReconfig'], mongoPrivileges: ['replSetReconfig'], noOperatorOn: ['mongo'] },
   intends: () => ['reduces-redundancy'],
   namesNewServers: true,
   texts: wordsIn(

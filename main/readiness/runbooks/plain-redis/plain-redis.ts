@@ -28,9 +28,13 @@ export const disableClusterModeRunbook = defineRunbook({
   id: 'road.plain-redis',
   area: 'redis',
   effect: 'write',
+  needs: {
+    noOperatorOn: ['redis'],
+    restartsRedis: true,
+    ofPlan: (data: RequestHoldPlanData) => ({ locks: requestHoldLocks(data) }),
+  },
   intends: () => ['stops-servers'],
   needsApps: true,
-  restartsRedis: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../../web/runbooks/apps', '..', '../restart'),
   fields: [REQUEST_HOLD_TIMEOUT_FIELD],
@@ -47,7 +51,6 @@ export const disableClusterModeRunbook = defineRunbook({
       data,
     };
   },
-  locks: (data: RequestHoldPlanData) => requestHoldLocks(data),
   steps: (data: RequestHoldPlanData): readonly Step[] => [
     recentBackupCheck('redis'),
     ...requestHoldChecks(data),

@@ -45,9 +45,14 @@ export const convertToReplicaSetRunbook = defineRunbook({
   id: 'road.replica-set',
   area: 'mongo',
   effect: 'write',
+  needs: {
+    mongoCommands: ['replSetInitiate'],
+    noOperatorOn: ['mongo'],
+    bringsPrimary: true,
+    ofPlan: (data: SetData) => ({ locks: requestHoldLocks(data) }),
+  },
   intends: () => ['stops-servers'],
   needsApps: true,
-  bringsPrimary: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../../web/runbooks/apps', '..', '../restart'),
   fields: [field('name', 'text'), field('address', 'text'), REQUEST_HOLD_TIMEOUT_FIELD],
@@ -80,7 +85,6 @@ export const convertToReplicaSetRunbook = defineRunbook({
       data,
     };
   },
-  locks: (data: SetData) => requestHoldLocks(data),
   steps: (data: SetData): readonly Step[] => [
     recentBackupCheck('mongo'),
     ...requestHoldChecks(data),

@@ -54,6 +54,7 @@ export const repointAppServersRunbook = defineRunbook({
   id: 'road.switch-apps',
   area: 'operations',
   effect: 'write',
+  needs: { ofPlan: (data: SwitchData) => ({ locks: nginxLocks(data) }) },
   intends: () => ['stops-servers'],
   needsApps: true,
   guided: true,
@@ -82,7 +83,6 @@ export const repointAppServersRunbook = defineRunbook({
       data: { tier, turns, wanted, settings, waitMs, inLab: context.lab !== undefined },
     };
   },
-  locks: (data: SwitchData) => nginxLocks(data),
   steps: (data: SwitchData): readonly Step[] => [
     nginxCheck(data.tier, data.turns),
     otherAppsServingCheck(data.tier, data.turns[0]!),

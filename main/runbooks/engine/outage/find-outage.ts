@@ -7,6 +7,7 @@ import { LEASE_TARGET_LABELS } from '../../lease/lease-errors.ts';
 import type { RunExecutionContext } from '../step-context.ts';
 import { runbookTargetAreas } from '../target-locks.ts';
 import { isOutageError } from '../../../servers/connect/server-error.ts';
+import { needsOf } from '../../../steps/needs.ts';
 
 export interface Outage {
   readonly of: 'link' | 'primary' | 'lease' | 'store';
@@ -23,7 +24,8 @@ type Area = 'redis' | 'mongo';
 export async function findOutage(execution: RunExecutionContext, isSuspected: boolean): Promise<Outage | null> {
   const { runbook, view, opened } = execution;
   const { data } = view.record();
-  const isRepair = runbook.bringsPrimary || runbook.restartsRedis || runbook.healsRedis?.(data);
+  const needs = needsOf(runbook, data);
+  const isRepair = needs.bringsPrimary || needs.restartsRedis || needs.healsRedis;
   const changes = runbook.effect !== 'read';
   if (!isSuspected && (isRepair || !(changes || runbook.copiesContent))) return null;
   const needsPrimary = (area: Area): boolean => !isRepair && (isSuspected || (changes && area === 'mongo'));

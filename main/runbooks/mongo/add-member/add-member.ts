@@ -80,6 +80,7 @@ export const mongoAddMemberRunbook = defineRunbook({
   id: 'mongo.add-member',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['replSetReconfig'], mongoPrivileges: ['replSetReconfig'], noOperatorOn: ['mongo'] },
   intends: () => ['reduces-redundancy'],
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '../../../steps', '../members'),

@@ -66,6 +66,7 @@ export const mongoArchiveRunbook = defineRunbook({
   id: 'mongo.archive',
   area: 'mongo',
   effect: 'destroy',
+  needs: { mongoCommands: ['delete'] },
   collections: ({ from, into }: ArchiveData) =>
     [from, ...(into ? [into] : [])].map(({ database, collection }) => `${database}.${collection}`),
   intends: ({ into }: ArchiveData) => [

@@ -62,8 +62,13 @@ export const mongoChangeMemberRunbook = defineRunbook({
   id: 'mongo.change-member',
   area: 'mongo',
   effect: 'write',
+  needs: {
+    mongoCommands: ['replSetReconfig'],
+    mongoPrivileges: ['replSetReconfig'],
+    noOperatorOn: ['mongo'],
+    needsNoMajority: true,
+  },
   intends: () => ['reduces-redundancy'],
-  needsNoMajority: true,
   texts: wordsIn(import.meta.dirname, '../../../steps', '../members'),
   fields: [
     { ...field('member', 'mongo-member', false), required: true },

@@ -40,6 +40,7 @@ export const mongoChangeUserRunbook = defineRunbook({
   id: 'mongo.change-user',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['updateUser'], noOperatorOn: ['mongo'] },
   intends: ({ roles }: ChangeData) => [roles === null ? 'refuses-clients' : 'changes-settings'],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../accounts'),
   fields: [

@@ -35,6 +35,7 @@ export const mongoCompactRunbook = defineRunbook({
   id: 'mongo.compact',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['compact'] },
   texts: wordsIn(import.meta.dirname, '../failover', '../../../steps', '../members'),
   fields: [
     { ...field('collections', 'mongo-collections'), required: true },

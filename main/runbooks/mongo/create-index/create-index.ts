@@ -65,6 +65,7 @@ export const mongoCreateIndexRunbook = defineRunbook({
   id: 'mongo.create-index',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['createIndexes'] },
   intends: () => ['changes-collections'],
   collections: ({ database, collection }: CreateData) => [`${database}.${collection}`],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../reindex'),

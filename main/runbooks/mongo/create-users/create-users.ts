@@ -39,6 +39,7 @@ export const mongoCreateUsersRunbook = defineRunbook({
   id: 'mongo.create-users',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['createUser'] },
   texts: wordsIn(import.meta.dirname, '../../../steps', '../accounts'),
   fields: [
     { ...field('database', 'text', false), required: true },

@@ -45,6 +45,7 @@ export const mongoDeleteDocumentsRunbook = defineRunbook({
   ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.delete-documents',
   effect: 'destroy',
+  needs: { mongoCommands: ['delete'] },
   intends: () => ['changes-collections', 'removes-documents'],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
   fields: [namespaceField, field('filter', 'text'), field('id', 'text'), expectedVersionField],

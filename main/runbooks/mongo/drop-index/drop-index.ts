@@ -42,6 +42,7 @@ export const mongoDropIndexRunbook = defineRunbook({
   id: 'mongo.drop-index',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['dropIndexes'] },
   intends: () => ['changes-collections'],
   collections: ({ database, collection }: DropData) => [`${database}.${collection}`],
   texts: wordsIn(import.meta.dirname, '../../../steps'),

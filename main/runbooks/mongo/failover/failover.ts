@@ -35,6 +35,7 @@ export const mongoFailoverRunbook = defineRunbook({
   id: 'mongo.failover',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['replSetStepDown'], mongoPrivileges: ['replSetStepDown'] },
   intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname),
   fields: [field('successor', 'mongo-member')],

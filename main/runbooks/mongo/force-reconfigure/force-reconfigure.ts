@@ -56,8 +56,13 @@ export const mongoForceReconfigureRunbook = defineRunbook({
   id: 'mongo.force-reconfigure',
   area: 'mongo',
   effect: 'destroy',
+  needs: {
+    mongoCommands: ['replSetReconfig'],
+    mongoPrivileges: ['replSetReconfig'],
+    noOperatorOn: ['mongo'],
+    bringsPrimary: true,
+  },
   intends: () => ['reduces-redundancy'],
-  bringsPrimary: true,
   texts: wordsIn(import.meta.dirname, '../../../steps', '../members'),
   fields: [field('typed', 'text'), { ...field('hosts', 'text'), rare: true }],
   parameters: z.strictObject({

@@ -54,6 +54,7 @@ export const mongoImportRunbook = defineRunbook({
   ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.import',
   effect: 'write',
+  needs: { mongoCommands: ['insert'] },
   texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
   fields: [
     { ...namespaceField, kind: 'text' }, // it may be a new one

@@ -36,8 +36,8 @@ export const mongoInitiateRunbook = defineRunbook({
   id: 'mongo.initiate',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['replSetInitiate'], noOperatorOn: ['mongo'], bringsPrimary: true },
   intends: () => ['reduces-redundancy'],
-  bringsPrimary: true,
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '../members'),
   fields: [

@@ -40,6 +40,7 @@ export const mongoInsertDocumentRunbook = defineRunbook({
   ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.insert-document',
   effect: 'write',
+  needs: { mongoCommands: ['insert'] },
   texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
   fields: [namespaceField, { ...field('document', 'text'), required: true }],
   parameters: z.strictObject({ namespace: z.string(), document: z.string().max(MAX_DOCUMENT_TEXT_LENGTH) }),

@@ -30,6 +30,7 @@ export const mongoKillOperationRunbook = defineRunbook({
   id: 'mongo.kill-operation',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['killOp'] },
   texts: wordsIn(import.meta.dirname, '../../../steps'),
   fields: [{ ...field('opid', 'text'), required: true }, field('member', 'mongo-member')],
   parameters: z.strictObject({

@@ -44,6 +44,7 @@ export const mongoProfilerRunbook = defineRunbook({
   id: 'mongo.profiler',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['profile'] },
   intends: () => ['removes-documents'],
   texts: wordsIn(import.meta.dirname, '../../../steps'),
   fields: [

@@ -47,6 +47,7 @@ export const mongoReindexRunbook = defineRunbook({
   id: 'mongo.reindex',
   area: 'mongo',
   effect: 'destroy',
+  needs: { mongoCommands: ['createIndexes', 'dropIndexes'] },
   intends: () => ['changes-collections'],
   collections: ({ database, collection }: ReindexPlanData) => [`${database}.${collection}`],
   texts: wordsIn(import.meta.dirname),

@@ -40,6 +40,7 @@ export const renewMongoCertsRunbook = defineRunbook({
   id: 'mongo.renew-certificates',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['rotateCertificates'], mongoPrivileges: ['rotateCertificates'] },
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../../steps', '../members'),
   fields: [],

@@ -68,8 +68,8 @@ export const mongoRequireLoginRunbook = defineRunbook({
   id: 'mongo.require-login',
   area: 'mongo',
   effect: 'write',
+  needs: { noOperatorOn: ['mongo'], needsNoMajority: true },
   intends: () => ['refuses-clients', 'stops-servers'],
-  needsNoMajority: true,
   guided: true,
   texts: WORDS,
   fields: [

@@ -31,6 +31,7 @@ export const mongoResizeOplogRunbook = defineRunbook({
   id: 'mongo.resize-oplog',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['replSetResizeOplog'], mongoPrivileges: ['replSetResizeOplog'], noOperatorOn: ['mongo'] },
   texts: wordsIn(import.meta.dirname),
   fields: [
     { ...field('sizeMb', 'number'), required: true },

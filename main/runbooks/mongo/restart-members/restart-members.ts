@@ -34,7 +34,7 @@ export const mongoRestartMembersRunbook = defineRunbook({
   id: 'mongo.restart-members',
   area: 'mongo',
   effect: 'write',
-  needsNoMajority: true,
+  needs: { mongoCommands: ['replSetStepDown'], needsNoMajority: true },
   guided: true,
   texts: wordsIn(import.meta.dirname, '../failover', '../../../steps', '../members', '../../restarts'),
   fields: [field('members', 'list'), field('version', 'text'), RESTART_METHOD_FIELD],

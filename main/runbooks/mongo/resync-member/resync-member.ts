@@ -33,7 +33,7 @@ export const mongoResyncMemberRunbook = defineRunbook({
   id: 'mongo.resync-member',
   area: 'mongo',
   effect: 'write',
-  needsNoMajority: true,
+  needs: { needsNoMajority: true },
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../../steps', '../members', '../../restarts'),
   fields: [{ ...field('member', 'mongo-member', false), required: true }, RESTART_METHOD_FIELD],

@@ -37,9 +37,9 @@ export const rollingIndexBuildRunbook = defineRunbook({
   id: 'mongo.roll-index',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['replSetStepDown'], noOperatorOn: ['mongo'], needsNoMajority: true },
   intends: () => ['changes-collections'],
   collections: ({ database, collection }: RollData) => [`${database}.${collection}`],
-  needsNoMajority: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../failover', '../../../steps', '../members', '../create-index'),
   fields: [

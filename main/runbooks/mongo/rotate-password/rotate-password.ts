@@ -36,6 +36,7 @@ export const mongoRotatePasswordRunbook = defineRunbook({
   id: 'mongo.rotate-password',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['updateUser'], noOperatorOn: ['mongo'] },
   intends: () => ['changes-settings'],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../accounts'),
   fields: [{ ...field('user', 'text', false), required: true }],

@@ -56,6 +56,7 @@ export const mongoSetValidatorRunbook = defineRunbook({
   id: 'mongo.set-validator',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['collMod'] },
   intends: () => ['changes-collections', 'changes-settings'],
   collections: ({ database, collection }: ValidatorData) => [`${database}.${collection}`],
   texts: wordsIn(import.meta.dirname, '../../../steps'),

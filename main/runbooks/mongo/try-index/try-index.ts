@@ -38,6 +38,7 @@ export const mongoTryIndexRunbook = defineRunbook({
   id: 'mongo.try-index',
   area: 'mongo',
   effect: 'read',
+  needs: { mongoCommands: ['createIndexes', 'dropIndexes'] },
   texts: wordsIn(import.meta.dirname),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },

@@ -29,7 +29,7 @@ export const mongoUnblockRunbook = defineRunbook({
   id: 'mongo.unblock',
   area: 'mongo',
   effect: 'write',
-  bringsPrimary: true,
+  needs: { bringsPrimary: true },
   texts: wordsIn(import.meta.dirname),
   fields: [
     { ...field('member', 'mongo-member', false), required: true },

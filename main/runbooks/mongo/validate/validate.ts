@@ -35,6 +35,7 @@ export const mongoValidateRunbook = defineRunbook({
   id: 'mongo.validate',
   area: 'mongo',
   effect: 'write',
+  needs: { mongoCommands: ['validate'] },
   texts: wordsIn(import.meta.dirname, '../../../steps'),
   fields: [
     { ...field('collections', 'mongo-collections'), required: true },

@@ -19,6 +19,7 @@ export const redisAclUserRunbook = defineRunbook({
   id: 'redis.acl-user',
   area: 'redis',
   effect: 'write',
+  needs: { redisCommands: ['ACL SETUSER'], noOperatorOn: ['redis'] },
   intends: ({ change, rules, impact }: AclUserPlanData) => [
     ...acceptedSideEffects({ impact }),
     change === 'delete' || /(^| )off( |$)/i.test(rules ?? '') ? 'refuses-clients' : 'changes-settings',

@@ -42,6 +42,7 @@ export const redisBenchmarkRunbook = defineRunbook({
   id: 'redis.benchmark',
   area: 'redis',
   effect: 'write',
+  needs: { locks: ['load.redis'] },
   asksApproval: true,
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
   fields: [
@@ -66,7 +67,6 @@ export const redisBenchmarkRunbook = defineRunbook({
       data: { database: resolveRedisDatabase(profile), rates, seconds: eachMs / 1000, guardRails },
     };
   },
-  locks: () => ['load.redis'],
   steps: (data: BenchmarkData): readonly Step[] => [
     keyOwnersReachableCheck(),
     journalledAct('measured', {

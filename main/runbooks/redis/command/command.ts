@@ -41,6 +41,11 @@ export const redisCommandRunbook = defineRunbook({
   id: 'redis.command',
   area: 'redis',
   effect: 'destroy',
+  needs: {
+    ofPlan: ({ command }: CommandData) => ({
+      healsRedis: HEALING.includes(redisCommandName(parseRedisCommandLine(command))),
+    }),
+  },
   database: ({ database = 0, isServerWide }: CommandData) => (isServerWide ? undefined : database),
   intends: ({ command }: CommandData) => [
     'removes-keys',
@@ -55,7 +60,6 @@ export const redisCommandRunbook = defineRunbook({
     node: z.string().max(300).default(''),
     database: RedisDatabaseParameter,
   }),
-  healsRedis: ({ command }: CommandData) => HEALING.includes(redisCommandName(parseRedisCommandLine(command))),
   async plan(context, { node: wanted, command, database: chosen }) {
     const words = parseRedisCommandLine(command);
     if (carriesSecret(words))

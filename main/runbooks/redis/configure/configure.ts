@@ -32,6 +32,7 @@ export const redisConfigureRunbook = defineRunbook({
   id: 'redis.configure',
   area: 'redis',
   effect: 'write',
+  needs: { redisCommands: ['CONFIG'], noOperatorOn: ['redis'] },
   intends: (data: RedisConfigurePlanData) => ['changes-settings', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
   fields: [

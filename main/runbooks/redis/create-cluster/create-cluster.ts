@@ -30,6 +30,13 @@ export const redisCreateClusterRunbook = defineRunbook({
   id: 'redis.create-cluster',
   area: 'redis',
   effect: 'write',
+  needs: {
+    redisCommands: ['CLUSTER MEET'],
+    noOperatorOn: ['redis'],
+    ofPlan: ({ places }: CreateClusterPlanData) => ({
+      newServers: places.map(({ server }) => unjoinedServerName(server).id),
+    }),
+  },
   intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
   fields: [
@@ -38,7 +45,6 @@ export const redisCreateClusterRunbook = defineRunbook({
   ],
   parameters: CreateClusterParameters,
   plan: planCreateCluster,
-  newServers: ({ places }: CreateClusterPlanData) => places.map(({ server }) => unjoinedServerName(server).id),
   steps: (data: CreateClusterPlanData): readonly Step[] => {
     const { places } = data;
     const servers = places.map(({ server }) => unjoinedServerName(server));

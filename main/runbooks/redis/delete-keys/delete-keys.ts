@@ -31,6 +31,7 @@ export const redisDeleteKeysRunbook = defineRunbook({
   id: 'redis.delete-keys',
   area: 'redis',
   effect: 'destroy',
+  needs: { redisCommands: ['MEMORY USAGE'] },
   database: ({ database = 0 }: WithRedisDatabase) => database,
   intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),

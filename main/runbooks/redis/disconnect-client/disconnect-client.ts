@@ -26,6 +26,7 @@ export const redisDisconnectClientRunbook = defineRunbook({
   id: 'redis.disconnect-client',
   area: 'redis',
   effect: 'write',
+  needs: { redisCommands: ['CLIENT KILL'] },
   texts: wordsIn(import.meta.dirname),
   fields: [
     { ...field('node', 'text'), required: true },

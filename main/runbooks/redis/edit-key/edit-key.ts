@@ -49,6 +49,7 @@ export const redisEditKeyRunbook = defineRunbook({
   id: 'redis.edit-key',
   area: 'redis',
   effect: 'destroy',
+  needs: { redisCommands: ['EVAL'] },
   mayOnlyAdd: true,
   database: ({ database }: EditData) => database,
   intends: ({ action }: EditData) => (['remove', 'expire', 'delete'].includes(action) ? ['removes-keys'] : []),

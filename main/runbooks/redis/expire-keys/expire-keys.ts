@@ -49,6 +49,7 @@ export const redisExpireKeysRunbook = defineRunbook({
   id: 'redis.expire-keys',
   area: 'redis',
   effect: 'destroy',
+  needs: { redisCommands: ['MEMORY USAGE'] },
   database: ({ database = 0 }: WithRedisDatabase) => database,
   intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),

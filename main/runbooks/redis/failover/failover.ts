@@ -33,6 +33,7 @@ export const redisFailoverRunbook = defineRunbook({
   id: 'redis.failover',
   area: 'redis',
   effect: 'write',
+  needs: { redisCommands: ['CLUSTER FAILOVER'] },
   intends: (data: RedisFailoverPlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../agreement', '../parity'),
   fields: [

@@ -58,6 +58,7 @@ export const reassignReplicaRunbook = defineRunbook({
   id: 'redis.follow',
   area: 'redis',
   effect: 'write',
+  needs: { redisCommands: ['CLUSTER REPLICATE'], noOperatorOn: ['redis'] },
   intends: (data: FollowData) => ['removes-keys', 'reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
   fields: [

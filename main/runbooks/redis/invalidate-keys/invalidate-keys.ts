@@ -36,6 +36,7 @@ export const redisInvalidateKeysRunbook = defineRunbook({
   id: 'redis.invalidate-keys',
   area: 'redis',
   effect: 'destroy',
+  needs: { redisCommands: ['MEMORY USAGE'] },
   database: ({ database = 0 }: WithRedisDatabase) => database,
   intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),

@@ -21,10 +21,10 @@ export const redisKillScriptRunbook = defineRunbook({
   id: 'redis.kill-script',
   area: 'redis',
   effect: 'write',
+  needs: { healsRedis: true },
   texts: wordsIn(import.meta.dirname),
   fields: [field('node', 'text')],
   parameters: z.strictObject({ node: z.string().max(300).default('') }),
-  healsRedis: () => true,
   async plan(context, { node }) {
     const servers = await serversBlockedByScript(context, node);
     if (servers.length === 0) throw appError('not_found', 'redis.no-busy-script');

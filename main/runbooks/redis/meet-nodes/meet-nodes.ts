@@ -51,11 +51,11 @@ export const redisMeetNodesRunbook = defineRunbook({
   id: 'redis.meet-nodes',
   area: 'redis',
   effect: 'write',
+  needs: { redisCommands: ['CLUSTER MEET'], noOperatorOn: ['redis'], healsRedis: true },
   intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname),
   fields: [field('servers', 'text')],
   parameters: Parameters,
-  healsRedis: () => true,
   plan,
   steps: (data: MeetData): readonly Step[] => [meetAct(data), followAct(data), connectedVerify(data)],
 });

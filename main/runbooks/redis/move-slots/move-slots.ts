@@ -23,6 +23,7 @@ export const redisMoveSlotsRunbook = defineRunbook({
   id: 'redis.move-slots',
   area: 'redis',
   effect: 'write',
+  needs: { redisCommands: ['CLUSTER SETSLOT'], noOperatorOn: ['redis'] },
   intends: (data: SlotMovePlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
   fields: [

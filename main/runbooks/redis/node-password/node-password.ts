@@ -36,6 +36,7 @@ export const redisNodePasswordRunbook = defineRunbook({
   id: 'redis.node-password',
   area: 'redis',
   effect: 'write',
+  needs: { redisCommands: ['CONFIG'], noOperatorOn: ['redis'] },
   intends: () => ['changes-settings'],
   texts: wordsIn(import.meta.dirname),
   fields: [],

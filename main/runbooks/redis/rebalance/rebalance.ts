@@ -34,6 +34,7 @@ export const redisRebalanceRunbook = defineRunbook({
   id: 'redis.rebalance',
   area: 'redis',
   effect: 'write',
+  needs: { redisCommands: ['CLUSTER SETSLOT'], noOperatorOn: ['redis'] },
   intends: (data: SlotMovePlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
   fields: [

@@ -31,6 +31,7 @@ export const redisRemoveNodeRunbook = defineRunbook({
   id: 'redis.remove-node',
   area: 'redis',
   effect: 'write',
+  needs: { redisCommands: ['CLUSTER FORGET'], noOperatorOn: ['redis'] },
   intends: (data: RemoveNodePlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../agreement', '../nodes', '../parity'),
   fields: [{ ...field('node', 'redis-node'), required: true }, CLIENT_IMPACT_FIELD],

@@ -48,6 +48,7 @@ export const redisRenameKeysRunbook = defineRunbook({
   id: 'redis.rename-keys',
   area: 'redis',
   effect: 'write',
+  needs: { redisCommands: ['MEMORY USAGE'] },
   database: ({ database = 0 }: WithRedisDatabase) => database,
   intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),

@@ -58,6 +58,7 @@ export const redisRepairSlotsRunbook = defineRunbook({
   id: 'redis.repair-slots',
   area: 'redis',
   effect: 'write',
+  needs: { redisCommands: ['CLUSTER SETSLOT'], noOperatorOn: ['redis'] },
   intends: () => ['removes-keys', 'reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
   fields: [

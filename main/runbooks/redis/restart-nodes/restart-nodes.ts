@@ -39,6 +39,7 @@ export const redisRestartNodesRunbook = defineRunbook({
   id: 'redis.restart-nodes',
   area: 'redis',
   effect: 'write',
+  needs: { redisCommands: ['CLUSTER FAILOVER'] },
   intends: acceptedSideEffects,
   guided: true,
   texts: wordsIn(

@@ -38,6 +38,7 @@ export const redisSentinelFailoverRunbook = defineRunbook({
   id: 'redis.sentinel-failover',
   area: 'redis',
   effect: 'write',
+  needs: { ofPlan: ({ mode }: SentinelFailoverPlanData) => ({ healsRedis: mode === 'force' }) },
   intends: (data: SentinelFailoverPlanData) => [
     'reduces-redundancy',
     // The lost primary is then listed as a replica that is down.
@@ -47,7 +48,6 @@ export const redisSentinelFailoverRunbook = defineRunbook({
   texts: wordsIn(import.meta.dirname, '../agreement', '../sentinels', '../failover', '../parity'),
   fields: [choiceField('mode', 'plain', SENTINEL_FAILOVER_MODES, { words: 'sentinelMode' }), CLIENT_IMPACT_FIELD],
   parameters: SentinelFailoverParameters,
-  healsRedis: ({ mode }: SentinelFailoverPlanData) => mode === 'force',
   plan: planSentinelFailover,
   steps: (data: SentinelFailoverPlanData): readonly Step[] => [
     ...sentinelFailoverChecks(data),

@@ -50,6 +50,7 @@ export const redisSentinelMonitorRunbook = defineRunbook({
   id: 'redis.sentinel-monitor',
   area: 'redis',
   effect: 'write',
+  needs: { noOperatorOn: ['redis'] },
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '../sentinels'),
   fields: [

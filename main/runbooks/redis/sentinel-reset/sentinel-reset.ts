@@ -46,10 +46,10 @@ export const redisSentinelResetRunbook = defineRunbook({
   id: 'redis.sentinel-reset',
   area: 'redis',
   effect: 'write',
+  needs: { healsRedis: true },
   texts: wordsIn(import.meta.dirname, '../sentinels'),
   fields: [],
   parameters: Parameters,
-  healsRedis: () => true,
   plan,
   steps: (data: ResetData): readonly Step[] => [
     check('agree', checkSentinelsUnanimous), // where most are gone for good, nothing else brings a majority back

@@ -51,6 +51,7 @@ export const redisSentinelSetRunbook = defineRunbook({
   id: 'redis.sentinel-set',
   area: 'redis',
   effect: 'write',
+  needs: { noOperatorOn: ['redis'] },
   texts: wordsIn(import.meta.dirname, '../sentinels'),
   fields: [
     { ...choiceField('option', 'down-after-milliseconds', OPTIONS), required: true },

@@ -20,6 +20,7 @@ export const appsDeployRunbook = defineRunbook({
   id: 'apps.deploy',
   area: 'operations',
   effect: 'write',
+  needs: { ofPlan: (data: DeployPlanData) => ({ locks: nginxLocks(data) }) },
   needsApps: true,
   guided: true, // where a server has no address that deploys it, somebody has to be there
   texts: wordsIn(import.meta.dirname, '..'),
@@ -72,7 +73,6 @@ export const appsDeployRunbook = defineRunbook({
       data: { tier, turns, version, waitMs, withinMs },
     };
   },
-  locks: (data: DeployPlanData) => nginxLocks(data),
   steps: (data: DeployPlanData): readonly Step[] => [
     nginxCheck(data.tier, data.turns),
     otherAppsServingCheck(data.tier, data.turns[0]!),

@@ -37,6 +37,7 @@ export const appsDrainRunbook = defineRunbook({
   id: 'apps.drain',
   area: 'operations',
   effect: 'write',
+  needs: { ofPlan: (data: DrainData) => ({ locks: nginxLocks(data) }) },
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [APP_INSTANCE_FIELD, DRAIN_TIMEOUT_FIELD],
@@ -53,7 +54,6 @@ export const appsDrainRunbook = defineRunbook({
       data: { tier, app, wasDrained, waitMs },
     };
   },
-  locks: (data: DrainData) => nginxLocks(data),
   steps: ({ tier, app, wasDrained, waitMs }: DrainData): readonly Step[] => [
     nginxCheck(tier, [app]),
     otherAppsServingCheck(tier, app),

@@ -67,6 +67,7 @@ export const appsLoadTestRunbook = defineRunbook({
   id: 'apps.load',
   area: 'operations',
   effect: 'write', // a read-only profile refuses it
+  needs: { ofPlan: ({ origin }: LoadData) => ({ locks: [`load.${new URL(origin).host}`] }) },
   asksApproval: true,
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..'),
@@ -77,7 +78,6 @@ export const appsLoadTestRunbook = defineRunbook({
   ],
   parameters: Parameters,
   plan: async (context, parameters) => planLoad(context, parameters),
-  locks: ({ origin }: LoadData) => [`load.${new URL(origin).host}`],
   steps: (data: LoadData): readonly Step[] => [
     ...loadChecks(data),
     ...data.users.map((users, index) =>

@@ -27,6 +27,7 @@ export const appsSoakRunbook = defineRunbook({
   id: 'apps.soak',
   area: 'operations',
   effect: 'write',
+  needs: { ofPlan: ({ origin }: SoakData) => ({ locks: [`load.${new URL(origin).host}`] }) },
   asksApproval: true,
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..', '../load'),
@@ -48,7 +49,6 @@ export const appsSoakRunbook = defineRunbook({
       .map(({ name, health }) => ({ name, health }));
     return { ...plan, data: { ...plan.data, servers } };
   },
-  locks: ({ origin }: SoakData) => [`load.${new URL(origin).host}`],
   steps: (data: SoakData): readonly Step[] => [
     ...loadChecks(data),
     check('memory', async ({ signal }) => {

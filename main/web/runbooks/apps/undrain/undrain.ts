@@ -30,6 +30,7 @@ export const appsUndrainRunbook = defineRunbook({
   id: 'apps.undrain',
   area: 'operations',
   effect: 'write',
+  needs: { ofPlan: (data: UndrainData) => ({ locks: nginxLocks(data) }) },
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [APP_INSTANCE_FIELD],
@@ -46,7 +47,6 @@ export const appsUndrainRunbook = defineRunbook({
       data: { tier, app, wasDrained },
     };
   },
-  locks: (data: UndrainData) => nginxLocks(data),
   steps: ({ tier, app, wasDrained }: UndrainData): readonly Step[] => [
     nginxCheck(tier, [app]),
     check('healthy', async ({ signal }) => {

@@ -41,6 +41,7 @@ export const cdnPurgeCloudflareRunbook = defineRunbook({
   id: 'cdn.purge-cloudflare',
   area: 'operations',
   effect: 'write',
+  needs: { ofPlan: ({ zone }: PurgeData) => ({ locks: [`cloudflare.${zone}`] }) },
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [PURGE_PATHS_FIELD],
@@ -67,7 +68,6 @@ export const cdnPurgeCloudflareRunbook = defineRunbook({
       data: { zone, batches },
     };
   },
-  locks: ({ zone }: PurgeData) => [`cloudflare.${zone}`],
   steps: ({ zone, batches }: PurgeData): readonly Step[] => [
     check('token', (context) => tokenOf(context).then(() => ({ ok: true, text: text('token') }))),
     {

@@ -50,6 +50,7 @@ export const cdnPurgeNginxRunbook = defineRunbook({
   id: 'cdn.purge-nginx',
   area: 'operations',
   effect: 'write',
+  needs: { ofPlan: ({ folder }: PurgeData) => ({ locks: [`nginx-cache.${hash('sha256', folder).slice(0, 12)}`] }) },
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [PURGE_PATHS_FIELD],
@@ -73,7 +74,6 @@ export const cdnPurgeNginxRunbook = defineRunbook({
       data: { folder, paths },
     };
   },
-  locks: ({ folder }: PurgeData) => [`nginx-cache.${hash('sha256', folder).slice(0, 12)}`],
   steps: (data: PurgeData): readonly Step[] => [
     check('count', async (context) => {
       const { all, chosen } = await chosenOf(context, data);
