@@ -10,6 +10,7 @@ import {
   type BackupSet,
   type BackupsState,
   type BackupStoreState,
+  isRescueBackup,
   sortBackupsNewestFirst,
   type UnfinishedBackupInfo,
 } from '../../shared/model/backup.ts';
@@ -37,7 +38,7 @@ export interface BackupReadOptions {
 
 /** One kind of sets in the stores of a profile. */
 export interface BackupSetCatalogue {
-  /** Every complete set once, newest first. Reads manifests only. */
+  /** Every complete set once, newest first, without rescue backups. Reads manifests only. */
   list(): Promise<readonly BackupSet[]>;
   /** What the Backups screen shows. Cheap enough to call every few seconds. */
   read(): Promise<BackupsState>;
@@ -144,13 +145,15 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): BackupSetCatalog
   const read = async (): Promise<BackupsState> => {
     const readings = await Promise.all(targets.map(async (target) => readStore(await open(target))));
     const sets: Record<string, BackupSet> = {};
+    const rescued: Record<string, BackupSet> = {};
     for (const { state, sets: stored } of readings) {
       for (const { header, verification } of stored) {
         const { accepted, replayed, ...checks } = verification;
-        const set = sets[header.id] ?? { ...toBackupSet(header, state.id, verification), copies: [] };
+        const listed = isRescueBackup(header) ? rescued : sets;
+        const set = listed[header.id] ?? { ...toBackupSet(header, state.id, verification), copies: [] };
         const isLatest = accepted !== undefined && accepted.atMs > (set.accepted?.atMs ?? -1);
         const copies = [...set.copies, { store: state.id, ...checks }];
-        sets[header.id] = {
+        listed[header.id] = {
           ...set,
           copies,
           ...(isLatest && { accepted }),
@@ -161,7 +164,11 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): BackupSetCatalog
     for (const set of flagShrunkenBackups(Object.values(sets))) sets[set.id] = set;
     const states = await Promise.all(readings.map(withWayOn));
     const inOrder = profile.stores.flatMap(({ id }) => states.filter((state) => state.id === id));
-    return { stores: Object.fromEntries(inOrder.map((state) => [state.id, state])), sets };
+    return {
+      stores: Object.fromEntries(inOrder.map((state) => [state.id, state])),
+      sets,
+      ...(Object.keys(rescued).length > 0 && { rescued }),
+    };
 
     async function withWayOn({ state, unfinished }: StoreRead): Promise<BackupStoreState> {
       const store = await open(findTarget(state.id));

@@ -17,6 +17,7 @@ import { backupRestoreRunbook } from './backup/restore/restore.ts';
 import { backupResumeRunbook } from './backup/resume/resume.ts';
 import { backupRetentionRunbook } from './backup/retain/retain.ts';
 import { backupRotateKeyRunbook } from './backup/rotate-key/rotate-key.ts';
+import { rescueBackupRunbook } from './backup/rescue/rescue.ts';
 import { takeBackupRunbook } from './backup/take/take.ts';
 import { backupUnpackRunbook } from './backup/unpack/unpack.ts';
 import { backupVerifyRunbook } from './backup/verify/verify.ts';
@@ -130,6 +131,7 @@ export const coreRunbooks: readonly Runbook[] = [
   mongoResizeOplogRunbook,
   renewMongoCertsRunbook,
   takeBackupRunbook,
+  rescueBackupRunbook,
   backupResumeRunbook,
   backupOplogSliceRunbook,
   backupVerifyRunbook,

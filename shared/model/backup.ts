@@ -203,6 +203,20 @@ export function sortBackupsNewestFirst(sets: readonly BackupSet[]): BackupSet[] 
 export interface BackupsState {
   readonly stores: Readonly<Record<string, BackupStoreState>>;
   readonly sets: Readonly<Record<string, BackupSet>>;
+  /** What single servers held before a run overwrote it. They are no backups of the deployment, so they are not in `sets`. Absent: none. */
+  readonly rescued?: Readonly<Record<string, BackupSet>>;
+}
+
+const RESCUE_SUFFIX = '.rescue';
+
+/** The `profileId` of a rescue backup. No connection has such an id, so an earlier release that shares the store never picks or expires one. */
+export const rescueOwnerOf = (profileId: string): string => profileId + RESCUE_SUFFIX;
+export const isRescueBackup = ({ profileId }: Pick<BackupSet, 'profileId'>): boolean =>
+  profileId.endsWith(RESCUE_SUFFIX);
+
+/** Every backup that can be named by its id, newest first. */
+export function withRescueBackups({ sets, rescued }: BackupsState): readonly BackupSet[] {
+  return sortBackupsNewestFirst(Object.values({ ...sets, ...rescued }));
 }
 
 export interface BackupStoreState {

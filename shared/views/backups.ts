@@ -5,6 +5,7 @@ import { roundUpEstimateMs } from '../backups/rto/restore-time.ts';
 import type { RtoStatus } from '../model/continuous.ts';
 import { databaseKindLabel, isRpoLate } from '../backups/rpo.ts';
 import {
+  isRescueBackup,
   sortBackupsNewestFirst,
   type BackupSet,
   type BackupsState,
@@ -45,6 +46,7 @@ export function backupsView(state: BackupsState, nowMs: number, proofDays: numbe
   return {
     stores: Object.values(state.stores),
     sets: sortBackupsNewestFirst(Object.values(state.sets)),
+    ...(state.rescued && { rescued: sortBackupsNewestFirst(Object.values(state.rescued)) }),
     /** About the newest. */
     promise:
       facts === undefined
@@ -227,6 +229,7 @@ export function backupWarningLabels(set: BackupSet): readonly Text[] {
     ...(shrink ? [viewText(isEmpty ? 'mark.empty' : 'mark.shrunk')] : []),
     ...(set.inconsistent ? [viewText('mark.inconsistent')] : []),
     ...(set.isAdopted ? [viewText('mark.imported')] : []),
+    ...(isRescueBackup(set) ? [viewText('backup.rescue')] : []),
   ];
 }
 

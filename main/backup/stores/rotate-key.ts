@@ -1,5 +1,6 @@
 // Finds the encrypted copies whose data key is not wrapped by the connection's current key.
 
+import { withRescueBackups } from '../../../shared/model/backup.ts';
 import type { BackupCatalogue, BackupSetCatalogue } from '../catalogue.ts';
 import type { RecoveryContext } from '../context.ts';
 import type { StoredWrappedKey } from '../keys/wrapped-key.ts';
@@ -19,7 +20,7 @@ export async function copiesToRotate(
 ): Promise<readonly EncryptedCopy[]> {
   const all: EncryptedCopy[] = [];
   for (const kind of ['set', 'slice', 'stream'] as const)
-    for (const { id, copies, isEncrypted } of await catalogueOf(backups, kind).list())
+    for (const { id, copies, isEncrypted } of withRescueBackups(await catalogueOf(backups, kind).read()))
       if (isEncrypted) all.push(...copies.map(({ store }) => ({ kind, store, id })));
   // A revert writes its log to the first store, and an undo looks only there.
   const first = await backups.find();

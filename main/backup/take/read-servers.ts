@@ -171,8 +171,7 @@ export function backUpMongo(
       },
     });
     const dumped = await withMongoErrors(formatAddress(member), () => dump);
-    const { databases, collections, files, clusterTime, asOf, apart, lacksAccounts, adminCollections, isUnconfirmed } =
-      dumped;
+    const { databases, files, lacksAccounts } = dumped;
     if (lacksAccounts) observer.onAccountsDenied();
     const missing = [...[...denied].map(([name, error]) => missingCollectionEntry(name, error)), ...dumped.missing];
     for (const each of missing) await observer.onMissing(each);
@@ -182,27 +181,39 @@ export function backUpMongo(
       version: member.version,
       replicaSet: reading.summary.name,
       members: Object.values(reading.members).map(({ key, host, port, state }) => ({ key, host, port, state })),
-      consistency: isOneMoment(dumped) ? 'point-in-time' : 'each-collection',
-      clusterTime,
-      ...(asOf && { asOf }),
+      ...mongoManifestOf(dumped),
       ...(lineage && { lineage }),
-      ...(dumped.oplog && { oplog: dumped.oplog }),
       ...(inconsistency && { inconsistency }),
       ...(isOfShard && { shard: true }),
-      apart: [...apart],
-      ...(isUnconfirmed && { unconfirmed: true }),
       ...(missing.length > 0 && { missing }),
-      ...(lacksAccounts && { accountsDenied: true }),
-      ...(adminCollections.length > 0 && { adminCollections: [...adminCollections] }),
       startedMs,
       finishedMs: context.clock.now(),
       databases: [...databases, ...denied.keys()].sort(),
-      collections: [...collections],
     };
     await context.record(VALIDATED_FILES, [...validatedFiles]);
     await context.record(MONGO_PART, { mongo, files });
     return { mongo, files };
   });
+}
+
+/** The part of a manifest that follows from the dump alone. */
+export function mongoManifestOf(
+  dumped: MongoDumpResult,
+): Omit<MongoManifest, 'version' | 'replicaSet' | 'members' | 'startedMs' | 'finishedMs'> {
+  const { clusterTime, asOf, oplog, inconsistency, adminCollections } = dumped;
+  return {
+    consistency: isOneMoment(dumped) ? 'point-in-time' : 'each-collection',
+    clusterTime,
+    ...(asOf && { asOf }),
+    ...(oplog && { oplog }),
+    ...(inconsistency && { inconsistency }),
+    apart: [...dumped.apart],
+    ...(dumped.isUnconfirmed && { unconfirmed: true }),
+    ...(dumped.lacksAccounts && { accountsDenied: true }),
+    ...(adminCollections.length > 0 && { adminCollections: [...adminCollections] }),
+    databases: [...dumped.databases],
+    collections: [...dumped.collections],
+  };
 }
 
 /** Where the set lies in the history that the stores hold. */

@@ -170,6 +170,12 @@ export function registerBackups(program: Command): void {
           draw.table(BACKUP_COLUMNS_WITH_ID, backupTableRows(view.sets, view.retention, view.nowMs)),
         ),
         ...view.sets.slice(0, 1).flatMap((newest) => leftOutLines(newest, draw)),
+        ...(view.rescued
+          ? draw.section(
+              'backup.rescued',
+              draw.table(BACKUP_COLUMNS_WITH_ID, backupTableRows(view.rescued, [], view.nowMs)),
+            )
+          : []),
       ];
     },
   });

@@ -63,7 +63,7 @@ function Backups({ state }: { readonly state: BackupsState }) {
   const ownSets = sets.filter((set) => set.profileId === profileId);
   const hasOwn = ownSets.length > 0;
   const asked = parameters['set'];
-  const selected = asked === undefined ? sets[0] : state.sets[asked];
+  const selected = asked === undefined ? sets[0] : (state.sets[asked] ?? state.rescued?.[asked]);
   const isUnread = Object.values(state.stores).some(({ trouble }) => trouble !== null);
   const select = (id: string): void => goTo('backups', undefined, { set: id });
   return (
@@ -98,6 +98,16 @@ function Backups({ state }: { readonly state: BackupsState }) {
             <BackupInspector set={selected} retention={retention} />
           </div>
         </div>
+      )}
+      {state.rescued && (
+        <Panel title={say('backup.rescued')}>
+          <BackupTable
+            sets={sortBackupsNewestFirst(Object.values(state.rescued))}
+            retention={[]}
+            selectedId={selected?.id}
+            onSelect={select}
+          />
+        </Panel>
       )}
       {hasOwn && <OtherConnectionBackupsPanel sets={sets} />}
       <RestoreLeftoversPanel />

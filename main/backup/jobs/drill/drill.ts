@@ -1,6 +1,7 @@
 // Tests a backup: restores it into empty servers, compares the result with the backup, and stores the verdict beside
 // it. The console starts those servers unless the user specifies some. Changes no server of the profile.
 
+import { withRescueBackups } from '../../../../shared/model/backup.ts';
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import type { RestoreDrillVerdict } from '../../../../shared/model/backup.ts';
@@ -185,7 +186,9 @@ const drill = (data: RestoreDrillPlanData): ActStep =>
     async act(context) {
       const startedMs = context.clock.now();
       const store = await context.backups.find(data.store);
-      const { momentMs } = restorableFacts((await context.backups.list()).find(({ id }) => id === data.set)!);
+      const { momentMs } = restorableFacts(
+        withRescueBackups(await context.backups.read()).find(({ id }) => id === data.set)!,
+      );
       context.measure('age', { label: text('drill.measure.age'), value: startedMs - momentMs, unit: 'ms' });
       const { restoredMs, compared, differences, isWhole, uncompared } = await restoreAndCompare(
         context,

@@ -11,7 +11,10 @@ import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 const MAX_EVICTED_SHARE = 0.25;
 
 /** Throws `blocked` where the backlog would do that harm. A server that refuses writes already is still worth a backup. */
-export async function requireMemoryForBacklog(redis: RedisAccess, node: RedisNode): Promise<void> {
+export async function requireMemoryForBacklog(
+  redis: RedisAccess,
+  node: Pick<RedisNode, 'id' | 'host' | 'port' | 'role'>,
+): Promise<void> {
   if (node.role !== 'primary') return;
   const info = new LazyRedisInfo(String(await redis.command(node.id, ['INFO']).catch(() => '')));
   const figure = (field: string): number => numericInfoField(info, field) ?? 0;

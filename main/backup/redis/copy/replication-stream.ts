@@ -209,7 +209,10 @@ async function connectPlain(options: RedisSocketOptions, signal: AbortSignal): P
  * Throws `unsupported` if the server says that it lacks a command. Managed services take away the commands a replica needs. A server that
  * does not say is asked for its data in any case.
  */
-export async function requirePsyncSupport(redis: RedisAccess, { id, host, port }: RedisNode): Promise<void> {
+export async function requirePsyncSupport(
+  redis: RedisAccess,
+  { id, host, port }: Pick<RedisNode, 'id' | 'host' | 'port'>,
+): Promise<void> {
   const [missing] = await redis.withheld(['PSYNC', 'REPLCONF'], id);
   if (missing !== undefined) throw notCopyable(formatAddress({ host, port }), missing);
 }

@@ -10,7 +10,10 @@ import { rdbFormatFromInfo } from '../restore/target.ts';
 const NO_TOUCH_RDB_VERSION = 11;
 
 /** Throws `unsupported` if the node withholds one of the commands. Any other answer is left to the run. */
-export async function requireScanAndDumpSupport(redis: RedisAccess, node: RedisNode): Promise<void> {
+export async function requireScanAndDumpSupport(
+  redis: RedisAccess,
+  node: Pick<RedisNode, 'id' | 'host' | 'port' | 'role'>,
+): Promise<void> {
   const probes = [
     ['SCAN', '0', 'COUNT', '1'],
     ['DBSIZE'],

@@ -34,6 +34,8 @@ export interface ScanShardOptions extends DumpShardOptions, Pick<ScanConnectionO
   readonly nodes: readonly string[];
   /** The slots of the shard; null outside a cluster. The copy has their keys, also if they migrate meanwhile. */
   readonly ranges: readonly SlotRange[] | null;
+  /** True with null `ranges` copies whatever one cluster node holds, without asking the others. */
+  readonly isCluster?: boolean;
 }
 
 const PAGE_KEYS = '1000';
@@ -47,7 +49,7 @@ export async function scanShard(options: ScanShardOptions): Promise<ShardDumpRes
   const close = (): void => void lifetime.dispose();
   signal.addEventListener('abort', close, { once: true });
   try {
-    const common = { isCluster: ranges !== null, lifetime, clock, signal };
+    const common = { isCluster: options.isCluster ?? ranges !== null, lifetime, clock, signal };
     const connection = new ScanConnection({ ...common, socket });
     const said = String(bulkStringBytes(connection.accepted((await connection.ask([['INFO']]))[0])));
     const info = parseInfo(said);

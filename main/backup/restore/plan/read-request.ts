@@ -1,5 +1,6 @@
 // Resolves the parameters of a restore against the stores of a connection, and waits for writes of a moment ago to be saved.
 
+import { withRescueBackups } from '../../../../shared/model/backup.ts';
 import { clusterTimeToMs, compareClusterTimes } from '../../../../shared/backups/moment.ts';
 import { DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
 import { readBackupHeartbeat } from '../../continuous/heartbeat.ts';
@@ -24,7 +25,7 @@ export async function readRestoreRequest(context: RecoveryContext, typed: Restor
     profileId: profile.id,
     databases: DATABASE_KINDS.filter((database) => context[database] !== null),
     redisDatabase: profile.redis?.database,
-    sets: await backups.list(),
+    sets: withRescueBackups(await backups.read()),
     hasRedisStream: typed.set === undefined || typed.until === undefined || (await redisSavedMs()) !== undefined,
   });
   const [mongo, redis] = [request.mongo?.when, request.redis?.when];

@@ -48,7 +48,7 @@ function offersOf(fleet: FleetState | undefined, backups: BackupsState | undefin
     nodes: fleet === undefined ? null : redisNodeSelectOptions(fleet),
     members: fleet === undefined ? null : mongoMemberSelectOptions(fleet),
     collections: fleet === undefined ? null : collectionSelectOptions(fleet),
-    sets: backups === undefined ? null : backupSelectOptions(backups.sets),
+    sets: backups === undefined ? null : [backups.sets, backups.rescued ?? {}].flatMap(backupSelectOptions),
     stores: backups === undefined ? null : backupStoreSelectOptions(backups.stores),
     unfinished: backups === undefined ? null : resumableBackupOptions(backups.stores),
   };

@@ -9,6 +9,7 @@ import {
 import { inconsistencyDatabaseKind, type BackupOmission } from '../../../../../shared/backups/marks.ts';
 import { formatClusterTimeUtc } from '../../../../../shared/backups/moment.ts';
 import { unacceptedBackupShrinks } from '../../../../../shared/backups/shrink.ts';
+import { isRescueBackup } from '../../../../../shared/model/backup.ts';
 import { textsOf, type Text } from '../../../../../shared/text.ts';
 import { missingFromBackup, type RestorePlanData } from '../../../restore/plan/choice.ts';
 import { backupInconsistencies, backupOmissions } from '../../../verify/set-marks.ts';
@@ -35,6 +36,7 @@ export async function backupQualityWarnings(
   const listed = (await context.backups.list()).find(({ id }) => id === manifest.id);
   const shrinks = unacceptedBackupShrinks(listed ?? {}).filter(({ side }) => data[side] !== null);
   return [
+    ...(isRescueBackup(manifest) ? [text('warning.rescue', { server: manifest.parameters['server'] ?? '?' })] : []),
     ...consistencyWarnings(manifest, data),
     ...describeBackupShrinks(shrinks).map((what) => text('warning.shrunk', { what })),
     ...backupOmissions(manifest)
