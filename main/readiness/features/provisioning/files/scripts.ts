@@ -11,7 +11,7 @@ import {
 import { provisionedMongoUsers } from './mongod-conf.ts';
 
 /** The rules of Marsad are those of docs/connecting.md, and those of Sentinel are from the manual of Redis. */
-const REDIS_USERS = {
+export const KIT_REDIS_USERS = {
   app: '~* &* +@all -@dangerous +info',
   marsad: '~* &* +@all -acl +acl|list +acl|whoami +acl|dryrun +acl|log -debug -shutdown -flushall -flushdb',
   replication: '+psync +replconf +ping',
@@ -20,8 +20,8 @@ const REDIS_USERS = {
 } as const;
 
 /** What a client needs to find the primary. */
-const AT_SENTINELS =
-  '&* +auth +hello +ping +role +subscribe +client|setname +client|id +sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters +sentinel|replicas +sentinel|slaves +sentinel|sentinels';
+export const KIT_SENTINEL_CLIENT_RULES =
+  '&* +auth +hello +ping +role +subscribe +psubscribe +client|setname +client|id +sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters +sentinel|replicas +sentinel|slaves +sentinel|sentinels';
 
 export function secretGenerationScript(layout: DeploymentLayout): string {
   const { answers } = layout;
@@ -68,7 +68,7 @@ done
 `;
 
 function redisPart({ answers: { redis, master } }: DeploymentLayout): string {
-  const users = Object.entries(REDIS_USERS).filter(
+  const users = Object.entries(KIT_REDIS_USERS).filter(
     ([name]) => (name !== 'sentinel' || redis === 'sentinel') && (name !== 'replication' || redis !== 'standalone'),
   );
   const copies = 'masteruser replication\nmasterauth "$(cat redis-replication.password)"\n';
@@ -77,7 +77,7 @@ password sentinel-app
 cat >sentinel-logins.conf <<END
 
 requirepass "$(cat sentinel-admin.password)"
-user app on #$(digest sentinel-app) ${AT_SENTINELS}
+user app on #$(digest sentinel-app) ${KIT_SENTINEL_CLIENT_RULES}
 sentinel auth-user ${master} sentinel
 sentinel auth-pass ${master} "$(cat redis-sentinel.password)"
 END
