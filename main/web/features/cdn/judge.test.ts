@@ -54,3 +54,10 @@ test('an address is judged by how long caches may keep it, and by what they did'
     );
   }
 });
+
+test('the advice names the header that decides', () => {
+  const adviceFor = (path, headers) => evaluateCacheHeaders(path, [new Headers(headers)]).why?.en;
+  for (const name of ['CDN-Cache-Control', 'Cloudflare-CDN-Cache-Control', 'Surrogate-Control'])
+    assert.match(adviceFor('/api/a', { 'cache-control': 'no-store', [name]: 'max-age=600' }), RegExp(`in ${name}`));
+  assert.match(adviceFor('/assets/a.js', { 'cache-control': 'max-age=31536000', vary: '*' }), /Vary: \*/);
+});

@@ -21,6 +21,20 @@ const cookiesOf = (headers: Headers): string =>
     .filter((cookie) => !/^_{1,2}cf/.test(cookie))
     .join(', ');
 
+/** A CDN obeys the first of these that is present, and then ignores Cache-Control and Expires (RFC 9213). */
+const TARGETED_HEADERS = ['Cloudflare-CDN-Cache-Control', 'CDN-Cache-Control', 'Surrogate-Control'];
+
+const targetedHeaderOf = (headers: Headers): string | undefined =>
+  TARGETED_HEADERS.find((name) => /max-?age|no-store|no-cache|private/i.test(headers.get(name) ?? ''));
+
+function asSeenByCdn(headers: Headers): Headers {
+  const [name, seen] = [targetedHeaderOf(headers), new Headers(headers)];
+  if (name === undefined) return seen;
+  seen.set('cache-control', headers.get(name)!);
+  seen.delete('expires');
+  return seen;
+}
+
 function lifetimeOf(headers: Headers, shared: boolean): number {
   const { 'set-cookie': _all, ...others } = Object.fromEntries(headers);
   const cookies = cookiesOf(headers);
@@ -40,7 +54,7 @@ export function evaluateCacheHeaders(
   const rule = cdnRuleForPath(path);
   const statuses = answers.map(cacheStatusFromHeaders);
   const cacheControl = last.get('cache-control');
-  const lifetimeSeconds = lifetimeOf(last, true);
+  const lifetimeSeconds = lifetimeOf(asSeenByCdn(last), true);
   const isPrivate = /\b(?:private|no-store)\b(?!=)/i.test(cacheControl ?? '');
   const cookies = cookiesOf(last);
 
@@ -56,9 +70,17 @@ export function evaluateCacheHeaders(
     const wanted = seconds === 0 ? 'no-cache' : `max-age=${seconds}`;
     if (seconds > 0 && (isPrivate || (cookies !== '' && lifetimeSeconds === 0)))
       return [name === 'pages' ? 'private' : 'differs', words(isPrivate ? 'why.private' : 'why.cookie')];
+    if (seconds > 0 && last.get('vary')?.includes('*')) return ['differs', words('why.vary')];
     if (cacheControl === null && !last.has('expires')) return ['differs', words('why.silent', { wanted })];
     if (Math.abs(lifetimeSeconds - seconds) > (seconds === 0 ? 0 : SLACK_SECONDS))
-      return ['differs', words('why.lifetime', { wanted, keptMs: lifetimeSeconds * 1000 })];
+      return [
+        'differs',
+        words('why.lifetime', {
+          wanted,
+          header: targetedHeaderOf(last) ?? 'Cache-Control',
+          keptMs: lifetimeSeconds * 1000,
+        }),
+      ];
     const inBrowser = lifetimeOf(last, false);
     if (inBrowser > seconds + (seconds === 0 ? 0 : SLACK_SECONDS))
       return ['differs', words('why.browser', { wanted, keptMs: inBrowser * 1000 })];

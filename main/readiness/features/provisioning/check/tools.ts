@@ -80,10 +80,16 @@ export async function runConfigCheckTool(
       message,
       stdout = '',
       stderr = '',
-    } = error as Error & Partial<Record<'code' | 'stdout' | 'stderr', string>>;
-    return code === 'ENOENT'
-      ? skippedConfigCheck(program, command)
-      : refused((`${stdout}${stderr}`.trim() || message).split('\n'));
+    } = error as Error & Partial<Record<'stdout' | 'stderr', string>> & { readonly code?: string | number | null };
+    if (code === 'ENOENT') return skippedConfigCheck(program, command);
+    const lines = (`${stdout}${stderr}`.trim() || message).split('\n');
+    // Only an exit code is a verdict. The shell and the loader use 126 and 127 for a program that could not start.
+    if (typeof code === 'number' && code !== 126 && code !== 127) return refused(lines);
+    return {
+      program,
+      state: 'unchecked',
+      said: provisioningWording('check.noVerdict', { reason: lines.at(-1)!, command }),
+    };
   }
 }
 
