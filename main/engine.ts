@@ -210,6 +210,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
           dataFolder: paths.data,
         }),
       lab: managedLab.controlOf(profile),
+      readBoard: session.reading,
       scorecardPoint: async (id) =>
         (await options.self().call('scorecard.judge', { profileId, points: [id] }, { signal }))[0],
       async followServers(change) {

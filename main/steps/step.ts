@@ -127,6 +127,8 @@ export interface VerifyStep<Context = ServerContext> extends StepBase<Context> {
   readonly kind: 'verify';
   readonly timeoutMs: number;
   readonly pollMs: number;
+  /** True if it measures what the run was for. A miss undoes nothing: the run says what remains, and ends as `incomplete`. */
+  readonly isGoal?: boolean;
   read(context: Context & StepRun): Promise<Reading>;
 }
 

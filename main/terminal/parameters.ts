@@ -7,10 +7,12 @@ import type { ParameterField, RunbookInfo } from '../../shared/model/run.ts';
 import { appError } from '../kit/app-error.ts';
 import { parseNumberInUnit, parseNumber, parseInteger, type FieldUnit } from '../../shared/input/numbers.ts';
 import { FILL_IN, runbookCommand, type MarsadCommand } from '../../shared/writers/marsad-command.ts';
+import { CURES_PARAMETER, takesCuresParameter } from '../../shared/views/cures.ts';
 import { terminalCommand } from './words.ts';
 
 /** Throws `bad_request` for a word that is no assignment, a name given twice, or one the runbook does not know. */
-export function parseKeyValueArguments(words: readonly string[], { id, fields }: RunbookInfo): Record<string, string> {
+export function parseKeyValueArguments(words: readonly string[], runbook: RunbookInfo): Record<string, string> {
+  const { id, fields } = runbook;
   const pairs = words.map((word): [string, string] => {
     const at = word.indexOf('=');
     if (at < 1)
@@ -19,7 +21,7 @@ export function parseKeyValueArguments(words: readonly string[], { id, fields }:
   });
   const names = new Set<string>();
   for (const [name] of pairs) {
-    if (!fields.some((field) => field.name === name)) {
+    if (!fields.some((field) => field.name === name) && !(name === CURES_PARAMETER && takesCuresParameter(runbook))) {
       throw appError('bad_request', 'terminal.no-parameter', { id, name }, { hint: runbookUsageLine(id, fields) });
     }
     if (names.has(name))

@@ -107,6 +107,8 @@ export interface SuggestedRunbook {
   readonly label?: Text;
   readonly runbookId: string;
   readonly parameters: Readonly<Record<string, string>>;
+  /** It is the plan that offers it, with other values for `parameters`. The planner adds the values that stay. */
+  readonly amendsPlan?: true;
 }
 
 export interface PlannedStep {

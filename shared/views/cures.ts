@@ -1,9 +1,15 @@
 // The steps that the board shows under a problem, and which of them can be planned now.
 
 import type { CureStep, Disagreement, Problem } from '../model/health.ts';
+import type { RunbookInfo } from '../model/run.ts';
 import { shippedRunbookId } from '../runbook-id.ts';
 import type { Text } from '../text.ts';
 import { engineText } from '../texts/texts.ts';
+
+/** Names a problem of the board. The engine reads that problem again at the end of the run. */
+export const CURES_PARAMETER = 'cures';
+/** A runbook file may have a parameter of that name. */
+export const takesCuresParameter = ({ origin }: Pick<RunbookInfo, 'origin'>): boolean => origin === 'code';
 
 /** A problem without a cure may still name a runbook. */
 export function cureStepsOf({ cure, runbook }: Problem): readonly CureStep[] {

@@ -11,6 +11,8 @@ import type { RunList } from './records/run-list.ts';
 import type { RunRecord } from './records/run-record.ts';
 import type { CheckStep, Runbook, RunbookContext, Step, RunbookLibrary } from './runbook.ts';
 import type { Reading } from '../../steps/step.ts';
+import { CURES_PARAMETER, takesCuresParameter } from '../../../shared/views/cures.ts';
+import { cureGoalSteps } from './goal/cure-goal.ts';
 import { hashPlan } from './records/plan-hash.ts';
 import { checkPlanCommands, requireRunbookAvailable } from './harm/service-limits.ts';
 import { evaluateCheckStep } from './steps.ts';
@@ -69,7 +71,11 @@ async function planRun(
   const { data } = draft;
   const limitations = await checkPlanCommands(context, runbook, data);
   const needed = stepsFrom(runbook.steps(data), from).filter(({ isLeftOut }) => !isLeftOut);
-  const steps = [...(await directShardWriteCheck(runbook, data, context)), ...needed];
+  const steps = [
+    ...(await directShardWriteCheck(runbook, data, context)),
+    ...needed,
+    ...cureGoalSteps(runbook, parameters),
+  ];
   if (new Set(steps.map((step) => step.id)).size !== steps.length) {
     throw appError('internal', 'runbook.two-steps-same-id', { id: runbook.id });
   }
@@ -77,7 +83,10 @@ async function planRun(
   const checks = steps.filter((step): step is CheckStep => step.kind === 'check' && !step.when);
   const report = (error: unknown): void => options.report?.(error);
   const read = async (check: CheckStep) =>
-    [check.id, await evaluateCheckStep(runbook, check, context, report)] as const;
+    [
+      check.id,
+      withAmendedOffers(await evaluateCheckStep(runbook, check, context, report), runbook, parameters),
+    ] as const;
   const readings = new Map(await Promise.all(checks.map(read)));
   const library = await options.library.load();
   const contents = {
@@ -107,12 +116,22 @@ async function planRun(
   return { plan: { ...contents, createdMs: machineNowMs(clock), hash: hashPlan(contents) }, data };
 }
 
+/** A runbook file does not have the parameters of a runbook that it calls, so it cannot pass on that one's amendments. */
+function withAmendedOffers(reading: Reading, { id }: Runbook, parameters: PlanRequest['parameters']): Reading {
+  const offers = reading.offers?.flatMap((offer) => {
+    if (!offer.amendsPlan) return offer;
+    return offer.runbookId === id ? { ...offer, parameters: { ...parameters, ...offer.parameters } } : [];
+  });
+  return offers ? { ...reading, offers } : reading;
+}
+
 /** Forms send empty strings for fields without a value, so those count only where a field may be empty. */
 export function parseRunbookParameters(runbook: Runbook, parameters: Readonly<Record<string, string>>): unknown {
   const mayBeEmpty = (name: string): boolean => runbook.fields.some((field) => field.name === name && field.mayBeEmpty);
   const given = Object.fromEntries(
     Object.entries(parameters).filter(([name, value]) => value !== '' || mayBeEmpty(name)),
   );
+  if (takesCuresParameter(runbook)) delete given[CURES_PARAMETER];
   const known = new Set(runbook.fields.map((field) => field.name));
   const unknown = Object.keys(given).find((name) => !known.has(name));
   if (unknown !== undefined) {
@@ -169,7 +188,9 @@ function stepsFrom(steps: readonly Step[], from: string | null): readonly Step[]
 /** Rebuilds the steps that a run's plan names. Throws `unsupported` if this version of the runbook has other steps. */
 export function stepsOfRun(runbook: Runbook, { data, state }: RunRecord): readonly Step[] {
   const planned = new Set(state.plan.steps.map(({ id }) => id));
-  const steps = runbook.steps(data).filter(({ id }) => planned.has(id));
+  const steps = [...runbook.steps(data), ...cureGoalSteps(runbook, state.plan.parameters)].filter(({ id }) =>
+    planned.has(id),
+  );
   if (steps.length === planned.size) return steps;
   throw appError('unsupported', 'runbook.other-steps-now-than-when', { id: runbook.id });
 }

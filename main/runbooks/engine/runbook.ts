@@ -3,6 +3,7 @@
 import type { z } from 'zod';
 import type { AlertRule } from '../../../shared/model/alerting/alert.ts';
 import { AppError } from '../../../shared/errors.ts';
+import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import type { CustomRunbookFileRow } from '../../../shared/model/runbook-file.ts';
@@ -70,6 +71,8 @@ export interface RunbookContext extends JobContext {
   /** Absent unless the servers are pods. */
   readonly podOperatorOf?: PodOperatorLookup | undefined;
   readonly lab?: LabControl | undefined;
+  /** The board after its next poll. Absent in an engine that has no sessions. */
+  readonly readBoard?: () => Promise<FleetState>;
   /** Reads one point of the scorecard now. Absent in an engine that has no features. */
   scorecardPoint?(id: string): Promise<{ readonly state: string; readonly evidence: readonly Wording[] } | undefined>;
   /** Stores the profile with its servers as a run has changed them. The run keeps its own connections, and the next one gets new ones. */

@@ -222,6 +222,10 @@ async function runVerification(execution: RunExecutionContext, step: VerifyStep)
     if (reading.ok) return write({ type: 'result', step: step.id, status: 'done', reading: reading.text });
     view.note(step.id, reading.text);
     if (clock.now() >= deadlineMs) {
+      if (step.isGoal) {
+        await write({ type: 'missing', name: step.id, what: reading.text });
+        return write({ type: 'result', step: step.id, status: 'failed', reading: reading.text });
+      }
       throw appError('timeout', 'runbook.not-in-time', {
         step: wordingOfRun(runbook, step.title),
         reason: wordingOfRun(runbook, reading.text),

@@ -2,6 +2,7 @@
 // what stands between it and the start.
 
 import { useCallback, useEffect, useEffectEvent, useRef, useState } from 'react';
+import { CURES_PARAMETER, takesCuresParameter } from '../../../shared/views/cures.ts';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import {
   isRunActive,
@@ -85,7 +86,11 @@ export function usePlanScreenState(runbook: RunbookInfo, profile: ProfileRow, as
   const missing = missingFields(fields, values);
   // Built-in runbooks take `host:port` too. Resolved here, it would change with the board, and each change disables the start button.
   const unresolved = runbook.origin === 'code' && { ...asked.parameters, ...touched };
-  const parameters = parametersToSubmit(fields, { ...values, ...unresolved });
+  const cures = takesCuresParameter(runbook) && asked.parameters[CURES_PARAMETER];
+  const parameters = {
+    ...parametersToSubmit(fields, { ...values, ...unresolved }),
+    ...(cures && { [CURES_PARAMETER]: cures }),
+  };
   const live = usePlan(profileId, runbook.id, missing.length === 0 ? parameters : null, asked.from, on);
   const starter = useStart(live.readAgain);
   const address = { ...asked, parameters, on };
