@@ -2,33 +2,42 @@
 
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
-import { redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
-import { SLOT_COUNT, slotsInRanges, toSlotRanges } from '../../../../shared/slots.ts';
+import type { RedisNode } from '../../../../shared/model/redis.ts';
+import { toSlotRanges } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
-import { redisOf } from '../../../steps/shared-reading.ts';
-import type { SlotSizes } from '../../../servers/redis/keys/slot-sizes.ts';
+import { textsOf } from '../../../../shared/text.ts';
 import type { RedisReading } from '../../../servers/redis/redis-access.ts';
-import { defineRunbook } from '../../engine/runbook.ts';
+import { defineRunbook, type VerifyStep } from '../../engine/runbook.ts';
 import { choiceField, field, wordsIn } from '../../parts.ts';
 import { LARGE_KEY_POLICIES } from '../move-slots/move-slots.ts';
 import { sortedClusterPrimaries, toSlotMoveNode, type SlotMovePlanData } from '../slots/plan.ts';
-import { countKeysInSlots } from '../slots/slot-keys.ts';
+import { sumOf } from '../slots/slot-keys.ts';
 import { slotMoveSteps, planSlotMoves } from '../slots/steps.ts';
 import {
   balanceSlots,
   isRebalancePlanStillGood,
-  slotRebalanceWeight,
+  imbalanceOf,
+  type Imbalance,
   type WeightedSlotOwner,
   type SlotTransfer,
 } from './shares.ts';
 import { acceptedSideEffects, ClientImpactPolicy, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
 import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
+import { REBALANCE_UNITS, readClusterLoads, type ClusterLoads, type RebalanceGoal } from './loads.ts';
+import type en from './en.json';
 
-const BY = ['keys', 'memory', 'slots'] as const;
+const text = textsOf<typeof en>();
+
+interface RebalanceData extends SlotMovePlanData {
+  /** Journals of older versions lack it. */
+  readonly goal?: RebalanceGoal;
+}
 
 /** Differences below it are not worth a move. */
 const THRESHOLD = 0.02;
+/** Clients write while slots move, so a run has reached its goal within this wider difference. */
+const TOLERANCE = 0.1;
 
 export const redisRebalanceRunbook = defineRunbook({
   id: 'redis.rebalance',
@@ -38,13 +47,13 @@ export const redisRebalanceRunbook = defineRunbook({
   intends: (data: SlotMovePlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
   fields: [
-    choiceField('by', 'keys', BY),
+    choiceField('by', 'keys', REBALANCE_UNITS),
     field('weights', 'list'),
     { ...choiceField('large', 'stay', LARGE_KEY_POLICIES), rare: true },
     CLIENT_IMPACT_FIELD,
   ],
   parameters: z.strictObject({
-    by: z.enum(BY).default('keys'),
+    by: z.enum(REBALANCE_UNITS).default('keys'),
     weights: z.string().default(''),
     large: z.enum(LARGE_KEY_POLICIES).default('stay'),
     impact: ClientImpactPolicy,
@@ -52,37 +61,37 @@ export const redisRebalanceRunbook = defineRunbook({
   async plan(context, { by, weights, large, impact }) {
     const reading = await clusterReading(context);
     const owners = sortedClusterPrimaries(reading);
-    const given = weightsOf(owners, weights);
-    const keys = new Map(
-      await Promise.all(
-        owners.map(
-          async ({ id, ranges }) => [id, await countKeysInSlots(redisOf(context), id, slotsInRanges(ranges))] as const,
-        ),
-      ),
-    );
-    const all = [...keys.values()].flatMap((counts) => [...counts.values()]).reduce((sum, count) => sum + count, 0);
-    const holders = owners.map((owner) =>
-      holderOf(reading, owner, {
-        by,
-        weights: given,
-        keys: keys.get(owner.id)!,
-        perSlot: Math.max(1, all) / SLOT_COUNT,
-        sizes: context.slotSizes,
-      }),
-    );
-    const best = balanceSlots(holders, THRESHOLD);
-    if (best.length === 0) throw appError('bad_request', 'redis.is-balanced', { threshold: THRESHOLD });
+    const goal = { by, weights: Object.fromEntries(weightsOf(owners, weights)) };
+    const loads = await readClusterLoads(context, goal);
+    // Empty slots are shared out as well, unless only the present loads lead to the goal.
+    const candidates = [loads.expected, loads.present].map((holders) => ({
+      holders,
+      best: balanceSlots(holders, THRESHOLD),
+    }));
+    const { holders, best } =
+      candidates.find((each) => !isMiss(imbalanceAfter(loads, goal, each.best))) ?? candidates[0]!;
+    const left = imbalanceAfter(loads, goal, best);
+    const threshold = Math.max(THRESHOLD, left?.deviation ?? 0);
+    if (best.length === 0)
+      throw isMiss(left)
+        ? appError('bad_request', 'redis.cannot-balance', imbalanceValues(reading, left))
+        : appError('bad_request', 'redis.is-balanced', { threshold });
     const question = JSON.stringify([by, weights, owners.map(({ id, ranges }) => [id, ranges])]);
     const transfers = steady(context.profile.id, { question, transfers: best }, holders);
     const moves = transfers.map(({ from, to, slots }) => ({
       from: toSlotMoveNode(reading, reading.nodes[from]!),
       to: toSlotMoveNode(reading, reading.nodes[to]!),
       ranges: toSlotRanges(slots),
-      keys: slots.reduce((sum, slot) => sum + (keys.get(from)!.get(slot) ?? 0), 0),
+      keys: sumOf(slots.map((slot) => loads.keys.get(slot) ?? 0)),
     }));
-    return planSlotMoves(context, { moves, movesLarge: large === 'move', impact });
+    const draft = await planSlotMoves(context, { moves, movesLarge: large === 'move', impact });
+    const doubts = [
+      ...(isMiss(left) ? [text('warning.heavySlot', { slot: String(left.slot) })] : []),
+      ...(by === 'memory' && context.slotSizes === undefined ? [text('warning.unscanned')] : []),
+    ];
+    return { ...draft, warnings: [...doubts, ...draft.warnings], data: { ...draft.data, goal } };
   },
-  steps: (data: SlotMovePlanData) => slotMoveSteps(data),
+  steps: (data: RebalanceData) => [...slotMoveSteps(data), ...(data.goal ? [verifySharesStep(data.goal)] : [])],
 });
 
 interface Proposal {
@@ -119,50 +128,38 @@ function weightsOf(owners: readonly RedisNode[], written: string): ReadonlyMap<s
   );
 }
 
-interface Sharing {
-  readonly by: (typeof BY)[number];
-  readonly weights: ReadonlyMap<string, number>;
-  /** How many keys this owner has in each slot. */
-  readonly keys: ReadonlyMap<number, number>;
-  /** How many keys a slot of the cluster has on average. */
-  readonly perSlot: number;
-  readonly sizes: SlotSizes | undefined;
+function imbalanceAfter(
+  { present, keys }: ClusterLoads,
+  { by }: RebalanceGoal,
+  transfers: readonly SlotTransfer[] = [],
+): Imbalance | null {
+  return imbalanceOf(present, transfers, by === 'slots' ? 0 : 1 / Math.max(1, sumOf(keys.values())));
 }
 
-function holderOf(
-  { figures }: RedisReading,
-  { id, ranges }: RedisNode,
-  { by, weights, keys, perSlot, sizes }: Sharing,
-): WeightedSlotOwner {
-  const all = Math.max(
-    1,
-    [...keys.values()].reduce((sum, count) => sum + count, 0),
-  );
-  const isByMemory = by === 'memory';
-  // What one key takes on this node. A scan knows it better than the server, which counts its buffers too.
-  const bytesPerKey = isByMemory
-    ? (seenMeanOf(keys, sizes) ?? (redisFigure(figures[id], 'usedMemoryBytes') ?? all) / all)
-    : 1;
-  const loadOf = (slot: number): number => {
-    if (by === 'slots') return 1;
-    const seenBytesPerKey = isByMemory ? (sizes?.meanOf(slot) ?? null) : null;
-    return slotRebalanceWeight({ keys: keys.get(slot) ?? 0, average: perSlot, bytesPerKey, seenBytesPerKey });
-  };
+const isMiss = (imbalance: Imbalance | null): imbalance is Imbalance =>
+  imbalance !== null && imbalance.deviation > TOLERANCE;
+
+function imbalanceValues({ nodes }: RedisReading, { id, share, goal, slot, slotShare }: Imbalance) {
+  return { node: formatAddress(nodes[id]!), share, goal, slot: String(slot), slotShare };
+}
+
+function verifySharesStep(goal: RebalanceGoal): VerifyStep {
   return {
-    id,
-    weight: weights.get(id) ?? 1,
-    slots: slotsInRanges(ranges).map((slot) => [slot, loadOf(slot)] as const),
+    kind: 'verify',
+    id: 'shares',
+    title: text('verify.shares'),
+    timeoutMs: 3000,
+    pollMs: 1000,
+    isGoal: true,
+    async read(context) {
+      const imbalance = imbalanceAfter(await readClusterLoads(context, goal), goal);
+      const deviation = imbalance?.deviation ?? 0;
+      if (!isMiss(imbalance)) return { ok: true, text: text('shares.ok', { deviation }) };
+      const values = imbalanceValues(await clusterReading(context), imbalance);
+      return {
+        ok: false,
+        text: text(imbalance.slotShare > imbalance.goal ? 'shares.heavySlot' : 'shares.missed', values),
+      };
+    },
   };
-}
-
-/** Of one key in these slots; null where a scan has seen none. */
-function seenMeanOf(keys: ReadonlyMap<number, number>, sizes: SlotSizes | undefined): number | null {
-  let [bytes, seen] = [0, 0];
-  for (const [slot, count] of keys) {
-    const mean = sizes?.meanOf(slot) ?? null;
-    if (mean === null) continue;
-    bytes += mean * count;
-    seen += count;
-  }
-  return seen === 0 ? null : bytes / seen;
 }

@@ -96,7 +96,8 @@ class Sharing {
     for (const from of this.#givers)
       for (const slot of this.#leftTo(from, from.slots).toReversed()) {
         const to = needy.find(({ surplus }) => surplus < 0) ?? (from.weight === 0 ? this.#lightest() : undefined);
-        if (to === undefined || !this.#give(from, to, slot)) break;
+        if (to === undefined) break;
+        this.#give(from, to, slot);
       }
   }
 
@@ -116,9 +117,10 @@ class Sharing {
     return slots.filter(([slot]) => this.#owners.get(slot) === account);
   }
 
-  /** Returns false where the giver is nearer to its share with the slot than without. One that is to be empty gives all. */
+  /** Returns false where the giver is nearer to its share with the slot than without, or where the taker would be as far from its own. One that is to be empty gives all. */
   #give(from: Account, to: Account, [slot, load]: Slot): boolean {
-    if (from.weight > 0 && (from.surplus <= 0 || load / 2 > from.surplus)) return false;
+    if (from.weight > 0 && (from.surplus <= 0 || load / 2 > from.surplus || to.surplus + load >= from.surplus))
+      return false;
     from.surplus -= load;
     to.surplus += load;
     this.#owners.set(slot, to);
@@ -150,4 +152,44 @@ export function isRebalancePlanStillGood(
     );
   const most = (threshold * sumOf(loads.keys())) / holders.length;
   return holders.every(({ id }) => Math.abs(gainOf(earlier, id) - gainOf(best, id)) <= most);
+}
+
+/** The holder that is furthest above its share. */
+export interface Imbalance {
+  readonly id: string;
+  /** Its part of the whole load, and the part that it should have. */
+  readonly share: number;
+  readonly goal: number;
+  /** Its heaviest slot, and that slot's part of the whole load. */
+  readonly slot: number;
+  readonly slotShare: number;
+  /** The most by which any holder differs from its share, as a part of that share or of the average one. */
+  readonly deviation: number;
+}
+
+/** After `transfers`. `grain`: a part of the whole load that counts as no difference, such as one key. Null where nothing is to be shared. */
+export function imbalanceOf(
+  holders: readonly WeightedSlotOwner[],
+  transfers: readonly SlotTransfer[],
+  grain: number,
+): Imbalance | null {
+  const takers = new Map(transfers.flatMap(({ to, slots }) => slots.map((slot) => [slot, to] as const)));
+  const all = holders.flatMap(({ id, slots }) =>
+    slots.map(([slot, load]) => ({ slot, load, owner: takers.get(slot) ?? id })),
+  );
+  const total = all.reduce((sum, { load }) => sum + load, 0);
+  const weights = holders.reduce((sum, { weight }) => sum + weight, 0);
+  if (total === 0 || weights === 0) return null;
+  const owned = Map.groupBy(all, ({ owner }) => owner);
+  const shares = holders
+    .map(({ id, weight }) => ({
+      id,
+      goal: weight / weights,
+      share: (owned.get(id) ?? []).reduce((sum, { load }) => sum + load, 0) / total,
+    }))
+    .toSorted((a, b) => b.share - b.goal - (a.share - a.goal));
+  const fullest = shares.find(({ share }) => share > 0)!;
+  const { slot, load } = owned.get(fullest.id)!.reduce((most, each) => (each.load > most.load ? each : most));
+  const deviations = shares.map(({ share, goal }) => (Math.abs(share - goal) - grain) / Math.max(goal, 1 / weights));
+  return { ...fullest, slot, slotShare: load / total, deviation: Math.max(0, ...deviations) };
 }
