@@ -27,8 +27,8 @@ export const redisAclUserRunbook = defineRunbook({
   texts: wordsIn(import.meta.dirname, '../parity'),
   fields: [
     { ...field('user', 'text', false), required: true },
-    choiceField('change', 'set', ['set', 'copy', 'retire', 'delete'], { hasHelp: false }),
-    { ...field('rules', 'text'), when: { name: 'change', in: ['set'] } },
+    choiceField('change', 'set', ['set', 'add', 'copy', 'retire', 'delete'], { hasHelp: false }),
+    { ...field('rules', 'text'), when: { name: 'change', in: ['set', 'add'] } },
     { ...field('password', 'password-hash'), when: { name: 'change', in: ['set'] } },
     { ...field('from', 'redis-node', false), when: { name: 'change', in: ['copy'] } },
     CLIENT_IMPACT_FIELD,
@@ -77,6 +77,7 @@ function typed({ user, change, rules, password }: AclUserPlanData): readonly str
     'SETUSER',
     user,
     ...(password === null ? [] : ['#…']),
+    ...(change === 'set' && rules !== null ? ['resetkeys', 'resetchannels', '-@all'] : []),
     ...(rules === null ? ['…'] : splitAclRules(rules)),
   ];
 }

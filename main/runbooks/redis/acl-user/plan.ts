@@ -28,7 +28,7 @@ export const AclUserParameters = z.strictObject({
     .trim()
     .max(200)
     .regex(/^[^\s()]+$/, 'app'),
-  change: z.enum(['set', 'copy', 'retire', 'delete']).default('set'),
+  change: z.enum(['set', 'add', 'copy', 'retire', 'delete']).default('set'),
   rules: z.string().trim().max(10_000).optional(),
   password: z
     .string()
@@ -62,7 +62,7 @@ export async function planAclUser(
 ): Promise<PlanDraft<AclUserPlanData>> {
   const { user, change, password = null } = parameters;
   const rules = parameters.rules || null; // an empty field leaves the rules as they are
-  if (change === 'set' && rules === null && password === null)
+  if (rules === null && (change === 'add' || (change === 'set' && password === null)))
     throw appError('bad_request', 'redis.user-nothing-to-set');
   if (splitAclRules(rules ?? '').some(isForbiddenAclRule)) throw appError('bad_request', 'redis.user-rule-forbidden');
   const nodes = await readNodeAclStates(context);
@@ -72,7 +72,7 @@ export async function planAclUser(
     change,
     from,
     impact: parameters.impact,
-    rules: change === 'set' ? rules : null,
+    rules: change === 'set' || change === 'add' ? rules : null,
     password: change === 'set' ? password : null,
     nodes: nodes.map(({ id, label, keeps, users }) => ({ id, label, keeps, wasOn: users.get(user)?.isOn ?? null })),
   };
@@ -102,7 +102,7 @@ export async function planAclUser(
       ...(isOfSentinels && (change !== 'set' || rules !== null || isOpen) ? [text('warning.sentinels', { user })] : []),
       ...(fileless.length > 0 ? [text('warning.nowhere', { nodes: someOf(fileless) })] : []),
     ],
-    wayBack: text(change === 'set' ? 'wayBack' : 'wayBack.gone'),
+    wayBack: text(change === 'set' || change === 'add' ? 'wayBack' : 'wayBack.gone'),
     data,
   };
 }
@@ -131,8 +131,15 @@ export const aclChangeClientImpact = defineClientImpactCheck(async (context, dat
     }),
   );
   const labels = affected.flat();
-  if (labels.length === 0) return [];
+  const isOpen = (version: AclUser | undefined): boolean => version !== undefined && version.isOn && version.isOpen;
+  const opened = nodes.filter(
+    ({ label, users }) => users.has(user) && !isOpen(users.get(user)) && isOpen(target(label)),
+  );
+  const opening =
+    opened.length === 0 ? [] : [harmfulFinding('opensUser', { user, nodes: someOf(opened.map(({ label }) => label)) })];
+  if (labels.length === 0) return opening;
   return [
+    ...opening,
     data.change === 'retire'
       ? warningFinding('oldPassword', { user })
       : harmfulFinding('lockedOut', { user, nodes: someOf(labels) }),
@@ -162,6 +169,7 @@ export function toAclUserChange(
   nodes: readonly NodeAclState[],
 ): AclUserChange {
   if (change === 'set') return { kind: change, rules, password };
+  if (change === 'add') return { kind: change, rules: rules ?? '' };
   if (change === 'delete') return { kind: change };
   if (change === 'retire') {
     const inUse = nodes.flatMap(({ login }) =>
@@ -179,10 +187,10 @@ function requireSense({ user, change }: AclUserPlanData, nodes: readonly NodeAcl
   // What stands for bytes that are no text would be written back instead of them.
   if (nodes.some(({ users }) => users.get(user)?.words.some((word) => word.includes('\uFFFD'))))
     throw appError('unsupported', 'redis.user-not-text', { user });
-  if (change !== 'retire' && change !== 'delete') return;
+  if (change === 'set' || change === 'copy') return;
   const all = nodes.map(({ users }) => users.get(user));
   if (all.every((each) => each === undefined)) throw appError('not_found', 'redis.user-nowhere', { user });
-  if (change === 'delete') return;
+  if (change !== 'retire') return;
   if (new Set(all.map((each) => each?.passwords.join())).size > 1)
     throw appError('conflict', 'redis.user-passwords-differ', { user });
   if (all[0]!.passwords.length < 2) throw appError('bad_request', 'redis.user-one-password', { user });

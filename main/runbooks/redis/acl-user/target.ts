@@ -6,6 +6,8 @@ import { splitAclRules } from '../../../servers/redis/acl/acl-rules.ts';
 export type AclUserChange =
   /** Null: the rules, or the passwords, stay as they are on each node. */
   | { readonly kind: 'set'; readonly rules: string | null; readonly password: string | null }
+  /** Each node keeps its own rules, and one without the user gets none. */
+  | { readonly kind: 'add'; readonly rules: string }
   /** As another node has it, passwords too. */
   | { readonly kind: 'copy'; readonly like: AclUser }
   /** Only the newest password stays, and those by which the nodes sign in at each other. */
@@ -19,6 +21,11 @@ export function desiredAclUser(name: string, before: AclUser | undefined, change
       return undefined;
     case 'copy':
       return { ...change.like, name };
+    case 'add':
+      return (
+        before &&
+        desiredAclUser(name, before, { kind: 'set', rules: [...before.words, change.rules].join(' '), password: null })
+      );
     case 'retire': {
       if (before === undefined) return undefined;
       const newest = before.passwords.at(-1);

@@ -2,13 +2,13 @@
 
 import { isIP } from 'node:net';
 import { z } from 'zod';
-import { parseAddress } from '../../../../shared/address.ts';
+import { isLoopback, parseAddress } from '../../../../shared/address.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { parseInfo, replyFields } from '../../../servers/redis/reading/parse-info.ts';
 import { unjoinedNodeId } from '../../../servers/redis/redis-access.ts';
-import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
 import type { PlanDraft, Reading } from '../../../steps/step.ts';
 import { field, wordsIn } from '../../parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
@@ -54,11 +54,10 @@ export const redisAnnounceRunbook = defineRunbook({
         command: formatRedisCliCommand(data.server, ...words),
       })),
       cancellable: false,
-      async act(context) {
-        for (const words of commandsOf(data)) await redisOf(context).command(unjoinedNodeId(data.server), words);
-        await rewriteServerConfig(context, data.server);
-        return undefined;
-      },
+      act: (context) => announce(context, data),
+      cleanUpTitle: text('cleanUp.announce'),
+      cleanUp: (context) =>
+        announce(context, { ...data, changes: data.changes.map((change) => ({ ...change, value: change.before })) }),
     }),
     {
       kind: 'verify',
@@ -82,6 +81,7 @@ async function plan(
   const prefix = isCluster ? 'cluster-announce-' : 'replica-announce-';
   const now = replyFields(await ask('CONFIG', 'GET', `${prefix}*`));
   const { host, port } = parseAddress(address ?? server);
+  if (address === undefined && busPort === undefined && isLoopback(host)) await requireNotForwarded(context, server);
   // Without the setting, the others use the address that the server connects from. A cluster takes no name there.
   const ip = (address === undefined && now.get(`${prefix}ip`) === '') || (isCluster && isIP(host) === 0) ? '' : host;
   const wanted = {
@@ -105,6 +105,20 @@ async function plan(
     wayBack: text('wayBack'),
     data: { server, changes, isCluster },
   };
+}
+
+/** The end of a tunnel is an address of this machine alone. */
+async function requireNotForwarded(context: RunbookContext, server: string): Promise<void> {
+  const [client] = await redisOf(context).pipeline(unjoinedNodeId(server), [['CLIENT', 'INFO']]);
+  const own = / laddr=(\S+)/.exec(String(client))?.[1];
+  const { host } = parseAddress(server);
+  if (own === undefined || (isIP(host) ? parseAddress(own).host === host : isLoopback(parseAddress(own).host))) return;
+  throw appError('bad_request', 'redis.announce-forwarded', { server, own }, { details: { field: 'address' } });
+}
+
+async function announce(context: StepContext, data: AnnounceData): Promise<undefined> {
+  for (const words of commandsOf(data)) await redisOf(context).command(unjoinedNodeId(data.server), words);
+  await rewriteServerConfig(context, data.server);
 }
 
 /** A replica tells its address only when it connects to its primary. */

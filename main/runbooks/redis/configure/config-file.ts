@@ -18,16 +18,28 @@ export async function readRedisConfSettings(
 ): Promise<RedisConfSettings | UnavailableConfigFile['why']> {
   const path = info.get('config_file') ?? '';
   if (path === '') return 'none';
-  // The same path on another machine, or outside of its container, is another file.
-  const process = processCommandLine(Number(info.get('process_id')));
-  const isHere =
-    /redis|valkey/.test(process) && [path, `:${info.get('tcp_port')} `].some((sign) => `${process} `.includes(sign));
-  if (!isHere) return 'elsewhere';
+  if (!runsOnThisMachine(info)) return 'elsewhere';
   try {
     return parseRedisConf(await linesOf(path));
   } catch {
     return 'unreadable';
   }
+}
+
+/** The same path on another machine, or outside of its container, is another file. */
+function runsOnThisMachine(info: RedisInfo): boolean {
+  const process = `${processCommandLine(Number(info.get('process_id')))} `;
+  const hints = [info.get('config_file') ?? '', `:${info.get('tcp_port')} `];
+  return /redis|valkey/.test(process) && hints.some((hint) => process.includes(hint));
+}
+
+/** The commands for which a Sentinel has another name. No command reports them, so this is empty unless its file can be read. */
+export async function readSentinelRenames(info: RedisInfo, master: string): Promise<readonly string[]> {
+  const lines = runsOnThisMachine(info) ? await linesOf(info.get('config_file') ?? '').catch(() => []) : [];
+  return lines.flatMap((line) => {
+    const [, name, command = ''] = /^sentinel rename-command (\S+) (\S+)/i.exec(line) ?? [];
+    return name === master ? command.toUpperCase() : [];
+  });
 }
 
 /** The names of the users in the ACL file, or else in the configuration file, of a node on this machine. Null if the file cannot be read. */

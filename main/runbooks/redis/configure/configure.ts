@@ -38,6 +38,7 @@ export const redisConfigureRunbook = defineRunbook({
   fields: [
     { ...field('setting', 'text'), required: true },
     { ...field('value', 'text'), required: true },
+    { ...field('nodes', 'redis-nodes'), rare: true },
     { ...choiceField('only', 'all', ['all', 'tighter']), rare: true },
     CLIENT_IMPACT_FIELD,
   ],

@@ -36,7 +36,17 @@ function findingsAt(node: NodeConfigSnapshot, setting: string, value: string): r
   switch (setting) {
     case 'maxmemory': {
       const isLower = number > 0 && (memory.limit === 0 || number < memory.limit);
+      const total = numericInfoField(node.info, 'total_system_memory') || Infinity;
+      if (number > total) return [warningFinding('aboveMachine', { node: node.label, total })];
       return isLower && memory.used > number ? [harmfulFinding('belowUse', { node: node.label, limit: number })] : [];
+    }
+    case 'repl-backlog-size': {
+      if (memory.limit === 0 || number <= (numericInfoField(node.info, 'repl_backlog_size') ?? 0)) return [];
+      const growth = number - (numericInfoField(node.info, 'repl_backlog_histlen') ?? 0);
+      // A cache that is full by design only becomes smaller, as long as some memory is left for keys.
+      const fits = isEvictingCache(memory) ? number < memory.limit : memory.used + growth < memory.limit;
+      const values = { node: node.label, size: number, limit: memory.limit };
+      return [fits ? warningFinding('backlogCounts', values) : harmfulFinding('backlogTooLarge', values)];
     }
     case 'maxmemory-policy': {
       const after = { ...memory, policy: value };

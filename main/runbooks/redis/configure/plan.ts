@@ -11,6 +11,7 @@ import { redisOf } from '../../../steps/shared-reading.ts';
 import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
+import { findNode } from '../failover/plan.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import {
   findConfigDrift,
@@ -33,6 +34,7 @@ export const RedisConfigureParameters = z.strictObject({
     .regex(/^[a-z][a-z0-9_-]*$/, 'maxmemory-policy'),
   value: z.string().transform((value) => (value === '""' ? '' : value)),
   only: z.enum(['all', 'tighter']).default('all'),
+  nodes: z.string().default(''),
   impact: ClientImpactPolicy,
 });
 
@@ -51,15 +53,19 @@ export interface RedisConfigurePlanData extends WithClientImpactPolicy {
 
 export async function planRedisConfigure(
   context: RunbookContext,
-  { setting, value, only, impact }: z.output<typeof RedisConfigureParameters>,
+  { setting, value, only, nodes: named, impact }: z.output<typeof RedisConfigureParameters>,
 ): Promise<PlanDraft<RedisConfigurePlanData>> {
   const kind = classifyRedisSetting(setting);
   if (kind !== 'common')
     throw appError('bad_request', `redis.setting-${kind}`, { setting, value: formatSettingValue(value) });
   if (only === 'tighter' && !REDIS_LIMIT_SETTINGS.includes(setting))
     throw appError('bad_request', 'redis.setting-no-limit', { setting, limits: REDIS_LIMIT_SETTINGS.join(', ') });
-  const { nodes: all, figures } = await clusterReading(context);
-  const live = Object.values(all).filter(({ presence }) => presence === 'live');
+  const reading = await clusterReading(context);
+  const { figures } = reading;
+  const chosen = new Set(named.split(/[\s,]+/).flatMap((name) => (name === '' ? [] : findNode(reading, name))));
+  const all = chosen.size > 0 ? [...chosen] : presentIn(reading.nodes);
+  // A node that is named has to respond.
+  const live = all.filter((node) => node.presence === 'live' || chosen.has(node));
   const ordered = live.toSorted(
     (a, b) => Number(a.role === 'primary') - Number(b.role === 'primary') || (a.id < b.id ? -1 : 1),
   );
@@ -81,7 +87,7 @@ export async function planRedisConfigure(
     only !== 'tighter' || loosensLimit(setting, before, value) ? 'nodes' : 'looser',
   );
   if (nodes.length === 0) throw appError('conflict', 'redis.setting-nowhere-tighter', { setting, value });
-  const silent = presentIn(all).filter(({ presence }) => presence !== 'live');
+  const silent = all.filter((node) => !live.includes(node));
   const fileless = nodes.filter((node) => !node.hasFile).map(({ label }) => label);
   const limit = setting === 'maxmemory' ? parseRedisConfigNumber(value) : undefined;
   const fuller = nodes.filter(({ id }) => limit && (redisFigure(figures[id], 'usedMemoryBytes') ?? 0) > limit);
@@ -89,7 +95,11 @@ export async function planRedisConfigure(
   const old = [...new Set(nodes.map(({ before }) => before))];
   const data: RedisConfigurePlanData = { setting, value, nodes, impact };
   return {
-    title: text(looser.length > 0 ? 'plan.title.tighter' : 'plan.title', { setting, value: formatSettingValue(value) }),
+    title: text(chosen.size > 0 ? 'plan.title.named' : looser.length > 0 ? 'plan.title.tighter' : 'plan.title', {
+      nodes: someOf(nodes.map(({ label }) => label)),
+      setting,
+      value: formatSettingValue(value),
+    }),
     changes: nodes.map(({ label, before }) => ({
       where: label,
       now: text('setting.is', { setting, value: formatSettingValue(before) }),

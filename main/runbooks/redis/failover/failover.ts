@@ -23,6 +23,7 @@ import { startRedisWriteProbe } from './probe.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
 import { formatSlotRanges, hasSlot, toSlotRanges, type SlotRange } from '../../../../shared/slots.ts';
+import { SILENT_FIELD, silentServerChecks } from '../../silent-servers/silent-servers.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -35,16 +36,18 @@ export const redisFailoverRunbook = defineRunbook({
   effect: 'write',
   needs: { redisCommands: ['CLUSTER FAILOVER'] },
   intends: (data: RedisFailoverPlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
-  texts: wordsIn(import.meta.dirname, '../agreement', '../parity'),
+  texts: wordsIn(import.meta.dirname, '../agreement', '../parity', '../../silent-servers'),
   fields: [
     { ...field('replica', 'redis-replica'), required: true },
     choiceField('mode', 'plain', FAILOVER_MODES, { words: 'mode' }),
     CLIENT_IMPACT_FIELD,
+    { ...SILENT_FIELD, when: { name: 'mode', in: ['takeover'] } },
   ],
   parameters: RedisFailoverParameters,
   plan: planRedisFailover,
   steps: (data: RedisFailoverPlanData): readonly Step[] => [
     ...failoverChecks(data),
+    ...silentServerChecks('redis.failover', data),
     {
       kind: 'act',
       id: 'failover',

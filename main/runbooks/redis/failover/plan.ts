@@ -14,6 +14,7 @@ import { majorityOf } from '../../parts.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
 import { defineClientImpactCheck, compareNodeConfigs } from '../parity/parity.ts';
+import { SilentAnswer, withSilentServers, type WithSilentServers } from '../../silent-servers/silent-servers.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -26,7 +27,7 @@ export interface NodeName {
   readonly label: string;
 }
 
-export interface RedisFailoverPlanData extends WithClientImpactPolicy {
+export interface RedisFailoverPlanData extends WithClientImpactPolicy, WithSilentServers {
   readonly mode: (typeof FAILOVER_MODES)[number];
   readonly replica: NodeName;
   readonly primary: NodeName;
@@ -77,6 +78,7 @@ export const RedisFailoverParameters = z.strictObject({
   replica: z.string().min(1),
   mode: z.enum(FAILOVER_MODES).default('plain'),
   impact: ClientImpactPolicy,
+  silent: SilentAnswer,
 });
 
 /** If the primary is lost, another one stands in for it, and nothing blocks: a successor that serves some clients is better than none. */
@@ -128,6 +130,11 @@ export async function planRedisFailover(
     ...(lacksBytes !== undefined && { lacksBytes }),
     ...(elections.length > 0 && { electedMs: Math.max(...elections) }),
     impact: parameters.impact,
+    // With FORCE a majority votes, and a primary that is cut off from it stops taking writes by itself.
+    ...withSilentServers(
+      parameters.mode === 'takeover' ? slotOwners(reading).filter(isNodeConfirmedDown).map(formatAddress) : [],
+      parameters.silent,
+    ),
   };
   return {
     title: text('plan.title', names),

@@ -24,6 +24,7 @@ import {
   findingsUnlessUnreachable,
   type NodeComparisonPair,
 } from '../parity/parity.ts';
+import { promotionFindings } from '../sentinel-failover/promotion.ts';
 import type { PlannedNodeRestart, RollingRestartPlanData } from './restart-data.ts';
 import type en from './en.json';
 
@@ -47,6 +48,9 @@ export const restartClientImpact = defineClientImpactCheck(async (context, { res
   const findings = await Promise.all([
     compareNodeConfigs(context, pairs),
     forgotten(context, restarts),
+    ...restarts.flatMap(({ sentinelFailover }) =>
+      sentinelFailover ? [promotionFindings(context, sentinelFailover)] : [],
+    ),
     ...serving.map((primary) => replicaLossFindings(context, { id: primary.id, label: formatAddress(primary) })),
   ]);
   return findings.flat();

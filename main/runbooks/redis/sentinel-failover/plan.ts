@@ -14,6 +14,13 @@ import { sentinelServerName, requireAgreedPrimary, sentinelGroup } from '../sent
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
 import { defineClientImpactCheck, compareNodeConfigs } from '../parity/parity.ts';
 import { canKeepDeadline } from './deadline.ts';
+import {
+  SilentAnswer,
+  silentServerWarnings,
+  withSilentServers,
+  type WithSilentServers,
+} from '../../silent-servers/silent-servers.ts';
+import { promotionFindings } from './promotion.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -26,7 +33,7 @@ export const SENTINEL_FAILOVER_MODES = ['plain', 'force'] as const;
  */
 export type FailoverWriteSafety = 'coordinated' | 'paused' | 'bare';
 
-export interface SentinelFailoverPlanData extends WithClientImpactPolicy {
+export interface SentinelFailoverPlanData extends WithClientImpactPolicy, WithSilentServers {
   readonly master: string;
   readonly mode: (typeof SENTINEL_FAILOVER_MODES)[number];
   readonly keeping: FailoverWriteSafety;
@@ -45,20 +52,25 @@ export interface SentinelFailoverPlanData extends WithClientImpactPolicy {
 export const SentinelFailoverParameters = z.strictObject({
   mode: z.enum(SENTINEL_FAILOVER_MODES).default('plain'),
   impact: ClientImpactPolicy,
+  silent: SilentAnswer,
 });
 
 /** A primary that is lost cannot be compared with. */
-export const newPrimaryClientImpact = defineClientImpactCheck(
-  (context, { mode, primary, successors = [] }: SentinelFailoverPlanData) =>
+export const newPrimaryClientImpact = defineClientImpactCheck(async (context, data: SentinelFailoverPlanData) => {
+  const { mode, primary, keeping, successors = [] } = data;
+  const findings = await Promise.all([
     compareNodeConfigs(
       context,
       mode === 'force' ? [] : successors.map((node) => ({ serving: primary, node, role: 'successor' })),
     ),
-);
+    keeping === 'coordinated' ? [] : promotionFindings(context, data),
+  ]);
+  return findings.flat();
+});
 
 export async function planSentinelFailover(
   context: RunbookContext,
-  { mode, impact }: z.output<typeof SentinelFailoverParameters>,
+  { mode, impact, silent }: z.output<typeof SentinelFailoverParameters>,
 ): Promise<PlanDraft<SentinelFailoverPlanData>> {
   const group = await sentinelGroup(context);
   const primaryAddress = requireAgreedPrimary(group);
@@ -82,6 +94,7 @@ export async function planSentinelFailover(
     master: group.master,
     mode,
     impact,
+    ...withSilentServers(mode === 'force' && isLost ? [names.primary] : [], silent),
     keeping,
     leader: sentinelServerName(leader),
     sentinels: group.sentinels.map(sentinelServerName),
@@ -98,6 +111,7 @@ export async function planSentinelFailover(
       },
     ],
     warnings: [
+      ...silentServerWarnings(data),
       ...(keeping === 'bare' ? [text(mode === 'force' ? 'warning.force' : 'warning.bare')] : []),
       ...(keeping === 'paused' ? [text('warning.pause')] : []),
       ...(keeping === 'paused' && !canKeepDeadline(leader.version) ? [text('warning.noDeadline')] : []),

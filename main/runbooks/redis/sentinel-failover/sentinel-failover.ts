@@ -29,6 +29,7 @@ import {
 } from './plan.ts';
 import { openProbeClient, writeProbeCounter } from '../failover/probe.ts';
 import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
+import { SILENT_FIELD, silentServerChecks } from '../../silent-servers/silent-servers.ts';
 import type en from './en.json';
 import type failoverEn from '../failover/en.json';
 
@@ -45,12 +46,24 @@ export const redisSentinelFailoverRunbook = defineRunbook({
     ...(data.mode === 'force' ? (['stops-servers'] as const) : []),
     ...acceptedSideEffects(data),
   ],
-  texts: wordsIn(import.meta.dirname, '../agreement', '../sentinels', '../failover', '../parity'),
-  fields: [choiceField('mode', 'plain', SENTINEL_FAILOVER_MODES, { words: 'sentinelMode' }), CLIENT_IMPACT_FIELD],
+  texts: wordsIn(
+    import.meta.dirname,
+    '../agreement',
+    '../sentinels',
+    '../failover',
+    '../parity',
+    '../../silent-servers',
+  ),
+  fields: [
+    choiceField('mode', 'plain', SENTINEL_FAILOVER_MODES, { words: 'sentinelMode' }),
+    CLIENT_IMPACT_FIELD,
+    { ...SILENT_FIELD, when: { name: 'mode', in: ['force'] } },
+  ],
   parameters: SentinelFailoverParameters,
   plan: planSentinelFailover,
   steps: (data: SentinelFailoverPlanData): readonly Step[] => [
     ...sentinelFailoverChecks(data),
+    ...silentServerChecks('redis.sentinel-failover', data),
     {
       kind: 'act',
       id: 'failover',
@@ -123,10 +136,10 @@ async function failOver(context: StepContext, data: SentinelFailoverPlanData): P
     expiring?.close();
     held?.keepUntilDemoted(true);
     recordStepDurationMs(context, 'accepted', performance.now() - sentAtMs);
-    const newPrimary = await newPrimaryOf(context, data, expiring !== null && unheard !== null);
+    const newPrimary = await newPrimaryOf(context, data, unheard === null || expiring !== null);
     if (newPrimary === null) {
       held?.keepUntilDemoted(false);
-      throw unheard;
+      throw unheard ?? appError('conflict', 'redis.sentinels-gave-up', { master: data.master }, { retryable: false });
     }
     recordStepDurationMs(context, 'promotion', performance.now() - sentAtMs);
     await held?.demote(newPrimary);
@@ -176,7 +189,7 @@ function unlessUnheard(error: unknown): AppError {
 }
 
 /** Before this command, the run has the Sentinel close the connection that got no reply. So the answer is final. */
-async function hasNotBegun(
+async function isNotFailingOver(
   context: StepContext,
   { leader, master, primaryAddress }: SentinelFailoverPlanData,
 ): Promise<boolean> {
@@ -189,18 +202,18 @@ async function hasNotBegun(
   return address === primaryAddress && !field('flags').includes('failover_in_progress');
 }
 
-/** The leader of the failover knows it first, and the others are asked if it is gone. Null: the command never arrived. */
+/** The leader of the failover knows it first, and the others are asked if it is gone. Null: the command never arrived, or the leader gave up. */
 async function newPrimaryOf(
   context: StepContext,
   data: SentinelFailoverPlanData,
-  mayBeLost: boolean,
+  cannotArriveLate: boolean,
 ): Promise<string | null> {
   const others = data.sentinels.filter(({ id }) => id !== data.leader.id);
   const deadlineMs = performance.now() + SWITCH_MS;
   // The last look begins after the deadline, because this machine may have slept until then.
   for (let isLast = false; !isLast;) {
     isLast = performance.now() > deadlineMs;
-    if (mayBeLost && (await hasNotBegun(context, data))) return null;
+    if (cannotArriveLate && (await isNotFailingOver(context, data))) return null;
     for (const { id } of [data.leader, ...others]) {
       const reply = await redisOf(context)
         .command(id, ['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', data.master], { timeoutMs: 1000 })

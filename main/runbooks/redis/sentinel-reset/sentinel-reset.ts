@@ -27,18 +27,25 @@ import {
   requireAgreedPrimary,
   sentinelGroup,
 } from '../sentinels/group.ts';
+import {
+  SILENT_FIELD,
+  SilentAnswer,
+  silentServerChecks,
+  withSilentServers,
+  type WithSilentServers,
+} from '../../silent-servers/silent-servers.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
 
-interface ResetData {
+interface ResetData extends WithSilentServers {
   readonly master: string;
   readonly sentinels: readonly ServerName[];
   /** Replicas that they hear: each Sentinel has to find them again. */
   readonly replicas: number;
 }
 
-const Parameters = z.strictObject({});
+const Parameters = z.strictObject({ silent: SilentAnswer });
 /** Replicas are found by the INFO of the primary, every ten seconds; Sentinels by their greetings, every two. */
 const FOUND_MS = 60_000;
 
@@ -47,14 +54,15 @@ export const redisSentinelResetRunbook = defineRunbook({
   area: 'redis',
   effect: 'write',
   needs: { healsRedis: true },
-  texts: wordsIn(import.meta.dirname, '../sentinels'),
-  fields: [],
+  texts: wordsIn(import.meta.dirname, '../sentinels', '../../silent-servers'),
+  fields: [SILENT_FIELD],
   parameters: Parameters,
   plan,
   steps: (data: ResetData): readonly Step[] => [
     check('agree', checkSentinelsUnanimous), // where most are gone for good, nothing else brings a majority back
     check('rest', checkNoFailoverInProgress),
     check('primary', isPrimaryUp),
+    ...silentServerChecks('redis.sentinel-reset', data),
     ...data.sentinels.flatMap((sentinel, index): readonly Step[] => {
       const number = index + 1;
       return [
@@ -83,7 +91,7 @@ export const redisSentinelResetRunbook = defineRunbook({
   ],
 });
 
-async function plan(context: RunbookContext): Promise<PlanDraft<ResetData>> {
+async function plan(context: RunbookContext, { silent }: z.output<typeof Parameters>): Promise<PlanDraft<ResetData>> {
   const group = await sentinelGroup(context);
   requireAgreedPrimary(group);
   const live = reachableSentinels(group).filter(({ opinion }) => opinion !== null);
@@ -103,7 +111,12 @@ async function plan(context: RunbookContext): Promise<PlanDraft<ResetData>> {
       ...(live.length < majorityOf(known) ? [text('warning.few', { live: live.length, known })] : []),
     ],
     wayBack: text('wayBack'),
-    data: { master: group.master, sentinels: live.map(sentinelServerName), replicas },
+    data: {
+      master: group.master,
+      sentinels: live.map(sentinelServerName),
+      replicas,
+      ...withSilentServers(gone, silent),
+    },
   };
 }
 
@@ -123,7 +136,7 @@ async function isPrimaryUp(context: RunbookContext): Promise<Reading> {
   return {
     ok: false,
     text: text('primary.down'),
-    offers: [runbookOffer('force', 'redis.sentinel-failover', { mode: 'force' })],
+    offers: [runbookOffer('force', 'redis.sentinel-failover', { mode: 'force', silent: 'unknown' })],
   };
 }
 

@@ -71,7 +71,12 @@ function canSwap(one: string, other: string): boolean {
 /** The categories of the commands that are asked after here. The same in all versions. */
 const CATEGORIES: Readonly<Record<string, readonly string[]>> = {
   ping: ['fast', 'connection'],
-  ...Object.fromEntries(['psync', 'replconf', 'acl', 'config'].map((name) => [name, ['admin', 'slow', 'dangerous']])),
+  multi: ['fast', 'transaction'],
+  exec: ['slow', 'transaction'],
+  client: ['admin', 'slow', 'dangerous', 'connection'],
+  ...Object.fromEntries(
+    ['psync', 'replconf', 'slaveof', 'acl', 'config'].map((name) => [name, ['admin', 'slow', 'dangerous']]),
+  ),
 };
 
 /** Whether rules, in their normal form, allow this command: `psync`, `acl|setuser`. */

@@ -12,7 +12,7 @@ import { parseInfo, replyFields, type RedisInfo } from '../reading/parse-info.ts
 import type { RedisBufferReply, RedisCommand, RedisNodeView } from '../redis-access.ts';
 import { classifyCommandSender } from '../traffic/own-traffic.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
-import { primaryViewOf, type LoggedSlowCommand, type RedisServerView } from './server-view.ts';
+import { PROMOTION_COMMANDS, primaryViewOf, type LoggedSlowCommand, type RedisServerView } from './server-view.ts';
 import { slotChanges } from './signs.ts';
 
 interface Answer {
@@ -23,8 +23,6 @@ interface Answer {
 
 const TIMEOUT = { timeoutMs: SERVER_DOWN_AFTER_MS } as const;
 const IDLE_SECONDS = 5;
-/** A Sentinel sends these in one transaction, which fails as a whole. */
-const PROMOTION_COMMANDS = ['SLAVEOF', 'CONFIG', 'CLIENT'];
 const SETTINGS = [
   '*-announce-*',
   'dir',

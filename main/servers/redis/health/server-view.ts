@@ -3,6 +3,9 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 
+/** A Sentinel sends these in one transaction, which fails as a whole. */
+export const PROMOTION_COMMANDS = ['SLAVEOF', 'CONFIG', 'CLIENT'];
+
 export interface RedisServerView {
   readonly address: string;
   /** The key of the error, where a new connection gets no answer. */
