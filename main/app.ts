@@ -92,6 +92,7 @@ function serveEngine(
       return client.closed;
     },
     isOwnRun: runbooks.isOwn,
+    followPasswordFile: fleet.followPasswordFile,
     contextOf,
     workers,
     runbookInfo: (runbookId) => findRunbookInfo(library, runbookId),

@@ -176,8 +176,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   void scratch.sweep().catch(report);
   const contextOf = async (profileId: string, signal: AbortSignal): Promise<RunbookContext> => {
     const { get: runbook } = await library.load();
-    await fleet.newestProfile(profileId); // a rule that another console made counts here, too
-    const session = fleet.session(profileId);
+    const session = await fleet.currentSession(profileId);
     const { profile, redis, mongo, backups, podOperatorOf } = session;
     return {
       profile,

@@ -31,6 +31,7 @@ import { appError } from '../kit/app-error.ts';
 import { createIdleReadOnlyLock } from './profiles/auto-lock.ts';
 import { createProfileRows } from './profiles/profile-rows.ts';
 import { commonSessionOptionsFactory } from './profiles/session-basics.ts';
+import { createPasswordFileFollower, type PasswordFile } from './profiles/password-file.ts';
 
 export interface Fleet {
   readonly profiles: Live<ProfilesState>;
@@ -45,6 +46,9 @@ export interface Fleet {
   disconnect(profileId: string): Promise<void>;
   /** Throws `not_found` when the profile is not connected. */
   session(profileId: string): Session;
+  /** The same with the servers, stores and passwords that the settings files name now. Every plan and run begins here. */
+  currentSession(profileId: string): Promise<Session>;
+  followPasswordFile(read: () => Promise<PasswordFile>): void;
   /** Undefined while the profile is not connected. */
   sessionOf(profileId: string): Session | undefined;
   cloudflareToken(profileId: string): Promise<string | undefined>;
@@ -71,6 +75,7 @@ export interface Fleet {
 
 interface Connection {
   readonly status: ProfileRow['connection'];
+  readonly openedWith: Profile;
   readonly secrets: Secrets;
   readonly lifetime: Lifetime;
   readonly session: Session;
@@ -92,6 +97,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
   const autoLock = createIdleReadOnlyLock(options, rows);
   const basicsOf = commonSessionOptionsFactory(options, find);
   let knownLab = lab.profiles();
+  let readPasswordFile: ReturnType<typeof createPasswordFileFollower> | undefined;
   const ofLab = (profileId: string): Profile | undefined => lab.profiles().find(({ id }) => id === profileId);
 
   function find(profileId: string): Profile | undefined {
@@ -140,7 +146,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
         },
       });
       storesAlone.close(one.id).catch(report);
-      setConnection(one.id, { status: 'connecting', secrets: known, lifetime: own, session });
+      setConnection(one.id, { status: 'connecting', openedWith: one, secrets: known, lifetime: own, session });
       return session;
     } catch (error) {
       own.dispose().catch(report);
@@ -160,6 +166,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
 
   async function connect(profileId: string, given: Secrets): Promise<Session> {
     if (find(profileId) === undefined) await store.reload();
+    await followFiles(profileId);
     const one = profile(profileId);
     const typed = withoutEmptySecrets(given);
     await secrets.confirmForWorker(one, typed);
@@ -256,9 +263,22 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     if (connections.get(profileId) !== old) return;
     const renewed = open(now, known, loaded);
     setReadOnly(profileId, old.session.isReadOnly(), now.name);
-    await Promise.all([renewed.mongo?.ready, old.lifetime.dispose()]);
+    await Promise.all([renewed.mongo?.ready, renewals.afterRuns(profileId, () => old.lifetime.dispose())]);
   }
   const renewals = createSessionRenewals({ store, secrets, renew, report });
+
+  async function newestProfile(profileId: string): Promise<Profile | null> {
+    await store.reload().catch(() => undefined); // a full disk must not keep a run from its end: the last known one counts
+    return find(profileId) ?? null;
+  }
+
+  async function followFiles(profileId: string): Promise<void> {
+    const now = await newestProfile(profileId);
+    if (now === null || ofLab(profileId)) return;
+    const hasNewPasswords = await readPasswordFile?.(now);
+    const opened = connections.get(profileId)?.openedWith;
+    if (opened && (hasNewPasswords || !isSameServers(opened, now))) await renew(profileId);
+  }
 
   async function followLab(): Promise<void> {
     const before = knownLab;
@@ -273,7 +293,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     await rows.refresh();
   }
 
-  /** Another console may have given an open connection other rules. */
+  /** Another console may have given an open connection other rules. Other servers or stores need a new session: see `followFiles`. */
   function followStore(): void {
     for (const { session: opened } of connections.values()) {
       const stored = ofLab(opened.profile.id) ? undefined : store.get(opened.profile.id);
@@ -293,10 +313,9 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
   return {
     profiles: rows.state,
     profile,
-    async newestProfile(profileId) {
-      await store.reload().catch(() => undefined); // a full disk must not keep a run from its end: the last known one counts
-      return find(profileId) ?? null;
-    },
+    newestProfile,
+    currentSession: (profileId) => followFiles(profileId).then(() => session(profileId)),
+    followPasswordFile: (read) => void (readPasswordFile = createPasswordFileFollower(read, secrets)),
     isStored: (profileId) => store.reload().then(() => store.get(profileId) !== undefined),
     connect,
     disconnect,

@@ -7,6 +7,7 @@ import type { RunbookContext } from '../runbooks/engine/runbook.ts';
 import type { WorkerManager } from '../runbooks/remote/console/workers.ts';
 import type { Host } from '../kit/host.ts';
 import type { Log } from '../kit/log.ts';
+import type { Fleet } from '../fleet/fleet.ts';
 
 /** `call` and `watch` serve the command line, through the same checks as every wire. */
 export interface App extends RpcClient {
@@ -14,6 +15,7 @@ export interface App extends RpcClient {
   serve(wire: Wire): () => void;
   /** True while this engine itself executes that run, which would end with it. */
   isOwnRun(runId: string): boolean;
+  readonly followPasswordFile: Fleet['followPasswordFile'];
   runbookInfo(runbookId: string): RunbookInfo | undefined;
   /** Read-only access to a connection, for a process that copies one part of another's backup. */
   contextOf(profileId: string, signal: AbortSignal): Promise<RunbookContext>;

@@ -61,6 +61,7 @@ async function serveUntilEnded(
   options: ServeOptions,
   passwords: SchedulePasswords,
 ): Promise<void> {
+  session.app.followPasswordFile(readSchedulePasswords);
   const { runBrowserMode } = await import('../browser-mode.ts');
   const how = {
     ...parsePortOption(options.port),

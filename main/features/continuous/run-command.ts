@@ -13,7 +13,7 @@ import {
   type CommonCliOptions,
 } from '../../terminal/session.ts';
 import { connectUnattended } from '../schedules/connect-unattended.ts';
-import { readSchedulePasswords, type SchedulePasswords } from '../schedules/timer/timer-passwords.ts';
+import { readSchedulePasswords } from '../schedules/timer/timer-passwords.ts';
 
 const LOOK_EVERY_MS = 2000;
 
@@ -24,12 +24,13 @@ const isOrphaned = (): boolean => wasLaunched && process.env['LAUNCHER_OF_MARSAD
 type LineOf = (status: ContinuousBackupDbStatus) => string;
 
 export async function runContinuousBackup(options: CommonCliOptions, lineOf: LineOf): Promise<void> {
-  const passwords = await readSchedulePasswords();
-  await runWithApp(options, (session) => runUntilEnded(session, passwords, lineOf));
+  await readSchedulePasswords();
+  await runWithApp(options, (session) => runUntilEnded(session, lineOf));
 }
 
-async function runUntilEnded(session: AppSession, passwords: SchedulePasswords, lineOf: LineOf): Promise<void> {
+async function runUntilEnded(session: AppSession, lineOf: LineOf): Promise<void> {
   const { app, printer, options, signal } = session;
+  app.followPasswordFile(readSchedulePasswords);
   const rowsNow = async () => Object.values((await awaitStreamState(session, 'profiles.watch', {})).profiles);
   const only = options.profile === undefined ? null : chooseProfile(await rowsNow(), options.profile).profile.id;
   const wanted = async () =>
@@ -45,7 +46,7 @@ async function runUntilEnded(session: AppSession, passwords: SchedulePasswords, 
       ({ profile: { id }, connection }) => ids.includes(id) && (!connected.has(id) || connection === 'idle'),
     );
     for (const { profile } of rows) connected.add(profile.id);
-    if (rows.length > 0) await connectUnattended(session, passwords, rows);
+    if (rows.length > 0) await connectUnattended(session, await readSchedulePasswords(), rows);
     await app.call('continuous.start', { onProfile: only });
     for (const profileId of ids) {
       // The work goes on whatever a look at it fails of.
