@@ -13,6 +13,7 @@ import { loadInitialLanguage } from './words/words.ts';
 import { keepEngineConnected } from './rpc/connection.ts';
 import { electronWire, openSocketWire } from './rpc/wires.ts';
 import { syncHtmlThemeAndLanguage } from './stores/ui-store.ts';
+import { ErrorBoundary } from './components/ErrorBoundary.tsx';
 
 syncHtmlThemeAndLanguage();
 await loadInitialLanguage().catch(() => undefined); // words that cannot be loaded: English
@@ -24,6 +25,8 @@ const root = document.getElementById('root');
 if (!root) throw new Error('index.html has no #root');
 createRoot(root).render(
   <StrictMode>
-    <App />
+    <ErrorBoundary>
+      <App />
+    </ErrorBoundary>
   </StrictMode>,
 );

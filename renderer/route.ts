@@ -91,9 +91,17 @@ export function useMirroredAddress(address: string): void {
   }, [address]);
 }
 
+const listeners = new Set<() => void>();
+
+/** React draws between two listeners of one event. With one for all, no component is drawn with a route that its parent has not seen. */
+function notifyAll(): void {
+  for (const listener of listeners) listener();
+}
+
 function subscribe(listener: () => void): () => void {
-  window.addEventListener('hashchange', listener);
-  return () => window.removeEventListener('hashchange', listener);
+  window.addEventListener('hashchange', notifyAll);
+  listeners.add(listener);
+  return () => void listeners.delete(listener);
 }
 
 function decode(text: string): string {

@@ -10,6 +10,7 @@ import { Button } from './Button.tsx';
 import { TextField, type TextFieldProps } from './Field.tsx';
 import { ErrorNote } from './States.tsx';
 import commonEn from '../words/en.json';
+import { ErrorBoundary } from './ErrorBoundary.tsx';
 
 const WIDTHS = { small: 'max-w-440', medium: 'max-w-640', large: 'max-w-900' };
 
@@ -61,7 +62,9 @@ export function Dialog({
               <X size={16} aria-hidden />
             </Button>
           </header>
-          <div className="flex-1 min-h-0 overflow-auto px-20 pt-6 pb-20">{children}</div>
+          <div className="flex-1 min-h-0 overflow-auto px-20 pt-6 pb-20">
+            <ErrorBoundary>{children}</ErrorBoundary>
+          </div>
           {footer !== undefined && (
             <footer className="row flex-wrap justify-end gap-10 px-20 py-14 border-t border-line">{footer}</footer>
           )}

@@ -11,11 +11,18 @@ import {
   useState,
   type ReactNode,
   type RefObject,
+  Children,
 } from 'react';
 import { ChevronRight } from 'lucide-react';
+import { ErrorBoundary } from './ErrorBoundary.tsx';
+
+/** A component may fail before it has drawn its panel, so each part of a layout has a boundary too. */
+function contained(children: ReactNode): ReactNode {
+  return Children.map(children, (child) => child && <ErrorBoundary>{child}</ErrorBoundary>);
+}
 
 export function ScreenBody({ children }: { readonly children: ReactNode }) {
-  return <div className="stack flex-[1_0_auto] gap-14 p-20">{children}</div>;
+  return <div className="stack flex-[1_0_auto] gap-14 p-20">{contained(children)}</div>;
 }
 
 export interface ScreenHeaderProps {
@@ -68,7 +75,7 @@ export function NavigationTabs({ label, tabs }: { readonly label: string; readon
 
 /** Rows inside a row: they take the height that is left. */
 export function LayoutRows({ children }: { readonly children: ReactNode }) {
-  return <div className="stack flex-1 gap-14">{children}</div>;
+  return <div className="stack flex-1 gap-14">{contained(children)}</div>;
 }
 
 export interface LayoutColumnsProps {
@@ -78,12 +85,12 @@ export interface LayoutColumnsProps {
 }
 
 export function LayoutColumns({ className = '', children }: LayoutColumnsProps) {
-  return <div className={`grid flex-1 gap-14 ${className}`}>{children}</div>;
+  return <div className={`grid flex-1 gap-14 ${className}`}>{contained(children)}</div>;
 }
 
 /** Panels under each other in one of the columns. */
 export function LayoutColumn({ className = '', children }: LayoutColumnsProps) {
-  return <div className={`stack gap-14 min-w-0 ${className}`}>{children}</div>;
+  return <div className={`stack gap-14 min-w-0 ${className}`}>{contained(children)}</div>;
 }
 
 export interface PanelProps {
@@ -114,7 +121,7 @@ export function Panel({ title, aside, children, fill = false, flush = false, cla
           {aside !== undefined && <div className="small font-medium">{aside}</div>}
         </header>
       )}
-      {children}
+      <ErrorBoundary>{children}</ErrorBoundary>
     </section>
   );
 }

@@ -20,10 +20,11 @@ import { useKeyboardShortcuts } from './use-keys.ts';
 import { useApplyThemeAndLanguage } from './use-settings.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import en from './en.json';
+import { ErrorBoundary } from '../../components/ErrorBoundary.tsx';
 
 export function AppShell({ children }: { readonly children: ReactNode }) {
   const t = useWords(en);
-  const { screen } = useRoute();
+  const { screen, visit } = useRoute();
   const name = useWords(screenDefinition(screen).words)('screen');
   useDesktopMenu();
   useKeyboardShortcuts();
@@ -47,7 +48,9 @@ export function AppShell({ children }: { readonly children: ReactNode }) {
         {t('skip')}
       </a>
       <TopBar />
-      <GlobalBanners />
+      <ErrorBoundary>
+        <GlobalBanners />
+      </ErrorBoundary>
       <div className="relative flex flex-1 min-h-0">
         <Navigation />
         <main
@@ -56,13 +59,19 @@ export function AppShell({ children }: { readonly children: ReactNode }) {
           tabIndex={-1}
         >
           <NavigationItemTabs />
-          <RequireConnection>{children}</RequireConnection>
+          <ErrorBoundary resetKey={visit}>
+            <RequireConnection>{children}</RequireConnection>
+          </ErrorBoundary>
         </main>
-        <HelpHost />
+        <ErrorBoundary>
+          <HelpHost />
+        </ErrorBoundary>
       </div>
       <CommandPalette />
       <KeyboardShortcutsDialog />
-      <ProfileEditorHost />
+      <ErrorBoundary>
+        <ProfileEditorHost />
+      </ErrorBoundary>
       <ScheduleResultNotifier />
       <SignInPrompts />
       <Toasts />

@@ -3,6 +3,7 @@ import { chooseInPalette, goByLetter } from '../controls.ts';
 import { expect, test } from '../demo.ts';
 import { boardDrawn, overflows, settled, violations } from '../page-checks.ts';
 import { startButton } from '../runbook-page.ts';
+import { withOwnConsole } from '../own-console.ts';
 
 /** Of a cluster, `redis` shows the slot map once more. */
 const PLACES = [
@@ -104,4 +105,23 @@ test('g and a letter go to a screen', async ({ open }) => {
   await expect(page.getByRole('heading', { name: 'Cache', level: 1 })).toBeVisible();
   await goByLetter(page, 't');
   await expect(page.getByRole('heading', { name: 'Topology', level: 1 })).toBeVisible();
+});
+
+test('School and About open without a connection, and a screen that fails leaves the window usable', async ({
+  demo,
+}) => {
+  await withOwnConsole(demo, { seesLab: false }, async ({ page }) => {
+    const go = (name: string) => page.getByRole('navigation', { name: 'Screens' }).getByRole('link', { name }).click();
+    await go('Overview');
+    await go('About Marsad');
+    await expect(page.getByRole('heading', { name: 'About Marsad', level: 1 })).toBeVisible();
+    await page.route('**/SchoolScreen*', (route) => route.abort());
+    await go('School');
+    await expect(page.getByRole('alert')).toContainText('This could not be shown');
+    await page.unrouteAll();
+    await page.getByRole('button', { name: 'Reload the window' }).click();
+    await go('Overview');
+    await go('School');
+    await expect(page.getByRole('navigation', { name: 'School' })).toBeVisible();
+  });
 });
