@@ -5,6 +5,7 @@ import { textsOf, type Text } from '../../../shared/text.ts';
 import type { RescueSource } from '../../backup/take.ts';
 import { listUserDatabases } from '../../servers/mongo/collections/list-collections.ts';
 import { movedMemberKey } from '../../servers/mongo/mongo-access.ts';
+import { isHistoryWithin } from '../../servers/redis/health/history.ts';
 import {
   numericInfoField,
   parseInfo,
@@ -91,14 +92,7 @@ export function redisCopyFromInfo(address: string, info: RedisInfo): RedisCopy {
  * writes proves nothing: it stands still without a backlog, and the next write may come at any time.
  */
 export function mayHoldOwnKeys(losing: RedisCopy, winning: RedisCopy): boolean {
-  if (losing.count === 0) return false;
-  const history = losing.info.get('master_replid');
-  if (losing.takesWrites || history === undefined) return true;
-  if (history === winning.info.get('master_replid')) return losing.offset > winning.offset;
-  return (
-    history !== winning.info.get('master_replid2') ||
-    losing.offset >= (numericInfoField(winning.info, 'second_repl_offset') ?? 0)
-  );
+  return losing.count !== 0 && (losing.takesWrites || !isHistoryWithin(losing.info, winning.info));
 }
 
 export async function readMongoCopy(context: ServerContext, address: string): Promise<MongoCopy | null> {

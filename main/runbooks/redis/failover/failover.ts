@@ -36,7 +36,7 @@ export const redisFailoverRunbook = defineRunbook({
   effect: 'write',
   needs: { redisCommands: ['CLUSTER FAILOVER'] },
   intends: (data: RedisFailoverPlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
-  texts: wordsIn(import.meta.dirname, '../agreement', '../parity', '../../silent-servers'),
+  texts: wordsIn(import.meta.dirname, '../agreement', '../parity', '../../copies', '../../silent-servers'),
   fields: [
     { ...field('replica', 'redis-replica'), required: true },
     choiceField('mode', 'plain', FAILOVER_MODES, { words: 'mode' }),

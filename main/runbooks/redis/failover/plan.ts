@@ -15,6 +15,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
 import { defineClientImpactCheck, compareNodeConfigs } from '../parity/parity.ts';
 import { SilentAnswer, withSilentServers, type WithSilentServers } from '../../silent-servers/silent-servers.ts';
+import { copyText, readRedisCopy } from '../../copies/server-copy.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -136,6 +137,11 @@ export async function planRedisFailover(
       parameters.silent,
     ),
   };
+  // A plain failover waits until the copies are equal.
+  const shard = parameters.mode === 'plain' ? [] : [replica, primary, ...siblingsOf(reading, replica)];
+  const copies = await Promise.all(
+    shard.map((node) => (node.presence === 'live' ? readRedisCopy(context, formatAddress(node)) : null)),
+  );
   return {
     title: text('plan.title', names),
     outcome: {
@@ -159,8 +165,9 @@ export async function planRedisFailover(
         now: text('now.replica', names),
         after: text('now.replica', { primary: names.replica }),
       })),
-    ],
+    ].map((change, place) => ({ ...change, ...(place < copies.length && { seen: copyText(copies[place]!) }) })),
     warnings: [
+      ...(replica.replicaFault === 'no-copy' ? [text('warning.noCopy', names)] : []),
       ...(lacksBytes === undefined ? [] : [text('warning.lacks', { ...names, lacksBytes })]),
       ...(parameters.mode === 'plain' ? [] : [text(`warning.${parameters.mode}`)]),
       ...(await failoverClientImpact.warnings(context, data)),

@@ -30,6 +30,16 @@ import {
   type WithClientImpactPolicy,
 } from '../parity/findings.ts';
 import { defineClientImpactCheck, compareNodeConfigs, shardDepartureFindings } from '../parity/parity.ts';
+import {
+  LOSING_COPY_FIELD,
+  LosingCopyParameter,
+  planRescue,
+  rescueChecks,
+  rescueSteps,
+  type RescuePlan,
+} from '../../copies/rescue.ts';
+import { copyText } from '../../copies/server-copy.ts';
+import { readLeavingCopy } from '../nodes/leaving-replica.ts';
 import type en from './en.json';
 import type nodesEn from '../nodes/en.json';
 
@@ -38,12 +48,15 @@ const text = textsOf<typeof en & typeof nodesEn>();
 interface FollowData extends WithClientImpactPolicy {
   readonly replica: ServerName;
   readonly primary: ServerName;
+  /** Journals of older versions lack it. */
+  readonly rescue?: RescuePlan | null;
 }
 
 const Parameters = z.strictObject({
   replica: z.string().min(1),
   primary: z.string().optional(),
   impact: ClientImpactPolicy,
+  losingCopy: LosingCopyParameter,
 });
 
 const followImpact = defineClientImpactCheck(async (context, { replica, primary }: FollowData) => {
@@ -60,11 +73,12 @@ export const reassignReplicaRunbook = defineRunbook({
   effect: 'write',
   needs: { redisCommands: ['CLUSTER REPLICATE'], noOperatorOn: ['redis'] },
   intends: (data: FollowData) => ['removes-keys', 'reduces-redundancy', ...acceptedSideEffects(data)],
-  texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
+  texts: wordsIn(import.meta.dirname, '../nodes', '../parity', '../../copies'),
   fields: [
     { ...field('replica', 'redis-node'), required: true },
     field('primary', 'redis-primary'),
     CLIENT_IMPACT_FIELD,
+    { ...LOSING_COPY_FIELD, rare: true },
   ],
   parameters: Parameters,
   plan,
@@ -73,6 +87,8 @@ export const reassignReplicaRunbook = defineRunbook({
     check('primary', (context) => canBeFollowed(context, data)),
     check('calm', checkMembershipStable),
     followImpact.check(data),
+    ...rescueChecks(data.rescue),
+    ...rescueSteps(data.rescue),
     clusterReplicateStep('follow', text('act.follow', { replica: data.replica.label, primary: data.primary.label }), [
       data,
     ]),
@@ -97,7 +113,10 @@ async function plan(context: RunbookContext, wanted: z.output<typeof Parameters>
     throw appError('bad_request', 'redis.follows-already', names);
   }
   const before = reading.nodes[replica.primary ?? ''];
+  const { copy, losing } = await readLeavingCopy(context, replica);
+  const { rescue, warnings } = planRescue(context, losing, 'redis.follow', wanted);
   const data: FollowData = {
+    rescue,
     replica: { id: replica.id, label: names.replica },
     primary: { id: primary.id, label: names.primary },
     impact: wanted.impact,
@@ -109,9 +128,11 @@ async function plan(context: RunbookContext, wanted: z.output<typeof Parameters>
         where: names.replica,
         now: before === undefined ? text('now.primary') : text('now.replica', { primary: formatAddress(before) }),
         after: text('now.replica', names),
+        seen: copyText(copy),
       },
     ],
     warnings: [
+      ...warnings,
       ...leftAlone(reading, replica, before),
       ...(hosts.get(primary.id) === host ? [text('warning.sameHost', { host })] : []),
       ...(await followImpact.warnings(context, data)),

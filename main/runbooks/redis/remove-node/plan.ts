@@ -14,11 +14,18 @@ import { announcedHostsByNode, primaryWithFewestReplicas, type ReplicaAssignment
 import type { ServerName } from '../nodes/meeting.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
 import { defineClientImpactCheck, compareNodeConfigs, shardDepartureFindings } from '../parity/parity.ts';
+import { LosingCopyParameter, planRescue, type RescuePlan } from '../../copies/rescue.ts';
+import { copyText } from '../../copies/server-copy.ts';
+import { readLeavingCopy } from '../nodes/leaving-replica.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
 
-export const RemoveNodeParameters = z.strictObject({ node: z.string().min(1), impact: ClientImpactPolicy });
+export const RemoveNodeParameters = z.strictObject({
+  node: z.string().min(1),
+  impact: ClientImpactPolicy,
+  losingCopy: LosingCopyParameter,
+});
 
 export interface RemoveNodePlanData extends WithClientImpactPolicy {
   readonly node: ServerName;
@@ -28,6 +35,8 @@ export interface RemoveNodePlanData extends WithClientImpactPolicy {
   readonly replicas: readonly ReplicaAssignment[];
   /** Nodes that did not answer: they still know it when they return. */
   readonly silent: readonly string[];
+  /** Journals of older versions lack it. */
+  readonly rescue?: RescuePlan | null;
 }
 
 export const removeNodeClientImpact = defineClientImpactCheck(
@@ -45,11 +54,11 @@ export const removeNodeClientImpact = defineClientImpactCheck(
 
 export async function planRemoveNode(
   context: RunbookContext,
-  { node: wanted, impact }: z.output<typeof RemoveNodeParameters>,
+  parameters: z.output<typeof RemoveNodeParameters>,
 ): Promise<PlanDraft<RemoveNodePlanData>> {
   const reading = await clusterReading(context);
   if (reading.summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
-  const node = findNode(reading, wanted);
+  const node = findNode(reading, parameters.node);
   const label = formatAddress(node);
   // With slots it may not leave at all. Its replicas may be their last copies: no command that empties them is shown.
   const replicas = node.ranges.length > 0 ? [] : await newPrimaries(context, reading, node);
@@ -57,7 +66,16 @@ export async function planRemoveNode(
   const others = Object.values(reading.nodes).filter(({ id }) => id !== node.id);
   const silent = others.filter(({ presence }) => presence !== 'live').map(formatAddress);
   const server = node.port === 0 ? null : { id: unjoinedNodeId(label), label };
-  const data: RemoveNodePlanData = { node: { id: node.id, label }, server, replicas, silent, impact };
+  const { copy, losing } = await readLeavingCopy(context, node);
+  const { rescue, warnings } = planRescue(context, losing, 'redis.remove-node', parameters);
+  const data: RemoveNodePlanData = {
+    node: { id: node.id, label },
+    server,
+    replicas,
+    silent,
+    impact: parameters.impact,
+    rescue,
+  };
   return {
     title: text('plan.title', { node: label }),
     changes: [
@@ -65,6 +83,7 @@ export async function planRemoveNode(
         where: label,
         now: roleOf(reading, node),
         after: text(isLive ? 'after.gone' : 'after.forgotten'),
+        seen: copyText(copy),
         removes: node.id,
       },
       ...replicas.map(({ replica, primary }) => ({
@@ -73,7 +92,11 @@ export async function planRemoveNode(
         after: text('now.replica', { primary: primary.label }),
       })),
     ],
-    warnings: [...warningsOf(reading, node, silent), ...(await removeNodeClientImpact.warnings(context, data))],
+    warnings: [
+      ...warnings,
+      ...warningsOf(reading, node, silent),
+      ...(await removeNodeClientImpact.warnings(context, data)),
+    ],
     wayBack: text(isLive ? 'wayBack' : 'wayBack.silent', { node: label }),
     data,
   };

@@ -23,6 +23,7 @@ import { readUnjoinedNode } from '../nodes/outsider.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { RemoveNodeParameters, planRemoveNode, removeNodeClientImpact, type RemoveNodePlanData } from './plan.ts';
 import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
+import { LOSING_COPY_FIELD, rescueChecks, rescueSteps } from '../../copies/rescue.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -33,14 +34,20 @@ export const redisRemoveNodeRunbook = defineRunbook({
   effect: 'write',
   needs: { redisCommands: ['CLUSTER FORGET'], noOperatorOn: ['redis'] },
   intends: (data: RemoveNodePlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
-  texts: wordsIn(import.meta.dirname, '../agreement', '../nodes', '../parity'),
-  fields: [{ ...field('node', 'redis-node'), required: true }, CLIENT_IMPACT_FIELD],
+  texts: wordsIn(import.meta.dirname, '../agreement', '../nodes', '../parity', '../../copies'),
+  fields: [
+    { ...field('node', 'redis-node'), required: true },
+    CLIENT_IMPACT_FIELD,
+    { ...LOSING_COPY_FIELD, rare: true },
+  ],
   parameters: RemoveNodeParameters,
   plan: planRemoveNode,
   steps: (data: RemoveNodePlanData): readonly Step[] => [
     check('slots', (context) => ownsNothing(context, data.node)),
     check('keys', (context) => holdsNothing(context, data)),
     removeNodeClientImpact.check(data),
+    ...rescueChecks(data.rescue),
+    ...rescueSteps(data.rescue),
     ...(data.replicas.length === 0
       ? []
       : [

@@ -15,6 +15,8 @@ import {
   checkSentinelsUnanimous,
 } from '../sentinels/group.ts';
 import { newPrimaryClientImpact, type SentinelFailoverPlanData } from './plan.ts';
+import { runbookOffer } from '../../../steps/make-steps.ts';
+import { mayHoldOwnKeys, readRedisCopy } from '../../copies/server-copy.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -59,7 +61,7 @@ async function successor(context: RunbookContext): Promise<Reading> {
 
 /** Whoever is chosen, all who may be must be near the primary. */
 async function lag(context: RunbookContext, data: SentinelFailoverPlanData): Promise<Reading> {
-  if (data.mode === 'force') return { ok: true, text: text('lag.skipped') };
+  if (data.mode === 'force') return isNoneAhead(context, data);
   const { nodes, figures } = await redisReading(context);
   const replicas = Object.values(nodes).filter(({ role, presence }) => role === 'replica' && presence === 'live');
   const late = replicas.filter(
@@ -68,4 +70,26 @@ async function lag(context: RunbookContext, data: SentinelFailoverPlanData): Pro
   const worst = Math.max(0, ...replicas.map(({ id }) => redisFigure(figures[id], 'lagBytes') ?? 0));
   if (late.length > 0) return { ok: false, text: text('lag.far', { nodes: someOf(late.map(formatAddress)) }) };
   return { ok: true, text: text('lag.most', { lagBytes: worst }) };
+}
+
+/** Sentinel goes by priority before offset, so it may overwrite the replica that has the most. */
+async function isNoneAhead(
+  context: RunbookContext,
+  { replicas, successors = [] }: SentinelFailoverPlanData,
+): Promise<Reading> {
+  const read = await Promise.all(replicas.map(({ label }) => readRedisCopy(context, label)));
+  const copies = read.filter((copy) => copy !== null).toSorted((a, b) => b.offset - a.offset);
+  const chosen = copies.find(({ address }) => successors.some(({ label }) => label === address));
+  const ahead = chosen && copies.find((copy) => copy.offset > chosen.offset && mayHoldOwnKeys(copy, chosen));
+  if (!ahead) return { ok: true, text: text('lag.skipped') };
+  const parameters = {
+    primary: ahead.address,
+    replicas: copies.map(({ address }) => address).join(','),
+    silent: 'unknown',
+  };
+  return {
+    ok: false,
+    text: text('lag.ahead', { node: ahead.address, chosen: chosen.address }),
+    offers: [runbookOffer('setPrimary', 'redis.set-primary', parameters)],
+  };
 }

@@ -21,6 +21,7 @@ import {
   type WithSilentServers,
 } from '../../silent-servers/silent-servers.ts';
 import { promotionFindings } from './promotion.ts';
+import { copyText, readRedisCopy } from '../../copies/server-copy.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -100,10 +101,18 @@ export async function planSentinelFailover(
     sentinels: group.sentinels.map(sentinelServerName),
     successors: successors.flatMap((address) => serverByAnnouncedAddress(servers, address) ?? []),
   };
+  const copies = (mode === 'force' ? servers.replicas : []).map(async ({ label }) => ({
+    where: label,
+    now: text('now.replica', names),
+    after: text(data.successors!.some((each) => each.label === label) ? 'after.candidate' : 'after.follows'),
+    seen: copyText(await readRedisCopy(context, label)),
+  }));
   return {
     title: text('plan.title', names),
     changes: [
-      { where: names.successor, now: text('now.replica', names), after: text('now.primary', names) },
+      ...(copies.length > 0
+        ? await Promise.all(copies)
+        : [{ where: names.successor, now: text('now.replica', names), after: text('now.primary', names) }]),
       {
         where: names.primary,
         now: text(isLost ? 'now.lost' : 'now.primary', names),

@@ -52,6 +52,7 @@ export const redisSentinelFailoverRunbook = defineRunbook({
     '../sentinels',
     '../failover',
     '../parity',
+    '../../copies',
     '../../silent-servers',
   ),
   fields: [

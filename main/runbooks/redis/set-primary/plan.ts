@@ -15,7 +15,6 @@ import {
   isSentinel,
   parseInfo,
   primaryAddressFromInfo,
-  totalKeyspaceCounts,
   type RedisInfo,
 } from '../../../servers/redis/reading/parse-info.ts';
 import { unjoinedNodeId } from '../../../servers/redis/redis-access.ts';
@@ -27,6 +26,15 @@ import { serverAddressListSchema, serverAddressSchema } from '../../server-addre
 import type { ServerName } from '../nodes/meeting.ts';
 import type { SentinelMonitorConfig } from '../sentinel-monitor/watched.ts';
 import { reachableSentinels, sentinelGroup, sentinelServerName } from '../sentinels/group.ts';
+import { LosingCopyParameter, planRescue, type RescuePlan } from '../../copies/rescue.ts';
+import { copyText, mayHoldOwnKeys, redisCopyFromInfo } from '../../copies/server-copy.ts';
+import {
+  SilentAnswer,
+  silentServerWarnings,
+  withSilentServers,
+  type WithSilentServers,
+} from '../../silent-servers/silent-servers.ts';
+import { planWriteStops, type WriteStop } from './stop-writes.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -34,15 +42,22 @@ const text = textsOf<typeof en>();
 export const SetPrimaryParameters = z.strictObject({
   primary: serverAddressSchema(6379, 'primary'),
   replicas: serverAddressListSchema('6379', 'replicas').default([]),
+  losingCopy: LosingCopyParameter,
+  silent: SilentAnswer,
 });
 
-export interface SetPrimaryPlanData {
+export interface SetPrimaryPlanData extends WithSilentServers {
   readonly primary: string;
   readonly replicas: readonly string[];
   /** Those that name another primary, or none. */
   readonly sentinels: readonly ServerName[];
   /** Null without Sentinels. */
   readonly monitor: SentinelMonitorConfig | null;
+  /** Journals of older versions lack these. */
+  readonly rescue?: RescuePlan | null;
+  readonly writeStops?: readonly WriteStop[];
+  /** The present primary, if the chosen one is linked to it and only has to catch up. */
+  readonly handsOver?: string | undefined;
 }
 
 export async function readServerInfo(context: RunbookContext, address: string): Promise<RedisInfo> {
@@ -51,10 +66,14 @@ export async function readServerInfo(context: RunbookContext, address: string): 
 
 export async function planSetPrimary(
   context: RunbookContext,
-  { primary, replicas }: z.output<typeof SetPrimaryParameters>,
+  parameters: z.output<typeof SetPrimaryParameters>,
 ): Promise<PlanDraft<SetPrimaryPlanData>> {
+  const { primary } = parameters;
+  const replicas = parameters.replicas.filter((address) => address !== primary);
   const servers = [primary, ...replicas];
-  const infos = await Promise.all(servers.map((address) => readServerInfo(context, address)));
+  // The chosen one is read last, so that no replica seems to be ahead of it.
+  const ofReplicas = await Promise.all(replicas.map((address) => readServerInfo(context, address)));
+  const infos = [await readServerInfo(context, primary), ...ofReplicas];
   const unfit = servers.find(
     (_, place) =>
       infos[place]!.get('cluster_enabled') === '1' ||
@@ -65,6 +84,29 @@ export async function planSetPrimary(
   const group = context.profile.redis?.sentinel ? await sentinelGroup(context) : null;
   const dissenting = group ? reachableSentinels(group).filter(({ opinion }) => opinion?.primary !== primary) : [];
   const silent = group?.sentinels.filter(({ presence }) => presence !== 'live').map(formatAddress) ?? [];
+  const copies = servers.map((address, place) => redisCopyFromInfo(address, infos[place]!));
+  const [kept, others] = [copies[0]!, copies.slice(1)];
+  const writeStops = await planWriteStops(
+    context,
+    others.filter(({ info }) => info.get('role') === 'master'),
+  );
+  const inStream = others.filter(
+    ({ info }) =>
+      kept.info.get('master_link_status') === 'up' && info.get('master_replid') === kept.info.get('master_replid'),
+  );
+  const handsOver = writeStops.find(({ server }) => inStream.some(({ address }) => address === server))?.server;
+  const losing = others.filter((copy) => mayHoldOwnKeys(copy, kept) && !(handsOver && inStream.includes(copy)));
+  const { rescue, warnings: ofRescue } = planRescue(context, losing, 'redis.set-primary', parameters);
+  const followed = infos.map((info) =>
+    info.get('role') === 'master' ? null : formatAddress(primaryAddressFromInfo(info)),
+  );
+  const displaced = [followed[0], ...dissenting.map(({ opinion }) => opinion?.primary)].flatMap((address) =>
+    address && !servers.includes(address) ? address : [],
+  );
+  const withoutDisplaced = withSilentServers(displaced, parameters.silent);
+  const fileless = servers.filter(
+    (_, place) => !infos[place]!.get('config_file') && followed[place] !== (place === 0 ? null : primary),
+  );
   const roleOf = (info: RedisInfo) =>
     info.get('role') === 'master'
       ? text('is.primary')
@@ -76,7 +118,7 @@ export async function planSetPrimary(
         where,
         now: roleOf(infos[place]!),
         after: place === 0 ? text('is.primary') : text('is.replica', { primary }),
-        seen: text('seen.keys', { keys: totalKeyspaceCounts(infos[place]!).keys ?? '?' }),
+        seen: copyText(copies[place]!),
       })),
       ...dissenting.map((view) => ({
         where: formatAddress(view),
@@ -85,7 +127,11 @@ export async function planSetPrimary(
       })),
     ],
     warnings: [
-      ...(replicas.length > 0 ? [text('warning.replaced', { servers: someOf(replicas), primary })] : []),
+      ...(kept.count === 0 && losing.length > 0 ? [text('warning.empty', { primary })] : []),
+      ...ofRescue,
+      ...silentServerWarnings(withoutDisplaced),
+      ...(fileless.length > 0 ? [text('warning.noFile', { servers: someOf(fileless) })] : []),
+      ...(kept.info.get('slave_priority') === '0' ? [text('warning.priority', { primary })] : []),
       ...(infos[0]!.get('role') === 'master' ? [] : [text('warning.promoted', { primary })]),
       ...(dissenting.length > 0 ? [text('warning.monitor')] : []),
       ...(silent.length > 0 ? [text('warning.silent', { servers: someOf(silent) })] : []),
@@ -97,6 +143,10 @@ export async function planSetPrimary(
       replicas,
       sentinels: dissenting.map(sentinelServerName),
       monitor: group && monitorOf(group, primary),
+      rescue,
+      writeStops,
+      handsOver,
+      ...withoutDisplaced,
     },
   };
 }

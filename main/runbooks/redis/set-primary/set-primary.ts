@@ -21,6 +21,13 @@ import {
   sendSentinelRemove,
 } from '../sentinel-monitor/watched.ts';
 import { sentinelGroup } from '../sentinels/group.ts';
+import { isReplicationLoginValid, toReplicationLogin } from '../../../servers/redis/acl/node-logins.ts';
+import { isHistoryWithin } from '../../../servers/redis/health/history.ts';
+import { LOSING_COPY_FIELD, rescueChecks, rescueSteps } from '../../copies/rescue.ts';
+import { SILENT_FIELD, silentServerChecks } from '../../silent-servers/silent-servers.ts';
+import { commandsUnknownToNode } from '../parity/compare-access.ts';
+import { readNodeConfigSnapshot } from '../parity/node-traits.ts';
+import { endWriteStops, stopWritesStep } from './stop-writes.ts';
 import type en from './en.json';
 import { SetPrimaryParameters, planSetPrimary, readServerInfo, type SetPrimaryPlanData } from './plan.ts';
 
@@ -33,12 +40,32 @@ export const redisSetPrimaryRunbook = defineRunbook({
   needs: { noOperatorOn: ['redis'], healsRedis: true },
   intends: () => ['removes-keys', 'reduces-redundancy', 'refuses-clients', 'stops-servers'],
   namesNewServers: true,
-  texts: wordsIn(import.meta.dirname, '../nodes'),
-  fields: [{ ...field('primary', 'text'), required: true }, field('replicas', 'list')],
+  texts: wordsIn(import.meta.dirname, '../nodes', '../../copies', '../../silent-servers'),
+  fields: [{ ...field('primary', 'text'), required: true }, field('replicas', 'list'), LOSING_COPY_FIELD, SILENT_FIELD],
   parameters: SetPrimaryParameters,
   plan: planSetPrimary,
   steps: (data: SetPrimaryPlanData): readonly Step[] => [
     check('alone', (context) => leavesNoOtherPrimary(context, data)),
+    check('able', (context) => canTakeTheirRoles(context, data)),
+    ...silentServerChecks('redis.set-primary', data),
+    ...rescueChecks(data.rescue),
+    stopWritesStep(data.writeStops ?? []),
+    ...rescueSteps(data.rescue),
+    {
+      kind: 'verify',
+      id: 'caught-up',
+      title: text('verify.caughtUp', { primary: data.primary }),
+      isLeftOut: data.handsOver === undefined,
+      timeoutMs: 10_000,
+      pollMs: 20,
+      async read(context) {
+        const ok = isHistoryWithin(
+          await readServerInfo(context, data.handsOver!),
+          await readServerInfo(context, data.primary),
+        );
+        return { ok, text: ok ? text('caughtUp.ok') : text('is.waiting', { servers: data.primary }) };
+      },
+    },
     journalledAct('repointed', {
       id: 'repoint',
       title: text('act.repoint'),
@@ -105,8 +132,25 @@ async function leavesNoOtherPrimary(
   return { ok: true, text: text('alone.ok') };
 }
 
+async function canTakeTheirRoles(context: RunbookContext, { primary, replicas }: SetPrimaryPlanData): Promise<Reading> {
+  const nodes = await Promise.all(
+    [primary, ...replicas].map((label) => readNodeConfigSnapshot(context, { id: unjoinedNodeId(label), label })),
+  );
+  const { users } = nodes[0]!;
+  for (const { id, label: server, settings } of nodes) {
+    if ((await commandsUnknownToNode(redisOf(context), id, ['REPLICAOF'])).length > 0)
+      return { ok: false, text: text('able.renamed', { server }) };
+    if (server === primary || users === null || !settings?.has('masterauth')) continue;
+    if (
+      !isReplicationLoginValid(toReplicationLogin(settings.get('masteruser') ?? '', settings.get('masterauth')!), users)
+    )
+      return { ok: false, text: text('able.login', { server, primary }) };
+  }
+  return { ok: true, text: text('able.ok') };
+}
+
 async function repoint(context: StepContext, data: SetPrimaryPlanData): Promise<undefined> {
-  const { sentinels, monitor, primary } = data;
+  const { sentinels, monitor, primary, writeStops = [] } = data;
   // This throws before any Sentinel has forgotten its primary.
   if (sentinels.length > 0) loginForSentinels(context, primary);
   // A Sentinel that still monitored another primary would turn the roles back.
@@ -116,6 +160,10 @@ async function repoint(context: StepContext, data: SetPrimaryPlanData): Promise<
   try {
     for (const [server, words] of roleCommands(data)) {
       await redisOf(context).command(unjoinedNodeId(server), words);
+      await endWriteStops(
+        context,
+        writeStops.filter((stop) => stop.server === server),
+      );
       if ((await readServerInfo(context, server)).get('config_file')) await rewriteServerConfig(context, server);
     }
   } finally {
