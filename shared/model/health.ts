@@ -55,6 +55,8 @@ export interface Disagreement {
 
 /** One step of a cure: a runbook, or what a person does on a machine. */
 export interface CureStep {
+  /** Which cure it is, for a step with a runbook. */
+  readonly name?: string;
   readonly text: Text;
   readonly runbook?: NonNullable<Problem['runbook']>;
   /** What a person types into the runbook's empty parameters to accept a loss. Marsad uses it only to check the plan. */
@@ -65,6 +67,10 @@ export interface CureStep {
   readonly command?: string;
   /** It takes the place of the steps before it, where those cannot be done or do not help. */
   readonly isAlternative?: true;
+  /** The person only finds something out. */
+  readonly isQuestion?: true;
+  /** The problem tells of the past, or fades slowly, so the run does not wait for it to go. */
+  readonly leavesProblem?: true;
 }
 
 /** What a problem is about. It is empty for a deployment as a whole. */
@@ -78,8 +84,6 @@ export interface ProblemSubject {
 export interface ProblemFacts {
   /** The error that clients get. */
   readonly code?: string;
-  /** How many replicas count towards `min-replicas-to-write`. */
-  readonly good?: number;
   /** The address that a server gives to its peers. */
   readonly announced?: string;
   /** The address of the replica that could take over. */

@@ -11,10 +11,21 @@ export const CURES_PARAMETER = 'cures';
 /** A runbook file may have a parameter of that name. */
 export const takesCuresParameter = ({ origin }: Pick<RunbookInfo, 'origin'>): boolean => origin === 'code';
 
-/** A problem without a cure may still name a runbook. */
-export function cureStepsOf({ cure, runbook }: Problem): readonly CureStep[] {
-  return cure ?? (runbook ? [{ text: engineText('cure.runbook'), runbook }] : []);
+/** A problem without a cure may still name a runbook. The last repair of each alternative is to end the problem, and says so. */
+export function cureStepsOf({ id, area, cure, runbook }: Problem): readonly CureStep[] {
+  const steps: readonly CureStep[] = cure ?? (runbook ? [{ text: engineText('cure.runbook'), runbook }] : []);
+  return steps.map((step, place) => {
+    const next = steps.slice(place + 1).find((later) => later.isAlternative || later.runbook);
+    const isLast = next === undefined || next.isAlternative;
+    if (!isLast || step.leavesProblem || !isServerRepair(step) || (area !== 'redis' && area !== 'mongo')) return step;
+    return {
+      ...step,
+      runbook: { ...step.runbook!, parameters: { ...step.runbook!.parameters, [CURES_PARAMETER]: id } },
+    };
+  });
 }
+
+const isServerRepair = ({ runbook }: CureStep): boolean => /^(?:redis|mongo)\./.test(runbook?.id ?? '');
 
 /**
  * What to plan in order to check a step. Null for one that needs the steps before it or a value from a person, and for a guide, whose plan
@@ -23,11 +34,11 @@ export function cureStepsOf({ cure, runbook }: Problem): readonly CureStep[] {
 export function planRequestOf(
   step: CureStep,
   place: number,
+  steps: readonly CureStep[] = [],
 ): { readonly runbookId: string; readonly parameters: Readonly<Record<string, string>> } | null {
-  if (step.runbook === undefined || (place > 0 && !step.isAlternative)) return null;
+  if (step.runbook === undefined || (place > 0 && !step.isAlternative && !steps[place - 1]?.isQuestion)) return null;
   const parameters = { ...step.runbook.parameters, ...step.consent };
-  const isRepair =
-    !['cure.runbook', 'cure.guide'].includes(step.text.key) || /^(?:redis|mongo)\./.test(step.runbook.id);
+  const isRepair = step.name !== undefined || isServerRepair(step);
   return isRepair && !Object.values(parameters).includes('')
     ? { runbookId: shippedRunbookId(step.runbook.id), parameters }
     : null;

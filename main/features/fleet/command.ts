@@ -57,7 +57,7 @@ const SHAPE: JsonOutputShape<Board> = {
   problems: [
     {
       ...jsonOutputFields('id', 'area', 'health', 'title', 'cause', 'sinceMs', 'runbookId', 'causedBy'),
-      cure: [jsonOutputFields('text', 'machine', 'command', 'isAlternative', 'isAccepted', 'refusal')],
+      cure: [jsonOutputFields('name', 'text', 'machine', 'command', 'isAlternative', 'isAccepted', 'refusal')],
     },
   ],
   unlisted: [jsonOutputFields('address', 'answers')],

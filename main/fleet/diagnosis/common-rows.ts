@@ -26,7 +26,9 @@ export const reachServers: FindCure = ({ area }, evidence) => {
   const views = area === 'redis' ? evidence.redis : evidence.mongo;
   const full = views.find(({ failure }) => failure === 'redis.clients' || failure === 'connect.closed');
   if (full) return [findConnectionsStep(full.address)];
-  return views.length === 1 && views[0]!.failure === 'connect.refused' ? restartSteps(views[0]!.address) : [];
+  return views.length === 1 && views[0]!.failure === 'connect.refused'
+    ? restartSteps(views[0]!.address, area === 'redis' ? 'start.last-copy' : 'start')
+    : [];
 };
 
 export const OTHER_ROWS: DiagnosisTable = {

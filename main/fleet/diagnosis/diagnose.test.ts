@@ -57,6 +57,11 @@ test('an explained symptom keeps its id, and loses its own guess and runbook', (
     assert.deepEqual([causedBy, cause.key, runbook], [problem.id, 'diagnosis.follows', undefined]);
 });
 
+test('a warning that Redis survives does not outrank the damage that ends it', () => {
+  const { log } = recordings.get('damaged-aof')!;
+  assert.equal(findStartFailure(`${log}\n# Failed to write PID file: Permission denied`)?.name, 'aof');
+});
+
 test('only the last start in a log counts', () => {
   const { log } = recordings.get('damaged-aof')!;
   assert.equal(

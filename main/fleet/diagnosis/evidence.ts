@@ -3,13 +3,15 @@
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { CureStep, Problem } from '../../../shared/model/health.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { text, type Text, type KeyAfter } from '../../../shared/text.ts';
+import { someOf, text, type Text, type KeyAfter } from '../../../shared/text.ts';
+import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { ENGLISH_ENGINE_TEXTS, type ProblemKind } from '../../../shared/texts/texts.ts';
 import { FILL_IN, marsadCommand } from '../../../shared/writers/marsad-command.ts';
 import { quoteShellCommand } from '../../../shared/writers/shell-words.ts';
 import type { MongoServerView } from '../../servers/mongo/health/server-view.ts';
 import type { RedisServerView } from '../../servers/redis/health/server-view.ts';
 import type { ProblemFinding } from '../areas/finding.ts';
+import type { CureName } from './cure-names.ts';
 
 /** Every server's own view, from one second look. */
 export interface ServerViews {
@@ -59,12 +61,16 @@ type CureKey = KeyAfter<typeof ENGLISH_ENGINE_TEXTS, 'cure.'>;
 
 /** The text may use the parameters. */
 export function byRunbook(
-  key: CureKey,
+  name: CureName,
   id: string,
   parameters: Readonly<Record<string, string>> = {},
   values: Text['values'] = {},
 ): CureStep {
-  return { text: text(`cure.${key}`, { ...parameters, ...values }), runbook: { id, parameters } };
+  return {
+    name,
+    text: text(`cure.${name}` satisfies `cure.${CureKey}`, { ...parameters, ...values }),
+    runbook: { id, parameters },
+  };
 }
 
 /** On the machine of `server`. */
@@ -77,17 +83,34 @@ export function byHand(
   return {
     text: text(`cure.${key}`, { server, ...values }),
     machine: hostOf(server),
-    ...(key === 'start' && { starts: server }),
+    ...((key === 'start' || key.startsWith('start.')) && { starts: server }),
     ...(command.length > 0 && { command: quoteShellCommand(command) }),
   };
 }
 
 export const otherwise = (step: CureStep): CureStep => ({ ...step, isAlternative: true });
 
+/** From here, a server behind a network partition looks like one that has stopped. */
+export function askIfStopped(servers: readonly string[]): CureStep {
+  const command = ['ss', '-ltnp', `sport = :${portOf(servers[0]!)}`];
+  return { ...byHand('is-it-stopped', servers[0]!, command, { servers: someOf(servers) }), isQuestion: true };
+}
+
+/** The plan of this step is blocked until the person has answered {@link askIfStopped}. */
+export function onceStopped(step: CureStep): CureStep {
+  const { id, parameters } = step.runbook!;
+  return {
+    ...step,
+    text: text('cure.once-stopped', { step: engineTextToWording(step.text) }),
+    runbook: { id, parameters: { ...parameters, silent: 'unknown' } },
+    consent: { ...step.consent, silent: 'stopped' },
+  };
+}
+
 /** A server that exits says why only in its log. */
-export function restartSteps(server: string): readonly CureStep[] {
+export function restartSteps(server: string, key: 'start' | 'start.last-copy' = 'start'): readonly CureStep[] {
   return [
-    byHand('start', server),
+    byHand(key, server),
     otherwise({ text: text('cure.read-log'), command: marsadCommand('fleet', [], { log: FILL_IN }) }),
   ];
 }

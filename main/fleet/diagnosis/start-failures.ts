@@ -25,16 +25,20 @@ export const START_FAILURES: Readonly<Record<FailureName, RegExp>> = {
 };
 
 const STARTING = /is starting oO0|SERVER RESTARTED/;
+/** Redis logs these and starts all the same. */
+const HARMLESS =
+  /Failed to write PID file|Unable to write oom_score_adj|Server can't set maximum open files|# WARNING\b/;
 const MAX_LENGTH = 400;
 
 export interface StartFailure {
   readonly name: FailureName;
   readonly line: string;
+  readonly isRedis: boolean;
 }
 
 /** Only the last start counts. Null: its lines name no known cause. */
 export function findStartFailure(log: string): StartFailure | null {
-  const all = log.split('\n');
+  const all = log.split('\n').filter((line) => !HARMLESS.test(line));
   const lines = all.slice(
     Math.max(
       0,
@@ -46,6 +50,7 @@ export function findStartFailure(log: string): StartFailure | null {
     if (line !== undefined)
       return {
         name: name as FailureName,
+        isRedis: lines.some((each) => /\b\d+:[CMS] \d\d |FATAL CONFIG FILE/.test(each)),
         line: line
           .slice(Math.max(0, line.search(pattern) - MAX_LENGTH / 2))
           .slice(0, MAX_LENGTH)

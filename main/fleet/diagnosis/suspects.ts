@@ -18,6 +18,7 @@ import {
 import { answeringMembers, primaryMemberView } from './mongo/views.ts';
 import type { ProblemFinding } from '../areas/finding.ts';
 import type { MongoServerView } from '../../servers/mongo/health/server-view.ts';
+import { unlessOverwriting } from './redis/role-cures.ts';
 import { infoFigure, nodeViewAt } from './redis/views.ts';
 
 export const shownBy =
@@ -45,7 +46,10 @@ export const pathToSentinel: FindCure = ({ subject: { server }, facts: { announc
 
 export const pathToSource: FindCure = (problem, evidence) => {
   const target = replicationSourceOf(problem, evidence);
-  return target ? [byHand('open-port', serverOfProblem(problem), portTest(target), { target })] : [];
+  if (target === undefined) return [];
+  const repair = [byHand('open-port', serverOfProblem(problem), portTest(target), { target })];
+  const [replica, primary] = [nodeViewAt(evidence, serverOfProblem(problem)), nodeViewAt(evidence, target)];
+  return replica && primary ? unlessOverwriting(replica, primary, repair) : repair;
 };
 
 export const slowLink: FindCure = (problem, evidence) => {

@@ -39,7 +39,7 @@ export function CureSteps({ steps, isFirst }: CureStepsProps) {
           {step.runbook && (
             <RunbookOffer
               runbook={step.runbook}
-              request={planRequestOf(step, place)}
+              request={planRequestOf(step, place, steps)}
               isFirst={isFirst && place === 0}
             />
           )}

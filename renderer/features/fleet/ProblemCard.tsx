@@ -32,6 +32,7 @@ export const ProblemCard = memo(function ProblemCard({ problem, isOver, isFirst,
   const t = useWords(en);
   const { health, title, sinceMs, runbook, runId, cure, clues = [] } = problem;
   const cause = useTextWithRunbookTitle(problem.cause);
+  const steps = cureStepsOf(problem);
   if (isOver) {
     return (
       <li className={styles.problem} data-health="healthy">
@@ -71,11 +72,11 @@ export const ProblemCard = memo(function ProblemCard({ problem, isOver, isFirst,
       {runId !== undefined ? (
         <ButtonLink href={href('runs', runId)}>{t('events.run')}</ButtonLink>
       ) : runbook && !cure ? (
-        <RunbookOffer runbook={runbook} request={planRequestOf(cureStepsOf(problem)[0]!, 0)} isFirst={isFirst} />
+        <RunbookOffer runbook={steps[0]!.runbook!} request={planRequestOf(steps[0]!, 0)} isFirst={isFirst} />
       ) : (
         <ShowLink problem={problem} />
       )}
-      {cure && <CureSteps steps={cure} isFirst={isFirst} />}
+      {cure && <CureSteps steps={steps} isFirst={isFirst} />}
     </li>
   );
 });

@@ -128,7 +128,11 @@ test('a shard that is down keeps its slots; without a majority nobody takes over
   const state = withFleetProblems(stateAfter({ redis: { kind: 'read', reading: minority } }), backupsView());
   const problem = state.problems[`redis.primary-down/${first!.primary.id}`]!;
   assert.match(translateEngineText(problem.cause), /no majority: only 1 of 3 primaries are up, and 2 are needed/);
-  assert.deepEqual(problem.runbook?.parameters, { replica: first!.replicas[0]!.id, mode: 'takeover' });
+  assert.deepEqual(problem.runbook?.parameters, {
+    replica: first!.replicas[0]!.id,
+    mode: 'takeover',
+    silent: 'unknown',
+  });
   await Promise.all([...lost, first!.primary].map((node) => handleOf(node).restart()));
   await healthy();
 });

@@ -65,7 +65,7 @@ export const OUTAGE_CASES: readonly OutageCase[] = [
       runs: [],
       byHand: ({ stopCulprit }) => stopCulprit(),
     },
-    { fault: 'outdated-replica', says: /cluster-replica-validity-factor/, runs: ['redis.failover'] },
+    { fault: 'outdated-replica', says: /cluster-replica-validity-factor/, runs: ['redis.failover'], isPermanent: true },
     { fault: 'disputed-slot', says: /disagree about the owner of slot/, runs: ['redis.repair-slots'] },
     {
       fault: 'cut-nodes-file',
@@ -123,7 +123,7 @@ export const OUTAGE_CASES: readonly OutageCase[] = [
     {
       fault: 'connection-flood',
       says: /Idle connections are using up maxclients/,
-      runs: ['redis.configure', 'redis.configure'],
+      runs: ['redis.configure'],
       byHand: ({ stopCulprit }) => stopCulprit(),
     },
     { fault: 'nothing-to-evict', says: /volatile-lru it has nothing to evict/, runs: ['redis.configure'] },
@@ -131,7 +131,9 @@ export const OUTAGE_CASES: readonly OutageCase[] = [
     {
       fault: 'empty-restart',
       says: /restarted without its data/,
-      runs: ['backup.restore', 'redis.configure'],
+      runs: ['backup.restore'],
+      // Its configuration file has an AOF.
+      byHand: async () => undefined,
       needsBackup: true,
     },
     {
@@ -146,12 +148,20 @@ export const OUTAGE_CASES: readonly OutageCase[] = [
         };
       },
     },
-    { fault: 'three-primaries', says: /Split brain/, runs: ['redis.set-primary'], isSplit: true },
+    {
+      fault: 'three-primaries',
+      says: /Split brain/,
+      runs: ['redis.set-primary'],
+      isSplit: true,
+      fillsIn: ({ place }) => ({ 'redis.set-primary': [{ primary: place('redis-1').address }] }),
+    },
     { fault: 'stalled-monitor', says: /buffer.*MONITOR/, runs: ['redis.disconnect-client'] },
     {
       fault: 'dead-sentinels',
-      says: /Dead Sentinels block/,
-      runs: [],
+      says: /Too few Sentinels respond/,
+      runs: ['redis.sentinel-failover', 'redis.sentinel-reset'],
+      isPermanent: true,
+      rounds: 2,
     },
   ]),
   ...on('sentinel-auth', [

@@ -38,6 +38,8 @@ export async function followSteps(
   const ran: string[] = [];
   for (const step of steps) {
     assert.doesNotMatch(step, /Not possible now/);
+    // Every server of the lab that does not respond is stopped.
+    if (step.startsWith('Find out whether')) continue;
     const [, runbook, printed] = /→ marsad plan (\S+)(.*)/.exec(step) ?? [];
     if (runbook === undefined) {
       await actByHand();
@@ -45,7 +47,9 @@ export async function followSteps(
     }
     const consent = /Type (\S+) to confirm/.exec(step)?.[1];
     for (const values of fillsIn?.(hands)[runbook] ?? [{}]) {
-      const line = printed!.replaceAll(/(\w+)=…/g, (_, name: string) => `${name}=${values[name] ?? consent}`);
+      const line = printed!
+        .replace('silent=unknown', 'silent=stopped')
+        .replaceAll(/(\w+)=…/g, (_, name: string) => `${name}=${values[name] ?? consent}`);
       let result = await marsad('run', ...shellWords(runbook + line), '--yes');
       while (result.code === 6) {
         await actByHand();

@@ -32,7 +32,7 @@ export async function checkOfferedPlans(
   { problems, profile }: FleetState,
 ): Promise<PlanVerdicts> {
   const requests = groupProblemsByCause(problems).flatMap(({ problem }) =>
-    cureStepsOf(problem).flatMap((step, place) => planRequestOf(step, place) ?? []),
+    cureStepsOf(problem).flatMap((step, place, steps) => planRequestOf(step, place, steps) ?? []),
   );
   const verdicts = new Map<string, string | null>();
   const limit = AbortSignal.any([signal, AbortSignal.timeout(PLAN_MS)]);
@@ -62,10 +62,11 @@ export async function checkOfferedPlans(
 
 /** The steps of a problem with what a terminal prints of them. */
 export function cureView(problem: Problem, verdicts: PlanVerdicts) {
-  return cureStepsOf(problem).map((step, place) => {
+  return cureStepsOf(problem).map((step, place, steps) => {
     const { text, runbook, machine = null, command = null, isAlternative = false } = step;
-    const refusal = verdicts.get(JSON.stringify(planRequestOf(step, place)));
+    const refusal = verdicts.get(JSON.stringify(planRequestOf(step, place, steps)));
     return {
+      name: step.name ?? null,
       text,
       machine,
       command: runbook

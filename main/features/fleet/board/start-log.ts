@@ -1,5 +1,6 @@
 // `marsad fleet --log`: why a server does not start. It needs no connection.
 
+import type { Language } from '../../../../shared/text.ts';
 import { translateEngineText } from '../../../../shared/texts/say-server.ts';
 import { engineText } from '../../../../shared/texts/texts.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -16,14 +17,15 @@ const TAIL_BYTES = 1024 * 1024;
 export async function explainStartLog({ printer }: AppSession, path: string): Promise<ExitCode> {
   const { findStartFailure } = await import('../../../fleet/diagnosis/start-failures.ts');
   const failure = findStartFailure(await readTail(path));
-  const advice = engineText(failure ? `exit.${failure.name}` : 'diagnosis.log-unknown');
-  printer.result(
-    { cause: failure?.name ?? null, line: failure?.line ?? null, advice: translateEngineText(advice) },
-    () => [
-      translateEngineText(advice, spokenLanguage()),
-      ...(failure ? [styleTerminalText('dim', escapeForTerminal(failure.line))] : []),
-    ],
-  );
+  const sentences = [
+    engineText(failure ? `exit.${failure.name}` : 'diagnosis.log-unknown'),
+    ...(failure?.isRedis ? [engineText('diagnosis.log-fail-over-first')] : []),
+  ];
+  const advice = (language: Language): string => sentences.map((each) => translateEngineText(each, language)).join(' ');
+  printer.result({ cause: failure?.name ?? null, line: failure?.line ?? null, advice: advice('en') }, () => [
+    advice(spokenLanguage()),
+    ...(failure ? [styleTerminalText('dim', escapeForTerminal(failure.line))] : []),
+  ]);
   return failure ? EXIT.critical : EXIT.done;
 }
 

@@ -102,7 +102,7 @@ test('no replica is promoted without a majority of primaries, and only TAKEOVER 
     say(ENGLISH_ENGINE_TEXTS, alone.cause),
     /There is no majority: only 1 of 3 primaries are up, and 2 are needed/,
   );
-  assert.deepEqual(alone.runbook?.parameters, { replica: nodeId(3), mode: 'takeover' });
+  assert.deepEqual(alone.runbook?.parameters, { replica: nodeId(3), mode: 'takeover', silent: 'unknown' });
   const early = find(redisReading(3, { 0: { presence: 'down' } }), { votersUp: 2 });
   assert.match(say(ENGLISH_ENGINE_TEXTS, early.cause), /127\.0\.0\.1:7003 takes over automatically/);
   assert.equal(early.runbook, undefined, 'no mode works before the cluster has lost it');

@@ -35,7 +35,7 @@ function refusalProblem(node: RedisNode, refusal: RedisClientRejection): Problem
   const lack = grant && { user: grant.user, lacking: someOf(grant.commands, MAX_NAMED).toUpperCase() };
   return problemFinding(evidence === 'script' ? 'attention' : 'critical', 'redis.refuses-clients', {
     subject: node.id,
-    facts: { code, ...(replicas && { good: replicas.good }) },
+    facts: { code },
     cause: causeOf(refusal),
     grave: evidence !== 'script' && !['WRONGPASS', 'NOAUTH', 'NOPERM'].includes(code),
     values: { server, refused, policy: node.maxMemoryPolicy, ...replicas, ...lack },
@@ -52,22 +52,21 @@ function causeOf({ code, evidence, users = [], replicas, grant }: RedisClientRej
 
 function wayOut({ code, users, grant }: RedisClientRejection, node: string): ProblemFinding['runbook'] {
   switch (code) {
-    case 'NOREPLICAS':
-      return { id: 'redis.configure', parameters: { setting: 'min-replicas-to-write', value: '' } };
     case 'OOM':
-      return { id: 'redis.configure', parameters: { setting: 'maxmemory', value: '' } };
+      return { id: 'redis.configure', parameters: { setting: 'maxmemory', value: '', nodes: node } };
     case 'MISCONF':
       // No setting helps when the AOF cannot be written, and the one for snapshots only hides the cause.
       return { id: 'issue.disk-full', parameters: {} };
-    case 'PAUSE':
-      return { id: 'redis.command', parameters: { command: 'CLIENT UNPAUSE', node } };
-    case 'FAILOVER':
-      return { id: 'redis.command', parameters: { command: 'FAILOVER ABORT', node } };
     case 'BUSY':
       return { id: 'redis.kill-script', parameters: { node } };
     case 'WRONGPASS':
     case 'NOPERM':
-      return { id: 'redis.acl-user', parameters: { user: grant?.user ?? users?.[0] ?? '', rules: grant?.rules ?? '' } };
+      return {
+        id: 'redis.acl-user',
+        parameters: grant
+          ? { user: grant.user, change: 'add', rules: grant.commands.map((command) => `+${command}`).join(' ') }
+          : { user: users?.[0] ?? '', ...(code === 'NOPERM' && { change: 'add' }), rules: '' },
+      };
     default:
       return undefined;
   }
@@ -79,6 +78,5 @@ function userProblem({ user, kind, from, servers }: AclUserMismatch, { redisNode
     subject: user,
     cause: kind,
     values: { user, from: addressOf(from), servers: someOf(servers.map(addressOf), MAX_NAMED) },
-    runbook: { id: 'redis.acl-user', parameters: { user, change: 'copy', from } },
   });
 }

@@ -10,8 +10,6 @@ const RECENT_MS = 10_000;
 /** Of the recent time. The server has one thread for commands, so every client waits meanwhile. */
 const BLOCKED_SHARE = 0.2;
 const NEARLY_FULL = 0.8;
-/** The server closes a connection that is idle for longer. */
-const IDLE_TIMEOUT_SECONDS = 300;
 
 const disconnectStep = (node: string, client: string, address: string): CureStep =>
   byRunbook('disconnect', 'redis.disconnect-client', { node, client }, { address });
@@ -39,11 +37,9 @@ export const leakedConnections = onEachNode('redis.idle-clients', 'attention', (
     infoFigure(view, 'connected_clients') < limit * NEARLY_FULL
   )
     return null;
-  const timeout =
-    view.settings['timeout'] === '0' ? [configureStep('idle-timeout', 'timeout', IDLE_TIMEOUT_SECONDS)] : [];
   return {
     values: { ...idle, limit },
-    cure: [loosenStep('raise', 'maxclients', limit * 2), ...timeout, byHand('stop-leak', idle.host)],
+    cure: [loosenStep('raise-clients', [view.address], 'maxclients', limit * 2), byHand('stop-leak', idle.host)],
   };
 });
 
@@ -65,7 +61,7 @@ export const fragmentedMemory = onEachNode('redis.fragmented', 'attention', (vie
   isFragmented(infoOfView(view)) && view.settings['activedefrag'] === 'no'
     ? {
         values: { bytes: infoFigure(view, 'allocator_frag_bytes') },
-        cure: [configureStep('set', 'activedefrag', 'yes')],
+        cure: [{ ...configureStep('defragment', [view.address], 'activedefrag', 'yes'), leavesProblem: true }],
       }
     : null,
 );

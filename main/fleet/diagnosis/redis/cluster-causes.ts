@@ -1,15 +1,24 @@
 // Causes that show where the nodes of a cluster disagree with each other, or with what Marsad reaches.
 
-import { formatAddress } from '../../../../shared/address.ts';
-import { presentIn } from '../../../../shared/model/health.ts';
-import { bestFailoverReplica, isInClusterHandshake, shardsOf } from '../../../../shared/model/redis.ts';
+import { formatAddress, isLoopback } from '../../../../shared/address.ts';
+import { presentIn, type CureStep } from '../../../../shared/model/health.ts';
+import { bestFailoverReplica, isInClusterHandshake, shardsOf, type RedisNode } from '../../../../shared/model/redis.ts';
 import { countSlots, hasSlot, slotsInRanges } from '../../../../shared/slots.ts';
-import { someOf } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { isJsonEqual } from '../../../../shared/wire/same.ts';
 import type { NodeAsSeen, RedisServerView } from '../../../servers/redis/health/server-view.ts';
 import { problemFinding } from '../../areas/finding.ts';
-import { byHand, byRunbook, hostOf, otherwise, type Evidence, type FindCause } from '../evidence.ts';
-import { giveUpStep } from './cures.ts';
+import {
+  byHand,
+  byRunbook,
+  hostOf,
+  onceStopped,
+  otherwise,
+  portOf,
+  type Evidence,
+  type FindCause,
+} from '../evidence.ts';
+import { giveUpStep } from './role-cures.ts';
 import { answeringNodes, infoFigure, nodeViewAt, onEachNode, ownLineOf, sendCommandStep } from './views.ts';
 
 const isSuspected = ({ flags }: NodeAsSeen): boolean => flags.includes('fail') || flags.includes('fail?');
@@ -29,12 +38,20 @@ export const unjoinedNodes: FindCause = (evidence) => {
   );
   const [first] = members;
   if (first === undefined || outside.length === 0 || evidence.isResharding) return [];
+  // The loser of a slot deletes its keys, and a MEET joins everybody whom that node knows.
+  const claims = [...members, ...outside].flatMap(({ map }) =>
+    map.flatMap(({ id, ranges }) => slotsInRanges(ranges).map((slot) => [slot, id] as const)),
+  );
+  const claimants = new Map(claims);
+  const isDisputed = claims.some(([slot, id]) => claimants.get(slot) !== id);
   const cure = outside.map((view) => {
     const { host, port, busPort } = ownLineOf(view)!;
-    return sendCommandStep(first.address, `CLUSTER MEET ${host || hostOf(view.address)} ${port} ${busPort}`);
+    return sendCommandStep('meet', first.address, `CLUSTER MEET ${host || hostOf(view.address)} ${port} ${busPort}`);
   });
   const values = { servers: someOf(outside.map(({ address }) => address)), member: first.address };
-  return [problemFinding('critical', 'redis.nodes-unjoined', { values, cure })];
+  return [
+    problemFinding('critical', 'redis.nodes-unjoined', isDisputed ? { values, cause: 'disputed' } : { values, cure }),
+  ];
 };
 
 /** Where every node announces an address that fails from here, this machine is more likely outside their network. */
@@ -48,7 +65,18 @@ export const wrongAnnouncement = onEachNode('redis.wrong-announce', 'critical', 
   const fails = evidence.redis.some(({ address, failure }) => address === announced && failure?.startsWith('connect.'));
   const isOnlyHere = !presentIn(evidence.state.redisNodes).some(({ presence }) => presence === 'live');
   if ((!host && !port) || !fails || (isOnlyHere && hostOf(announced) !== hostOf(view.address))) return null;
-  return { values: { announced, prefix }, cure: [byRunbook('announce', 'redis.announce', { server: view.address })] };
+  // Through a tunnel or a forwarded port, Marsad's own address for the server says nothing about what others should use.
+  const isForwarded =
+    portOf(view.address) !== view.info['tcp_port'] ||
+    (isLoopback(hostOf(view.address)) && hostOf(view.address) !== hostOf(view.listensAt ?? view.address));
+  if (isForwarded && announced === view.listensAt) return null;
+  const step = byRunbook(
+    'announce',
+    'redis.announce',
+    { server: view.address, ...(isForwarded && { address: '' }) },
+    { announced },
+  );
+  return { values: { announced, prefix }, cure: [step] };
 });
 
 /** A primary stays flagged for a while after it is back, so its peers must also still wait for its answer. */
@@ -130,14 +158,17 @@ export const replacedPrimaries: FindCause = (evidence) => {
     const lines = membersOf(evidence).flatMap(({ map }) => map.filter(({ id }) => id === primary.id));
     if (lines.filter(({ flags }) => flags.includes('noaddr')).length * 2 <= lines.length) return [];
     const successor = bestFailoverReplica(replicas, redisFigures);
-    // A replica dials an address, so a working link means that it has copied the newcomer.
-    const step = successor
-      ? byRunbook(successor.replicationLink === 'up' ? 'failover-overwritten' : 'failover', 'redis.failover', {
-          replica: formatAddress(successor),
-          mode,
-        })
-      : giveUpStep(formatAddress(primary));
+    const step = successor ? failoverStep(successor, mode) : giveUpStep(formatAddress(primary));
     const values = { shard: index + 1, slots: countSlots(primary.ranges) };
     return problemFinding('critical', 'redis.primary-replaced', { subject: primary.id, values, cure: [step] });
   });
 };
+
+function failoverStep(successor: RedisNode, mode: 'force' | 'takeover'): CureStep {
+  const replica = formatAddress(successor);
+  const plain = byRunbook(mode === 'force' ? 'failover' : 'takeover', 'redis.failover', { replica, mode });
+  // A replica dials an address, so a working link means that it has copied the newcomer.
+  const step =
+    successor.replicationLink === 'up' ? { ...plain, text: text('cure.failover-overwritten', { replica }) } : plain;
+  return mode === 'force' ? step : onceStopped(step);
+}

@@ -1,20 +1,14 @@
 // The cures of the Redis problems that a poll finds, with their values taken from the servers.
 
-import type { CureStep } from '../../../../shared/model/health.ts';
-import {
-  SENTINEL_OPTIONS,
-  sentinelAgreedPrimary,
-  sentinelMasterReports,
-  sentinelPreferredReplicas,
-  type SentinelSetting,
-} from '../../../../shared/sentinel.ts';
+import { SENTINEL_OPTIONS, type SentinelSetting } from '../../../../shared/sentinel.ts';
 import { quoteShellCommand } from '../../../../shared/writers/shell-words.ts';
-import type { RedisServerView } from '../../../servers/redis/health/server-view.ts';
+import { primaryViewOf, type RedisServerView } from '../../../servers/redis/health/server-view.ts';
 import type { ProblemFinding } from '../../areas/finding.ts';
 import {
   byHand,
   byRunbook,
   findConnectionsStep,
+  onceStopped,
   otherwise,
   restartSteps,
   serverOfProblem,
@@ -24,10 +18,10 @@ import {
   hostOf,
   portOf,
 } from '../evidence.ts';
-import { setPrimaryStep } from './replication-causes.ts';
 import {
   answeringNodes,
   configureStep,
+  fitsMachines,
   infoFigure,
   keyCountOf,
   megabytesSetting,
@@ -44,26 +38,40 @@ const HEADROOM = 1.5;
 const viewOf = (problem: ProblemFinding, evidence: Evidence): RedisServerView | undefined =>
   nodeViewAt(evidence, serverOfProblem(problem));
 
-/** The value suits the fullest node that has a limit. Nothing is offered that a machine has no memory for. */
-export const raiseMemory: FindCure = (_, evidence) => {
-  const views = answeringNodes(evidence).filter((view) => infoFigure(view, 'maxmemory') > 0);
-  const bytes = Math.max(
-    ...views.flatMap((view) => [infoFigure(view, 'used_memory') * HEADROOM, infoFigure(view, 'maxmemory')]),
+/** A primary's replicas get its new limit too, or they could not take over. A replica needs its primary's. */
+export const raiseMemory: FindCure = (problem, evidence) => {
+  const [view, all] = [viewOf(problem, evidence), answeringNodes(evidence)];
+  if (view === undefined) return [];
+  const limitOf = (each?: RedisServerView): number => infoFigure(each, 'maxmemory');
+  const ofPrimary = limitOf(primaryViewOf(view, all));
+  const bytes = ofPrimary > limitOf(view) ? ofPrimary : infoFigure(view, 'used_memory') * HEADROOM;
+  const growing = [view, ...all.filter((each) => primaryViewOf(each, all) === view)].filter(
+    (each) => limitOf(each) > 0 && limitOf(each) < bytes,
   );
-  const fits = views.length > 0 && views.every((view) => bytes < infoFigure(view, 'total_system_memory'));
-  return fits ? [loosenStep('raise-memory', 'maxmemory', megabytesSetting(bytes))] : [];
+  if (!growing.includes(view) || !fitsMachines(evidence, growing, bytes)) return [];
+  return [
+    loosenStep(
+      'raise-memory',
+      growing.map(({ address }) => address),
+      'maxmemory',
+      megabytesSetting(bytes),
+    ),
+  ];
 };
 
 export const freeConnections: FindCure = (problem, evidence) => {
   const limit = infoFigure(viewOf(problem, evidence), 'maxclients');
-  if (limit > 0) return [loosenStep('raise', 'maxclients', limit * 2)];
+  if (limit > 0) return [loosenStep('raise-clients', [serverOfProblem(problem)], 'maxclients', limit * 2)];
   return evidence.redis.length > 0 ? [findConnectionsStep(serverOfProblem(problem))] : [];
 };
 
 export const reloadCertificate: FindCure = (problem, evidence) => {
   const file = viewOf(problem, evidence)?.settings['tls-cert-file'];
   return file
-    ? [byHand('replace-file', serverOfProblem(problem), [], { file }), configureStep('set', 'tls-cert-file', file)]
+    ? [
+        byHand('replace-file', serverOfProblem(problem), [], { file }),
+        configureStep('reload-certificate', [serverOfProblem(problem)], 'tls-cert-file', file),
+      ]
     : [];
 };
 
@@ -72,7 +80,8 @@ export const repairFolder: FindCure = (problem, evidence) => {
   const view = viewOf(problem, evidence);
   const folder = view?.settings['dir'];
   if (view === undefined || folder === undefined) return [];
-  const save = view.info['rdb_last_bgsave_status'] === 'err' ? [sendCommandStep(view.address, 'BGSAVE')] : [];
+  const save =
+    view.info['rdb_last_bgsave_status'] === 'err' ? [sendCommandStep('save-again', view.address, 'BGSAVE')] : [];
   const commands = [
     ['df', '-h', folder],
     ['ls', '-la', folder],
@@ -84,18 +93,25 @@ export const repairFolder: FindCure = (problem, evidence) => {
 };
 
 export const serveClientsAgain: FindCure = (problem, evidence) => {
-  const { code, good } = problem.facts;
-  if (code === 'MISCONF') return repairFolder(problem, evidence);
-  if (code === 'OOM')
-    return [
-      ...raiseMemory(problem, evidence),
-      otherwise(
-        byRunbook('evict', 'redis.configure', { setting: 'maxmemory-policy', value: 'allkeys-lru', impact: 'accept' }),
-      ),
-    ];
-  if (code !== 'NOREPLICAS' || good === undefined) return [];
-  return [otherwise(loosenStep('fewer-replicas', 'min-replicas-to-write', String(good)))];
+  const [server, { runbook, variant, facts }] = [serverOfProblem(problem), problem];
+  switch (facts.code) {
+    case 'MISCONF':
+      return repairFolder(problem, evidence);
+    case 'OOM':
+      return raiseMemory(problem, evidence);
+    case 'PAUSE':
+      return [sendCommandStep('unpause', server, 'CLIENT UNPAUSE')];
+    case 'FAILOVER':
+      return [sendCommandStep('abort-failover', server, 'FAILOVER ABORT')];
+    default:
+      return variant === 'NOPERM-commands' ? [byRunbook('grant', runbook!.id, runbook!.parameters)] : [];
+  }
 };
+
+/** Access that was being revoked looks like access that was being granted, so the person names the node that is right. */
+export const alignUser: FindCure = (problem) => [
+  byRunbook('copy-user', 'redis.acl-user', { user: subjectOfProblem(problem), change: 'copy', from: '' }),
+];
 
 /** Marsad cannot sign in there. The command adds a password, so clients that have the node's present one keep working. */
 export const restoreLogin: FindCure = (problem) => {
@@ -103,33 +119,6 @@ export const restoreLogin: FindCure = (problem) => {
   const login = ['redis-cli', '-h', hostOf(server), '-p', portOf(server), '--askpass'];
   return [byHand('same-login', server, [...login, 'ACL', 'SETUSER', FILL_IN, 'on', `>${FILL_IN}`])];
 };
-
-export const replaceClusterPrimary: FindCure = (problem) => {
-  const [server, { runbook }] = [serverOfProblem(problem), problem];
-  if (runbook) return [byRunbook('failover', runbook.id, runbook.parameters, { ...problem.facts })];
-  if (problem.variant !== 'no-replica') return [];
-  return [...restartSteps(server), otherwise(giveUpStep(server))];
-};
-
-export function giveUpStep(node: string): CureStep {
-  return { ...byRunbook('give-up', 'redis.give-up-shard', { node, consent: '' }), consent: { consent: node } };
-}
-
-/** Nothing is offered while Sentinels are about to do it. */
-export const replaceLostPrimary: FindCure = (problem, evidence) => {
-  const group = evidence.state.redis?.sentinel;
-  return group && sentinelPreferredReplicas(group).length > 0
-    ? []
-    : promoteOrRestart(serverOfProblem(problem), evidence);
-};
-
-export function promoteOrRestart(server: string, evidence: Evidence): readonly CureStep[] {
-  const replicas = answeringNodes(evidence)
-    .filter((view) => view.info['role'] === 'slave' && keyCountOf(view) > 0)
-    .toSorted((a, b) => infoFigure(b, 'slave_repl_offset') - infoFigure(a, 'slave_repl_offset'))
-    .map(({ address }) => address);
-  return replicas.length === 0 ? restartSteps(server) : [setPrimaryStep('promote', replicas[0]!, replicas)];
-}
 
 export const forgetNode: FindCure = (problem) => [
   byRunbook(
@@ -146,7 +135,6 @@ export const restartNode: FindCure = (problem, evidence) => [
 ];
 
 export const provideReplica: FindCure = (problem, evidence) => {
-  if (problem.variant === 'excluded') return [configureStep('set', 'cluster-replica-no-failover', 'no')];
   const spare = answeringNodes(evidence).find(
     (view) => view.map.length === 1 && ownLineOf(view)?.ranges.length === 0 && keyCountOf(view) === 0,
   );
@@ -161,26 +149,13 @@ export const makeReplicaFit: FindCure = (problem, evidence) => {
 
 export const restartSentinel: FindCure = (problem) => [
   byHand('start', serverOfProblem(problem)),
-  otherwise(byRunbook('reset-sentinels', 'redis.sentinel-reset')),
+  otherwise(onceStopped(byRunbook('reset-sentinels', 'redis.sentinel-reset'))),
 ];
 
-/** For a Sentinel that does not monitor the primary, and for a server that does not follow it. */
-export const followAgreedPrimary: FindCure = (problem, { state }) => {
-  const primary = state.redis?.sentinel && sentinelAgreedPrimary(state.redis.sentinel);
-  return primary
-    ? [setPrimaryStep('repoint', primary, problem.kind === 'redis.stray-primary' ? [serverOfProblem(problem)] : [])]
-    : [];
-};
-
-export const alignSentinelOption: FindCure = (problem, { state }) => {
-  const setting = subjectOfProblem(problem) as SentinelSetting;
-  const values = sentinelMasterReports(state.redis!.sentinel!)
-    .map((opinion) => opinion[setting])
-    .toSorted((a, b) => a - b);
-  return [
-    byRunbook('sentinel-option', 'redis.sentinel-set', {
-      option: SENTINEL_OPTIONS[setting],
-      value: String(values[values.length >> 1]),
-    }),
-  ];
-};
+/** The value of most Sentinels may be the outdated one, so the person enters it. */
+export const alignSentinelOption: FindCure = (problem) => [
+  byRunbook('sentinel-option', 'redis.sentinel-set', {
+    option: SENTINEL_OPTIONS[subjectOfProblem(problem) as SentinelSetting],
+    value: '',
+  }),
+];

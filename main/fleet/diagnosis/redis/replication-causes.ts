@@ -1,16 +1,17 @@
 // Causes that show where a replica is compared with its primary.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import type { CureStep } from '../../../../shared/model/health.ts';
-import { roundedAge, someOf, text } from '../../../../shared/text.ts';
+import { roundedAge, someOf } from '../../../../shared/text.ts';
+import { FILL_IN } from '../../../../shared/writers/marsad-command.ts';
 import { primaryViewOf, type RedisServerView } from '../../../servers/redis/health/server-view.ts';
 import { wasEmptiedBy } from '../../../servers/redis/health/signs.ts';
 import { primaryAddressFromInfo } from '../../../servers/redis/reading/parse-info.ts';
 import { problemFinding } from '../../areas/finding.ts';
 import { byHand, byRunbook, hostOf, otherwise, portOf, type Evidence, type FindCause } from '../evidence.ts';
+import { setPrimaryStep, unlessOverwriting } from './role-cures.ts';
 import {
   answeringNodes,
-  configureStep,
+  fitsMachines,
   loosenStep,
   infoFigure,
   infoOfView,
@@ -31,16 +32,6 @@ function unlinkedPrimaryOf(view: RedisServerView, evidence: Evidence): RedisServ
   return view.info['master_link_status'] === 'down' ? primaryViewOf(view, answeringNodes(evidence)) : undefined;
 }
 
-/** Makes `primary` the primary of `servers`. */
-export function setPrimaryStep(
-  key: 'keep-primary' | 'promote' | 'repoint',
-  primary: string,
-  servers: readonly string[],
-): CureStep {
-  const replicas = servers.filter((address) => address !== primary).join(',');
-  return byRunbook(key, 'redis.set-primary', { primary, ...(replicas !== '' && { replicas }) });
-}
-
 export const redisSplit: FindCause = (evidence) => {
   const { split, mode } = evidence.state.redis ?? {};
   if (split === undefined) return [];
@@ -48,14 +39,10 @@ export const redisSplit: FindCause = (evidence) => {
   const primaries = split.map(({ primary }) => primary!).toSorted((a, b) => keysAt(b) - keysAt(a));
   const values = { primaries: someOf(primaries) };
   if (mode === 'cluster') return [problemFinding('critical', 'redis.split', { cause: 'clusters', values })];
-  const live = primaries.filter((address) => nodeViewAt(evidence, address)?.info['role'] === 'master');
-  const cure = live.map((primary, place) => {
-    const step = setPrimaryStep('keep-primary', primary, live);
-    return {
-      ...(place === 0 ? step : otherwise(step)),
-      text: text('cure.keep-primary', { primary, count: keysAt(primary) }),
-    };
-  });
+  const live = primaries
+    .flatMap((address) => nodeViewAt(evidence, address) ?? [])
+    .filter(({ info }) => info['role'] === 'master');
+  const cure = live.length === 0 ? [] : [setPrimaryStep('repoint', live)];
   return [problemFinding('critical', 'redis.split', { values, cure })];
 };
 
@@ -63,13 +50,11 @@ export const redisSplit: FindCause = (evidence) => {
 export const replicationCycle: FindCause = (evidence) => {
   const views = answeringNodes(evidence);
   if (views.length === 0 || !views.every((view) => !ownLineOf(view) && primaryViewOf(view, views))) return [];
-  const servers = views
-    .toSorted((a, b) => infoFigure(b, 'slave_repl_offset') - infoFigure(a, 'slave_repl_offset'))
-    .map(({ address }) => address);
+  const servers = views.map(({ address }) => address);
   return [
     problemFinding('critical', 'redis.only-replicas', {
       values: { servers: someOf(servers) },
-      cure: [setPrimaryStep('promote', servers[0]!, servers)],
+      cure: [setPrimaryStep('promote', views)],
     }),
   ];
 };
@@ -82,29 +67,33 @@ export const wrongPrimaryAddress = onEachNode('redis.wrong-primary', 'attention'
   if (!evidence.redis.some(({ address, failure }) => address === dialled && failure)) return null;
   return {
     values: { dialled, primary: primary.address },
-    cure: [setPrimaryStep('repoint', primary.address, [view.address])],
+    cure: [setPrimaryStep('repoint', [primary, view], [primary])],
   };
 });
 
 export const replicationLogin = onEachNode('redis.replication-login', 'attention', (view, evidence) => {
-  const primary = unlinkedPrimaryOf(view, evidence)?.address;
+  const primary = unlinkedPrimaryOf(view, evidence);
   if (primary === undefined || view.loginFault === undefined) return null;
   const { kind, user } = view.loginFault;
+  const configSet = ['redis-cli', '-h', hostOf(view.address), '-p', portOf(view.address), 'CONFIG', 'SET'];
+  const ownLogin = byHand('replica-login', view.address, [...configSet, 'masteruser', FILL_IN, 'masterauth', FILL_IN]);
   const cures = {
-    password: byRunbook('node-password', 'redis.node-password'),
-    needless: byHand('clear-password', view.address, [
-      'redis-cli',
-      '-h',
-      hostOf(view.address),
-      '-p',
-      portOf(view.address),
-      'CONFIG',
-      'SET',
-      'masterauth',
-      '',
-    ]),
+    // A node without a file forgets a new password when it restarts, and would then refuse all replicas.
+    password: answeringNodes(evidence).every(({ info }) => info['config_file'])
+      ? [byRunbook('node-password', 'redis.node-password'), otherwise(ownLogin)]
+      : [ownLogin],
+    rights: [
+      byRunbook('replication-rights', 'redis.acl-user', { user, change: 'add', rules: '+psync +replconf +ping' }),
+      otherwise(ownLogin),
+    ],
+    user: [ownLogin],
+    needless: [byHand('clear-password', view.address, [...configSet, 'masterauth', ''], { primary: primary.address })],
   };
-  return { cause: kind, values: { primary, user }, cure: kind === 'rights' ? [] : [cures[kind]] };
+  return {
+    cause: kind,
+    values: { primary: primary.address, user },
+    cure: unlessOverwriting(view, primary, cures[kind]),
+  };
 });
 
 const versionOf = ({ info }: RedisServerView): string => info['valkey_version'] ?? info['redis_version'] ?? '';
@@ -120,30 +109,42 @@ export const olderReplica = onEachNode('redis.replica-too-old', 'attention', (vi
   if (own!.localeCompare(theirs!, 'en', { numeric: true }) >= 0) return null;
   return {
     values: { primary: primary.address, version, needed },
-    cure: [byHand('upgrade', view.address, [], { needed })],
+    cure: unlessOverwriting(view, primary, [byHand('upgrade', view.address, [], { needed })]),
   };
 });
 
 /** Found on the primary: its replicas are cut off in turn, and one may be linked for a moment. */
 export const smallReplicaBuffer = onEachNode('redis.sync-buffer', 'attention', (view, evidence) => {
-  const limits =
-    /(?:slave|replica) (\d+) (\d+)/.exec(view.settings['client-output-buffer-limit'] ?? '')?.slice(1) ?? [];
+  const [, hard = '0', soft = '0', seconds] =
+    /(?:slave|replica) (\d+) (\d+) (\d+)/.exec(view.settings['client-output-buffer-limit'] ?? '') ?? [];
+  const limits = [hard, soft];
   const limitBytes = Math.min(...limits.map(Number).filter(Boolean));
   const isCutting =
     limitBytes < DEFAULT_BUFFER_BYTES / 4 ||
     infoFigure(view, 'client_output_buffer_limit_disconnections') >= REPEATED_SYNCS;
-  const isWaiting = answeringNodes(evidence).some(
+  const waiting = answeringNodes(evidence).filter(
     (other) => unlinkedPrimaryOf(other, evidence) === view && !other.loginFault,
   );
-  if (!isCutting || !isWaiting || !repeatsSyncs(view) || limitBytes === Infinity) return null;
+  if (!isCutting || waiting.length === 0 || !repeatsSyncs(view) || limitBytes === Infinity) return null;
   const hardBytes = Math.max(DEFAULT_BUFFER_BYTES, limitBytes * 8);
   // A limit of 0 is none, and stays so.
   const raised = [hardBytes, hardBytes / 4].map((bytes, index) =>
     limits[index] === '0' ? '0' : megabytesSetting(Math.max(bytes, Number(limits[index]))),
   );
+  const raise = fitsMachines(evidence, [view], infoFigure(view, 'used_memory') + hardBytes)
+    ? [
+        loosenStep(
+          'raise-buffer',
+          [view.address],
+          'client-output-buffer-limit',
+          `replica ${raised.join(' ')} ${seconds}`,
+        ),
+      ]
+    : [];
+  const rescues = waiting.flatMap((replica) => unlessOverwriting(replica, view, []));
   return {
     values: { limitBytes, syncs: infoFigure(view, 'sync_full') },
-    cure: [loosenStep('raise', 'client-output-buffer-limit', `replica ${raised.join(' ')} 60`)],
+    cure: rescues.length > 0 ? rescues : raise,
   };
 });
 
@@ -160,5 +161,5 @@ export const restartedEmpty = onEachNode('redis.restarted-empty', 'critical', (v
   const restore = backup
     ? [byRunbook('restore', 'backup.restore', { set: backup.id, what: 'redis', mode: 'in-place' })]
     : [];
-  return { values: { ageMs: roundedAge(ageMs) }, cure: [...restore, configureStep('persist', 'appendonly', 'yes')] };
+  return { values: { ageMs: roundedAge(ageMs) }, cure: [...restore, byHand('persist', view.address)] };
 });

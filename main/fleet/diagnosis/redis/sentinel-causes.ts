@@ -1,16 +1,27 @@
 // Causes that show where the Sentinels' views are compared with those of the servers.
 
 import { formatAddress } from '../../../../shared/address.ts';
+import type { CureStep } from '../../../../shared/model/health.ts';
 import {
   countKnownSentinels,
   sentinelMasterReports,
   type SentinelFailoverCandidate,
   type SentinelMasterReport,
 } from '../../../../shared/sentinel.ts';
-import { someOf } from '../../../../shared/text.ts';
+import { someOf, text } from '../../../../shared/text.ts';
 import { problemFinding, type ProblemFindingDetails } from '../../areas/finding.ts';
-import { byHand, byRunbook, hostOf, portOf, type Evidence, type FindCause } from '../evidence.ts';
-import { promoteOrRestart } from './cures.ts';
+import {
+  askIfStopped,
+  byHand,
+  byRunbook,
+  hostOf,
+  onceStopped,
+  otherwise,
+  portOf,
+  type Evidence,
+  type FindCause,
+} from '../evidence.ts';
+import { promoteOrRestart } from './role-cures.ts';
 import { nodeViewAt, onEachNode } from './views.ts';
 
 function opinionsIn({ state }: Evidence): readonly SentinelMasterReport[] {
@@ -83,7 +94,12 @@ export const deadSentinels: FindCause = (evidence) => {
   if (dead.length === 0) return [];
   const values = { servers: someOf(dead), answering: opinions.length, known: countKnownSentinels(group) };
   const start = byHand('start-sentinels', dead[0]!, [], values);
-  const cure = [start];
+  // Once they vote again, the Sentinels fail over by themselves. A forced failover does not bring their majority back.
+  const primary = opinions.find(isPrimaryDown)?.watched;
+  const withoutThem: CureStep = primary
+    ? { ...byRunbook('force-failover', 'redis.sentinel-failover', { mode: 'force' }), leavesProblem: true }
+    : byRunbook('reset-sentinels', 'redis.sentinel-reset');
+  const cure = [start, otherwise(askIfStopped(primary ? [primary] : dead)), onceStopped(withoutThem)];
   return [problemFinding('critical', 'redis.sentinels-lost', { values, cure })];
 };
 
@@ -94,13 +110,20 @@ export const unreachableReplicas: FindCause = (evidence) => {
   const isUnmet = ({ address, runId, obstacle }: SentinelFailoverCandidate): boolean =>
     runId === '' && obstacle === 'down' && evidence.redis.some((view) => view.address === address && view.failure);
   if (replicas.length === 0 || !replicas.every(isUnmet)) return [];
-  const announce = byRunbook('announce-unknown', 'redis.announce', { server: '' });
-  const promote = byRunbook('promote-unknown', 'redis.set-primary', { primary: '', replicas: '' });
+  const announce: CureStep = {
+    ...byRunbook('announce', 'redis.announce', { server: '' }),
+    text: text('cure.announce-unknown'),
+  };
+  const promote = {
+    ...byRunbook('promote', 'redis.set-primary', { primary: '', replicas: '' }),
+    text: text('cure.promote-unknown'),
+  };
+  const primary = opinions.find(isPrimaryDown)?.watched;
   const values = { servers: someOf([...new Set(replicas.map(({ address }) => address))]) };
   return [
     problemFinding('attention', 'redis.replicas-unreachable', {
       values,
-      cure: opinions.some(isPrimaryDown) ? [announce, promote] : [announce],
+      cure: primary ? [announce, askIfStopped([primary]), onceStopped(promote)] : [announce],
     }),
   ];
 };

@@ -14,7 +14,7 @@ import {
 } from './cluster-causes.ts';
 import {
   alignSentinelOption,
-  followAgreedPrimary,
+  alignUser,
   forgetNode,
   freeConnections,
   makeReplicaFit,
@@ -22,8 +22,6 @@ import {
   raiseMemory,
   reloadCertificate,
   repairFolder,
-  replaceClusterPrimary,
-  replaceLostPrimary,
   restartNode,
   restartSentinel,
   restoreLogin,
@@ -38,6 +36,7 @@ import {
   smallReplicaBuffer,
   wrongPrimaryAddress,
 } from './replication-causes.ts';
+import { followAgreedPrimary, replaceClusterPrimary, replaceLostPrimary } from './role-cures.ts';
 import {
   deadSentinels,
   stalledFailover,
@@ -159,7 +158,7 @@ export const REDIS_ROWS: DiagnosisTable = {
   'redis.restarted-empty': {
     find: restartedEmpty,
     anywhere: ['redis.hit-ratio', 'redis.full-copies'],
-    runbooks: ['backup.restore', 'redis.configure'],
+    runbooks: ['backup.restore'],
   },
   'redis.wrong-primary': {
     find: wrongPrimaryAddress,
@@ -199,13 +198,17 @@ export const REDIS_ROWS: DiagnosisTable = {
   'redis.replication-login': {
     find: replicationLogin,
     near: [...OF_FAILED_SYNC, ...OF_FAILED_LOGIN],
-    runbooks: ['redis.node-password', 'redis.acl-user'],
+    runbooks: ['redis.node-password', 'redis.acl-user', 'backup.rescue'],
   },
-  'redis.replica-too-old': { find: olderReplica, near: [...OF_FAILED_SYNC, 'redis.versions-differ'] },
+  'redis.replica-too-old': {
+    find: olderReplica,
+    near: [...OF_FAILED_SYNC, 'redis.versions-differ'],
+    runbooks: ['backup.rescue'],
+  },
   'redis.sync-buffer': {
     find: smallReplicaBuffer,
     near: [...OF_FAILED_SYNC, 'redis.backlog'],
-    runbooks: ['redis.configure'],
+    runbooks: ['redis.configure', 'backup.rescue'],
   },
 
   // Clients use a server up.
@@ -278,7 +281,7 @@ export const REDIS_ROWS: DiagnosisTable = {
     runbooks: ['redis.command'],
   },
   'redis.node-refuses': { near: [...OF_FAILED_LOGIN, 'redis.replicas-unknown'], cure: restoreLogin },
-  'redis.user-differs': { anywhere: OF_FAILED_LOGIN, runbooks: ['redis.acl-user'] },
+  'redis.user-differs': { anywhere: OF_FAILED_LOGIN, cure: alignUser, runbooks: ['redis.acl-user'] },
   'redis.refuses-clients': {
     near: ['redis.refused'],
     anywhere: OF_OUTAGE,
@@ -306,7 +309,7 @@ export const REDIS_ROWS: DiagnosisTable = {
     cure: makeReplicaFit,
     runbooks: ['redis.configure', 'redis.follow'],
   },
-  'redis.link-down': { near: OF_REDIS_REPLICATION, suspects: [pathToSource] },
+  'redis.link-down': { near: OF_REDIS_REPLICATION, suspects: [pathToSource], runbooks: ['backup.rescue'] },
   'redis.lag': {
     near: ['redis.no-healthy-replica', 'redis.full-copies'],
     suspects: [pausedReplica, shownBy('slowlog'), overloadedMachine, slowLink],
@@ -319,7 +322,7 @@ export const REDIS_ROWS: DiagnosisTable = {
   },
   'redis.backlog': { near: ['redis.full-copies'], guide: configure('repl-backlog-size') },
   'redis.full-copies': { guide: configure('repl-backlog-size') },
-  'redis.no-healthy-replica': { cure: provideReplica, runbooks: ['redis.add-node', 'redis.configure'] },
+  'redis.no-healthy-replica': { cure: provideReplica, runbooks: ['redis.add-node'] },
   'redis.shard-on-one-host': { guide: guideTo('redis.follow', { replica: '' }) },
   'redis.majority-on-one-host': { guide: guideTo('redis.failover', { replica: '' }) },
 

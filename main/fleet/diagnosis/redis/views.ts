@@ -6,7 +6,8 @@ import type { ProblemKind } from '../../../../shared/texts/texts.ts';
 import type { NodeAsSeen, RedisServerView } from '../../../servers/redis/health/server-view.ts';
 import { totalKeyspaceCounts, type RedisInfo } from '../../../servers/redis/reading/parse-info.ts';
 import { problemFinding, type ProblemFinding, type ProblemFindingDetails } from '../../areas/finding.ts';
-import { byRunbook, type Evidence, type FindCause } from '../evidence.ts';
+import type { CureName } from '../cure-names.ts';
+import { byRunbook, hostOf, type Evidence, type FindCause } from '../evidence.ts';
 
 export const answeringNodes = ({ redis }: Evidence): readonly RedisServerView[] =>
   redis.filter(({ failure }) => failure === undefined);
@@ -51,17 +52,38 @@ export function onEachNode(
     });
 }
 
-export function configureStep(key: Parameters<typeof byRunbook>[0], setting: string, value: string | number): CureStep {
-  return byRunbook(key, 'redis.configure', { setting, value: String(value) });
+export function configureStep(
+  name: CureName,
+  nodes: readonly string[],
+  setting: string,
+  value: string | number,
+  more = {},
+): CureStep {
+  return byRunbook(name, 'redis.configure', { setting, value: String(value), nodes: nodes.join(','), ...more });
 }
 
-/** The value comes from one node, and must not tighten the limit of another. */
-export function loosenStep(key: Parameters<typeof byRunbook>[0], setting: string, value: string | number): CureStep {
-  return byRunbook(key, 'redis.configure', { setting, value: String(value), only: 'tighter' });
+/** Somebody may have raised the limit further by the time that the step is run. */
+export function loosenStep(
+  name: CureName,
+  nodes: readonly string[],
+  setting: string,
+  value: string | number,
+): CureStep {
+  return configureStep(name, nodes, setting, value, { only: 'tighter' });
 }
 
-export function sendCommandStep(node: string, command: string): CureStep {
-  return byRunbook('command', 'redis.command', { command, node });
+export function sendCommandStep(name: CureName, node: string, command: string): CureStep {
+  return byRunbook(name, 'redis.command', { command, node });
+}
+
+/** True if each machine keeps half of its memory free for a fork, after these servers have grown to `bytes`. A container's limit is not known. */
+export function fitsMachines(evidence: Evidence, growing: readonly RedisServerView[], bytes: number): boolean {
+  const claimOf = (view: RedisServerView): number =>
+    Math.max(growing.includes(view) ? bytes : 0, infoFigure(view, 'maxmemory'), infoFigure(view, 'used_memory'));
+  return growing.every((view) => {
+    const neighbours = answeringNodes(evidence).filter(({ address }) => hostOf(address) === hostOf(view.address));
+    return 2 * neighbours.reduce((sum, each) => sum + claimOf(each), 0) <= infoFigure(view, 'total_system_memory');
+  });
 }
 
 /** As redis.conf writes it, rounded up. */

@@ -98,6 +98,7 @@ async function readDetails(address: string, info: RedisInfo, ask: Ask): Promise<
       info: Object.fromEntries(info),
       settings,
       map,
+      listensAt: / laddr=(\S+) .* name=marsad.* cmd=client/.exec(String(list))?.[1],
       ...summariseClients(clients),
       slowCommands: slowCommandsIn(slow, Number(info.get('server_time_usec')) / 1000, clients),
       ...(Array.isArray(commands) && { missingCommands: PROMOTION_COMMANDS.filter((_, place) => !commands[place]) }),
@@ -168,6 +169,8 @@ function loginFaultOf({ view, login }: Answer, answers: readonly Answer[]): Pick
   const users = answers.find((each) => each.view === primary)?.users;
   if (login === undefined || users === undefined || isReplicationLoginValid(login, users)) return {};
   const user = users.get(login.user);
-  const kind = !user?.isOn || !aclAllowsReplication(user.rules) ? 'rights' : user.isOpen ? 'needless' : 'password';
+  if (!user?.isOn || (user.isOpen && !aclAllowsReplication(user.rules)))
+    return { loginFault: { kind: 'user', user: login.user } };
+  const kind = !aclAllowsReplication(user.rules) ? 'rights' : user.isOpen ? 'needless' : 'password';
   return { loginFault: { kind, user: login.user } };
 }

@@ -14,6 +14,8 @@ export interface RedisServerView {
   /** Each of the following is empty where the server refuses to tell. */
   readonly settings: Readonly<Record<string, string>>;
   readonly map: readonly NodeAsSeen[];
+  /** The server's own end of Marsad's connection. It differs from `address` behind a tunnel or NAT. */
+  readonly listensAt?: string | undefined;
   readonly largestClient?: {
     readonly id: string;
     readonly address: string;
@@ -28,7 +30,7 @@ export interface RedisServerView {
   /** Commands of a Sentinel's promotion that are renamed or disabled. Read from an unlinked replica that has aborted a transaction. */
   readonly missingCommands?: readonly string[];
   /** Why its primary refuses its `masteruser` and `masterauth`. */
-  readonly loginFault?: { readonly kind: 'password' | 'needless' | 'rights'; readonly user: string };
+  readonly loginFault?: { readonly kind: 'password' | 'needless' | 'rights' | 'user'; readonly user: string };
 }
 
 /** One line of CLUSTER NODES. */
