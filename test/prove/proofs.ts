@@ -173,9 +173,14 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     load: () => import('./load.ts'),
   },
   outages: {
-    shows: 'in each outage of the class lab the first problem names the cause, and what the board prints cures it',
+    shows:
+      'in each outage of the class lab the first problem names the cause, and what the board prints cures it; no cure is worse than doing nothing',
     fullCount: Infinity,
-    small: { group: 'core', count: 2, only: 'three-primaries|forgotten-lock' },
+    small: {
+      group: 'core',
+      count: 4,
+      only: 'three-primaries|forgotten-lock|twin (?:takeover|force-failover|keep-primary|raise-memory)',
+    },
     load: () => import('./outages/outages.ts'),
   },
   outage: {

@@ -24,17 +24,22 @@ import { environmentOf } from '../../fixtures/processes/command-line.ts';
 import { commandRunner } from '../../fixtures/processes/command-runner.ts';
 import { findTestServer } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
-import { verdictOf, type Prove } from '../proof.ts';
+import { joined, unlessUnavailable, verdictOf, type Prove } from '../proof.ts';
 import { OUTAGE_CASES, type Hands, type OutageCase } from './cases.ts';
 import { firstProblemOn, followSteps, type Marsad } from './follow-board.ts';
 import { plainClient } from './plain-client.ts';
 import { saveRecording } from './recordings.ts';
+import { proveTwins } from './twins/twins.ts';
 
 /** Most of an outage is waiting for the servers' timeouts. */
 const AT_ONCE = 4;
 
-export const prove: Prove = async (count, { only = '' } = {}) => {
+export const prove: Prove = async (count, options) =>
+  joined([await proveLabOutages(count, options), await unlessUnavailable('twins', () => proveTwins(count, options))]);
+
+const proveLabOutages: Prove = async (count, { only = '' } = {}) => {
   const chosen = OUTAGE_CASES.filter(({ fault, shape }) => new RegExp(only).test(`${shape} ${fault}`)).slice(0, count);
+  if (chosen.length === 0) return { rows: [], closing: '', holds: null };
   process.env['MARSAD_OLDER_REDIS_SERVER'] = (await findTestServer('redis-6.2')).path;
   process.env['MARSAD_OLDER_MONGOD'] = (await findTestServer('mongo-6.0')).path;
 

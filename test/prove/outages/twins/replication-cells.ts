@@ -1,0 +1,273 @@
+// The cures of a Redis primary with replicas, with and without Sentinels.
+
+import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { cellsOf, type Cell } from './cell.ts';
+import { cutOff, loseForGood, replicated, repliesOf } from './redis-site.ts';
+
+const watched = (site, lines = [[], []], sentinelLines = []) => replicated(site, lines, sentinelLines);
+const tellSentinels = ({ sentinels }, command) =>
+  Promise.all(sentinels.map((each) => each.send(`SENTINEL ${command}`)));
+const untilLonely = (sentinel) => sentinel.until('SENTINEL CKQUORUM main', /NOQUORUM/);
+const PASSWORD = ['requirepass old', 'masterauth old'];
+const LAST_RESORT = /^Start/;
+
+/** Gives the replica these settings, and lets it connect again. */
+async function unlink(replica, ...settings) {
+  await replica.send('CONFIG SET', ...settings);
+  await replica.send('CLIENT KILL TYPE master');
+}
+
+async function restartEmpty(primary) {
+  await primary.stop();
+  rmSync(join(primary.folder, 'dump.rdb'));
+  await primary.start();
+}
+
+async function emptiedAfterBackup(site) {
+  const it = await replicated(site);
+  await site.connect(it.connection, it.env);
+  assert.equal((await site.marsad('run', 'backup.take', '--yes')).code, 0);
+  await restartEmpty(it.nodes[0]);
+  await it.nodes[1].until('DBSIZE', /^0$/);
+  return { ...it, problem: /restarted-empty/ };
+}
+
+async function split(site) {
+  const it = await replicated(site);
+  await it.nodes[1].send('REPLICAOF NO ONE');
+  await it.app.write('on-first');
+  await it.app.write('on-second', { to: it.nodes[1] });
+  return { ...it, problem: /split/ };
+}
+
+/** Marsad is with the replica and one Sentinel. The application works on, beside the primary. */
+async function inMinority(site) {
+  const it = await watched(site);
+  await cutOff(site, it.nodes, 1, 3);
+  await untilLonely(it.sentinels[1]);
+  await it.sentinels[1].until('SENTINEL MASTER main', /s_down/);
+  return { ...it, problem: /sentinels-lost/, impossible: LAST_RESORT };
+}
+
+async function syncLoop(site, limit) {
+  const it = await replicated(site, [[`client-output-buffer-limit replica ${limit}`, 'repl-backlog-size 16kb'], []]);
+  await it.nodes[0].send('CONFIG SET rdb-key-save-delay 5000');
+  const timer = setInterval(() => it.nodes[0].send('SET report', 'x'.repeat(100_000)), 200);
+  await it.nodes[0].until('INFO stats', /sync_full:(?:[6-9]|\d\d)/);
+  return { ...it, problem: /sync-buffer/, later: async () => clearInterval(timer) };
+}
+
+async function sentinelsShutOut(site) {
+  const it = await watched(site, [PASSWORD, PASSWORD], ['auth-pass main old']);
+  await tellSentinels(it, 'SET main auth-pass wrong');
+  for (const sentinel of it.sentinels) await sentinel.until('SENTINEL MASTER main', /s_down/);
+  return { ...it, problem: /shut-out/ };
+}
+
+async function withSentinelOption(site, option, count, problem) {
+  const it = await watched(site);
+  await tellSentinels({ sentinels: it.sentinels.slice(0, count) }, `SET main ${option}`);
+  const valueOn = async (sentinel) =>
+    RegExp(`${option.split(' ')[0]},\\d+`).exec(await sentinel.send('SENTINEL MASTER main'))[0];
+  return { ...it, problem, options: () => Promise.all(it.sentinels.map(valueOn)) };
+}
+
+export const REPLICATION_CELLS: readonly Cell[] = [
+  ...cellsOf(
+    'promote',
+    async (site) => {
+      const it = await replicated(site);
+      await it.nodes[0].stop();
+      return { ...it, problem: /primary-lost/ };
+    },
+    {
+      async 'a partition'(site) {
+        const it = await replicated(site);
+        await cutOff(site, it.nodes, 1);
+        return { ...it, problem: /primary-lost/, runs: /^promote:3$/ };
+      },
+      async 'a deliberate replica-priority 0'(site) {
+        const it = await watched(site, [[], ['replica-priority 0'], ['replica-priority 10']]);
+        await it.nodes[2].stop();
+        return { ...it, problem: /replica-unfit/, keeps: repliesOf(it.nodes, 'CONFIG GET replica-priority') };
+      },
+    },
+  ),
+  ...cellsOf('keep-primary', async (site) => ({ ...(await split(site)), answers: { primary: '127.0.1.1:6379' } }), {
+    async 'the person chooses the wrong one'(site) {
+      const it = await split(site);
+      return {
+        ...it,
+        answers: { primary: '127.0.2.1:6379' },
+        runs: /keep-primary:0/,
+        keeps: repliesOf(it.nodes, 'CONFIG GET min-replicas-to-write'),
+      };
+    },
+  }),
+  ...cellsOf(
+    'repoint',
+    async (site) => {
+      const it = await replicated(site);
+      await it.nodes[1].send('REPLICAOF 127.0.5.1 6379');
+      return { ...it, problem: /wrong-primary/ };
+    },
+    {
+      async 'a primary that has restarted empty'(site) {
+        const it = await replicated(site);
+        await it.nodes[1].send('REPLICAOF 127.0.5.1 6379');
+        await it.nodes[1].send('CONFIG REWRITE');
+        await restartEmpty(it.nodes[0]);
+        return { ...it, problem: /wrong-primary/, keeps: () => it.nodes[1].send('EXISTS unsaved:0') };
+      },
+    },
+  ),
+  ...cellsOf(
+    'force-failover',
+    async (site) => {
+      const it = await watched(site);
+      await Promise.all([it.nodes[0], it.sentinels[0], it.sentinels[2]].map((server) => server.stop()));
+      await it.sentinels[1].until('SENTINEL MASTER main', /s_down/);
+      await untilLonely(it.sentinels[1]);
+      return { ...it, problem: /sentinels-lost/, impossible: LAST_RESORT };
+    },
+    { 'a partition': async (site) => ({ ...(await inMinority(site)), runs: /^force-failover:3$/ }) },
+  ),
+  ...cellsOf(
+    'reset-sentinels',
+    async (site) => {
+      const it = await watched(site);
+      await loseForGood(it.sentinels[2]);
+      await it.sentinels[0].until('SENTINEL SENTINELS main', /s_down/);
+      it.connection.redis.seeds.pop();
+      return { ...it, problem: /sentinel-down/, impossible: LAST_RESORT };
+    },
+    {
+      async 'a partition'(site) {
+        const it = await watched(site);
+        await cutOff(site, it.nodes, 2, 3);
+        await untilLonely(it.sentinels[0]);
+        for (const sentinel of it.sentinels.slice(1))
+          await sentinel.until('SENTINEL GET-MASTER-ADDR-BY-NAME main', /^127.0.2.1/);
+        return { ...it, problem: /sentinels-lost/, impossible: LAST_RESORT, runs: /^reset-sentinels:3$/ };
+      },
+    },
+  ),
+  ...cellsOf('sentinel-login', sentinelsShutOut, {
+    async 'Sentinels that must not have the administrator’s login'(site) {
+      const it = await sentinelsShutOut(site);
+      return {
+        ...it,
+        untrue: /may use the credentials/,
+        keeps: async () => /name=sentinel.*user=dba/.test(await it.nodes[0].send('CLIENT LIST')),
+      };
+    },
+  }),
+  ...cellsOf('quorum', (site) => withSentinelOption(site, 'quorum 5', 3, /quorum-too-high/), {
+    async 'a quorum that turns failover off on purpose'(site) {
+      const it = await withSentinelOption(site, 'quorum 5', 3, /quorum-too-high/);
+      return { ...it, untrue: /failover is wanted/, keeps: it.options };
+    },
+  }),
+  ...cellsOf(
+    'sentinel-option',
+    async (site) => ({
+      ...(await withSentinelOption(site, 'down-after-milliseconds 9000', 1, /sentinel-settings/)),
+      answers: { value: '9000' },
+    }),
+    {
+      async 'a change that has reached only one Sentinel'(site) {
+        const it = await withSentinelOption(site, 'down-after-milliseconds 9000', 1, /sentinel-settings/);
+        return { ...it, keeps: it.options };
+      },
+    },
+  ),
+  ...cellsOf(
+    'node-password',
+    async (site) => {
+      const it = await replicated(site, [PASSWORD, PASSWORD]);
+      await unlink(it.nodes[1], 'masterauth', 'wrong');
+      return { ...it, problem: /replication-login/, keeps: () => it.nodes[0].sendAll([['PING']], { password: 'old' }) };
+    },
+    {
+      async 'a primary that has restarted from an old snapshot'(site) {
+        const it = await replicated(site, [PASSWORD, PASSWORD]);
+        await unlink(it.nodes[1], 'masterauth', 'wrong');
+        await it.nodes[1].send('CONFIG REWRITE');
+        await it.nodes[0].stop().then(it.nodes[0].start);
+        return { ...it, problem: /replication-login/, keeps: () => it.nodes[1].send('EXISTS unsaved:0') };
+      },
+    },
+  ),
+  ...cellsOf(
+    'rescue',
+    async (site) => {
+      const it = await replicated(site, [PASSWORD, PASSWORD]);
+      await unlink(it.nodes[1], 'masterauth', 'wrong');
+      await restartEmpty(it.nodes[0]);
+      return { ...it, problem: /replication-login/ };
+    },
+    {
+      async 'a primary that was flushed on purpose'(site) {
+        const it = await replicated(site, [PASSWORD, PASSWORD]);
+        await unlink(it.nodes[1], 'masterauth', 'wrong');
+        await it.nodes[0].send('FLUSHALL');
+        return {
+          ...it,
+          problem: /replication-login/,
+          later: async () => assert.equal(await it.nodes[0].send('EXISTS saved:0'), '0'),
+        };
+      },
+    },
+  ),
+  ...cellsOf(
+    'replication-rights',
+    async (site) => {
+      const user = ['user shop on >p ~* +@read +@write'];
+      const it = await replicated(site, [user, user]);
+      it.app.login = { username: 'shop', password: 'p' };
+      await unlink(it.nodes[1], 'masteruser', 'shop', 'masterauth', 'p');
+      return { ...it, problem: /replication-login/ };
+    },
+    {
+      async 'a default user that is off on purpose'(site) {
+        const it = await replicated(site);
+        for (const node of it.nodes)
+          await node.sendAll([
+            ['ACL', 'SETUSER', 'default', 'off'],
+            ['CONFIG', 'REWRITE'],
+            ['CLIENT', 'KILL', 'TYPE', 'master'],
+          ]);
+        return { ...it, problem: /replication-login/ };
+      },
+    },
+  ),
+  ...cellsOf('raise-buffer', (site) => syncLoop(site, '32kb 0 0'), {
+    async 'a deliberate time for the soft limit'(site) {
+      const it = await syncLoop(site, '32kb 20kb 600');
+      const seconds = async (node) =>
+        /slave \d+ \d+ (\d+)/.exec(await node.send('CONFIG GET client-output-buffer-limit'))[1];
+      return { ...it, runs: /raise-buffer:0/, keeps: () => Promise.all(it.nodes.map(seconds)) };
+    },
+    async 'a short backlog and tight memory'(site) {
+      const lines = ['maxmemory 20mb', 'maxmemory-policy allkeys-lru'];
+      const it = await replicated(site, [lines, lines]);
+      const overwrite = () => it.app.write('page', { bytes: 5000 });
+      const timer = setInterval(overwrite, 200);
+      async function later() {
+        clearInterval(timer);
+        for (let round = 0; round < 100; round += 1) await overwrite();
+      }
+      // The person enters a size that holds a minute of these writes.
+      return { ...it, problem: /backlog/, answers: { value: '150mb' }, runs: /configure:3/, later };
+    },
+  }),
+  ...cellsOf('restore', emptiedAfterBackup, {
+    async 'keys that the application has written anew'(site) {
+      const it = await emptiedAfterBackup(site);
+      await it.nodes[0].send('SET saved:0 newer');
+      return { ...it, runs: /restore:[07]/, keeps: () => it.nodes[0].send('GET saved:0') };
+    },
+  }),
+];
