@@ -1,7 +1,7 @@
 // A dump in a tar archive, compressed or not. Only its regular files are written, and only inside the folder that is given.
 
 import { createWriteStream } from 'node:fs';
-import { mkdir, stat, utimes } from 'node:fs/promises';
+import { mkdir, rename, rm, stat, utimes } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -54,8 +54,21 @@ async function hasMagic(path: string): Promise<boolean> {
   return /^ustar[\0 ]/.test(head.toString('latin1', MAGIC_AT, MAGIC_AT + 6));
 }
 
-export function extractTar(path: string, folder: string, reading: DumpReadOptions): Promise<void> {
-  return eachFile(path, reading, async ({ name, mtime, size }, content) => {
+/** Backup scripts often pack a tar once more. If the only file with data is a tar, that is extracted in its place. */
+export async function extractTar(path: string, folder: string, reading: DumpReadOptions): Promise<void> {
+  const [only, ...others] = (await extractFiles(path, folder, reading)).filter((name) => !NO_DATA.test(name));
+  if (only === undefined || others.length > 0 || !(await hasMagic(join(folder, only)).catch(() => false))) return;
+  const inner = `${folder}.inner`;
+  await rename(join(folder, only), inner);
+  await rm(folder, { recursive: true });
+  await extractFiles(inner, folder, { ...reading, onRead: async () => reading.onRead?.(0) });
+  await rm(inner);
+}
+
+async function extractFiles(path: string, folder: string, reading: DumpReadOptions): Promise<readonly string[]> {
+  const names: string[] = [];
+  await eachFile(path, reading, async ({ name, mtime, size }, content) => {
+    names.push(name);
     const file = join(folder, name);
     try {
       await mkdir(dirname(file), { recursive: true, mode: 0o700 });
@@ -67,6 +80,7 @@ export function extractTar(path: string, folder: string, reading: DumpReadOption
       throw (error as NodeJS.ErrnoException).syscall === undefined ? error : toBackupStoreError(error, file);
     }
   });
+  return names;
 }
 
 type OnFile = (

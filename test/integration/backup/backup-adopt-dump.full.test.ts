@@ -111,12 +111,14 @@ test('a dump is taken as people keep it', async (t) => {
     await run(mongodump.path, ['--quiet', '--uri', source.uri, '--db=kept', to], { cwd });
   const script = `tar cf all.tar night; tar czf all.tgz --format=pax -C night/dump .; tar czf kept.tar.gz -C night/dump/kept .
     tar czf archive.tgz archive.bson; cp -r night/dump/kept 'my files'; gzip 'my files'/*; head -c 4096 all.tar > cut.tar
-    ln -s archive.bson link; tar cf link.tar night link; (cd night; tar cPf ../up.tar dump ../archive.bson)`;
+    tar czf twice.tgz all.tar; ln -s archive.bson link; tar cf link.tar night link; (cd night; tar cPf ../up.tar dump ../archive.bson)`;
   await run('sh', ['-ec', script], { cwd });
   for (const name of ['all.tar', 'archive.bson'])
     await writeFile(join(cwd, `${name}.zst`), zstdCompressSync(await readFile(join(cwd, name))));
   const names =
-    'night night/dump/kept night/dump/kept/orders.bson archive.bson.zst all.tar.zst all.tgz archive.tgz'.split(' ');
+    'night night/dump/kept night/dump/kept/orders.bson archive.bson.zst all.tar.zst all.tgz archive.tgz twice.tgz'.split(
+      ' ',
+    );
   for (const [name, more] of [
     ...names.map((each) => [each, {}]),
     ...['my files/orders.bson.gz', 'kept.tar.gz'].map((each) => [each, { database: 'kept' }]),

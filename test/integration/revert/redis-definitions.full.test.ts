@@ -113,6 +113,14 @@ test('a revert puts later samples, filter items and JSON members on top of the o
   assert.deepEqual([undone.code, await send(client, 'TS.RANGE raw - +')], [0, ['12,3']], endOf(undone));
 });
 
+test('the revert of a flush names the open bucket that a compaction rule has lost', withModules, async (t) => {
+  const { client, revertOf } = await followedRedis(t);
+  await send(client, 'TS.CREATE raw', 'TS.CREATE avg', 'TS.CREATERULE raw avg AGGREGATION avg 10', 'TS.ADD raw 1 1');
+  const result = await (await revertOf(() => client.flushall()))();
+  assert.equal(result.code, 7, endOf(result));
+  assert.match(result.stdout + result.stderr, /TS\.CREATERULE raw avg: the rule is back/);
+});
+
 test('a cluster keeps its definitions', async (t) => {
   const { cluster, bench } = await clusterBench(servers, {
     ...STEADY_CLUSTER,

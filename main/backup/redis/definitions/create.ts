@@ -27,6 +27,8 @@ interface CreateOptions {
   readonly signal: AbortSignal;
   /** Default: a compaction rule goes to the owner of its keys, and everything else to every owner of slots. */
   readonly node?: string;
+  /** Also names the rules that it has created over a source with samples. A new rule knows nothing of the bucket that was open. */
+  readonly namesOpenBuckets?: boolean;
 }
 
 export interface MissingDefinition {
@@ -75,7 +77,7 @@ export async function createDefinitions(
             node,
             all.slice(from, from + limits.pipelineCommands),
             onMissing,
-            options.node === undefined,
+            options,
           );
         }
     }
@@ -126,8 +128,9 @@ async function createOnNode(
   node: string,
   definitions: readonly RedisDefinition[],
   onMissing: OnMissing,
-  goesToAllShards: boolean,
+  options: CreateOptions,
 ): Promise<void> {
+  const goesToAllShards = options.node === undefined;
   const { kind } = definitions[0]!;
   const statesOf = async (asked: readonly RedisDefinition[]): Promise<readonly State[]> => {
     const replies = await askInLatin1(
@@ -156,8 +159,14 @@ async function createOnNode(
       ...(kind === 'library' ? words.slice(-1) : words),
     ]),
   );
+  const sources = kind === 'rule' && options.namesOpenBuckets ? absent : [];
+  const lastSamples = await askInLatin1(
+    redis,
+    node,
+    sources.map(({ words }) => ['TS.GET', words[0]!]),
+  );
   for (const [at, state] of (await statesOf(absent)).entries()) {
-    const [each, reply] = [absent[at]!, replies[at]];
+    const [each, reply, last] = [absent[at]!, replies[at], lastSamples[at]];
     // RediSearch 2 keeps an index only on the shard that owns the slot of its name.
     const isRedirected = reply instanceof AppError && reply.text?.key === 'redis.moved';
     if (goesToAllShards && kind !== 'rule' && isRedirected) continue;
@@ -171,6 +180,7 @@ async function createOnNode(
         isRedirected,
       );
     else if (each.lacks) onMissing(each, errorPart('definitions.without-aliases'));
+    else if (Array.isArray(last) && last.length > 0) onMissing(each, errorPart('definitions.open-bucket'));
   }
 }
 

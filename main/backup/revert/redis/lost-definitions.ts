@@ -105,6 +105,7 @@ export async function prepareDefinitions(
       redis,
       clock,
       signal,
+      namesOpenBuckets: true,
     });
     return asUnreverted('definitions', [...missing, ...unreadDefinitions(lost.unread)]);
   };
