@@ -142,12 +142,12 @@ steps:
             1. First take a backup from the other members.
             2. Stop the member. Move its data directory aside; do not delete it yet.
             3. Create an empty directory with the same owner and permissions, and start the member.
-            4. Delete the old directory once the member is `SECONDARY` and has caught up.
+            4. Keep the old directory until you know that no write is missing. A former primary may hold writes that reached no other member.
           ar: |
             1. خذ نسخة احتياطية من بقية الأعضاء أولًا.
             2. أوقف العضو. انقل مجلد بياناته جانبًا ولا تحذفه بعد.
             3. أنشئ مجلدًا فارغًا بالمالك والصلاحيات نفسها وشغّل العضو.
-            4. احذف المجلد القديم بعد أن يصبح العضو `SECONDARY` ويلحق بالبقية.
+            4. احتفظ بالمجلد القديم حتى تتأكد أنه لا تنقص أي كتابة. قد تكون لدى عضو primary سابق كتابات لم تصل إلى غيره.
         commands:
           - { where: server of the lost member, command: sudo systemctl stop mongod }
           - { where: server of the lost member, command: sudo mv /var/lib/mongodb /var/lib/mongodb.damaged }
@@ -178,7 +178,9 @@ steps:
           - { where: primary, command: 'rs.remove("<host>:27017")' }
           - { where: primary, command: 'rs.add({{ host: "<new host>:27017", priority: 0, votes: 0 }})' }
         when: { answer: cause, is: lost }
-        manual: { answers: [done, skip, stop] }
+        manual:
+          answers: [done, skip, stop]
+          offers: [{ runbook: mongo.remove-member }, { runbook: mongo.add-member }]
       - id: all-up
         title: { en: Every member is up, ar: كل الأعضاء تعمل }
         otherwise:

@@ -55,6 +55,12 @@ steps:
                 en: It has been elected primary in the meantime. Leave it running and start this runbook again; the primary goes last.
                 ar: أصبح primary بسبب انتخاب جرى أثناء ذلك. اتركه يعمل وابدأ هذا الـ runbook مرة أخرى؛ العضو primary آخر ما يُعاد تشغيله.
               check: { reading: mongo.member.state, of: '{node}', is: SECONDARY }
+            - id: spare
+              title: { en: 'A majority remains without {node}', ar: 'تبقى أغلبية دون {node}' }
+              otherwise:
+                en: The primary would step down while this member restarts. Add a third voting member first.
+                ar: سيتنحى عضو primary أثناء إعادة تشغيل هذا العضو. أضف أولًا عضوًا مصوّتًا ثالثًا.
+              check: { reading: mongo.votes.lacking, of: '{node}', is: 0 }
             - id: restart
               title: { en: 'Restart {node}', ar: 'أعد تشغيل {node}' }
               how:

@@ -28,28 +28,21 @@ export interface RescuePlan {
   readonly offers: readonly SuggestedRunbook[];
 }
 
-type Parameters = { readonly losingCopy: (typeof CHOICES)[number] } & Readonly<
-  Record<string, string | number | boolean | readonly string[] | undefined>
->;
-
 /** `losing`: the copies that can be reached and may hold data of their own. `rescue` goes into the plan's data. */
 export function planRescue(
   context: RunbookContext,
   losing: readonly RescueSource[],
   runbookId: string,
-  parameters: Parameters,
+  parameters: { readonly losingCopy: (typeof CHOICES)[number] },
 ): { readonly rescue: RescuePlan | null; readonly warnings: readonly Text[] } {
   if (losing.length === 0) return { rescue: null, warnings: [] };
   const values = { servers: someOf(losing.map(({ address }) => address)) };
   if (parameters.losingCopy !== 'save') return { rescue: null, warnings: [text('rescue.declined', values)] };
-  const typed = Object.entries(parameters).flatMap(([name, value = '']) =>
-    String(value) === '' ? [] : [[name, String(value)]],
-  );
   return {
     rescue: {
       servers: losing.map(({ database, address }) => ({ database, address })),
       store: rescueStoreOf(context),
-      offers: [runbookOffer('discard', runbookId, { ...Object.fromEntries(typed), losingCopy: CHOICES[1] }, values)],
+      offers: [{ ...runbookOffer('discard', runbookId, { losingCopy: CHOICES[1] }, values), amendsPlan: true }],
     },
     warnings: [text('rescue.planned', values)],
   };

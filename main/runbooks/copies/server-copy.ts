@@ -3,6 +3,7 @@
 import type { Document, MongoClient, Timestamp } from 'mongodb';
 import { textsOf, type Text } from '../../../shared/text.ts';
 import type { RescueSource } from '../../backup/take.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { listUserDatabases } from '../../servers/mongo/collections/list-collections.ts';
 import { movedMemberKey } from '../../servers/mongo/mongo-access.ts';
 import { isHistoryWithin } from '../../servers/redis/health/history.ts';
@@ -97,7 +98,10 @@ export function mayHoldOwnKeys(losing: RedisCopy, winning: RedisCopy): boolean {
 
 export async function readMongoCopy(context: ServerContext, address: string): Promise<MongoCopy | null> {
   const client = mongoOf(context).member(movedMemberKey(address));
-  const hello = await client.db('admin').command({ hello: 1 }, { timeoutMS: ANSWER_MS }).catch(nullIfUnreadable);
+  const hello = await withTimeout(client.db('admin').command({ hello: 1 }), {
+    clock: context.clock,
+    timeoutMs: 2 * ANSWER_MS,
+  }).catch(nullIfUnreadable);
   if (hello === null) return null;
   // A member that is outside its configuration reports no last write, and still lets its oplog be read.
   const [entry, totals] = await Promise.all([findOplogEntry(client, {}), readTotals(client).catch(nullIfUnreadable)]);

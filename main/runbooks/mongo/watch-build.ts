@@ -67,6 +67,11 @@ function waitingFor(
 ): (isRead: boolean) => Promise<void> {
   let lookedMs = 0;
   let awaySinceMs: number | null = null;
+  const setCommitQuorum = (commitQuorum: number): Promise<Document> =>
+    mongoOf(context)
+      .client()
+      .db(namespace.database)
+      .command({ setIndexCommitQuorum: namespace.collection, indexNames: names, commitQuorum });
   return async (isRead) => {
     const nowMs = context.clock.now();
     if (nowMs - lookedMs < MEMBERS_EVERY_MS) return;
@@ -76,6 +81,10 @@ function waitingFor(
     if (away.length === 0) {
       awaySinceMs = null;
       if (isRead) context.note(text('build.members'));
+      // A delayed voter would hold the build for its whole delay. It builds the index when it comes to it.
+      const voters = dataBearingVoters(reading);
+      const current = voters.filter(({ delaySeconds }) => delaySeconds === 0).length;
+      if (isRead && current < voters.length) await setCommitQuorum(current);
       return;
     }
     awaySinceMs ??= nowMs;
@@ -88,8 +97,7 @@ function waitingFor(
       context.note(leftMs > 0 && canDo ? text('build.away', { nodes, leftMs }) : text('build.noMajority', { nodes }));
       return;
     }
-    const command = { setIndexCommitQuorum: namespace.collection, indexNames: names, commitQuorum: writeMajority.up };
-    await mongoOf(context).client().db(namespace.database).command(command);
+    await setCommitQuorum(writeMajority.up);
     if (context.recorded(LEFT_OUT) === nodes) return;
     await context.record(LEFT_OUT, nodes);
     await context.missing(LEFT_OUT, text('missing.leftOut', { nodes }));

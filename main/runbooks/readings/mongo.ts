@@ -17,6 +17,7 @@ import {
   runningOperations,
   type RunningOperation,
 } from '../../steps/mongo-operations.ts';
+import { majorityOf } from '../parts.ts';
 import { figureCheckReadings } from './checks.ts';
 import {
   labelledDetailLine,
@@ -136,6 +137,17 @@ export const mongoReadings: readonly ReadingDefinition[] = [
       return lineCountReading(
         down.map((member) => labelledDetailLine(toMemberName(member).label, member.trouble ?? member.state)),
       );
+    },
+  },
+  {
+    name: 'mongo.votes.lacking',
+    as: 'number',
+    of: 'needed',
+    read: async (context, of) => {
+      const reading = await mongoReading(context);
+      const [{ voters, votersUp }, { votes, state }] = [reading.summary, membersOf(reading, of)[0]!];
+      if (voters === null || votersUp === null) return NOT_TOLD;
+      return { value: Math.max(0, majorityOf(voters) - votersUp + (state === 'DOWN' ? 0 : (votes ?? 1))) };
     },
   },
   {

@@ -119,10 +119,15 @@ export const mongoChangeMemberRunbook = defineRunbook({
         ...(tags === undefined ? [] : [text('warning.tags', { tags: tagsText(tagsOf(now)) })]),
         ...(data.setsWrites ? [text('warning.writes.majority')] : []),
         ...electionWarning(Object.values(reading.members), member, wanted),
+        ...(wanted.delaySeconds < before.delaySeconds ? [text('warning.delayShorter', { node: label })] : []),
         ...(wanted.delaySeconds > 0 && !wanted.hidden ? [text('warning.delayVisible', { node: label })] : []),
         ...(wanted.delaySeconds > 0 && wanted.votes > 0 ? [text('warning.delayVotes', { node: label })] : []),
       ],
-      wayBack: text('wayBack', { ...before, hidden: before.hidden ? 'yes' : 'no' }),
+      wayBack: text('wayBack.values', {
+        ...before,
+        votes: before.votes > 0 ? 'yes' : 'no',
+        hidden: before.hidden ? 'yes' : 'no',
+      }),
       data,
     };
   },

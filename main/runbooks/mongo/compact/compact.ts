@@ -1,5 +1,5 @@
 // Gives the free room inside the files of collections back to the disk, on one member after the other: secondaries first, and the primary when
-// another one leads.
+// another one leads. A primary without a possible successor compacts in place, which blocks no reads or writes.
 
 import { z } from 'zod';
 import { presentIn } from '../../../../shared/model/health.ts';
@@ -11,14 +11,16 @@ import { runMemberCommand } from '../../../steps/mongo-command.ts';
 import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import { choiceField, field, wordsIn } from '../../parts.ts';
-import { planMongoFailover as planStepDown, type StepDownPlanData } from '../failover/plan.ts';
+import { possibleSuccessors, planMongoFailover as planStepDown, type StepDownPlanData } from '../failover/plan.ts';
 import type { Namespace } from '../indexes.ts';
 import { runLongMemberCommand } from '../long-command.ts';
-import { waitUntilSafeToStopStep, stepDownSteps } from '../members/by-hand.ts';
+import { areOthersInSync, waitUntilSafeToStopStep, stepDownSteps } from '../members/by-hand.ts';
 import { memberStopWarnings } from '../members/write-concern.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
+import { check } from '../../../steps/make-steps.ts';
+import { formatMemberStates, isPrimaryOrSecondary } from '../watch-build.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -29,6 +31,8 @@ interface CompactData {
   /** Of the last member; null: it is no primary, or the server stands alone. */
   readonly stepDown: StepDownPlanData | null;
   readonly isSet: boolean;
+  /** The key of the primary. It may have no successor, or its priority may make it primary again between two collections. */
+  readonly forcedOn?: string | null;
 }
 
 export const mongoCompactRunbook = defineRunbook({
@@ -51,14 +55,14 @@ export const mongoCompactRunbook = defineRunbook({
     for (const collection of collections) await requireCollection(context, collection);
     const [reading, sizes] = await Promise.all([mongoReading(context), mongoOf(context).readCollections()]);
     const { members, summary } = reading;
-    // The only member of a set has no successor, so it compacts as a standalone server does.
-    const isSet = summary.mode === 'replica-set' && presentIn(members).length > 1;
+    const isSet = summary.mode === 'replica-set';
     const isPrimary = ({ key }: { readonly key: string }): boolean => isSet && key === summary.primary;
     const all = presentIn(members).filter(({ arbiter }) => !arbiter);
     const chosen = all
       .filter((member) => wish === 'last' || !isPrimary(member))
       .toSorted((a, b) => Number(isPrimary(a)) - Number(isPrimary(b)));
     if (chosen.length === 0) throw appError('bad_request', 'mongo.only-a-primary');
+    const stepsDown = chosen.some(isPrimary) && possibleSuccessors(reading).length > 0;
     const slow = isSet ? chosen.filter(({ version }) => standsStill(version)) : [];
     return {
       title: text('plan.title', { collections: names.length, members: chosen.length }),
@@ -77,28 +81,40 @@ export const mongoCompactRunbook = defineRunbook({
       warnings: [
         ...(slow.length > 0 ? [text('warning.standsStill', { nodes: slow.map(formatAddress).join(', ') })] : []),
         ...memberStopWarnings(reading, slow.map(toMemberName)),
-        ...(chosen.some(isPrimary) ? [text('warning.election')] : []),
+        ...(chosen.some(isPrimary) ? [text(stepsDown ? 'warning.election' : 'warning.inPlace')] : []),
         ...(isSet ? [] : [text('warning.alone')]),
       ],
       wayBack: text('wayBack'),
       data: {
         collections,
         members: chosen.map(toMemberName),
-        stepDown: chosen.some(isPrimary) ? (await planStepDown(context, {})).data : null,
+        forcedOn: isSet ? summary.primary : null,
+        stepDown: stepsDown ? (await planStepDown(context, {})).data : null,
         isSet,
       } satisfies CompactData,
     };
   },
-  steps: ({ collections, members, stepDown, isSet }: CompactData): readonly Step[] => [
+  steps: ({ collections, members, stepDown, isSet, forcedOn }: CompactData): readonly Step[] => [
     majorityWriteCheck(),
+    ...(isSet ? [membersUpCheck] : []),
     ...members.flatMap((member, index) =>
       [
         ...(stepDown?.primary.key === member.key ? stepDownSteps(stepDown) : []),
-        ...(isSet ? [waitUntilSafeToStopStep(member, index + 1)] : []),
-        compactStep(member, collections, index + 1),
+        ...(isSet ? [waitUntilSafeToStopStep(member, index + 1, areOthersInSync)] : []),
+        compactStep(member, collections, index + 1, member.key === forcedOn),
       ].map((step) => ({ ...step, phase: text('phase.member', { node: member.label }) })),
     ),
   ],
+});
+
+const membersUpCheck = check('up', async (context) => {
+  const away = presentIn((await mongoReading(context)).members).filter(
+    (member) => member.state !== 'ARBITER' && !isPrimaryOrSecondary(member),
+  );
+  return {
+    ok: away.length === 0,
+    text: text(away.length === 0 ? 'up.ok' : 'up.not', { nodes: formatMemberStates(away) }),
+  };
 });
 
 /** Up to these patches a member neither replicated nor answered while it compacted (manual, "compact"). */
@@ -109,7 +125,7 @@ function standsStill(version: string): boolean {
   return major < 4 || (major === 4 && minor < 4) || patch < (FIRST_CALM_PATCH[`${major}.${minor}`] ?? 0);
 }
 
-function compactStep(member: MemberName, collections: readonly Namespace[], number: number): ActStep {
+function compactStep(member: MemberName, collections: readonly Namespace[], number: number, force: boolean): ActStep {
   const done = journalKey<readonly string[]>(`compacted-${number}`);
   return {
     kind: 'act',
@@ -117,7 +133,7 @@ function compactStep(member: MemberName, collections: readonly Namespace[], numb
     title: text('act.compact', { node: member.label }),
     commands: collections.map(({ database, collection }) => ({
       where: member.label,
-      command: `db.getSiblingDB(${JSON.stringify(database)}).runCommand({compact: ${JSON.stringify(collection)}})`,
+      command: `db.getSiblingDB(${JSON.stringify(database)}).runCommand({compact: ${JSON.stringify(collection)}${force ? ', force: true' : ''}})`,
     })),
     cancellable: true,
     goesOn: true,
@@ -137,7 +153,12 @@ function compactStep(member: MemberName, collections: readonly Namespace[], numb
           detail: text('at', { name }),
         });
         const before = await fileBytes(context, member, place);
-        await runLongMemberCommand(context, member, { compact: place.collection }, place.database);
+        await runLongMemberCommand(
+          context,
+          member,
+          { compact: place.collection, ...(force && { force }) },
+          place.database,
+        );
         freedBytes += Math.max(0, before - (await fileBytes(context, member, place)));
         finished.push(name);
         await context.record(done, finished);

@@ -33,6 +33,7 @@ import { COMMIT_QUORUM_WAIT_MS } from '../watch-build.ts';
 import { compareWithExistingIndexes } from './definition.ts';
 import { checkTtlIndexDeletions, changeIndexTtlStep, planIndexTtlChange, type TtlIndexPlanData } from './expiry.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
+import { formatMongosh } from '../../../servers/mongo/values/print.ts';
 import type en from './en.json';
 import type reindexEn from '../reindex/en.json';
 
@@ -192,6 +193,8 @@ export const mongoCreateIndexRunbook = defineRunbook({
   },
 });
 
+const EXAMPLE_LENGTH = 100;
+
 /** A build that fails does so at its very end. Where nobody could look, that needs consent. */
 async function noDuplicates(context: RunbookContext, data: CreateData): Promise<Reading> {
   const {
@@ -209,11 +212,13 @@ async function noDuplicates(context: RunbookContext, data: CreateData): Promise<
     ...Object.keys(values).map((name) => ({ $unwind: { path: `$${name}`, preserveNullAndEmptyArrays: true } })),
     { $group: { _id: Object.fromEntries(Object.keys(values).map((name) => [name, `$${name}`])), count: { $sum: 1 } } },
     { $match: { count: { $gt: 1 } } },
-    { $limit: 1 },
   ];
+  const summary = {
+    $group: { _id: null, keys: { $sum: 1 }, documents: { $sum: '$count' }, example: { $first: '$_id' } },
+  };
   const found = await queryCaughtUpSecondary(context, data, (options) =>
     mongoCollectionHandle(context, data)
-      .aggregate(pipeline, { allowDiskUse: true, ...options, collation })
+      .aggregate([...pipeline, summary], { allowDiskUse: true, ...options, collation })
       .toArray(),
   );
   const { acceptUnseen: ok = false } = data;
@@ -221,7 +226,15 @@ async function noDuplicates(context: RunbookContext, data: CreateData): Promise<
   if (found.length === 0) return { ok: true, text: text('duplicates.none') };
   // Two fields of one list were paired in every way; the index pairs them as they stand.
   const isSure = new Set(fields.map((name) => name.split('.')[0])).size === fields.length;
-  if (isSure) return { ok: false, text: text('duplicates.some') };
+  if (isSure) {
+    const { keys, documents, example } = found[0]!;
+    const shown = fields.map(
+      (name, index) => `${name}: ${formatMongosh(example[`k${index}`] ?? null).slice(0, EXAMPLE_LENGTH)}`,
+    );
+    const query = `db.getSiblingDB(${JSON.stringify(data.database)}).getCollection(${JSON.stringify(data.collection)}).aggregate(${formatMongosh(pipeline)}, ${formatMongosh({ allowDiskUse: true, collation })})`;
+    const facts = { keys: Number(keys), documents: Number(documents), example: shown.join(', '), query };
+    return { ok: false, text: text('duplicates.some', facts) };
+  }
   return { ok, text: text(ok ? 'duplicates.unsure.accepted' : 'duplicates.unsure') };
 }
 

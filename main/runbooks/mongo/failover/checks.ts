@@ -24,6 +24,13 @@ export function stepDownChecks(data: StepDownPlanData): readonly CheckStep[] {
   return checkStepsByName(looks, async (look, context) => look(await mongoReading(context), data, context));
 }
 
+/** For a runbook that borrows the step-down: the first reason why the primary would pause writes in vain. */
+export async function readStepDownReadiness(context: RunbookContext, data: StepDownPlanData): Promise<Reading> {
+  const reading = await mongoReading(context);
+  const results = [successor(reading, data), primary(reading, data), majority(reading), lag(reading, data)];
+  return results.find(({ ok }) => !ok) ?? results[0]!;
+}
+
 function primary({ summary, members }: MongoReading, data: StepDownPlanData): Reading {
   if (summary.primary === null) return { ok: false, text: text('primary.none') };
   const ok = summary.primary === data.primary.key;
@@ -38,9 +45,12 @@ function primary({ summary, members }: MongoReading, data: StepDownPlanData): Re
   };
 }
 
-function majority({ summary: { voters, votersUp } }: MongoReading): Reading {
+function majority({ summary: { voters, votersUp, writeMajority } }: MongoReading): Reading {
   if (voters === null || votersUp === null) return { ok: false, text: text('majority.unknown') };
   const needed = majorityOf(voters);
+  // A primary pauses writes until a majority has its last one, and gives up if that does not happen.
+  if (votersUp >= needed && writeMajority !== null && writeMajority.up < writeMajority.needed)
+    return { ok: false, text: text('majority.writers', { ...writeMajority }) };
   // The primary itself steps down and votes again at once, so it counts.
   return {
     ok: votersUp >= needed,

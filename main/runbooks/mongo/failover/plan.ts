@@ -34,6 +34,11 @@ export function canBecomePrimary(member: MongoMember): boolean {
   return isElectable(member) && member.delaySeconds === 0;
 }
 
+/** By the configuration alone. */
+export function possibleSuccessors({ members, summary }: MongoReading): readonly MongoMember[] {
+  return Object.values(members).filter((member) => member.key !== summary.primary && canBecomePrimary(member));
+}
+
 /** Members that could be elected now, the freshest first. */
 export function electableSecondaries(reading: MongoReading): readonly MongoMember[] {
   return Object.values(reading.members)
@@ -59,7 +64,10 @@ export async function planMongoFailover(
   const members = Object.values(reading.members);
   const primary = members.find((member) => member.key === reading.summary.primary);
   if (!primary) throw appError('blocked', 'mongo.replica-set-no-primary');
-  const successor = parameters.successor === undefined ? null : findMember(reading, parameters.successor);
+  // The only candidate counts as chosen, and so is unfrozen. After a recent step-down of its own, the set could otherwise elect nobody.
+  const candidates = possibleSuccessors(reading);
+  const only = candidates.length === 1 ? candidates[0]! : null;
+  const successor = parameters.successor === undefined ? only : findMember(reading, parameters.successor);
   if (successor?.key === primary.key) {
     throw appError(
       'bad_request',

@@ -141,7 +141,7 @@ async function withDataFirst(context: RunbookContext, addresses: readonly string
   const newcomers = await Promise.all(
     addresses.map((address) => inspectJoiningMember(context, address).catch(() => null)),
   );
-  const isFull = (address: string): boolean => (newcomers[addresses.indexOf(address)]?.databases ?? []).length > 0;
+  const isFull = (address: string): boolean => (newcomers[addresses.indexOf(address)]?.ownCollections ?? 0) > 0;
   return addresses.toSorted((a, b) => Number(isFull(b)) - Number(isFull(a)));
 }
 
@@ -157,7 +157,7 @@ function canJoin(address: string, index: number): CheckStep {
       )
     )
       return { ok: false, text: text('server.initiated', { node: address }) };
-    return checkMemberCanJoin(index === 0 ? { ...newcomer, databases: [] } : newcomer, address);
+    return checkMemberCanJoin(index === 0 ? { ...newcomer, ownCollections: 0 } : newcomer, address);
   });
 }
 

@@ -12,7 +12,8 @@ import type { MongoReading } from '../../../servers/mongo/mongo-access.ts';
 import { runMemberCommand, nullIfDenied } from '../../../steps/mongo-command.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import type { Reading } from '../../../steps/step.ts';
-import type { RunbookContext, Step, VerifyStep } from '../../engine/runbook.ts';
+import { check } from '../../../steps/make-steps.ts';
+import type { CheckStep, RunbookContext, Step, VerifyStep } from '../../engine/runbook.ts';
 import { majorityOf } from '../../parts.ts';
 import {
   automatedRestartStep,
@@ -21,8 +22,9 @@ import {
   type AutomatedRestart,
 } from '../../restarts/own-restart.ts';
 import { readMongoProcessInfo } from '../../restarts/server-facts.ts';
+import { readStepDownReadiness } from '../failover/checks.ts';
 import { mongoFailoverRunbook } from '../failover/failover.ts';
-import { planMongoFailover as planStepDown, type StepDownPlanData } from '../failover/plan.ts';
+import { possibleSuccessors, planMongoFailover as planStepDown, type StepDownPlanData } from '../failover/plan.ts';
 import { writeConcernGapIfStopped, stopsMajorityWrites } from './write-concern.ts';
 import { requireStepDownPrivilege } from '../../engine/harm/service-limits.ts';
 import type en from './en.json';
@@ -68,14 +70,14 @@ export interface MemberRestartInstructions {
 }
 
 /** Waits until the others are there and up to date. */
-export function waitUntilSafeToStopStep(member: MemberName, number: number): VerifyStep {
+export function waitUntilSafeToStopStep(member: MemberName, number: number, read = canSpare): VerifyStep {
   return {
     kind: 'verify',
     id: `spared-${number}`,
     title: text('verify.spared', { node: member.label }),
     timeoutMs: 120_000,
     pollMs: 500,
-    read: (context) => canSpare(context, member),
+    read: (context) => read(context, member),
   };
 }
 
@@ -149,7 +151,20 @@ async function canSpare(context: RunbookContext, member: MemberName): Promise<Re
  * enough: two such members would wait for each other.
  */
 export function checkMemberSafeToStop(reading: MongoReading, member: Pick<MemberName, 'key' | 'label'>): Reading {
-  const lost = Object.values(reading.members).filter(({ key, hidden, delaySeconds }) => {
+  const lost = othersOutOfSync(reading, member);
+  const isIdle = !SERVING.includes(reading.members[member.key]?.state ?? '');
+  if (lost.length > 0 && isIdle && keepsMajority(reading, member))
+    return { ok: true, text: text('spared.majority', { nodes: someOf(lost.map(formatAddress)) }) };
+  if (lost.length > 0) return { ok: false, text: text('spared.not', { nodes: someOf(lost.map(formatAddress)) }) };
+  if (isNeededForMajority(reading, member)) return { ok: false, text: text('spared.alone') };
+  const shortfall = writeConcernGapIfStopped(reading, member);
+  if (shortfall !== null) return { ok: true, text: text('spared.defaultWaits', { node: member.label, shortfall }) };
+  const key = stopsMajorityWrites(reading, member) ? 'spared.writesWait' : 'spared.ok';
+  return { ok: true, text: text(key, { node: member.label }) };
+}
+
+function othersOutOfSync(reading: MongoReading, member: Pick<MemberName, 'key'>): readonly MongoMember[] {
+  return Object.values(reading.members).filter(({ key, hidden, delaySeconds }) => {
     if (key === member.key) return false;
     const each = reading.members[key]!;
     return (
@@ -158,16 +173,32 @@ export function checkMemberSafeToStop(reading: MongoReading, member: Pick<Member
       (hidden !== true && delaySeconds === 0 && lagOf(reading, each) > MAX_FAILOVER_LAG_MS)
     );
   });
-  const isIdle = !SERVING.includes(reading.members[member.key]?.state ?? '');
-  if (lost.length > 0 && isIdle && keepsMajority(reading, member))
-    return { ok: true, text: text('spared.majority', { nodes: someOf(lost.map(formatAddress)) }) };
-  if (lost.length > 0) return { ok: false, text: text('spared.not', { nodes: someOf(lost.map(formatAddress)) }) };
-  if (Object.values(reading.members).length < 3) return { ok: false, text: text('spared.alone') };
-  const shortfall = writeConcernGapIfStopped(reading, member);
-  if (shortfall !== null) return { ok: true, text: text('spared.defaultWaits', { node: member.label, shortfall }) };
-  const key = stopsMajorityWrites(reading, member) ? 'spared.writesWait' : 'spared.ok';
-  return { ok: true, text: text(key, { node: member.label }) };
 }
+
+/** For work during which the member is busy, but still votes. */
+export async function areOthersInSync(context: RunbookContext, member: MemberName): Promise<Reading> {
+  const nodes = othersOutOfSync(await mongoReading(context), member).map(formatAddress);
+  return {
+    ok: nodes.length === 0,
+    text: text(nodes.length === 0 ? 'spared.ok' : 'spared.not', { nodes: someOf(nodes) }),
+  };
+}
+
+/** True if the other voters are no majority, even when all of them are up. */
+function isNeededForMajority({ members, summary }: MongoReading, { key }: Pick<MemberName, 'key'>): boolean {
+  const voters = summary.voters ?? Object.keys(members).length;
+  return members[key]?.votes !== 0 && SERVING.includes(members[key]?.state ?? '') && voters - 1 < majorityOf(voters);
+}
+
+/** No waiting changes this, so the plan says it before the first member stops. */
+export const keepsPrimaryCheck = (stopped: readonly MemberName[]): CheckStep =>
+  check('keepsPrimary', async (context) => {
+    const reading = await mongoReading(context);
+    if (stopped.some((member) => isNeededForMajority(reading, member)))
+      return { ok: false, text: text('spared.alone') };
+    const ok = possibleSuccessors(reading).length > 0 || stopped.every(({ key }) => key !== reading.summary.primary);
+    return { ok, text: text(ok ? 'keepsPrimary.ok' : 'keepsPrimary.noSuccessor') };
+  });
 
 /** Unknown votes keep nothing. */
 function keepsMajority({ members, summary: { voters } }: MongoReading, { key }: MemberName): boolean {
@@ -200,10 +231,17 @@ function isInStep(reading: MongoReading, { key }: MemberName): Reading {
 export function stepDownSteps(data: StepDownPlanData): readonly Step[] {
   const leads = async (context: RunbookContext): Promise<boolean> =>
     (await mongoReading(context)).summary.primary === data.primary.key;
-  return mongoFailoverRunbook
-    .steps(data)
-    .filter(({ kind, id }) => kind === 'act' || id === 'successor')
-    .map((step) => ({ ...step, when: leads }));
+  // The member before it may still be catching up, so the failover's checks get time to pass.
+  const ready: Step = {
+    kind: 'verify',
+    id: 'successor',
+    title: text('verify.successor'),
+    timeoutMs: 120_000,
+    pollMs: 500,
+    read: (context) => readStepDownReadiness(context, data),
+  };
+  const acts = mongoFailoverRunbook.steps(data).filter(({ kind }) => kind === 'act');
+  return [ready, ...acts].map((step) => ({ ...step, when: leads }));
 }
 
 // Several members, one after the other.

@@ -2,13 +2,13 @@
 // may stay unknown.
 
 import type { Document } from 'mongodb';
-import { AppError } from '../../../../shared/errors.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { toMongoError } from '../../../servers/mongo/errors.ts';
 import { newServerKey } from '../../../servers/mongo/mongo-access.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
 import type { Reading } from '../../../steps/step.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
+import { nullIfUnreadable } from '../../engine/harm/sample.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -19,8 +19,8 @@ export interface JoiningMemberInfo {
   /** It was started as a member of a set. */
   readonly isMember: boolean;
   readonly wireVersion: number;
-  /** Users have these databases. Null: it does not tell a stranger. */
-  readonly databases: readonly string[] | null;
+  /** Collections from its time as a standalone server, which an initial sync would drop. Null: it does not tell. */
+  readonly ownCollections: number | null;
 }
 
 const ANSWER_MS = 5_000;
@@ -35,26 +35,26 @@ export async function inspectJoiningMember(context: RunbookContext, address: str
     }
   };
   const hello = await ask({ hello: 1 });
-  const listed = await ask({ listDatabases: 1, nameOnly: true }).catch((error: unknown) => {
-    if (error instanceof AppError) return null; // asks for a login, or has no primary yet
-    throw error;
-  });
-  const names = ((listed?.['databases'] ?? []) as readonly Document[]).map(({ name }) => String(name));
+  // Without a configuration it refuses listDatabases, and only serverStatus counts its collections.
+  const [status, configuration] = await Promise.all(
+    [{ serverStatus: 1 }, { replSetGetConfig: 1 }].map((command) => ask(command).catch(nullIfUnreadable)),
+  );
+  const { collections, timeseries = 0 } = status?.['catalogStats'] ?? {};
   return {
     setName: typeof hello['setName'] === 'string' ? hello['setName'] : null,
     isMember: hello['isreplicaset'] === true || hello['setName'] !== undefined,
     wireVersion: Number(hello['maxWireVersion'] ?? 0),
-    databases: listed === null ? null : names.filter((name) => !['admin', 'config', 'local'].includes(name)),
+    // A former member, or a copy of a member's files, catches up from the oplog.
+    ownCollections: configuration ? 0 : collections === undefined ? null : Number(collections) + Number(timeseries),
   };
 }
 
 /** What keeps it from joining, or that nothing does. `wireVersion`: of those that are there. */
 export function checkMemberCanJoin(newcomer: JoiningMemberInfo, address: string, wireVersion = 0): Reading {
-  const { setName, isMember, databases } = newcomer;
+  const { setName, isMember, ownCollections } = newcomer;
   if (setName !== null) return { ok: false, text: text('newcomer.taken', { node: address, set: setName }) };
   if (!isMember) return { ok: false, text: text('newcomer.alone', { node: address }) };
   if (newcomer.wireVersion < wireVersion) return { ok: false, text: text('newcomer.old', { node: address }) };
-  if ((databases ?? []).length > 0)
-    return { ok: false, text: text('newcomer.full', { node: address, names: databases!.join(', ') }) };
-  return { ok: true, text: text('newcomer.ok', { node: address }) };
+  if (ownCollections) return { ok: false, text: text('newcomer.holds', { node: address, held: ownCollections }) };
+  return { ok: true, text: text(ownCollections === null ? 'newcomer.unread' : 'newcomer.ok', { node: address }) };
 }

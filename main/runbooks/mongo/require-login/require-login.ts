@@ -24,7 +24,13 @@ import {
   undoCreateMongoUser,
   type MongoUserAccount,
 } from '../accounts/accounts.ts';
-import { memberRestartSteps, memberRestartOrder, rollingRestartSteps, type MemberRestart } from '../members/by-hand.ts';
+import {
+  keepsPrimaryCheck,
+  memberRestartSteps,
+  memberRestartOrder,
+  rollingRestartSteps,
+  type MemberRestart,
+} from '../members/by-hand.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import {
   planMemberSecurityChanges,
@@ -132,6 +138,7 @@ export const mongoRequireLoginRunbook = defineRunbook({
     const isEnforcing = step === 'enforce';
     return [
       majorityWriteCheck(),
+      keepsPrimaryCheck(data.restarts.map(({ member }) => member)),
       ...(login && !isEnforcing ? prepareSteps(data) : []),
       ...(isEnforcing ? enforceSteps(data) : []),
       ...rollingRestartSteps(data.restarts, (turn, number) => [

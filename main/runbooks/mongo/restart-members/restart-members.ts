@@ -11,7 +11,13 @@ import { field, wordsIn } from '../../parts.ts';
 import { RestartMethod, RESTART_METHOD_FIELD, planAutomatedRestarts } from '../../restarts/own-restart.ts';
 import { readMongoProcessInfo } from '../../restarts/server-facts.ts';
 import { readMemberDbPath } from '../members/data-folder.ts';
-import { memberRestartSteps, memberRestartOrder, rollingRestartSteps, type MemberRestart } from '../members/by-hand.ts';
+import {
+  keepsPrimaryCheck,
+  memberRestartSteps,
+  memberRestartOrder,
+  rollingRestartSteps,
+  type MemberRestart,
+} from '../members/by-hand.ts';
 import { memberStopWarnings } from '../members/write-concern.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { mongoUpgradeCheck, verifyMemberVersionStep } from './upgrade.ts';
@@ -84,6 +90,7 @@ export const mongoRestartMembersRunbook = defineRunbook({
   },
   steps: ({ version, restarts, areDown }: RestartData): readonly Step[] => [
     ...(areDown ? [] : [majorityWriteCheck()]),
+    keepsPrimaryCheck(restarts.map(({ member }) => member)),
     ...(version === null ? [] : [mongoUpgradeCheck(version)]),
     ...rollingRestartSteps(restarts, (turn, number) => [
       ...memberRestartSteps(turn, {

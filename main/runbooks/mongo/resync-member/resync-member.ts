@@ -2,21 +2,44 @@
 // directory is emptied after Marsad has seen that others have the data.
 
 import { z } from 'zod';
+import { formatAddress } from '../../../../shared/address.ts';
+import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { PRE_RESYNC_FOLDER_PREFIX } from '../../../servers/machines/data-folder.ts';
 import { findMember, toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
+import type { MongoReading } from '../../../servers/mongo/mongo-access.ts';
 import { runMemberCommand, nullIfDenied } from '../../../steps/mongo-command.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
-import { check } from '../../../steps/make-steps.ts';
+import { check, runbookOffer } from '../../../steps/make-steps.ts';
 import { field, wordsIn } from '../../parts.ts';
 import { RestartMethod, RESTART_METHOD_FIELD, planAutomatedRestarts } from '../../restarts/own-restart.ts';
 import { readMongoProcessInfo } from '../../restarts/server-facts.ts';
 import { readMemberDbPath } from '../members/data-folder.ts';
-import { memberRestartSteps, readMemberBeforeRestart, type MemberBeforeRestart } from '../members/by-hand.ts';
+import {
+  keepsPrimaryCheck,
+  memberRestartSteps,
+  readMemberBeforeRestart,
+  type MemberBeforeRestart,
+} from '../members/by-hand.ts';
 import { downtimeWriteConcernCheck, memberStopWarnings } from '../members/write-concern.ts';
+import {
+  LOSING_COPY_FIELD,
+  LosingCopyParameter,
+  planRescue,
+  rescueChecks,
+  rescueSteps,
+  type RescuePlan,
+} from '../../copies/rescue.ts';
+import {
+  compareMongoCopies,
+  copyText,
+  mayHoldOwnDocuments,
+  readMongoCopy,
+  type MongoCopy,
+} from '../../copies/server-copy.ts';
 import type en from './en.json';
 import type membersEn from '../members/en.json';
 
@@ -27,6 +50,9 @@ interface ResyncData {
   /** Where its files are. Null: it does not tell. */
   readonly folder: string | null;
   readonly isPod?: true;
+  readonly rescue?: RescuePlan | null;
+  /** Of a member that runs standalone: the name that it has to start with. */
+  readonly setName?: string;
 }
 
 export const mongoResyncMemberRunbook = defineRunbook({
@@ -35,26 +61,43 @@ export const mongoResyncMemberRunbook = defineRunbook({
   effect: 'write',
   needs: { needsNoMajority: true },
   guided: true,
-  texts: wordsIn(import.meta.dirname, '../../../steps', '../members', '../../restarts'),
-  fields: [{ ...field('member', 'mongo-member', false), required: true }, RESTART_METHOD_FIELD],
-  parameters: z.strictObject({ member: z.string().min(1), by: RestartMethod }),
-  async plan(context, { member: wanted, by }) {
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../members', '../../restarts', '../../copies'),
+  fields: [
+    { ...field('member', 'mongo-member', false), required: true },
+    RESTART_METHOD_FIELD,
+    { ...LOSING_COPY_FIELD, rare: true },
+  ],
+  parameters: z.strictObject({ member: z.string().min(1), by: RestartMethod, losingCopy: LosingCopyParameter }),
+  async plan(context, parameters) {
     const reading = await mongoReading(context);
-    const member = findMember(reading, wanted);
+    const member = findMember(reading, parameters.member);
     const name = toMemberName(member);
     if (member.arbiter) throw appError('bad_request', 'mongo.arbiter-has-no-data', { label: name.label });
     const [folder, restart] = [await readMemberDbPath(context, name), await readMemberBeforeRestart(context, name)];
+    const others = syncSourcesFor(reading, name);
+    const [copy = null, ...sources] = await Promise.all(
+      [member, ...others].map((each) => readMongoCopy(context, formatAddress(each))),
+    );
+    const losing = copy !== null && (await holdsOwnData(context, copy, sources)) ? [copy] : [];
+    const { rescue, warnings } = planRescue(context, losing, 'mongo.resync-member', parameters);
     // Named after the process that ends: the same in every plan for it, and another for each resync.
     const aside = PRE_RESYNC_FOLDER_PREFIX + (restart.process ?? '').replaceAll(/\W/g, '');
     const planned = await planAutomatedRestarts(context, {
-      by,
+      // Only a person can give it back its replSetName.
+      by: copy?.isStandalone ? 'hand' : parameters.by,
       labels: [name.label],
       readFacts: readMongoProcessInfo,
       jobOf: () => ({ kind: 'resync', folder: folder ?? '?', aside }),
     });
     const own = planned.own.get(name.label);
     const isPod = context.profile.kubernetes !== undefined;
-    const data: ResyncData = { restart: { ...restart, own }, folder, ...(isPod && { isPod }) };
+    const data: ResyncData = {
+      restart: { ...restart, own },
+      folder,
+      rescue,
+      ...(isPod && { isPod }),
+      ...(copy?.isStandalone && { setName: reading.summary.name }),
+    };
     const volume = own?.commands.find(({ leavesVolume }) => leavesVolume)?.leavesVolume;
     const byHand = text(isPod ? 'wayBack.pod' : 'wayBack');
     const byMarsad = volume
@@ -62,35 +105,84 @@ export const mongoResyncMemberRunbook = defineRunbook({
       : text('wayBack.aside', { aside: `${folder}/${aside}` });
     return {
       title: text('plan.title', { node: name.label }),
-      changes: [{ where: name.label, now: text('now.state', { state: member.state }), after: text('after.copied') }],
-      warnings: [text('warning.load'), ...planned.warnings, ...memberStopWarnings(reading, [name])],
+      changes: [
+        {
+          where: name.label,
+          now: text('now.state', { state: member.state }),
+          after: text('after.copied'),
+          seen: copyText(copy),
+        },
+        ...others.map((each, index) => ({
+          where: formatAddress(each),
+          now: text('now.source'),
+          after: text('after.source'),
+          seen: copyText(sources[index]!),
+        })),
+      ],
+      warnings: [
+        ...warnings,
+        ...(copy?.servesReads ? [] : [text('warning.unread', { node: name.label })]),
+        ...(member.delaySeconds > 0 ? [text('warning.delayed', { node: name.label })] : []),
+        text('warning.load'),
+        ...planned.warnings,
+        ...memberStopWarnings(reading, [name]),
+      ],
       wayBack: own ? byMarsad : byHand,
       data,
     };
   },
-  steps: ({ restart, folder, isPod }: ResyncData): readonly Step[] => [
+  steps: ({ restart, folder, isPod, rescue, setName }: ResyncData): readonly Step[] => [
     check('copies', async (context) => {
-      const { members } = await mongoReading(context);
-      const others = Object.values(members).filter(
-        ({ key, arbiter, state, delaySeconds }) =>
-          key !== restart.member.key && !arbiter && delaySeconds === 0 && ['PRIMARY', 'SECONDARY'].includes(state),
-      );
+      const reading = await mongoReading(context);
+      if (reading.summary.primary === restart.member.key)
+        return {
+          ok: false,
+          text: text('primary.isThis', { node: restart.member.label }),
+          offers: [runbookOffer('failover', 'mongo.failover')],
+        };
+      const others = syncSourcesFor(reading, restart.member);
       const key = others.length === 0 ? 'copies.none' : others.length === 1 ? 'copies.one' : 'copies.ok';
       return { ok: others.length > 0, text: text(key, { count: others.length }) };
     }),
     downtimeWriteConcernCheck([restart.member]),
+    keepsPrimaryCheck([restart.member]),
+    ...rescueChecks(rescue),
+    ...rescueSteps(rescue),
     ...memberRestartSteps(restart, {
       number: 1,
       worked: (context) => ranInitialSync(context, restart.member),
       title: text('manual.resync', { node: restart.member.label }),
-      how: isPod
-        ? text('guide.emptyPod')
-        : folder === null
-          ? text('guide.emptyUnknown')
-          : text('guide.empty', { folder }),
+      how:
+        setName !== undefined
+          ? text('guide.standalone', { folder: folder ?? 'storage.dbPath', set: setName })
+          : isPod
+            ? text('guide.emptyPod')
+            : folder === null
+              ? text('guide.emptyUnknown')
+              : text('guide.empty', { folder }),
     }),
   ],
 });
+
+function syncSourcesFor({ members }: MongoReading, member: MemberName): readonly MongoMember[] {
+  return Object.values(members).filter(
+    ({ key, arbiter, state, delaySeconds }) =>
+      key !== member.key && !arbiter && delaySeconds === 0 && ['PRIMARY', 'SECONDARY'].includes(state),
+  );
+}
+
+/** A secondary that is not ahead, in the term of the newest source, has nothing of its own. That needs no right to read the oplog. */
+async function holdsOwnData(
+  context: RunbookContext,
+  copy: MongoCopy,
+  sources: readonly (MongoCopy | null)[],
+): Promise<boolean> {
+  const [newest] = sources.filter((each) => each !== null).toSorted(compareMongoCopies);
+  if (!copy.servesReads || newest === undefined) return false;
+  const isBehind = newest.takesWrites || compareMongoCopies(newest, copy) <= 0;
+  if (!copy.isStandalone && isBehind && copy.lastEntry?.term === newest.lastEntry?.term) return false;
+  return mayHoldOwnDocuments(context, copy, newest.address);
+}
 
 /** A member that starts on its old files is SECONDARY again too, and as corrupt as before. */
 async function ranInitialSync(context: RunbookContext, member: MemberName): Promise<Reading> {

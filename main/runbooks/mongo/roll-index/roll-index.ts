@@ -14,7 +14,13 @@ import { check } from '../../../steps/make-steps.ts';
 import { field, wordsIn } from '../../parts.ts';
 import { parseIndexSpec } from '../create-index/definition.ts';
 import { formatMongoshCommand, readyIndexes, deserialiseIndexSpec, serialiseIndexSpec } from '../indexes.ts';
-import { memberRestartSteps, memberRestartOrder, rollingRestartSteps, type MemberRestart } from '../members/by-hand.ts';
+import {
+  keepsPrimaryCheck,
+  memberRestartSteps,
+  memberRestartOrder,
+  rollingRestartSteps,
+  type MemberRestart,
+} from '../members/by-hand.ts';
 import { downtimeWriteConcernCheck, memberStopWarnings } from '../members/write-concern.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
@@ -87,6 +93,7 @@ export const rollingIndexBuildRunbook = defineRunbook({
   },
   steps: (data: RollData): readonly Step[] => [
     majorityWriteCheck(),
+    keepsPrimaryCheck(data.turns.map(({ member }) => member)),
     downtimeWriteConcernCheck(data.turns.map(({ member }) => member)),
     windowCheck,
     ...rollingRestartSteps(data.turns, (turn, number) => [

@@ -1,7 +1,7 @@
 // What can keep a member from its work, how it shows, and the command that lifts it.
 
 import type { Document } from 'mongodb';
-import { parseDefaultWriteConcern, parseUserWriteBlock } from '../../../servers/mongo/reading/set-status.ts';
+import { parseReplicaSetConfig, parseUserWriteBlock } from '../../../servers/mongo/reading/set-status.ts';
 
 export type AskMember = (command: Document) => Promise<Document>;
 
@@ -9,7 +9,7 @@ export type AskMember = (command: Document) => Promise<Document>;
 type NextCommand = (
   ask: AskMember,
   target: string,
-) => Promise<{ readonly command: Document; readonly database?: string } | null>;
+) => Promise<{ readonly command: Document; readonly database?: string; readonly undo?: Document } | null>;
 
 async function operations(ask: AskMember, $match: Document): Promise<readonly Document[]> {
   return (
@@ -29,10 +29,17 @@ export const MEMBER_BLOCKS = {
     (await ask({ currentOp: 1, $ownOps: true, opid: -1 }))['fsyncLock'] ? { command: { fsyncUnlock: 1 } } : null,
   'write-block': async (ask) =>
     parseUserWriteBlock(await ask({ serverStatus: 1 })) && { command: { setUserWriteBlockMode: 1, global: false } },
-  'write-concern': async (ask) =>
-    parseDefaultWriteConcern(await ask({ serverStatus: 1 })) === 'majority'
-      ? null
-      : { command: { setDefaultRWConcern: 1, defaultWriteConcern: { w: 'majority' }, writeConcern: { w: 1 } } },
+  async 'write-concern'(ask) {
+    const before: Document = (await ask({ serverStatus: 1 }))['defaultRWConcern']?.defaultWriteConcern ?? { w: 1 };
+    if (before['w'] === 'majority') return null;
+    const setTo = (defaultWriteConcern: Document): Document => ({
+      setDefaultRWConcern: 1,
+      defaultWriteConcern,
+      writeConcern: { w: 1 },
+    });
+    // The command replaces the whole default, so wtimeout and j have to be repeated.
+    return { command: setTo({ ...before, w: 'majority' }), undo: setTo(before) };
+  },
   maintenance: async (ask) =>
     (await membersOf(ask)).some(({ self, maintenanceMode }) => self && maintenanceMode > 0)
       ? { command: { replSetMaintenance: false } }
@@ -44,8 +51,9 @@ export const MEMBER_BLOCKS = {
     const [build] = await operations(ask, { desc: { $regex: '^IndexBuildsCoordinator' }, ns: namespace });
     if (build === undefined) return null;
     const indexNames = (build['command'].indexes as Document[]).map(({ name }) => String(name));
-    const commitQuorum = (await membersOf(ask)).filter(
-      ({ stateStr }) => stateStr === 'PRIMARY' || stateStr === 'SECONDARY',
+    const up = (await membersOf(ask)).filter(({ stateStr }) => stateStr === 'PRIMARY' || stateStr === 'SECONDARY');
+    const commitQuorum = parseReplicaSetConfig(await ask({ replSetGetConfig: 1 })).members.filter(
+      ({ memberId, votes, delaySeconds }) => votes > 0 && delaySeconds === 0 && up.some(({ _id }) => _id === memberId),
     ).length;
     return {
       database,

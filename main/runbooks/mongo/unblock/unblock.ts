@@ -42,7 +42,10 @@ export const mongoUnblockRunbook = defineRunbook({
     target: z.string().max(300).default(''),
   }),
   async plan(context, { member: wanted, block, target }) {
-    const member = toMemberName(findMember(await mongoReading(context), wanted));
+    const reading = await mongoReading(context);
+    const member = toMemberName(findMember(reading, wanted));
+    const { up = 0, needed = 0 } = reading.summary.writeMajority ?? {};
+    const stillWaits = up < needed && (block === 'write-concern' || block === 'index-build');
     const next = await nextCommand(context, { member, block, target });
     const command =
       next &&
@@ -50,8 +53,8 @@ export const mongoUnblockRunbook = defineRunbook({
     return {
       title: text('plan.title', { node: member.label }),
       changes: [{ where: member.label, now: text(`choice.block.${block}`), after: text('after') }],
-      warnings: [text(`warning.${block}`)],
-      wayBack: null,
+      warnings: [text(`warning.${block}`), ...(stillWaits ? [text('warning.noMajority')] : [])],
+      wayBack: next?.undo ? text('wayBack', { command: `db.adminCommand(${JSON.stringify(next.undo)})` }) : null,
       data: { member, block, target, command } satisfies UnblockData,
     };
   },
