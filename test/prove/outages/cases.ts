@@ -182,7 +182,7 @@ export const OUTAGE_CASES: readonly OutageCase[] = [
       byHand: ({ restart, named }) => restart(named, () => rm(join(dataOf(named), 'WiredTiger.lock'))),
     },
     { fault: 'never-initiated', says: /not initiated/, runs: ['mongo.initiate'], losesData: true },
-    { fault: 'no-candidate', says: /priority 0/, runs: ['mongo.force-reconfigure'] },
+    { fault: 'no-candidate', says: /priority 0/, runs: ['mongo.force-reconfigure'], isPermanent: true },
     { fault: 'leaked-connections', says: /connection/, runs: [], byHand: ({ stopCulprit }) => stopCulprit() },
     {
       fault: 'rollback',
@@ -198,9 +198,8 @@ export const OUTAGE_CASES: readonly OutageCase[] = [
       says: /Split brain/,
       runs: [],
       isSplit: true,
-      async byHand({ restart, place, commands: [dump, move], shell }) {
+      async byHand({ restart, place, commands: [move], shell }) {
         const member = place('mongo-1');
-        shell(`cd ${member.folder} && ${dump}`);
         await restart(member, async () => shell(`${move} && mkdir ${dataOf(member)}`));
       },
     },

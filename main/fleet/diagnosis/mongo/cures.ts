@@ -2,9 +2,12 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
-import { acknowledgesWrites, mongoFigure } from '../../../../shared/model/mongo.ts';
+import { membersWithWriteAckState, mongoFigure } from '../../../../shared/model/mongo.ts';
+import { majorityWriteRequirement } from '../../../../shared/readings/write-concern.ts';
 import {
+  askIfStopped,
   byHand,
+  onceStopped,
   byRunbook,
   findConnectionsStep,
   otherwise,
@@ -12,36 +15,47 @@ import {
   serverOfProblem,
   type FindCure,
 } from '../evidence.ts';
-import { answeringMembers, forceReconfigureStep, unblockStep } from './views.ts';
+import { answeringMembers, currentSecondaries, lostMembers, forceReconfigureStep, unblockStep } from './views.ts';
 
 /** The least that replSetResizeOplog accepts. */
 const MIN_OPLOG_MB = 990;
 
 export const restartMember: FindCure = (problem) => restartSteps(serverOfProblem(problem));
 
-export const regainMajority: FindCure = ({ variant }, { state }) =>
-  variant === 'no-majority' ? [otherwise(forceReconfigureStep('force-survivors', state.mongo!.name))] : [];
+/** A delayed survivor lacks the latest writes, and an arbiter has none, so the board never offers to continue with only those. */
+export const regainMajority: FindCure = ({ variant }, evidence) => {
+  const lost = lostMembers(evidence).map(formatAddress);
+  if (variant !== 'no-majority' || lost.length === 0 || currentSecondaries(evidence).length === 0) return [];
+  return [
+    otherwise(askIfStopped(lost)),
+    onceStopped(forceReconfigureStep('force-survivors', evidence.state.mongo!.name)),
+  ];
+};
 
-/** A member without a vote does not count towards the majority. */
-export const removeVotes: FindCure = (_, { state }) =>
-  presentIn(state.mongoMembers)
-    .filter(
-      (member) =>
-        !member.arbiter &&
-        member.votes !== 0 &&
-        !member.isFsyncLocked &&
-        !acknowledgesWrites(member, mongoFigure(state.mongoFigures[member.key], 'lagMs')),
-    )
-    .map((member) =>
-      otherwise(
-        byRunbook('remove-vote', 'mongo.change-member', { member: formatAddress(member), votes: 'no', priority: '0' }),
-      ),
-    );
+/** Only where one vote less lets the members that keep up acknowledge majority writes. A delayed member lags on purpose. */
+export const removeVotes: FindCure = (_, { state }) => {
+  const members = membersWithWriteAckState(presentIn(state.mongoMembers), ({ key }) =>
+    mongoFigure(state.mongoFigures[key], 'lagMs'),
+  );
+  return members.flatMap((member) => {
+    const { arbiter, votes, isFsyncLocked, acknowledges, delaySeconds, priority } = member;
+    const { available, needed } = majorityWriteRequirement(members.filter((other) => other !== member));
+    if (arbiter || votes === 0 || isFsyncLocked || acknowledges || delaySeconds > 0 || available < needed) return [];
+    const parameters = { member: formatAddress(member), votes: 'no', priority: '0' };
+    return otherwise(byRunbook('remove-vote', 'mongo.change-member', parameters, { former: priority ?? 1 }));
+  });
+};
 
 export const lowerWriteConcern: FindCure = ({ variant }, { state }) => {
-  const step = unblockStep(formatAddress(state.mongoMembers[state.mongo!.primary!]!), 'write-concern');
+  const { primary, writeMajority } = state.mongo!;
+  if (writeMajority === null || writeMajority.up < writeMajority.needed) return [];
+  const step = unblockStep(formatAddress(state.mongoMembers[primary!]!), 'write-concern');
   return [variant === 'waits' ? otherwise(step) : step];
 };
+
+/** A block with a reason protects a migration or a full disk, and whoever set it lifts it. */
+export const allowWrites: FindCure = (problem) =>
+  problem.variant === 'said' ? [] : [unblockStep(serverOfProblem(problem), 'write-block')];
 
 export const unblockMember =
   (block: Parameters<typeof unblockStep>[1]): FindCure =>
@@ -53,14 +67,10 @@ export const stopConnectionLeak: FindCure = (problem, evidence) => {
   return [client ? byHand('stop-client', client.name.split(' ')[0]!, [], client) : findConnectionsStep(server)];
 };
 
+/** The size and the window are the primary's. Another member may have a smaller oplog for its smaller disk. */
 export const growOplog: FindCure = (_, { state }) => {
-  const bytes = state.mongo?.oplogSizeBytes;
-  return bytes
-    ? [
-        byRunbook('resize-oplog', 'mongo.resize-oplog', {
-          sizeMb: String(Math.max(MIN_OPLOG_MB, Math.ceil((2 * bytes) / 2 ** 20))),
-          only: 'smaller',
-        }),
-      ]
-    : [];
+  const [bytes, primary] = [state.mongo?.oplogSizeBytes, state.mongoMembers[state.mongo?.primary ?? '']];
+  if (!bytes || !primary) return [];
+  const sizeMb = String(Math.max(MIN_OPLOG_MB, Math.ceil((2 * bytes) / 2 ** 20)));
+  return [byRunbook('resize-oplog', 'mongo.resize-oplog', { sizeMb, member: formatAddress(primary), only: 'smaller' })];
 };

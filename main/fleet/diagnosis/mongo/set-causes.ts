@@ -1,15 +1,26 @@
 // Causes that show where the members of a replica set disagree with each other, or with their configuration.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { presentIn, type SplitSide } from '../../../../shared/model/health.ts';
+import { presentIn, type CureStep, type SplitSide } from '../../../../shared/model/health.ts';
 import { isElectable } from '../../../../shared/model/mongo.ts';
 import { joinWordings, someOf } from '../../../../shared/text.ts';
 import { engineTextToWording } from '../../../../shared/texts/say-server.ts';
+import { engineText } from '../../../../shared/texts/texts.ts';
 import type { MongoServerView } from '../../../servers/mongo/health/server-view.ts';
 import { problemFinding } from '../../areas/finding.ts';
-import { byHand, byRunbook, hostOf, otherwise, portOf, type FindCause } from '../evidence.ts';
+import {
+  askIfStopped,
+  onceStopped,
+  byHand,
+  byRunbook,
+  hostOf,
+  otherwise,
+  portOf,
+  type FindCause,
+} from '../evidence.ts';
 import {
   answeringMembers,
+  currentSecondaries,
   forceReconfigureStep,
   lostMembers,
   memberOfView,
@@ -18,22 +29,24 @@ import {
   unblockStep,
 } from './views.ts';
 
+const saveStep = (server: string): CureStep => byRunbook('save-side', 'backup.rescue', { what: 'mongo', server });
+
+/** Only a side without data is known to be the one to give up. */
 export const mongoSplit: FindCause = (evidence) => {
   const { split, name: set = '' } = evidence.state.mongo ?? {};
   if (split === undefined) return [];
   const viewAt = (address: string | null | undefined) =>
     answeringMembers(evidence).find((view) => view.address === address);
-  const isEmpty = ({ servers }: SplitSide): number => Number(viewAt(servers[0])?.databases?.length === 0);
-  const [kept, ...others] = split.toSorted((a, b) => isEmpty(a) - isEmpty(b));
-  const cure = others
-    .flatMap(({ servers }) => servers)
-    .flatMap((server) => {
-      const folder = viewAt(server)?.options?.dbPath.replace(/\/$/, '');
-      const save = byHand('save-side', server, ['mongodump', '--host', server, '--out', `split-${portOf(server)}`], {
-        kept: someOf(kept!.servers),
-      });
-      return [save, byHand('empty-member', server, folder ? ['mv', folder, `${folder}.split`] : [])];
-    });
+  const serverOf = ({ primary, servers }: SplitSide): string => primary ?? servers[0]!;
+  const full = split.filter((side) => viewAt(serverOf(side))?.databases?.length !== 0);
+  const emptyStep = (server: string): CureStep => {
+    const folder = viewAt(server)?.options?.dbPath.replace(/\/$/, '');
+    return byHand('empty-member', server, folder ? ['mv', folder, `${folder}.split`] : []);
+  };
+  const cure =
+    full.length === 1
+      ? split.flatMap((side) => (side === full[0] ? [] : side.servers.map(emptyStep)))
+      : [...full.map(serverOf).map(saveStep), { text: engineText('cure.choose-side') }];
   const sides = split.map(({ primary, servers }) => {
     const databases = viewAt(primary ?? servers[0])?.databases;
     const key = databases === undefined ? 'side.unread' : databases.length === 0 ? 'side.empty' : 'side.holds';
@@ -49,34 +62,34 @@ export const movedMembers: FindCause = (evidence) => {
   const config = primaryMemberView(evidence)?.config ?? moved[0]?.config;
   const heard = views.flatMap(({ status }) => status?.members.filter(({ isUp }) => isUp).map(({ host }) => host) ?? []);
   const vacant = config?.members.map(({ host }) => host).filter((host) => !heard.includes(host)) ?? [];
-  const pairs = pairAddresses(
-    vacant,
-    moved.map(({ address }) => address),
-  );
-  if (config === undefined || pairs.length === 0) return [];
-  const values = {
-    set: config.name,
-    servers: someOf(pairs.map(([, now]) => now)),
-    configured: someOf(pairs.map(([old]) => old)),
-  };
-  const cure = [forceReconfigureStep('force-hosts', config.name, { hosts: '' })];
-  return [
-    problemFinding(primaryMemberView(evidence) ? 'attention' : 'critical', 'mongo.members-moved', { values, cure }),
+  const configured = config?.members.map(({ host }) => host) ?? [];
+  const addresses = moved.map(({ address }) => address).filter((address) => !configured.includes(address));
+  if (config === undefined || vacant.length === 0 || addresses.length === 0) return [];
+  const values = { set: config.name, servers: someOf(addresses), configured: someOf(vacant) };
+  const former = addresses.map((address) => formerAddressOf(address, addresses, configured));
+  const isKnown =
+    former.every((old) => old !== undefined && vacant.includes(old)) && new Set(former).size === former.length;
+  const hosts = isKnown ? addresses.map((address, index) => `${former[index]}=${address}`).join(',') : '';
+  const step = forceReconfigureStep('force-hosts', config.name, { hosts });
+  const hasPrimary = primaryMemberView(evidence) !== undefined;
+  const cure: CureStep[] = [
+    ...(isKnown ? [] : [{ text: engineText('cure.identify-members', values), isQuestion: true as const }]),
+    // They may be copies of members that still run.
+    ...(hasPrimary ? [step] : [askIfStopped(vacant), onceStopped(step)]),
   ];
+  return [problemFinding(hasPrimary ? 'attention' : 'critical', 'mongo.members-moved', { values, cure })];
 };
 
-/** By the same port or host where there is one, and otherwise in order. */
-function pairAddresses(
-  vacant: readonly string[],
-  moved: readonly string[],
-): readonly (readonly [old: string, now: string])[] {
-  const pairs = new Map<string, string>();
-  for (const partOf of [portOf, hostOf, () => ''])
-    for (const now of moved) {
-      const old = vacant.find((each) => !pairs.has(each) && partOf(each) === partOf(now));
-      if (old !== undefined && ![...pairs.values()].includes(now)) pairs.set(old, now);
-    }
-  return [...pairs].filter(([old, now]) => old !== now);
+/** A port or a host identifies a member only where no other member has it, before or after the move. */
+function formerAddressOf(address: string, moved: readonly string[], configured: readonly string[]): string | undefined {
+  const matches = new Set(
+    [portOf, hostOf].flatMap((partOf) => {
+      const sharing = (all: readonly string[]): readonly string[] =>
+        all.filter((each) => partOf(each) === partOf(address));
+      return sharing(moved).length === 1 && sharing(configured).length === 1 ? sharing(configured) : [];
+    }),
+  );
+  return matches.size === 1 ? [...matches][0] : undefined;
 }
 
 export const wrongSetName = onEachMember('mongo.wrong-replset', 'attention', (view, evidence) => {
@@ -84,11 +97,16 @@ export const wrongSetName = onEachMember('mongo.wrong-replset', 'attention', (vi
   const found =
     view.hello?.state === 'STANDALONE' ? null : (view.options?.replSet?.split('/')[0] ?? view.hello?.setName ?? set);
   if (set === '' || found === set || (evidence.state.mongo && !memberOfView(view, evidence))) return null;
-  return {
-    cause: found === null ? 'none' : 'other',
-    values: { set, found: found ?? '' },
-    cure: [byHand('set-name', view.address, [], { set })],
-  };
+  const values = { set, found: found ?? '' };
+  // A working member of another set has that set's data.
+  if (found !== null)
+    return { cause: 'other', values, cure: view.hello?.setName ? [] : [byHand('set-name', view.address, [], { set })] };
+  // A standalone's writes are in no oplog, so with its old files it would differ from the others for ever.
+  const rejoin = byHand('set-name.unchanged', view.address, [], { set });
+  const cure = primaryMemberView(evidence)
+    ? [byRunbook('resync-standalone', 'mongo.resync-member', { member: view.address }), otherwise(rejoin)]
+    : [saveStep(view.address), rejoin];
+  return { cause: 'none', values, cure };
 });
 
 /** It answers Marsad, and most others that answer get no heartbeat from it. Their last error tells why. */
@@ -110,7 +128,7 @@ export const isolatedMember = onEachMember('mongo.member-isolated', 'attention',
     };
   const cure = [byHand('open-port', values.peer, ['nc', '-vz', hostOf(name), portOf(name)], { target: name })];
   return /SSL|TLS|certificate/.test(values.said)
-    ? { cause: 'tls', values, cure: [byRunbook('renew', 'mongo.renew-certificates')] }
+    ? { cause: 'tls', values, cure: [byHand('renew', view.address)] }
     : { cause: 'network', values, cure };
 });
 
@@ -128,10 +146,10 @@ export const noCandidate: FindCause = (evidence) => {
   const up = presentIn(evidence.state.mongoMembers).filter(({ state }) => state !== 'DOWN');
   if (!up.some(isElectable)) {
     const cure = [
-      forceReconfigureStep('force-priority', set),
       ...lostMembers(evidence)
         .filter(isElectable)
-        .map((member) => otherwise(byHand('start', formatAddress(member)))),
+        .map((member) => byHand('start', formatAddress(member))),
+      ...(currentSecondaries(evidence).length > 0 ? [otherwise(forceReconfigureStep('force-priority', set))] : []),
     ];
     return [
       problemFinding('critical', 'mongo.no-candidate', {
@@ -141,12 +159,16 @@ export const noCandidate: FindCause = (evidence) => {
       }),
     ];
   }
-  const frozen = answeringMembers(evidence).filter(({ log }) => /stepdown period/.test(log?.notElectable ?? ''));
-  if (
-    frozen.length === 0 ||
-    frozen.length < up.filter((member) => isElectable(member) && member.state === 'SECONDARY').length
-  )
-    return [];
+  const candidates = currentSecondaries(evidence).filter(isElectable);
+  const appliedMs = ({ status, hello }: MongoServerView): number =>
+    status?.members.find(({ host }) => host === hello?.me)?.appliedAtMs ?? 0;
+  const frozen = answeringMembers(evidence)
+    .filter(
+      (view) =>
+        /stepdown period/.test(view.log?.notElectable ?? '') && candidates.includes(memberOfView(view, evidence)!),
+    )
+    .toSorted((a, b) => appliedMs(b) - appliedMs(a));
+  if (frozen.length === 0 || frozen.length < candidates.length) return [];
   const values = { set, servers: someOf(frozen.map(({ address }) => address)) };
   return [
     problemFinding('critical', 'mongo.no-candidate', {

@@ -3,6 +3,7 @@
 import { DISK_GUIDE, OF_OUTAGE, OF_UNSAVED_WRITES, SLOWNESS_GUIDE, guideTo, reachServers } from '../common-rows.ts';
 import type { DiagnosisTable, ProblemPatterns } from '../evidence.ts';
 import {
+  allowWrites,
   growOplog,
   lowerWriteConcern,
   regainMajority,
@@ -47,10 +48,11 @@ const RESIZE = guideTo('mongo.resize-oplog', { sizeMb: '' });
 
 export const MONGO_ROWS: DiagnosisTable = {
   // The members disagree about who they are.
-  'mongo.split': { find: mongoSplit, anywhere: [...OF_LOST_MEMBER, 'mongo.member-state'] },
+  'mongo.split': { find: mongoSplit, runbooks: ['backup.rescue'], anywhere: [...OF_LOST_MEMBER, 'mongo.member-state'] },
   'mongo.not-initiated': { runbooks: ['mongo.initiate'] },
   'mongo.wrong-replset': {
     find: wrongSetName,
+    runbooks: ['mongo.resync-member', 'backup.rescue'],
     refutes: SEEMS_DOWN,
     near: [...OF_IDLE_MEMBER, 'mongo.unreachable'],
     anywhere: OF_LOST_MEMBER,
@@ -65,7 +67,6 @@ export const MONGO_ROWS: DiagnosisTable = {
     refutes: SEEMS_DOWN,
     near: OF_IDLE_MEMBER,
     anywhere: [...OF_LOST_MEMBER, 'mongo.sign-ins', 'mongo.priority'],
-    runbooks: ['mongo.renew-certificates'],
   },
   'mongo.no-candidate': {
     find: noCandidate,
@@ -110,7 +111,7 @@ export const MONGO_ROWS: DiagnosisTable = {
   'mongo.collection-scans': { find: collectionScans, near: ['mongo.queue'], runbooks: ['mongo.create-index'] },
   'mongo.writes-blocked': {
     anywhere: ['mongo.writes-refused'],
-    cure: unblockMember('write-block'),
+    cure: allowWrites,
     runbooks: ['mongo.unblock'],
   },
   'mongo.connections': { near: ['mongo.connections-refused'], cure: stopConnectionLeak, guide: LOAD_GUIDE },

@@ -24,6 +24,11 @@ export function lostMembers({ state }: Evidence): readonly MongoMember[] {
   return presentIn(state.mongoMembers).filter((member) => member.state === 'DOWN' && member.presence === 'down');
 }
 
+/** The secondaries that can take over without giving up a delay. */
+export function currentSecondaries({ state }: Evidence): readonly MongoMember[] {
+  return presentIn(state.mongoMembers).filter((member) => member.state === 'SECONDARY' && member.delaySeconds === 0);
+}
+
 /** Makes a row's `find` from a test of one server. Its problem is as severe as its worst effect, and at least `health`. */
 export function onEachMember(
   kind: ProblemKind,

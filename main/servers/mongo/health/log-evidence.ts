@@ -44,16 +44,27 @@ function scanIn({
   command,
 }: Document): MongoLogEvidence['scans'] {
   if (planSummary !== 'COLLSCAN' || appName === 'marsad' || !isOfUser(String(ns))) return [];
+  // A plain index would serve neither a query with its own collation, nor one that asks for the scan.
+  if (command?.collation || command?.hint || command?.sort?.$natural) return [];
+  const sort: Document = command?.sort ?? command?.pipeline?.[1]?.$sort ?? {};
+  const sorted = Object.keys(sort).filter((name) => typeof sort[name] === 'number');
+  const descending = sorted.filter((name) => sort[name] < 0);
   const filter: Document = command?.filter ?? command?.q ?? command?.query ?? command?.pipeline?.[0]?.$match ?? {};
   const names = Object.keys(filter).filter((name) => !name.startsWith('$'));
   const isRange = (name: string): boolean =>
     Object.keys(filter[name] ?? {}).some((key) => /^\$(?:[gl]te?|ne|nin|reg)/.test(key));
   // Equality, sort, range: the order in which an index serves them best.
-  const fields = [
-    ...new Set([...names.filter((name) => !isRange(name)), ...Object.keys(command?.sort ?? {}), ...names]),
-  ];
+  const fields = [...new Set([...names.filter((name) => !isRange(name)), ...sorted, ...names])];
   const isSelective = Number(docsExamined) > EXAMINED_PER_RESULT * Number(nreturned ?? nMatched ?? 1);
   return isSelective && fields.length > 0
-    ? [{ namespace: String(ns), tookMs: Number(durationMillis), examined: Number(docsExamined), fields }]
+    ? [
+        {
+          namespace: String(ns),
+          tookMs: Number(durationMillis),
+          examined: Number(docsExamined),
+          fields,
+          ...(descending.length > 0 && { descending }),
+        },
+      ]
     : [];
 }

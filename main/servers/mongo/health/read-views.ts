@@ -7,6 +7,7 @@ import { withTimeout } from '../../../kit/within-time.ts';
 import { toMongoError, NOT_IN_CONFIGURATION } from '../errors.ts';
 import { SYSTEM_DATABASES } from '../mongo-access.ts';
 import { parseHelloReply, parseReplicaSetConfig, parseReplicaSetStatus } from '../reading/set-status.ts';
+import { possibleBlockersOf } from './lock-holders.ts';
 import { parseLogEvidence } from './log-evidence.ts';
 import type { LongOperation, MongoServerView } from './server-view.ts';
 
@@ -54,6 +55,9 @@ async function readDetails(client: MongoClient): Promise<Omit<MongoServerView, '
   ]);
   const self = (status['members'] as Document[] | undefined)?.find((member) => member['self']) ?? {};
   const operations: Document[] = current['cursor']?.firstBatch ?? [];
+  const locks = operations.some((each) => kindOf(each) === 'waits')
+    ? (await ask({ lockInfo: 1 }))['lockInfo']
+    : undefined;
   return {
     hello: parseHelloReply(hello),
     ...(status['members'] && { status: parseReplicaSetStatus(status) }),
@@ -69,7 +73,7 @@ async function readDetails(client: MongoClient): Promise<Omit<MongoServerView, '
         .map(({ name }) => String(name))
         .filter((name) => !SYSTEM_DATABASES.has(name)),
     }),
-    operations: longOperationsIn(operations),
+    operations: longOperationsIn(operations, locks),
     ...longestWorkIn(operations),
     ...topClientIn(operations),
     ...(Array.isArray(log) && { log: parseLogEvidence(log, Number(hello['localTime'])) }),
@@ -123,7 +127,10 @@ function kindOf({
     : null;
 }
 
-function longOperationsIn(operations: readonly Document[]): readonly LongOperation[] {
+function longOperationsIn(
+  operations: readonly Document[],
+  locks: readonly Document[] | undefined,
+): readonly LongOperation[] {
   const found = operations.flatMap((operation): LongOperation[] => {
     const [kind, { opid, lsid, ns = '', appName, transaction, microsecs_running: micros, command }] = [
       kindOf(operation),
@@ -132,7 +139,8 @@ function longOperationsIn(operations: readonly Document[]): readonly LongOperati
     const ageMs = Number(micros ?? transaction?.timeInactiveMicros ?? 0) / 1000;
     if (kind === null || appName === 'marsad' || (kind !== 'waits' && ageMs < LONG_MS)) return [];
     const namespace = command?.createIndexes ? `${String(ns).split('.', 1)[0]}.${command.createIndexes}` : String(ns);
-    return [{ kind, id: String(opid ?? lsid?.id), namespace, client: clientOf(operation), ageMs }];
+    const blockers = kind === 'waits' && locks && { blockers: possibleBlockersOf(operation, locks) };
+    return [{ kind, id: String(opid ?? lsid?.id), namespace, client: clientOf(operation), ageMs, ...blockers }];
   });
   return found.toSorted((a, b) => b.ageMs - a.ageMs).slice(0, MAX_OPERATIONS);
 }

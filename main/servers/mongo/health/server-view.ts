@@ -32,6 +32,8 @@ export interface LongOperation {
   readonly namespace: string;
   readonly client: string;
   readonly ageMs: number;
+  /** Of one that waits: the ids of those that may block it. Absent where the server does not list its locks. */
+  readonly blockers?: readonly string[];
 }
 
 export interface MongoLogEvidence {
@@ -46,5 +48,7 @@ export interface MongoLogEvidence {
     readonly tookMs: number;
     readonly examined: number;
     readonly fields: readonly string[];
+    /** Those of them by which it sorts in descending order. */
+    readonly descending?: readonly string[];
   }[];
 }

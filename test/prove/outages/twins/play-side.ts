@@ -44,18 +44,11 @@ await settle();
 served.push(await app.write('after-restart'));
 
 // A write that was saved before it was overwritten counts as kept only if that backup really brings it back.
-if ('redis' in scene.connection)
-  for (const set of rescued) {
-    const { code, stdout, stderr } = await site.marsad(
-      'run',
-      'backup.restore',
-      `set=${set}`,
-      'what=redis',
-      'mode=in-place',
-      '--yes',
-    );
-    assert.equal(code, 0, stdout + stderr);
-  }
+const how = 'redis' in scene.connection ? ['what=redis', 'mode=in-place'] : ['mode=beside'];
+for (const set of rescued) {
+  const { code, stdout, stderr } = await site.marsad('run', 'backup.restore', `set=${set}`, ...how, '--yes');
+  assert.equal(code, 0, stdout + stderr);
+}
 const result: SideResult = {
   ran,
   served,
