@@ -183,6 +183,18 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     },
     load: () => import('./outages/outages.ts'),
   },
+  shapes: {
+    shows:
+      'on each small deployment, every runbook that changes roles and every shipped schedule works, or is refused before it changes anything',
+    fullCount: Infinity,
+    small: {
+      group: 'core',
+      count: 6,
+      seed: 1,
+      only: '^(one member|non-voter|primary and replica)/(maintenance.weekly|mongo.(compact|restart)|redis.set)',
+    },
+    load: () => import('./shapes/main.ts'),
+  },
   outage: {
     shows:
       'after any silence of all servers an open page is live again by itself, and the backup under way is finished',
