@@ -120,6 +120,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   let recall: ChartHistoryLoader = () => []; // so does the recorder
   let troublesOf: Parameters<Engine['watchSchedules']>[0] = () => []; // so do the schedules
   let prometheusOf: () => string | null = () => null; // and where the company's Prometheus is
+  let alertsOnDataLoss = (): boolean => false;
   const fleet = await createFleet({
     profiles,
     settings,
@@ -159,6 +160,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       audit.append({ ...about, why, runId: null, planHash: null, ...change, result: 'done' }).catch(report);
     },
     schedulesOf: (profile) => troublesOf(profile),
+    alertsOnDataLoss: () => alertsOnDataLoss(),
     rulesOf: alertRules.of,
     outlookOf: (profileId) => outlooks.get(profileId) ?? [],
     recall: (...asked) => recall(...asked),
@@ -193,6 +195,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       cloudflareToken: () => fleet.cloudflareToken(profileId),
       operator: operator(),
       proofDays: settings.get().proofDays,
+      recollection: session.recollection,
       alertRules: () => alertRules.of(profileId),
       partRunner: async () =>
         (await import('./runbooks/remote/kubernetes/parts-file.ts')).openPartRunner(paths.settings),
@@ -265,6 +268,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     onFailure: (channel, error) => log.warn('notify.failed', { channel, error: error.toData() }),
   });
 
+  alertsOnDataLoss = () => notifier.state.get().state.settings.alerts.dataLoss === true;
   prometheusOf = () => notifier.state.get().state.settings.monitoring.prometheus;
   const alerts = createAlerts({
     host,

@@ -14,7 +14,7 @@ import type { RunActivity } from './profiles/profile-rules.ts';
 import type { RunTopologyChanges } from './run-work.ts';
 import type { SessionOptions } from './session.ts';
 
-export interface FleetOptions extends Pick<SessionOptions, 'recall'> {
+export interface FleetOptions extends Pick<SessionOptions, 'recall' | 'alertsOnDataLoss'> {
   readonly profiles: ProfileStore;
   readonly settings: SettingsStore;
   readonly host: Host;

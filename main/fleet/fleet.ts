@@ -32,6 +32,7 @@ import { createIdleReadOnlyLock } from './profiles/auto-lock.ts';
 import { createProfileRows } from './profiles/profile-rows.ts';
 import { commonSessionOptionsFactory } from './profiles/session-basics.ts';
 import { createPasswordFileFollower, type PasswordFile } from './profiles/password-file.ts';
+import { createBoardMemories, type BoardMemory } from './profiles/board-memory.ts';
 
 export interface Fleet {
   readonly profiles: Live<ProfilesState>;
@@ -81,13 +82,20 @@ interface Connection {
   readonly session: Session;
 }
 
-type Loaded = readonly [KnownAddresses, OpenDatabaseAccesses, { readonly createSession: typeof createSession }];
+type Loaded = readonly [
+  KnownAddresses,
+  OpenDatabaseAccesses,
+  { readonly createSession: typeof createSession },
+  BoardMemory,
+];
 
 export async function createFleet(options: FleetOptions): Promise<Fleet> {
   const { profiles: store, settings, host, clock, factories, lifetime, lab, report } = options;
   const secrets = createProfileSecrets(host);
   const knownServers = createKnownServers(host.paths.data, report);
   lifetime.add(knownServers.idle);
+  const memories = createBoardMemories(host.paths.data, report);
+  lifetime.add(memories.idle);
   const connections = new Map<string, Connection>();
   const rows = createProfileRows(options, secrets, (one) => ({
     connection: connections.get(one.id)?.status ?? 'idle',
@@ -127,10 +135,15 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
 
   /** A command that opens no connection loads neither drivers nor the rules of the board. */
   const loadFor = (one: Profile): Promise<Loaded> =>
-    Promise.all([knownServers.of(one), loadDatabaseDrivers(factories, one), import('./session.ts')]);
+    Promise.all([
+      knownServers.of(one),
+      loadDatabaseDrivers(factories, one),
+      import('./session.ts'),
+      memories.of(one, ofLab(one.id) !== undefined),
+    ]);
 
   /** Connects nothing yet: whether the servers answer is what its readings tell. */
-  function open(one: Profile, known: Secrets, [servers, openAccesses, sessions]: Loaded): Session {
+  function open(one: Profile, known: Secrets, [servers, openAccesses, sessions, memory]: Loaded): Session {
     const own = lifetime.child(`session ${one.id}`);
     let members: MemberAddresses | undefined;
     try {
@@ -138,6 +151,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
         ...basicsOf(one, known, own),
         ...openAccesses(known, own, clock, servers),
         shards: servers.shards,
+        memory,
         onTick(state) {
           showStatus(one.id, state);
           knownServers.note(one, state);
@@ -241,6 +255,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     await storesAlone.close(profileId);
     await secrets.remove(profileId);
     await knownServers.forget(profileId, null);
+    await memories.forget(profileId);
     await rows.refresh();
   }
 

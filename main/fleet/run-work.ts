@@ -11,6 +11,8 @@ export interface RunTopologyChanges {
   readonly slots: readonly RunSlotMigration[];
   /** Ids of nodes that a run made leave their cluster. */
   readonly removed: readonly string[];
+  /** When the last restore ended. */
+  readonly restoredMs?: number;
   /** Runs that have begun a change, and neither finished it nor cleaned up. */
   readonly halfDone?: readonly RunSummary[];
 }
@@ -37,7 +39,11 @@ export function topologyChangesByRuns(
     .filter((run) => run.profileId === profileId && !run.dryRun && run.status !== 'interrupted')
     .filter(({ endedMs }) => endedMs === null || nowMs - endedMs < REMOVED_SERVER_RETENTION_MS)
     .map(({ id }) => stateOf(id));
+  const restores = states.flatMap(({ run }) =>
+    run.runbookId === 'backup.restore' && run.status === 'done' ? (run.endedMs ?? []) : [],
+  );
   return {
+    ...(restores.length > 0 && { restoredMs: Math.max(...restores) }),
     slots: states.filter(({ run }) => isRunActive(run.status)).flatMap(slotWork),
     removed: states.flatMap(({ plan }) => plan.changes.flatMap(({ removes }) => removes ?? [])),
   };

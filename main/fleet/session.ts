@@ -1,8 +1,6 @@
 // One connected profile: its connections, its one poll, and what is known of it as live values. It reads the servers only
 // while somebody watches (and a little longer), and it never changes anything on them.
 
-import type { Clock } from '../../shared/clock.ts';
-import type { Lifetime } from '../../shared/lifetime.ts';
 import type { AlertRule, CapacityForecast } from '../../shared/model/alerting/alert.ts';
 import { BACKUPS_TABLES, type BackupsState } from '../../shared/model/backup.ts';
 import {
@@ -44,8 +42,10 @@ import { createProcessStallFilter } from './own-stall.ts';
 import { createPoller } from './poller.ts';
 import { appError } from '../kit/app-error.ts';
 import type { ShardNumbers } from './areas/redis/shard-numbers.ts';
-import { NO_RUN_TOPOLOGY_CHANGES, type RunTopologyChanges } from './run-work.ts';
+import { NO_RUN_TOPOLOGY_CHANGES } from './run-work.ts';
 import type { LiveChartId } from '../../shared/readings/reading.ts';
+import { Recollection, type RecollectionSources } from './diagnosis/recollection.ts';
+import { MAPS_DIFFER } from '../servers/connect/traffic-watch.ts';
 
 const COLLECTIONS_PERIOD_MS = 30_000;
 /** Asked every second, day and night, a MongoDB primary would spend more than a thousandth of a core on it. */
@@ -77,6 +77,7 @@ export interface Session extends Pick<DatabaseAccesses, 'podOperatorOf'> {
    * pages did, until the returned function is called.
    */
   unattended(hear: (state: FleetState) => void): () => void;
+  readonly recollection: Recollection;
   readonly backupSets: Live<BackupsState>;
   history(chart: LiveChartId, window: HistoryWindow): Live<MetricHistoryState>;
   /** One fresh reading, whether or not somebody watches: for the command line and for reports. */
@@ -98,14 +99,10 @@ export interface Session extends Pick<DatabaseAccesses, 'podOperatorOf'> {
   readonly ended: AbortSignal;
 }
 
-export interface SessionOptions extends Omit<DatabaseAccesses, 'tunnel'> {
-  readonly profile: Profile;
-  readonly backups: BackupCatalogue;
+export interface SessionOptions extends Omit<DatabaseAccesses, 'tunnel'>, RecollectionSources {
   /** The numbers that shards had in an earlier session. */
   readonly shards?: ShardNumbers;
   readonly readOnly: boolean;
-  readonly clock: Clock;
-  readonly lifetime: Lifetime;
   readonly intervalMs: () => number;
   /** After how many days the proof of a restore is stale. */
   readonly proofDays: () => number;
@@ -119,15 +116,11 @@ export interface SessionOptions extends Omit<DatabaseAccesses, 'tunnel'> {
   readonly outlook?: () => readonly CapacityForecast[];
   /** What was recorded before this session. */
   readonly recall?: ChartHistoryLoader;
-  /** What runs are doing to the servers now. */
-  readonly work?: () => RunTopologyChanges;
   /** True while a backup of this profile is being written by this console. */
   readonly isBackupRunning: () => boolean;
   /** How long it goes on reading when nobody watches any more. */
   readonly lingerMs: number;
   readonly onTick: (state: FleetState) => void;
-  /** Hears of bugs: a tick that threw. */
-  readonly report: (error: unknown) => void;
 }
 
 export function createSession(options: SessionOptions): Session {
@@ -192,6 +185,9 @@ export function createSession(options: SessionOptions): Session {
     fleet.update((state) => ({ ...state, events: appendFleetEvents(state.events, [whole]) }));
   };
   const secondLook = new SecondLookScheduler({ profile, redis, mongo, clock, signal: ended.signal }, report);
+  const recollection = new Recollection(options);
+  /** The last state in which all nodes of a cluster named the same owners. */
+  let agreed: FleetState | undefined;
   const withoutOwnStall = createProcessStallFilter(clock, addEvent);
 
   async function tick(signal: AbortSignal): Promise<void> {
@@ -248,14 +244,19 @@ export function createSession(options: SessionOptions): Session {
       halfDone: work.halfDone ?? [],
       restarts: profile.restarts,
     };
-    const after = withFleetProblems(read, known, secondLook.latest);
-    const isDiagnosing = secondLook.notice(after, signsIn({ redis: ofRedis, mongo: ofMongo }));
+    if (heartbeat !== null) void recollection.readLosses(onlookers > 0);
+    const after = withFleetProblems(recollection.addTo(read, secondLook.latest.views), known, secondLook.latest);
+    const signs = signsIn({ redis: ofRedis, mongo: ofMongo });
+    const isDisputed = signs.redis?.includes(MAPS_DIFFER) ?? true;
+    const isMeasuring = [ofRedis, ofMongo].some((each) => each.kind === 'read' && each.reading.summary.isMeasuring);
+    const isDiagnosing = secondLook.notice(after, signs, onlookers > 0) || isMeasuring || recollection.isPending;
     fleet.update((now) => ({
       ...after,
       profile: now.profile,
       isDiagnosing,
-      events: appendFleetEvents(now.events, fleetEventsBetween(before, after)),
+      events: appendFleetEvents(now.events, fleetEventsBetween(before, after, isDisputed ? after : agreed)),
     }));
+    if (!isDisputed) agreed = after;
     const reported = fleet.get().state;
     if (isLarge) await clock.sleep(DRAWING_MS, signal).catch(() => undefined);
     history.add(reported);
@@ -311,6 +312,7 @@ export function createSession(options: SessionOptions): Session {
         release();
       };
     },
+    recollection,
     backupSets: watched(backupSets),
     history: history.of,
     reading: () => nextReading(fleet, hold, ended.signal),

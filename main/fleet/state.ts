@@ -138,12 +138,12 @@ export function withFleetProblems(
     redisBackups,
     restarts: known.restarts,
   };
-  for (const found of diagnose(
+  for (const { beganMs = nowMs, ...found } of diagnose(
     rules.flatMap((rule) => rule(view)),
     evidence,
     look.earlier,
   ))
-    problems[found.id] = { ...found, sinceMs: before[found.id]?.sinceMs ?? nowMs };
+    problems[found.id] = { ...found, sinceMs: before[found.id]?.sinceMs ?? Math.min(beganMs, nowMs) };
   for (const [id, stood] of Object.entries(before))
     if (!(id in problems) && (isUnanswered(stood, state) || isAppProblemUnanswered(id, state, known.rules)))
       problems[id] = stood;
@@ -239,7 +239,7 @@ const scheduleProblems: ProblemRule = ({ schedules = [] }) =>
   });
 
 /** What happened between two consecutive states. Nothing is news before there was something to compare with. */
-export function fleetEventsBetween(before: FleetState, after: FleetState): FleetEvent[] {
+export function fleetEventsBetween(before: FleetState, after: FleetState, agreed = before): FleetEvent[] {
   const unreachable = FLEET_AREAS.flatMap(({ name }) => {
     const trouble = after.trouble[name];
     if (trouble === null || before.trouble[name] !== null || before.clock.tick === 0) return [];
@@ -252,7 +252,7 @@ export function fleetEventsBetween(before: FleetState, after: FleetState): Fleet
   const comparable = FLEET_AREAS.filter(
     ({ name, part }) => before[part] !== null && after[part] !== null && after.trouble[name] === null,
   );
-  return [...unreachable, ...comparable.flatMap((area) => area.events(before, after))];
+  return [...unreachable, ...comparable.flatMap((area) => area.events(before, after, agreed))];
 }
 
 // What has filled up steadily for hours, and will be full within a day.

@@ -162,6 +162,8 @@ export const fleetContract = {
     ProfileIdInput.extend({ quickStart: z.boolean().optional() }),
     FLEET_TABLES,
   ),
+  /** Removes a problem that `isDismissible`: the loss was meant, or the server is gone for good. */
+  'fleet.dismiss': defineRpcCall<null>()(ProfileIdInput.extend({ problemId: z.string().max(500) })),
   'history.watch': defineRpcStream<MetricHistoryState>()(
     z.strictObject({
       profileId: z.string(),

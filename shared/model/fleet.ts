@@ -5,9 +5,10 @@ import { AppError, type ErrorCode } from '../errors.ts';
 import type { Text } from '../text.ts';
 import type { AppFigures, AppServer } from './apps/app-tier.ts';
 import type { Environment } from './profile.ts';
-import { worseHealth, type FleetEvent, type Health, type Problem } from './health.ts';
+import { worseHealth, type FleetEvent, type Health, type Problem, type Outsider } from './health.ts';
 import type { FiguresRow, RedisNode, RedisSummary } from './redis.ts';
 import type { MongoCollection, MongoMember, MongoSummary } from './mongo.ts';
+import type { TimelineMark } from './timeline.ts';
 
 export interface FleetProfile {
   readonly id: string;
@@ -70,7 +71,10 @@ export interface FleetState {
   /** Absent where the profile has no application servers. */
   readonly appFigures?: AppFigures;
   readonly problems: Readonly<Record<string, Problem>>;
-  /** A second look is under way, which may find the cause of the problems. */
+  readonly outsiders?: readonly Outsider[];
+  /** Recent flushes, drops and bulk changes that nobody has reverted or dismissed, the newest first. Absent without continuous backup. */
+  readonly losses?: readonly TimelineMark[];
+  /** A probe or a measurement is under way, which may find a problem or its cause. */
   readonly isDiagnosing?: boolean;
   /** The newest 200, by id. */
   readonly events: Readonly<Record<string, FleetEvent>>;

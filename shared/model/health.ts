@@ -49,8 +49,35 @@ export interface Disagreement {
   /** The topology shows the first side. */
   readonly split?: readonly SplitSide[];
   readonly unlisted?: readonly UnlistedServer[];
+  /** The names that members announce, and that Marsad found at other addresses. */
+  readonly mappedNames?: readonly string[];
   /** The servers whose clocks are ahead of this machine's, or behind it. */
   readonly clocksOff?: readonly { readonly address: string; readonly aheadMs: number }[];
+}
+
+/** A server that Marsad has seen, or that the connection names, and that the topology does not list. */
+export interface Outsider {
+  readonly area: 'redis' | 'mongo';
+  readonly address: string;
+  /** It was a Redis primary outside a cluster, and has not been seen as a replica since. */
+  readonly wasPrimary: boolean;
+}
+
+/** What a server's own counters show about its clients for several seconds. */
+export interface TrafficSymptom {
+  readonly kind: ProblemKind;
+  readonly server: string;
+  readonly perSecond: number;
+  /** A share, a duration or a size, as the text of the kind has it. */
+  readonly amount?: number;
+  readonly commands?: readonly string[];
+  readonly codes?: readonly string[];
+}
+
+export interface TrafficReport {
+  readonly symptoms?: readonly TrafficSymptom[];
+  /** The counters give a reason for doubt, and have not been read for long enough yet. */
+  readonly isMeasuring?: true;
 }
 
 /** One step of a cure: a runbook, or what a person does on a machine. */
@@ -116,6 +143,8 @@ export interface Problem {
   readonly causedBy?: string;
   /** What the servers say about it, where no known cause fits. */
   readonly clues?: readonly Text[];
+  /** Only a person can tell that it was meant, or is over. `fleet.dismiss` removes it. */
+  readonly isDismissible?: true;
   /** The run that is at work there. */
   readonly runId?: string;
   /** Past the second limit of its kind: people are told sooner, or at all. */
@@ -135,3 +164,6 @@ export interface FleetEvent {
   readonly title: Text;
   readonly runId?: string;
 }
+
+export const isDataLoss = ({ kind }: Pick<Problem, 'kind'>): boolean =>
+  kind === 'redis.data-lost' || kind === 'mongo.data-lost';

@@ -3,11 +3,11 @@
 import { MONGO_READINGS, type MongoFigure, type MongoFigures } from '../readings/mongo.ts';
 import { LAG_ALERT_MS } from '../readings/reading.ts';
 import type { WriteConcernMember, WriteConcernW, WriteConcernModes } from '../readings/write-concern.ts';
-import type { Health, Disagreement } from './health.ts';
+import type { Health, Disagreement, TrafficReport } from './health.ts';
 import type { FiguresRow } from './redis.ts';
 import type { Wording } from '../text.ts';
 
-export interface MongoSummary extends Disagreement {
+export interface MongoSummary extends Disagreement, TrafficReport {
   readonly mode: 'replica-set' | 'standalone';
   readonly health: Health;
   /** The set's name; empty for a standalone server. */

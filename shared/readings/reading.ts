@@ -134,3 +134,15 @@ export function breachesThreshold<Server>(
 export function ratioOrNull(part: number | null, whole: number | null): number | null {
   return part === null || whole === null || whole === 0 ? null : part / whole;
 }
+
+/** The one that has at least three times as much as any other, and `margin` more. */
+export function farAboveOthers<Item>(
+  items: readonly Item[],
+  valueOf: (item: Item) => number,
+  margin: number,
+): { readonly top: Item; readonly value: number; readonly next: number } | null {
+  const [first, second] = items.map((top) => ({ top, value: valueOf(top) })).sort((a, b) => b.value - a.value);
+  return first && second && first.value >= Math.max(3 * second.value, second.value + margin)
+    ? { ...first, next: second.value }
+    : null;
+}

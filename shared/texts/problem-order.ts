@@ -173,6 +173,30 @@ const HARM: Readonly<Record<ProblemKind, number>> = {
   'backup.proof-stale': 5,
   'backup.unfinished': 5.1,
   'redis.hit-ratio': 5.2,
+  'redis.data-lost': 1.8,
+  'mongo.data-lost': 1.8,
+  'redis.node-reset': 2,
+  'redis.displaced-primary': 2,
+  'redis.outsider': 2.5,
+  'redis.client-errors': 2.5,
+  'redis.redirects': 4.3,
+  'redis.repeated-flushes': 4.3,
+  'redis.dropped-clients': 4.3,
+  'redis.costly-commands': 4.3,
+  'redis.large-replies': 4.3,
+  'redis.connection-leak': 4.3,
+  'redis.connection-churn': 4.3,
+  'redis.heavy-shard': 4.3,
+  'redis.hot-shard': 4.3,
+  'mongo.outsider': 2.5,
+  'mongo.writes-to-secondary': 1.5,
+  'mongo.write-conflicts': 4.3,
+  'mongo.client-errors': 2.5,
+  'mongo.wasted-reads': 4.3,
+  'mongo.slow-operations': 4.3,
+  'mongo.cursor-leak': 4.3,
+  'mongo.connection-leak': 4.3,
+  'mongo.connection-churn': 4.3,
 };
 
 const HEALTHS: readonly Health[] = ['critical', 'attention', 'unknown'];
@@ -218,4 +242,15 @@ export function groupProblemsByCause(problems: Readonly<Record<string, Problem>>
 /** The same order as a flat list, with every problem as it was found. */
 export function sortProblemsByCause(problems: Readonly<Record<string, Problem>>): Problem[] {
   return groupProblemsByCause(problems).flatMap(({ problem, effects }) => [problems[problem.id]!, ...effects]);
+}
+
+export function serverNameOf({ area, subject }: Pick<Problem, 'area' | 'subject'>): string | undefined {
+  return subject.server ?? (area === 'apps' ? subject.id : undefined);
+}
+
+/** It is equal for problems that differ only in their server and its values. */
+export function likenessOf(problem: Omit<Problem, 'sinceMs'>): string {
+  const { id, health, kind, variant, runId, facts, isDismissible } = problem;
+  if (serverNameOf(problem) === undefined || isDismissible) return id;
+  return JSON.stringify([health, kind, variant, runId, facts.metric, facts.code, facts.state]);
 }

@@ -3,7 +3,7 @@
 import type { CureStep, Disagreement, Problem } from '../model/health.ts';
 import type { RunbookInfo } from '../model/run.ts';
 import { shippedRunbookId } from '../runbook-id.ts';
-import type { Text } from '../text.ts';
+import { type Text, someOf } from '../text.ts';
 import { engineText } from '../texts/texts.ts';
 
 /** Names a problem of the board. The engine reads that problem again at the end of the run. */
@@ -44,8 +44,11 @@ export function planRequestOf(
     : null;
 }
 
-export function unlistedServerTexts({ unlisted = [] }: Disagreement): readonly Text[] {
-  return unlisted.map(({ address, answers }) =>
-    engineText(answers ? 'unlisted.answers' : 'unlisted.silent', { server: address }),
-  );
+export function unlistedServerTexts({ unlisted = [], mappedNames }: Disagreement): readonly Text[] {
+  return [
+    ...unlisted.map(({ address, answers }) =>
+      engineText(answers ? 'unlisted.answers' : 'unlisted.silent', { server: address }),
+    ),
+    ...(mappedNames ? [engineText('unlisted.mapped', { names: someOf(mappedNames) })] : []),
+  ];
 }

@@ -57,6 +57,7 @@ const SHAPE: JsonOutputShape<Board> = {
   problems: [
     {
       ...jsonOutputFields('id', 'area', 'health', 'title', 'cause', 'sinceMs', 'runbookId', 'causedBy'),
+      ...jsonOutputFields('kind', 'server', 'clues'),
       cure: [jsonOutputFields('name', 'text', 'machine', 'command', 'isAlternative', 'isAccepted', 'refusal')],
     },
   ],
@@ -113,6 +114,7 @@ interface FleetOptions extends ViewCommandOptions {
   readonly all?: boolean;
   readonly watch?: boolean;
   readonly log?: string;
+  readonly dismiss?: string;
 }
 
 type Board = Awaited<ReturnType<typeof boardOf>>;
@@ -128,10 +130,14 @@ export function registerFleet(program: Command): void {
       if (all) return showAllConnections(session, watch);
       return watch ? watchBoard(session) : undefined;
     },
-    async read(session, _options, _words, preview) {
+    async read(session, { dismiss }, _words, preview) {
       let fleet = await readFleet(session, isBoardComplete, (first) => boardOf(session, first).then(preview));
       for (const endMs = performance.now() + DIAGNOSIS_MS; fleet.isDiagnosing && performance.now() < endMs;)
         fleet = await awaitNextFleetState(session, fleet);
+      if (dismiss !== undefined) {
+        await session.app.call('fleet.dismiss', { profileId: fleet.profile.id, problemId: dismiss });
+        fleet = await awaitNextFleetState(session, fleet);
+      }
       return boardOf(session, fleet, await checkOfferedPlans(session, fleet));
     },
     exitCode: ({ fleet }) => (isCriticalOrUnread(fleet) ? EXIT.critical : EXIT.done),
@@ -139,6 +145,7 @@ export function registerFleet(program: Command): void {
   })
     .addOption(new Option('--all', t('help.fleet.all')).conflicts(['profile', 'passwordFile']))
     .option('--watch', t('help.fleet.watch'))
+    .addOption(new Option('--dismiss <problem>', t('help.fleet.dismiss')).conflicts(['all', 'watch', 'log']))
     .addOption(new Option('--log <file>', t('help.fleet.log')).conflicts(['all', 'watch']));
 }
 
@@ -214,6 +221,8 @@ export function fleetView(fleet: FleetState, verdicts: PlanVerdicts = new Map())
         ...fleet.problems[problem.id]!,
         title: translateEngineText(problem.title),
         cause: translateEngineText(problem.cause),
+        server: problem.subject.server ?? null,
+        clues: (problem.clues ?? []).map((clue) => translateEngineText(clue)),
         runbookId: problem.runbook?.id ?? null,
         causedBy: problem.causedBy ?? null,
         cure: cureView(problem, verdicts).map((step) => ({ ...step, text: translateEngineText(step.text) })),

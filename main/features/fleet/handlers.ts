@@ -111,6 +111,12 @@ export function fleetHandlers({
       if (quickStart) session.startQuickly();
       return { live: session.fleet, ended: session.ended };
     },
+    'fleet.dismiss': async ({ profileId, problemId }) => {
+      const session = fleet.session(profileId);
+      const entry = { action: 'problem.dismiss', profileId, subject: problemId };
+      await runAudited(log, entry, () => session.recollection.dismiss(session.fleet.get().state, problemId));
+      return null;
+    },
     'history.watch': ({ profileId, chart, window }) => {
       const session = fleet.session(profileId);
       return { live: session.history(chart, window), ended: session.ended };

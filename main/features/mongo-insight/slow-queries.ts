@@ -25,6 +25,7 @@ import {
 import { buildRankedList } from '../server-lists.ts';
 import { readSlowLog, type RunningQueryEntry, type SlowQueryEntry } from '../../servers/mongo/queries/slow-log.ts';
 import { readSlowRunningOperations } from './operations.ts';
+import { joinsIn } from '../../servers/mongo/queries/joins.ts';
 
 /** Beyond it, shapes that cost least are forgotten. */
 const MAX_SHAPES = 2_000;
@@ -34,6 +35,8 @@ const MAX_ADVISED = 20;
 const FEWEST = 3;
 /** MongoDB's own limit, for a member that does not tell which it has. */
 const USUAL_SLOW_MS = 100;
+
+const JOIN = '$lookup';
 
 interface Group {
   readonly namespace: string;
@@ -59,6 +62,19 @@ export class SlowQueryAggregator {
   add(entry: SlowQueryEntry | RunningQueryEntry, server: string): void {
     const shape = queryShapeOf(entry.command);
     if (shape === null) return;
+    this.#count(entry, shape, server);
+    // A join gets a row on its own collection, where its index belongs. The server reports only the cost of the whole pipeline.
+    for (const { namespace, fields } of joinsIn(entry.namespace, entry.command['pipeline'])) {
+      const joined = queryShapeOf({
+        find: namespace,
+        filter: Object.fromEntries(fields.map((field) => [field, 0])),
+        collation: entry.command['collation'],
+      })!;
+      this.#count({ ...entry, namespace, plan: '' }, { ...joined, operation: JOIN }, server);
+    }
+  }
+
+  #count(entry: SlowQueryEntry | RunningQueryEntry, shape: QueryShape, server: string): void {
     const id = `${entry.namespace} ${shape.operation} ${shape.text}`;
     const group = this.#groups.get(id) ?? emptyGroup(entry.namespace, shape);
     group.count += 1;
@@ -217,6 +233,14 @@ async function suggestIndexes(
 
 const SAMPLE = 1_000;
 
+/** A join asks for many values, and the log has none of them. */
+function meanMatches({ equal }: QueryShape): Document[] {
+  return [
+    { $group: { _id: equal.map((field) => `$${field}`), count: { $sum: 1 } } },
+    { $group: { _id: null, count: { $avg: '$count' } } },
+  ];
+}
+
 async function suggest(
   client: MongoClient,
   { namespace, shape, ...group }: Group,
@@ -225,7 +249,7 @@ async function suggest(
   const collection = collectionAt(client, namespace);
   const ended = group.count - group.running;
   // Where none has ended, only the plan tells something: without an index, a query reads all there is.
-  if (ended === 0 && !group.plans.has('COLLSCAN')) return null;
+  if (ended === 0 && !group.plans.has('COLLSCAN') && shape.operation !== JOIN) return null;
   const evidence = {
     examined:
       ended === 0 ? await collection.estimatedDocumentCount(MONGO_INSPECT_READ_OPTIONS) : group.examined / ended,
@@ -244,7 +268,7 @@ async function suggest(
         {
           $facet: {
             all: [{ $count: 'count' }],
-            matching: [{ $match: shape.filter }, { $count: 'count' }],
+            matching: shape.operation === JOIN ? meanMatches(shape) : [{ $match: shape.filter }, { $count: 'count' }],
             arrays: [{ $limit: 200 }, { $project: { _id: 0, ...arrays } }],
             sizes: [{ $group: { _id: null, ...Object.fromEntries(sizes) } }],
           },

@@ -16,7 +16,17 @@ const MINUTE_MS = 60_000;
 
 function problem(kind: ProblemKind, sinceMs = 0, health: Problem['health'] = 'critical'): Problem {
   const title = text(`problem.${kind}.title`);
-  return { id: kind, area: 'redis', health, title, cause: title, sinceMs };
+  return {
+    id: kind,
+    kind,
+    subject: {},
+    facts: {},
+    area: kind.split('.')[0] as Problem['area'],
+    health,
+    title,
+    cause: title,
+    sinceMs,
+  };
 }
 
 const table = (...problems: readonly Problem[]): AlertObservation['problems'] =>
@@ -28,6 +38,7 @@ const shardOf = (nodeId: string): string => nodeId[0]!;
 const on = (node: string, kind: ProblemKind, minute: number): Problem => ({
   ...problem(kind, minute * MINUTE_MS, 'attention'),
   id: `${kind}/${node}`,
+  subject: { id: node },
 });
 
 interface Begin {

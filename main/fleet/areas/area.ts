@@ -44,7 +44,8 @@ export interface FleetArea {
   join(before: FleetState, tick: PollTick): Partial<FleetState>;
   /** Asked only while the area can be read. */
   readonly problems: readonly ProblemRule[];
-  events(before: FleetState, after: FleetState): readonly FleetEvent[];
+  /** Slots are compared with `agreed`, because each poll shows the map of another node, and maps that differ would look like migrations. */
+  events(before: FleetState, after: FleetState, agreed: FleetState): readonly FleetEvent[];
   readonly charts: Readonly<Partial<Record<LiveChartId, (state: FleetState) => readonly ChartSample[]>>>;
 }
 

@@ -12,8 +12,8 @@ import type { FailingSchedule } from '../../../shared/model/schedule.ts';
 import { text, type TextPlaceholderValue } from '../../../shared/text.ts';
 import type { ProblemKind } from '../../../shared/texts/texts.ts';
 
-/** A problem before it is known since when. */
-export type ProblemFinding = Omit<Problem, 'sinceMs'>;
+/** A problem before it is known since when. `beganMs`: where the evidence itself tells. */
+export type ProblemFinding = Omit<Problem, 'sinceMs'> & { readonly beganMs?: number };
 
 /** What is known of backups and schedules beside what the state tells of them. */
 export interface BackupProblemContext {

@@ -1,6 +1,6 @@
 // What the servers say about a problem that no row of the table explains. Pure.
 
-import type { Problem } from '../../../shared/model/health.ts';
+import { type Problem, isDataLoss } from '../../../shared/model/health.ts';
 import { alertPolicyForProblem } from '../../../shared/texts/alert-level.ts';
 import { engineText } from '../../../shared/texts/texts.ts';
 import { primaryViewOf } from '../../servers/redis/health/server-view.ts';
@@ -14,8 +14,9 @@ import { answeringNodes, nodeViewAt } from './redis/views.ts';
 const OWN_SETTING = /announce|^dir$|file$/;
 
 export function cluesAbout(problem: ProblemFinding, evidence: Evidence): Pick<Problem, 'clues'> {
+  if (diagnosisRowOf(problem).isSymptom) return { clues: [...(problem.clues ?? []), engineText('clue.unknown')] };
   const server = serverOfProblem(problem);
-  if (server === '' || !needsSecondLook(problem)) return {};
+  if (problem.clues || server === '' || !needsSecondLook(problem)) return {};
   const clues = problem.area === 'redis' ? differingSettings(server, evidence) : memberMessages(server, evidence);
   return clues.length === 0 ? {} : { clues };
 }
@@ -23,7 +24,7 @@ export function cluesAbout(problem: ProblemFinding, evidence: Evidence): Pick<Pr
 /** Advice that nobody is alerted of stands for months, and must cost the servers nothing. */
 export function needsSecondLook(problem: ProblemFinding): boolean {
   const { cure, near, anywhere, find } = diagnosisRowOf(problem);
-  if (find || (problem.area !== 'redis' && problem.area !== 'mongo')) return false;
+  if (find || isDataLoss(problem) || (problem.area !== 'redis' && problem.area !== 'mongo')) return false;
   return (
     matchesProblem(DOUBTS, problem) || (alertPolicyForProblem(problem) !== null && Boolean(cure ?? near ?? anywhere))
   );

@@ -16,22 +16,45 @@ import {
 } from './evidence.ts';
 import { DIAGNOSIS_TABLE, canCause, diagnosisRowOf, matchesProblem, shardIdOf } from './links.ts';
 import { withStartCommand } from './start-command.ts';
-import type { CureStep } from '../../../shared/model/health.ts';
+import { type CureStep, isDataLoss } from '../../../shared/model/health.ts';
+import { trafficProblems, heavyShard } from './symptoms/traffic.ts';
+import { outsiderProblems, withUnlistedCopies } from './symptoms/outsiders.ts';
+import { dataLossProblems } from './symptoms/data-loss.ts';
+import { withSharedSuspects } from './symptoms/shared-cause.ts';
 
 const PLACES = new Map(Object.keys(DIAGNOSIS_TABLE).map((kind, place) => [kind, place]));
 const placeOf = (problem: ProblemFinding): number => PLACES.get(problem.kind) ?? PLACES.size;
 
-export function findCauses(evidence: Evidence): readonly ProblemFinding[] {
-  // The state keeps what was last read of an area, which is no evidence once it cannot be read.
+/** The state keeps what was last read of an area, which is no evidence once it cannot be read. */
+function readable(evidence: Evidence): Evidence {
   const { redis, mongo, trouble } = evidence.state;
-  const state = { ...evidence.state, redis: trouble.redis ? null : redis, mongo: trouble.mongo ? null : mongo };
-  const found = Object.values(DIAGNOSIS_TABLE).flatMap(({ find }) => find?.({ ...evidence, state }) ?? []);
+  return {
+    ...evidence,
+    state: { ...evidence.state, redis: trouble.redis ? null : redis, mongo: trouble.mongo ? null : mongo },
+  };
+}
+
+export function findCauses(evidence: Evidence): readonly ProblemFinding[] {
+  const known = readable(evidence);
+  const found = Object.values(DIAGNOSIS_TABLE).flatMap(({ find }) => find?.(known) ?? []);
   // A server that is asked under two names gives the same finding twice.
   return found.filter(({ id }, place) => found.findIndex((other) => other.id === id) === place);
 }
 
-/** Servers disagree for a moment in every failover, so a cause counts only if the `earlier` views show it too. */
 export function diagnose(
+  polled: readonly ProblemFinding[],
+  evidence: Evidence,
+  earlier: ServerViews,
+): readonly ProblemFinding[] {
+  const symptoms = [
+    ...polled.map((problem) => withUnlistedCopies(problem, evidence)),
+    ...[trafficProblems, heavyShard, outsiderProblems, dataLossProblems].flatMap((find) => find(readable(evidence))),
+  ];
+  return withSharedSuspects(explain(symptoms, evidence, earlier), evidence.state);
+}
+
+/** Servers disagree for a moment in every failover, so a cause counts only if the `earlier` views show it too. */
+function explain(
   symptoms: readonly ProblemFinding[],
   evidence: Evidence,
   earlier: ServerViews,
@@ -43,7 +66,8 @@ export function diagnose(
   const roots = rootsOf(problems, evidence.state);
   return problems.map((problem) => {
     const root = roots.get(problem);
-    if (root && confirmed.includes(root)) return explainedBy(root, problem);
+    if (root && (confirmed.includes(root) || isDataLoss(root) || diagnosisRowOf(problem).isSymptom))
+      return explainedBy(root, problem);
     if (!confirmed.includes(problem))
       return {
         ...unlessRunning(withCure(problem, evidence), [evidence, { ...evidence, ...earlier }]),
@@ -92,7 +116,9 @@ function explainedBy(root: ProblemFinding, symptom: ProblemFinding): ProblemFind
   return {
     ...effect,
     causedBy: root.id,
-    cause: engineText('diagnosis.follows', { cause: engineTextToWording(root.title) }),
+    ...(!diagnosisRowOf(symptom).isSymptom && {
+      cause: engineText('diagnosis.follows', { cause: engineTextToWording(root.title) }),
+    }),
   };
 }
 

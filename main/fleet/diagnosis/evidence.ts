@@ -13,10 +13,12 @@ import type { RedisServerView } from '../../servers/redis/health/server-view.ts'
 import type { ProblemFinding } from '../areas/finding.ts';
 import type { CureName } from './cure-names.ts';
 
-/** Every server's own view, from one second look. */
+/** Every server's own view, from one probe. */
 export interface ServerViews {
   readonly redis: readonly RedisServerView[];
   readonly mongo: readonly MongoServerView[];
+  /** Of servers that Marsad only remembers. They may belong to somebody else by now, so no cure is made from them. */
+  readonly outside?: Pick<ServerViews, 'redis' | 'mongo'>;
 }
 
 export const NO_VIEWS: ServerViews = { redis: [], mongo: [] };
@@ -42,6 +44,10 @@ export interface DiagnosisRow {
   /** Its effects on the same server, in the same Redis shard, or on the deployment as a whole. */
   readonly near?: ProblemPatterns;
   readonly anywhere?: ProblemPatterns;
+  /** Its causes, on any server. */
+  readonly follows?: ProblemPatterns;
+  /** It names no cause. Every critical problem of its database explains it, and otherwise the board says that the cause is unknown. */
+  readonly isSymptom?: true;
   /** What a poll wrongly concludes about the same server. */
   readonly refutes?: ProblemPatterns;
   /** For a problem that a poll finds. */

@@ -9,8 +9,15 @@ import { OTHER_ROWS } from './common-rows.ts';
 import { subjectOfProblem, type DiagnosisRow, type DiagnosisTable, type ProblemPatterns } from './evidence.ts';
 import { MONGO_ROWS } from './mongo/table.ts';
 import { REDIS_ROWS } from './redis/table.ts';
+import { LEADING_ROWS, SYMPTOM_ROWS } from './symptoms/table.ts';
 
-export const DIAGNOSIS_TABLE: DiagnosisTable = { ...REDIS_ROWS, ...MONGO_ROWS, ...OTHER_ROWS };
+export const DIAGNOSIS_TABLE: DiagnosisTable = {
+  ...LEADING_ROWS,
+  ...REDIS_ROWS,
+  ...MONGO_ROWS,
+  ...SYMPTOM_ROWS,
+  ...OTHER_ROWS,
+};
 
 export const diagnosisRowOf = (problem: Pick<Problem, 'kind'>): DiagnosisRow => DIAGNOSIS_TABLE[problem.kind] ?? {};
 
@@ -23,7 +30,7 @@ export function matchesProblem(
 
 const LOSSES: ProblemPatterns = ['redis.primary-down', 'redis.primary-lost', 'redis.node-down', 'mongo.member-down'];
 
-export const isServerLoss = (problem: Problem): boolean => LOSSES.includes(problem.kind);
+export const isServerLoss = (problem: ProblemFinding): boolean => LOSSES.includes(problem.kind);
 
 /** Whether the server that was lost has left the topology. Then nobody knows if it is up again. */
 export function isLostServerUnlisted(problem: Problem, { redisNodes, mongoMembers }: FleetState): boolean {
@@ -37,7 +44,9 @@ export type ShardOfNode = (nodeId: string) => string | null;
 
 export function canCause(cause: ProblemFinding, effect: ProblemFinding, shardOf: ShardOfNode): boolean {
   const { near, anywhere } = diagnosisRowOf(cause);
-  if (matchesProblem(anywhere, effect)) return true;
+  const { follows, isSymptom } = diagnosisRowOf(effect);
+  if (matchesProblem(anywhere, effect) || matchesProblem(follows, cause)) return true;
+  if (isSymptom) return cause.area === effect.area && cause.health === 'critical' && cause.tell === undefined;
   if (!matchesProblem(near, effect)) return false;
   const [one, other] = [subjectOfProblem(cause), subjectOfProblem(effect)];
   if (one === '' || other === '' || one === other) return true;

@@ -16,7 +16,13 @@ async function looksAt(read: FleetState, signs: readonly string[] = [], after10s
   const sources = { profile: {}, redis, mongo: null, clock: { now: () => second * 1000 }, signal: AbortSignal.any([]) };
   const scheduler = new SecondLookScheduler(sources as unknown as LookSources, assert.ifError);
   for (; second < 3600; second += 1)
-    if (scheduler.notice(second < 10 ? first! : later!, { redis: signs, mongo: [] })) await settled();
+    if (
+      scheduler.notice(second < 10 ? first! : later!, {
+        redis: signs.map((id) => ({ id, nature: 'trace' })),
+        mongo: [],
+      })
+    )
+      await settled();
   return seconds;
 }
 

@@ -1,4 +1,4 @@
-// Decides when the servers are asked for their own views. Without a symptom or a sign they never are.
+// Decides when the servers are asked for their own views. Without a symptom or a hint they never are.
 
 import { formatAddress, isSocketPath } from '../../../shared/address.ts';
 import type { Clock } from '../../../shared/clock.ts';
@@ -15,6 +15,8 @@ import { needsSecondLook } from './clues.ts';
 import { findCauses } from './diagnose.ts';
 import { NO_VIEWS, subjectOfProblem, type ServerViews } from './evidence.ts';
 import { diagnosisRowOf } from './links.ts';
+import type { Hint } from '../../servers/connect/traffic-watch.ts';
+import { followedBy } from './symptoms/outsiders.ts';
 
 export interface SecondLook {
   readonly views: ServerViews;
@@ -30,13 +32,15 @@ export interface LookSources {
   readonly signal: AbortSignal;
 }
 
-/** By area, from its last reading. */
-export type Signs = Readonly<Record<keyof ServerViews, readonly string[] | undefined>>;
+type Area = 'redis' | 'mongo';
+
+/** By area. Undefined where it was not read. */
+export type Signs = Readonly<Record<Area, readonly Hint[] | undefined>>;
 
 export function signsIn({ redis, mongo }: Pick<PollTick, 'redis' | 'mongo'>): Signs {
   return {
-    redis: redis.kind === 'read' ? redis.reading.signs : [],
-    mongo: mongo.kind === 'read' ? mongo.reading.signs : [],
+    redis: redis.kind === 'read' ? (redis.reading.hints ?? []) : undefined,
+    mongo: mongo.kind === 'read' ? (mongo.reading.hints ?? []) : undefined,
   };
 }
 
@@ -45,18 +49,24 @@ export const NO_LOOK: SecondLook = { views: NO_VIEWS, earlier: NO_VIEWS };
 const AREAS = ['redis', 'mongo'] as const;
 /** Longer than the pause between two heartbeats of MongoDB, or two greetings of Sentinels. */
 const CONFIRM_MS = 2200;
-const REST_MS = { least: 2000, afterSign: 30_000, most: 300_000 } as const;
+/** `watched` leaves the time to confirm a cause within ten seconds. */
+const REST_MS = { least: 2000, watched: 4000, explained: 30_000, most: 300_000 } as const;
+/** Hints of load start a few probes in a row, and in the long run one in this time. */
+const LOAD_BUDGET = { everyMs: 30_000, burst: 3 } as const;
 const MAX_SERVERS = 24;
 
 /** Another login with a wrong password would only fill the servers' logs. */
-function symptomsIn(state: FleetState, area: keyof ServerViews): readonly string[] {
+function symptomsIn(state: FleetState, area: Area): readonly string[] {
   if (state.trouble[area]?.code === 'denied') return [];
-  const { split, unlisted = [] } = state[area] ?? {};
+  const { split, unlisted = [], symptoms = [] } = state[area] ?? {};
   return [
+    ...symptoms.map(({ kind }) => kind),
     ...Object.values(state.problems).flatMap((problem) =>
       problem.area === area && needsSecondLook(problem) ? [problem.id] : [],
     ),
-    ...unlisted.flatMap(({ address, answers }) => (answers ? [address] : [])),
+    ...unlisted.flatMap(({ address, answers }) =>
+      answers && state.outsiders?.every((each) => each.address !== address) !== true ? [address] : [],
+    ),
     ...(split ? ['split'] : []),
     ...(area === 'redis' && hasOnlyReplicas(state) ? ['only-replicas'] : []),
   ];
@@ -72,7 +82,7 @@ const hasCause = ({ problems }: FleetState, area: string): boolean =>
   Object.values(problems).some((problem) => problem.area === area && diagnosisRowOf(problem).find);
 
 /** In a large cluster, the servers that problems name and their primaries come first. */
-function addressesIn(state: FleetState, area: keyof ServerViews, profile: Profile): readonly string[] {
+function addressesIn(state: FleetState, area: Area, profile: Profile): readonly string[] {
   const rows = presentIn<RedisNode | MongoMember>(area === 'redis' ? state.redisNodes : state.mongoMembers);
   const named = Object.values(state.problems).flatMap((problem) => state.redisNodes[subjectOfProblem(problem)] ?? []);
   const first =
@@ -98,16 +108,28 @@ function addressesIn(state: FleetState, area: keyof ServerViews, profile: Profil
 
 /** Reads the areas that give a reason. Where it finds a cause that `state` does not have yet, it reads once more. */
 export async function takeSecondLook(sources: LookSources, state: FleetState, signs: Signs): Promise<SecondLook> {
-  const wanted = (area: keyof ServerViews): readonly string[] =>
+  const wanted = (area: Area): readonly string[] =>
     symptomsIn(state, area).length > 0 || signs[area]?.length || hasCause(state, area)
       ? addressesIn(state, area, sources.profile)
       : [];
-  async function read(): Promise<ServerViews> {
+  const remembered = (area: Area): readonly string[] =>
+    (state.outsiders ?? []).flatMap((each) =>
+      each.area === area && !wanted(area).includes(each.address) ? each.address : [],
+    );
+  async function viewsOf(addressesOf: typeof wanted): Promise<ServerViews> {
     const [redis = [], mongo = []] = await Promise.all([
-      sources.redis?.serverViews(wanted('redis')),
-      sources.mongo?.serverViews(wanted('mongo')),
+      addressesOf('redis').length > 0 ? sources.redis?.serverViews(addressesOf('redis')) : [],
+      sources.mongo?.serverViews(addressesOf('mongo')),
     ]);
     return { redis, mongo };
+  }
+  async function read(): Promise<ServerViews> {
+    const [{ redis, mongo }, outside] = await Promise.all([viewsOf(wanted), viewsOf(remembered)]);
+    // A replica that waits for a silent server of this connection belongs to it, although nobody lists it.
+    const waiting = outside.redis.filter((view) =>
+      redis.some(({ address, failure }) => failure && address === followedBy(view)),
+    );
+    return { redis: [...redis, ...waiting], mongo, outside };
   }
   /** A new connection takes longer than a poll, so a server that answers polls gets a second try. */
   async function readPatiently(): Promise<ServerViews> {
@@ -127,50 +149,75 @@ export async function takeSecondLook(sources: LookSources, state: FleetState, si
   return { views: await readPatiently(), earlier };
 }
 
-/** Looks again when the symptoms change, and ever more rarely while they stay. No tick waits for it. */
+/**
+ * Probes when a symptom changes or a hint appears, and again while the servers are unwell. It compares each poll only with the one before, so
+ * nothing that has passed can hide a new fault. No poll waits for it.
+ */
 export class SecondLookScheduler {
   latest = NO_LOOK;
   readonly #sources: LookSources;
   readonly #report: (error: unknown) => void;
   #isLooking = false;
-  #seen = { symptoms: '', signs: new Set<string>(), sinceMs: 0, atMs: -Infinity };
+  #signs: Signs = { redis: undefined, mongo: undefined };
+  #steady: readonly Hint[] = [];
+  #symptoms = '';
+  /** What has changed since the last probe began. */
+  #pending: 'news' | 'load' | null = null;
+  #changedMs = 0;
+  #probedMs = -Infinity;
+  #loadSpentUntilMs = -Infinity;
 
   constructor(sources: LookSources, report: (error: unknown) => void) {
     this.#sources = sources;
     this.#report = report;
   }
 
-  /** True while the views are behind the symptoms. */
-  notice(state: FleetState, signs: Signs): boolean {
-    if (this.#isLooking) return true;
+  /** True while the views are behind the symptoms. While nobody watches, a lasting problem is probed ever more rarely. */
+  notice(state: FleetState, signs: Signs, isWatched = false): boolean {
     const nowMs = this.#sources.clock.now();
-    const symptoms = AREAS.flatMap((area) => symptomsIn(state, area))
+    this.#compare(state, signs, nowMs);
+    if (this.#isLooking) return true;
+    const isExplained = AREAS.some((area) => hasCause(state, area));
+    const isUnwell = this.#symptoms !== '' || isExplained || this.#steady.some(({ nature }) => nature === 'state');
+    if (!isUnwell) this.latest = NO_LOOK;
+    if (!isUnwell && this.#steady.length === 0) this.#pending = null;
+    const isLoadDue =
+      this.#pending === 'load' && this.#loadSpentUntilMs - nowMs <= (LOAD_BUDGET.burst - 1) * LOAD_BUDGET.everyMs;
+    const backOffMs = isWatched ? 0 : Math.abs(nowMs - this.#changedMs) / 4;
+    const restMs = Math.min(
+      this.#pending === 'news' ? REST_MS.least : Infinity,
+      isLoadDue ? REST_MS.watched : Infinity,
+      isUnwell ? Math.min(REST_MS.watched + backOffMs, isExplained ? REST_MS.explained : REST_MS.most) : Infinity,
+    );
+    if (restMs === Infinity || Math.abs(nowMs - this.#probedMs) < restMs)
+      return this.#pending === 'news' && !isExplained;
+    if (isLoadDue && !isUnwell) this.#loadSpentUntilMs = Math.max(this.#loadSpentUntilMs, nowMs) + LOAD_BUDGET.everyMs;
+    this.#pending = null;
+    void this.#look(state, this.#signs);
+    return true;
+  }
+
+  #compare(state: FleetState, read: Signs, nowMs: number): void {
+    const isAmong = (all: readonly Hint[], { id }: Hint): boolean => all.some((each) => each.id === id);
+    const before = this.#signs;
+    // A run that moves slots changes the maps and the import counters all the time.
+    const isResharding = Object.values(state.problems).some(({ kind }) => kind === 'redis.slots-moving');
+    this.#signs = { redis: isResharding ? [] : (read.redis ?? before.redis), mongo: read.mongo ?? before.mongo };
+    // Healthy servers also differ, or have a queue, for the moment of one poll.
+    const steady = AREAS.flatMap((area) =>
+      (this.#signs[area] ?? []).filter((hint) => hint.nature === 'load' || isAmong(before[area] ?? [hint], hint)),
+    );
+    const fresh = steady.filter((hint) => !isAmong(this.#steady, hint));
+    const symptoms = [
+      ...AREAS.flatMap((area) => symptomsIn(state, area)),
+      ...(state.outsiders ?? []).map(({ address }) => address),
+    ]
       .toSorted()
       .join();
-    const allSigns = AREAS.flatMap((area) => signs[area] ?? []);
-    const isExplained = AREAS.some((area) => hasCause(state, area));
-    const isUnwell = symptoms !== '' || isExplained;
-    // What a sign points to, such as the summary of a rollback, may be written only as the servers recover.
-    if (!isUnwell && this.#seen.symptoms !== '') this.#seen.signs.clear();
-    if (!isUnwell) [this.latest, this.#seen.symptoms] = [NO_LOOK, ''];
-    const isNews = symptoms !== this.#seen.symptoms;
-    const steadyMs = Math.min(
-      isExplained ? REST_MS.afterSign : REST_MS.most,
-      2 * REST_MS.least + (nowMs - this.#seen.sinceMs) / 4,
-    );
-    const restMs = Math.min(
-      isNews ? REST_MS.least : isUnwell ? steadyMs : Infinity,
-      allSigns.some((sign) => !this.#seen.signs.has(sign)) ? REST_MS.afterSign : Infinity,
-    );
-    if (restMs === Infinity || Math.abs(nowMs - this.#seen.atMs) < restMs) return isNews && !isExplained;
-    this.#seen = {
-      symptoms,
-      signs: new Set(allSigns),
-      sinceMs: isNews || !isUnwell ? nowMs : this.#seen.sinceMs,
-      atMs: nowMs,
-    };
-    void this.#look(state, signs);
-    return true;
+    if (symptoms !== this.#symptoms || fresh.some(({ nature }) => nature !== 'load'))
+      [this.#pending, this.#changedMs] = ['news', nowMs];
+    else if (fresh.length > 0) this.#pending ??= 'load';
+    [this.#steady, this.#symptoms] = [steady, symptoms];
   }
 
   async #look(state: FleetState, signs: Signs): Promise<void> {
@@ -183,7 +230,7 @@ export class SecondLookScheduler {
       if (!(error instanceof AppError) && !this.#sources.signal.aborted) this.#report(error);
     } finally {
       this.#isLooking = false;
-      this.#seen.atMs = this.#sources.clock.now();
+      this.#probedMs = this.#sources.clock.now();
     }
   }
 }

@@ -117,7 +117,7 @@ export function createKnownServers(folder: string, report: (error: unknown) => v
   };
 }
 
-function originOf({ redis, mongo, ssh, kubernetes }: Profile): string[] {
+export function originOf({ redis, mongo, ssh, kubernetes }: Profile): string[] {
   const of = (target: Profile['redis'] | Profile['mongo']): string[] => [
     ...(target?.seeds ?? []),
     ...Object.entries(target?.addressMap ?? {}).map((pair) => pair.join(' → ')),

@@ -47,6 +47,7 @@ export function commonSessionOptionsFactory(
     outlook: () => options.outlookOf?.(one.id) ?? [],
     lingerMs,
     report,
+    alertsOnDataLoss: () => options.alertsOnDataLoss?.() ?? false,
     ...(options.recall && { recall: options.recall }),
   });
 }

@@ -18,6 +18,7 @@ import type { CrossConnectionAccess } from './other-connections.ts';
 import { errorPart, appError } from '../../kit/app-error.ts';
 import type { DataImportFileStore } from '../../kit/files/import-files.ts';
 import type { PasswordFiles } from '../../kit/files/password-files.ts';
+import type { Recollection } from '../../fleet/diagnosis/recollection.ts';
 
 /** What only the class lab can do in place of a person: change how servers and applications are set up, and start new ones. */
 export interface LabControl {
@@ -59,6 +60,8 @@ export interface RunbookContext extends JobContext {
   readonly proofDays: number;
   /** The user's own, for this connection. */
   readonly alertRules?: () => readonly AlertRule[];
+  /** What the board knows beside its polls. */
+  readonly recollection?: Recollection;
   /** What the keys of each slot take, where somebody has scanned them. */
   readonly slotSizes?: SlotSizes | undefined;
   /**

@@ -9,14 +9,14 @@ import type { FiguresRow } from '../../../shared/model/redis.ts';
 import type { MongoCollection, MongoMember, MongoSummary } from '../../../shared/model/mongo.ts';
 import type { MongoServerView } from './health/server-view.ts';
 import type { DeniedCommand } from './rights.ts';
+import type { Hint } from '../connect/traffic-watch.ts';
 
 /** One tick's truth. Pure data; `main/fleet` joins it into the snapshot. */
 export interface MongoReading {
   readonly summary: MongoSummary;
   readonly members: Readonly<Record<string, MongoMember>>;
   readonly figures: Readonly<Record<string, FiguresRow>>;
-  /** Reasons for a second look that are no problem by themselves. */
-  readonly signs?: readonly string[];
+  readonly hints?: readonly Hint[];
 }
 
 export interface MongoAccess {

@@ -49,6 +49,8 @@ import {
   type RedisSocketOptions,
 } from './redis-access.ts';
 import { appError } from '../../kit/app-error.ts';
+import { RedisTraffic } from './traffic/traffic-symptoms.ts';
+import { rowsOfTable } from '../../../shared/wire/table.ts';
 
 export interface RedisAccessOptions {
   readonly target: RedisTarget;
@@ -154,6 +156,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
   const unlisted = new UnlistedSeeds(target.seeds, (seed, commands) =>
     watchers.send(`seed ${seed}`, parseAddress(seed), commands, { timeoutMs: SEED_TIMEOUT_MS }),
   );
+  const traffic = new RedisTraffic();
   const serverViews = createRedisViewReader((address) =>
     openNodeConnection(parseAddress(target.addressMap?.[address] ?? address), settings(), own),
   );
@@ -178,7 +181,14 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     if (!isUnderWay) runningTimeoutMs = timeoutMs;
     running ??= poller
       .read(Math.max(timeoutMs, minTimeoutMs), isExact, unlisted.knowsMore)
-      .then(async (found) => ({ ...found, summary: { ...found.summary, ...(await unlisted.compareWith(found)) } }))
+      .then(async (found) => ({
+        ...found,
+        summary: {
+          ...found.summary,
+          ...traffic.read(rowsOfTable(found.nodes), poller.answerOf),
+          ...(await unlisted.compareWith(found)),
+        },
+      }))
       .catch((error: unknown) => {
         throw tunnel?.trouble ?? credentials?.causeOf(error) ?? error; // while it opens, nodes only seem to be silent
       })

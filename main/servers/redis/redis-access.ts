@@ -13,6 +13,7 @@ import type { RedisServerView } from './health/server-view.ts';
 import type { PackedKeyNames } from './keys/key-names.ts';
 import type { FlatRespReply } from './wire/resp.ts';
 import type { WithholdableRedisCommand } from './withheld.ts';
+import type { Hint } from '../connect/traffic-watch.ts';
 
 /** One tick's truth. Pure data; `main/fleet` joins it into the snapshot. */
 export interface RedisReading {
@@ -26,8 +27,7 @@ export interface RedisReading {
   readonly views: Readonly<Record<string, readonly RedisNodeView[]>>;
   /** Of nodes that do not answer, and did so before to this connection: how many keys each had then. */
   readonly lastKeys?: Readonly<Record<string, number>>;
-  /** Reasons for a second look that are no problem by themselves. */
-  readonly signs?: readonly string[];
+  readonly hints?: readonly Hint[];
 }
 
 /** Name and arguments. */

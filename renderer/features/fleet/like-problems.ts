@@ -1,21 +1,11 @@
 // Joins problems that differ only in their server and its figure, so that one cause takes one row of the Overview.
 
-import type { Problem } from '../../../shared/model/health.ts';
 import type { ProblemListEntry } from './steady-order.ts';
+import { likenessOf, serverNameOf } from '../../../shared/texts/problem-order.ts';
 
 export interface ProblemRow extends ProblemListEntry {
   /** The servers or shards that have the same problem. */
   readonly alike: readonly string[];
-}
-
-function subjectOf({ area, subject }: Problem): string | undefined {
-  return subject.server ?? (area === 'apps' ? subject.id : undefined);
-}
-
-function likenessOf(problem: Problem): string {
-  const { id, health, kind, variant, runId, facts } = problem;
-  if (subjectOf(problem) === undefined) return id;
-  return JSON.stringify([health, kind, variant, runId, facts.metric, facts.code, facts.state]);
 }
 
 /** A row stands where its first problem stood, and shows the first one that is still open. */
@@ -27,6 +17,6 @@ export function joinLikeProblems(entries: readonly ProblemListEntry[]): readonly
   }
   return [...groups.values()].map((group) => {
     const [first = group[0]!, ...others] = group.filter(({ isOver }) => !isOver);
-    return { ...first, alike: others.map(({ problem }) => subjectOf(problem)!) };
+    return { ...first, alike: others.map(({ problem }) => serverNameOf(problem)!) };
   });
 }

@@ -5,10 +5,10 @@ import type { FleetState } from '../../../../shared/model/fleet.ts';
 import type { Problem } from '../../../../shared/model/health.ts';
 import { findRunbook } from '../../../../shared/runbook-id.ts';
 import { bidiIsolate } from '../../../../shared/text.ts';
-import { groupProblemsByCause } from '../../../../shared/texts/problem-order.ts';
+import { groupProblemsByCause, likenessOf } from '../../../../shared/texts/problem-order.ts';
 import { engineText } from '../../../../shared/texts/texts.ts';
 import { cureStepsOf, planRequestOf } from '../../../../shared/views/cures.ts';
-import type { MarsadCommand } from '../../../../shared/writers/marsad-command.ts';
+import { type MarsadCommand, marsadCommand } from '../../../../shared/writers/marsad-command.ts';
 import { localiseError } from '../../../kit/app-error.ts';
 import type { TerminalRenderer } from '../../../terminal/draw.ts';
 import { offeredCommand } from '../../../terminal/parameters.ts';
@@ -80,7 +80,7 @@ export function cureView(problem: Problem, verdicts: PlanVerdicts) {
 }
 
 export function problemLines(
-  { problems }: FleetState,
+  { problems, profile }: FleetState,
   verdicts: PlanVerdicts,
   draw: TerminalRenderer,
 ): readonly string[] {
@@ -92,7 +92,13 @@ export function problemLines(
       ? draw.command(command as MarsadCommand)
       : `  ${draw.say(engineText('diagnosis.on', { machine }))}: ${bidiIsolate(escapeForTerminal(command), draw.language)}`;
   }
-  return groupProblemsByCause(problems).flatMap(({ problem, effects }) => {
+  // Servers with the same problem share an entry, unless each needs a cure of its own.
+  const entries = Map.groupBy(groupProblemsByCause(problems), ({ problem }) =>
+    JSON.stringify([likenessOf(problem), cureStepsOf(problem).filter((step) => step.runbook || !step.isAlternative)]),
+  );
+  return [...entries.values()].flatMap((alike) => {
+    const [{ problem }, effects] = [alike[0]!, alike.flatMap((group) => group.effects)];
+    const dismissal = marsadCommand('fleet', [], { profile: profile.id, dismiss: problem.id });
     const steps = cureView(problem, verdicts);
     const cure = steps.flatMap((step, place) => [
       `${step.isAlternative && place > 0 ? draw.say(engineText('diagnosis.or')) : '•'} ${draw.say(step.text)}`,
@@ -100,8 +106,10 @@ export function problemLines(
     ]);
     return [
       `${draw.health(problem.health)}  ${draw.say(problem.title)}${problem.cure ? '' : steps.map(offerOf).join('')}`,
+      ...alike.slice(1).map((other) => INDENT + draw.say(other.problem.title)),
       ...[problem.cause, ...(problem.clues ?? [])].map((words) => dim(draw.say(words))),
       ...(problem.cure ? cure.filter(Boolean).map((line) => INDENT + line) : []),
+      ...(problem.isDismissible ? [dim(draw.say(engineText('diagnosis.dismiss'))) + draw.command(dismissal)] : []),
       ...effects.map(({ title }) => dim(`↳ ${draw.say(title)}`)),
     ];
   });

@@ -19,7 +19,7 @@ import { createFleetEvent, serverLabelById, serverPresenceEvents } from '../even
 
 type Nodes = FleetState['redisNodes'];
 
-export function redisEvents(before: FleetState, after: FleetState): FleetEvent[] {
+export function redisEvents(before: FleetState, after: FleetState, agreed = before): FleetEvent[] {
   const atMs = after.clock.atMs;
   const [was, is] = [before.redisNodes, after.redisNodes];
   const promoted = promotions(was, is);
@@ -40,7 +40,12 @@ export function redisEvents(before: FleetState, after: FleetState): FleetEvent[]
     ...lossEvents(was, is, atMs),
     ...refusalEvents(was, is, atMs),
     ...keyEvents(before, after, atMs),
-    ...slotEvents(was, is, promoted, atMs),
+    ...slotEvents(
+      agreed.redisNodes,
+      is,
+      agreed.redisNodes === was ? promoted : promotions(agreed.redisNodes, is),
+      atMs,
+    ),
     ...stateEvents(before, after, atMs),
   ];
 }

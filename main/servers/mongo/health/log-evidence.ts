@@ -5,6 +5,8 @@ import { SYSTEM_DATABASES } from '../mongo-access.ts';
 import { parseLogEntry } from '../reading/refusals.ts';
 import type { MongoLogEvidence } from './server-view.ts';
 import { EXAMINED_PER_RESULT } from './signs.ts';
+import { joinsIn } from '../queries/joins.ts';
+import { queryShapeOf } from '../queries/query-shape.ts';
 
 const RECENT_MS = 30_000;
 /** No server knows whether somebody has dealt with a rollback, so it is reported for this long. */
@@ -27,11 +29,48 @@ export function parseLogEvidence(lines: readonly string[], nowMs: number): Mongo
     ...(error && { error: String(error['msg']).slice(0, MAX_LENGTH) }),
     ...(declined && { notElectable: String(declined['attr']?.reason).slice(0, MAX_LENGTH) }),
     ...(namespaces.length > 0 && folder.includes('rollback') && { rollback: { folder, namespaces } }),
+    ...slowestIn(recent),
     scans: recent.flatMap(({ id, attr }) => (id === SLOW_QUERY ? scanIn(attr ?? {}) : [])),
   };
 }
 
 const isOfUser = (namespace: string): boolean => !SYSTEM_DATABASES.has(namespace.split('.', 1)[0]!);
+
+function slowestIn(entries: readonly Document[]): Pick<MongoLogEvidence, 'slowest'> {
+  const [worst] = entries
+    .flatMap(({ id, attr }): Document[] =>
+      id === SLOW_QUERY && attr?.ns && attr.appName !== 'marsad' && isOfUser(attr.ns) ? [attr] : [],
+    )
+    .toSorted((a, b) => b['durationMillis'] - a['durationMillis']);
+  if (worst === undefined) return {};
+  const {
+    ns,
+    command = {},
+    originatingCommand = command,
+    planSummary,
+    errName,
+    durationMillis,
+    docsExamined = 0,
+    keysExamined = 0,
+  } = worst;
+  const shape = queryShapeOf(originatingCommand);
+  const words = [
+    shape?.operation ?? Object.keys(command)[0],
+    shape?.text,
+    command.skip && `skip ${command.skip}`,
+    planSummary,
+    errName,
+  ];
+  const query = words.filter(Boolean).join(' ').slice(0, MAX_LENGTH);
+  return {
+    slowest: {
+      namespace: String(ns),
+      query,
+      tookMs: Number(durationMillis),
+      examined: Math.max(docsExamined, keysExamined),
+    },
+  };
+}
 
 function scanIn({
   planSummary,
@@ -39,13 +78,23 @@ function scanIn({
   ns,
   durationMillis,
   docsExamined,
+  keysExamined,
   nreturned,
   nMatched,
   command,
 }: Document): MongoLogEvidence['scans'] {
-  if (planSummary !== 'COLLSCAN' || appName === 'marsad' || !isOfUser(String(ns))) return [];
+  if (appName === 'marsad' || !isOfUser(String(ns))) return [];
   // A plain index would serve neither a query with its own collation, nor one that asks for the scan.
   if (command?.collation || command?.hint || command?.sort?.$natural) return [];
+  const cost = { tookMs: Number(durationMillis), examined: Number(docsExamined) };
+  const joins = joinsIn(String(ns), command?.pipeline);
+  if (joins.length > 0) {
+    // A join with an index reads its keys. Of several joins, the log does not tell which one lacks it.
+    const leastExamined = EXAMINED_PER_RESULT * Math.max(1, Number(keysExamined), Number(nreturned ?? 1));
+    const isOnlySuspect = joins.length === 1 && (planSummary !== 'COLLSCAN' || Number(keysExamined) === 0);
+    if (isOnlySuspect && Number(nreturned) > 0 && cost.examined > leastExamined) return [{ ...joins[0]!, ...cost }];
+  }
+  if (planSummary !== 'COLLSCAN') return [];
   const sort: Document = command?.sort ?? command?.pipeline?.[1]?.$sort ?? {};
   const sorted = Object.keys(sort).filter((name) => typeof sort[name] === 'number');
   const descending = sorted.filter((name) => sort[name] < 0);
@@ -57,14 +106,6 @@ function scanIn({
   const fields = [...new Set([...names.filter((name) => !isRange(name)), ...sorted, ...names])];
   const isSelective = Number(docsExamined) > EXAMINED_PER_RESULT * Number(nreturned ?? nMatched ?? 1);
   return isSelective && fields.length > 0
-    ? [
-        {
-          namespace: String(ns),
-          tookMs: Number(durationMillis),
-          examined: Number(docsExamined),
-          fields,
-          ...(descending.length > 0 && { descending }),
-        },
-      ]
+    ? [{ namespace: String(ns), ...cost, fields, ...(descending.length > 0 && { descending }) }]
     : [];
 }

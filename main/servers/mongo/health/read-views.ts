@@ -76,6 +76,7 @@ async function readDetails(client: MongoClient): Promise<Omit<MongoServerView, '
     operations: longOperationsIn(operations, locks),
     ...longestWorkIn(operations),
     ...topClientIn(operations),
+    senders: sendersIn(operations),
     ...(Array.isArray(log) && { log: parseLogEvidence(log, Number(hello['localTime'])) }),
   };
 }
@@ -99,6 +100,7 @@ const OPERATION_FIELDS = Object.fromEntries(
     'msg',
     'client',
     'appName',
+    'clientMetadata.driver.name',
     'locks',
     'waitingForLock',
     'writeConflicts',
@@ -169,4 +171,15 @@ function topClientIn(operations: readonly Document[]): Pick<MongoServerView, 'to
   const connections = operations.filter(({ client, appName }) => client !== undefined && appName !== 'marsad');
   const [most] = [...Map.groupBy(connections, clientOf)].toSorted((a, b) => b[1].length - a[1].length);
   return most ? { topClient: { name: most[0], count: most[1].length } } : {};
+}
+
+function sendersIn(operations: readonly Document[]): readonly string[] {
+  const connections = operations.filter(
+    ({ client, appName, clientMetadata }) =>
+      client && appName !== 'marsad' && !/^(?:NetworkInterface|MongoDB Internal)/.test(clientMetadata?.driver?.name),
+  );
+  return [...Map.groupBy(connections, clientOf)]
+    .toSorted((a, b) => b[1].length - a[1].length)
+    .slice(0, MAX_OPERATIONS)
+    .map(([name]) => name);
 }

@@ -22,6 +22,8 @@ export interface MongoServerView {
   readonly longestWork?: Omit<LongOperation, 'kind'> & { readonly isWrite: boolean };
   /** The machine and application with the most connections. */
   readonly topClient?: { readonly name: string; readonly count: number };
+  /** The machines and applications that are connected, without the other members. */
+  readonly senders?: readonly string[];
   readonly log?: MongoLogEvidence;
 }
 
@@ -42,6 +44,13 @@ export interface MongoLogEvidence {
   /** Why it last declined to stand for election. */
   readonly notElectable?: string;
   readonly rollback?: { readonly folder: string; readonly namespaces: readonly string[] };
+  /** Of the applications' recent operations. `query` is its shape, its plan and its error. */
+  readonly slowest?: {
+    readonly namespace: string;
+    readonly query: string;
+    readonly tookMs: number;
+    readonly examined: number;
+  };
   /** Slow queries that read a whole collection for few results. */
   readonly scans: readonly {
     readonly namespace: string;

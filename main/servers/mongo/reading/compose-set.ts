@@ -5,7 +5,7 @@ import { parseAddress } from '../../../../shared/address.ts';
 import type { Disagreement } from '../../../../shared/model/health.ts';
 import type { FiguresRow } from '../../../../shared/model/redis.ts';
 import { acknowledgesWrites, type MongoMember, type MongoSummary } from '../../../../shared/model/mongo.ts';
-import { mongoSigns } from '../health/signs.ts';
+import { mongoHints } from '../health/signs.ts';
 import { MemberFiguresMeter, oplogWindowOf, unreachableMemberFigures, type LagMeter } from './member-figures.ts';
 import { countVotes, memberHealth, replicaSetHealth } from './set-health.ts';
 import type { MemberPollResult } from './member-watch.ts';
@@ -21,6 +21,7 @@ import {
 } from './set-status.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { clocksOffIn } from '../../connect/server-clock.ts';
+import { joinTrafficReports } from '../../connect/traffic-watch.ts';
 
 /** A member with what asking it brought. */
 export interface ObservedMember {
@@ -96,14 +97,19 @@ export function buildMongoReading(observation: ReplicaSetObservation, memory: Re
   return {
     summary: {
       ...summaryOf(observation, rows, acknowledging),
+      ...joinTrafficReports(
+        members
+          .filter(({ presence }) => presence !== 'down')
+          .map(({ key, status: { host }, answer }) => memory.meterOf(key).traffic.read(host, answer)),
+      ),
       ...clocksOffIn(
         members,
         ({ presence, answer }) => (presence === 'down' ? 0 : answer?.clockAheadMs),
         ({ status }) => status.host,
       ),
     },
-    signs: members.flatMap(({ key, presence, status: { isUp }, answer }) =>
-      presence === 'live' ? mongoSigns(answer?.serverStatus ?? {}, isUp).map((sign) => `${key} ${sign}`) : [],
+    hints: members.flatMap(({ key, presence, status: { isUp }, answer }) =>
+      presence === 'live' ? mongoHints(key, answer?.serverStatus ?? {}, isUp) : [],
     ),
     members: Object.fromEntries(rows.map((row) => [row.key, row])),
     figures,

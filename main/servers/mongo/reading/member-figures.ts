@@ -8,6 +8,7 @@ import { RateMeter, type CounterValues } from '../../connect/rate-meter.ts';
 import { ZERO_OPCOUNTERS, OPCOUNTERS, type Opcounter, type OpcounterValues } from '../wire/own-operations.ts';
 import { OpcounterRateMeter } from './operation-meter.ts';
 import { bsonToNumber, subdocumentOf, type MemberStatus } from './set-status.ts';
+import { MemberTraffic } from '../health/traffic-symptoms.ts';
 
 /** Sections of serverStatus that cost the server time and that nobody here reads. Unknown names are ignored by the server. */
 // prettier-ignore
@@ -54,6 +55,7 @@ const ANSWERED = ['reads', 'writes'];
 
 /** Remembers the last reading of one member. */
 export class MemberFiguresMeter {
+  readonly traffic = new MemberTraffic();
   readonly #operations = new OpcounterRateMeter();
   readonly #answers = new RateMeter<'micros' | 'count'>();
   readonly #errors = new RateMeter<'errors' | 'operations'>(ERRORS_WINDOW_MS);

@@ -115,7 +115,10 @@ export class ReplicaSetPoller {
         oplogSizeBytes: this.#slow.oplogSizeBytes,
         oplogFull: this.#slow.oplogFull,
         missing: this.#missing(),
-        disagreement: this.#comparison.disagreement([...this.#watches.values()]),
+        disagreement: {
+          ...this.#comparison.disagreement([...this.#watches.values()]),
+          ...this.#options.addresses.learned,
+        },
       },
       { meterOf: (key) => this.#meterOf(key), lag: this.#lag },
     );

@@ -5,6 +5,7 @@ import { lookup } from 'node:dns/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseAddress } from '../../../../shared/address.ts';
 import { DEFAULT_MONGO_PORT } from '../mongo-access.ts';
+import type { Disagreement } from '../../../../shared/model/health.ts';
 
 const LOOK_UP_MS = 1_000;
 
@@ -19,6 +20,11 @@ export class MemberAddresses {
   /** Some members are elsewhere than they say. */
   get areOdd(): boolean {
     return this.#learned.size > 0 || Object.keys(this.#map).length > 0;
+  }
+
+  /** The names that neither DNS nor the address map leads to their members. */
+  get learned(): Pick<Disagreement, 'mappedNames'> {
+    return this.#learned.size > 0 ? { mappedNames: [...this.#learned.keys()].toSorted() } : {};
   }
 
   /** `host:port` from here of the member that announces itself so. */

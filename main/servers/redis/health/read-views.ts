@@ -22,6 +22,7 @@ interface Answer {
 }
 
 const TIMEOUT = { timeoutMs: SERVER_DOWN_AFTER_MS } as const;
+const MAX_SENDERS = 50;
 const IDLE_SECONDS = 5;
 const SETTINGS = [
   '*-announce-*',
@@ -45,6 +46,9 @@ export function createRedisViewReader(
   /** A server counts and logs every refusal, so a refused command is not sent again. */
   const refused = new Set<string>();
 
+  /** By address. Counting the keys of 11,000 slots is not repeated until the server has imported again. */
+  const withoutStrays = new Map<string, string>();
+
   async function read(address: string): Promise<Answer> {
     const connection = open(address);
     const ask: Ask = async (commands) => {
@@ -57,7 +61,17 @@ export function createRedisViewReader(
     try {
       const [info] = await connection.send([['INFO', 'all']], TIMEOUT);
       if (info instanceof AppError) throw info;
-      return await readDetails(address, parseInfo(String(info)), ask);
+      const fields = parseInfo(String(info));
+      const answer = await readDetails(address, fields, ask);
+      const slots = foreignSlots(fields, answer.view.map);
+      const imports = `${fields.get('run_id')} ${slotChanges(fields)} ${fields.get('cmdstat_asking')} ${slots.length}`;
+      const counts =
+        withoutStrays.get(address) === imports
+          ? []
+          : await ask(slots.map((slot) => ['CLUSTER', 'COUNTKEYSINSLOT', String(slot)]));
+      const strayKeys = counts.reduce<number>((sum, count) => sum + Number(count), 0);
+      if (strayKeys === 0) withoutStrays.set(address, imports);
+      return { ...answer, view: { ...answer.view, strayKeys } };
     } catch (error) {
       if (!(error instanceof AppError)) throw error;
       return { view: { address, failure: error.text?.key ?? error.code, info: {}, settings: {}, map: [] } };
@@ -91,7 +105,6 @@ async function readDetails(address: string, info: RedisInfo, ask: Ask): Promise<
     ...settings
   } = Object.fromEntries(pairs.flatMap((reply) => [...replyFields(reply)]));
   const [map, clients] = [parseClusterNodes(String(nodes)), applicationClients(String(list))];
-  const counts = await ask(foreignSlots(info, map).map((slot) => ['CLUSTER', 'COUNTKEYSINSLOT', String(slot)]));
   return {
     view: {
       address,
@@ -102,7 +115,7 @@ async function readDetails(address: string, info: RedisInfo, ask: Ask): Promise<
       ...summariseClients(clients),
       slowCommands: slowCommandsIn(slow, Number(info.get('server_time_usec')) / 1000, clients),
       ...(Array.isArray(commands) && { missingCommands: PROMOTION_COMMANDS.filter((_, place) => !commands[place]) }),
-      strayKeys: counts.reduce<number>((sum, count) => sum + Number(count), 0),
+      senders: sendersAmong(clients),
     },
     login: masterauth === undefined ? undefined : toReplicationLogin(masteruser, masterauth),
     users: Array.isArray(users) ? parseAclList(users.map(String)) : undefined,
@@ -139,6 +152,17 @@ function summariseClients(clients: readonly Client[]): Pick<RedisServerView, 'la
     }),
     ...(most && { idleClients: { host: most[0], count: most[1].length } }),
   };
+}
+
+function sendersAmong(clients: readonly Client[]): NonNullable<RedisServerView['senders']> {
+  const senders = clients.map(({ addr, name, cmd }) => ({
+    name: addr.replace(/:\d+$/, '') + (name ? ` (${name})` : ''),
+    command: cmd.replace('|', ' ').toUpperCase(),
+  }));
+  return [...Map.groupBy(senders, ({ name, command }) => `${name} ${command}`).values()]
+    .toSorted((a, b) => b.length - a.length)
+    .slice(0, MAX_SENDERS)
+    .map(([first]) => first!);
 }
 
 function slowCommandsIn(

@@ -67,6 +67,14 @@ export function hasClientRefusalErrors(errors: Counts): boolean {
   return [...errors.keys()].some((code) => !ORDINARY.has(code));
 }
 
+/** Clients follow or expect these, or another problem reports them. */
+const HANDLED = ['MOVED', 'ASK', 'REDIRECT', 'BUSYGROUP', 'NOPROTO', 'LOADING', 'NOMASTERLINK'];
+
+/** True for an error that fails one request on a server that works. */
+export function isRequestError(code: string): boolean {
+  return ORDINARY.has(code) && !HANDLED.includes(code);
+}
+
 export function isMonitoringCommand(name: string): boolean {
   return MONITORING.test(name);
 }

@@ -24,6 +24,8 @@ export interface RedisServerView {
   };
   /** The machine with the most idle connections. */
   readonly idleClients?: { readonly host: string; readonly count: number };
+  /** The machines and names of its clients, each with its last command. Those with most connections come first. */
+  readonly senders?: readonly { readonly name: string; readonly command: string }[];
   readonly slowCommands?: readonly LoggedSlowCommand[];
   /** Keys in slots that it neither owns nor imports. */
   readonly strayKeys?: number;

@@ -1,4 +1,4 @@
-// Finds reasons for a second look in what every poll reads anyway. A sign is no problem: it only says that asking more is worth its cost. Pure.
+// Finds reasons for a probe in what every poll reads anyway. A hint is no problem: it only says that asking more is worth its cost. Pure.
 
 import { formatSlotRanges } from '../../../../shared/slots.ts';
 import type { ObservedNode } from '../reading/compose-reading.ts';
@@ -7,8 +7,9 @@ import type { ClusterMap, ClusterMaps } from '../reading/peer-views.ts';
 import { classifyCommandSender } from '../traffic/own-traffic.ts';
 import { clocksOffIn } from '../../connect/server-clock.ts';
 import { formatAddress } from '../../../../shared/address.ts';
+import { hintsOf, MAPS_DIFFER, type Hint } from '../../connect/traffic-watch.ts';
 
-/** In a larger cluster only problems lead to a second look, because comparing all nodes would delay every tick. */
+/** In a larger cluster only problems lead to a probe, because comparing all nodes would delay every tick. */
 const MAX_NODES = 44;
 /** The default of `slowlog-log-slower-than`. */
 const SLOW_MICROS = 10_000;
@@ -21,23 +22,24 @@ const UNCOUNTED_BYTES = 16 * 1024;
 
 const figure = (info: RedisInfo, field: string): number => numericInfoField(info, field) ?? 0;
 
-export function redisSigns(nodes: readonly ObservedNode[], maps: ClusterMaps): readonly string[] {
+export function redisHints(nodes: readonly ObservedNode[], maps: ClusterMaps): readonly Hint[] {
   if (nodes.length > MAX_NODES) return [];
   const infoOf = (id: string | null) =>
     nodes.find(({ line, presence }) => line.id === id && presence === 'live')?.answer?.info;
   const ofNodes = nodes.flatMap(({ line: { id, primary, role } }) => {
     const [info, source] = [infoOf(id), infoOf(primary)];
     if (info === undefined) return [];
-    const signs = {
-      imports: role === 'primary' && slotChanges(info),
-      slow: slowSeconds(info),
-      buffers: isLargeBuffer(figure(info, 'mem_clients_normal'), info),
-      fragmented: isFragmented(info),
-      emptied: source !== undefined && maps.size === 0 && wasEmptiedBy(info, source),
-    };
-    return Object.entries(signs).flatMap(([name, value]) => (value ? [`${id} ${name} ${value}`] : []));
+    return [
+      ...hintsOf(id, 'state', { buffers: isLargeBuffer(figure(info, 'mem_clients_normal'), info) }),
+      ...hintsOf(id, 'load', { slow: slowSeconds(info) }),
+      ...hintsOf(id, 'trace', {
+        imports: role === 'primary' && slotChanges(info),
+        fragmented: isFragmented(info),
+        emptied: source !== undefined && maps.size === 0 && wasEmptiedBy(info, source),
+      }),
+    ];
   });
-  return new Set([...maps.values()].map(ownersIn)).size > 1 ? ['maps', ...ofNodes] : ofNodes;
+  return new Set([...maps.values()].map(ownersIn)).size > 1 ? [MAPS_DIFFER, ...ofNodes] : ofNodes;
 }
 
 function ownersIn(map: ClusterMap): string {

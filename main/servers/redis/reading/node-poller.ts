@@ -12,7 +12,7 @@ import {
 } from '../../../../shared/model/redis.ts';
 import { isJsonEqual } from '../../../../shared/wire/same.ts';
 import { rowsOfTable } from '../../../../shared/wire/table.ts';
-import { redisSigns, redisClocksOff } from '../health/signs.ts';
+import { redisHints, redisClocksOff } from '../health/signs.ts';
 import { cachedEndpointResolver, isSameEndpoint, unreachableNodesError } from './addresses.ts';
 import {
   nodeAsSeenByPeers,
@@ -158,7 +158,7 @@ export class NodePoller {
         ...(this.#users.found.length > 0 && { unevenUsers: this.#users.found }),
         ...(this.sentinels !== null && { sentinel: this.sentinels.group() }),
       },
-      signs: redisSigns(nodes, maps),
+      hints: redisHints(nodes, maps),
       views: Object.fromEntries([...maps].map(([id, map]) => [id, [...map.values()]])),
     };
   }

@@ -13,7 +13,7 @@ import { useStream } from '../../../stores/use-stream.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { formatTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
-import { eventsOfLastAccident } from './last-accident.ts';
+import { eventsOfLastAccident } from '../../../../shared/timeline/last-accident.ts';
 import { RunningWriteNotice } from './RunningWriteNotice.tsx';
 import { TIMELINE_POLL_INTERVAL_MS } from './use-timeline.ts';
 import en from './en.json';

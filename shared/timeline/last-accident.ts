@@ -1,7 +1,7 @@
 // Chooses the recent events that the notice names and offers to revert together.
 
-import type { DataLossEvent } from '../../../../shared/model/timeline.ts';
-import { isBulkWriteEvent } from '../../../../shared/timeline/marks.ts';
+import type { DataLossEvent } from '../model/timeline.ts';
+import { isBulkWriteEvent } from './marks.ts';
 
 const TOGETHER_MS = 60_000;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { DataLossEvent } from '../../../../shared/model/timeline.ts';
+import type { DataLossEvent } from '../model/timeline.ts';
 import { eventsOfLastAccident } from './last-accident.ts';
 
 function event(kind: DataLossEvent['kind'], fromSecond: number, toSecond: number, group?: string): DataLossEvent {

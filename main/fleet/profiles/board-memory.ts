@@ -1,0 +1,183 @@
+// What the board remembers of a connection across restarts, in board-memory.json: the servers that it has seen, and what people have dismissed.
+
+import { join } from 'node:path';
+import { z } from 'zod';
+import { formatAddress } from '../../../shared/address.ts';
+import type { FleetState } from '../../../shared/model/fleet.ts';
+import { presentIn, type Outsider } from '../../../shared/model/health.ts';
+import type { Profile } from '../../../shared/model/profile.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
+import { createJsonFileStore } from '../../kit/settings/stored-file.ts';
+import { originOf } from './known-servers.ts';
+
+const SeenServer = z.object({
+  area: z.enum(['redis', 'mongo']),
+  id: z.string(),
+  wasPrimary: z.boolean(),
+  /** Since when the topology has not listed it. */
+  leftMs: z.number().optional(),
+  isDismissed: z.boolean().optional(),
+});
+type SeenServer = z.infer<typeof SeenServer>;
+const Remembered = z.object({
+  /** The seeds that led to these servers. With other seeds they do not count. */
+  from: z.array(z.string()),
+  servers: z.record(z.string(), SeenServer),
+  /** By database: the time of the last loss that was dismissed. */
+  dismissedLossMs: z.record(z.string(), z.number()),
+});
+type Remembered = z.infer<typeof Remembered>;
+const MemoryFile = z.object({ version: z.literal(1), connections: z.record(z.string(), Remembered) });
+
+/** Its address may go to another server. Only a displaced primary is remembered for longer. */
+const FORGOTTEN_MS = 86_400_000;
+/** The nodes of a larger cluster remember each other well enough. */
+const MAX_SERVERS = 100;
+const MAX_OUTSIDERS = 12;
+/** Another process may have dismissed something. */
+const RELOAD_MS = 3000;
+
+export interface BoardMemory {
+  /** Notes the servers of a poll, and returns the known ones that it lacks. `removed`: the ids of those that a run took out. */
+  outsidersOf(state: FleetState, removed: readonly string[]): readonly Outsider[];
+  dismissServer(address: string): Promise<void>;
+  dismissLosses(database: string, untilMs: number): Promise<void>;
+  dismissedLossMs(database: string): number;
+}
+
+export interface BoardMemories {
+  /** `isPassing`: the next lab has other servers at the same addresses, so nothing is stored. */
+  of(profile: Profile, isPassing: boolean): Promise<BoardMemory>;
+  forget(profileId: string): Promise<void>;
+  idle(): Promise<void>;
+}
+
+export function createBoardMemories(folder: string, report: (error: unknown) => void): BoardMemories {
+  const file = createJsonFileStore<z.infer<typeof MemoryFile>>({
+    path: join(folder, 'board-memory.json'),
+    schema: MemoryFile,
+    initial: { version: 1, connections: {} },
+    report,
+  });
+
+  async function of(profile: Profile, isPassing: boolean): Promise<BoardMemory> {
+    const nothing: Remembered = { from: originOf(profile), servers: {}, dismissedLossMs: {} };
+    const ownIn = ({ connections: { [profile.id]: own } }: z.infer<typeof MemoryFile>): Remembered =>
+      own && isJsonEqual(own.from, nothing.from) ? own : nothing;
+    let [known, loadedMs, isStored] = [nothing, 0, !isPassing];
+    /** The board must work on a full disk too, so it continues from memory. */
+    function stopStoring(error: unknown): void {
+      isStored = false;
+      report(error);
+    }
+    async function reload(): Promise<void> {
+      const before = known;
+      const stored = isStored ? await file.idle().then(file.read).catch(stopStoring) : undefined;
+      if (stored && isStored && known === before) known = ownIn(stored);
+    }
+    async function change(next: (before: Remembered) => Partial<Remembered>): Promise<void> {
+      const apply = (before: Remembered): Remembered => ({ ...before, ...next(before) });
+      if (isJsonEqual(known, apply(known))) return;
+      known = apply(known);
+      if (isStored)
+        await file.change((all) => ({ ...all, connections: { ...all.connections, [profile.id]: apply(ownIn(all)) } }));
+    }
+    await reload();
+    return {
+      outsidersOf(state, removed) {
+        const listed = listedServers(state);
+        change(({ servers }) => ({ servers: serversAfter(servers, listed, state, removed) })).catch(stopStoring);
+        if (Math.abs(state.clock.atMs - loadedMs) > RELOAD_MS) {
+          loadedMs = state.clock.atMs;
+          void reload();
+        }
+        return Object.entries(known.servers)
+          .filter(
+            ([address, { area, isDismissed }]) => !isDismissed && !listed.has(address) && isComparable(state, area),
+          )
+          .filter(([address, { area }]) => state[area] !== null || !profile[area]?.seeds.includes(address))
+          .map(([address, { area, wasPrimary }]) => ({ area, address, wasPrimary }))
+          .toSorted((a, b) => Number(b.wasPrimary) - Number(a.wasPrimary))
+          .slice(0, MAX_OUTSIDERS);
+      },
+      dismissServer: (address) =>
+        change(({ servers }) =>
+          servers[address] ? { servers: { ...servers, [address]: { ...servers[address], isDismissed: true } } } : {},
+        ),
+      dismissLosses: (database, untilMs) =>
+        change(({ dismissedLossMs }) => ({ dismissedLossMs: { ...dismissedLossMs, [database]: untilMs } })),
+      dismissedLossMs: (database) => known.dismissedLossMs[database] ?? 0,
+    };
+  }
+
+  return {
+    of,
+    async forget(profileId) {
+      await file
+        .change(({ version, connections: { [profileId]: _own, ...connections } }) => ({ version, connections }))
+        .catch(report);
+    },
+    idle: file.idle,
+  };
+}
+
+/** Where no seed of Redis answers, a remembered replica may. A rejected password is not tried on further servers. */
+function isComparable(state: FleetState, area: SeenServer['area']): boolean {
+  if (area === 'mongo') return state.mongo !== null && state.trouble.mongo === null;
+  if (presentIn(state.redisNodes).length > MAX_SERVERS) return false;
+  return state.trouble.redis === null ? state.redis !== null : state.trouble.redis.code === 'unreachable';
+}
+
+type Listed = ReadonlyMap<string, SeenServer & { readonly isLive: boolean }>;
+
+function listedServers({ redis, redisNodes, mongoMembers }: FleetState): Listed {
+  const nodes = presentIn(redisNodes);
+  return new Map<string, SeenServer & { readonly isLive: boolean }>([
+    ...(nodes.length > MAX_SERVERS ? [] : nodes).map((node) => {
+      const wasPrimary = redis?.mode !== 'cluster' && node.role === 'primary';
+      return [
+        formatAddress(node),
+        { area: 'redis', id: node.id, wasPrimary, isLive: node.presence === 'live' },
+      ] as const;
+    }),
+    ...presentIn(mongoMembers).map(
+      (member) =>
+        [
+          formatAddress(member),
+          { area: 'mongo', id: member.key, wasPrimary: false, isLive: member.presence === 'live' },
+        ] as const,
+    ),
+  ]);
+}
+
+function serversAfter(
+  before: Remembered['servers'],
+  listed: Listed,
+  state: FleetState,
+  removed: readonly string[],
+): Remembered['servers'] {
+  const servers = new Map(Object.entries(before));
+  const nowMs = state.clock.atMs;
+  const hasPrimary = [...listed.values()].some(({ isLive, wasPrimary }) => isLive && wasPrimary);
+  // Peers call a silent primary a replica as soon as they have replaced it. Only its own answer shows that it follows.
+  for (const [address, { isLive, ...server }] of listed)
+    if (isLive || (server.wasPrimary && !hasPrimary)) servers.set(address, server);
+  const seeds = (['redis', 'mongo'] as const).flatMap(
+    (area) => state[area]?.unlisted?.map((seed) => ({ ...seed, area })) ?? [],
+  );
+  for (const { address, answers, area } of seeds)
+    if (answers && !servers.has(address)) servers.set(address, { area, id: '', wasPrimary: false });
+  for (const [address, server] of servers) {
+    const { area, id, wasPrimary, isDismissed, leftMs = nowMs } = server;
+    if (listed.has(address) || state[area] === null || state.trouble[area] !== null) continue;
+    const isKept = (wasPrimary && !isDismissed) || seeds.some((seed) => seed.address === address);
+    if (!isKept && nowMs - leftMs > FORGOTTEN_MS) servers.delete(address);
+    else
+      servers.set(address, {
+        ...server,
+        leftMs,
+        ...((removed.includes(id) || removed.includes(address)) && { isDismissed: true }),
+      });
+  }
+  return Object.fromEntries(servers);
+}

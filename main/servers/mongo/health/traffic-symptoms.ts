@@ -1,0 +1,144 @@
+// Finds in serverStatus that clients fail, or cause far more work than results, whatever the cause may be. It asks the servers nothing.
+
+import type { Document } from 'mongodb';
+import type { TrafficReport } from '../../../../shared/model/health.ts';
+import {
+  BUSY_SHARE,
+  growsFasterThan,
+  isFailing,
+  TrafficWatch,
+  type Counters,
+  type TrafficRule,
+} from '../../connect/traffic-watch.ts';
+import type { MemberPollResult } from '../reading/member-watch.ts';
+import { EXAMINED_PER_RESULT, statusFigures } from './signs.ts';
+
+/** These report most errors for each document, and succeed as commands. The value is the counter of the documents that they changed. */
+const WRITES = { insert: 'inserted', update: 'updated', delete: 'deleted' } as const;
+const COMMANDS = [
+  ...Object.keys(WRITES),
+  'find',
+  'getMore',
+  'aggregate',
+  'count',
+  'distinct',
+  'createIndexes',
+  'commitTransaction',
+];
+/** The default of `slowms`. */
+const SLOW_MICROS = 100_000;
+/** An operation on so many documents is a batch of an import or a backup, which may take its time. */
+const BATCH_DOCUMENTS = 100;
+const MANY_EXAMINED_PER_SECOND = 20_000;
+/** Members count some errors of their own, such as missed heartbeats. */
+const BACKGROUND_ERRORS_PER_SECOND = 5;
+
+function countersIn({ serverStatus, hello, own }: MemberPollResult): Counters {
+  const figure = statusFigures(serverStatus!);
+  const counters = new Map(
+    Object.entries({
+      errors: figure('asserts', 'user'),
+      misdirected: hello.state === 'SECONDARY' ? figure('opLatencies', 'writes', 'ops') : 0,
+      documents: figure('metrics', 'queryExecutor', 'scannedObjects'),
+      keys: figure('metrics', 'queryExecutor', 'scanned'),
+      'results:reads': figure('metrics', 'document', 'returned'),
+      'results:writes': Object.values(WRITES).reduce((sum, name) => sum + figure('metrics', 'document', name), 0),
+      getMores: figure('opcounters', 'getmore'),
+      conflicts: figure('metrics', 'operation', 'writeConflicts'),
+      cursors: figure('metrics', 'cursor', 'open', 'total'),
+      connections: figure('connections', 'totalCreated'),
+      clients: figure('connections', 'current'),
+      own: own ? own.getmore + own.insert + own.update + own.delete : 0,
+    }),
+  );
+  for (const kind of ['reads', 'writes', 'commands']) {
+    counters.set(kind, figure('opLatencies', kind, 'ops'));
+    counters.set(`micros:${kind}`, figure('opLatencies', kind, 'latency'));
+  }
+  if (!('metrics' in serverStatus!)) return counters;
+  for (const name of [...COMMANDS, 'findAndModify']) {
+    counters.set(`calls:${name}`, figure('metrics', 'commands', name, 'total'));
+    counters.set(`failures:${name}`, figure('metrics', 'commands', name, 'failed'));
+  }
+  for (const [name, done] of Object.entries(WRITES))
+    counters.set(`fruitless:${name}`, figure('opcounters', name) - figure('metrics', 'document', done));
+  return counters;
+}
+
+const clientErrors: TrafficRule = ({ of, seconds }) => {
+  const misdirected = Math.min(of('misdirected'), of('errors'));
+  if (isFailing(misdirected, of('misdirected')))
+    return { kind: 'mongo.writes-to-secondary', perSecond: misdirected / seconds };
+  const failuresOf = (name: string): number =>
+    Math.max(of(`failures:${name}`), Math.min(of(`fruitless:${name}`), of('errors')));
+  const commands = COMMANDS.filter(
+    (name) => of(`calls:${name}`) > 0 && isFailing(failuresOf(name), of(`calls:${name}`)),
+  );
+  if (commands.length > 0)
+    return {
+      kind: 'mongo.client-errors',
+      commands,
+      perSecond: commands.reduce((sum, name) => sum + failuresOf(name), 0) / seconds,
+    };
+  // Applications build locks on a findAndModify that fails with a duplicate key, but some of its calls succeed.
+  const isLocking = of('failures:findAndModify') > 0 && of('failures:findAndModify') < of('calls:findAndModify');
+  const operations = of('reads') + of('writes') + of('commands');
+  return !isLocking && of('errors') > Math.max(BACKGROUND_ERRORS_PER_SECOND * seconds, operations / 2)
+    ? { kind: 'mongo.client-errors', perSecond: Math.min(of('errors'), operations) / seconds }
+    : null;
+};
+
+const wastedReads: TrafficRule = ({ of, seconds }) => {
+  const examined = Math.max(of('documents'), of('keys'));
+  const amount = examined / Math.max(1, of('results:reads') + of('results:writes'));
+  const isBusy = of('micros:reads') + of('micros:writes') >= seconds * 1e6 * BUSY_SHARE;
+  return of('own') === 0 && isBusy && amount >= EXAMINED_PER_RESULT && examined >= MANY_EXAMINED_PER_SECOND * seconds
+    ? { kind: 'mongo.wasted-reads', perSecond: examined / seconds, amount }
+    : null;
+};
+
+const slowOperations: TrafficRule = ({ of, seconds }) => {
+  const kind = ['reads', 'writes'].find((each) => {
+    const isBatch =
+      each === 'reads' ? of('getMores') >= of('reads') : of('results:writes') >= BATCH_DOCUMENTS * of('writes');
+    return !isBatch && of(`micros:${each}`) >= Math.max(of(each) * SLOW_MICROS, seconds * 1e6 * BUSY_SHARE);
+  });
+  return kind && of('own') === 0
+    ? { kind: 'mongo.slow-operations', perSecond: of(kind) / seconds, amount: of(`micros:${kind}`) / of(kind) / 1000 }
+    : null;
+};
+
+const conflicts = growsFasterThan('mongo.write-conflicts', 'conflicts', 10);
+
+const RULES: readonly TrafficRule[] = [
+  clientErrors,
+  wastedReads,
+  slowOperations,
+  (growth) => (growth.of('conflicts') * 2 > growth.of('writes') ? conflicts(growth) : null),
+  growsFasterThan('mongo.connection-churn', 'connections', 20),
+  growsFasterThan('mongo.connection-leak', 'clients', 4),
+  growsFasterThan('mongo.cursor-leak', 'cursors', 4),
+];
+
+export class MemberTraffic {
+  readonly #watch = new TrafficWatch(RULES);
+
+  read(server: string, answer: MemberPollResult | null): TrafficReport {
+    if (!answer?.serverStatus) return {};
+    const { atMs, hello, serverStatus } = answer;
+    const isServing = ['PRIMARY', 'SECONDARY', 'STANDALONE'].includes(hello.state);
+    // A secondary is asked for its metrics only in the first poll.
+    const status = hello.state === 'SECONDARY' ? withoutMetrics(serverStatus) : serverStatus;
+    return this.#watch.take({
+      server,
+      atMs,
+      life: `${serverStatus['pid']} ${hello.state} ${'metrics' in status}`,
+      uptimeSeconds: Number(serverStatus['uptime']) || 0,
+      counters: () => (isServing ? countersIn({ ...answer, serverStatus: status }) : new Map()),
+    });
+  }
+}
+
+function withoutMetrics({ asserts, opLatencies, opcounters, connections }: Document): Document {
+  return { asserts, opLatencies, opcounters, connections };
+}
