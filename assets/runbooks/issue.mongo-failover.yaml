@@ -27,7 +27,8 @@ steps:
           steps:
             - id: member
               title: { en: '{node}', ar: '{node}' }
-              look: [{ reading: mongo.member.state, of: '{node}' }]
+              check: { reading: mongo.member.state, of: '{node}', one-of: [PRIMARY, SECONDARY, ARBITER, STANDALONE] }
+              report: true
       - id: election
         title: { en: Wait for the election, ar: انتظر الانتخاب }
         why:

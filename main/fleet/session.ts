@@ -45,7 +45,7 @@ import type { ShardNumbers } from './areas/redis/shard-numbers.ts';
 import { NO_RUN_TOPOLOGY_CHANGES } from './run-work.ts';
 import type { LiveChartId } from '../../shared/readings/reading.ts';
 import { Recollection, type RecollectionSources } from './diagnosis/recollection.ts';
-import { MAPS_DIFFER } from '../servers/connect/traffic-watch.ts';
+import { MAPS_DIFFER } from '../servers/connect/traffic/traffic-watch.ts';
 
 const COLLECTIONS_PERIOD_MS = 30_000;
 /** Asked every second, day and night, a MongoDB primary would spend more than a thousandth of a core on it. */

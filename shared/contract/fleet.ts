@@ -163,7 +163,7 @@ export const fleetContract = {
     FLEET_TABLES,
   ),
   /** Removes a problem that `isDismissible`: the loss was meant, or the server is gone for good. */
-  'fleet.dismiss': defineRpcCall<null>()(ProfileIdInput.extend({ problemId: z.string().max(500) })),
+  'fleet.dismiss': defineRpcCall<null>()('read', ProfileIdInput.extend({ problemId: z.string().max(500) })),
   'history.watch': defineRpcStream<MetricHistoryState>()(
     z.strictObject({
       profileId: z.string(),

@@ -88,6 +88,8 @@ export interface CureStep {
   readonly runbook?: NonNullable<Problem['runbook']>;
   /** What a person types into the runbook's empty parameters to accept a loss. Marsad uses it only to check the plan. */
   readonly consent?: Readonly<Record<string, string>>;
+  /** It only names a runbook to start from, and was not made from the evidence. */
+  readonly isGuide?: true;
   readonly machine?: string;
   /** The address of the server that this step starts. */
   readonly starts?: string;

@@ -5,6 +5,7 @@ import type { RunbookInfo } from '../model/run.ts';
 import { shippedRunbookId } from '../runbook-id.ts';
 import { type Text, someOf } from '../text.ts';
 import { engineText } from '../texts/texts.ts';
+import { groupProblemsByCause } from '../texts/problem-order.ts';
 
 /** Names a problem of the board. The engine reads that problem again at the end of the run. */
 export const CURES_PARAMETER = 'cures';
@@ -13,7 +14,8 @@ export const takesCuresParameter = ({ origin }: Pick<RunbookInfo, 'origin'>): bo
 
 /** A problem without a cure may still name a runbook. The last repair of each alternative is to end the problem, and says so. */
 export function cureStepsOf({ id, area, cure, runbook }: Problem): readonly CureStep[] {
-  const steps: readonly CureStep[] = cure ?? (runbook ? [{ text: engineText('cure.runbook'), runbook }] : []);
+  const steps: readonly CureStep[] =
+    cure ?? (runbook ? [{ text: engineText('cure.runbook'), isGuide: true, runbook }] : []);
   return steps.map((step, place) => {
     const next = steps.slice(place + 1).find((later) => later.isAlternative || later.runbook);
     const isLast = next === undefined || next.isAlternative;
@@ -51,4 +53,10 @@ export function unlistedServerTexts({ unlisted = [], mappedNames }: Disagreement
     ),
     ...(mappedNames ? [engineText('unlisted.mapped', { names: someOf(mappedNames) })] : []),
   ];
+}
+
+/** The steps that the board shows for this problem, which are those of its cause. Alerts and incidents give no others. */
+export function boardStepsFor(problem: Problem, problems: Readonly<Record<string, Problem>>): readonly CureStep[] {
+  const rootId = problems[problem.id]?.causedBy ?? problem.id;
+  return cureStepsOf(groupProblemsByCause(problems).find((group) => group.problem.id === rootId)?.problem ?? problem);
 }

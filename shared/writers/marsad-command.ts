@@ -7,6 +7,7 @@ export const PRINTED_COMMANDS = {
   backups: ['profile'],
   'backups recover': ['profile'],
   'backups remove': ['confirm', 'profile'],
+  'backups timeline': ['profile'],
   'cache-advice': ['profile'],
   cdn: ['profile'],
   'class-lab fault': ['on'],
@@ -16,9 +17,10 @@ export const PRINTED_COMMANDS = {
   collections: ['profile'],
   'connections find': ['kubeconfig', 'context', 'namespace', 'trust-plugin'],
   'config-diff': ['profile'],
-  fleet: ['log', 'profile'],
+  fleet: ['dismiss', 'log', 'profile'],
   history: ['profile'],
   key: ['from'],
+  keys: ['profile'],
   'lab restart': [],
   lag: ['profile'],
   logs: ['profile'],
@@ -47,6 +49,7 @@ export const PRINTED_COMMANDS = {
   'school hint': [],
   'school list': [],
   sentinels: ['profile'],
+  slots: ['by', 'profile'],
   slowlog: ['profile'],
 } as const;
 

@@ -47,7 +47,12 @@ type Words = (key: EngineTextKey) => string;
 
 function factLines({ incident, people, measures }: IncidentState, words: Words, language: Language): md.Inline[] {
   const open = words('incident.report.open');
-  const duration = (ms: number | null): string => (ms === null ? open : formatDuration(ms, language));
+  const duration = (ms: number | null): string =>
+    ms === null
+      ? incident.closedMs === null
+        ? open
+        : words('incident.report.unrecorded')
+      : formatDuration(ms, language);
   const facts: readonly (readonly [EngineTextKey, md.Inline])[] = [
     ['incident.report.profile', incident.profileName],
     [

@@ -9,6 +9,9 @@ import { openIncidentOnFailedDrill } from './drill-alarm.ts';
 import { createIncidents, type Incidents } from './incidents.ts';
 import { startIncidentTimelineWriter } from './timeline-writer.ts';
 import type { IncidentsServices } from './services.ts';
+import { isDataLoss } from '../../../shared/model/health.ts';
+import { isServerLoss } from '../../fleet/diagnosis/links.ts';
+import { INCIDENT_LOOKBACK_MS } from '../../../shared/model/alerting/incident.ts';
 
 const MAX_AUDIT_ENTRIES = 500;
 
@@ -55,11 +58,16 @@ function auditSince(audit: AuditLog): (profileId: string, fromMs: number) => Pro
   };
 }
 
-/** Since when something critical has stood that still stands. */
+/** When the oldest critical problem began. A lost server or lost data counts too, if the incident's timeline reaches back to it. */
 function troubleSince(session: Session | undefined): number | null {
-  const problems = Object.values(session?.fleet.get().state.problems ?? {});
-  const critical = problems.filter(({ health }) => health === 'critical').map(({ sinceMs }) => sinceMs);
-  return critical.length === 0 ? null : Math.min(...critical);
+  if (session === undefined) return null;
+  const { problems, clock } = session.fleet.get().state;
+  const isRecent = (atMs: number): boolean => clock.atMs - atMs <= INCIDENT_LOOKBACK_MS;
+  const failures = Object.values(problems).filter(
+    (problem) =>
+      problem.health === 'critical' || isDataLoss(problem) || (isServerLoss(problem) && isRecent(problem.sinceMs)),
+  );
+  return failures.length === 0 ? null : Math.min(...failures.map(({ sinceMs }) => sinceMs));
 }
 
 /** Undefined while the profile is not connected, or gone. */

@@ -8,7 +8,7 @@ import {
 } from '../../../shared/model/alerting/alert.ts';
 import type { AlertSettings } from '../../../shared/model/alerting/notification.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import type { FleetEvent } from '../../../shared/model/health.ts';
+import { type FleetEvent, isDataLoss } from '../../../shared/model/health.ts';
 import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
@@ -17,7 +17,7 @@ import { appError } from '../../kit/app-error.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
 import type { Host } from '../../kit/host.ts';
 import type { Log } from '../../kit/log.ts';
-import { isLostServerUnlisted, shardIdOf } from '../diagnosis/links.ts';
+import { isLostServerUnlisted, shardIdOf, diagnosisRowOf } from '../diagnosis/links.ts';
 import { createAlertSilences } from './silences.ts';
 import type { Notifier } from '../notifications/notifier.ts';
 import { postWebhook } from '../notifications/webhook.ts';
@@ -34,6 +34,8 @@ import { alertsSuppressedByRuns, isAlertSuppressed, alertSilenceScope, type Aler
 import { buildAlertNotification, buildEventNotification, type AlertNotification } from './notice.ts';
 import type { AlertEpisodeStore } from './open-episodes.ts';
 import type { KnownRunbooks, KnownRuns } from './known-runs.ts';
+import { boardStepsFor } from '../../../shared/views/cures.ts';
+import { eventFactsOf, eventKindOf } from '../../../shared/texts/stored-events.ts';
 
 export interface Alerts {
   readonly state: Live<AlertsState>;
@@ -77,6 +79,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
   const beganMs = clock.now();
   const heardMs = new Map<string, number>();
   const names = new Map<string, string>();
+  const boards = new Map<string, FleetState['problems']>();
   const watches = new Map<string, AlertTrackingState>();
   const beginning = new Set<string>();
   const toldEvents = new Set<string>();
@@ -166,6 +169,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
       nowMs: read.atMs,
       profile: { id: profile.id, name: profile.name },
       problems: sortProblemsBySeverity(problems).filter(({ id }) => known.has(id)),
+      steps: boardStepsFor(message.cause, problems),
       isOpen: open.some(({ id }) => id === episode.id),
       isUnlisted: isLostServerUnlisted(message.cause, reading),
       rules: rules.of(profile.id),
@@ -206,6 +210,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
         watches.set(profileId, initialAlertState(nowMs, watch.episodes));
       heardMs.set(profileId, nowMs);
       names.set(profileId, profile.name);
+      boards.set(profileId, problems);
       const holds = alertsSuppressedByRuns(runbooks, reading, profileId);
       held.set(profileId, holds);
       silences.keep(
@@ -214,9 +219,9 @@ export function createAlerts(options: AlertsOptions): Alerts {
       );
       const before = watchOf(profileId);
       if (before === undefined) return;
-      const { unansweredMinutes } = settings();
+      const { unansweredMinutes, dataLoss } = settings();
       const [after, messages] = advanceAlertEpisodes(before, {
-        problems,
+        problems: dataLoss ? problems : byId(Object.values(problems).filter((problem) => !isDataLoss(problem))),
         nowMs,
         shardOf: (nodeId) => shardIdOf(reading, nodeId),
         isUnlisted: (problem) => isLostServerUnlisted(problem, reading),
@@ -232,17 +237,22 @@ export function createAlerts(options: AlertsOptions): Alerts {
         // What servers wrote while nobody watched is news, too. Where it cannot be recorded, it is read again and again.
         if (event.health !== 'critical' || event.atMs < beganMs - DAY_MS || toldEvents.has(event.id)) continue;
         toldEvents.add(event.id);
-        const { key, values } = event.title;
+        const [kind, { server }] = [eventKindOf(event), eventFactsOf(event)];
         // People are called for what is known to harm, never for any line that a server calls an error.
-        if (key === 'event.log.line') continue;
+        if (kind === 'log.line') continue;
         // A run may let a member copy all data, and waits for it.
-        if (key === 'event.log.copy-failed' && held.get(profileId)?.some(({ area }) => area === 'mongo')) continue;
-        const line = `${profileId} ${key} ${String(values?.['server'])}`;
+        if (kind === 'log.copy-failed' && held.get(profileId)?.some(({ area }) => area === 'mongo')) continue;
+        const line = `${profileId} ${kind} ${server}`;
         const lastMs = toldLines.get(line);
         const isAgain = lastMs !== undefined && Math.abs(event.atMs - lastMs) < SAME_LINE_MS;
-        if (isAgain && key !== 'event.log.rollback') continue;
+        if (isAgain && kind !== 'log.rollback') continue;
         toldLines.set(line, event.atMs);
-        tell(buildEventNotification(event, { id: profileId, name: nameOf(profileId) }, library), 'chosen');
+        const board = boards.get(profileId) ?? {};
+        const problem = sortProblemsBySeverity(board).find(
+          (each) => each.subject.server === server && diagnosisRowOf(each).find,
+        );
+        const steps = problem ? boardStepsFor(problem, board) : [];
+        tell(buildEventNotification(event, { id: profileId, name: nameOf(profileId) }, steps, library), 'chosen');
       }
     },
     async forget(profileId) {

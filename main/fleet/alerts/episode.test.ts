@@ -38,7 +38,8 @@ const shardOf = (nodeId: string): string => nodeId[0]!;
 const on = (node: string, kind: ProblemKind, minute: number): Problem => ({
   ...problem(kind, minute * MINUTE_MS, 'attention'),
   id: `${kind}/${node}`,
-  subject: { id: node },
+  subject: { id: node.split('/')[0] },
+  facts: { code: node.split('/')[1] },
 });
 
 interface Begin {
@@ -233,6 +234,7 @@ test('another server that goes down is told, and needs an answer of its own; wha
   const node = (name: string, atMs: number): Problem => ({
     ...problem('redis.node-down', atMs, 'attention'),
     id: `redis.node-down/${name}`,
+    subject: { id: name },
   });
   const bare = problem('redis.no-healthy-replica', 2 * MINUTE_MS, 'attention');
   const first = node('a', MINUTE_MS);
@@ -328,7 +330,7 @@ test('the headline is the cause, also where its effect is due first and does mor
 test('a value past its limit is not resolved while its server is down', () => {
   const about = (id: string, kind: ProblemKind, server: string, minute: number): Problem => ({
     ...on(id, kind, minute),
-    title: text(`problem.${kind}.title`, { server }),
+    subject: { id, server },
   });
   const measured = { value: 2, limit: 1, as: 'ms' };
   const rule: Problem = { ...about('lag', 'mongo.own-rule', 'a:1', 1), measured, tell: { level: 'page', lastsMs: 0 } };

@@ -33,7 +33,7 @@ export function alertsSuppressedByRuns(
 }
 
 export function isAlertSuppressed(held: readonly AlertSuppression[], problem: Problem): boolean {
-  const [, server = ''] = problem.id.split('/', 2);
+  const server = problem.subject.id ?? '';
   // A server is lost for a cause of its own unless the run is about it. All else may follow from any of them.
   const isLoss = isServerLoss(problem);
   return held.some((each) => each.area === problem.area && (!isLoss || (each.servers?.has(server) ?? true)));

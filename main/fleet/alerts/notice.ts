@@ -2,7 +2,7 @@
 
 import { breachesAlertThreshold, type AlertRule } from '../../../shared/model/alerting/alert.ts';
 import type { AlertNotice } from '../../../shared/model/alerting/notification.ts';
-import type { FleetEvent, Problem } from '../../../shared/model/health.ts';
+import { type FleetEvent, type Problem, isDataLoss, type CureStep } from '../../../shared/model/health.ts';
 import { say, type Language, type Wording, inBothLanguages } from '../../../shared/text.ts';
 import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { ENGLISH_ENGINE_TEXTS, type EngineTextKey } from '../../../shared/texts/texts.ts';
@@ -21,6 +21,8 @@ interface Connection {
 export interface AlertToNotify extends AlertEpisodeMessage {
   /** The alert's unresolved problems, the worst first. At an end, those of the connection's other alerts, too. */
   readonly problems: readonly Problem[];
+  /** What the board advises for it now. */
+  readonly steps?: readonly CureStep[];
   /** False if this is the alert's last notification. */
   readonly isOpen: boolean;
   /** The cause is the loss of a server that is no longer in the topology. */
@@ -41,7 +43,6 @@ export interface AlertNotification {
 
 const WORDS = { en, ar };
 const MAX_NAMED = 5;
-const WAY_OUT = 'issue.mongo-failover';
 
 function line(key: keyof typeof en, values: Readonly<Record<string, string | number | Wording>>) {
   return (language: Language): string => say(WORDS[language], { key, values }, language);
@@ -54,7 +55,11 @@ export function buildAlertNotification(about: AlertToNotify, library: KnownRunbo
   const overMs = Math.max(...episode.told.map(({ goneMs }) => goneMs ?? nowMs));
   const isOver = news === 'over' || news === 'ended';
   const usual = isOpen ? (news === 'also' ? 'began' : news) : 'over';
-  const closed = about.isUnlisted ? 'unlisted' : isRuleWithdrawn(cause, about.rules) && 'withdrawn';
+  const closed = isDataLoss(cause)
+    ? 'loss-closed'
+    : about.isUnlisted
+      ? 'unlisted'
+      : isRuleWithdrawn(cause, about.rules) && 'withdrawn';
   const headline = (isOver && closed) || usual;
   const title = inBothLanguages(
     line(headline, { connection: profile.name, problem, tookMs: overMs - episode.sinceMs }),
@@ -64,13 +69,17 @@ export function buildAlertNotification(about: AlertToNotify, library: KnownRunbo
     const left = others.length - titles.length;
     return [...titles, ...(left > 0 ? [`+${left}`] : [])].join(language === 'ar' ? '؛ ' : '; ');
   });
-  const runbook = cause.runbook && titleOf(library, cause.runbook.id);
   const text = inBothLanguages((language) =>
     [
       ...(news === 'over' ? [line('none-left', {})(language)] : []),
-      ...(isOver ? [] : [engineTextToWording(cause.cause)[language], ...limitLines(cause, language)]),
+      ...(isOver
+        ? []
+        : [
+            ...[cause.cause, ...(cause.clues ?? [])].map((words) => engineTextToWording(words)[language]),
+            ...limitLines(cause, language),
+          ]),
       ...(isOver ? [] : contacts.map((contact) => line('call', { contact })(language))),
-      ...(isOver || runbook === undefined ? [] : [line('runbook', { runbook })(language)]),
+      ...(isOver ? [] : adviceLines(about.steps ?? [], library, language)),
       ...(others.length === 0 ? [] : [line(isOver ? 'left' : 'others', { problems: named })(language)]),
     ].join('\n'),
   );
@@ -95,7 +104,7 @@ function limitLines({ cause, measured }: Problem, language: Language): readonly 
 }
 
 function documentOf(
-  { news, cause, episode, problems, contacts, isOpen, profile }: AlertToNotify,
+  { news, cause, episode, problems, contacts, isOpen, profile, steps = [] }: AlertToNotify,
   { title, text }: AlertNotice,
 ): object {
   const notified = ({ id, health, title: words, sinceMs }: Problem) => ({
@@ -119,7 +128,7 @@ function documentOf(
     },
     cause: {
       ...notified(cause),
-      runbook: cause.runbook?.id ?? null,
+      runbook: suggestedRunbookOf(steps) ?? null,
       value: cause.measured?.value ?? null,
       limit: cause.measured?.limit ?? null,
     },
@@ -131,9 +140,12 @@ function documentOf(
 export function buildEventNotification(
   { id, atMs, health, title: event }: FleetEvent,
   profile: Connection,
+  steps: readonly CureStep[],
   library: KnownRunbooks,
 ): AlertNotification {
-  const text = inBothLanguages(line('runbook', { runbook: titleOf(library, WAY_OUT) }));
+  const text = inBothLanguages(
+    (language) => adviceLines(steps, library, language).join('\n') || line('see-board', {})(language),
+  );
   const title = inBothLanguages(line('logged', { connection: profile.name, event: engineTextToWording(event) }));
   return {
     notice: { id, atMs, health, title, text },
@@ -142,10 +154,25 @@ export function buildEventNotification(
       text: title.en,
       more: text.en,
       profile,
-      runbook: WAY_OUT,
+      runbook: suggestedRunbookOf(steps) ?? null,
       at: new Date(atMs).toISOString(),
     },
   };
+}
+
+/** An alternative may lose data, and a notification has no room to say when it applies. */
+function suggestedRunbookOf(steps: readonly CureStep[]): string | undefined {
+  return steps.find(({ runbook, isAlternative, isGuide }) => runbook && (isGuide || !isAlternative))?.runbook?.id;
+}
+
+function adviceLines(steps: readonly CureStep[], library: KnownRunbooks, language: Language): readonly string[] {
+  const [[first], id] = [steps, suggestedRunbookOf(steps)];
+  return [
+    ...(first && !first.isGuide && !first.isAlternative
+      ? [line('step', { step: engineTextToWording(first.text) })]
+      : []),
+    ...(id ? [line('runbook', { runbook: titleOf(library, id) })] : []),
+  ].map((words) => words(language));
 }
 
 function titleOf(library: KnownRunbooks, id: string): Wording {

@@ -68,5 +68,7 @@ function reported(
 ): number {
   if (as === 'percent') return floorToWholePercent(value);
   if (step === undefined) return Math.round(value);
-  return below === undefined ? roundAboveLimitMs(value, line.limit, step) : floorToStepMs(value, step);
+  return below === undefined
+    ? roundAboveLimitMs(value, line.limit, step)
+    : floorToStepMs(value, step) || Math.floor(value);
 }

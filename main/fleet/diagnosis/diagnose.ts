@@ -140,7 +140,7 @@ function suspectsOf(
   guide: ProblemFinding['runbook'],
 ): readonly CureStep[] {
   const steps = diagnosisRowOf(problem).suspects?.flatMap((suspect) => suspect(problem, evidence)) ?? [];
-  if (steps.length > 0 && guide) steps.push({ text: engineText('cure.guide'), runbook: guide });
+  if (steps.length > 0 && guide) steps.push({ text: engineText('cure.guide'), isGuide: true, runbook: guide });
   return steps.map(otherwise);
 }
 

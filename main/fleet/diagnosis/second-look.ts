@@ -15,7 +15,7 @@ import { needsSecondLook } from './clues.ts';
 import { findCauses } from './diagnose.ts';
 import { NO_VIEWS, subjectOfProblem, type ServerViews } from './evidence.ts';
 import { diagnosisRowOf } from './links.ts';
-import type { Hint } from '../../servers/connect/traffic-watch.ts';
+import type { Hint } from '../../servers/connect/traffic/traffic-watch.ts';
 import { followedBy } from './symptoms/outsiders.ts';
 
 export interface SecondLook {

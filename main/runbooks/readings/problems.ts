@@ -4,7 +4,7 @@ import { machineNowMs } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { inBothLanguages } from '../../../shared/text.ts';
 import { sortProblemsByCause } from '../../../shared/texts/problem-order.ts';
-import type { Problem } from '../../../shared/model/health.ts';
+import { type Problem, isDataLoss, type TrafficReport } from '../../../shared/model/health.ts';
 import { readBackupHeartbeat, readOplogBackupStatus } from '../../backup/status.ts';
 import { signsIn, takeSecondLook } from '../../fleet/diagnosis/second-look.ts';
 import { toRunError } from '../engine/step-context.ts';
@@ -30,14 +30,22 @@ async function findNow(
   const startedMs = machineNowMs(clock);
   const hasStore = profile.stores.length > 0;
   const [redis, mongo, backups, oplog, apps, heartbeat] = await Promise.all([
-    outcome(context.redis === null ? null : () => redisReading(context).catch(despiteSplit(context.redis!))),
-    outcome(context.mongo === null ? null : () => mongoReading(context).catch(despiteSplit(context.mongo!))),
+    outcome(
+      context.redis === null
+        ? null
+        : () => redisReading(context).catch(despiteSplit(context.redis!)).then(measured(context.redis!, context)),
+    ),
+    outcome(
+      context.mongo === null
+        ? null
+        : () => mongoReading(context).catch(despiteSplit(context.mongo!)).then(measured(context.mongo!, context)),
+    ),
     outcome(hasStore ? () => context.backups.read() : null),
     outcome(hasStore && context.mongo !== null ? () => readOplogBackupStatus(context.backups, profile.id) : null),
     outcome(profile.apps === undefined ? null : async () => ({ servers: await appsReading(context) })),
     outcome(hasStore ? () => readBackupHeartbeat(context.backups, profile.id) : null),
   ]);
-  const state = applyPollToFleetState(initialFleetState(profile, true, 1000), {
+  const polled = applyPollToFleetState(initialFleetState(profile, true, 1000), {
     startedMs,
     endedMs: machineNowMs(clock),
     intervalMs: 1000,
@@ -48,6 +56,8 @@ async function findNow(
     collections: { kind: 'same' },
     backupRunning: false,
   });
+  if (heartbeat.kind === 'read' && heartbeat.reading) await context.recollection?.readLosses(true);
+  const state = context.recollection?.addTo(polled) ?? polled;
   const known = {
     backups: backups.kind === 'read' ? backups.reading : null,
     oplog: oplog.kind === 'read' ? oplog.reading : null,
@@ -69,15 +79,35 @@ function despiteSplit<Reading>(access: { read(options: { readonly allowsSplit: t
       : Promise.reject(error);
 }
 
+const MAX_MEASURING_POLLS = 5;
+
+/** For `then`: a process that has just started needs a few polls to judge suspicious counters. */
+function measured<Reading extends { readonly summary: TrafficReport }>(
+  access: { read(options: { readonly allowsSplit: true }): Promise<Reading> },
+  { clock, signal }: RunbookContext,
+): (first: Reading) => Promise<Reading> {
+  return async (first) => {
+    let reading = first;
+    for (let polls = 0; reading.summary.isMeasuring && polls < MAX_MEASURING_POLLS; polls += 1) {
+      await clock.sleep(1000, signal);
+      reading = await access.read({ allowsSplit: true });
+    }
+    return reading;
+  };
+}
+
 function reported(problems: readonly Problem[]): ReadingValue {
   const lines = problems.map(({ health, title, cure = [] }) =>
     inBothLanguages((language) => {
-      const step = cure.find(({ runbook }) => runbook !== undefined);
-      const advice = step ? `. ${translateEngineText(step.text, language)} (${step.runbook!.id})` : '';
+      const step = cure[0];
+      const advice = step
+        ? `. ${translateEngineText(step.text, language)}${step.runbook ? ` (${step.runbook.id})` : ''}`
+        : '';
       return readingWords(health, { problem: translateEngineText(title, language) + advice })[language];
     }),
   );
-  return { value: problems.length, lines: truncateDetailLines(lines) };
+  // Most flushes and drops are meant, so they are listed, and fail no check.
+  return { value: problems.filter((problem) => !isDataLoss(problem)).length, lines: truncateDetailLines(lines) };
 }
 
 export const problemReadings: readonly ReadingDefinition[] = [

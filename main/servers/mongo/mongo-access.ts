@@ -9,7 +9,7 @@ import type { FiguresRow } from '../../../shared/model/redis.ts';
 import type { MongoCollection, MongoMember, MongoSummary } from '../../../shared/model/mongo.ts';
 import type { MongoServerView } from './health/server-view.ts';
 import type { DeniedCommand } from './rights.ts';
-import type { Hint } from '../connect/traffic-watch.ts';
+import type { Hint } from '../connect/traffic/traffic-watch.ts';
 
 /** One tick's truth. Pure data; `main/fleet` joins it into the snapshot. */
 export interface MongoReading {

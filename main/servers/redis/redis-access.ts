@@ -13,7 +13,7 @@ import type { RedisServerView } from './health/server-view.ts';
 import type { PackedKeyNames } from './keys/key-names.ts';
 import type { FlatRespReply } from './wire/resp.ts';
 import type { WithholdableRedisCommand } from './withheld.ts';
-import type { Hint } from '../connect/traffic-watch.ts';
+import type { Hint } from '../connect/traffic/traffic-watch.ts';
 
 /** One tick's truth. Pure data; `main/fleet` joins it into the snapshot. */
 export interface RedisReading {

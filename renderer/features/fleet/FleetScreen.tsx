@@ -27,6 +27,7 @@ import { RedisOverviewPanel } from './panels/RedisOverviewPanel.tsx';
 import { ProblemList } from './ProblemList.tsx';
 import en from './en.json';
 import styles from './FleetScreen.module.css';
+import { isDataLoss } from '../../../shared/model/health.ts';
 
 export function FleetScreen() {
   const t = useWords(en);
@@ -50,7 +51,9 @@ export function FleetScreen() {
       <div className={styles.loss}>
         <RecentDataLossNotice />
       </div>
-      {fleet && <ProblemList groups={groupProblemsByCause(fleet.problems)} />}
+      {fleet && (
+        <ProblemList groups={groupProblemsByCause(fleet.problems).filter(({ problem }) => !isDataLoss(problem))} />
+      )}
       {fleet ? (
         <Board key={profileId} fleet={fleet} isStale={isStale} />
       ) : (

@@ -4,7 +4,7 @@ import { memo } from 'react';
 import type { Problem } from '../../../shared/model/health.ts';
 import { cureStepsOf, planRequestOf } from '../../../shared/views/cures.ts';
 import { RelativeTime } from '../../components/RelativeTime.tsx';
-import { ButtonLink } from '../../components/Button.tsx';
+import { ButtonLink, Button } from '../../components/Button.tsx';
 import { HealthIcon } from '../../components/Health.tsx';
 import { Disclosure } from '../../components/Screen.tsx';
 import { sayText, useWords } from '../../words/words.ts';
@@ -14,6 +14,9 @@ import { timeRangeAround, recorderHref } from '../recorder/range.ts';
 import { CureSteps, RunbookOffer } from './CureSteps.tsx';
 import en from './en.json';
 import styles from './ProblemList.module.css';
+import { call } from '../../rpc/connection.ts';
+import { useShownProfileId } from '../../stores/profile-store.ts';
+import { showErrorToast } from '../../components/toasts.ts';
 
 export interface ProblemCardProps {
   readonly problem: Problem;
@@ -49,18 +52,7 @@ export const ProblemCard = memo(function ProblemCard({ problem, isOver, isFirst,
       <div className={styles.words}>
         <p className={styles.title}>{sayText(title)}</p> {alike && <p className={styles.title}>{alike}</p>}{' '}
         <p className={styles.cause}>{[cause, ...clues].map((words) => sayText(words)).join(' ')}</p>
-        {effects.length > 0 && (
-          <Disclosure
-            summary={sayText({ key: 'diagnosis.effects', values: { count: effects.length } })}
-            isOpen={effects.length <= MOST_OPEN_EFFECTS}
-          >
-            {effects.map((effect) => (
-              <p key={effect.id} className="row gap-6 small">
-                <HealthIcon health={effect.health} /> {sayText(effect.title)}
-              </p>
-            ))}
-          </Disclosure>
-        )}
+        <ProblemEffects effects={effects} />
       </div>
       <a
         className={`${styles.since} hover:underline`}
@@ -71,6 +63,8 @@ export const ProblemCard = memo(function ProblemCard({ problem, isOver, isFirst,
       </a>
       {runId !== undefined ? (
         <ButtonLink href={href('runs', runId)}>{t('events.run')}</ButtonLink>
+      ) : problem.isDismissible ? (
+        <DismissButton problem={problem} />
       ) : runbook && !cure ? (
         <RunbookOffer runbook={steps[0]!.runbook!} request={planRequestOf(steps[0]!, 0)} isFirst={isFirst} />
       ) : (
@@ -81,6 +75,32 @@ export const ProblemCard = memo(function ProblemCard({ problem, isOver, isFirst,
   );
 });
 
+export function ProblemEffects({ effects }: { readonly effects: readonly Problem[] }) {
+  if (effects.length === 0) return null;
+  return (
+    <Disclosure
+      summary={sayText({ key: 'diagnosis.effects', values: { count: effects.length } })}
+      isOpen={effects.length <= MOST_OPEN_EFFECTS}
+    >
+      {effects.map((effect) => (
+        <p key={effect.id} className="row gap-6 small">
+          <HealthIcon health={effect.health} /> {sayText(effect.title)}
+        </p>
+      ))}
+    </Disclosure>
+  );
+}
+
+export function dismissProblem(profileId: string, { id: problemId }: Problem): void {
+  call('fleet.dismiss', { profileId, problemId }).catch(showErrorToast);
+}
+
+function DismissButton({ problem }: { readonly problem: Problem }) {
+  const t = useWords(en);
+  const profileId = useShownProfileId();
+  return <Button onPress={() => dismissProblem(profileId, problem)}>{t('forgetServer')}</Button>;
+}
+
 function ShowLink({ problem }: { readonly problem: Problem }) {
   const t = useWords(en);
   return <ButtonLink href={placeOf(problem)}>{t('show')}</ButtonLink>;
@@ -88,14 +108,22 @@ function ShowLink({ problem }: { readonly problem: Problem }) {
 
 /** Where more can be seen of a problem no runbook helps with. */
 function placeOf(problem: Problem): string {
-  if (problem.area === 'operations') return href('schedules', problem.id.split('/')[1]);
+  if (problem.area === 'operations') return href('schedules', problem.subject.id);
   return href(screenOf(problem));
 }
 
-function screenOf({ area, title: { key } }: Problem): Screen {
-  if (area === 'backup') return 'backups';
-  if (/\.(lag|link-down)\./.test(key)) return 'lag';
-  if (/\.(hit-ratio|memory|evictions|no-max-memory)\./.test(key)) return 'cache';
-  if (/\.slots-/.test(key)) return 'slots';
-  return 'topology';
-}
+const SCREENS: Readonly<Partial<Record<Problem['kind'], Screen>>> = {
+  'redis.lag': 'lag',
+  'mongo.lag': 'lag',
+  'redis.link-down': 'lag',
+  'redis.hit-ratio': 'cache',
+  'redis.memory': 'cache',
+  'redis.evictions': 'cache',
+  'redis.no-max-memory': 'cache',
+  'redis.slots-open': 'slots',
+  'redis.slots-unowned': 'slots',
+  'redis.heavy-shard': 'slots',
+  'redis.hot-shard': 'slots',
+};
+
+const screenOf = ({ area, kind }: Problem): Screen => (area === 'backup' ? 'backups' : (SCREENS[kind] ?? 'topology'));

@@ -10,7 +10,7 @@ import { useProfileId } from '../../stores/profile-store.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { planHref } from '../runbooks/plan-address.ts';
-import { emergencyRunbooks, runbooksForProblems, type RunbookSuggestion } from './suggestions.ts';
+import { emergencyRunbooks, runbooksForProblems, type RunbookSuggestion, stepsByHand } from './suggestions.ts';
 import en from './en.json';
 
 export function SuggestedRunbooks({ incident }: { readonly incident: IncidentSummary }) {
@@ -19,13 +19,20 @@ export function SuggestedRunbooks({ incident }: { readonly incident: IncidentSum
   const problems = useStream('fleet.watch', { profileId: incident.profileId }, ({ data }) => data?.problems);
   const isShown = useProfileId() === incident.profileId;
   const helpful = runbooksForProblems(Object.values(problems ?? {}), runbooks);
+  const byHand = stepsByHand(problems ?? {});
   const emergencies = emergencyRunbooks(runbooks);
   // A plan is made for the profile that is shown: another incident's is not.
   if (!isShown) return null;
   return (
     <Panel title={t('runbooks.title')} aside={<a href={href('runbooks')}>{t('runbooks.all')}</a>}>
       <h3 className="small mt-4 mb-6 font-semibold">{t('runbooks.problems')}</h3>
-      {helpful.length === 0 && <p className="text-muted text-[12px]">{t('runbooks.none')}</p>}
+      {byHand.map(({ problem, step }) => (
+        <a key={problem.id} className="block -mx-8 px-8 py-7 rounded-small hover:bg-hover" href={href('fleet')}>
+          <span className="block font-semibold">{sayText(problem.title)}</span>
+          <span className="text-muted text-[12px]">{sayText(step.text)}</span>
+        </a>
+      ))}
+      {helpful.length + byHand.length === 0 && <p className="text-muted text-[12px]">{t('runbooks.none')}</p>}
       <Links suggestions={helpful} incidentId={incident.id} />
       {emergencies.length > 0 && (
         <>

@@ -1,6 +1,6 @@
 // Which runbooks may help now: those the present problems name, and those for emergencies. Pure.
 
-import type { Problem } from '../../../shared/model/health.ts';
+import type { Problem, CureStep } from '../../../shared/model/health.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { findRunbook, shippedRunbookId } from '../../../shared/runbook-id.ts';
 import { groupProblemsByCause } from '../../../shared/texts/problem-order.ts';
@@ -31,4 +31,14 @@ export function emergencyRunbooks(runbooks: readonly RunbookInfo[]): RunbookSugg
   return runbooks
     .filter(({ id }) => id.startsWith('emergency.'))
     .map((runbook) => ({ runbook, parameters: {}, problem: null }));
+}
+
+/** The problems whose first step on the board is no runbook. */
+export function stepsByHand(
+  problems: Readonly<Record<string, Problem>>,
+): { readonly problem: Problem; readonly step: CureStep }[] {
+  return groupProblemsByCause(problems).flatMap(({ problem }) => {
+    const [step] = cureStepsOf(problem);
+    return step && !step.runbook ? { problem, step } : [];
+  });
 }

@@ -244,6 +244,7 @@ function AlertSection({ draft, change }: AlertSectionProps) {
       <CheckboxField {...check('desktop')} />
       <CheckboxField {...check('webhook')} />
       <CheckboxField {...check('email')} />
+      <CheckboxField {...check('dataLoss')} />
       <CheckboxField {...check('isQuiet')} />
       {draft.isQuiet && (
         <div className={FORM_FIELD_CLASSES.grid}>

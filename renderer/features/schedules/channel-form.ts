@@ -14,6 +14,7 @@ export interface AlertDeliveryDraft {
   readonly webhook: boolean;
   readonly email: boolean;
   readonly isQuiet: boolean;
+  readonly dataLoss: boolean;
   readonly from: string;
   readonly until: string;
   readonly unanswered: string;
@@ -71,6 +72,7 @@ export function notificationSettingsToDraft({
       webhook: channels.includes('webhook'),
       email: channels.includes('email'),
       isQuiet: quiet !== null,
+      dataLoss: alerts.dataLoss === true,
       from: quiet?.from ?? '22:00',
       until: quiet?.until ?? '07:00',
       unanswered: String(unansweredMinutes ?? ''),
@@ -131,6 +133,7 @@ export function draftToNotificationSettings({
         ? { from: parseTimeOfDay(alerts.from) ?? '', until: parseTimeOfDay(alerts.until) ?? '' }
         : null,
       unansweredMinutes: alerts.unanswered.trim() === '' ? null : (parseNumberInUnit('min', alerts.unanswered) ?? 0),
+      ...(alerts.dataLoss && { dataLoss: true }),
       ...(contacts.length > 0 && { contacts }),
       heartbeat:
         alerts.heartbeat.trim() === ''

@@ -1,7 +1,19 @@
 // The rows of the problems that need no known cause.
 
-import type { DiagnosisTable } from '../evidence.ts';
+import type { DiagnosisTable, FindCure } from '../evidence.ts';
 import { shownBy } from '../suspects.ts';
+import { engineText } from '../../../../shared/texts/texts.ts';
+import { marsadCommand } from '../../../../shared/writers/marsad-command.ts';
+
+const heaviestSlots: FindCure = ({ variant }, { state }) => [
+  {
+    text: engineText('cure.check.slots'),
+    command: marsadCommand('slots', [], {
+      by: variant === 'usedMemoryBytes' ? 'memory' : (variant ?? 'traffic'),
+      profile: state.profile.id,
+    }),
+  },
+];
 
 /** These explain problems of the other tables, so they stand above them. */
 export const LEADING_ROWS: DiagnosisTable = {
@@ -48,12 +60,12 @@ export const SYMPTOM_ROWS: DiagnosisTable = {
   'redis.heavy-shard': {
     isSymptom: true,
     follows: ['redis.client-buffer', 'redis.sync-buffer'],
-    suspects: [shownBy('slots'), shownBy('keys')],
+    suspects: [heaviestSlots, shownBy('keys')],
   },
   'redis.hot-shard': {
     isSymptom: true,
     follows: ['redis.heavy-shard', 'redis.redirects'],
-    suspects: [shownBy('slots')],
+    suspects: [heaviestSlots],
   },
 
   'mongo.outsider': { isSymptom: true, follows: ['mongo.members-moved', 'mongo.wrong-replset'] },

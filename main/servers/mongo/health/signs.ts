@@ -2,7 +2,7 @@
 
 import type { Document } from 'mongodb';
 import { bsonToNumber, parseHelloReply, subdocumentOf } from '../reading/set-status.ts';
-import { hintsOf, type Hint } from '../../connect/traffic-watch.ts';
+import { hintsOf, type Hint } from '../../connect/traffic/traffic-watch.ts';
 
 /** A member that examines this many documents for each one that it returns or changes lacks an index. */
 export const EXAMINED_PER_RESULT = 100;

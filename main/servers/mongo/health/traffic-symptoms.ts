@@ -9,7 +9,7 @@ import {
   TrafficWatch,
   type Counters,
   type TrafficRule,
-} from '../../connect/traffic-watch.ts';
+} from '../../connect/traffic/traffic-watch.ts';
 import type { MemberPollResult } from '../reading/member-watch.ts';
 import { EXAMINED_PER_RESULT, statusFigures } from './signs.ts';
 

@@ -21,7 +21,7 @@ import {
 } from './set-status.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { clocksOffIn } from '../../connect/server-clock.ts';
-import { joinTrafficReports } from '../../connect/traffic-watch.ts';
+import { joinTrafficReports } from '../../connect/traffic/traffic-watch.ts';
 
 /** A member with what asking it brought. */
 export interface ObservedMember {

@@ -9,7 +9,7 @@ import { isReplicationLoginValid, toReplicationLogin, type ReplicationLogin } fr
 import { isRedisError } from '../errors.ts';
 import { parseClusterNodes } from '../reading/parse-cluster-nodes.ts';
 import { parseInfo, replyFields, type RedisInfo } from '../reading/parse-info.ts';
-import type { RedisBufferReply, RedisCommand, RedisNodeView } from '../redis-access.ts';
+import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 import { classifyCommandSender } from '../traffic/own-traffic.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
 import { PROMOTION_COMMANDS, primaryViewOf, type LoggedSlowCommand, type RedisServerView } from './server-view.ts';
@@ -123,7 +123,7 @@ async function readDetails(address: string, info: RedisInfo, ask: Ask): Promise<
 }
 
 /** Only a primary that has imported keys can have any there, and while a slot is open they belong there. */
-function foreignSlots(info: RedisInfo, map: readonly RedisNodeView[]): readonly number[] {
+function foreignSlots(info: RedisInfo, map: RedisServerView['map']): readonly number[] {
   const self = map.find(({ isMyself }) => isMyself);
   if (self?.role !== 'primary' || self.open.length > 0 || slotChanges(info) === 0) return [];
   return slotsInRanges(map.flatMap(({ isMyself, ranges }) => (isMyself ? [] : ranges)));

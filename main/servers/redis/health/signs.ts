@@ -7,7 +7,7 @@ import type { ClusterMap, ClusterMaps } from '../reading/peer-views.ts';
 import { classifyCommandSender } from '../traffic/own-traffic.ts';
 import { clocksOffIn } from '../../connect/server-clock.ts';
 import { formatAddress } from '../../../../shared/address.ts';
-import { hintsOf, MAPS_DIFFER, type Hint } from '../../connect/traffic-watch.ts';
+import { hintsOf, MAPS_DIFFER, type Hint } from '../../connect/traffic/traffic-watch.ts';
 
 /** In a larger cluster only problems lead to a probe, because comparing all nodes would delay every tick. */
 const MAX_NODES = 44;

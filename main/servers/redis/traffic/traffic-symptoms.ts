@@ -13,7 +13,7 @@ import {
   type Counters,
   type Growth,
   type TrafficRule,
-} from '../../connect/traffic-watch.ts';
+} from '../../connect/traffic/traffic-watch.ts';
 import { isMonitoringCommand, isRequestError, parseErrorStats } from '../health/refusal-counter.ts';
 import { infoFieldsWithPrefix, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
 import { OWN_TRAFFIC_MARKER_COMMAND } from '../wire/work-mark.ts';

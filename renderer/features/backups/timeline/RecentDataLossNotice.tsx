@@ -1,5 +1,4 @@
-// On the board and above the timeline: the last flush, drop and bulk change of each database, with the ways back. It is no problem of the fleet, because most
-// are meant: it raises no alert, and it goes by itself.
+// On the board and above the timeline: the last flush, drop and bulk change of each database, with their effects, a revert and a restore.
 
 import { useState } from 'react';
 import { describeEventNotes, describeDataLossEvent, dataLossEventId } from '../../../../shared/timeline/marks.ts';
@@ -17,6 +16,13 @@ import { eventsOfLastAccident } from '../../../../shared/timeline/last-accident.
 import { RunningWriteNotice } from './RunningWriteNotice.tsx';
 import { TIMELINE_POLL_INTERVAL_MS } from './use-timeline.ts';
 import en from './en.json';
+import { dismissProblem, ProblemEffects } from '../../fleet/ProblemCard.tsx';
+import { isDataLoss } from '../../../../shared/model/health.ts';
+import { groupProblemsByCause } from '../../../../shared/texts/problem-order.ts';
+import { useNow } from '../../../stores/now-store.ts';
+
+/** The events of one accident reach the store in different slices. An earlier offer would cover only some of them. */
+const SETTLES_MS = 8000;
 
 export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTimeline?: boolean }) {
   const t = useWords(en);
@@ -31,9 +37,12 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
   );
   const sinceMs = Math.max(restoredMs, Number(localStorage.getItem(remembered)));
   const read = (signal: AbortSignal) => call('timeline.losses', { profileId }, { signal });
-  const recent = (usePolledQuery(profileId, '', read, TIMELINE_POLL_INTERVAL_MS) ?? []).filter(
-    ({ atMs }) => atMs > sinceMs,
-  );
+  const losses = useStream('fleet.watch', { profileId }, ({ data }) => data?.losses);
+  const problems = useStream('fleet.watch', { profileId }, ({ data }) => data?.problems);
+  const groups = groupProblemsByCause(problems ?? {}).filter(({ problem }) => isDataLoss(problem));
+  // The store also has marks while no server is connected, or continuous backup is off.
+  const stored = usePolledQuery(losses ? null : profileId, '', read, TIMELINE_POLL_INTERVAL_MS);
+  const recent = losses ?? (stored ?? []).filter(({ atMs }) => atMs > sinceMs);
   const marks = eventsOfLastAccident(recent);
   const ids = marks.map(dataLossEventId);
   const together = usePolledQuery(
@@ -45,11 +54,14 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
     }),
     TIMELINE_POLL_INTERVAL_MS,
   );
+  const nowMs = useNow();
   if (marks.length === 0) return null;
+  const isSettled = Math.abs(nowMs - marks[0]!.atMs) >= SETTLES_MS;
   const offers = marks.length === 1 ? marks[0] : together?.ids === ids.join() ? together : undefined;
   const dismiss = (): void => {
     localStorage.setItem(remembered, String(marks[0]!.atMs));
     setSeen(marks[0]!.atMs);
+    for (const { problem } of groups) dismissProblem(profileId, problem);
   };
   return (
     <>
@@ -63,7 +75,7 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
               {t('loss.dismiss')}
             </Button>
             {!isOnTimeline && <ButtonLink href={href('backups')}>{t('loss.timeline')}</ButtonLink>}
-            {offers?.revert && (
+            {offers?.revert && isSettled && (
               <ButtonLink
                 kind={isOnTimeline ? 'plain' : 'primary'}
                 href={href('runbooks', 'backup.revert', offers.revert)}
@@ -71,7 +83,7 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
                 {t(marks.length > 1 ? 'loss.revertAll' : 'mark.revert')}
               </ButtonLink>
             )}
-            {offers?.restore && (
+            {offers?.restore && isSettled && (
               <ButtonLink href={href('runbooks', 'backup.restore', offers.restore)}>
                 {t(marks.some(({ database }) => database !== marks[0]!.database) ? 'loss.both' : 'mark.restore')}
               </ButtonLink>
@@ -90,6 +102,7 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
               describeEventNotes({ ...mark, mayGoOn: false }).map((note) => ` · ${say(note)}`)}
           </p>
         ))}
+        <ProblemEffects effects={groups.flatMap(({ effects }) => effects)} />
         <p>
           {t('loss.choice')}
           {marks.length > 1 && marks.some(({ unsure }) => unsure) && ` ${t('loss.planLists')}`}

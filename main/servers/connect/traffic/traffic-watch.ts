@@ -1,6 +1,6 @@
 // Judges the counters that every poll reads anyway. A symptom must show in both halves of the last seconds, so a single burst is none.
 
-import type { TrafficReport, TrafficSymptom } from '../../../shared/model/health.ts';
+import type { TrafficReport, TrafficSymptom } from '../../../../shared/model/health.ts';
 
 /** A reason to probe the servers that is no problem by itself. */
 export interface Hint {
