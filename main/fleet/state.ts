@@ -33,6 +33,7 @@ import { formatAddress } from '../../shared/address.ts';
 import { guideTo } from './diagnosis/common-rows.ts';
 import { diagnose } from './diagnosis/diagnose.ts';
 import { NO_LOOK, type SecondLook } from './diagnosis/second-look.ts';
+import { diagnosisRowOf } from './diagnosis/links.ts';
 
 export const FLEET_AREAS: readonly FleetArea[] = [REDIS_FLEET_AREA, MONGO_FLEET_AREA, BACKUPS_FLEET_AREA];
 
@@ -143,7 +144,11 @@ export function withFleetProblems(
     evidence,
     look.earlier,
   ))
-    problems[found.id] = { ...found, sinceMs: before[found.id]?.sinceMs ?? Math.min(beganMs, nowMs) };
+    problems[found.id] = {
+      ...found,
+      rank: diagnosisRowOf(found).rank,
+      sinceMs: before[found.id]?.sinceMs ?? Math.min(beganMs, nowMs),
+    };
   for (const [id, stood] of Object.entries(before))
     if (!(id in problems) && (isUnanswered(stood, state) || isAppProblemUnanswered(id, state, known.rules)))
       problems[id] = stood;

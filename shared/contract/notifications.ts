@@ -8,6 +8,7 @@ import {
   NotificationSettings,
   type NotificationsState,
 } from '../model/alerting/notification.ts';
+import type { BuiltInAlert } from '../model/health.ts';
 
 export const notificationsContract = {
   'notifications.watch': defineRpcStream<NotificationsState>()(EmptyInput, NOTIFICATIONS_TABLES),
@@ -23,6 +24,7 @@ export const notificationsContract = {
 /** What people are told of the servers: what is open, who sees to it, and their own rules. */
 export const alertsContract = {
   'alerts.watch': defineRpcStream<AlertsState>()(EmptyInput, ALERTS_TABLES),
+  'alerts.builtIn': defineRpcCall<readonly BuiltInAlert[]>()('read', EmptyInput),
   /** Acknowledges one alert, or without `alertId` all of the connection: they no longer repeat or escalate. Throws `not_found` if none is open. */
   'alerts.answer': defineRpcCall<null>()(
     'read',

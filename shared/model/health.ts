@@ -102,6 +102,21 @@ export interface CureStep {
   readonly leavesProblem?: true;
 }
 
+/** `page`: requests fail or data are lost now. `notify`: it can wait until morning. */
+export type AlertLevel = 'page' | 'notify';
+
+export interface AlertPolicy {
+  readonly level: AlertLevel;
+  readonly lastsMs: number;
+  readonly escalates?: true;
+}
+
+/** When a kind of problem alerts, from its first limit or from its second. */
+export interface BuiltInAlert extends AlertPolicy {
+  readonly kind: ProblemKind;
+  readonly isGrave: boolean;
+}
+
 /** What a problem is about. It is empty for a deployment as a whole. */
 export interface ProblemSubject {
   /** A node's id, a member's key (which includes its set), or the name of a user, setting, rule or backup. */
@@ -131,6 +146,8 @@ export interface Problem {
   readonly variant?: string;
   readonly subject: ProblemSubject;
   readonly facts: ProblemFacts;
+  /** From the row of its kind. A lower one is shown first. */
+  readonly rank?: number;
   /** `operations`: what Marsad was to do by itself. */
   readonly area: FleetSubsystem | 'apps' | 'operations';
   readonly health: 'attention' | 'critical' | 'unknown';
@@ -152,7 +169,7 @@ export interface Problem {
   /** Past the second limit of its kind: people are told sooner, or at all. */
   readonly grave?: true;
   /** A rule of the user's own says when it alerts. For all other problems, their kind decides. */
-  readonly tell?: { readonly level: 'page' | 'notify'; readonly lastsMs: number; readonly escalates?: true };
+  readonly tell?: AlertPolicy;
   /** The figure that is past a limit, with the format of both. */
   readonly measured?: { readonly value: number; readonly limit: number; readonly as: string };
 }

@@ -6,6 +6,7 @@ import type { Feature, Services } from '../feature.ts';
 export const feature: Feature<typeof alertsContract, Services<'alerts'>> = {
   contract: alertsContract,
   start: ({ alerts }) => ({
+    'alerts.builtIn': async () => (await import('../../fleet/diagnosis/links.ts')).builtInAlerts(),
     'alerts.watch': () => ({ live: alerts.state }),
     'alerts.answer': ({ profileId, alertId }) => {
       alerts.answer(profileId, alertId);

@@ -11,6 +11,7 @@ import {
   type AlertEpisodeEvent,
   type AlertObservation,
 } from './episode.ts';
+import { diagnosisRowOf } from '../diagnosis/links.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -19,6 +20,7 @@ function problem(kind: ProblemKind, sinceMs = 0, health: Problem['health'] = 'cr
   return {
     id: kind,
     kind,
+    rank: diagnosisRowOf({ kind }).rank,
     subject: {},
     facts: {},
     area: kind.split('.')[0] as Problem['area'],

@@ -1,11 +1,17 @@
 // Decides when a notification is sent. An episode is the life of one alert: it begins with a problem that has lasted, takes in the problems
 // that this one causes, and ends when all of them have been over for a while. A connection has an episode for each cause. Pure.
 
-import type { Problem } from '../../../shared/model/health.ts';
+import type { Problem, AlertLevel } from '../../../shared/model/health.ts';
 import { isNonClusterNodeId } from '../../../shared/model/redis.ts';
-import { alertPolicyForProblem, type AlertLevel } from '../../../shared/texts/alert-level.ts';
-import { problemImpactRank, sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
-import { canCause, isServerLoss, linkedProblems, type ShardOfNode } from '../diagnosis/links.ts';
+import { sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
+import {
+  canCause,
+  isServerLoss,
+  linkedProblems,
+  type ShardOfNode,
+  alertPolicyForProblem,
+  diagnosisRowOf,
+} from '../diagnosis/links.ts';
 
 /** A problem that belongs to an alert. */
 export interface NotifiedProblem {
@@ -255,7 +261,7 @@ function headlineOf(
 /** An effect is worth a notification if it is urgent and the alert is not, or harms more than all that the alert has. */
 function isWorse(problem: Problem, { level, told }: AlertEpisode): boolean {
   if (levelOf(problem) !== level) return isPage(problem);
-  return told.every((each) => problemImpactRank(problem) < problemImpactRank(each.problem));
+  return told.every((each) => diagnosisRowOf(problem).rank < diagnosisRowOf(each.problem).rank);
 }
 
 function begin(cause: Problem, group: readonly Problem[], open: readonly AlertEpisode[], nowMs: number): Open {

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { say } from '../../../shared/text.ts';
-import { alertPolicyForProblem } from '../../../shared/texts/alert-level.ts';
 import { ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
 import { mapTableRows } from '../../../shared/wire/table.ts';
 import {
@@ -15,6 +14,7 @@ import {
 } from '../../../test/fixtures/fleet-rows.ts';
 import { initialFleetState, withFleetProblems } from '../state.ts';
 import { problemsOf, wellBackups, withFigures, withRedis, type Redis } from '../../../test/fixtures/fleet-problems.ts';
+import { alertPolicyForProblem } from '../diagnosis/links.ts';
 
 test('the hit ratio counts only with traffic, and does not flicker around its goal', () => {
   const withRatio = (hitRatio: number, lookups: number): Redis => {

@@ -1,12 +1,11 @@
 // What the servers say about a problem that no row of the table explains. Pure.
 
 import { type Problem, isDataLoss } from '../../../shared/model/health.ts';
-import { alertPolicyForProblem } from '../../../shared/texts/alert-level.ts';
 import { engineText } from '../../../shared/texts/texts.ts';
 import { primaryViewOf } from '../../servers/redis/health/server-view.ts';
 import type { ProblemFinding } from '../areas/finding.ts';
-import { serverOfProblem, type Evidence, type ProblemPatterns } from './evidence.ts';
-import { diagnosisRowOf, matchesProblem } from './links.ts';
+import { serverOfProblem, type Evidence } from './evidence.ts';
+import { diagnosisRowOf, alertPolicyForProblem } from './links.ts';
 import { answeringMembers } from './mongo/views.ts';
 import { answeringNodes, nodeViewAt } from './redis/views.ts';
 
@@ -23,26 +22,10 @@ export function cluesAbout(problem: ProblemFinding, evidence: Evidence): Pick<Pr
 
 /** Advice that nobody is alerted of stands for months, and must cost the servers nothing. */
 export function needsSecondLook(problem: ProblemFinding): boolean {
-  const { cure, near, anywhere, find } = diagnosisRowOf(problem);
+  const { cure, near, anywhere, find, needsProbe } = diagnosisRowOf(problem);
   if (find || isDataLoss(problem) || (problem.area !== 'redis' && problem.area !== 'mongo')) return false;
-  return (
-    matchesProblem(DOUBTS, problem) || (alertPolicyForProblem(problem) !== null && Boolean(cure ?? near ?? anywhere))
-  );
+  return needsProbe || (alertPolicyForProblem(problem) !== null && Boolean(cure ?? near ?? anywhere));
 }
-
-const DOUBTS: ProblemPatterns = [
-  'redis.node-unreached',
-  'redis.node-suspected',
-  'redis.lag-at-least',
-  'redis.sentinel-quorum',
-  'redis.sentinel-no-successor',
-  'redis.refused',
-  'mongo.member-cut-off',
-  'mongo.member-silent',
-  'mongo.flow-control',
-  'mongo.sign-ins',
-  'mongo.writes-refused',
-];
 
 function differingSettings(server: string, evidence: Evidence): NonNullable<Problem['clues']> {
   const view = nodeViewAt(evidence, server);

@@ -8,6 +8,7 @@ import {
   type FindCure,
   type ProblemPatterns,
 } from './evidence.ts';
+import { notify } from './alert-policy.ts';
 
 /** An application fails with its database. */
 export const OF_OUTAGE: ProblemPatterns = ['apps.unhealthy', 'apps.silent', 'apps.none-serving'];
@@ -31,11 +32,15 @@ export const reachServers: FindCure = ({ area }, evidence) => {
     : [];
 };
 
-export const OTHER_ROWS: DiagnosisTable = {
-  'apps.unhealthy': { anywhere: ['apps.none-serving'] },
-  'backup.unreachable': { anywhere: [...OF_UNSAVED_WRITES, 'backup.store', 'backup.old', 'backup.none'] },
-  'backup.store': { anywhere: [...OF_UNSAVED_WRITES, 'backup.old', 'backup.none'] },
-  'backup.rpo': { anywhere: ['backup.oplog-late', 'backup.oplog-outrun'] },
-  'backup.oplog-late': { anywhere: ['backup.oplog-outrun'] },
-  'backup.oplog-outrun': { anywhere: ['backup.oplog-gap'] },
-};
+export const OTHER_ROWS = {
+  'apps.unhealthy': { rank: 2.1, alert: notify(1), anywhere: ['apps.none-serving'] },
+  'backup.unreachable': {
+    rank: 2.5,
+    alert: notify(5),
+    anywhere: [...OF_UNSAVED_WRITES, 'backup.store', 'backup.old', 'backup.none'],
+  },
+  'backup.store': { rank: 4.6, alert: notify(5), anywhere: [...OF_UNSAVED_WRITES, 'backup.old', 'backup.none'] },
+  'backup.rpo': { rank: 4.4, alert: notify(1), anywhere: ['backup.oplog-late', 'backup.oplog-outrun'] },
+  'backup.oplog-late': { rank: 4.5, alert: notify(5), anywhere: ['backup.oplog-outrun'] },
+  'backup.oplog-outrun': { rank: 4.4, alert: notify(5), anywhere: ['backup.oplog-gap'] },
+} satisfies DiagnosisTable;

@@ -1,20 +1,19 @@
 // The diagnosis: from the symptoms of a poll and the servers' own views to causes, their effects and their cures. Pure.
 
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { alertPolicyForProblem } from '../../../shared/texts/alert-level.ts';
 import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { engineText } from '../../../shared/texts/texts.ts';
 import type { ProblemFinding } from '../areas/finding.ts';
 import { cluesAbout } from './clues.ts';
+import { subjectOfProblem, type Evidence, type ServerViews, otherwise, serverOfProblem } from './evidence.ts';
 import {
-  subjectOfProblem,
-  type Evidence,
-  type ServerViews,
-  otherwise,
-  serverOfProblem,
-  type ProblemPatterns,
-} from './evidence.ts';
-import { DIAGNOSIS_TABLE, canCause, diagnosisRowOf, matchesProblem, shardIdOf } from './links.ts';
+  DIAGNOSIS_TABLE,
+  canCause,
+  diagnosisRowOf,
+  matchesProblem,
+  shardIdOf,
+  alertPolicyForProblem,
+} from './links.ts';
 import { withStartCommand } from './start-command.ts';
 import { type CureStep, isDataLoss } from '../../../shared/model/health.ts';
 import { trafficProblems, heavyShard } from './symptoms/traffic.ts';
@@ -144,11 +143,9 @@ function suspectsOf(
   return steps.map(otherwise);
 }
 
-const SAID_DOWN: ProblemPatterns = ['redis.primary-down', 'redis.node-down', 'mongo.member-down'];
-
 /** A poll takes the peers' word for it. A server that has answered Marsad is running, even while the reason of its peers is unknown. */
 function unlessRunning(problem: ProblemFinding, looks: readonly Evidence[]): ProblemFinding {
-  if (!matchesProblem(SAID_DOWN, problem)) return problem;
+  if (!diagnosisRowOf(problem).isByPeers) return problem;
   const server = serverOfProblem(problem);
   // The look may be older than a crash, so the poll or the peers' views of that moment must agree.
   const isRunning = looks.some(

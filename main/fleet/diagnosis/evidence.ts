@@ -1,7 +1,7 @@
 // What a diagnosis is made from, and what a row of its table says.
 
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import type { CureStep, Problem } from '../../../shared/model/health.ts';
+import type { CureStep, Problem, AlertPolicy } from '../../../shared/model/health.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { someOf, text, type Text, type KeyAfter } from '../../../shared/text.ts';
 import { engineTextToWording } from '../../../shared/texts/say-server.ts';
@@ -38,7 +38,19 @@ export type ProblemPatterns = readonly (ProblemKind | `${ProblemKind}/${string}`
 export type FindCause = (evidence: Evidence) => readonly ProblemFinding[];
 export type FindCure = (problem: ProblemFinding, evidence: Evidence) => readonly CureStep[];
 
+/** All that the board and the alerts decide by, for one kind of problem. */
 export interface DiagnosisRow {
+  /** 1: requests fail, or data are lost, now. 2: one more failure does that. 3: Marsad cannot tell. 4: it is getting worse. 5: it could be better. */
+  readonly rank: number;
+  /** Null: it only stands on the board. */
+  readonly alert: AlertPolicy | null;
+  /** Past its second limit. */
+  readonly graveAlert?: AlertPolicy;
+  /** It starts a probe, although it has no alert or no cure. */
+  readonly needsProbe?: true;
+  readonly isServerLoss?: true;
+  /** A poll takes the peers' word that the server is down. */
+  readonly isByPeers?: true;
   /** Finds the cause in the servers' views, with its cure. Absent: every poll finds this problem. */
   readonly find?: FindCause;
   /** Its effects on the same server, in the same Redis shard, or on the deployment as a whole. */

@@ -2,7 +2,13 @@
 
 import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { presentIn, type Problem } from '../../../shared/model/health.ts';
+import {
+  presentIn,
+  type Problem,
+  isDataLoss,
+  type AlertPolicy,
+  type BuiltInAlert,
+} from '../../../shared/model/health.ts';
 import { isDataBearingPrimary } from '../../../shared/model/redis.ts';
 import type { ProblemFinding } from '../areas/finding.ts';
 import { OTHER_ROWS } from './common-rows.ts';
@@ -10,16 +16,36 @@ import { subjectOfProblem, type DiagnosisRow, type DiagnosisTable, type ProblemP
 import { MONGO_ROWS } from './mongo/table.ts';
 import { REDIS_ROWS } from './redis/table.ts';
 import { LEADING_ROWS, SYMPTOM_ROWS } from './symptoms/table.ts';
+import { PLAIN_ROWS } from './plain-rows.ts';
 
-export const DIAGNOSIS_TABLE: DiagnosisTable = {
+export const DIAGNOSIS_TABLE: Required<DiagnosisTable> = {
   ...LEADING_ROWS,
   ...REDIS_ROWS,
   ...MONGO_ROWS,
   ...SYMPTOM_ROWS,
   ...OTHER_ROWS,
+  ...PLAIN_ROWS,
 };
 
-export const diagnosisRowOf = (problem: Pick<Problem, 'kind'>): DiagnosisRow => DIAGNOSIS_TABLE[problem.kind] ?? {};
+/** An earlier release may have stored an alert of a kind that no longer exists. */
+export const diagnosisRowOf = (problem: Pick<Problem, 'kind'>): DiagnosisRow =>
+  DIAGNOSIS_TABLE[problem.kind] ?? { rank: Infinity, alert: null };
+
+/** Null: it raises no alert. */
+export function alertPolicyForProblem(problem: Pick<Problem, 'kind' | 'tell' | 'grave'>): AlertPolicy | null {
+  const { alert, graveAlert } = diagnosisRowOf(problem);
+  return problem.tell ?? (problem.grave && graveAlert) ?? alert;
+}
+
+export function builtInAlerts(): readonly BuiltInAlert[] {
+  return (Object.keys(DIAGNOSIS_TABLE) as Problem['kind'][]).toSorted().flatMap((kind) => {
+    const { alert, graveAlert } = DIAGNOSIS_TABLE[kind];
+    // Lost data alerts only where that is switched on.
+    return [alert, graveAlert].flatMap((policy, place) =>
+      policy && !isDataLoss({ kind }) ? { kind, isGrave: place > 0, ...policy } : [],
+    );
+  });
+}
 
 export function matchesProblem(
   patterns: ProblemPatterns | undefined,
@@ -28,9 +54,7 @@ export function matchesProblem(
   return patterns !== undefined && (patterns.includes(kind) || patterns.includes(`${kind}/${facts.code}`));
 }
 
-const LOSSES: ProblemPatterns = ['redis.primary-down', 'redis.primary-lost', 'redis.node-down', 'mongo.member-down'];
-
-export const isServerLoss = (problem: ProblemFinding): boolean => LOSSES.includes(problem.kind);
+export const isServerLoss = (problem: ProblemFinding): boolean => diagnosisRowOf(problem).isServerLoss === true;
 
 /** Whether the server that was lost has left the topology. Then nobody knows if it is up again. */
 export function isLostServerUnlisted(problem: Problem, { redisNodes, mongoMembers }: FleetState): boolean {

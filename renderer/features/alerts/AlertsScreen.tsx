@@ -1,9 +1,8 @@
 // The open alerts, the user's own rules, and the built-in ones.
 
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import type { OpenAlert } from '../../../shared/model/alerting/alert.ts';
 import { formatCountWithNoun, isCountableNoun } from '../../../shared/text.ts';
-import { ALERTING_PROBLEM_KINDS } from '../../../shared/texts/alert-level.ts';
 import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { Button } from '../../components/Button.tsx';
@@ -22,6 +21,7 @@ import { timeRangeAround, recorderHref } from '../recorder/range.ts';
 import { NotificationsDialog } from '../schedules/NotificationsDialog.tsx';
 import en from './en.json';
 import { AlertRulesPanel } from './AlertRulesPanel.tsx';
+import type { BuiltInAlert } from '../../../shared/model/health.ts';
 
 export function AlertsScreen() {
   const t = useWords(en);
@@ -98,7 +98,9 @@ function OpenLine({ alert }: { readonly alert: OpenAlert }) {
 
 function ShippedRules() {
   const t = useWords(en);
-  const rows = ALERTING_PROBLEM_KINDS.map((row) => ({ ...row, of: row.kind.split('.', 1)[0] as keyof typeof AREAS }));
+  const [alerts, setAlerts] = useState<readonly BuiltInAlert[]>([]);
+  useEffect(() => void call('alerts.builtIn', {}).then(setAlerts, showErrorToast), []);
+  const rows = alerts.map((row) => ({ ...row, of: row.kind.split('.', 1)[0] as keyof typeof AREAS }));
   return (
     <DataTable
       caption={t('shipped.title')}

@@ -24,6 +24,7 @@ import {
 } from './set-causes.ts';
 import { blockingOperation, collectionScans, waitingIndexBuild } from './work-causes.ts';
 import { longOperation, otherFilesOnDisk, overloadedMachine, pathFromHere, shownBy, slowLink } from '../suspects.ts';
+import { AS_ITS_EFFECTS, notify, page } from '../alert-policy.ts';
 
 const OF_LOST_MAJORITY: ProblemPatterns = [
   'mongo.no-primary',
@@ -46,11 +47,20 @@ const LOAD_GUIDE = guideTo('issue.high-cpu');
 const RENEWAL = guideTo('mongo.renew-certificates');
 const RESIZE = guideTo('mongo.resize-oplog', { sizeMb: '' });
 
-export const MONGO_ROWS: DiagnosisTable = {
+export const MONGO_ROWS = {
   // The members disagree about who they are.
-  'mongo.split': { find: mongoSplit, runbooks: ['backup.rescue'], anywhere: [...OF_LOST_MEMBER, 'mongo.member-state'] },
-  'mongo.not-initiated': { runbooks: ['mongo.initiate'] },
+  'mongo.split': {
+    rank: 1,
+    alert: page(30),
+    find: mongoSplit,
+    runbooks: ['backup.rescue'],
+    anywhere: [...OF_LOST_MEMBER, 'mongo.member-state'],
+  },
+  // Empty servers: nobody uses them yet.
+  'mongo.not-initiated': { rank: 1.1, alert: notify(5), runbooks: ['mongo.initiate'] },
   'mongo.wrong-replset': {
+    rank: 1.9,
+    ...AS_ITS_EFFECTS,
     find: wrongSetName,
     runbooks: ['mongo.resync-member', 'backup.rescue'],
     refutes: SEEMS_DOWN,
@@ -58,17 +68,23 @@ export const MONGO_ROWS: DiagnosisTable = {
     anywhere: OF_LOST_MEMBER,
   },
   'mongo.members-moved': {
+    rank: 1,
+    ...AS_ITS_EFFECTS,
     find: movedMembers,
     anywhere: [...OF_LOST_MEMBER, ...SEEMS_DOWN, 'mongo.unreachable'],
     runbooks: ['mongo.force-reconfigure'],
   },
   'mongo.member-isolated': {
+    rank: 1.9,
+    ...AS_ITS_EFFECTS,
     find: isolatedMember,
     refutes: SEEMS_DOWN,
     near: OF_IDLE_MEMBER,
     anywhere: [...OF_LOST_MEMBER, 'mongo.sign-ins', 'mongo.priority'],
   },
   'mongo.no-candidate': {
+    rank: 1,
+    alert: page(30),
     find: noCandidate,
     anywhere: OF_LOST_MAJORITY,
     runbooks: ['mongo.force-reconfigure', 'mongo.unblock'],
@@ -76,19 +92,27 @@ export const MONGO_ROWS: DiagnosisTable = {
 
   // A member does not replicate.
   'mongo.too-stale': {
+    rank: 1.9,
+    ...AS_ITS_EFFECTS,
     find: staleMember,
     near: OF_IDLE_MEMBER,
     anywhere: OF_LOST_MEMBER,
     runbooks: ['mongo.resync-member'],
   },
   'mongo.maintenance': {
+    rank: 2,
+    alert: notify(5),
     find: maintenanceMode,
     near: ['mongo.member-state'],
     anywhere: ['mongo.no-standby', 'mongo.no-primary'],
     runbooks: ['mongo.unblock'],
   },
-  'mongo.rolled-back': { find: rolledBackWrites },
+  'mongo.rolled-back': { rank: 1.8, alert: notify(5), find: rolledBackWrites },
+  // A secondary is locked for every snapshot of its disk.
   'mongo.fsync-locked': {
+    rank: 1.1,
+    alert: notify(30),
+    graveAlert: page(30),
     near: [...OF_SLOW_MEMBER, 'mongo.outrun'],
     anywhere: [
       'mongo.flow-control',
@@ -102,27 +126,48 @@ export const MONGO_ROWS: DiagnosisTable = {
   },
 
   // Work waits, or is slow.
-  'mongo.index-build-waits': { find: waitingIndexBuild, runbooks: ['mongo.unblock'] },
+  'mongo.index-build-waits': { rank: 1.8, alert: notify(5), find: waitingIndexBuild, runbooks: ['mongo.unblock'] },
   'mongo.blocking-operation': {
+    rank: 1.2,
+    ...AS_ITS_EFFECTS,
     find: blockingOperation,
     near: ['mongo.queue', 'mongo.connections', 'mongo.writes-refused'],
     runbooks: ['mongo.unblock', 'mongo.kill-operation'],
   },
-  'mongo.collection-scans': { find: collectionScans, near: ['mongo.queue'], runbooks: ['mongo.create-index'] },
+  'mongo.collection-scans': {
+    rank: 1.8,
+    alert: notify(5),
+    find: collectionScans,
+    near: ['mongo.queue'],
+    runbooks: ['mongo.create-index'],
+  },
   'mongo.writes-blocked': {
+    rank: 1.1,
+    alert: page(30),
     anywhere: ['mongo.writes-refused'],
     cure: allowWrites,
     runbooks: ['mongo.unblock'],
   },
-  'mongo.connections': { near: ['mongo.connections-refused'], cure: stopConnectionLeak, guide: LOAD_GUIDE },
+  'mongo.connections': {
+    rank: 4.2,
+    alert: notify(2),
+    near: ['mongo.connections-refused'],
+    cure: stopConnectionLeak,
+    guide: LOAD_GUIDE,
+  },
   // The other members need new connections too, to replicate.
   'mongo.connections-refused': {
+    rank: 1.5,
+    alert: notify(1),
+    graveAlert: page(30),
     anywhere: ['mongo.majority-writes', 'mongo.wtimeouts', 'mongo.no-standby', 'mongo.lag'],
     cure: stopConnectionLeak,
   },
 
   // Members are down.
   'mongo.unreachable': {
+    rank: 1,
+    alert: page(30),
     anywhere: [
       ...OF_LOST_MEMBER,
       ...OF_OUTAGE,
@@ -133,41 +178,76 @@ export const MONGO_ROWS: DiagnosisTable = {
     ],
     cure: reachServers,
   },
-  'mongo.member-down': { near: OF_IDLE_MEMBER, anywhere: OF_LOST_MEMBER, cure: restartMember, guide: FAILOVER_GUIDE },
-  'mongo.member-state': { near: ['mongo.lag', 'mongo.outrun'], anywhere: OF_LOST_MEMBER, suspects: [shownBy('logs')] },
+  'mongo.member-down': {
+    rank: 2,
+    alert: notify(1),
+    isServerLoss: true,
+    isByPeers: true,
+    near: OF_IDLE_MEMBER,
+    anywhere: OF_LOST_MEMBER,
+    cure: restartMember,
+    guide: FAILOVER_GUIDE,
+  },
+  'mongo.member-state': {
+    rank: 4,
+    alert: notify(5),
+    near: ['mongo.lag', 'mongo.outrun'],
+    anywhere: OF_LOST_MEMBER,
+    suspects: [shownBy('logs')],
+  },
+  // An election takes 10 to 12 s.
   'mongo.no-primary': {
+    rank: 1.1,
+    alert: page(30),
     anywhere: [...OF_LOST_MEMBER, ...OF_OUTAGE, ...OF_UNSAVED_WRITES, 'mongo.writes-refused'],
     cure: regainMajority,
     guide: FAILOVER_GUIDE,
     runbooks: ['mongo.force-reconfigure'],
   },
   'mongo.majority-writes': {
+    rank: 1.2,
+    alert: page(30),
     anywhere: [...OF_LOST_MEMBER, ...OF_OUTAGE, 'mongo.cache-full', 'mongo.cache-dirty'],
     cure: removeVotes,
     runbooks: ['mongo.change-member'],
   },
-  'mongo.write-concern': { anywhere: ['mongo.wtimeouts'], cure: lowerWriteConcern, runbooks: ['mongo.unblock'] },
+  'mongo.write-concern': {
+    rank: 1.2,
+    alert: page(30),
+    anywhere: ['mongo.wtimeouts'],
+    cure: lowerWriteConcern,
+    runbooks: ['mongo.unblock'],
+  },
 
   // A member is at a limit.
   'mongo.cache-dirty': {
+    rank: 4.3,
+    alert: notify(1),
     near: [...OF_SLOW_MEMBER, 'mongo.cache-full'],
     suspects: [longOperation, shownBy('operations'), overloadedMachine],
     runbooks: ['mongo.kill-operation'],
     guide: SLOWNESS_GUIDE,
   },
   'mongo.cache-full': {
+    rank: 4.3,
+    alert: notify(1),
     near: OF_SLOW_MEMBER,
     suspects: [longOperation, shownBy('queries'), overloadedMachine],
     runbooks: ['mongo.kill-operation'],
     guide: LOAD_GUIDE,
   },
   'mongo.queue': {
+    rank: 4.2,
+    alert: notify(2),
     near: OF_SLOW_MEMBER,
     suspects: [longOperation, shownBy('queries'), overloadedMachine],
     runbooks: ['mongo.kill-operation'],
     guide: LOAD_GUIDE,
   },
   'mongo.lag': {
+    rank: 4,
+    alert: null,
+    graveAlert: notify(1),
     near: ['mongo.outrun'],
     anywhere: ['mongo.flow-control', 'mongo.wtimeouts', 'mongo.no-standby'],
     suspects: [longOperation, overloadedMachine, slowLink],
@@ -175,21 +255,55 @@ export const MONGO_ROWS: DiagnosisTable = {
     guide: SLOWNESS_GUIDE,
   },
   'mongo.flow-control': {
+    rank: 4.2,
+    alert: notify(1),
+    needsProbe: true,
     suspects: [longOperation, shownBy('lag')],
     runbooks: ['mongo.kill-operation'],
     guide: SLOWNESS_GUIDE,
   },
-  'mongo.oplog-window': { anywhere: ['mongo.outrun', 'backup.oplog-outrun'], cure: growOplog, guide: RESIZE },
-  'mongo.outrun': { cure: growOplog, guide: RESIZE },
-  'mongo.disk': { near: ['mongo.disk-soon'], suspects: [otherFilesOnDisk, shownBy('collections')], guide: DISK_GUIDE },
-  'mongo.disk-soon': { near: ['mongo.disk'], suspects: [otherFilesOnDisk, shownBy('collections')], guide: DISK_GUIDE },
-  'mongo.certificate': { near: ['mongo.certificate-expired'], guide: RENEWAL },
-  'mongo.certificate-expired': { guide: RENEWAL },
-  'mongo.sign-ins': { suspects: [shownBy('logs')], guide: guideTo('emergency.data-breach') },
+  'mongo.oplog-window': {
+    rank: 4.3,
+    alert: notify(5),
+    anywhere: ['mongo.outrun', 'backup.oplog-outrun'],
+    cure: growOplog,
+    guide: RESIZE,
+  },
+  'mongo.outrun': { rank: 1.6, alert: page(120), cure: growOplog, guide: RESIZE },
+  'mongo.disk': {
+    rank: 4.2,
+    alert: notify(5),
+    graveAlert: page(300),
+    near: ['mongo.disk-soon'],
+    suspects: [otherFilesOnDisk, shownBy('collections')],
+    guide: DISK_GUIDE,
+  },
+  'mongo.disk-soon': {
+    rank: 2.3,
+    alert: page(300),
+    near: ['mongo.disk'],
+    suspects: [otherFilesOnDisk, shownBy('collections')],
+    guide: DISK_GUIDE,
+  },
+  'mongo.certificate': {
+    rank: 4.5,
+    alert: notify(0),
+    graveAlert: page(0),
+    near: ['mongo.certificate-expired'],
+    guide: RENEWAL,
+  },
+  'mongo.certificate-expired': { rank: 1.1, alert: page(0), guide: RENEWAL },
+  'mongo.sign-ins': {
+    rank: 4.4,
+    alert: notify(5),
+    needsProbe: true,
+    suspects: [shownBy('logs')],
+    guide: guideTo('emergency.data-breach'),
+  },
 
   // These explain no other problem.
-  'mongo.writes-refused': { suspects: [shownBy('logs')] },
-  'mongo.wtimeouts': { suspects: [shownBy('lag')] },
-  'mongo.member-cut-off': { suspects: [pathFromHere] },
-  'mongo.member-silent': { suspects: [pathFromHere] },
-};
+  'mongo.writes-refused': { rank: 1.5, alert: page(30), needsProbe: true, suspects: [shownBy('logs')] },
+  'mongo.wtimeouts': { rank: 1.5, alert: page(30), suspects: [shownBy('lag')] },
+  'mongo.member-cut-off': { rank: 3, alert: null, needsProbe: true, suspects: [pathFromHere] },
+  'mongo.member-silent': { rank: 3, alert: null, needsProbe: true, suspects: [pathFromHere] },
+} satisfies DiagnosisTable;

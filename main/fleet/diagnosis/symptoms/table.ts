@@ -4,6 +4,7 @@ import type { DiagnosisTable, FindCure } from '../evidence.ts';
 import { shownBy } from '../suspects.ts';
 import { engineText } from '../../../../shared/texts/texts.ts';
 import { marsadCommand } from '../../../../shared/writers/marsad-command.ts';
+import { notify, page } from '../alert-policy.ts';
 
 const heaviestSlots: FindCure = ({ variant }, { state }) => [
   {
@@ -16,17 +17,25 @@ const heaviestSlots: FindCure = ({ variant }, { state }) => [
 ];
 
 /** These explain problems of the other tables, so they stand above them. */
-export const LEADING_ROWS: DiagnosisTable = {
+export const LEADING_ROWS = {
   'redis.data-lost': {
+    rank: 1.8,
+    alert: page(0),
     anywhere: ['redis.hit-ratio', 'redis.heavy-shard', 'redis.client-errors', 'redis.repeated-flushes'],
   },
-  'mongo.data-lost': { anywhere: ['mongo.collection-scans', 'mongo.wasted-reads'] },
-  'redis.node-reset': { anywhere: ['redis.node-without-address', 'redis.no-healthy-replica'] },
-};
+  'mongo.data-lost': { rank: 1.8, alert: page(0), anywhere: ['mongo.collection-scans', 'mongo.wasted-reads'] },
+  'redis.node-reset': {
+    rank: 2,
+    alert: notify(5),
+    anywhere: ['redis.node-without-address', 'redis.no-healthy-replica'],
+  },
+} satisfies DiagnosisTable;
 
-export const SYMPTOM_ROWS: DiagnosisTable = {
-  'redis.displaced-primary': { follows: ['redis.split'] },
+export const SYMPTOM_ROWS = {
+  'redis.displaced-primary': { rank: 2, alert: null, graveAlert: page(30), follows: ['redis.split'] },
   'redis.outsider': {
+    rank: 2.5,
+    alert: null,
     isSymptom: true,
     follows: [
       'redis.wrong-primary',
@@ -37,41 +46,76 @@ export const SYMPTOM_ROWS: DiagnosisTable = {
     ],
   },
   'redis.client-errors': {
+    rank: 2.5,
+    alert: notify(5),
     isSymptom: true,
     follows: ['redis.slots-open', 'redis.refuses-clients', 'redis.replication-login', 'redis.node-refuses'],
   },
-  'redis.redirects': { isSymptom: true, follows: ['redis.slots-open', 'redis.bus-blocked'] },
-  'redis.repeated-flushes': { isSymptom: true },
+  'redis.redirects': { rank: 4.3, alert: null, isSymptom: true, follows: ['redis.slots-open', 'redis.bus-blocked'] },
+  'redis.repeated-flushes': { rank: 4.3, alert: notify(5), isSymptom: true },
   'redis.dropped-clients': {
+    rank: 4.3,
+    alert: notify(5),
     isSymptom: true,
     follows: ['redis.client-buffer', 'redis.sync-buffer', 'redis.replica-unfit'],
   },
-  'redis.costly-commands': { isSymptom: true, follows: ['redis.slow-commands'], suspects: [shownBy('slowlog')] },
+  'redis.costly-commands': {
+    rank: 4.3,
+    alert: null,
+    isSymptom: true,
+    follows: ['redis.slow-commands'],
+    suspects: [shownBy('slowlog')],
+  },
   'redis.large-replies': {
+    rank: 4.3,
+    alert: null,
     isSymptom: true,
     follows: ['redis.slow-commands', 'redis.costly-commands', 'redis.client-buffer'],
     suspects: [shownBy('keys')],
   },
-  'redis.connection-leak': { isSymptom: true, follows: ['redis.idle-clients', 'redis.clients'] },
+  'redis.connection-leak': {
+    rank: 4.3,
+    alert: notify(5),
+    isSymptom: true,
+    follows: ['redis.idle-clients', 'redis.clients'],
+  },
   'redis.connection-churn': {
+    rank: 4.3,
+    alert: null,
     isSymptom: true,
     follows: ['redis.connection-leak', 'redis.client-errors', 'redis.refused'],
   },
   'redis.heavy-shard': {
+    rank: 4.3,
+    alert: null,
     isSymptom: true,
     follows: ['redis.client-buffer', 'redis.sync-buffer'],
     suspects: [heaviestSlots, shownBy('keys')],
   },
   'redis.hot-shard': {
+    rank: 4.3,
+    alert: null,
     isSymptom: true,
     follows: ['redis.heavy-shard', 'redis.redirects'],
     suspects: [heaviestSlots],
   },
 
-  'mongo.outsider': { isSymptom: true, follows: ['mongo.members-moved', 'mongo.wrong-replset'] },
-  'mongo.writes-to-secondary': { follows: ['mongo.no-primary', 'mongo.split'], anywhere: ['apps.unhealthy'] },
-  'mongo.write-conflicts': { isSymptom: true, suspects: [shownBy('operations')] },
+  'mongo.outsider': {
+    rank: 2.5,
+    alert: null,
+    isSymptom: true,
+    follows: ['mongo.members-moved', 'mongo.wrong-replset'],
+  },
+  'mongo.writes-to-secondary': {
+    rank: 1.5,
+    alert: notify(1),
+    follows: ['mongo.no-primary', 'mongo.split'],
+    anywhere: ['apps.unhealthy'],
+  },
+  'mongo.write-conflicts': { rank: 4.3, alert: null, isSymptom: true, suspects: [shownBy('operations')] },
   'mongo.client-errors': {
+    rank: 2.5,
+    alert: notify(5),
     isSymptom: true,
     follows: [
       'mongo.sign-ins',
@@ -81,8 +125,16 @@ export const SYMPTOM_ROWS: DiagnosisTable = {
       'mongo.write-conflicts',
     ],
   },
-  'mongo.wasted-reads': { isSymptom: true, follows: ['mongo.collection-scans'], suspects: [shownBy('queries')] },
+  'mongo.wasted-reads': {
+    rank: 4.3,
+    alert: null,
+    isSymptom: true,
+    follows: ['mongo.collection-scans'],
+    suspects: [shownBy('queries')],
+  },
   'mongo.slow-operations': {
+    rank: 4.3,
+    alert: null,
     isSymptom: true,
     follows: [
       'mongo.collection-scans',
@@ -94,10 +146,17 @@ export const SYMPTOM_ROWS: DiagnosisTable = {
     ],
     suspects: [shownBy('queries'), shownBy('operations')],
   },
-  'mongo.cursor-leak': { isSymptom: true },
-  'mongo.connection-leak': { isSymptom: true, follows: ['mongo.connections', 'mongo.queue'] },
+  'mongo.cursor-leak': { rank: 4.3, alert: notify(5), isSymptom: true },
+  'mongo.connection-leak': {
+    rank: 4.3,
+    alert: notify(5),
+    isSymptom: true,
+    follows: ['mongo.connections', 'mongo.queue'],
+  },
   'mongo.connection-churn': {
+    rank: 4.3,
+    alert: null,
     isSymptom: true,
     follows: ['mongo.connection-leak', 'mongo.sign-ins', 'mongo.member-isolated'],
   },
-};
+} satisfies DiagnosisTable;

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Problem } from '../model/health.ts';
-import { sortProblemsBySeverity } from './problem-order.ts';
+import type { Problem } from '../../../shared/model/health.ts';
+import { sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
+import { diagnosisRowOf } from './links.ts';
 
 function inOrder(
   ...problems: readonly (readonly [id: string, health: Problem['health'], sinceMs: number])[]
@@ -9,7 +10,10 @@ function inOrder(
   const rest = { area: 'redis', title: { key: 'a' }, cause: { key: 'b' } } as const;
   return sortProblemsBySeverity(
     Object.fromEntries(
-      problems.map(([id, health, sinceMs]) => [id, { ...rest, id, kind: id.split('/')[0], health, sinceMs }]),
+      problems.map(([id, health, sinceMs]) => [
+        id,
+        { ...rest, id, rank: diagnosisRowOf({ kind: id.split('/')[0] }).rank, health, sinceMs },
+      ]),
     ),
   ).map(({ id }) => id);
 }

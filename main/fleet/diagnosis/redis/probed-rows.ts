@@ -1,0 +1,208 @@
+// The causes in Redis that only a probe finds. They stand above the rows of table.ts.
+
+import { OF_OUTAGE } from '../common-rows.ts';
+import type { DiagnosisTable } from '../evidence.ts';
+import { fragmentedMemory, largeClientBuffer, leakedConnections, slowCommands } from './client-causes.ts';
+import {
+  blockedBus,
+  halfForgottenNodes,
+  replacedPrimaries,
+  slotMapsDiffer,
+  strayKeys,
+  unjoinedNodes,
+  wrongAnnouncement,
+} from './cluster-causes.ts';
+import {
+  olderReplica,
+  redisSplit,
+  replicationCycle,
+  replicationLogin,
+  restartedEmpty,
+  smallReplicaBuffer,
+  wrongPrimaryAddress,
+} from './replication-causes.ts';
+import {
+  deadSentinels,
+  stalledFailover,
+  unheardPrimary,
+  unreachableQuorum,
+  unreachableReplicas,
+} from './sentinel-causes.ts';
+import { AS_ITS_EFFECTS, notify, page } from '../alert-policy.ts';
+import {
+  OF_LOST_PRIMARY,
+  OF_LOST_SENTINEL,
+  OF_FAILED_SYNC,
+  OF_FAILED_LOGIN,
+  OF_FULL_MEMORY,
+  SEEMS_DOWN,
+} from './effects.ts';
+
+export const PROBED_ROWS = {
+  // The servers disagree about who they are.
+  'redis.split': {
+    rank: 1,
+    alert: page(30),
+    find: redisSplit,
+    anywhere: [...OF_LOST_SENTINEL, 'redis.stray-primary', 'redis.sentinel-no-successor'],
+    runbooks: ['redis.set-primary'],
+  },
+  'redis.only-replicas': {
+    rank: 1,
+    alert: page(30),
+    find: replicationCycle,
+    anywhere: [...OF_FAILED_SYNC, ...OF_OUTAGE, 'redis.refuses-clients/READONLY'],
+    runbooks: ['redis.set-primary'],
+  },
+  'redis.nodes-unjoined': {
+    rank: 1,
+    ...AS_ITS_EFFECTS,
+    find: unjoinedNodes,
+    anywhere: ['redis.cluster-fail', 'redis.slots-unowned', 'redis.no-healthy-replica', 'redis.too-few-primaries'],
+    runbooks: ['redis.command'],
+  },
+  'redis.wrong-announce': {
+    rank: 1,
+    ...AS_ITS_EFFECTS,
+    find: wrongAnnouncement,
+    refutes: SEEMS_DOWN,
+    near: [
+      ...OF_FAILED_SYNC,
+      'redis.node-unreached',
+      'redis.replicas-unknown',
+      'redis.nodes-moved',
+      'redis.unreachable',
+    ],
+    runbooks: ['redis.announce'],
+  },
+  'redis.nodes-moved': {
+    rank: 1.05,
+    alert: page(15),
+    anywhere: [...OF_LOST_PRIMARY, 'redis.primary-down', 'redis.replica-unfit', 'redis.node-suspected'],
+    runbooks: ['redis.meet-nodes'],
+  },
+  'redis.primary-replaced': {
+    rank: 1.05,
+    ...AS_ITS_EFFECTS,
+    find: replacedPrimaries,
+    near: [...OF_LOST_PRIMARY, 'redis.primary-down'],
+    runbooks: ['redis.failover', 'redis.give-up-shard'],
+  },
+  'redis.bus-blocked': {
+    rank: 1.05,
+    ...AS_ITS_EFFECTS,
+    find: blockedBus,
+    refutes: SEEMS_DOWN,
+    near: [...OF_FAILED_SYNC, 'redis.cluster-fail', 'redis.epochs-differ', 'redis.refuses-clients/CLUSTERDOWN'],
+    anywhere: ['redis.node-suspected'],
+    runbooks: ['redis.announce'],
+  },
+  'redis.slot-maps-differ': {
+    rank: 1.3,
+    ...AS_ITS_EFFECTS,
+    find: slotMapsDiffer,
+    anywhere: ['redis.slots-unowned', 'redis.refuses-clients/CLUSTERDOWN'],
+    runbooks: ['redis.repair-slots'],
+  },
+  'redis.stray-keys': { rank: 1.8, alert: notify(5), find: strayKeys, runbooks: ['redis.repair-slots'] },
+  'redis.half-forgotten': {
+    rank: 2,
+    alert: notify(5),
+    find: halfForgottenNodes,
+    near: ['redis.node-down'],
+    runbooks: ['redis.remove-node'],
+  },
+  'redis.restarted-empty': {
+    rank: 1,
+    alert: page(30),
+    find: restartedEmpty,
+    anywhere: ['redis.hit-ratio', 'redis.full-copies'],
+    runbooks: ['backup.restore'],
+  },
+  'redis.wrong-primary': {
+    rank: 1.9,
+    ...AS_ITS_EFFECTS,
+    find: wrongPrimaryAddress,
+    near: [...OF_FAILED_SYNC, 'redis.primary-lost'],
+    runbooks: ['redis.set-primary'],
+  },
+
+  // The Sentinels cannot do their work.
+  'redis.sentinels-shut-out': {
+    rank: 1.9,
+    ...AS_ITS_EFFECTS,
+    find: unheardPrimary,
+    anywhere: [...OF_FAILED_LOGIN, ...OF_LOST_SENTINEL, 'redis.sentinel-no-successor'],
+    runbooks: ['redis.sentinel-login'],
+  },
+  'redis.quorum-too-high': {
+    rank: 2.1,
+    ...AS_ITS_EFFECTS,
+    find: unreachableQuorum,
+    anywhere: ['redis.sentinel-quorum', 'redis.primary-lost'],
+    runbooks: ['redis.sentinel-set'],
+  },
+  'redis.sentinels-lost': {
+    rank: 2.1,
+    ...AS_ITS_EFFECTS,
+    find: deadSentinels,
+    anywhere: ['redis.sentinel-quorum', 'redis.sentinel-down', 'redis.primary-lost'],
+    runbooks: ['redis.sentinel-failover', 'redis.sentinel-reset'],
+  },
+  'redis.replicas-unreachable': {
+    rank: 1.9,
+    ...AS_ITS_EFFECTS,
+    find: unreachableReplicas,
+    refutes: ['redis.node-down'],
+    anywhere: ['redis.sentinel-no-successor', 'redis.primary-lost'],
+    runbooks: ['redis.announce', 'redis.set-primary'],
+  },
+  'redis.failover-stalled': {
+    rank: 1.05,
+    ...AS_ITS_EFFECTS,
+    find: stalledFailover,
+    anywhere: ['redis.sentinel-no-successor', 'redis.primary-lost'],
+    runbooks: ['redis.set-primary'],
+  },
+
+  // A replica cannot sync.
+  'redis.replication-login': {
+    rank: 1.9,
+    ...AS_ITS_EFFECTS,
+    find: replicationLogin,
+    near: [...OF_FAILED_SYNC, ...OF_FAILED_LOGIN],
+    runbooks: ['redis.node-password', 'redis.acl-user', 'backup.rescue'],
+  },
+  'redis.replica-too-old': {
+    rank: 1.9,
+    ...AS_ITS_EFFECTS,
+    find: olderReplica,
+    near: [...OF_FAILED_SYNC, 'redis.versions-differ'],
+    runbooks: ['backup.rescue'],
+  },
+  'redis.sync-buffer': {
+    rank: 1.9,
+    ...AS_ITS_EFFECTS,
+    find: smallReplicaBuffer,
+    near: [...OF_FAILED_SYNC, 'redis.backlog'],
+    runbooks: ['redis.configure', 'backup.rescue'],
+  },
+
+  // Clients use a server up.
+  'redis.client-buffer': {
+    rank: 1.8,
+    ...AS_ITS_EFFECTS,
+    find: largeClientBuffer,
+    near: [...OF_FULL_MEMORY, 'redis.memory-soon'],
+    runbooks: ['redis.disconnect-client'],
+  },
+  'redis.idle-clients': {
+    rank: 1.8,
+    ...AS_ITS_EFFECTS,
+    find: leakedConnections,
+    near: ['redis.clients', 'redis.rejected'],
+    runbooks: ['redis.configure'],
+  },
+  'redis.slow-commands': { rank: 1.8, alert: notify(5), find: slowCommands, runbooks: ['redis.disconnect-client'] },
+  'redis.fragmented': { rank: 4.3, alert: null, find: fragmentedMemory, runbooks: ['redis.configure'] },
+} satisfies DiagnosisTable;
