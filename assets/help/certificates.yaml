@@ -24,7 +24,7 @@ trouble:
     ar: انتهت الشهادة فعلًا. لا يفتح مرصد اتصالًا جديدًا بذلك العضو، ويقودك الـ runbook يدويًا.
   - en: It is a Redis certificate. Replace its files, then use **Rolling restart of Redis nodes**.
     ar: الشهادة تخص Redis. استبدل ملفاتها ثم استخدم **إعادة تشغيل عقد Redis واحدة تلو الأخرى**.
-  - en: The Redis certificate has already expired, so Marsad cannot connect. Replace its files and restart the nodes manually, one at a time, replicas first.
-    ar: انتهت شهادة Redis فعلًا فلا يستطيع مرصد الاتصال. استبدل ملفاتها وأعد تشغيل العقد يدويًا واحدة تلو الأخرى، بدءًا بعقد replica.
+  - en: The Redis certificate has already expired, so Marsad cannot connect. Replace its files and restart the nodes manually, one at a time, replicas first. A primary without persistence loses its keys, and so do its replicas.
+    ar: انتهت شهادة Redis فعلًا فلا يستطيع مرصد الاتصال. استبدل ملفاتها وأعد تشغيل العقد يدويًا واحدة تلو الأخرى، بدءًا بعقد replica. إن كانت عقدة primary لا تحفظ على القرص فستضيع مفاتيحها ومفاتيح عقد replica.
 more: [docs/connecting.md#tls]
 keywords: [TLS, rotateCertificates, expiry]

@@ -21,8 +21,8 @@ commands:
     en: Prints the lag of each replica and member.
     ar: يطبع تأخّر كل عقدة replica وكل عضو.
 trouble:
-  - en: A Redis replica does a full resync after every short disconnection. Increase `repl-backlog-size`.
-    ar: تنسخ عقدة replica في Redis كل شيء بعد كل انقطاع قصير. كبّر `repl-backlog-size`.
+  - en: A Redis replica does a full resync after every short disconnection. Increase `repl-backlog-size`, if `maxmemory` has room for it beside the keys.
+    ar: تنسخ عقدة replica في Redis كل شيء بعد كل انقطاع قصير. كبّر `repl-backlog-size` إن اتسع له `maxmemory` مع المفاتيح.
   - en: A MongoDB member has fallen out of the oplog window. Run **Resync a MongoDB member**, and consider **Resize the oplog**.
     ar: تأخّر عضو MongoDB أكثر مما يغطيه الـ oplog. نفّذ **نسخ عضو MongoDB من جديد (resync)**، وفكّر في **تغيير حجم الـ oplog**.
 next: [redis-setting]

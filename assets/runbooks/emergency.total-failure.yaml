@@ -160,15 +160,15 @@ steps:
         title: { en: Start the Redis nodes, ar: شغّل عقد Redis }
         how:
           en: |
-            1. Start **all** nodes, primaries and replicas. Each rejoins the cluster using its own `nodes.conf`.
-            2. Never run `CLUSTER RESET` or recreate the cluster: that discards the slot assignments.
-            3. A large append-only file takes minutes to load; until then the node replies `LOADING`.
-            4. If a primary's data directory is empty or was moved aside, **leave it off**. Its replicas would sync the empty data set and lose the last good copy. Start its replicas first, let one take over, then start it.
+            1. Compare the copies of each shard first, because a primary that starts overwrites its replicas. If a replica is still running, or its files are newer, **leave the primary off** until that replica has taken over.
+            2. Start **all** other nodes. Each rejoins the cluster using its own `nodes.conf`.
+            3. Never run `CLUSTER RESET` or recreate the cluster: that discards the slot assignments.
+            4. A large append-only file takes minutes to load; until then the node replies `LOADING`.
           ar: |
-            1. شغّل **كل** العقد، primary وreplica: تجد كل عقدة مكانها من ملفها `nodes.conf`.
-            2. لا تنفّذ `CLUSTER RESET` أبدًا ولا تنشئ الـ cluster مرة أخرى: ذلك يفقد توزيع الـ slots.
-            3. ملف AOF الكبير يحتاج إلى دقائق ليُحمَّل؛ وتجيب العقدة حتى ذلك الوقت `LOADING`.
-            4. إذا كان مجلد بيانات عقدة primary فارغًا أو نُقل جانبًا **فلا تشغّلها**. ستنسخ عقد replica منها البيانات الفارغة، وتضيع آخر بيانات سليمة. شغّل عقد replica أولًا، وانتظر حتى تصبح إحداها primary، ثم شغّل تلك العقدة.
+            1. قارن نسخ كل shard أولًا، لأن عقدة primary تمحو عند تشغيلها بيانات عقد replica. إن كانت عقدة replica ما زالت تعمل أو كانت ملفاتها أحدث **فلا تشغّل عقدة primary** حتى تحل تلك العقدة محلها.
+            2. شغّل **كل** العقد الأخرى: تجد كل عقدة مكانها من ملفها `nodes.conf`.
+            3. لا تنفّذ `CLUSTER RESET` أبدًا ولا تنشئ الـ cluster مرة أخرى: ذلك يفقد توزيع الـ slots.
+            4. ملف AOF الكبير يحتاج إلى دقائق ليُحمَّل؛ وتجيب العقدة حتى ذلك الوقت `LOADING`.
         otherwise:
           en: 'For a corrupt append-only file: copy it, then run `redis-check-aof --fix` on the copy. That truncates the unreadable part.'
           ar: 'ملف AOF تالف: انسخه ثم نفّذ `redis-check-aof --fix` على النسخة. يحذف الأمر ما لا يمكن قراءته.'

@@ -30,10 +30,10 @@ steps:
           ar: في الحالة `fail` يرفض الـ cluster الطلبات. إذا توقفت عقدة فلن يكون للـ shard بديل.
         otherwise:
           en: |
-            - State `fail`: find the primaries that are down on the topology screen and start them.
+            - State `fail`: follow the first problem on the Overview. A primary that starts before its replica has taken over overwrites that replica.
             - Only a replica is down: start it again; it resynchronizes automatically.
           ar: |
-            - الحالة `fail`: اعرف عقد primary المتوقفة من شاشة «البنية» وشغّلها.
+            - الحالة `fail`: اتبع أول مشكلة في «نظرة عامة». تشغيل عقدة primary قبل أن تحل محلها عقدة replica يمحو بيانات تلك العقدة.
             - المتوقفة عقدة replica فقط: أعد تشغيلها؛ تنسخ ما فاتها تلقائيًا.
         check:
           - { reading: redis.state, is: ok }

@@ -190,10 +190,10 @@ steps:
         how:
           en: |
             - MongoDB: start the members that stopped, one at a time.
-            - Redis: start its nodes. A node that rejects writes after a failed save accepts them again once a `BGSAVE` succeeds.
+            - Redis: start its nodes, but a primary only after its replica has taken over: its files lack the last writes. A node that rejects writes after a failed save accepts them again once a `BGSAVE` succeeds.
           ar: |
             - MongoDB: شغّل الأعضاء المتوقفة واحدًا بعد الآخر.
-            - Redis: شغّل العقد المتوقفة. العقدة التي ترفض الكتابة بعد حفظ فاشل تقبلها مرة أخرى عندما ينجح `BGSAVE`.
+            - Redis: شغّل العقد المتوقفة، ولا تشغّل عقدة primary إلا بعد أن تحل محلها عقدة replica، فملفاتها تنقصها آخر الكتابات. العقدة التي ترفض الكتابة بعد حفظ فاشل تقبلها مرة أخرى عندما ينجح `BGSAVE`.
         commands:
           - { where: server, command: sudo systemctl start mongod }
           - { where: server, command: 'redis-cli -p <port> BGSAVE' }

@@ -58,10 +58,14 @@ const namesOf = (serving: NodeConfigSnapshot, node: NodeConfigSnapshot) => ({
 });
 const takesShard = (role: PlannedNodeRole): boolean => role === 'successor' || role === 'replica';
 
-function setLike({ settings }: NodeConfigSnapshot, setting: string) {
+function setLike({ settings }: NodeConfigSnapshot, node: NodeConfigSnapshot, setting: string) {
   const value = settings?.get(setting);
   if (value === undefined || classifyRedisSetting(setting) !== 'common') return undefined;
-  return runbookOffer('configure', 'redis.configure', { setting, value: value === '' ? '""' : value });
+  return runbookOffer('configure', 'redis.configure', {
+    setting,
+    value: value === '' ? '""' : value,
+    nodes: node.label,
+  });
 }
 
 /** A replica ignores its maxmemory until it is promoted, and then evicts or refuses at once. Slot moves size their own keys. */
@@ -71,10 +75,10 @@ const memory: Comparison = (serving, node, role) => {
   const values = { ...namesOf(serving, node), limit: next.limit, policy: next.policy };
   const isSmaller = now.limit === 0 || next.limit < now.limit;
   if (isSmaller && Math.max(now.used, role === 'successor' ? next.used : 0) > next.limit)
-    return [harmfulFinding('tooSmall', values, setLike(serving, 'maxmemory'))];
+    return [harmfulFinding('tooSmall', values, setLike(serving, node, 'maxmemory'))];
   const after = { ...now, limit: next.limit, policy: next.policy };
   if (isEvictingCache(now) && isNearMaxmemory(after) && !canEvict(after))
-    return [harmfulFinding('cannotEvict', values, setLike(serving, 'maxmemory-policy'))];
+    return [harmfulFinding('cannotEvict', values, setLike(serving, node, 'maxmemory-policy'))];
   return [];
 };
 
@@ -86,7 +90,9 @@ const capacity: Comparison = (serving, node, role) => {
   const databases = numericSetting(node, isCluster ? 'cluster-databases' : 'databases') ?? 1;
   const highest = Math.max(0, ...serving.usedDatabases);
   return [
-    ...(isCrowded ? [harmfulFinding('maxclients', { ...names, maxClients }, setLike(serving, 'maxclients'))] : []),
+    ...(isCrowded
+      ? [harmfulFinding('maxclients', { ...names, maxClients }, setLike(serving, node, 'maxclients'))]
+      : []),
     ...(node.settings !== null && highest >= databases
       ? [harmfulFinding('databases', { ...names, database: highest })]
       : []),
@@ -104,7 +110,7 @@ const writes: Comparison = (serving, node, role) => {
   const cannotSave =
     (stopsWrites && node.info.get('rdb_last_bgsave_status') === 'err') ||
     (node.info.get('aof_enabled') === '1' && node.info.get('aof_last_write_status') === 'err');
-  const repair = minReplicasToWrite(serving) < needed ? setLike(serving, 'min-replicas-to-write') : undefined;
+  const repair = minReplicasToWrite(serving) < needed ? setLike(serving, node, 'min-replicas-to-write') : undefined;
   return [
     ...(lacksReplicas ? [harmfulFinding('minReplicas', { node: node.label, needed, replicas }, repair)] : []),
     ...(cannotSave ? [harmfulFinding('cannotSave', { node: node.label })] : []),

@@ -73,6 +73,7 @@ export function replicaLossFindings(
     const lower = runbookOffer('configure', 'redis.configure', {
       setting: 'min-replicas-to-write',
       value: String(replicas),
+      nodes: primary.label,
     });
     return [harmfulFinding('minReplicas', { node: primary.label, needed, replicas }, lower)];
   });

@@ -97,14 +97,9 @@ export function receiverMemoryCheck(data: SlotMovePlanData): CheckStep {
       if (fitsInNodeMemory(memory, { bytes: coming, largest })) continue;
       const { used, limit } = memory;
       const needed = Math.ceil((used + coming + 2 * largest) / MAXMEMORY_FULL_RATIO / MEGABYTE);
-      const limits = Object.values((await clusterReading(context)).nodes).map(async (node) =>
-        node.presence === 'live' ? (await memoryOf(context, { id: node.id, label: formatAddress(node) })).limit : limit,
-      );
-      // That runbook sets one value on all nodes, which must not lower the limit of any.
-      const isRaise = (await Promise.all(limits)).every((each) => each > 0 && each <= needed * MEGABYTE);
-      const offers = isRaise
-        ? [runbookOffer('configure', 'redis.configure', { setting: 'maxmemory', value: `${needed}mb` })]
-        : [];
+      const offers = [
+        runbookOffer('configure', 'redis.configure', { setting: 'maxmemory', value: `${needed}mb`, nodes: label }),
+      ];
       return {
         ok: false,
         text: text(isEvictingCache(memory) ? 'room.idleCache' : 'room.not', { node: label, coming, used, limit }),
