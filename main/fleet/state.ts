@@ -34,6 +34,7 @@ import { guideTo } from './diagnosis/common-rows.ts';
 import { diagnose } from './diagnosis/diagnose.ts';
 import { NO_LOOK, type SecondLook } from './diagnosis/second-look.ts';
 import { diagnosisRowOf } from './diagnosis/links.ts';
+import { isError, isErrorOf, isOrQuotesError } from '../../shared/errors/kinds.ts';
 
 export const FLEET_AREAS: readonly FleetArea[] = [REDIS_FLEET_AREA, MONGO_FLEET_AREA, BACKUPS_FLEET_AREA];
 
@@ -195,8 +196,19 @@ function saidInside(error: ErrorMessageAndHint): { readonly message: Wording; re
   };
 }
 
-const NOT_OF_SERVERS = /^(?:connect\.expired$|sign-in\.|kubernetes\.(?!no-pod|not-found|refused))/;
-const OF_SIGN_IN = /^(?:sign-in\.|kubernetes\.(?:plugin-|no-plugin|not-signed-in))/;
+const isOfSignIn = (error: FleetReadError): boolean =>
+  isErrorOf(error, 'sign-in') ||
+  isError(
+    error,
+    'kubernetes.not-signed-in',
+    'kubernetes.plugin-failed',
+    'kubernetes.plugin-unconfirmed',
+    'kubernetes.no-plugin',
+    'kubernetes.plugin-late',
+    'kubernetes.plugin-terminal',
+  );
+const isOfKubernetesApi = (error: FleetReadError): boolean =>
+  isErrorOf(error, 'kubernetes') && !isError(error, 'kubernetes.no-pod', 'kubernetes.not-found', 'kubernetes.refused');
 
 /** Nothing else is judged in an area that cannot be read at all. */
 const unreachableProblems: ProblemRule = ({ state }) =>
@@ -208,7 +220,7 @@ const unreachableProblems: ProblemRule = ({ state }) =>
     const { code, hint } = trouble;
     const cause = hint !== null ? 'hinted' : ADVISED.includes(code) ? code : 'other';
     const values = saidInside(trouble);
-    if (trouble.text?.key === 'redis.script')
+    if (isError(trouble, 'redis.script'))
       return [
         problemFinding('critical', 'redis.unreachable', {
           cause,
@@ -216,18 +228,17 @@ const unreachableProblems: ProblemRule = ({ state }) =>
           runbook: { id: 'redis.kill-script', parameters: {} },
         }),
       ];
-    // The error of several servers has the hint of the one that it quotes.
-    const key =
-      /^(connect\.expired|redis\.clients)\.hint$/.exec(trouble.hintText?.key ?? '')?.[1] ?? trouble.text?.key ?? '';
+    const isExpired = isOrQuotesError(trouble, 'connect.expired');
     if (isMongosRouterError(trouble)) return [problemFinding('unknown', 'mongo.router', { values })];
     const found = problemFinding('critical', `${name}.unreachable`, { cause, values });
     if (name === 'backup') return [found];
     // Otherwise nothing says that the servers are down, so the way out of a total failure would mislead.
-    if (code !== 'denied' && code !== 'limited' && !NOT_OF_SERVERS.test(key))
+    if (code !== 'denied' && code !== 'limited' && !isExpired && !isOfSignIn(trouble) && !isOfKubernetesApi(trouble))
       return [{ ...found, runbook: guideTo('emergency.total-failure') }];
-    if (key === 'redis.clients') return [{ ...found, title: text('problem.redis.unreachable.title.full') }];
-    if (OF_SIGN_IN.test(key)) return [{ ...found, title: text(`problem.${name}.unreachable.title.sign-in`) }];
-    if (key !== 'connect.expired') return [found];
+    if (isOrQuotesError(trouble, 'redis.clients'))
+      return [{ ...found, title: text('problem.redis.unreachable.title.full') }];
+    if (isOfSignIn(trouble)) return [{ ...found, title: text(`problem.${name}.unreachable.title.sign-in`) }];
+    if (!isExpired) return [found];
     const runbook = name === 'mongo' ? guideTo('mongo.renew-certificates') : undefined;
     return [{ ...found, title: text(`problem.${name}.unreachable.title.expired`), ...(runbook && { runbook }) }];
   });

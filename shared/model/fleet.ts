@@ -9,6 +9,7 @@ import { worseHealth, type FleetEvent, type Health, type Problem, type Outsider 
 import type { FiguresRow, RedisNode, RedisSummary } from './redis.ts';
 import type { MongoCollection, MongoMember, MongoSummary } from './mongo.ts';
 import type { TimelineMark } from './timeline.ts';
+import { isError } from '../errors/kinds.ts';
 
 export interface FleetProfile {
   readonly id: string;
@@ -91,7 +92,7 @@ export interface FleetReadError {
 
 /** The connection leads to a mongos. It answers, so nothing is broken; Marsad only cannot monitor through it. */
 export function isMongosRouterError(trouble: FleetReadError | null): boolean {
-  return trouble?.text?.key === 'mongo.mongodb-at-mongos-router-sharded';
+  return isError(trouble, 'mongo.mongodb-at-mongos-router-sharded');
 }
 
 /** Gives back the error that the trouble was made of, so that a command can end with it. */

@@ -2,6 +2,8 @@
 // use the same order.
 
 import type { Health, Problem } from '../model/health.ts';
+import { memoiseByObject } from '../once-per.ts';
+import { indexById } from '../wire/table.ts';
 
 const HEALTHS: readonly Health[] = ['critical', 'attention', 'unknown'];
 
@@ -53,4 +55,14 @@ export function likenessOf(problem: Omit<Problem, 'sinceMs'>): string {
   const { id, health, kind, variant, runId, facts, isDismissible } = problem;
   if (serverNameOf(problem) === undefined || isDismissible) return id;
   return JSON.stringify([health, kind, variant, runId, facts.metric, facts.code, facts.state]);
+}
+
+/** What headlines and badges count: an effect is part of its cause. */
+export const causesAmong = memoiseByObject((problems: Readonly<Record<string, Problem>>): readonly Problem[] =>
+  groupProblemsByCause(problems).map(({ problem }) => problem),
+);
+
+/** An effect counts in its own area if its cause lies in another. */
+export function causesIn(problems: Readonly<Record<string, Problem>>, area: Problem['area']): readonly Problem[] {
+  return causesAmong(indexById(Object.values(problems).filter((problem) => problem.area === area)));
 }

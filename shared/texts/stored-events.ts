@@ -11,7 +11,15 @@ export interface EventFacts {
   readonly server?: string;
   readonly primary?: string;
   readonly replica?: string;
+  /** The rest is of a slow command or query. */
   readonly tookMs?: number;
+  readonly command?: string;
+  readonly operation?: string;
+  readonly namespace?: string;
+  readonly plan?: string;
+  readonly sender?: string;
+  readonly examined?: number;
+  readonly returned?: number;
 }
 
 export const eventKindOf = ({ title }: StoredEvent): FleetEventKind =>

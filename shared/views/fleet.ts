@@ -20,10 +20,11 @@ import { cacheFacts } from './cache.ts';
 import { MONGO_COLUMNS, mongoMemberRows, type MongoMemberRow } from './mongo/members.ts';
 import { redisReplicaLag, memoryUsageCellValue, REDIS_COLUMNS } from './redis/nodes.ts';
 import { pickColumns, viewText, type LabelledValue } from './view.ts';
+import { causesAmong, causesIn } from '../texts/problem-order.ts';
 
 /** The state of everything in a few sentences. */
 export function fleetSummary(fleet: FleetState): readonly Text[] {
-  const all = Object.values(fleet.problems);
+  const all = causesAmong(fleet.problems);
   const reported = (['critical', 'attention', 'unknown'] as const).flatMap((health) => {
     const count = all.filter((problem) => problem.health === health).length;
     return count === 0 ? [] : [viewText(`fleet.${health}`, { count })];
@@ -42,7 +43,7 @@ export interface FleetAreaStatus {
 
 export function fleetAreaStatus(fleet: FleetState, area: FleetSubsystem): FleetAreaStatus {
   const part = { redis: fleet.redis, mongo: fleet.mongo, backup: fleet.backups }[area];
-  const count = Object.values(fleet.problems).filter((problem) => problem.area === area).length;
+  const count = causesIn(fleet.problems, area).length;
   const isUnread = fleet.trouble[area] !== null;
   // A lab may lack backups without a warning, but that does not make them healthy.
   const isEmpty = !isUnread && area === 'backup' && fleet.backups?.sets === 0 && fleet.backups.health === 'healthy';

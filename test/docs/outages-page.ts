@@ -1,33 +1,42 @@
-// docs/outages.md: the table of the diagnosis, in the words of the board.
+// docs/outages.md: what the board says in the recorded outages.
 
-import type { DiagnosisRow } from '../../main/fleet/diagnosis/evidence.ts';
-import { DIAGNOSIS_TABLE } from '../../main/fleet/diagnosis/links.ts';
 import { START_FAILURES } from '../../main/fleet/diagnosis/start-failures.ts';
-import { ENGLISH_ENGINE_TEXTS } from '../../shared/texts/texts.ts';
+import type { Problem } from '../../shared/model/health.ts';
+import { cureStepsOf } from '../../shared/views/cures.ts';
+import { translateEngineText } from '../../shared/texts/say-server.ts';
+import { groupProblemsByCause } from '../../shared/texts/problem-order.ts';
+import { withFleetProblems } from '../../main/fleet/state.ts';
+import { wellBackups } from '../fixtures/fleet-problems.ts';
+import { loadRecordings } from '../prove/outages/recordings.ts';
 
-const textsAt = (start: string): string[] =>
-  Object.entries(ENGLISH_ENGINE_TEXTS).flatMap(([key, words]) =>
-    key === start || key.startsWith(`${start}.`)
-      ? words.replaceAll(/\{[:\w]+\}/g, (place) => (place === '{server}' ? 'X' : '…'))
-      : [],
-  );
-
-const firstSentence = (words: string): string => words.split(/(?<=\S \S+\.) /, 1)[0]!;
-
-function lineOf([kind, { find, runbooks = [], guide, suspects }]: [string, DiagnosisRow]): string {
-  const cure = [
-    ...(suspects ? ['suspects'] : []),
-    ...(runbooks.length > 0 || !guide ? runbooks : [guide.id]).map((id) => `\`${id}\``),
-  ].join(', ');
-  const evidence = find ? textsAt(`problem.${kind}.cause`).map(firstSentence).join(' Or: ') : 'every poll';
-  return `| ${textsAt(`problem.${kind}.title`)[0]} | ${evidence} | ${cure || 'on the machine'} |`;
+/** The lab's ports mean nothing to a reader. */
+function withServerNames(words: string): string {
+  const addresses = [...new Set(words.match(/127\.0\.0\.1:\d+/g))];
+  return words
+    .replaceAll(/127\.0\.0\.1:\d+/g, (address) => `server${addresses.indexOf(address) + 1}`)
+    .replaceAll('|', '\\|');
 }
 
-function tableOf(area: string): string {
-  const rows = Object.entries(DIAGNOSIS_TABLE).filter(
-    ([kind, { find, cure, suspects, runbooks }]) => kind.startsWith(area) && (find ?? cure ?? suspects ?? runbooks),
+function lineOf(problem: Problem): string {
+  const [step] = cureStepsOf(problem);
+  const first = step
+    ? translateEngineText(step.text) + (step.runbook ? ` (\`${step.runbook.id}\`)` : '')
+    : 'None is offered.';
+  const cells = withServerNames(
+    [translateEngineText(problem.title), translateEngineText(problem.cause), first].join('\t'),
   );
-  return ['| Cause | Evidence | Cure |', '| --- | --- | --- |', ...rows.map(lineOf)].join('\n');
+  return `| ${cells.replaceAll('\t', ' | ')} |`;
+}
+
+/** The first problem of each recorded outage, once for each variant. */
+function tableOf(area: string): string {
+  const problems = [...loadRecordings().values()].flatMap(({ state, look }) => {
+    const groups = groupProblemsByCause(withFleetProblems(state, wellBackups, look).problems);
+    return groups.find(({ problem }) => problem.area === area)?.problem ?? [];
+  });
+  const distinct = new Map(problems.map((problem) => [`${problem.kind} ${problem.variant}`, problem]));
+  const lines = [...distinct.values()].toSorted((a, b) => a.rank! - b.rank!).map(lineOf);
+  return ['| Problem | Evidence | First step |', '| --- | --- | --- |', ...lines].join('\n');
 }
 
 export function outagesPage(): string {
@@ -44,13 +53,38 @@ Where the evidence fits several causes, the board lists these suspects, each wit
 After a symptom, Marsad asks up to 24 servers for their own views, settings, clients and logs, as far as its user may read them. A cause must show
 twice, two seconds apart. In a split brain, backups and changes are refused.
 
+## Symptoms without a known cause
+
+The board also reports these, with the commands and clients that it finds, and says that it does not know the cause. The counters must show a
+symptom for about four seconds. Servers with the same symptom are one problem. From 200 Redis nodes on, only the sizes of shards are compared.
+
+| Symptom | Redis | MongoDB |
+| --- | --- | --- |
+| Clients fail | A tenth of a command's calls fail, a tenth of all calls get MOVED, or clients are dropped for their buffers. | A tenth of a command's calls fail, or writes go to a secondary. |
+| Work far exceeds results | A slow command takes a tenth of the time, replies average 256 kB, or flushes repeat. | Queries examine 100 documents for each result, operations average 100 ms, or writes keep conflicting. |
+| Clients waste connections | Clients keep reconnecting, or open connections keep growing. | The same, or open cursors keep growing. |
+| One shard is far above the others | It has three times the keys, memory or commands of any other. | |
+
+## Servers outside the topology
+
+Marsad remembers the servers of a connection across restarts. One that has left the topology is asked for another day, and is a problem while it
+responds, unless a runbook removed it. A former Redis primary stays on the board until it follows the new one. If it is gone for good, press
+**Forget this server**, or run the \`marsad fleet --dismiss\` command that the board prints.
+
+## Deleted or overwritten data
+
+With continuous backup, a flush, a drop or a bulk change is a problem for 30 minutes, or until it is [reverted](revert.md) or dismissed. It changes no
+exit code. It raises an alert only if you switch that on in the notification settings (\`alerts.dataLoss\`).
+
 ## Redis
 
-${tableOf('redis.')}
+The examples in both tables were recorded on real servers.
+
+${tableOf('redis')}
 
 ## MongoDB
 
-${tableOf('mongo.')}
+${tableOf('mongo')}
 
 ## A server that does not start
 

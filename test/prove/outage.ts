@@ -281,8 +281,8 @@ async function finish(console: TestConsole): Promise<void> {
   }).finally(stop);
   const left = Object.values(stores).flatMap(({ unfinished }) => unfinished);
   const goesOn = left.find(({ goesOnBy }) => goesOnBy === 'backup.resume');
-  if (goesOn) await runRunbook(console, 'backup.resume', { set: goesOn.setId });
-  else await runRunbook(console, 'backup.take', { what: 'all' });
+  if (goesOn) await runRunbook({ ...console, replans: true }, 'backup.resume', { set: goesOn.setId });
+  else await runRunbook({ ...console, replans: true }, 'backup.take', { what: 'all' });
 }
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;

@@ -3,6 +3,7 @@
 import { AppError } from '../../../shared/errors.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { appError, errorPart, errorWording } from '../../kit/app-error.ts';
+import { isErrorOf } from '../../../shared/errors/kinds.ts';
 
 /** Maps an error of the file system about `path`. Errors that are already mapped pass through. */
 export function toBackupStoreError(error: unknown, path: string): AppError {
@@ -28,7 +29,7 @@ export function toBackupStoreError(error: unknown, path: string): AppError {
 
 /** The bucket did not answer, or refused. That says nothing about what is stored in it. */
 export function isBucketFailure(error: unknown): boolean {
-  return error instanceof AppError && error.text?.key.startsWith('s3.') === true;
+  return isErrorOf(error, 's3');
 }
 
 /** Why something could not be read, as evidence of damage. */

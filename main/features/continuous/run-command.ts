@@ -14,6 +14,7 @@ import {
 } from '../../terminal/session.ts';
 import { connectUnattended } from '../schedules/connect-unattended.ts';
 import { readSchedulePasswords } from '../schedules/timer/timer-passwords.ts';
+import { errorIdOf } from '../../../shared/errors/kinds.ts';
 
 const LOOK_EVERY_MS = 2000;
 
@@ -53,7 +54,7 @@ async function runUntilEnded(session: AppSession, lineOf: LineOf): Promise<void>
       const { sides: databases = [] } =
         (await app.call('continuous.status', { profileId }, { signal }).catch(() => null)) ?? {};
       for (const status of databases) {
-        const [key, now] = [`${profileId} ${status.side}`, `${status.phase} ${status.error?.text?.key}`];
+        const [key, now] = [`${profileId} ${status.side}`, `${status.phase} ${errorIdOf(status.error)}`];
         if (reported.get(key) === now) continue;
         reported.set(key, now);
         if (printer.isJson) printer.line({ profileId, ...status });

@@ -10,6 +10,8 @@ import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import type { HistoryFile } from '../recorder/history-file.ts';
 import { toTrendPoints, predictLimitReachedMs, type TrendPoint } from '../recorder/outlook.ts';
 import { readHistoryEvents, readHistorySeries } from '../recorder/read-history.ts';
+import { eventFactsOf, eventKindOf } from '../../../shared/texts/stored-events.ts';
+import type { FleetEventKind } from '../../../shared/texts/texts.ts';
 
 export interface Outage {
   readonly fromMs: number;
@@ -74,17 +76,17 @@ const LONGEST_OUTAGE_MS = 31 * 86_400_000;
 /** What begins and what ends an outage. */
 const OUTAGES = {
   redis: {
-    begins: ['event.redis.unreachable', 'event.redis.state-fail', 'event.redis.slots-lost'],
-    ends: ['event.redis.reachable', 'event.redis.state-ok', 'event.redis.slots-back'],
+    begins: ['redis.unreachable', 'redis.state-fail', 'redis.slots-lost'],
+    ends: ['redis.reachable', 'redis.state-ok', 'redis.slots-back'],
   },
   mongo: {
-    begins: ['event.mongo.unreachable', 'event.mongo.no-primary'],
-    ends: ['event.mongo.reachable', 'event.mongo.primary', 'event.mongo.election'],
+    begins: ['mongo.unreachable', 'mongo.no-primary'],
+    ends: ['mongo.reachable', 'mongo.primary', 'mongo.election'],
   },
 } as const;
 
-const SLOW = ['event.log.slow', 'event.log.slow-query'];
-const CHANGES = ['event.redis.failover', 'event.mongo.election'];
+const SLOW: readonly FleetEventKind[] = ['log.slow', 'log.slow-query'];
+const CHANGES: readonly FleetEventKind[] = ['redis.failover', 'mongo.election'];
 
 export function gatherReport(sources: ReportSources, fromMs: number, toMs: number): ReportData {
   const { nowMs, file, profileId, connection, areas, slowQueries, sets } = sources;
@@ -117,10 +119,10 @@ export function gatherReport(sources: ReportSources, fromMs: number, toMs: numbe
       watchedMs === 0
         ? []
         : areas.map((area) => availabilityOf(area, seen.events, { gaps: seen.gaps, watchedMs, fromMs, toMs })),
-    changes: events.filter(({ title }) => CHANGES.includes(title.key)).length,
+    changes: events.filter(({ title }) => CHANGES.includes(eventKindOf({ title }))).length,
     slowCommands: events
-      .filter(({ title }) => SLOW.includes(title.key))
-      .map(({ atMs, title }) => ({ atMs, title, tookMs: Number(title.values?.['tookMs']) }))
+      .filter(({ title }) => SLOW.includes(eventKindOf({ title })))
+      .map(({ atMs, title }) => ({ atMs, title, tookMs: Number(eventFactsOf({ title }).tookMs) }))
       .sort((a, b) => b.tookMs - a.tookMs)
       .slice(0, MAX_ROWS)
       .map(({ title, ...rest }) => ({ ...rest, what: engineTextToWording(title) })),
@@ -146,7 +148,7 @@ export function availabilityOf(
   events: readonly FleetEvent[],
   { gaps, watchedMs, fromMs, toMs }: MonitoredPeriod,
 ): Availability {
-  const { begins, ends } = OUTAGES[area] as { readonly begins: readonly string[]; readonly ends: readonly string[] };
+  const { begins, ends }: Readonly<Record<'begins' | 'ends', readonly FleetEventKind[]>> = OUTAGES[area];
   const outages: Outage[] = [];
   let open: FleetEvent | null = null;
   /** What became of it while nobody watched is not known. */
@@ -161,8 +163,8 @@ export function availabilityOf(
   for (const event of events) {
     const hasGap = open !== null && gaps.some((gap) => gap.fromMs >= open!.atMs && gap.toMs <= event.atMs);
     if (hasGap) close(event.atMs);
-    if (begins.includes(event.title.key)) open ??= event;
-    else if (ends.includes(event.title.key)) close(event.atMs);
+    if (begins.includes(eventKindOf(event))) open ??= event;
+    else if (ends.includes(eventKindOf(event))) close(event.atMs);
   }
   close(toMs);
   const downMs = outages.reduce((sum, outage) => sum + outage.toMs - outage.fromMs, 0);

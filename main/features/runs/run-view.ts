@@ -11,6 +11,7 @@ import { errorLines, runbookTranslator, terminalWords } from '../../terminal/wor
 import type { WaysOn } from './ways-on.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
+import { isErrorOf } from '../../../shared/errors/kinds.ts';
 
 const t = terminalWords(en, ar);
 
@@ -158,7 +159,7 @@ export function formatRunDetails(view: RunResult): string[] {
 function aftermathLines({ aftermath, error }: RunResult): string[] {
   if (!aftermath) return [];
   const { harm, rollback, now, wayBack } = aftermath;
-  const isHarmTold = error?.text?.key.startsWith('harm.') === true;
+  const isHarmTold = isErrorOf(error, 'harm');
   return [
     '',
     ...formatSection(t('harm'), isHarmTold ? [] : harm.map(escapeMessageForTerminal)),

@@ -6,7 +6,6 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
 import { removePath, writeAtomically } from '../../kit/platform/files.ts';
 import { profileSecretsFromEnv } from '../../terminal/passwords.ts';
@@ -17,6 +16,7 @@ import { lineWire } from '../../runbooks/remote/line-wire.ts';
 import { serveConsole, type WorkerEngineFactory } from './serve-console.ts';
 import { applyWorkerSetup, readTextIfExists } from '../../runbooks/remote/setup.ts';
 import { readHelmChartProfile, mergeHelmAndConsoleProfile } from '../../runbooks/remote/kubernetes/chart-connection.ts';
+import { errorFactsOf, isError } from '../../../shared/errors/kinds.ts';
 
 /** Long enough for the next command of the same person. */
 const IDLE_MS = 60_000;
@@ -71,6 +71,6 @@ async function engineOfChart(session: Session, key: string): Promise<WorkerEngin
 }
 
 function inWordsOfChart(error: unknown): unknown {
-  const names = error instanceof AppError && error.text?.key === 'fleet.not-known-here' && error.text.values?.['names'];
+  const names = isError(error, 'fleet.not-known-here') && errorFactsOf(error)['names'];
   return names ? appError('denied', 'worker.secret-incomplete', { names }) : error;
 }

@@ -21,6 +21,7 @@ import { DAMAGED_FILES_TABLES, type DamagedFilesState } from '../../../shared/co
 import { createLiveState, type Live } from '../live.ts';
 import { writeAtomically } from '../platform/files.ts';
 import { textHasNewerFormatVersion } from '../files/stored-version.ts';
+import { errorFactsOf } from '../../../shared/errors/kinds.ts';
 
 export interface JsonFileStore<Value> {
   read(): Promise<Value>;
@@ -163,7 +164,7 @@ export function createDamagedFileRegistry(): DamagedFileRegistry {
     state,
     add(trouble) {
       if (!(trouble instanceof AppError) || trouble.code !== 'damaged') return;
-      const { file, fault, keptAs } = trouble.text?.values ?? {};
+      const { file, fault, keptAs } = errorFactsOf(trouble);
       if (typeof file !== 'string' || typeof fault !== 'object' || typeof keptAs !== 'string') return;
       state.update(({ files }) => {
         const hasNamesake = files[file] !== undefined && files[file].keptAs !== keptAs; // in another folder

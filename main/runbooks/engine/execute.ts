@@ -29,7 +29,7 @@ import { runChecks, runStep, isUndecidedActError } from './steps.ts';
 import { appError, errorPart, errorWording, localiseError } from '../../kit/app-error.ts';
 import { checklistShortfall } from '../../../shared/unmet.ts';
 import { startOutageWatch, type OutageWatch } from './outage/outage-watch.ts';
-import { isStoreUnusable } from './outage/find-outage.ts';
+import { reactionTo } from '../../../shared/errors/kinds.ts';
 
 export interface RunOutcome {
   /** `interrupted`: the run stays as it is, and can go on later. */
@@ -173,7 +173,7 @@ function interruptionOf(
   const isLost = reason instanceof AppError && reason.code !== 'cancelled';
   if (isLost && (changes || running?.kind !== 'act' || running.goesOn))
     return { status: 'interrupted', error: reason.toData() };
-  const needsPerson = running?.kind === 'act' && changes && (isStoreUnusable(error) || isUndecidedActError(error));
+  const needsPerson = running?.kind === 'act' && changes && (reactionTo(error) === 'ask' || isUndecidedActError(error));
   return needsPerson ? { status: 'interrupted', error: error.toData() } : null;
 }
 

@@ -1,7 +1,6 @@
 // What the console itself finds wrong now, by the same rules as its screens, from one fresh reading.
 
 import { machineNowMs } from '../../../shared/clock.ts';
-import { AppError } from '../../../shared/errors.ts';
 import { inBothLanguages } from '../../../shared/text.ts';
 import { sortProblemsByCause } from '../../../shared/texts/problem-order.ts';
 import { type Problem, isDataLoss, type TrafficReport } from '../../../shared/model/health.ts';
@@ -14,6 +13,7 @@ import { redisReading, mongoReading } from '../../steps/shared-reading.ts';
 import type { RunbookContext } from '../engine/runbook.ts';
 import { truncateDetailLines, readingWords, type ReadingDefinition, type ReadingValue } from './reading.ts';
 import { translateEngineText } from '../../../shared/texts/say-server.ts';
+import { isError } from '../../../shared/errors/kinds.ts';
 
 async function findNow(
   context: RunbookContext,
@@ -74,9 +74,7 @@ async function findNow(
 /** For `catch`: other steps refuse to read a split, which is a problem to name here. */
 function despiteSplit<Reading>(access: { read(options: { readonly allowsSplit: true }): Promise<Reading> }) {
   return (error: unknown): Promise<Reading> =>
-    error instanceof AppError && error.text?.key === 'connect.split'
-      ? access.read({ allowsSplit: true })
-      : Promise.reject(error);
+    isError(error, 'connect.split') ? access.read({ allowsSplit: true }) : Promise.reject(error);
 }
 
 const MAX_MEASURING_POLLS = 5;

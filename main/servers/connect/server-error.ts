@@ -5,6 +5,7 @@ import { AppError, type ErrorCode } from '../../../shared/errors.ts';
 import type { SplitSide } from '../../../shared/model/health.ts';
 import { someOf, type TextPlaceholderValue } from '../../../shared/text.ts';
 import { appError, errorWording, errorHintOptions, type ErrorKey } from '../../kit/app-error.ts';
+import { isError, reactionTo } from '../../../shared/errors/kinds.ts';
 
 export interface ServerErrorSpec {
   /** Says what is wrong with `{server}`. */
@@ -100,19 +101,13 @@ export function commandNotSentError(command: string, refusal: AppError): AppErro
 }
 
 /** The guard kept a command back, which says nothing about what the command named. */
-export function isNotSentError({ text }: AppError): boolean {
-  return text?.key === 'connect.not-sent';
+export function isNotSentError(error: AppError): boolean {
+  return isError(error, 'connect.not-sent');
 }
-
-const TIMEOUT_KEYS =
-  /^(?:connect\.(?:silent|late|paused|none-servers-can-read-example)|backup\.does-not-answer|kubernetes\.late)$/;
-const ELECTION_KEYS = /^(?:mongo\.(?:noPrimary|no-primary-reached|roleChanged|recovering)|redis\.replica)$/;
 
 /** True if the same work may succeed once the link or a primary is back. */
 export function isOutageError(error: unknown): boolean {
-  if (!(error instanceof AppError) || !error.retryable) return false;
-  const key = error.text?.key ?? '';
-  return error.code === 'unreachable' || TIMEOUT_KEYS.test(key) || ELECTION_KEYS.test(key);
+  return error instanceof AppError && reactionTo(error) === 'wait';
 }
 
 /** The connection leads to several primaries. Any choice between them could copy or overwrite the wrong data. */

@@ -12,6 +12,7 @@ import type { KubernetesTarget, KubeSecretKeyRef } from '../../../shared/model/p
 import { appError } from '../../kit/app-error.ts';
 import { kubeApiError, type RbacPermission } from './api-errors.ts';
 import { logInToKubernetes, type KubeLogin, type KubeLoginOptions } from './login.ts';
+import { isError } from '../../../shared/errors/kinds.ts';
 
 /** `Item` is only there for the types of the answers. */
 export interface KubeResource<Item> {
@@ -215,6 +216,6 @@ export class KubeClient {
 }
 
 function nullIfMissing(error: AppError): null {
-  if (error.text?.key === 'kubernetes.not-found') return null;
+  if (isError(error, 'kubernetes.not-found')) return null;
   throw error;
 }

@@ -11,6 +11,7 @@ import { appError } from '../../kit/app-error.ts';
 import { KubeClient, KUBE_PODS_RESOURCE } from './client.ts';
 import { operatorOfPod, type PodOperator } from './operators.ts';
 import { resolveAddressToPod } from './pod-addresses.ts';
+import { isError } from '../../../shared/errors/kinds.ts';
 
 /** Null: no operator manages those servers. Throws where that cannot be told. */
 export type PodOperatorLookup = (part: 'redis' | 'mongo') => Promise<PodOperator | null>;
@@ -106,7 +107,7 @@ class PodTunnel implements Tunnel {
 
   #note(error: AppError): void {
     // A pod that is gone, or whose node does not answer, says nothing about the way to the others.
-    const isOfOnePod = /^kubernetes\.(?:no-pod|not-found|refused)$/.test(error.text?.key ?? '');
+    const isOfOnePod = isError(error, 'kubernetes.no-pod', 'kubernetes.not-found', 'kubernetes.refused');
     this.#trouble = isOfOnePod ? null : error;
     const isOfSignIn = error.code === 'denied' && error.details?.['status'] !== 403;
     if (isOfSignIn) this.#restsUntilMs = performance.now() + REST_AFTER_REFUSAL_MS;

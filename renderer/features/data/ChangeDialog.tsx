@@ -26,6 +26,7 @@ import { DataChangeProgress } from './DataChangeProgress.tsx';
 import { PlannedValueDiff } from './PlannedValueDiff.tsx';
 import en from './en.json';
 import planEn from '../runbooks/en.json';
+import { isError } from '../../../shared/errors/kinds.ts';
 
 export interface ChangeDialogCloseProps {
   /** `hasRun`: the data may have changed. */
@@ -222,7 +223,7 @@ export function ChangeDialog({
   );
 }
 
-const isStale = (error: AppError | null): boolean => error?.text?.key === 'data.changed';
+const isStale = (error: AppError | null): boolean => isError(error, 'data.changed');
 
 function useControlEnter(act: () => void): void {
   const onAct = useEffectEvent(act);

@@ -17,6 +17,7 @@ import { useNow } from '../../stores/now-store.ts';
 import en from './en.json';
 import { EventCauseLink, debounceTyping, TimestampedRow } from './TimestampedRow.tsx';
 import { timeRangeRefreshKey, type AbsoluteTimeRange } from './range.ts';
+import { eventKindOf } from '../../../shared/texts/stored-events.ts';
 
 interface Row {
   readonly id: string;
@@ -96,7 +97,7 @@ function Line({ row, onLook }: { readonly row: Row; readonly onLook: (span: Abso
   return (
     <TimestampedRow atMs={row.atMs} health={row.health} onLook={onLook}>
       <span className="flex-1 min-w-0 wrap-anywhere">{sayText(title)}</span>
-      <EventCauseLink kind={row.title.key} />
+      <EventCauseLink kind={eventKindOf(row)} />
       {row.runId !== undefined && (
         <a className="text-information font-medium hover:underline" href={href('runs', row.runId)}>
           {t('events.run')}

@@ -45,8 +45,8 @@ export function TimestampedRow({ atMs, health, onLook, children }: TimestampedRo
 
 /** Where the cause of what was slow is told. */
 const CAUSES: Readonly<Record<string, string>> = {
-  'event.log.slow-query': href('mongo', undefined, { tab: 'queries' }),
-  'event.log.slow': href('redis', undefined, { tab: 'slowlog' }),
+  'log.slow-query': href('mongo', undefined, { tab: 'queries' }),
+  'log.slow': href('redis', undefined, { tab: 'slowlog' }),
 };
 
 export function EventCauseLink({ kind }: { readonly kind: string }) {

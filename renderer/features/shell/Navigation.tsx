@@ -13,6 +13,7 @@ import { toggleHelp, useUi } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useWords, getUiTranslator } from '../../words/words.ts';
 import en from './en.json';
+import { causesAmong, causesIn } from '../../../shared/texts/problem-order.ts';
 
 const ITEM =
   'row relative gap-10 w-full min-h-34 px-10 py-4 rounded-small font-medium text-muted transition-colors hover:text-text aria-[current]:bg-raised aria-[current]:font-semibold aria-[current]:text-text aria-expanded:text-text -outline-offset-2 max-narrow:justify-center max-narrow:px-4';
@@ -114,7 +115,7 @@ export function NavigationItemTabs() {
 function ProblemBadge({ profileId, area }: { readonly profileId: string; readonly area: FleetSubsystem | 'all' }) {
   const t = useWords(en);
   const { count, health } = useStream('fleet.watch', { profileId }, ({ data }) => {
-    const problems = Object.values(data?.problems ?? {}).filter((problem) => area === 'all' || problem.area === area);
+    const problems = area === 'all' ? causesAmong(data?.problems ?? {}) : causesIn(data?.problems ?? {}, area);
     return {
       count: problems.length,
       health: problems.reduce<Health>((worst, problem) => worseHealth(worst, problem.health), 'healthy'),

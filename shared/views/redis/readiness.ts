@@ -22,6 +22,7 @@ import { REDIS_READINGS } from '../../readings/redis.ts';
 import { sentinelMasterReports, sentinelPreferredReplicas } from '../../sentinel.ts';
 import { viewText, type NamedColumn, type CellDisplayValue } from '../view.ts';
 import { shippedRunbookIdOfRun } from '../../runbook-id.ts';
+import { eventFactsOf } from '../../texts/stored-events.ts';
 
 /** A restart of a server with its data takes about that long. */
 const RESTART_MS = 30_000;
@@ -127,7 +128,9 @@ function rowOf(fleet: Fleet, failovers: readonly Run[], shard: Shard, voters: Vo
 /** When a run last let one of these servers hand over or take over; null if none did. */
 function lastFailover(failovers: readonly Run[], servers: readonly string[]): number | null {
   const ends = failovers
-    .filter(({ title }) => ['primary', 'replica'].some((end) => servers.includes(String(title.values?.[end]))))
+    .filter((event) =>
+      (['primary', 'replica'] as const).some((end) => servers.includes(eventFactsOf(event)[end] ?? '')),
+    )
     .map(({ endedMs }) => endedMs ?? 0);
   return ends.length === 0 ? null : Math.max(...ends);
 }

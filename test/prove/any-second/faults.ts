@@ -148,7 +148,7 @@ function clusterFaults(site: Site, random: () => number): Faults {
       const { first, last } = await rangeOf(from);
       await agreed();
       const slots = `${first}-${Math.min(last, first + MOVED_SLOTS)}`;
-      await runRunbook(site.console, 'redis.move-slots', { slots, to: await idOf(to) });
+      await runRunbook({ ...site.console, replans: true }, 'redis.move-slots', { slots, to: await idOf(to) });
     },
     'new shard': async () => move(...(await addNode())),
     async 'shard removed'() {

@@ -28,6 +28,7 @@ import {
 import { copyTargetStoreCheck, createByteProgress } from '../stored-set.ts';
 import { finaliseBackupStep } from '../take/read-servers.ts';
 import type { BackupWords, TakeWords, AdoptRdbWords } from '../word-keys.ts';
+import { isError } from '../../../../shared/errors/kinds.ts';
 
 const text = textsOf<BackupWords & TakeWords & AdoptRdbWords>();
 
@@ -133,9 +134,7 @@ export async function withExtractedTar<Result>(
     return await use(folder);
   } catch (error) {
     // These name the folder, which is gone when the user reads them.
-    const key = (['backup.no-redis-files', 'backup.no-collection-found'] as const).find(
-      (each) => each === (error as AppError).text?.key,
-    );
+    const key = (['backup.no-redis-files', 'backup.no-collection-found'] as const).find((each) => isError(error, each));
     throw key === undefined ? error : appError((error as AppError).code, key, { path: tar.path });
   } finally {
     await remove();

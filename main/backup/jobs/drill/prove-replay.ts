@@ -19,6 +19,7 @@ import { backupCompleteCheck } from '../stored-set.ts';
 import { compareMongoReplay } from './compare-replay.ts';
 import { withPreemptibleScratch } from '../../scratch/in-background.ts';
 import type { ProveReplayWords, DrillWords } from '../word-keys.ts';
+import { isError, type ErrorId } from '../../../../shared/errors/kinds.ts';
 
 const text = textsOf<ProveReplayWords & DrillWords>();
 
@@ -135,7 +136,7 @@ const prove = ({ set, isGentle, replayOn }: ProofData, side: DatabaseKind): ActS
     },
   });
 
-const OF_THIS_MACHINE: readonly (string | undefined)[] = [
+const OF_THIS_MACHINE: readonly ErrorId[] = [
   'backup.replay-needs-server',
   'backup.replay-needs-any-server',
   'backup.replay-needs-modules',
@@ -145,8 +146,7 @@ const OF_THIS_MACHINE: readonly (string | undefined)[] = [
 /** A failed replay counts against the saved writes like a mismatch, unless this machine caused the failure. */
 function asFinding(error: unknown): ReplayComparison | { readonly reason: Wording } {
   if (!(error instanceof AppError)) throw error;
-  if (error.code === 'limited' || OF_THIS_MACHINE.includes(error.text?.key))
-    return { reason: errorWordingWithHint(error) };
+  if (error.code === 'limited' || isError(error, ...OF_THIS_MACHINE)) return { reason: errorWordingWithHint(error) };
   if (error.code === 'damaged' || error.code === 'unsupported' || error.code === 'conflict')
     return { count: 0, differences: [errorWording(error)] };
   throw error;

@@ -2,7 +2,6 @@
 
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { AppError } from '../../../../shared/errors.ts';
 import { textsOf, type Wording } from '../../../../shared/text.ts';
 import { toBackupStoreError } from '../../set/errors.ts';
 import { backupSizeBytes } from '../../set/manifest-figures.ts';
@@ -20,6 +19,7 @@ import { copyBackupToStore, verifyWholeBackup } from '../stored-set.ts';
 import { errorPart } from '../../../kit/app-error.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { BackupWords, TakeWords } from '../word-keys.ts';
+import { isError } from '../../../../shared/errors/kinds.ts';
 
 const text = textsOf<BackupWords & TakeWords>();
 
@@ -133,7 +133,7 @@ export const readBackNewBackupStep = (
 
 /** Objects of an archive storage class cannot be read back. */
 function unlessArchived(error: unknown): null {
-  if (error instanceof AppError && error.text?.key === 's3.archived') return null;
+  if (isError(error, 's3.archived')) return null;
   throw error;
 }
 

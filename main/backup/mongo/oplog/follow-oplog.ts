@@ -2,7 +2,6 @@
 // has confirmed, so an election takes nothing back from it.
 
 import { compareClusterTimes, maxClusterTime } from '../../../../shared/backups/moment.ts';
-import { AppError } from '../../../../shared/errors.ts';
 import type { OplogSlice } from '../../../../shared/model/coverage.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { toMongoError } from '../../../servers/mongo/errors.ts';
@@ -20,12 +19,13 @@ import { oplogSliceEndLink } from '../../../../shared/backups/branches.ts';
 import type { SavedOplogHistory } from './lineage.ts';
 import { computeOplogCoverage } from '../../../../shared/backups/coverage.ts';
 import { prioritiseSlice } from '../../continuous/turns.ts';
+import { isError, type ErrorId } from '../../../../shared/errors/kinds.ts';
 
 /** The history is read again this often, for what others have added to the store. */
 const LISTING_LASTS_MS = 5 * 60_000;
 /** After the end was asked for, a slice under way gets this long. */
 const LAST_SLICE_MS = 10_000;
-const NEEDS_BASE = ['backup.oplog-outrun', 'backup.oplog-rolled-back', 'backup.no-slice-yet'];
+const NEEDS_BASE: readonly ErrorId[] = ['backup.oplog-outrun', 'backup.oplog-rolled-back', 'backup.no-slice-yet'];
 
 export const followOplog: ContinuousBackupFollower<MongoAccess> = async (following) => {
   const { access, signal } = following;
@@ -82,7 +82,7 @@ async function follow(
 }
 
 function unlessBaseIsNeeded(error: unknown): null {
-  if (error instanceof AppError && NEEDS_BASE.includes(error.text?.key ?? '')) return null;
+  if (isError(error, ...NEEDS_BASE)) return null;
   throw error;
 }
 

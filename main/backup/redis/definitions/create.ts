@@ -20,6 +20,7 @@ import {
 } from './on-server.ts';
 import { primariesOf } from '../../../servers/redis/reading/read-with-retry.ts';
 import { printableKeyName } from '../restore/keys.ts';
+import { isError } from '../../../../shared/errors/kinds.ts';
 
 interface CreateOptions {
   readonly redis: RedisAccess;
@@ -168,7 +169,7 @@ async function createOnNode(
   for (const [at, state] of (await statesOf(absent)).entries()) {
     const [each, reply, last] = [absent[at]!, replies[at], lastSamples[at]];
     // RediSearch 2 keeps an index only on the shard that owns the slot of its name.
-    const isRedirected = reply instanceof AppError && reply.text?.key === 'redis.moved';
+    const isRedirected = isError(reply, 'redis.moved');
     if (goesToAllShards && kind !== 'rule' && isRedirected) continue;
     // A rule goes with its series, which may have expired or been deleted on purpose.
     if (kind === 'rule' && state !== 'present' && reply instanceof Error && /key does not exist/.test(reply.message))

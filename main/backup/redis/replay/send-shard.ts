@@ -15,9 +15,9 @@ import { readTargetRdbFormat } from '../restore/target.ts';
 import { ReplicationCommandCursor } from '../decoder/command-cursor.ts';
 import type { ShardHistory } from './history.ts';
 import type { ShardAof } from './write-aof.ts';
-import { AppError } from '../../../../shared/errors.ts';
 import { createDefinitions } from '../definitions/create.ts';
 import { readBackupInventory } from '../definitions/in-backup.ts';
+import { errorFactsOf } from '../../../../shared/errors/kinds.ts';
 
 /** About 127 years, in whole seconds. */
 export const REPLAY_EXPIRY_OFFSET_MS = 4e12;
@@ -80,7 +80,7 @@ export async function replayShardOverNetwork(
   const names = [...aof.names];
   const values = { path: errorPart('backup.stream-of', { shard: index + 1 }), server: form?.name ?? 'Redis' };
   await requireOnlyDataCommands(names, values, receiver).catch((error: unknown) => {
-    const command = error instanceof AppError && error.text?.values?.['what'];
+    const command = errorFactsOf(error)['what'];
     throw command ? appError('limited', 'backup.spare-lacks-command', { command }, { retryable: false }) : error;
   });
   await requireKnownTimes(names, receiver);

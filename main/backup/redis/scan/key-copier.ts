@@ -1,13 +1,13 @@
 // Copies named keys from one node into an RDB, by DUMP and with their expiry times.
 
 import type { Clock } from '../../../../shared/clock.ts';
-import { AppError } from '../../../../shared/errors.ts';
 import { limits } from '../../../../shared/limits.ts';
 import { PackedKeyNames } from '../../../servers/redis/keys/key-names.ts';
 import { RespErrorReply } from '../../../servers/redis/wire/resp.ts';
 import type { DumpShardOptions } from '../copy/dump-shard.ts';
 import type { DumpedKey, RdbWriter } from './rdb-writer.ts';
 import { bulkStringBytes, type ScanConnection } from './scan-connection.ts';
+import { isError } from '../../../../shared/errors/kinds.ts';
 
 type CopierOptions = Pick<DumpShardOptions, 'pace' | 'signal' | 'onBytes'> & { readonly clock: Clock };
 
@@ -94,7 +94,7 @@ export class KeyCopier {
         return reply?.bytes ?? 0;
       })
       .catch((error: unknown) => {
-        if (!(error instanceof AppError) || error.text?.key !== 'redis.moved') throw error;
+        if (!isError(error, 'redis.moved')) throw error;
         this.#redirected.set(key, 'MOVED');
         return 0;
       });

@@ -25,6 +25,7 @@ import { ScanDeduplicator } from './recent-keys.ts';
 import { bulkStringBytes, ScanConnection, type ScanConnectionOptions } from './scan-connection.ts';
 import { databasesInUse } from '../../../servers/redis/keys/databases.ts';
 import { describeSearchIndexes, readCompactionRules } from '../definitions/on-server.ts';
+import { isError } from '../../../../shared/errors/kinds.ts';
 
 export interface ScanShardOptions extends DumpShardOptions, Pick<ScanConnectionOptions, 'clock'> {
   /** Every key of the copy expires this much earlier than on the server. */
@@ -95,7 +96,7 @@ export async function scanShard(options: ScanShardOptions): Promise<ShardDumpRes
     } catch (error) {
       // A node that gives its slots away may also look emptied, or be shut down.
       if (ranges === null || signal.aborted || !(error instanceof AppError)) throw error;
-      if (error.text?.key !== slotsMovedError().text?.key && !(await haveMoved(options).catch(() => false)))
+      if (!isError(error, 'backup.slots-moved-between-shards-while') && !(await haveMoved(options).catch(() => false)))
         throw error;
     }
     return await writeRdb(async (writer) => {

@@ -3,6 +3,7 @@
 import { AppError, isCancelled, type ErrorCode } from '../../../../shared/errors.ts';
 import { classifyConnectionError } from '../../../servers/connect/server-error.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { isError } from '../../../../shared/errors/kinds.ts';
 
 /** `s3.<fault>` of shared/errors says it, and what to do. */
 const FAULTS = {
@@ -88,14 +89,13 @@ export function s3ErrorHttpStatus(error: unknown): number | undefined {
 
 /** The object is in an archive class, and cannot be read until it is restored in the bucket. It is not damaged. */
 export function isS3ObjectArchived(error: unknown): boolean {
-  return error instanceof AppError && error.text?.key === 's3.archived';
+  return isError(error, 's3.archived');
 }
 
 /** The key lacks the right for this request, or the endpoint does not implement it. Wrong credentials are another matter. */
 export function isS3DeniedOrUnsupported(error: unknown): boolean {
   return (
-    error instanceof AppError &&
-    (error.text?.key === 's3.refuses' || [405, 501].includes(s3ErrorHttpStatus(error) ?? 0))
+    error instanceof AppError && (isError(error, 's3.refuses') || [405, 501].includes(s3ErrorHttpStatus(error) ?? 0))
   );
 }
 

@@ -11,6 +11,7 @@ import { isApplicationQuery, parseSlowQueryLine } from '../../../servers/mongo/q
 import type { NodeReplies } from '../../redis-insight/each-node.ts';
 import { redisReplyRows } from '../../server-logs/redis-log.ts';
 import type { HistoryFile } from '../history-file.ts';
+import { eventFactsOf } from '../../../../shared/texts/stored-events.ts';
 
 /** A slow command counts from this time on: Redis does nothing else meanwhile. */
 const SLOW_MS = 100;
@@ -105,16 +106,16 @@ export function readRecordedSlowOperations(
   };
 }
 
-const tookMsOf = ({ title }: FleetEvent): number => Number(title.values?.['tookMs']);
+const tookMsOf = (event: FleetEvent): number => Number(eventFactsOf(event).tookMs);
 
-function kindOf({ area, title: { values = {} } }: FleetEvent): string {
-  const { command, operation, namespace, plan } = values;
+function kindOf({ area, title }: FleetEvent): string {
+  const { command, operation, namespace, plan } = eventFactsOf({ title });
   return area === 'redis' ? String(command).split(' ')[0]!.toLowerCase() : JSON.stringify([operation, namespace, plan]);
 }
 
 /** Only what the server wrote down with it. */
-function whyOf({ area, title: { values = {} } }: FleetEvent): readonly Text[] {
-  const { examined, returned = 0, operation, plan, sender } = values;
+function whyOf({ area, title }: FleetEvent): readonly Text[] {
+  const { examined, returned = 0, operation, plan, sender } = eventFactsOf({ title });
   const read = String(plan).endsWith('COLLSCAN') ? 'slow.no-index' : 'slow.read';
   return [
     ...(area === 'redis' ? [engineText('slow.others-waited')] : []),

@@ -76,7 +76,9 @@ function leftOutProblem({ what, sets }: Part, view: ProblemRuleContext): Problem
     }),
   ];
   if (sets.length === 0) return reported('never');
-  return ageProblem(sets, view).flatMap(({ cause }) => reported('old', cause.values));
+  return ageProblem(sets, view).flatMap(({ measured }) =>
+    reported('old', { value: measured!.value, limit: measured!.limit }),
+  );
 }
 
 function storeProblems(stores: readonly BackupStoreState[], isRunning: boolean): ProblemFinding[] {

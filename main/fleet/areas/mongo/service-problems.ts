@@ -17,6 +17,7 @@ import { joinWordings } from '../../../../shared/text.ts';
 import { engineTextToWording, describeUnmetWriteConcern } from '../../../../shared/texts/say-server.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
 import { problemFinding, type ProblemFinding, type ProblemRule } from '../finding.ts';
+import { errorFactsOf, isError } from '../../../../shared/errors/kinds.ts';
 
 type LagOf = (member: MongoMember) => number | null;
 
@@ -93,9 +94,9 @@ function memberProblems(member: MongoMember, { mode, primary }: MongoSummary): P
 }
 
 /** Null where MongoDB cannot be read for another reason. */
-export function replSetNotInitiatedProblem({ text }: FleetReadError): ProblemFinding | null {
-  if (text?.key !== 'mongo.set-not-initiated') return null;
-  return notInitiated({ name: String(text.values?.['name']), servers: String(text.values?.['servers']) });
+export function replSetNotInitiatedProblem(error: FleetReadError): ProblemFinding | null {
+  if (!isError(error, 'mongo.set-not-initiated')) return null;
+  return notInitiated({ name: String(errorFactsOf(error)['name']), servers: String(errorFactsOf(error)['servers']) });
 }
 
 function notInitiated(parameters: { readonly name?: string; readonly servers: string }): ProblemFinding {

@@ -6,8 +6,9 @@ import { errorPart, errorWording } from '../../../kit/app-error.ts';
 import { LEASE_TARGET_LABELS } from '../../lease/lease-errors.ts';
 import type { RunExecutionContext } from '../step-context.ts';
 import { runbookTargetAreas } from '../target-locks.ts';
-import { isOutageError } from '../../../servers/connect/server-error.ts';
+import { isOutageError, isMongoDriverError } from '../../../servers/connect/server-error.ts';
 import { needsOf } from '../../../steps/needs.ts';
+import { reactionTo, type Reaction } from '../../../../shared/errors/kinds.ts';
 
 export interface Outage {
   readonly of: 'link' | 'primary' | 'lease' | 'store';
@@ -73,14 +74,14 @@ async function lackOf(
 }
 
 /** A bucket may be behind the same link as the servers. Only the step's next try tells whether it is back. */
-export function storeOutageOf(error: unknown): Outage | null {
-  if (!(error instanceof AppError) || !/^s3\.(?:network|silent|proxy)$/.test(error.text?.key ?? '')) return null;
+export function storeOutageOf(error: AppError): Outage {
   return { of: 'store', what: errorPart('outage.store', { message: errorWording(error) }) };
 }
 
-/** The store is full or not mounted. A person has to act, and what the run has done so far is worth keeping until then. */
-export function isStoreUnusable(error: AppError): boolean {
-  return /^(?:backup\.(?:store-full|store-cannot-used|something-store-missing|no-backup-set(?:-2)?)|s3\.full)$/.test(
-    error.text?.key ?? '',
-  );
+/** A step may also throw the error of the MongoDB driver as it is. */
+export async function reactionToThrown(thrown: unknown): Promise<Reaction> {
+  if (thrown instanceof AppError) return reactionTo(thrown);
+  if (!isMongoDriverError(thrown)) return 'doubt';
+  const { toMongoError } = await import('../../../servers/mongo/errors.ts');
+  return reactionTo(toMongoError(thrown, '')) === 'fail' ? 'fail' : 'wait';
 }

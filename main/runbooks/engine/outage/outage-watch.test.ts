@@ -15,6 +15,7 @@ import {
 import { takeWay } from '../../../../test/fixtures/take-way.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { noResponseError } from '../../../servers/connect/server-error.ts';
+import { redisReading } from '../../../../test/fixtures/fleet-rows.ts';
 
 /** The first try of the act fails with `error`, and takes the link with it if `drops`. With `arrives`, only its reply is lost. */
 function brokenOff(
@@ -75,6 +76,36 @@ describe('an outage during an act', { concurrency: true }, () => {
       link.isUp = true;
       await takeWay(engine, runId, 'undo');
       assert.deepEqual([(await engine.settled(runId)).run.status, told], ['cancelled', ['cleaned']]);
+    }));
+
+  test('a command that a server refused is not repeated, although no server answers afterwards', () =>
+    brokenOff(
+      { error: appError('timeout', 'mongo.answered', {}, { details: { serverCode: 262 } }) },
+      async ({ engine, runId, link }) => {
+        await waitForRun(engine, runId, ({ run, outage }) => Boolean(outage) || run.endedMs !== null);
+        link.isUp = true;
+        assert.deepEqual([(await engine.settled(runId)).run.status, link.tries], ['failed', 1]);
+      },
+    ));
+
+  test('a step that takes the primary away in every try is interrupted', () =>
+    engineBench(async ({ open }) => {
+      let [tries, backMs] = [0, 0];
+      const act = tellingAct('change', [], {
+        async act() {
+          [tries, backMs] = [tries + 1, performance.now() + 3000];
+          throw appError('conflict', 'redis.replica');
+        },
+      });
+      const read = async () => {
+        if (performance.now() > backMs) throw appError('denied', 'redis.noPassword');
+        return redisReading(1, { 0: { presence: 'down' } });
+      };
+      const contextOf = (...asked) => ({ ...benchContext(...asked), redis: { read, withheld: async () => [] } });
+      const engine = await open(stepsRunbook([act]), { contextOf });
+      const { run } = await engine.settled(await startRun(engine));
+      assert.deepEqual([run.status, tries], ['interrupted', 3]);
+      assert.match(run.error.message, /the step itself may be the cause/);
     }));
 
   test('a reset connection costs one more try', () =>

@@ -8,12 +8,11 @@ import { limits } from '../../../../shared/limits.ts';
 import type { RunState } from '../../../../shared/model/run.ts';
 import { wordingToText } from '../../../../shared/text.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
-import { isMongoDriverError, isOutageError } from '../../../servers/connect/server-error.ts';
 import { SERVER_DOWN_AFTER_MS } from '../../../servers/connect/server-watch.ts';
 import { elapsedMs, monotonicNow } from '../../lease/machine.ts';
 import { OUTAGE_RECORD } from '../records/run-record.ts';
 import { createStepContext, type RunExecutionContext } from '../step-context.ts';
-import { findOutage, storeOutageOf, type Outage } from './find-outage.ts';
+import { findOutage, storeOutageOf, type Outage, reactionToThrown } from './find-outage.ts';
 
 export interface OutageWatch {
   /** Repeats `work` after each outage that it has failed in. Throws its error if there was none, or if the wait ends first. */
@@ -29,6 +28,8 @@ const LOOK_EVERY_MS = 2000;
 const WAITING_LOOK_MS = 500;
 /** A try that lasted so long has done some work, so its failure is a new one. */
 const WORKED_MS = 60_000;
+/** A primary that is lost in so many short tries in a row, and returns between them, is lost through the step. Two can be two elections. */
+const MAX_RELAPSES = 3;
 
 export function startOutageWatch(execution: RunExecutionContext): OutageWatch {
   const { signal, view, opened, write, report, runbook } = execution;
@@ -133,7 +134,7 @@ export function startOutageWatch(execution: RunExecutionContext): OutageWatch {
     let failedMs: number | undefined;
     if (isTakenUp) await opened.reconnect?.();
     isTakenUp = false;
-    for (let wasUnexplained = false; ;) {
+    for (let wasUnexplained = false, relapses = 0; ;) {
       noticeSleep();
       const [beganMs, before] = [nowMs(), view.record().state];
       const brokenOff = view.record().begun.filter((id) => before.steps[id]?.status !== 'done');
@@ -146,11 +147,14 @@ export function startOutageWatch(execution: RunExecutionContext): OutageWatch {
         noticeSleep();
         phase = 'waiting';
         if (interruption !== null) throw thrown;
+        const reaction = await reactionToThrown(thrown);
+        // After a lost link, a server may refuse a command only because it has already carried it out.
+        if (reaction === 'fail' && blindMs < beganMs) throw thrown;
         const hasWorked = nowMs() - beganMs > WORKED_MS;
-        const ofStore = storeOutageOf(thrown);
+        const ofStore = reaction === 'wait-for-store' ? storeOutageOf(thrown as AppError) : null;
         // The client of a bucket tries for a long time by itself.
         failedMs = hasWorked && ofStore === null ? nowMs() : (failedMs ?? nowMs());
-        const isSuspected = isOutageError(thrown) || isMongoDriverError(thrown);
+        const isSuspected = reaction === 'wait';
         const look = () => findOutage(execution, isSuspected);
         const found = ofStore ?? (await confirmed(look));
         if (found !== null && !(await waitOut(found, look, failedMs))) throw thrown;
@@ -158,6 +162,11 @@ export function startOutageWatch(execution: RunExecutionContext): OutageWatch {
         const isUnexplained = disturbedMs < beganMs;
         const isFinal = isUnexplained && (!isSuspected || (wasUnexplained && !hasWorked));
         if (isFinal || signal.aborted || (found === null && nowMs() - failedMs > limits.outageWaitMs)) throw thrown;
+        relapses = isUnexplained || hasWorked || ofStore || blindMs >= beganMs ? 0 : relapses + 1;
+        if (relapses >= MAX_RELAPSES && runbook.effect !== 'read') {
+          interrupt(appError('blocked', 'outage.own-harm'));
+          throw thrown;
+        }
         wasUnexplained = isUnexplained;
         await opened.reconnect?.();
       } finally {

@@ -64,7 +64,7 @@ export const addNodeClientImpact = defineClientImpactCheck(async (context, data:
   return findingsUnlessUnreachable(data.server, async () => {
     const copied = (await usersToCopy(context, pair)).map(({ name }) => name);
     const left = (await compareNodeConfigs(context, [pair]))
-      .filter((finding) => !copied.includes(String(finding.text.values?.['user'])))
+      .filter((finding) => !copied.includes(finding.user ?? ''))
       // The offered runbooks reach only members. A primary without slots serves nobody, and a slot move compares it again.
       .map((finding) => ({ text: finding.text, isHarmful: finding.isHarmful && pair.role === 'replica' }));
     const values = { node: data.server.label, serving: pair.serving.label, users: someOf(copied) };

@@ -25,13 +25,14 @@ export async function aclMismatchFindings(
 ): Promise<readonly ClientImpactFinding[]> {
   if (serving.users === null || node.users === null) return [warningFinding('usersUnread', {})];
   const refused = await aclUsersLosingAccess(redis, [serving, node], serving.users, node.users);
-  return refused.map(({ user, kind }) =>
-    (kind === 'unusedRules' ? warningFinding : harmfulFinding)(
+  return refused.map(({ user, kind }) => ({
+    ...(kind === 'unusedRules' ? warningFinding : harmfulFinding)(
       `user.${kind}`,
       { user, node: node.label, serving: serving.label },
       runbookOffer('copyUser', 'redis.acl-user', { user, change: 'copy', from: serving.label }),
     ),
-  );
+    user,
+  }));
 }
 
 export interface AclUserLosingAccess {

@@ -15,6 +15,8 @@ export interface ClientImpactFinding {
   /** Warnings are part of the plan's hash, so this holds no figure that changes by itself. */
   readonly text: Text;
   readonly isHarmful: boolean;
+  /** The ACL user that it is about. */
+  readonly user?: string;
   readonly offer?: SuggestedRunbook;
 }
 

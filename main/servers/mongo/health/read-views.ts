@@ -10,6 +10,7 @@ import { parseHelloReply, parseReplicaSetConfig, parseReplicaSetStatus } from '.
 import { possibleBlockersOf } from './lock-holders.ts';
 import { parseLogEvidence } from './log-evidence.ts';
 import type { LongOperation, MongoServerView } from './server-view.ts';
+import { errorIdOf } from '../../../../shared/errors/kinds.ts';
 
 const TIMEOUT_MS = 4000;
 const COMMAND_MS = 1000;
@@ -30,8 +31,8 @@ export async function readMongoServerView(
     await withTimeout(Promise.race([refused, client.connect()]), { clock, timeoutMs: TIMEOUT_MS });
     return { address, ...(await withTimeout(readDetails(client), { clock, timeoutMs: TIMEOUT_MS })) };
   } catch (error) {
-    const { text, code } = toMongoError(error, address);
-    return { address, failure: text?.key ?? code };
+    const failure = toMongoError(error, address);
+    return { address, failure: errorIdOf(failure) ?? failure.code };
   }
 }
 

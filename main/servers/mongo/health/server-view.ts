@@ -1,12 +1,14 @@
 // What one MongoDB server says about itself and the others. It is plain JSON, and holds no document and no value of a query.
 
 import type { MongoHelloReply, ReplicaSetConfig, ReplicaSetStatus } from '../reading/set-status.ts';
+import type { ErrorId } from '../../../../shared/errors/kinds.ts';
+import type { ErrorCode } from '../../../../shared/errors.ts';
 
 /** A part is absent where the server does not tell it. */
 export interface MongoServerView {
   readonly address: string;
-  /** The key of the error, where a new connection gets no answer. */
-  readonly failure?: string;
+  /** The error, where a new connection gets no answer. */
+  readonly failure?: ErrorId | ErrorCode;
   readonly hello?: MongoHelloReply;
   readonly status?: ReplicaSetStatus;
   /** It has a configuration, and finds none of its own addresses in it. */

@@ -31,6 +31,7 @@ import { describeRefusedCommands } from '../rights.ts';
 import { ReplicaSetMetadataCache } from './slow-reads.ts';
 import { appError, errorPart, errorWording } from '../../../kit/app-error.ts';
 import type { Wording } from '../../../../shared/text.ts';
+import { isError } from '../../../../shared/errors/kinds.ts';
 
 export interface ReplicaSetPollerOptions {
   readonly target: MongoTarget;
@@ -195,7 +196,7 @@ export class ReplicaSetPoller {
     const { target, known } = this.#options;
     const isNew =
       known.every((host) => target.seeds.includes(host)) &&
-      errors.every((error) => error instanceof AppError && error.text?.key === 'mongo.notInitiated');
+      errors.every((error) => isError(error, 'mongo.notInitiated'));
     if (!isNew || target.replicaSet === undefined) return mostSpecificError(errors, NOTHING_READ);
     return appError('bad_request', 'mongo.set-not-initiated', {
       name: target.replicaSet,

@@ -14,6 +14,7 @@ import { classifyCommandSender } from '../traffic/own-traffic.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
 import { PROMOTION_COMMANDS, primaryViewOf, type LoggedSlowCommand, type RedisServerView } from './server-view.ts';
 import { slotChanges } from './signs.ts';
+import { errorIdOf } from '../../../../shared/errors/kinds.ts';
 
 interface Answer {
   readonly view: RedisServerView;
@@ -74,7 +75,7 @@ export function createRedisViewReader(
       return { ...answer, view: { ...answer.view, strayKeys } };
     } catch (error) {
       if (!(error instanceof AppError)) throw error;
-      return { view: { address, failure: error.text?.key ?? error.code, info: {}, settings: {}, map: [] } };
+      return { view: { address, failure: errorIdOf(error) ?? error.code, info: {}, settings: {}, map: [] } };
     } finally {
       await connection.close();
     }

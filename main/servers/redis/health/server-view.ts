@@ -2,14 +2,16 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
+import type { ErrorId } from '../../../../shared/errors/kinds.ts';
+import type { ErrorCode } from '../../../../shared/errors.ts';
 
 /** A Sentinel sends these in one transaction, which fails as a whole. */
 export const PROMOTION_COMMANDS = ['SLAVEOF', 'CONFIG', 'CLIENT'];
 
 export interface RedisServerView {
   readonly address: string;
-  /** The key of the error, where a new connection gets no answer. */
-  readonly failure?: string;
+  /** The error, where a new connection gets no answer. */
+  readonly failure?: ErrorId | ErrorCode;
   readonly info: Readonly<Record<string, string>>;
   /** Each of the following is empty where the server refuses to tell. */
   readonly settings: Readonly<Record<string, string>>;

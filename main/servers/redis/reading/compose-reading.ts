@@ -35,6 +35,7 @@ import {
 } from './replication-lag.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { errorPart, errorWording } from '../../../kit/app-error.ts';
+import { isError } from '../../../../shared/errors/kinds.ts';
 
 /** A node of the map with what asking it brought. */
 export interface ObservedNode {
@@ -263,7 +264,7 @@ const NO_REFUSALS: readonly RedisClientRejection[] = [];
 function refusalsOf({ line, presence, answer, trouble }: ObservedNode): readonly RedisClientRejection[] {
   // A server that gives Marsad one of these answers gives it to every client.
   if (trouble?.details?.['reply'] === 'BUSY') return [{ code: 'BUSY', evidence: 'reply' }];
-  if (trouble?.text?.key === 'redis.clients') return [{ code: 'maxclients', evidence: 'reply' }];
+  if (isError(trouble, 'redis.clients')) return [{ code: 'maxclients', evidence: 'reply' }];
   const refusals = (presence === 'live' && answer?.service?.refusals) || NO_REFUSALS;
   if (refusals.length === 0 || isDataBearingPrimary(line)) return refusals;
   // Nobody writes to a primary without slots.

@@ -21,6 +21,7 @@ import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { detectImageFileKind } from './file-kind.ts';
 import { writeImageAtomically } from './whole-files.ts';
+import { isErrorOf } from '../../../../shared/errors/kinds.ts';
 
 const words = wordingsOf(en, ar);
 
@@ -91,7 +92,7 @@ export async function convertImage(
       const said = message.split('\n')[0]!.slice(0, 160);
       return left('failed', code === undefined ? words('why.damaged', { said }) : words('why.unread', { code }));
     }
-    if (error.text?.key.startsWith('images.') === true) throw error;
+    if (isErrorOf(error, 'images')) throw error;
     return left('failed', errorWording(error));
   }
 }

@@ -12,6 +12,7 @@ import { useWords } from '../../../words/words.ts';
 import { SourceTextArea } from '../../editor/SourceTextArea.tsx';
 import { AsyncActionButton } from '../lab/AsyncActionButton.tsx';
 import en from './en.json';
+import { errorFactsOf } from '../../../../shared/errors/kinds.ts';
 
 /** Rules that nginx has not taken yet outlive the tab: a trainee leaves it to read a lesson or a hint. Another lab begins afresh. */
 let unsent: { readonly builtMs: NginxCacheRulesEditorProps['builtMs']; readonly text: string } | null = null;
@@ -30,7 +31,7 @@ export function NginxCacheRulesEditor({ file, builtMs, isOpen }: NginxCacheRules
   const text = draft ?? data?.text ?? '';
   const helpId = useId();
   const refusal = outcome === 'applied' ? null : outcome;
-  const line = refusal?.text?.values?.['line'];
+  const line = errorFactsOf(refusal)['line'];
   const edit = (next: string | null): void => {
     unsent = next === null ? null : { builtMs, text: next };
     setDraft(next);
