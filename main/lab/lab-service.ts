@@ -1,12 +1,21 @@
 // The running lab as the rest of the engine sees it: looked up in its folder once a second, because any console on this
-// machine may start or stop it. It starts and stops nothing itself.
+// machine may start or stop it.
 
 import type { Clock } from '../../shared/clock.ts';
 import type { LabState } from '../../shared/contract/app.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { LabProfileSource } from '../fleet/profiles/lab-profile.ts';
 import type { HostPaths } from '../kit/host.ts';
-import { labProfilesOf, labSecretsOf, labStatus, setLabLoad, addSecureLabServers, startLabSentinel } from './lab.ts';
+import {
+  labProfilesOf,
+  labSecretsOf,
+  labStatus,
+  setLabLoad,
+  addSecureLabServers,
+  startLabSentinel,
+  startLab,
+  restartLabServer,
+} from './lab.ts';
 import { createLiveState, type Live } from '../kit/live.ts';
 
 const LOOK_EVERY_MS = 1000;
@@ -21,6 +30,8 @@ export interface LabServiceOptions {
 /** The running lab, if there is one. */
 export interface LabService {
   readonly state: Live<LabState>;
+  start(): Promise<void>;
+  startServer(port: number): Promise<void>;
   /** Throws `not_found` where no lab runs. */
   setLoad(load: 'on' | 'off'): Promise<void>;
   /** The same. Resolves when its Sentinels know each other. */
@@ -69,6 +80,12 @@ export async function createLabService({
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
+    async start() {
+      const lab = await startLab({ paths, signal: ended.signal });
+      lifetime.add(lab.leave);
+      await look();
+    },
+    startServer: (port) => restartLabServer(paths, port).then(look),
     async startSecure() {
       await addSecureLabServers(paths);
       await look();

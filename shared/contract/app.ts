@@ -75,6 +75,9 @@ export const appContract = {
   'settings.save': defineRpcCall<Settings>()('write', Settings.partial()),
   'settings.damage': defineRpcStream<DamagedFilesState>()(EmptyInput, DAMAGED_FILES_TABLES),
   'lab.watch': defineRpcStream<LabState>()(EmptyInput, []),
+  /** Answers when it is ready. It ends with this console, unless another one uses it. */
+  'lab.start': defineRpcCall<null>()('write', EmptyInput),
+  'lab.startServer': defineRpcCall<null>()('write', z.strictObject({ port: z.int() })),
   'lab.startSentinel': defineRpcCall<null>()('write', EmptyInput),
   'lab.startSecure': defineRpcCall<null>()('write', EmptyInput),
   'lab.setLoad': defineRpcCall<null>()('write', z.strictObject({ load: z.enum(['on', 'off']) })),

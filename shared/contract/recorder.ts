@@ -160,6 +160,11 @@ export const recorderContract = {
 };
 
 export const serverLogsContract = {
+  /** Why a server does not start, from the end of its log. */
+  'logs.explainStart': defineRpcCall<{ readonly advice: Text; readonly line: string | null }>()(
+    'read',
+    z.strictObject({ log: z.string().max(200_000) }),
+  ),
   'logs.read': defineRpcCall<ServerLogsResult>()(
     'read',
     z.strictObject({

@@ -91,6 +91,8 @@ export interface CureStep {
   /** It only names a runbook to start from, and was not made from the evidence. */
   readonly isGuide?: true;
   readonly machine?: string;
+  /** The server on that machine, as `host:port`. */
+  readonly server?: string;
   /** The address of the server that this step starts. */
   readonly starts?: string;
   readonly command?: string;

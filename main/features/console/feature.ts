@@ -33,6 +33,8 @@ export const feature: Feature<typeof appContract, ConsoleServices> = {
       'settings.save': (change) => saveSettings(engine, change as Partial<Settings>), // JSON knows no undefined
       'settings.damage': () => ({ live: damagedFiles.state }),
       'lab.watch': () => ({ live: lab.state }),
+      'lab.start': () => lab.start().then(() => null),
+      'lab.startServer': ({ port }) => lab.startServer(port).then(() => null),
       'lab.startSecure': async () => {
         await lab.startSecure();
         return null;

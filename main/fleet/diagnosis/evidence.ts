@@ -102,6 +102,7 @@ export function byHand(
     text: text(`cure.${key}`, { server, ...values }),
     machine: hostOf(server),
     ...((key === 'start' || key.startsWith('start.')) && { starts: server }),
+    server,
     ...(command.length > 0 && { command: quoteShellCommand(command) }),
   };
 }

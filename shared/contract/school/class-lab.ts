@@ -27,6 +27,15 @@ export const classLabContract = {
   'classLab.deleteSnapshot': defineRpcCall<null>()('write', OnSnapshot),
   /** Starts a server that is down, and wakes one that is paused. */
   'classLab.startServer': defineRpcCall<null>()('write', z.strictObject({ name: Name })),
+  /** What an administrator would do on that server's machine. */
+  'classLab.onMachine': defineRpcCall<null>()(
+    'write',
+    z.strictObject({ name: Name, task: z.enum(['stop', 'restart', 'start-empty', 'repair-disk']) }),
+  ),
+  /** Ends every fault of the network, and the clients that outages have started. The servers stay as they are. */
+  'classLab.repairNetwork': defineRpcCall<null>()('write', EmptyInput),
+  /** The end of its log. */
+  'classLab.log': defineRpcCall<string>()('read', z.strictObject({ name: Name })),
   'classLab.catalogue': defineRpcCall<FaultCatalogue>()('read', EmptyInput),
   'classLab.inject': defineRpcCall<ActiveFault>()(
     'write',

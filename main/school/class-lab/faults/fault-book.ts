@@ -125,6 +125,15 @@ export class ActiveFaultRegistry {
     for (const { lifetime } of this.#entries.values()) await lifetime.dispose();
   }
 
+  /** Nodes that have moved stay where they are: that cure is the trainee's. */
+  async repairNetwork(): Promise<void> {
+    for (const [id, { active, lifetime }] of this.#entries) {
+      const { group } = FAULT_INJECTION_RULES[active.fault];
+      if (group === 'network' && active.server !== null) await this.undo(id);
+      else if (group === 'outage') await lifetime.dispose();
+    }
+  }
+
   /** Tries every one, and then throws the first failure. */
   async undoAll(): Promise<number> {
     const rank = ({ fault }: ActiveFault): number =>

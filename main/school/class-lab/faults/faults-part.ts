@@ -123,6 +123,7 @@ export function labFaultsModule(platform: LabPlatform) {
       scenario: ({ id, seed }: { readonly id: FaultScenarioId; readonly seed: number }) =>
         inTurn(() => start(id, seed)),
       reveal: () => inTurn(async () => reveal()),
+      repairNetwork: () => inTurn(() => book.repairNetwork()),
       stopCulprits: () => inTurn(() => book.stopCulprits()),
       /** Hidden and repaired ones too: for checks that must know which server was hit. No call of a page leads here. */
       all: async () => book.all(),

@@ -32,14 +32,14 @@ export async function restoreServerRoles(
   saved: RolesByServerName,
   timeoutMs = LAB_CONVERGE_TIMEOUT_MS,
 ): Promise<void> {
-  let missing = reach.servers().filter(({ name }) => saved[name] !== undefined);
+  const servers = reach.servers().filter(({ name }) => saved[name] !== undefined);
   await pollUntil(
     async () => {
-      const now = await Promise.all(missing.map((server) => readRole(reach, server)));
-      const due = missing.find(({ name }, index) => saved[name] === 'primary' && now[index] === 'secondary');
-      missing = missing.filter(({ name }, index) => !now[index]?.startsWith(saved[name]!));
+      const now = await Promise.all(servers.map((server) => readRole(reach, server)));
+      const due = servers.find(({ name }, index) => saved[name] === 'primary' && now[index] === 'secondary');
       if (due) await withLabMongoClient(reach, due, (client) => client.db('admin').command({ replSetStepUp: 1 }));
-      return missing.length === 0;
+      // All in the same reading: one that was a secondary a moment ago may have been elected since.
+      return servers.every(({ name }, index) => now[index]?.startsWith(saved[name]!));
     },
     { what: classLabWords('wait.standing'), timeoutMs, intervalMs: 150 },
   );

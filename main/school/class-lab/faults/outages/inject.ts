@@ -13,13 +13,14 @@ import { CLUSTER_OUTAGES } from './cluster.ts';
 import { MONGO_OUTAGES } from './mongo.ts';
 import { killServers, startServers, type Outage, type OutageLab } from './outage-lab.ts';
 import { SENTINEL_OUTAGES } from './sentinel.ts';
+import { pollUntil } from '../../../../lab/servers/until.ts';
 
 const OUTAGES: Readonly<Record<LabOutageName, Outage>> = { ...CLUSTER_OUTAGES, ...SENTINEL_OUTAGES, ...MONGO_OUTAGES };
 
 export function outageInjector(name: LabOutageName): FaultInjector {
   return async (context) => {
     const isMongo = name in MONGO_OUTAGES;
-    const lab = await outageLabOf(context, name, isMongo);
+    const lab = await whenSettled(() => outageLabOf(context, name, isMongo));
     const { platform } = context;
     await keepFiles(
       context,
@@ -28,6 +29,11 @@ export function outageInjector(name: LabOutageName): FaultInjector {
     await OUTAGES[name](lab);
     return { words: faultWords(`${name}.what`) };
   };
+}
+
+/** Right after an undo, an election or a replica's first sync may still be under way. The last try says what is missing. */
+function whenSettled(find: () => Promise<OutageLab>): Promise<OutageLab> {
+  return pollUntil(find, { what: faultWords('wait.servers'), timeoutMs: 15_000, intervalMs: 200 }).catch(find);
 }
 
 async function outageLabOf(context: FaultInjectionContext, fault: LabOutageName, isMongo: boolean): Promise<OutageLab> {
