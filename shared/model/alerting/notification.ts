@@ -18,7 +18,8 @@ export const WebhookSettings = z.strictObject({
     .refine(
       (name) => !/^(host|content-length|content-type|connection|transfer-encoding)$/i.test(name),
       'schema.other-header',
-    ),
+    )
+    .default('Authorization'),
   /** Absent: a chat is recognised by its address, and any other receiver gets `json`. */
   format: z.enum(['json', ...CHAT_FORMATS]).optional(),
 });

@@ -62,3 +62,14 @@ test('a corrected schedule.env and edited servers reach an open connection', asy
   const { profile } = await marsad.app.contextOf(marsad.profileId, new AbortController().signal);
   assert.deepEqual(profile.redis?.seeds, seeds.slice(0, 1));
 });
+
+test('a webhook that was written by hand needs only its address', async () => {
+  const folder = await servers.newFolder('console');
+  const webhook = { url: 'http://127.0.0.1:23999/hook' };
+  await writeFile(
+    join(folder, 'notifications.json'),
+    JSON.stringify({ version: 1, settings: { desktop: false, email: null, webhook } }),
+  );
+  const { engine } = await startConsole({ lifetime, folder, paths: { settings: folder } });
+  assert.equal(engine.notifier.state.get().state.settings.webhook?.url, webhook.url);
+});
