@@ -236,7 +236,11 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     const current = connections.get(changed.id);
     if (current !== undefined) {
       const isSameAccess = isSameServers(current.session.profile, changed) && hasSecrets(current.secrets, given);
+      const { stores } = changed;
       if (isSameAccess) current.session.rename(changed);
+      // Other stores or another retention neither end a run nor ask for the servers' passwords again.
+      else if (isSameServers({ ...current.openedWith, stores }, changed) && hasSecrets(current.secrets, given))
+        await renew(changed.id);
       else await disconnect(changed.id);
     }
     await storesAlone.close(changed.id);

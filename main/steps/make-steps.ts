@@ -68,3 +68,6 @@ export function journalledAct<Context = ServerContext>(
     },
   };
 }
+
+/** Marks a warning that tells how the runbook always works, and nothing about these servers or this choice. */
+export const generalWarning = (warning: Text): Text & { readonly isGeneral: true } => ({ ...warning, isGeneral: true });

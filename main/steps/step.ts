@@ -15,6 +15,7 @@ import type {
   RunState,
   SuggestedRunbook,
   StepGuide,
+  RunConclusion,
 } from '../../shared/model/run.ts';
 import type { Text } from '../../shared/text.ts';
 import type { MongoAccess } from '../servers/mongo/mongo-access.ts';
@@ -147,7 +148,7 @@ export interface PlanDraft<Data> {
   readonly title: Text;
   readonly outcome?: Plan['outcome'];
   readonly changes: Plan['changes'];
-  readonly warnings: readonly Text[];
+  readonly warnings: readonly (Text & { readonly isGeneral?: true })[];
   readonly wayBack: Text | null;
   readonly next?: Plan['next'];
   /**
@@ -164,6 +165,8 @@ export interface EarlierRun<Data> {
   readonly state: RunState;
   readonly data: Data;
 }
+
+export type EndedRun = RunState & Pick<StepJournal, 'recorded'>;
 
 /** The work of a runbook, without its name, form and words. */
 export interface Job<Context, Parameters extends z.ZodType, Data> {
@@ -190,6 +193,8 @@ export interface Job<Context, Parameters extends z.ZodType, Data> {
   ): Promise<PlanDraft<Data>>;
   /** Makes the steps of that plan, in order. Pure: it reads nothing and changes nothing. */
   steps(data: Data): readonly Step<Context>[];
+  /** The result and the next steps, once every step has run and no harm was found. Pure, like `steps`. */
+  conclude?(data: Data, run: EndedRun): RunConclusion | undefined;
 }
 
 type PassingState = 'open-slots' | 'stopped-server' | 'drained-server' | 'changed-setting' | 'raised-timeout';

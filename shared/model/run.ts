@@ -151,6 +151,8 @@ export interface PlannedChange {
 /** What a plan comes to. It sums up the rest of the plan and may hold live figures, so it is not part of what is confirmed. */
 export interface PlanOutcome {
   readonly sentence: Text;
+  /** Its runbook could lose data, but this plan cannot. It changes the label, and no safeguard. */
+  readonly keepsData?: boolean;
   /** `isLoss`: so much is lost, or could be. */
   readonly figures: readonly (RunMeasure & { readonly isLoss?: true })[];
 }
@@ -173,6 +175,8 @@ export interface Plan {
   readonly changes: readonly PlannedChange[];
   readonly steps: readonly PlannedStep[];
   readonly warnings: readonly Text[];
+  /** The positions of the warnings that every such plan has. Screens fold them. Not part of what is confirmed. */
+  readonly generalWarnings?: readonly number[];
   /** What to do if it goes wrong, shown while it runs. */
   readonly wayBack: Text | null;
   /** These usually follow. They are offered when the run is done. */
@@ -220,6 +224,8 @@ export interface RunSummary {
   readonly profileId: string;
   readonly title: Text;
   readonly status: RunStatus;
+  /** Its console closed while it waited at a manual step. The status is `interrupted`, though nothing went wrong. */
+  readonly awaitsAnswer?: boolean;
   readonly startedMs: number;
   readonly endedMs: number | null;
   /** Whose hands it is in now: a hand-over and a resumption change it. */
@@ -237,6 +243,11 @@ export interface RunSummary {
   readonly parentRunId: string | null;
   readonly incidentId: string | null;
   readonly scheduleId: string | null;
+}
+
+/** The status that every screen and list shows to people. */
+export function shownRunStatus({ status, awaitsAnswer }: RunSummary): RunStatus {
+  return status === 'interrupted' && awaitsAnswer ? 'waiting' : status;
 }
 
 export interface Progress {
@@ -320,6 +331,29 @@ export interface RunOutage {
   readonly untilMs: number;
 }
 
+/** A next step that is no runbook: the documents of a collection (or the list of all), or the form of a nightly backup. */
+export type SuggestedView = { readonly label: Text } & (
+  | { readonly opens: 'documents'; readonly namespace: string | null }
+  | { readonly opens: 'backup-schedule' }
+);
+
+/** MongoDB data that a run has replaced. A cache may still hold copies of it. */
+export interface ReplacedData {
+  readonly collections: readonly string[];
+  /** The replaced values were written from then on. Null if that is unknown. */
+  readonly sinceMs: number | null;
+}
+
+/** What a run that reached its end has achieved, in its runbook's words. */
+export interface RunConclusion {
+  readonly sentence: Text;
+  readonly next?: readonly SuggestedRunbook[];
+  /** The ids of the steps whose readings qualify the sentence, and so must not be folded away. */
+  readonly keySteps?: readonly string[];
+  readonly views?: readonly SuggestedView[];
+  readonly replaced?: ReplacedData;
+}
+
 export interface RunState {
   readonly run: RunSummary;
   readonly plan: Plan;
@@ -332,6 +366,7 @@ export interface RunState {
   /** What could not be done while the rest was, each by a name of its own. */
   readonly missing: Readonly<Record<string, Text>>;
   readonly aftermath?: FailedRunAftermath;
+  readonly conclusion?: RunConclusion;
   readonly outage?: RunOutage | null;
   /** The manual step an answer is waited for. */
   readonly waitingFor: string | null;
@@ -343,8 +378,9 @@ export interface RunState {
 }
 
 /** Tells what is offered after a run. A dry run has changed nothing that another could go on from. */
-export function followUpRunbooks({ run, plan }: Pick<RunState, 'run' | 'plan'>): readonly SuggestedRunbook[] {
-  return run.status === 'done' && !run.dryRun ? (plan.next ?? []) : [];
+export function followUpRunbooks({ run, plan, conclusion }: RunState): readonly SuggestedRunbook[] {
+  const planned = run.status === 'done' && !run.dryRun ? plan.next : [];
+  return [...(conclusion?.next ?? []), ...(planned ?? [])];
 }
 
 export const RUN_TABLES = [

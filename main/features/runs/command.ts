@@ -22,6 +22,8 @@ import { exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
 import { addJsonLinesOption, printRun, withImpliedJsonFlag, type JsonLinesOption } from './print-run.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
+import { shownRunStatus } from '../../../shared/model/run.ts';
+import { readCacheAdvice } from './stale-caches.ts';
 
 const t = terminalWords(en, ar);
 
@@ -138,7 +140,7 @@ async function listRuns(session: AppSession, most: number): Promise<void> {
             })),
             newest.map(({ runId, status, dryRun, startedMs, operator, runbookId, profileId, reason }) => [
               runId,
-              dryRun ? t('dry', { status: t(`status.${status}`) }) : t(`status.${status}`),
+              dryRun ? t('dry', { status: t(`status.${status}`) }) : t(`status.${shownRunStatus(runs[runId]!)}`),
               formatCliDateTime(startedMs),
               escapeForTerminal(operator),
               t('runOn', { runbook: runbookId, profile: profileId }),
@@ -152,7 +154,7 @@ async function listRuns(session: AppSession, most: number): Promise<void> {
 
 async function showRun(session: AppSession, runId: string): Promise<void> {
   const state = await runStateOf(session, runId);
-  const view = runView(state, await runbookTextsOfRun(session, runId));
+  const view = runView(state, await runbookTextsOfRun(session, runId), null, await readCacheAdvice(session, state));
   session.printer.result(view, () => [...formatRunDetails(view), ...continueRunHints(state)]);
 }
 

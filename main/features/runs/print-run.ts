@@ -9,6 +9,7 @@ import { formatRunSummary, runView, type RunResult } from './run-view.ts';
 import { readWaysOn } from './ways-on.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
+import { readCacheAdvice } from './stale-caches.ts';
 
 const t = terminalWords(en, ar);
 
@@ -53,7 +54,12 @@ export async function printRun(
       if (options.jsonLines === true && hasEnded) session.printer.line({ runId, step });
     },
   });
-  const view = runView(state, texts, isUndo && !state.canCancel ? null : await readWaysOn(session, state, runbook));
+  const view = runView(
+    state,
+    texts,
+    isUndo && !state.canCancel ? null : await readWaysOn(session, state, runbook),
+    await readCacheAdvice(session, state),
+  );
   printRunResult(session, options, options.jsonLines === true ? { runId, run: view } : view, () =>
     formatRunSummary(view),
   );

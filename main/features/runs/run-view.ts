@@ -12,6 +12,7 @@ import type { WaysOn } from './ways-on.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { isErrorOf } from '../../../shared/errors/kinds.ts';
+import { type CacheAdvice, formatCacheAdvice } from './stale-caches.ts';
 
 const t = terminalWords(en, ar);
 
@@ -28,6 +29,8 @@ export const runJsonHelp = (): string => `
   aftermath (${t('json.aftermath')}): null or {harm[], rollback[], now[], wayBack (or null)}
   result: ${t('json.result')}
   changes: null or {done[], begun[], notDone[]}
+  outcome (or null)
+  caches: null or {isWhole, error, families[]: database, pattern, keys, keysWithTtl, namedAfter[], idsOf[], writes, isCache, command}
   next[]: label, command
   notes[]: atMs, by, stepId (or null), kind ("note" | "handover"), text
   error: null or {code, message, hint, retryable, details}`;
@@ -35,10 +38,12 @@ export const runJsonHelp = (): string => `
 export type RunResult = ReturnType<typeof runView>;
 
 export function runView(
-  { run, plan, steps, measures, outputs, missing, notes, waitingFor, aftermath }: RunState,
+  state: RunState,
   texts: RunbookInfo['texts'],
   waysOn: WaysOn | null = null,
+  caches: CacheAdvice | null = null,
 ) {
+  const { run, plan, steps, measures, outputs, missing, notes, waitingFor, aftermath, conclusion } = state;
   const say = runbookTranslator(texts);
   const titles = new Map(plan.steps.map(({ id, title }) => [id, say(title)]));
   return {
@@ -89,8 +94,10 @@ export function runView(
             wayBack: plan.wayBack === null ? null : say(plan.wayBack),
           },
     result: outputs,
+    outcome: conclusion ? say(conclusion.sentence) : null,
+    caches,
     changes: waysOn?.changes ?? null,
-    next: waysOn?.next ?? runbookOfferViews(followUpRunbooks({ run, plan }), run.profileId, say),
+    next: waysOn?.next ?? runbookOfferViews(followUpRunbooks(state), run.profileId, say),
     notes: Object.values(notes).map(({ id: _id, handedOver: _apart, ...note }) => note),
     error: run.error,
   };
@@ -107,6 +114,7 @@ export function formatRunSummary(view: RunResult): string[] {
   const dry = view.dryRun ? styleTerminalText('yellow', t('dryRun')) : '';
   return [
     `${status}${dry}: ${escapeMessageForTerminal(view.title)}${view.tookMs === null ? '' : t('took', { time: view.tookMs })}  ${styleTerminalText('dim', view.runId)}`,
+    ...(view.outcome === null ? [] : [escapeMessageForTerminal(view.outcome)]),
     ...view.steps.flatMap(({ title, foreseen }) =>
       formatSection(
         t('wouldChange', { title: escapeMessageForTerminal(title) }),
@@ -132,6 +140,7 @@ export function formatRunSummary(view: RunResult): string[] {
       formatSection(t(`changes.${kind}`), view.changes?.[kind].map(escapeMessageForTerminal) ?? []),
     ),
     ...aftermathLines(view),
+    ...formatCacheAdvice(view.caches),
     ...formatSection(t(view.changes ? 'on' : 'next'), view.next.map(formatRunbookOffer)),
   ];
 }

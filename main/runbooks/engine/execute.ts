@@ -2,7 +2,7 @@
 // succeed, and it never throws: whatever happens becomes the outcome of the run.
 
 import { AppError, isCancelled, type ErrorData } from '../../../shared/errors.ts';
-import type { FailedRunAftermath, RunStatus } from '../../../shared/model/run.ts';
+import type { FailedRunAftermath, RunStatus, RunConclusion } from '../../../shared/model/run.ts';
 import {
   inBothLanguages,
   joinWordings,
@@ -30,12 +30,14 @@ import { appError, errorPart, errorWording, localiseError } from '../../kit/app-
 import { checklistShortfall } from '../../../shared/unmet.ts';
 import { startOutageWatch, type OutageWatch } from './outage/outage-watch.ts';
 import { reactionTo } from '../../../shared/errors/kinds.ts';
+import { stepJournalOver } from '../../../shared/model/runs/journal-key.ts';
 
 export interface RunOutcome {
   /** `interrupted`: the run stays as it is, and can go on later. */
   readonly status: RunStatus;
   readonly error: ErrorData | null;
   readonly aftermath?: FailedRunAftermath;
+  readonly conclusion?: RunConclusion;
 }
 
 /** Runs the steps that are not done yet, under the harm check. In a new run, that is all of them. */
@@ -99,7 +101,8 @@ async function runChecked(
     const shortfall = execution.runbook.isChecklist ? checklistShortfall(view.record().state) : undefined;
     if (shortfall) await execution.write({ type: 'missing', name: 'checklist', what: shortfall });
     const isComplete = Object.keys(view.record().state.missing).length === 0;
-    return { status: isComplete ? 'done' : 'incomplete', error: null };
+    const conclusion = conclusionOf(execution);
+    return { status: isComplete ? 'done' : 'incomplete', error: null, ...(conclusion && { conclusion }) };
   } catch (thrown) {
     const cancelled = isCancelledBy(signal, thrown);
     const error = outages.interruption() ?? runFailureCause(execution, thrown);
@@ -112,6 +115,21 @@ async function runChecked(
     const isBlocked = error.code === 'blocked' && view.record().begun.length === 0;
     const status = cancelled ? 'cancelled' : isBlocked ? 'blocked' : 'failed';
     return { status, error: withLeftovers(cancelled ? null : error, leftovers) };
+  }
+}
+
+function conclusionOf({ runbook, view, report }: RunExecutionContext): RunConclusion | undefined {
+  const { state, data, records } = view.record();
+  const { recorded } = stepJournalOver(
+    async () => undefined,
+    (name) => records[name],
+  );
+  try {
+    // A run that began at a later step has not done all that the sentence would say.
+    return state.plan.from ? undefined : runbook.conclude?.(data, { ...state, recorded });
+  } catch (error) {
+    report(error); // a fault in a sentence must not roll finished work back
+    return undefined;
   }
 }
 

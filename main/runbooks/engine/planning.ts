@@ -102,11 +102,12 @@ async function planRun(
     changes: draft.changes,
     steps: steps.map((step) => toPlannedStep(step, readings.get(step.id))),
     warnings: [
-      ...draft.warnings,
+      ...draft.warnings.map(({ isGeneral: _isGeneral, ...warning }) => warning),
       ...limitations,
       ...whileAwayWarnings(steps),
       ...interruptedRunWarnings(library, list, runbook, profile.id, data),
     ],
+    generalWarnings: draft.warnings.flatMap(({ isGeneral }, position) => (isGeneral ? position : [])),
     wayBack: draft.wayBack,
     ...(draft.next !== undefined && draft.next.length > 0 && { next: draft.next }),
     needsApproval: options.needsApproval?.(profile, runbook) ?? runbook.asksApproval,

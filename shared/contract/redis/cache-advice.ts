@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { IdleTtlHistogramCell } from '../../readings/expiry-outlook.ts';
-import { defineRpcCall } from '../define.ts';
+import { defineRpcCall, ProfileIdInput } from '../define.ts';
 import { RedisDatabaseInput, type RedisDatabaseScope, type KeyFamily, type NodeReadFailure } from './insight.ts';
 
 /** Counted since the server started, or since somebody reset its figures. */
@@ -47,7 +47,41 @@ export interface CacheReport extends RedisDatabaseScope {
   readonly idleKnownMs: number | null;
 }
 
+const KeyFamilyName = z.strictObject({ database: z.int().min(0), pattern: z.string().max(1000) });
+export const KeyFamilyNames = z.array(KeyFamilyName).max(10_000);
+export type KeyFamilyName = z.infer<typeof KeyFamilyName>;
+
+/** A key family that may hold copies of replaced documents. Only a person can tell whether it is a cache. */
+export interface CacheCandidate extends KeyFamilyName {
+  readonly keys: number;
+  readonly keysWithTtl: number;
+  /** The collections whose name is part of the family's. */
+  readonly namedAfter: readonly string[];
+  /** The collections in which a part of a key's name is a document's `_id` or unique field. */
+  readonly idsOf: readonly string[];
+  /** While the replaced data was live. Null if the writes of that period are not saved, or are too many to count. */
+  readonly writes: number | null;
+  /** Somebody has said so for this connection. */
+  readonly isCache: boolean;
+}
+
+export interface CacheCandidates {
+  /** The strongest evidence first. */
+  readonly families: readonly CacheCandidate[];
+  /** False: there are more keys or families than were examined. */
+  readonly isWhole: boolean;
+}
+
 export const cacheAdviceContract = {
+  'redis.cacheCandidates': defineRpcCall<CacheCandidates>()(
+    'read',
+    ProfileIdInput.extend({ collections: z.array(z.string()), sinceMs: z.number().nullable(), untilMs: z.number() }),
+  ),
+  /** Changes no server, so a read-only connection remembers it too. */
+  'redis.markCache': defineRpcCall<null>()(
+    'write',
+    z.strictObject({ onProfile: z.string().max(100), family: KeyFamilyName, isCache: z.boolean() }),
+  ),
   /** Looks at a part of the keys, for some seconds at most. `isBrief`: at about 2,000, for whoever has not asked for a scan. */
   'redis.cacheReport': defineRpcCall<CacheReport>()(
     'read',

@@ -111,6 +111,7 @@ steps:
     const { runId, waitingFor } = JSON.parse(started.stdout) as Run;
     assert.equal(waitingFor, 'first');
     assert.equal((await json<Run[]>('runs')).find((run) => run.runId === runId)?.status, 'interrupted');
+    assert.match((await marsad(['runs'])).stdout, new RegExp(`${runId} +waiting`));
     await json('runs', 'note', runId, 'the shop is slow');
     const { ways } = await json<{ ways: { way: string; possible: boolean }[] }>('runs', 'ways', runId);
     assert.deepEqual(

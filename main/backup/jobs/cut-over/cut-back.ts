@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
-import { textsOf } from '../../../../shared/text.ts';
+import { textsOf, someOf } from '../../../../shared/text.ts';
 import type { CutBackPlanData } from '../../mongo/in-place/cut-over-plan.ts';
 import { findRestoresOnServer, cutoverEntriesToUndo } from '../../mongo/in-place/find-restored.ts';
 import {
@@ -53,6 +53,10 @@ export const cutBackJob = defineJob({
   },
   holds: () => ['mongo'],
   about: ({ id, placements }: CutBackPlanData) => ({ restore: id, collections: placements.map(namespaceOf) }),
+  conclude: ({ placements }: CutBackPlanData) => ({
+    sentence: text('result', { names: someOf(placements.map(namespaceOf), 3) }),
+    replaced: { collections: placements.map(namespaceOf), sinceMs: null },
+  }),
   steps: (data: CutBackPlanData): readonly Step[] => [
     writablePrimaryCheck(),
     stillPlacedCheck(data),

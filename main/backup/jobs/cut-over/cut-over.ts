@@ -2,7 +2,7 @@
 // collections are kept until they are released, so backup.cut-back can roll this back.
 
 import { z } from 'zod';
-import { textsOf } from '../../../../shared/text.ts';
+import { textsOf, someOf } from '../../../../shared/text.ts';
 import {
   chooseCutOverCollections,
   incompleteCutOverNamespaces,
@@ -36,7 +36,7 @@ import {
   withPrimaryClient,
   mongoPrivilegesCheck,
 } from '../../../steps/mongo-primary.ts';
-import { journalledAct } from '../../../steps/make-steps.ts';
+import { journalledAct, runbookOffer } from '../../../steps/make-steps.ts';
 import { reportIndexFaults, renameCollectionCommand, findRestoreById, recordCutOverTimings } from './restored.ts';
 import {
   restoredCountsCheck,
@@ -68,6 +68,7 @@ export const cutOverJob = defineJob({
     const incomplete = incompleteCutOverNamespaces(found, collections);
     const data: CutOverPlanData = {
       id: found.id,
+      momentMs: found.record!.momentMs,
       acceptDifferences: acceptDifferences === 'true',
       ...(incomplete.length > 0 && { incomplete }),
       ...(waiting.left.length > 0 && { left: waiting.left.map(namespaceOf) }),
@@ -90,6 +91,7 @@ export const cutOverJob = defineJob({
     };
     return {
       title: text('plan.title', { set: found.record!.set, collections: chosen.length }),
+      outcome: { sentence: text('outcome', { names: someOf(chosen.map(namespaceOf), 3) }), figures: [] },
       changes: await withMongoErrors(errorPart('server.primary'), () =>
         plannedCutOverChanges(client, context.clock, found, chosen),
       ),
@@ -103,6 +105,22 @@ export const cutOverJob = defineJob({
     restore: id,
     collections: [...entries, ...copies].map(namespaceOf),
   }),
+  conclude({ id: restored, entries, momentMs = null }: CutOverPlanData) {
+    const collections = entries.map(namespaceOf);
+    if (collections.length === 0) return undefined;
+    const keepsOld = entries.some(({ live }) => live?.type === 'collection');
+    return {
+      sentence: text('result', { names: someOf(collections, 3) }),
+      views: [
+        { label: text('offer.look'), opens: 'documents', namespace: collections.length === 1 ? collections[0]! : null },
+      ],
+      next: [
+        runbookOffer('cutBack', 'backup.cut-back', { restored }),
+        ...(keepsOld ? [runbookOffer('release', 'backup.release', { restored, typed: '' })] : []),
+      ],
+      replaced: { collections, sinceMs: momentMs },
+    };
+  },
   steps: (data: CutOverPlanData): readonly Step[] => {
     const brings = data.entries.some(isInStagingDatabase);
     const copies = (data.copies ?? []).length > 0;

@@ -17,6 +17,7 @@ import { formatUtcTime } from '../../../../shared/backups/moment.ts';
 import { mongoTimeMs } from '../../../servers/mongo/clock.ts';
 import type { CutOverWords } from '../word-keys.ts';
 import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
+import { generalWarning } from '../../../steps/make-steps.ts';
 
 const text = textsOf<CutOverWords>();
 
@@ -76,8 +77,8 @@ export function cutOverWarnings(
   return [
     ...(incomplete.length > 0 ? [text('warning.incomplete', { names: incomplete.join(', ') })] : []),
     text('warning.lost', { moment: formatUtcTime(record!.momentMs) }),
-    text('warning.gap'),
-    ...(entries.some(isInStagingDatabase) ? [text('warning.brings')] : []),
+    generalWarning(text('warning.gap')),
+    ...(entries.some(isInStagingDatabase) ? [generalWarning(text('warning.brings'))] : []),
     ...(left.length > 0 ? [text('warning.left', { names: left.join(', ') })] : []),
     ...(copies.length > 0 ? [text('warning.copied', { names: copies.map(namespaceOf).join(', ') })] : []),
     ...(expiring.length > 0 ? [text('warning.expiry', { names: expiring.map(namespaceOf).join(', ') })] : []),

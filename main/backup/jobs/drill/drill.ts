@@ -38,6 +38,14 @@ import type { DrillWords } from '../word-keys.ts';
 const text = textsOf<DrillWords>();
 
 export const drillJob = defineJob({
+  conclude: (_data: RestoreDrillPlanData, { measures: { restore }, missing }) =>
+    restore && Object.keys(missing).length === 0
+      ? {
+          sentence: text('drill.result', { took: restore.value }),
+          keySteps: ['drill'],
+          views: [{ label: text('drill.nightly'), opens: 'backup-schedule' }],
+        }
+      : undefined,
   parameters: z.strictObject({
     set: z.string().min(1),
     store: z.string().optional(),

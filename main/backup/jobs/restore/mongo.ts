@@ -16,6 +16,7 @@ import { journalledAct } from '../../../steps/make-steps.ts';
 import { estimateMongoRestoreChanges } from './forecast/estimate.ts';
 import { mongoRestoreRunOf } from './report.ts';
 import type { RestoreWords } from '../word-keys.ts';
+import { recordRestoredCollections } from './conclusion.ts';
 
 const text = textsOf<RestoreWords>();
 
@@ -73,8 +74,8 @@ export const buildRestoredIndexesStep = (data: RestorePlanData): ActStep =>
     title: text('act.index'),
     cancellable: true,
     act: withPrimaryClient(async (context) => {
-      const { id, indexes, expiring, lasting } = await finishStagedCollections(mongoRestoreRunOf(context), data);
-      await context.output('restored', id);
+      const { record, indexes, expiring, lasting } = await finishStagedCollections(mongoRestoreRunOf(context), data);
+      await Promise.all([context.output('restored', record.id), recordRestoredCollections(context, record)]);
       const suspended = ttlSuspendedNamespaces(context);
       if (suspended.length > 0) return text('index.done.suspended', { indexes, names: suspended.join(', ') });
       if (expiring > 0) return text('index.done.expiring', { indexes, documents: expiring });

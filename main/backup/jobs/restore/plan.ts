@@ -25,6 +25,7 @@ import { backupQualityWarnings } from './forecast/mark-warnings.ts';
 import { errorPart } from '../../../kit/app-error.ts';
 import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 import type { RestoreWords } from '../word-keys.ts';
+import { generalWarning } from '../../../steps/make-steps.ts';
 
 const text = textsOf<RestoreWords>();
 
@@ -80,7 +81,7 @@ export async function planRestoreFromBackup(
       ...(redis && own !== undefined && redis.database === undefined
         ? [text('warning.redisDatabases', { database: own })]
         : []),
-      ...(remarks.has('leaves-redis') && manifest.redis ? [redisLeft(manifest)] : []),
+      ...(remarks.has('leaves-redis') && manifest.redis ? [generalWarning(redisLeft(manifest))] : []),
       ...(['taken', 'direct'] as const).flatMap((key) =>
         ofMongo?.[key].length ? [text(`warning.${key}`, { names: ofMongo[key].join(', ') })] : [],
       ),

@@ -114,6 +114,7 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
       await context.record(SKIPPED, skipped);
       // Keys that the target cannot hold are not compared either.
       await context.record(LEFT, keysIn(left.filter(({ why }) => why !== 'large' && why !== 'database')));
+      context.measure('keys', { label: text('measure.keys'), value: restored, unit: 'count' });
       const figures = { restored, skipped, expired, left: keysIn(left) };
       const { keys: pattern = '*', database, removesNewer } = data.redis!;
       const isUnmatched =

@@ -49,6 +49,7 @@ import { MONGO_READ_COMMANDS } from '../../../servers/mongo/collections/list-col
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import type { RestoreWords } from '../word-keys.ts';
+import { concludeRestore } from './conclusion.ts';
 
 const text = textsOf<RestoreWords>();
 
@@ -67,6 +68,7 @@ export const restoreJob = defineJob({
   ],
   parameters: TypedRestoreParameters,
   plan: planRestore,
+  conclude: concludeRestore,
   database: ({ redis }: RestorePlanData) => redis?.database,
   needs: {
     ofPlan: ({ mongo, redis }: RestorePlanData) => ({

@@ -73,7 +73,8 @@ export async function planRevert(context: JobContext, asked: RevertRequest): Pro
     ? runningWriteText(running[0], context.profile.id)
     : ledgers.some(({ mayGoOn }) => mayGoOn) && inViewWords(viewText('ledger.mayGoOn'));
   return {
-    title: titleOf(asked, marks, values.where),
+    // With groups left out, the marks no longer tell what is reverted.
+    title: asked.keep && marks.length > 1 ? text('plan.chosen', values) : titleOf(asked, marks, values.where),
     outcome: {
       sentence:
         stopFirst ||

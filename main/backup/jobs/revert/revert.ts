@@ -21,10 +21,15 @@ import { redisRestoreTargetCheck } from '../restore/checks.ts';
 import { planRevert, type RevertPlanData } from './plan.ts';
 import { reportDoubts, reportLeftValues, reportNoMatch, reportUnended, reportUnfinished } from './report.ts';
 import type { RevertWords } from '../word-keys.ts';
+import type { EndedRun } from '../../../steps/step.ts';
+import type { RunConclusion } from '../../../../shared/model/run.ts';
+import { parseRevertTime } from '../../revert/read-request.ts';
 
 const text = textsOf<RevertWords>();
 
 const countsKey = (database: TimelineDatabaseKind) => journalKey<RevertCounts>(`${database}-counts`);
+
+const CHANGED_COLLECTIONS = journalKey<readonly string[]>('changed-collections');
 
 const COMMANDS = {
   mongo: [
@@ -38,6 +43,7 @@ const COMMANDS = {
 export const revertJob = defineJob({
   parameters: RevertParameters,
   plan: planRevert,
+  conclude: concludeRevert,
   holds: ({ databases }: RevertPlanData) => databases,
   intends: ({ databases }: RevertPlanData) =>
     databases.flatMap((each): DeclaredSideEffect[] =>
@@ -46,6 +52,21 @@ export const revertJob = defineJob({
   database: ({ redisDatabase }: RevertPlanData) => redisDatabase,
   steps: (data: RevertPlanData) => [...checksOf(data), ...data.databases.map((database) => revertIn(database, data))],
 });
+
+function concludeRevert({ asked, databases, ledgers = [] }: RevertPlanData, { recorded }: EndedRun): RunConclusion {
+  const revertedIn = (database: TimelineDatabaseKind): number => recorded(countsKey(database))?.reverted ?? 0;
+  const collections = recorded(CHANGED_COLLECTIONS) ?? [];
+  const starts = asked.from ? [parseRevertTime(asked, 'from').atMs] : ledgers.map(({ window }) => window.fromMs);
+  return {
+    sentence: text(`result.${databases.length === 1 ? databases[0]! : 'all'}`, {
+      documents: revertedIn('mongo'),
+      keys: revertedIn('redis'),
+    }),
+    ...(collections.length > 0 && {
+      replaced: { collections, sinceMs: starts.length > 0 ? Math.min(...starts) : null },
+    }),
+  };
+}
 
 function checksOf({ asked, databases, mongoDatabases }: RevertPlanData): readonly CheckStep[] {
   const kinds = { mongo: databases.includes('mongo'), redis: databases.includes('redis') };
@@ -113,6 +134,11 @@ function revertIn(database: TimelineDatabaseKind, data: RevertPlanData): ActStep
       });
       context.measure(database, { label: text(`measure.${database}`), value: counts.reverted, unit: 'count' });
       await reportLeftValues(context, database, counts, families);
+      if (database === 'mongo')
+        await context.record(
+          CHANGED_COLLECTIONS,
+          Object.keys(families).filter((name) => families[name]!.reverted > 0),
+        );
       await context.record(countsKey(database), counts);
       if (database === databases.at(-1)) {
         await reportUnended(context, data, ledgers);

@@ -4,7 +4,7 @@
 import { textsOf, someOf, type Text } from '../../../../shared/text.ts';
 import { estimateMongoBackupBytes, estimateRedisBackupBytes } from '../../take/estimate-size.ts';
 import type { TakeBackupPlanData } from '../../take/plan-data.ts';
-import { earlierFailedBackups } from '../../take/resumable-part.ts';
+import { earlierFailedBackups, MONGO_PART, REDIS_PART } from '../../take/resumable-part.ts';
 import { type Step, defineJob } from '../job.ts';
 import type { JobContext } from '../../context.ts';
 import {
@@ -24,6 +24,7 @@ import type { RunMeasure } from '../../../../shared/model/run.ts';
 import { backUpMongoStep, backUpRedisStep, finaliseBackupStep } from './read-servers.ts';
 import { MONGO_READ_COMMANDS } from '../../../servers/mongo/collections/list-collections.ts';
 import type { TakeWords } from '../word-keys.ts';
+import { runbookOffer, generalWarning } from '../../../steps/make-steps.ts';
 
 const text = textsOf<TakeWords>();
 
@@ -75,6 +76,21 @@ export const takeBackupJob = defineJob({
   },
   holds: backupLeaseAreas,
   needs: { ofPlan: ({ mongo }: TakeBackupPlanData) => ({ mongoCommands: mongo ? MONGO_READ_COMMANDS : [] }) },
+  conclude({ mongo, redis }: TakeBackupPlanData, { outputs: { set }, measures: { size }, recorded }) {
+    if (set === undefined || size === undefined) return undefined;
+    const documents = recorded(MONGO_PART)?.mongo.collections.reduce((all, each) => all + each.documents, 0) ?? 0;
+    const keys = recorded(REDIS_PART)?.redis.shards.reduce((all, each) => all + each.keys, 0) ?? 0;
+    return {
+      sentence: text(`result.${mongo && redis ? 'all' : mongo ? 'mongo' : 'redis'}`, {
+        documents,
+        keys,
+        bytes: size.value,
+      }),
+      keySteps: ['mongo', 'read'],
+      next: [runbookOffer('drill', 'backup.drill', { set })],
+      views: [{ label: text('offer.nightly'), opens: 'backup-schedule' }],
+    };
+  },
   steps: (data: TakeBackupPlanData): readonly Step[] => [
     ...backupDestinationChecks(data),
     ...(data.encrypts ? [encryptionKeyCheck(data)] : []),
@@ -102,7 +118,7 @@ async function isRedisSizeUnknown(context: JobContext, { redis, redisBy }: TakeB
 
 function redisWarning({ redisBy, commands }: TakeBackupPlanData): Text {
   if (redisBy === 'scan') return text('warning.redisScan');
-  return text(commands.redis.length === 1 ? 'warning.fork' : 'warning.redis');
+  return generalWarning(text(commands.redis.length === 1 ? 'warning.fork' : 'warning.redis'));
 }
 
 export const backupDestinationChecks = (data: TakeBackupPlanData): readonly Step[] => [

@@ -29,10 +29,10 @@ import { applyRestoreTtlPolicy } from './ttl.ts';
 import { createSearchIndexes, readSearchIndexSpecs } from '../../../servers/mongo/collections/search-indexes.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
 import { finishedCollections } from './journal.ts';
+import type { RestoredRecord } from '../../mongo/in-place/restored-record.ts';
 
 interface FinishedCollections {
-  /** The id by which a cut-over names the restore. */
-  readonly id: string;
+  readonly record: RestoredRecord;
   readonly indexes: number;
   /** In place: the documents that TTL indexes are about to delete. */
   readonly expiring: number;
@@ -78,7 +78,7 @@ export async function finishStagedCollections(
   await saveRestoreRecord(context, record);
   if (data.mongo!.replay)
     await context.record(REPLAYED_DOCS_JOURNAL_KEY, sum(record.collections.map(({ documents }) => documents ?? 0)));
-  return { id: record.id, indexes, expiring, lasting };
+  return { record, indexes, expiring, lasting };
 }
 
 /** In place also those of the live collection: the oplog does not tell of one that was made since the backup. */

@@ -15,6 +15,7 @@ import type {
   RunbookInfo,
   RunStatus,
   RunSummary,
+  RunConclusion,
 } from '../../../../shared/model/run.ts';
 import type { Text, Wording } from '../../../../shared/text.ts';
 import type { AuditLog } from '../../../kit/audit/audit-log.ts';
@@ -118,6 +119,7 @@ export type JournalEvent =
       readonly status: RunStatus;
       readonly error: ErrorData | null;
       readonly aftermath?: FailedRunAftermath;
+      readonly conclusion?: RunConclusion;
       readonly auditHead: AuditChainHead | null;
     };
 

@@ -24,6 +24,6 @@ export function hashPlan(plan: Omit<Plan, 'hash' | 'createdMs'>): string {
   const steps = plan.steps.map(({ reading, ...step }) => ({ ...step, ...(reading ? { ok: reading.ok } : {}) }));
   const changes = plan.changes.map(({ seen: _seen, ...change }) => change);
   return createHash('sha256')
-    .update(canonicalJson({ ...plan, outcome: undefined, changes, steps }))
+    .update(canonicalJson({ ...plan, outcome: undefined, generalWarnings: undefined, changes, steps }))
     .digest('hex');
 }

@@ -1,7 +1,6 @@
 // A run as its journal tells it. `applyJournalEntry` turns entries into this record, both while a run goes on and when an old journal
 // is read. So screens never show what the journal does not hold. Pure.
 
-import type { ErrorData } from '../../../../shared/errors.ts';
 import type { AuditChainHead } from '../../../../shared/model/audit.ts';
 import {
   isRunActive,
@@ -11,6 +10,8 @@ import {
   type RunState,
   type RunStatus,
   type RunStep,
+  shownRunStatus,
+  type RunSummary,
 } from '../../../../shared/model/run.ts';
 import { text, type Text, type Wording } from '../../../../shared/text.ts';
 import { wasLegacyUserRunbook } from './earlier-releases.ts';
@@ -247,8 +248,8 @@ export function applyJournalEntry(record: RunRecord, entry: JournalEntry): RunRe
     case 'end': {
       const ended = withSteps(record, (step) => (step.status === 'pending' ? { ...step, status: 'skipped' } : step));
       const auditHead = entry.auditHead ?? record.auditHead;
-      const { aftermath } = entry;
-      const reported = { ...ended.state, ...(aftermath && { aftermath }) };
+      const { aftermath, conclusion } = entry;
+      const reported = { ...ended.state, ...(aftermath && { aftermath }), ...(conclusion && { conclusion }) };
       return withStatus({ ...ended, state: reported, auditHead }, entry.status, { endedMs: atMs, error: entry.error });
     }
     default:
@@ -261,7 +262,8 @@ export function markRunInterrupted(record: RunRecord, error = record.state.run.e
   const known = withSteps(record, (step) =>
     step.status === 'running' ? { ...step, status: record.begun.includes(step.id) ? 'unknown' : 'not-done' } : step,
   );
-  return withStatus({ ...known, isUndoing: false }, 'interrupted', { error });
+  const awaitsAnswer = shownRunStatus(record.state.run) === 'waiting' && error === null;
+  return withStatus({ ...known, isUndoing: false }, 'interrupted', { error, awaitsAnswer });
 }
 
 /** Adds what the servers said about the acts of an interrupted run. */
@@ -283,7 +285,7 @@ export function isRunHalfDone(record: RunRecord): boolean {
 function withStatus(
   record: RunRecord,
   status: RunStatus,
-  change: { readonly endedMs?: number | null; readonly error?: ErrorData | null; readonly operator?: string } = {},
+  change: Partial<Pick<RunSummary, 'endedMs' | 'error' | 'operator' | 'awaitsAnswer'>> = {},
 ): RunRecord {
   const { isUndoing, isCleaning, isDamaged } = record;
   const state = { ...record.state, run: { ...record.state.run, status, ...change } };

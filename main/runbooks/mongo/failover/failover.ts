@@ -21,8 +21,10 @@ import {
 import { dropWriteProbeCollection, startMongoWriteProbe, findWritablePrimary } from './probe.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type en from './en.json';
+import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 
 const text = textsOf<typeof en>();
+const ELECTED = journalKey<string>('elected');
 
 const STEP_DOWN = {
   replSetStepDown: STEP_DOWN_SECONDS,
@@ -41,6 +43,10 @@ export const mongoFailoverRunbook = defineRunbook({
   fields: [field('successor', 'mongo-member')],
   parameters: MongoFailoverParameters,
   plan: planMongoFailover,
+  conclude({ primary }: StepDownPlanData, { recorded }) {
+    const node = recorded(ELECTED);
+    return node === undefined ? undefined : { sentence: text('result', { node, primary: primary.label }) };
+  },
   steps: (data: StepDownPlanData): readonly Step[] => [
     ...stepDownChecks(data),
     {
@@ -93,6 +99,7 @@ export const mongoFailoverRunbook = defineRunbook({
         await Promise.all([
           dropWriteProbeCollection(context, data.members),
           member && measureElection(context, member),
+          member && context.record(ELECTED, member.label),
         ]);
         return member
           ? { ok: true, text: text('writes.ok', { node: member.label }) }

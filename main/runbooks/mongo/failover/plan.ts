@@ -11,6 +11,7 @@ import type { PlanDraft } from '../../../steps/step.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type en from './en.json';
+import { generalWarning } from '../../../steps/make-steps.ts';
 
 const text = textsOf<typeof en>();
 
@@ -97,7 +98,7 @@ export async function planMongoFailover(
         .filter((member) => member !== primary && canBecomePrimary(member))
         .map((member) => changeOf(member, successor)),
     ],
-    warnings: [...priorityWarnings(members, successor), text('warning.writes')],
+    warnings: [...priorityWarnings(members, successor), generalWarning(text('warning.writes'))],
     wayBack: text('wayBack', { ...names, seconds: STEP_DOWN_SECONDS }),
     data: {
       setName: reading.summary.name,

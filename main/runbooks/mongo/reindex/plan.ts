@@ -21,6 +21,8 @@ import { appError } from '../../../kit/app-error.ts';
 import { DurationParameter } from '../../parts.ts';
 import { COMMIT_QUORUM_WAIT_MS } from '../watch-build.ts';
 import type en from './en.json';
+import { splitCommaList } from '../../../../shared/name-patterns.ts';
+import { generalWarning } from '../../../steps/make-steps.ts';
 
 const text = textsOf<typeof en>();
 
@@ -86,6 +88,7 @@ export async function planReindex(
     title: text('plan.title', { count: indexes.length, namespace: parameters.namespace }),
     outcome: {
       sentence: text(mode === 'standalone' ? 'outcome.locked' : 'outcome.online', { namespace: parameters.namespace }),
+      keepsData: mode === 'replica-set' && indexes.every(({ gaps }) => gaps.length === 0),
       figures: [
         { label: text('outcome.indexes'), value: indexes.length, unit: 'count' },
         { label: text('outcome.members'), value: members.length, unit: 'count' },
@@ -160,6 +163,8 @@ function chooseIndexes(
   }
   const chosen = own.find((spec) => spec.name === wanted);
   if (chosen) return [chosen];
+  const several = [...new Set(splitCommaList(wanted))].map((one) => own.find((spec) => spec.name === one));
+  if (several.length > 0 && several.every((spec) => spec !== undefined)) return several;
   throw appError(
     'not_found',
     'mongo.no-index-rebuild',
@@ -201,5 +206,10 @@ function warningsOf(
       ...(spec['expireAfterSeconds'] === undefined ? [] : [text('warning.ttl', values)]),
     ];
   });
-  return [...each, text('warning.hint'), text('warning.running'), text('warning.leaveOut', { leaveOutMs })];
+  return [
+    ...each,
+    generalWarning(text('warning.hint')),
+    generalWarning(text('warning.running')),
+    generalWarning(text('warning.leaveOut', { leaveOutMs })),
+  ];
 }

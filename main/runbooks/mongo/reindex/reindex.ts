@@ -32,6 +32,7 @@ import {
   planReindex,
   type PlannedIndex,
   type ReindexPlanData,
+  namespaceText,
 } from './plan.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { formatMongosh } from '../../../servers/mongo/values/print.ts';
@@ -47,6 +48,7 @@ export const mongoReindexRunbook = defineRunbook({
   id: 'mongo.reindex',
   area: 'mongo',
   effect: 'destroy',
+
   needs: { mongoCommands: ['createIndexes', 'dropIndexes'] },
   intends: () => ['changes-collections'],
   collections: ({ database, collection }: ReindexPlanData) => [`${database}.${collection}`],
@@ -61,6 +63,9 @@ export const mongoReindexRunbook = defineRunbook({
   ],
   parameters: ReindexParameters,
   plan: planReindex,
+  conclude: (data: ReindexPlanData) => ({
+    sentence: text('result', { indexes: data.indexes.length, namespace: namespaceText(data) }),
+  }),
   steps: (data: ReindexPlanData): readonly Step[] => [
     ...reindexChecks(data),
     ...(data.mode === 'standalone' ? standaloneSteps(data) : rebuildSteps(data)),

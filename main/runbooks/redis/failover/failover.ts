@@ -25,6 +25,7 @@ import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts'
 import { formatSlotRanges, hasSlot, toSlotRanges, type SlotRange } from '../../../../shared/slots.ts';
 import { SILENT_FIELD, silentServerChecks } from '../../silent-servers/silent-servers.ts';
 import type en from './en.json';
+import { runbookOffer } from '../../../steps/make-steps.ts';
 
 const text = textsOf<typeof en>();
 
@@ -45,6 +46,10 @@ export const redisFailoverRunbook = defineRunbook({
   ],
   parameters: RedisFailoverParameters,
   plan: planRedisFailover,
+  conclude: ({ replica, primary, mode }: RedisFailoverPlanData) => ({
+    sentence: text('result', { replica: replica.label, primary: primary.label }),
+    next: mode === 'plain' ? [runbookOffer('back', 'redis.failover', { replica: primary.label })] : [],
+  }),
   steps: (data: RedisFailoverPlanData): readonly Step[] => [
     ...failoverChecks(data),
     ...silentServerChecks('redis.failover', data),

@@ -19,14 +19,19 @@ import {
   keyPatternField,
   keyHashFraction,
 } from '../matching-keys/parts.ts';
-import { previewMatchingKeys, describeShardKeyCount } from '../matching-keys/preview.ts';
+import { previewMatchingKeys, describeShardKeyCount, type KeySelection } from '../matching-keys/preview.ts';
 import type en from './en.json';
 import type matchingKeysEn from '../matching-keys/en.json';
+import { type KeyPattern, compileKeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
+import { splitKeyFamilies } from '../../../../shared/views/redis/stale-caches.ts';
+import { keyFamilyPattern } from '../../../servers/redis/keys/key-family.ts';
 
 const text = textsOf<typeof en & typeof matchingKeysEn>();
 
 interface InvalidateData extends WithRedisDatabase {
   readonly pattern: string;
+  /** `pattern` lists key families. */
+  readonly isOfFamilies?: boolean;
   readonly withinMs: number;
   readonly expected: number;
   readonly nodes: readonly string[];
@@ -40,17 +45,24 @@ export const redisInvalidateKeysRunbook = defineRunbook({
   database: ({ database = 0 }: WithRedisDatabase) => database,
   intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [keyPatternField, { ...field('within', 'text'), required: true }, redisDatabaseField],
+  fields: [
+    keyPatternField,
+    { ...field('within', 'text'), required: true },
+    redisDatabaseField,
+    { ...field('families', 'boolean'), initial: 'false', rare: true },
+  ],
   parameters: z.strictObject({
     pattern: KeyPatternParameter,
     within: DurationParameter,
     database: RedisDatabaseParameter,
+    families: z.enum(['true', 'false']).default('false'),
   }),
-  async plan(context, { pattern, within, database: wanted }) {
+  async plan(context, { pattern, within, database: wanted, families }) {
     const database = resolveRedisDatabase(context.profile, wanted);
-    const { keys, shards } = await previewMatchingKeys(context, { database, pattern });
+    const isOfFamilies = families === 'true';
+    const { keys, shards } = await previewMatchingKeys(context, ...selectionOf(database, pattern, isOfFamilies));
     const nodes = shards.map(({ label }) => label);
-    const data: InvalidateData = { database, pattern, withinMs: within, expected: keys.value, nodes };
+    const data: InvalidateData = { database, pattern, isOfFamilies, withinMs: within, expected: keys.value, nodes };
     return {
       title: text('plan.inDatabase', { pattern, within, database }),
       changes: shards.map((shard) => ({
@@ -59,37 +71,53 @@ export const redisInvalidateKeysRunbook = defineRunbook({
         after: text('change.after', { within }),
         seen: describeShardKeyCount(shard.keys, shard.isWhole),
       })),
-      warnings: [text('warning.pattern')],
+      warnings: isOfFamilies ? [] : [text('warning.pattern')],
       wayBack: text('wayBack'),
       data,
     };
   },
   about: ({ pattern, database = 0 }: InvalidateData) => ({ pattern, database }),
-  steps: ({ database = 0, pattern, withinMs, expected, nodes }: InvalidateData): readonly Step[] => [
-    keyOwnersReachableCheck(),
-    matchingKeysCheck({ database, pattern }, ({ keys }) => keys),
-    check('pace', async (context) => {
-      const { keys, isWhole } = await previewMatchingKeys(context, { database, pattern });
-      if (keys.value === 0 && !isWhole) return { ok: true, text: text('match.unseen') };
-      return { ok: true, text: text('pace.is', { perSecond: (keys.value * 1000) / withinMs }) };
-    }),
-    journalledAct('invalidated', {
-      id: 'invalidate',
-      title: text('act.invalidate', { pattern, within: withinMs }),
-      commands: plannedBulkKeyCommands({ database, pattern }, nodes, `PEXPIRE <key> 1…${withinMs} LT`),
-      cancellable: true,
-      async act(context) {
-        const count = await changeMatchingKeys(context, {
-          database,
-          pattern,
-          expected,
-          change: async (page, place) => place.send(await earlierExpiries(page, place, withinMs)),
-        });
-        return text('act.done', { count, within: withinMs });
-      },
-    }),
-  ],
+  steps: ({
+    database = 0,
+    pattern,
+    withinMs,
+    expected,
+    nodes,
+    isOfFamilies = false,
+  }: InvalidateData): readonly Step[] => {
+    const [selection, isChosen] = selectionOf(database, pattern, isOfFamilies);
+    return [
+      keyOwnersReachableCheck(),
+      matchingKeysCheck(selection, ({ keys }) => keys, isChosen),
+      check('pace', async (context) => {
+        const { keys, isWhole } = await previewMatchingKeys(context, selection, isChosen);
+        if (keys.value === 0 && !isWhole) return { ok: true, text: text('match.unseen') };
+        return { ok: true, text: text('pace.is', { perSecond: (keys.value * 1000) / withinMs }) };
+      }),
+      journalledAct('invalidated', {
+        id: 'invalidate',
+        title: text('act.invalidate', { pattern, within: withinMs }),
+        commands: plannedBulkKeyCommands(selection, nodes, `PEXPIRE <key> 1…${withinMs} LT`),
+        cancellable: true,
+        async act(context) {
+          const count = await changeMatchingKeys(context, {
+            ...selection,
+            expected,
+            change: async (page, place) => place.send(await earlierExpiries(page.filter(isChosen), place, withinMs)),
+          });
+          return text('act.done', { count, within: withinMs });
+        },
+      }),
+    ];
+  },
 });
+
+/** The pattern of a family may match other families too: `product:*` matches `product:7:stock`. Those keys must stay. */
+function selectionOf(database: number, pattern: string, isOfFamilies: boolean): [KeySelection, KeyPattern] {
+  if (!isOfFamilies) return [{ database, pattern }, compileKeyPattern(pattern)];
+  const families = new Set(splitKeyFamilies(pattern));
+  return [{ database, pattern: '*' }, (key) => families.has(keyFamilyPattern(key))];
+}
 
 /**
  * A key that goes sooner by itself is left alone. Its name decides when it goes: looked at once more, after a failover or when the run is

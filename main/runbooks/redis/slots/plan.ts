@@ -3,7 +3,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { MIN_PRIMARIES_FOR_FAILOVER, redisFigure, type RedisNode } from '../../../../shared/model/redis.ts';
 import { countSlots, formatSlotRanges, type SlotRange, slotsInRanges, toSlotRanges } from '../../../../shared/slots.ts';
-import { textsOf } from '../../../../shared/text.ts';
+import { textsOf, someOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisReading } from '../../../servers/redis/redis-access.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
@@ -84,9 +84,16 @@ export function slotMovePlanDraft(reading: RedisReading, data: SlotMovePlanData)
         data.moves.filter(({ from }) => from.id === node.id).reduce((sum, { ranges }) => sum + countSlots(ranges), 0),
     );
   const others = Object.values(reading.nodes).filter(({ id, ranges }) => ranges.length > 0 && !ids.has(id));
+  const labelsOf = (end: 'from' | 'to'): string => someOf([...new Set(data.moves.map((move) => move[end].label))], 3);
   const owners = others.length + changes.filter(({ slots }) => slots.after.length > 0).length;
   return {
     title: text('plan.title', { slots: total }),
+    ...(total > 0 && {
+      outcome: {
+        sentence: text('outcome.moves', { slots: total, from: labelsOf('from'), to: labelsOf('to') }),
+        figures: [],
+      },
+    }),
     changes,
     warnings: [
       ...(emptied.length > 0 && owners < MIN_PRIMARIES_FOR_FAILOVER ? [text('warning.noMajority', { owners })] : []),

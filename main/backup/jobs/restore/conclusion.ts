@@ -1,0 +1,69 @@
+// The result of a restore in one sentence, and what can follow it.
+
+import type { StepContext } from '../job.ts';
+import { textsOf, someOf } from '../../../../shared/text.ts';
+import type { RestoreWords } from '../word-keys.ts';
+import type { ReplacedData, RunConclusion } from '../../../../shared/model/run.ts';
+import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
+import type { RestoredRecord } from '../../mongo/in-place/restored-record.ts';
+import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
+import type { RestorePlanData } from '../../restore/plan/choice.ts';
+import type { EndedRun } from '../../../steps/step.ts';
+import { runbookOffer } from '../../../steps/make-steps.ts';
+import { sideBySideDatabase } from '../../mongo/in-place/restore-names.ts';
+
+const text = textsOf<RestoreWords>();
+const MOST_NAMES = 3;
+
+interface RestoredCollections extends ReplacedData {
+  readonly documents: number;
+  /** Where the copy is, if there is only one collection. */
+  readonly copy: string | null;
+}
+
+const RESTORED = journalKey<RestoredCollections>('restored-collections');
+
+export function recordRestoredCollections(
+  context: StepContext,
+  { id, collections, momentMs }: RestoredRecord,
+): Promise<void> {
+  return context.record(RESTORED, {
+    collections: collections.map(namespaceOf),
+    sinceMs: momentMs,
+    documents: collections.reduce((all, { documents }) => all + (documents ?? 0), 0),
+    copy:
+      collections.length === 1 ? `${sideBySideDatabase(id, collections[0]!.database)}.${collections[0]!.name}` : null,
+  });
+}
+
+export function concludeRestore(
+  { mongo }: RestorePlanData,
+  { outputs: { restored }, measures, recorded }: EndedRun,
+): RunConclusion | undefined {
+  // These tell of suspended TTLs, skipped keys, and what was compared.
+  const keySteps = ['mongo-index', 'redis-restore', 'prove'];
+  if (mongo === null)
+    return measures['keys'] && { keySteps, sentence: text('result.redis', { keys: measures['keys'].value }) };
+  const made = recorded(RESTORED);
+  if (!made?.collections.length || restored === undefined) return undefined;
+  const { collections, sinceMs, documents, copy } = made;
+  const values = { documents, names: someOf(collections, MOST_NAMES) };
+  const view = { label: text('offer.look'), opens: 'documents' } as const;
+  if (mongo.mode === 'beside')
+    return {
+      sentence: text('result.beside', values),
+      keySteps,
+      views: [{ ...view, namespace: copy }],
+      next: [
+        runbookOffer('cutOver', 'backup.cut-over', { restored }),
+        runbookOffer('discard', 'backup.release', { restored, what: 'restored', typed: restored }),
+      ],
+    };
+  return {
+    sentence: text('result.inPlace', values),
+    keySteps,
+    views: [{ ...view, namespace: copy && collections[0]! }],
+    next: mongo.keepOld ? [runbookOffer('cutBack', 'backup.cut-back', { restored })] : [],
+    replaced: { collections, sinceMs },
+  };
+}

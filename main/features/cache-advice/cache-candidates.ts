@@ -1,0 +1,186 @@
+// Finds the key families that may hold copies of replaced MongoDB data, with the evidence for each. It only reads, and decides nothing.
+
+import { ObjectId, type Document } from 'mongodb';
+import { ledgersOfRequest, type RevertRequest } from '../../backup/revert.ts';
+import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
+import type { ReplacedData } from '../../../shared/model/run.ts';
+import type { KeyFamilyName, CacheCandidates, CacheCandidate } from '../../../shared/contract/redis/cache-advice.ts';
+import type { RunbookContext } from '../../runbooks/engine/runbook.ts';
+import type { RedisAccess, RedisCommand } from '../../servers/redis/redis-access.ts';
+import { keyOwningPrimaries } from '../../runbooks/redis/matching-keys/preview.ts';
+import { databasesInUse } from '../../servers/redis/keys/databases.ts';
+import { keyFamilyPattern } from '../../servers/redis/keys/key-family.ts';
+import { parseRunbookParameters } from '../../runbooks/engine/planning.ts';
+import { unlessAborted } from '../../kit/within-time.ts';
+
+/** Each kind of evidence is gathered for so long at most. */
+const GATHER_MS = 8000;
+const MAX_FAMILIES = 500;
+const EXAMPLES = 5;
+
+type Replaced = ReplacedData & { readonly untilMs: number };
+
+interface ScannedFamily extends KeyFamilyName {
+  keys: number;
+  keysWithTtl: number;
+  /** The parts of its first keys that may identify a document. */
+  readonly ids: string[];
+}
+
+export async function findCacheCandidates(
+  context: RunbookContext,
+  replaced: Replaced,
+  marked: readonly KeyFamilyName[],
+): Promise<CacheCandidates> {
+  if (context.redis === null) return { families: [], isWhole: true };
+  const { scanned, isWhole } = await scanFamilies(context, context.redis, marked);
+  if (scanned.length === 0) return { families: [], isWhole };
+  const [writes, known] = await Promise.all([
+    countWrites(context, replaced),
+    findIds(
+      context,
+      replaced.collections,
+      scanned.flatMap(({ ids }) => ids),
+    ),
+  ]);
+  const families = scanned.map(({ ids, ...family }): CacheCandidate => ({
+    ...family,
+    namedAfter: replaced.collections.filter((name) =>
+      singularWords(family.pattern).includes(singularWords(name.slice(name.indexOf('.') + 1))),
+    ),
+    idsOf: replaced.collections.filter((name) => ids.some((id) => known.get(name)?.has(id))),
+    writes: writes && (writes.get(family.pattern) ?? 0),
+    isCache: marked.some((each) => nameOf(each) === nameOf(family)),
+  }));
+  return {
+    families: families
+      .filter((each) => strengthOf(each) > 0)
+      .sort((a, b) => strengthOf(b) - strengthOf(a) || b.keys - a.keys),
+    isWhole,
+  };
+}
+
+const nameOf = ({ database, pattern }: KeyFamilyName): string => `${database} ${pattern}`;
+
+function strengthOf({ isCache, namedAfter, idsOf, keysWithTtl, writes }: CacheCandidate): number {
+  return [isCache, namedAfter.length, idsOf.length, keysWithTtl, writes].filter(Boolean).length;
+}
+
+/** `orderItems` and `order_item` both give ` order item `. */
+function singularWords(name: string): string {
+  const words =
+    name
+      .replaceAll(/(\p{Ll})(\p{Lu})/gu, '$1 $2')
+      .toLowerCase()
+      .match(/[\p{L}\d]+/gu) ?? [];
+  return ` ${words.map((word) => word.replace(/(?:ies|ie|y|s*e?s*)$/, '')).join(' ')} `;
+}
+
+async function scanFamilies(
+  context: RunbookContext,
+  redis: RedisAccess,
+  marked: readonly KeyFamilyName[],
+): Promise<{ readonly scanned: readonly ScannedFamily[]; readonly isWhole: boolean }> {
+  const { signal, profile } = context;
+  const owners = await keyOwningPrimaries(context);
+  const own = profile.redis?.database;
+  const databases = own === undefined ? await databasesInUse(redis, owners, { signal }) : [{ database: own }];
+  // A marked family is listed even if a scan of a part of the keys misses it.
+  const families = new Map(
+    marked.map((each): [string, ScannedFamily] => [nameOf(each), { ...each, keys: 0, keysWithTtl: 0, ids: [] }]),
+  );
+  const endMs = performance.now() + GATHER_MS;
+  let isWhole = true;
+
+  function count(database: number, key: Buffer, hasTtl: boolean): void {
+    const name = { database, pattern: keyFamilyPattern(key) };
+    if (!families.has(nameOf(name)) && families.size < MAX_FAMILIES)
+      families.set(nameOf(name), { ...name, keys: 0, keysWithTtl: 0, ids: [] });
+    const family = families.get(nameOf(name));
+    isWhole &&= family !== undefined;
+    if (family === undefined) return;
+    family.keys += 1;
+    family.keysWithTtl += Number(hasTtl);
+    const parts =
+      family.keys > EXAMPLES ? [] : [/[:/|#{}]/, /[\W_]/].flatMap((marks) => key.toString('utf8', 0, 200).split(marks));
+    family.ids.push(...parts.filter((part) => !name.pattern.includes(part)));
+  }
+
+  async function scan(database: number, nodeId: string): Promise<void> {
+    const send = (commands: readonly RedisCommand[]) =>
+      redis.inDatabase(database).pipeline(nodeId, commands, { signal });
+    let cursor = '0';
+    do {
+      const [reply] = await send([['SCAN', cursor, 'COUNT', '500']]);
+      if (reply instanceof Error) throw reply;
+      const [next, keys] = reply as [Buffer, Buffer[]];
+      const ttls = await send(keys.map((key) => ['PTTL', key]));
+      for (const [index, key] of keys.entries()) if (ttls[index] !== -2) count(database, key, Number(ttls[index]) >= 0);
+      cursor = String(next);
+    } while (cursor !== '0' && performance.now() < endMs);
+    isWhole &&= cursor === '0';
+  }
+
+  await Promise.all(databases.flatMap(({ database }) => owners.map(({ id }) => scan(database, id))));
+  return { scanned: [...families.values()].filter(({ keys }) => keys > 0 || !isWhole), isWhole };
+}
+
+/** By collection, those of the ids that a unique index has. No collection is scanned. */
+async function findIds(
+  { mongo, signal }: RunbookContext,
+  collections: readonly string[],
+  ids: readonly string[],
+): Promise<ReadonlyMap<string, ReadonlySet<string>>> {
+  const values = [...new Set(ids)].flatMap((id) => [
+    id,
+    ...(/^\d+$/.test(id) ? [Number(id)] : []),
+    ...(/^[\da-f]{24}$/.test(id) ? [new ObjectId(id)] : []),
+  ]);
+  const endMs = performance.now() + GATHER_MS;
+  const found = new Map(collections.map((name) => [name, new Set<string>()]));
+  async function lookUp(name: string): Promise<void> {
+    const { database, collection } = parseNamespace(name);
+    const documents = mongo!.client().db(database).collection(collection);
+    for (const index of await documents.indexes({ timeoutMS: GATHER_MS })) {
+      const [field = '', ...more] = Object.keys(index.key);
+      if (
+        more.length > 0 ||
+        index.partialFilterExpression ||
+        index.collation ||
+        index.hidden ||
+        !(index.unique || field === '_id')
+      )
+        continue;
+      const filter: Document = { [field]: { $in: values } };
+      for (const id of await documents.distinct(field, filter, { timeoutMS: GATHER_MS }))
+        found.get(name)!.add(String(id));
+    }
+  }
+  // A view, or a collection that this user may not read, gives no evidence.
+  for (const name of collections)
+    if (!signal.aborted && performance.now() < endMs) await Promise.allSettled([lookUp(name)]);
+  return found;
+}
+
+/** By family, from the replication stream that continuous backup has saved. */
+async function countWrites(
+  context: RunbookContext,
+  { sinceMs, untilMs }: Replaced,
+): Promise<ReadonlyMap<string, number> | null> {
+  if (sinceMs === null) return null;
+  const period = {
+    what: 'redis',
+    redisKeys: '*',
+    from: new Date(sinceMs).toISOString(),
+    to: new Date(untilMs).toISOString(),
+  };
+  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(GATHER_MS)]);
+  const asked = parseRunbookParameters(context.runbook('backup.revert'), period) as RevertRequest;
+  const ledgers = await unlessAborted(signal, ledgersOfRequest({ ...context, signal }, asked)).catch(() => []);
+  const groups = ledgers
+    .flatMap((ledger) => ledger.groups)
+    .filter(({ verdict, kind }) => verdict === 'taken' && (kind === 'insert' || kind === 'update'));
+  const writes = new Map<string, number>();
+  for (const { container, count } of groups) writes.set(container, (writes.get(container) ?? 0) + count);
+  return writes.size === 0 ? null : writes;
+}

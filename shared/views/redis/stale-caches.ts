@@ -1,0 +1,51 @@
+// The key families that may hold replaced MongoDB data, as the window and the command line show them.
+
+import { viewText } from '../view.ts';
+import type { CacheCandidate, KeyFamilyName } from '../../contract/redis/cache-advice.ts';
+import { someOf } from '../../text.ts';
+import type { SuggestedRunbook } from '../../model/run.ts';
+
+/** Short, because clients read wrong values meanwhile. The plan shows the load that this puts on MongoDB. */
+const EXPIRE_WITHIN = '10s';
+
+/** The others have only a TTL or writes to show, as sessions and locks do. */
+export const isLikelyStale = ({ isCache, namedAfter, idsOf }: CacheCandidate): boolean =>
+  isCache || namedAfter.length + idsOf.length > 0;
+
+export function cacheEvidence({
+  keys,
+  keysWithTtl,
+  namedAfter,
+  idsOf,
+  writes,
+  isCache,
+}: CacheCandidate): readonly ReturnType<typeof viewText>[] {
+  return [
+    isCache && viewText('stale.marked'),
+    keysWithTtl === 0 ? viewText('stale.noTtl', { keys }) : viewText('stale.ttl', { keys, keysWithTtl }),
+    idsOf.length > 0
+      ? viewText('stale.ids', { names: someOf(idsOf, 3) })
+      : namedAfter.length > 0 && viewText('stale.named', { names: someOf(namedAfter, 3) }),
+    writes !== null && viewText('stale.writes', { writes }),
+  ].filter((each) => each !== false);
+}
+
+/** One run for each Redis database. */
+export function invalidationOffers(families: readonly KeyFamilyName[]): readonly SuggestedRunbook[] {
+  return [...new Set(families.map(({ database }) => database))].map((database) => ({
+    runbookId: 'redis.invalidate-keys',
+    parameters: {
+      pattern: families
+        .filter((each) => each.database === database)
+        .map(({ pattern }) => pattern.replaceAll(',', '\\,'))
+        .join(','),
+      families: 'true',
+      within: EXPIRE_WITHIN,
+      database: String(database),
+    },
+  }));
+}
+
+export function splitKeyFamilies(list: string): readonly string[] {
+  return (list.match(/(?:\\.|[^,\\])+/gs) ?? []).map((family) => family.replaceAll('\\,', ','));
+}
