@@ -1,6 +1,6 @@
 // host:port, commands, slots, keys: always left-to-right and isolated, whatever language surrounds them.
 
-import type { ReactNode } from 'react';
+import { type ReactNode, Fragment } from 'react';
 import { CopyButton } from './Button.tsx';
 
 /** Longer ones (host names of a cloud) may break in a table, so that what stands beside them stays in sight. */
@@ -43,5 +43,19 @@ export function TextFileViewer({ name, content }: { readonly name: string; reado
       </header>
       <CodeBlock>{content.trimEnd()}</CodeBlock>
     </section>
+  );
+}
+
+/** A name that may wrap, but only after a dot, slash or underscore, unless one of its words is wider than its place. */
+export function WrappingName({ children: name }: { readonly children: string }) {
+  return (
+    <code dir="ltr" className="wrap-break-word">
+      {name.split(/(?<=[a-z][./_])/i).map((part, position) => (
+        <Fragment key={position}>
+          {part}
+          <wbr />
+        </Fragment>
+      ))}
+    </code>
   );
 }

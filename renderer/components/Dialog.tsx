@@ -43,7 +43,7 @@ export function Dialog({
   const t = useWords(commonEn);
   return (
     <ModalOverlay
-      className="row fixed inset-0 z-50 justify-center p-24 bg-veil data-entering:animate-appear"
+      className="row fixed inset-x-0 top-0 bottom-[var(--toasts,0px)] z-50 justify-center p-24 bg-veil data-entering:animate-appear"
       isOpen={isOpen}
       onOpenChange={(open) => !open && onClose()}
       isDismissable={!keepOpen}

@@ -1,6 +1,6 @@
 // Form fields: label, control, help and what is wrong with the input, joined for screen readers.
 
-import { memo, type ClipboardEventHandler, type ReactNode, type Ref } from 'react';
+import { memo, type ClipboardEventHandler, type ReactNode, type Ref, type FocusEvent } from 'react';
 import {
   Button as AriaButton,
   Checkbox as AriaCheckbox,
@@ -48,12 +48,13 @@ interface FieldProps {
 export interface TextFieldProps extends FieldProps {
   readonly value: string;
   readonly onChange: (value: string) => void;
-  readonly type?: 'text' | 'password' | 'number' | 'date' | 'datetime-local';
+  readonly type?: 'text' | 'password' | 'number' | 'date' | 'time' | 'datetime-local';
   readonly placeholder?: string;
   /** host:port, paths, names of collections: left-to-right in the code face. */
   readonly code?: boolean;
   readonly rows?: number;
   readonly autoFocus?: boolean;
+  readonly onBlur?: (event: FocusEvent) => void;
 }
 
 export function TextField({

@@ -12,6 +12,7 @@ import {
   type ReactNode,
   type RefObject,
   Children,
+  useLayoutEffect,
 } from 'react';
 import { ChevronRight } from 'lucide-react';
 import { ErrorBoundary } from './ErrorBoundary.tsx';
@@ -276,4 +277,42 @@ export function Disclosure({ summary, children, isOpen = false }: DisclosureProp
       <div className="pt-8 pb-4">{children}</div>
     </details>
   );
+}
+
+export interface FoldProps {
+  readonly title: string;
+  readonly aside?: ReactNode;
+  /** It opens when this becomes true, and only the reader closes it. */
+  readonly opens?: boolean;
+  readonly children: ReactNode;
+}
+
+/** One line of a `FoldList`: a title and a short fact, with the rest behind a press. */
+export function Fold({ title, aside, opens = false, children }: FoldProps) {
+  const details = useRef<HTMLDetailsElement>(null);
+  useLayoutEffect(() => {
+    if (opens) details.current!.open = true;
+  }, [opens]);
+  return (
+    <section aria-label={title} className="not-first:border-t border-line">
+      <details ref={details}>
+        <summary className="row gap-8 min-h-36 list-none cursor-pointer [&::-webkit-details-marker]:hidden">
+          <ChevronRight
+            size={14}
+            aria-hidden
+            className="flex-none text-muted transition-transform in-[[open]>summary]:rotate-90 rtl:rotate-180 rtl:in-[[open]>summary]:rotate-90"
+          />
+          <span className="flex-[1_0_auto] font-semibold">{title}</span>
+          <span className="truncate text-muted">{aside}</span>
+        </summary>
+        <div className="stack gap-12 pb-12">
+          <ErrorBoundary>{children}</ErrorBoundary>
+        </div>
+      </details>
+    </section>
+  );
+}
+
+export function FoldList({ children }: { readonly children: ReactNode }) {
+  return <div className="px-16 py-2 border border-line rounded-panel bg-panel">{children}</div>;
 }

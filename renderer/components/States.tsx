@@ -9,6 +9,7 @@ import { translateError, useWords, type TranslatableError } from '../words/words
 import { Button } from './Button.tsx';
 import { HealthIcon } from './Health.tsx';
 import commonEn from '../words/en.json';
+import { Advice } from './Advice.tsx';
 
 export interface SkeletonProps {
   readonly lines?: number;
@@ -84,7 +85,11 @@ export function ErrorState({ error, onRetry, action }: ErrorStateProps) {
       text={
         (hint || trace !== undefined) && (
           <>
-            {hint && <p>{hint}</p>}
+            {hint && (
+              <p>
+                <Advice>{hint}</Advice>
+              </p>
+            )}
             {trace !== undefined && <p className="mt-8">{t('error.trace', { trace: String(trace) })}</p>}
           </>
         )
@@ -112,7 +117,11 @@ export function ErrorNote({ error }: { readonly error: DisplayableError }) {
       <HealthIcon health="critical" decorative />
       <div>
         <p className="font-semibold">{message}</p>
-        {hint && <p className="text-muted">{hint}</p>}
+        {hint && (
+          <p className="text-muted">
+            <Advice>{hint}</Advice>
+          </p>
+        )}
       </div>
     </div>
   );

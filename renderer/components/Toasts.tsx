@@ -1,4 +1,4 @@
-// Where toasts appear: at the end of the page, read aloud politely, never above a button that is being aimed at.
+// Where toasts appear: in a strip of their own below the screen and its dialogs, so that they cover nothing. They are read aloud politely.
 
 import { useStore } from 'zustand';
 import { X } from 'lucide-react';
@@ -7,22 +7,24 @@ import { Button } from './Button.tsx';
 import { HealthIcon } from './Health.tsx';
 import { dismissToast, toastStore } from './toasts.ts';
 import commonEn from '../words/en.json';
+import { Advice } from './Advice.tsx';
 
 export function Toasts() {
   const t = useWords(commonEn);
   const toasts = useStore(toastStore, (state) => state.toasts);
   return (
-    <output className="stack fixed bottom-20 end-20 z-60 gap-8 w-[min(380px,_calc(100vw-40px))] pointer-events-none">
+    <output ref={publishHeight} className="stack flex-none">
       {toasts.map(({ id, health, text, hint }) => (
-        <div
-          key={id}
-          className="flex items-start gap-10 ps-14 pe-8 py-8 border border-line-strong rounded-panel bg-raised shadow-raised pointer-events-auto animate-arrive [&>svg]:mt-9"
-        >
+        <div key={id} className="row gap-10 ps-20 pe-12 py-2 border-t border-line-strong bg-raised animate-appear">
           <HealthIcon health={health} />
-          <div className="flex-1 min-w-0 py-5 wrap-anywhere">
-            <p>{text}</p>
-            {hint !== undefined && <p className="text-muted">{hint}</p>}
-          </div>
+          <p className="flex-1 min-w-0 wrap-break-word">
+            {text}{' '}
+            {hint !== undefined && (
+              <span className="text-muted">
+                <Advice>{hint}</Advice>
+              </span>
+            )}
+          </p>
           <Button kind="quiet" icon aria-label={t('dismiss')} onPress={() => dismissToast(id)}>
             <X size={14} aria-hidden />
           </Button>
@@ -30,4 +32,13 @@ export function Toasts() {
       ))}
     </output>
   );
+}
+
+/** Dialogs end above the strip. */
+function publishHeight(strip: HTMLOutputElement): () => void {
+  const sizes = new ResizeObserver(() =>
+    document.documentElement.style.setProperty('--toasts', `${strip.offsetHeight}px`),
+  );
+  sizes.observe(strip);
+  return () => sizes.disconnect();
 }

@@ -18,7 +18,7 @@ export const toastStore = createStore<{ readonly toasts: readonly Toast[] }>(() 
 
 export function showToast(toast: Omit<Toast, 'id'>): void {
   const id = nextId++;
-  toastStore.setState(({ toasts }) => ({ toasts: [...toasts.slice(-3), { ...toast, id }] }));
+  toastStore.setState(({ toasts }) => ({ toasts: [...toasts.slice(-1), { ...toast, id }] }));
   setTimeout(() => dismissToast(id), SHOWN_MS);
 }
 

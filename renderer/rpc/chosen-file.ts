@@ -7,3 +7,10 @@ import { checkFileSizeLimit, type UserFileKind } from '../../shared/input/file-l
 export async function readChosenFile(file: File, kind: UserFileKind): Promise<ParseResult<string>> {
   return checkFileSizeLimit(file.size, kind) ?? decodeText(new Uint8Array(await file.arrayBuffer()), kind);
 }
+
+const LOG_TAIL_BYTES = 200_000;
+
+/** A log may have gigabytes, and may be UTF-16. The lines that matter are at its end, and are ASCII. */
+export async function readChosenLogTail(file: File): Promise<string> {
+  return (await file.slice(-LOG_TAIL_BYTES).text()).replaceAll('\0', '');
+}

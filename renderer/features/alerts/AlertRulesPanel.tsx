@@ -30,7 +30,15 @@ import { useFleet, useSelectedProfileRow, useShownProfileId } from '../../stores
 import { formatLocalisedDuration, formatTimeOrDateTime } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import en from './en.json';
-import { draftToAlertCondition, alertConditionToDraft, draftToAlertRule, type AlertRuleDraft } from './rule-form.ts';
+import {
+  draftToAlertCondition,
+  alertConditionToDraft,
+  draftToAlertRule,
+  type AlertRuleDraft,
+  alertRuleToDraft,
+} from './rule-form.ts';
+import commonEn from '../../words/en.json';
+import { Dialog } from '../../components/Dialog.tsx';
 
 export function AlertRulesPanel({ rules }: { readonly rules: readonly AlertRule[] }) {
   const t = useWords(en);
@@ -81,6 +89,8 @@ function ValueNow({ figure, side, limit }: Pick<AlertCondition, 'figure' | 'side
 function RuleLine({ rule }: { readonly rule: AlertRule }) {
   const t = useWords(en);
   const sentence = useSentence();
+  const common = useWords(commonEn);
+  const [isEditing, setEditing] = useState(false);
   return (
     <li className="row flex-wrap gap-14 min-h-38 py-4 border-b border-line">
       <div className="flex-[1_1_300px] min-w-0">
@@ -93,6 +103,14 @@ function RuleLine({ rule }: { readonly rule: AlertRule }) {
       <span className="small">
         <ValueNow figure={rule.figure} side={rule.side} limit={rule.limit} />
       </span>
+      <Button kind="quiet" aria-haspopup="dialog" onPress={() => setEditing(true)}>
+        {common('edit')}
+      </Button>
+      {isEditing && (
+        <Dialog title={sentence(rule)} size="large" isOpen onClose={() => setEditing(false)}>
+          <RuleForm edited={rule} onSaved={() => setEditing(false)} />
+        </Dialog>
+      )}
       <Button
         kind="quiet"
         icon
@@ -135,14 +153,14 @@ function PastTimes({ condition }: { readonly condition: AlertCondition }) {
   );
 }
 
-function RuleForm() {
+function RuleForm({ edited, onSaved }: { readonly edited?: AlertRule; readonly onSaved?: () => void }) {
   const t = useWords(en);
   const profileId = useShownProfileId();
   const profile = useSelectedProfileRow()?.profile;
   const sentence = useSentence();
   const has = (figure: RecordedFigure): boolean => profileHasFigure(profile, figure);
   const presets = ALERT_PRESETS.filter(({ figure }) => has(figure));
-  const [typed, setTyped] = useState<Partial<AlertRuleDraft>>({});
+  const [typed, setTyped] = useState<Partial<AlertRuleDraft>>(edited ? alertRuleToDraft(edited) : {});
   const draft: AlertRuleDraft = { ...alertConditionToDraft(presets[0] ?? ALERT_PRESETS[0]!), ...typed };
   const [error, setError] = useState<ReturnType<typeof toAppError>>();
   const change = (part: Partial<AlertRuleDraft>): void => {
@@ -155,10 +173,9 @@ function RuleForm() {
   const { sign } = thresholdInputUnit(draft.figure);
   const save = (): void => {
     if (condition === null) return;
-    const rule = draftToAlertRule(draft, condition, profileId);
-    call('alerts.saveRule', { rule }).then(
-      () => setError(undefined),
-      (thrown: unknown) => setError(toAppError(thrown)),
+    const rule = { ...draftToAlertRule(draft, condition, profileId), ...(edited && { id: edited.id }) };
+    call('alerts.saveRule', { rule }).then(onSaved ?? (() => setError(undefined)), (thrown: unknown) =>
+      setError(toAppError(thrown)),
     );
   };
   return (
@@ -212,7 +229,7 @@ function RuleForm() {
       {error && <ErrorNote error={error} />}
       <div>
         <Button kind="primary" type="submit" isDisabled={condition === null}>
-          {t('form.save')}
+          {t(edited ? 'form.saveEdited' : 'form.save')}
         </Button>
       </div>
     </form>

@@ -8,7 +8,7 @@ import { HelpLink } from '../../components/HelpLink.tsx';
 import { Button } from '../../components/Button.tsx';
 import { DataTable } from '../../components/DataTable.tsx';
 import { HealthIcon } from '../../components/Health.tsx';
-import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { Panel, ScreenBody, ScreenHeader, FoldList, Fold } from '../../components/Screen.tsx';
 import { EmptyState, StreamLoader } from '../../components/States.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
 import { call } from '../../rpc/connection.ts';
@@ -33,7 +33,11 @@ export function AlertsScreen() {
       <ScreenHeader
         title={t('screen')}
         subtitle={t('subtitle')}
-        actions={<Button onPress={() => setIsTelling(true)}>{t('channels')}</Button>}
+        actions={
+          <Button aria-haspopup="dialog" onPress={() => setIsTelling(true)}>
+            {t('channels')}
+          </Button>
+        }
       />
       <StreamLoader stream={stream}>
         {({ alerts: open, rules }) => (
@@ -49,14 +53,16 @@ export function AlertsScreen() {
               </ul>
             </Panel>
             <AlertRulesPanel rules={Object.values(rules)} />
-            <Panel title={t('shipped.title')}>
-              <p className="small mb-8">{t('shipped.text')}</p>
-              <ShippedRules />
-            </Panel>
+            <FoldList>
+              <Fold title={t('shipped.title')}>
+                <p className="small mb-8">{t('shipped.text')}</p>
+                <ShippedRules />
+              </Fold>
+            </FoldList>
           </>
         )}
       </StreamLoader>
-      {isTelling && <NotificationsDialog about="alerts" onClose={() => setIsTelling(false)} />}
+      {isTelling && <NotificationsDialog onClose={() => setIsTelling(false)} />}
     </ScreenBody>
   );
 }

@@ -54,3 +54,12 @@ export function draftToAlertRule(
     ...(escalates && { escalates }),
   };
 }
+
+export function alertRuleToDraft(rule: AlertRule): AlertRuleDraft {
+  return {
+    ...alertConditionToDraft(rule),
+    isUrgent: rule.level === 'page',
+    escalates: rule.escalates === true,
+    isEverywhere: rule.profileId === null,
+  };
+}

@@ -28,7 +28,9 @@ export function ApprovalKeyPanel({ ownKey, onKey }: ApprovalKeyPanelProps) {
           <>
             <p className="text-muted">{t('key.none')}</p>
             <div className="row flex-wrap gap-8">
-              <Button onPress={() => setIsMaking(true)}>{t('key.create')}</Button>
+              <Button aria-haspopup="dialog" onPress={() => setIsMaking(true)}>
+                {t('key.create')}
+              </Button>
             </div>
           </>
         ) : (
@@ -36,7 +38,7 @@ export function ApprovalKeyPanel({ ownKey, onKey }: ApprovalKeyPanelProps) {
             <Code className="wrap-anywhere whitespace-normal!">{publicKey}</Code>
             <div className="row flex-wrap gap-8">
               <CopyButton label={t('key.copy')} text={publicKey} />
-              <Button kind="quiet" onPress={() => setIsMaking(true)}>
+              <Button kind="quiet" aria-haspopup="dialog" onPress={() => setIsMaking(true)}>
                 {t('key.replace')}
               </Button>
             </div>

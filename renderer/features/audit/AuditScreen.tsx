@@ -142,7 +142,11 @@ function VerdictStrip({ log }: { readonly log: AuditState['log'] }) {
         )}
       </div>
       <div className="flex flex-wrap gap-8">
-        {log.status === 'damaged' && <Button onPress={() => setIsAccepting(true)}>{t('accept.open')}</Button>}
+        {log.status === 'damaged' && (
+          <Button aria-haspopup="dialog" onPress={() => setIsAccepting(true)}>
+            {t('accept.open')}
+          </Button>
+        )}
         <Button isPending={isChecking || log.status === 'checking'} onPress={check}>
           <ShieldCheck size={14} aria-hidden /> {t(isChecking ? 'verdict.checkingNow' : 'verdict.check')}
         </Button>

@@ -8,7 +8,7 @@ import { ButtonLink } from '../../components/Button.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import { goTo, href, useRoute } from '../../route.ts';
-import { useShownProfileId } from '../../stores/profile-store.ts';
+import { useShownProfileId, useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { BackupSummaryPanel } from './sets/BackupSummaryPanel.tsx';
 import { BackupReliabilityPanel } from './BackupReliabilityPanel.tsx';
@@ -23,11 +23,14 @@ import { useBackupRetention } from './use-retention.ts';
 import en from './en.json';
 import styles from './BackupsScreen.module.css';
 import { OtherConnectionBackupsPanel } from './OtherConnectionBackupsPanel.tsx';
+import { EditConnectionButton, FirstStore } from '../profiles/first-store/FirstStore.tsx';
+import { BackupSchedules } from '../schedules/backups/BackupSchedules.tsx';
 
 export function BackupsScreen() {
   const t = useWords(en);
   const profileId = useShownProfileId();
   const stream = useStream('backups.watch', { profileId });
+  const hasStore = useSelectedProfileRow()?.profile.stores.length !== 0;
   const sets = stream.data && Object.values(stream.data.sets);
   return (
     <ScreenBody>
@@ -39,12 +42,22 @@ export function BackupsScreen() {
             : t('subtitle', { count: sets.length, size: sets.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) })
         }
         actions={
-          <ButtonLink kind="primary" href={href('runbooks', 'backup.take')}>
-            {t('take')}
-          </ButtonLink>
+          hasStore && (
+            <>
+              <EditConnectionButton opens="stores" />
+              {Boolean(sets?.length) && (
+                <ButtonLink href={href('runbooks', 'backup.restore')}>{t('restoreAny')}</ButtonLink>
+              )}
+              <ButtonLink kind="primary" href={href('runbooks', 'backup.take')}>
+                {t('take')}
+              </ButtonLink>
+            </>
+          )
         }
       />
+      {hasStore ? <BackupSchedules /> : <FirstStore />}
       <RunningBackup />
+      <RestoreLeftoversPanel />
       <RecentDataLossNotice isOnTimeline />
       <StreamLoader stream={stream} onRetry={() => streamStore('backups.watch', { profileId }).retry()}>
         {(state) => <Backups state={state} />}
@@ -110,7 +123,6 @@ function Backups({ state }: { readonly state: BackupsState }) {
         </Panel>
       )}
       {hasOwn && <OtherConnectionBackupsPanel sets={sets} />}
-      <RestoreLeftoversPanel />
     </div>
   );
 }

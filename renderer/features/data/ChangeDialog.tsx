@@ -195,7 +195,11 @@ export function ChangeDialog({
               {row.readOnly && (
                 <Notice
                   title={planWords('confirm.readOnly', { name: profileDisplayName(row.profile) })}
-                  action={<Button onPress={() => setIsAllowing(true)}>{planWords('confirm.allow')}</Button>}
+                  action={
+                    <Button aria-haspopup="dialog" onPress={() => setIsAllowing(true)}>
+                      {planWords('confirm.allow')}
+                    </Button>
+                  }
                 />
               )}
               {plan.needsApproval && (

@@ -4,7 +4,7 @@ import { useEffect } from 'react';
 import type { CureStep, Problem } from '../../../shared/model/health.ts';
 import { shippedRunbookId } from '../../../shared/runbook-id.ts';
 import { planRequestOf } from '../../../shared/views/cures.ts';
-import { ButtonLink, CopyButton } from '../../components/Button.tsx';
+import { ButtonLink } from '../../components/Button.tsx';
 import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
@@ -12,6 +12,7 @@ import { useShownProfileId } from '../../stores/profile-store.ts';
 import { useRunbook } from '../../stores/runbooks-store.ts';
 import { sayText, translateError, useWords } from '../../words/words.ts';
 import en from './en.json';
+import { CureAction } from './panels/CureAction.tsx';
 
 export interface CureStepsProps {
   readonly steps: readonly CureStep[];
@@ -43,19 +44,7 @@ export function CureSteps({ steps, isFirst }: CureStepsProps) {
               isFirst={isFirst && place === 0}
             />
           )}
-          {step.command && (
-            <span className="row gap-8 min-w-0">
-              {step.machine && (
-                <span className="small flex-none">
-                  {sayText({ key: 'diagnosis.on', values: { machine: step.machine } })}
-                </span>
-              )}
-              <code dir="ltr" className="wrap-anywhere">
-                {step.command}
-              </code>
-              <CopyButton text={step.command} kind="quiet" />
-            </span>
-          )}
+          <CureAction step={step} />
         </li>
       ))}
     </ol>

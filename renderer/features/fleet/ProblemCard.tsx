@@ -17,6 +17,7 @@ import styles from './ProblemList.module.css';
 import { call } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { showErrorToast } from '../../components/toasts.ts';
+import { Advice } from '../../components/Advice.tsx';
 
 export interface ProblemCardProps {
   readonly problem: Problem;
@@ -51,7 +52,9 @@ export const ProblemCard = memo(function ProblemCard({ problem, isOver, isFirst,
       <HealthIcon health={health} />
       <div className={styles.words}>
         <p className={styles.title}>{sayText(title)}</p> {alike && <p className={styles.title}>{alike}</p>}{' '}
-        <p className={styles.cause}>{[cause, ...clues].map((words) => sayText(words)).join(' ')}</p>
+        <p className={styles.cause}>
+          <Advice>{[cause, ...clues].map((words) => sayText(words)).join(' ')}</Advice>
+        </p>
         <ProblemEffects effects={effects} />
       </div>
       <a

@@ -136,7 +136,9 @@ function EndButton({ state: { incident } }: { readonly state: IncidentState }) {
   const stop = (): void => setAsked(undefined);
   return (
     <>
-      <Button onPress={() => setAsked(end)}>{t(end)}</Button>
+      <Button aria-haspopup="dialog" onPress={() => setAsked(end)}>
+        {t(end)}
+      </Button>
       {asked === 'close' && <CloseIncidentDialog incidentId={incident.id} onClose={stop} />}
       {asked === 'reopen' && <ReopenIncidentDialog incidentId={incident.id} onClose={stop} />}
     </>

@@ -22,7 +22,7 @@ export function IncidentsScreen() {
   const [isDeclaring, setIsDeclaring] = useState(false);
   const stream = useStream('incidents.watch', {});
   const declare = (
-    <Button kind="primary" onPress={() => setIsDeclaring(true)}>
+    <Button kind="primary" aria-haspopup="dialog" onPress={() => setIsDeclaring(true)}>
       <Siren size={15} aria-hidden />
       {t('declare.button')}
     </Button>

@@ -14,7 +14,7 @@ import { useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import { downloadDocument } from '../run/save-document.ts';
-import { SaveOnBlurGroup, useSaveOnBlurDraft } from './editing.tsx';
+import { SaveOnBlurGroup, useSaveOnBlurDraft, untilFieldsSaved } from './editing.tsx';
 import en from './en.json';
 
 type TextName = Exclude<keyof Written, 'actions'>;
@@ -70,6 +70,7 @@ function Document({ state }: { readonly state: IncidentState }) {
   const markdown = useMarkdown(state, language);
   const take = async (format: 'markdown' | 'pdf'): Promise<void> => {
     try {
+      await untilFieldsSaved();
       downloadDocument(await call('incidents.report', { incidentId, format, language }));
     } catch (failure) {
       showErrorToast(failure);

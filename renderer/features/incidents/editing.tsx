@@ -14,13 +14,19 @@ export interface SaveOnBlurDraft<Value> {
   readonly set: (value: Value) => void;
 }
 
+let pendingSaves: Promise<unknown> = Promise.resolve();
+
+/** The press that asks for a report also leaves the last field, whose text belongs in it. */
+export const untilFieldsSaved = (): Promise<unknown> => pendingSaves;
+
 export function useSaveOnBlurDraft<Value>(
   known: Value,
   save: (value: Value) => Promise<unknown>,
 ): SaveOnBlurDraft<Value> {
   const [typed, setTyped] = useState<{ readonly value: Value } | null>(null);
   const keep = (value: Value): void => {
-    save(value).then(() => setTyped((now) => (now?.value === value ? null : now)), showErrorToast);
+    const saving = save(value).then(() => setTyped((now) => (now?.value === value ? null : now)), showErrorToast);
+    pendingSaves = Promise.all([pendingSaves, saving]);
   };
   return {
     value: typed === null ? known : typed.value,

@@ -49,7 +49,9 @@ function Collections() {
     <>
       <div className="row justify-between gap-12">
         <p className="small">{answer.data && hasGrowth && collectionsSummary(answer.data).map(say).join(' ')}</p>
-        <Button onPress={() => setIsImporting(true)}>{t('import')}</Button>
+        <Button aria-haspopup="dialog" onPress={() => setIsImporting(true)}>
+          {t('import')}
+        </Button>
       </div>
       {isImporting && (
         <ImportDocumentsDialog

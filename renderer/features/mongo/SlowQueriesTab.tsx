@@ -86,7 +86,7 @@ export function SlowQueriesTab() {
         actions={{
           title: t('actions'),
           of: (query) => (
-            <Button kind="quiet" onPress={() => setExplained(query)}>
+            <Button kind="quiet" aria-haspopup="dialog" onPress={() => setExplained(query)}>
               {t('explain')}
             </Button>
           ),

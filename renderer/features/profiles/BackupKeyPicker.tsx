@@ -46,19 +46,21 @@ export function BackupKeyPicker({ draft, change, problems, secrets, changeSecret
         error={problems.keyId && t('editor.problem.keyId')}
       />
       <div className="flex flex-wrap gap-8">
-        <Button onPress={() => setTask({ kind: 'create' })}>{t('key.create')}</Button>
+        <Button aria-haspopup="dialog" onPress={() => setTask({ kind: 'create' })}>
+          {t('key.create')}
+        </Button>
         {here.keystore.available && (
-          <Button kind="quiet" onPress={() => setTask({ kind: 'import' })}>
+          <Button kind="quiet" aria-haspopup="dialog" onPress={() => setTask({ kind: 'import' })}>
             {t('key.import')}
           </Button>
         )}
         {chosen?.isHere === true && (
-          <Button kind="quiet" onPress={() => setTask({ kind: 'export', key: chosen })}>
+          <Button kind="quiet" aria-haspopup="dialog" onPress={() => setTask({ kind: 'export', key: chosen })}>
             {t('key.export')}
           </Button>
         )}
         {chosen !== undefined && (
-          <Button kind="quiet" onPress={() => setTask({ kind: 'check', key: chosen })}>
+          <Button kind="quiet" aria-haspopup="dialog" onPress={() => setTask({ kind: 'check', key: chosen })}>
             {t('key.check')}
           </Button>
         )}

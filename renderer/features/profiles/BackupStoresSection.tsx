@@ -45,13 +45,6 @@ export function BackupStoresSection({
   };
   return (
     <FormSection title={t('editor.stores')}>
-      <TextField
-        label={t('editor.folder')}
-        help={t('editor.folderHelp')}
-        value={draft.folder}
-        onChange={(folder) => change({ folder })}
-        code
-      />
       {draft.folder.trim() !== '' && (
         <KeepFields
           draft={draft.folderKeep}

@@ -1,6 +1,7 @@
 // An address as others hand it over (mongodb://…, rediss://…) fills the form: pasted anywhere in it, or typed here. It may hold a
-// password, so it is read by the engine, goes where passwords go, and is shown nowhere.
+// password, so it is read by the engine, goes where passwords go, and is masked.
 
+import { flushSync } from 'react-dom';
 import { useState, type ClipboardEvent } from 'react';
 import { detectAddressFormat, cleanPastedAddress } from '../../../shared/address.ts';
 import type { ParsedConnectionUri } from '../../../shared/contract/fleet.ts';
@@ -14,7 +15,10 @@ import en from './en.json';
 
 export interface ConnectionUriParser {
   readonly answer: ParsedConnectionUri | AppError | undefined;
-  read(address: string): void;
+  readonly typed: string;
+  setTyped(typed: string): void;
+  /** False if what is typed was not understood, or needs an answer first. */
+  readTyped(): Promise<boolean>;
   take(found: ParsedConnectionUri): void;
   /** For the whole form: takes what is an address, leaves everything else to the field it was meant for. */
   onPaste(event: ClipboardEvent): void;
@@ -22,54 +26,68 @@ export interface ConnectionUriParser {
 
 export function useConnectionUriParser(onRead: (found: ParsedConnectionUri) => void): ConnectionUriParser {
   const [answer, setAnswer] = useState<ParsedConnectionUri | AppError>();
+  const [typed, setTyped] = useState('');
   const take = (found: ParsedConnectionUri): void => {
     setAnswer({ ...found, password: null, sentinelPassword: '' });
     onRead(found);
   };
-  const read = (address: string): void => {
+  const read = (address: string): Promise<boolean> =>
     call('profiles.readAddress', { address }).then(
-      (found) => (found.hasBareLogin ? setAnswer(found) : take(found)),
-      (failure: unknown) => setAnswer(toAppError(failure)),
+      (found) => {
+        flushSync(() => {
+          setTyped('');
+          (found.hasBareLogin ? setAnswer : take)(found);
+        });
+        return !found.hasBareLogin;
+      },
+      (failure: unknown) => {
+        setAnswer(toAppError(failure));
+        return false;
+      },
     );
-  };
   return {
     answer,
-    read,
+    typed,
+    setTyped,
+    readTyped: async () => typed.trim() === '' || read(typed),
     take,
     onPaste(event) {
       const pasted = event.clipboardData.getData('text');
       // A host or a path alone is meant for the field into which it is pasted.
       if ((detectAddressFormat(cleanPastedAddress(pasted)) ?? 'servers') === 'servers') return;
       event.preventDefault();
-      read(pasted);
+      void read(pasted);
     },
   };
 }
 
-export function ConnectionUriField({ answer, read, take }: ConnectionUriParser) {
+/** A login, an option or a flag may be followed by a password. */
+const MAY_HOLD_PASSWORD = /[@=]|\s-/;
+
+export function ConnectionUriField({ answer, typed, setTyped, readTyped, take }: ConnectionUriParser) {
   const t = useWords(en);
-  const [typed, setTyped] = useState('');
   return (
-    <div className="grid grid-cols-[1fr_auto] gap-x-12 gap-y-4 items-center">
+    <form
+      className="stack gap-4"
+      onSubmit={(event) => {
+        event.preventDefault();
+        void readTyped();
+      }}
+    >
       <TextField
-        type="password"
+        type={MAY_HOLD_PASSWORD.test(typed) ? 'password' : 'text'}
         label={t('editor.address')}
         help={t('editor.addressHelp')}
+        placeholder="redis://…   mongodb://…"
         value={typed}
         onChange={setTyped}
+        // Test and Save read it themselves, and must not move while they are pressed.
+        onBlur={({ relatedTarget }) => relatedTarget && !relatedTarget.closest('footer') && void readTyped()}
+        autoFocus
         code
       />
-      <Button
-        isDisabled={typed.trim() === ''}
-        onPress={() => {
-          read(typed);
-          setTyped('');
-        }}
-      >
-        {t('editor.addressDo')}
-      </Button>
       {answer !== undefined && (
-        <output className="col-span-full">
+        <output>
           {!('unused' in answer) ? (
             <ErrorNote error={answer} />
           ) : answer.hasBareLogin ? (
@@ -79,7 +97,7 @@ export function ConnectionUriField({ answer, read, take }: ConnectionUriParser) 
           )}
         </output>
       )}
-    </div>
+    </form>
   );
 }
 

@@ -1,19 +1,25 @@
 // Makes or changes a connection profile: test before save, passwords to the keystore or for the session only.
 
-import { useEffect, useRef, useState } from 'react';
+import { useEffect, useRef, useState, useLayoutEffect } from 'react';
 import type { ProfileTestResult } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import type { PasswordName, Profile, Secrets, S3AccessKeys } from '../../../shared/model/profile.ts';
+import {
+  type PasswordName,
+  type Profile,
+  type Secrets,
+  type S3AccessKeys,
+  freeId,
+} from '../../../shared/model/profile.ts';
 import { Button } from '../../components/Button.tsx';
 import { Dialog } from '../../components/Dialog.tsx';
 import { ErrorNote } from '../../components/States.tsx';
-import { CheckboxField, FormSections } from '../../components/Field.tsx';
+import { CheckboxField, FormSections, TextField } from '../../components/Field.tsx';
 import { showErrorToast, showToast } from '../../components/toasts.ts';
 import { useAppInfo } from '../../stores/use-app-info.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { closeProfileEditor, selectAndRememberProfile } from './use-chosen-profile.ts';
+import { closeProfileEditor, selectAndRememberProfile, type ProfileEditorState } from './use-chosen-profile.ts';
 import {
   ApprovalSection,
   EncryptionSection,
@@ -21,6 +27,7 @@ import {
   ProfileMongoSection,
   ProfileRedisSection,
   SshSection,
+  ColourChoice,
 } from './ProfileSections.tsx';
 import { ConnectionUriField, useConnectionUriParser } from './ConnectionUriField.tsx';
 import { AppServersSection } from './AppServersSection.tsx';
@@ -30,21 +37,42 @@ import { RestartTargetsSection } from './restarts/RestartTargetsSection.tsx';
 import { dropIncompleteS3Keys } from './s3-form.ts';
 import { ProfileWebsiteSection } from './ProfileWebsiteSection.tsx';
 import { BackupStoresSection } from './BackupStoresSection.tsx';
-import { profileToDraft, type ProfileFormErrors, parseProfileDraft, applyUriToProfileDraft } from './profile-form.ts';
+import {
+  profileToDraft,
+  type ProfileFormErrors,
+  parseProfileDraft,
+  applyUriToProfileDraft,
+  type ProfileDraft,
+} from './profile-form.ts';
 import { ConnectionTestResult } from './ConnectionTestResult.tsx';
 import en from './en.json';
 import commonEn from '../../words/en.json';
+import { proposedBackupFolder } from './first-store/FirstStore.tsx';
+import { Code } from '../../components/Code.tsx';
+import { FoldList, Fold } from '../../components/Screen.tsx';
 
+/** As on the command line, servers count as production until somebody says otherwise. */
+const NEW_CONNECTION = { environment: 'production', hasRedis: false, hasMongo: false } as const;
 const NO_PROBLEMS: ProfileFormErrors = {};
 
-export function ProfileEditor({ profile }: { readonly profile: Profile | null }) {
+export function ProfileEditor({ profile, opens }: NonNullable<ProfileEditorState['editing']>) {
   const t = useWords(en);
   const common = useWords(commonEn);
   const takenIds = useStream('profiles.watch', {}, ({ data }) => Object.keys(data?.profiles ?? {}));
-  const [draft, setDraft] = useState(() => profileToDraft(profile));
+  const info = useAppInfo();
+  const [typed, setDraft] = useState<ProfileDraft>(() => ({
+    ...profileToDraft(profile),
+    ...(profile === null && NEW_CONNECTION),
+  }));
+  const [proposesFolder, setProposesFolder] = useState(profile === null && opens === undefined);
+  const hasData = typed.hasRedis || typed.hasMongo;
+  const draft =
+    proposesFolder && hasData && info
+      ? { ...typed, folder: proposedBackupFolder(info, freeId(typed.name, takenIds)) }
+      : typed;
   const [secrets, setSecrets] = useState<Secrets>({});
   const [keepSecrets, setKeepSecrets] = useState(true);
-  const storage = useAppInfo()?.secretStorage;
+  const storage = info?.secretStorage;
   const [problems, setProblems] = useState(NO_PROBLEMS);
   const [test, setTest] = useState<ProfileTestResult | 'running'>();
   const [error, setError] = useState<AppError>();
@@ -62,6 +90,7 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
 
   const change = (part: Partial<typeof draft>): void => {
     setDraft((now) => ({ ...now, ...part }));
+    if (part.folder !== undefined) setProposesFolder(false);
     setChanged(true);
     setProblems(NO_PROBLEMS);
     setTest(undefined);
@@ -121,6 +150,17 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
     );
   };
 
+  // An address that is still in its field counts. The action follows once the form has been drawn with it.
+  const actions = useRef({ runTest, save });
+  useLayoutEffect(() => void (actions.current = { runTest, save }));
+  const afterAddress = (action: 'runTest' | 'save') => () =>
+    void address.readTyped().then((isRead) => isRead && actions.current[action]());
+  const result = test === 'running' ? undefined : test;
+  const hasProblem = (...names: readonly (keyof ProfileFormErrors)[]): boolean =>
+    names.some((name) => problems[name] !== undefined);
+  const seedsOf = (isOn: boolean, seeds: string) => (isOn ? <Code>{seeds}</Code> : t('editor.none'));
+  const hasSecret = Object.values(secrets).some(Boolean);
+
   const section = { draft, change, problems, secrets, changeSecret, isNew: profile === null };
   return (
     <Dialog
@@ -129,6 +169,7 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
       onClose={closeProfileEditor}
       keepOpen={isChanged}
       size="large"
+      atTop
       footer={
         <>
           {profile && <RemoveProfile profile={profile} onRemoved={closeProfileEditor} />}
@@ -136,10 +177,10 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
           <Button kind="quiet" onPress={closeProfileEditor}>
             {isChanged ? t('editor.discard') : common('cancel')}
           </Button>
-          <Button onPress={runTest} isPending={test === 'running'}>
+          <Button onPress={afterAddress('runTest')} isPending={test === 'running'}>
             {test === 'running' ? t('editor.testing') : t('editor.test')}
           </Button>
-          <Button kind="primary" onPress={save}>
+          <Button kind="primary" onPress={afterAddress('save')}>
             {t('editor.save')}
           </Button>
         </>
@@ -148,34 +189,68 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
       <FormSections ref={sections} onPaste={address.onPaste}>
         <ConnectionUriField {...address} />
         <ProfileIdentitySection {...section} />
-        <KubernetesSection {...section} />
-        <ProfileRedisSection {...section} />
-        <ProfileMongoSection {...section} />
-        <AppServersSection {...section} />
-        <ProfileWebsiteSection {...section} />
-        <SshSection {...section} />
-        <RestartTargetsSection {...section} />
-        <BackupStoresSection
-          {...section}
-          changeKeys={changeKeys}
-          storedIds={profile?.stores.map(({ id }) => id) ?? []}
-        />
-        <EncryptionSection {...section} />
-        <ApprovalSection {...section} />
+        <TextField label={t('editor.folder')} value={draft.folder} onChange={(folder) => change({ folder })} code />
+        <FoldList>
+          <Fold
+            title={t('editor.redis')}
+            aside={seedsOf(draft.hasRedis, draft.redisSeeds)}
+            opens={
+              result?.redis?.ok === false ||
+              hasProblem('redisSeeds', 'redisDatabase', 'sentinelMaster', 'redisSignIn', 'addressMap')
+            }
+          >
+            <ProfileRedisSection {...section} />
+          </Fold>
+          <Fold
+            title={t('editor.mongo')}
+            aside={seedsOf(draft.hasMongo, draft.mongoSeeds)}
+            opens={
+              result?.mongo?.ok === false || hasProblem('mongoSeeds', 'mongoSignIn', 'mongoAddressMap', 'mongoIndexes')
+            }
+          >
+            <ProfileMongoSection {...section} />
+          </Fold>
+          <Fold title={t('editor.fold.stores')} opens={opens === 'stores' || hasProblem('folderKeep', 's3', 'keyId')}>
+            <BackupStoresSection
+              {...section}
+              changeKeys={changeKeys}
+              storedIds={profile?.stores.map(({ id }) => id) ?? []}
+            />
+            <EncryptionSection {...section} />
+          </Fold>
+          <Fold
+            title={t('editor.fold.access')}
+            opens={
+              result?.ssh?.ok === false || hasProblem('sshHost', 'sshUser', 'sshHostKey', 'kubernetes', 'restarts')
+            }
+          >
+            <SshSection {...section} />
+            <KubernetesSection {...section} />
+            <RestartTargetsSection {...section} />
+          </Fold>
+          <Fold title={t('editor.fold.apps')} opens={hasProblem('apps', 'site')}>
+            <AppServersSection {...section} />
+            <ProfileWebsiteSection {...section} />
+          </Fold>
+          <Fold title={t('editor.fold.rules')} opens={hasProblem('approvers')}>
+            <ApprovalSection {...section} />
+            <ColourChoice {...section} />
+          </Fold>
+        </FoldList>
         <LoosenRulesConsent
           before={profile}
           after={'profile' in wanted ? wanted.profile : undefined}
           consent={consent}
           onChange={setConsent}
         />
-        {storage?.available === true && (
+        {hasSecret && storage?.available === true && (
           <CheckboxField
             label={t('editor.keep', { backend: storage.backend })}
             isSelected={keepSecrets}
             onChange={setKeepSecrets}
           />
         )}
-        {storage?.available === false && (
+        {hasSecret && storage?.available === false && (
           <p className="small">{t('editor.keepNot', { reason: sayText({ key: `keystore.${storage.reason}` }) })}</p>
         )}
         <div ref={answer} className="empty:hidden">
@@ -205,7 +280,7 @@ function RemoveProfile({ profile, onRemoved }: { readonly profile: Profile; read
   };
   return (
     <>
-      <Button kind="danger" onPress={() => setAsking(true)}>
+      <Button kind="danger" aria-haspopup="dialog" onPress={() => setAsking(true)}>
         {t('editor.remove')}
       </Button>
       <Dialog

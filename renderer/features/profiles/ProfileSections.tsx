@@ -14,7 +14,7 @@ import shellEn from '../shell/en.json';
 import approvalEn from '../approval/en.json';
 
 /** A colour the profile came with stays to choose. */
-function ColourChoice({ draft, change }: Pick<ProfileSectionProps, 'draft' | 'change'>) {
+export function ColourChoice({ draft, change }: Pick<ProfileSectionProps, 'draft' | 'change'>) {
   const t = useWords(en);
   return (
     <RadioGroup
@@ -42,20 +42,18 @@ export function ProfileIdentitySection(form: ProfileSectionProps) {
   const shell = useWords(shellEn);
   return (
     <div className={FORM_FIELD_CLASSES.grid}>
-      <TextField {...text('name')} autoFocus />
+      <TextField {...text('name')} />
       <SelectField {...choice('environment', Environment.options, (value) => shell(`environment.${value}`))} />
-      <ColourChoice {...form} />
     </div>
   );
 }
 
 export function ProfileRedisSection(form: ProfileSectionProps) {
-  const t = useWords(en);
   const { draft, change } = form;
   const { text, check } = useFormFieldProps(en, 'editor', form);
   const hasPassword = draft.redisSignIn.method === 'password';
   return (
-    <FormSection title={t('editor.redis')}>
+    <>
       <CheckboxField {...check('hasRedis')} />
       {draft.hasRedis && (
         <>
@@ -80,7 +78,7 @@ export function ProfileRedisSection(form: ProfileSectionProps) {
           <TextField {...text('addressMap')} rows={2} code />
         </>
       )}
-    </FormSection>
+    </>
   );
 }
 
@@ -88,11 +86,10 @@ const INDEXES = `shop.orders:
   - keys: { user: 1, created: -1 }`;
 
 export function ProfileMongoSection(form: ProfileSectionProps) {
-  const t = useWords(en);
   const { draft, change } = form;
   const { text, check } = useFormFieldProps(en, 'editor', form);
   return (
-    <FormSection title={t('editor.mongo')}>
+    <>
       <CheckboxField {...check('hasMongo')} />
       {draft.hasMongo && (
         <>
@@ -115,7 +112,7 @@ export function ProfileMongoSection(form: ProfileSectionProps) {
           <TextField {...text('mongoIndexes')} rows={3} placeholder={INDEXES} code />
         </>
       )}
-    </FormSection>
+    </>
   );
 }
 

@@ -98,7 +98,11 @@ function Connect({ row }: { readonly row: ProfileRow }) {
         <ErrorState
           error={error}
           action={
-            row.fromLab ? undefined : <Button onPress={() => openProfileEditor(profile)}>{t('connect.edit')}</Button>
+            row.fromLab ? undefined : (
+              <Button aria-haspopup="dialog" onPress={() => openProfileEditor(profile)}>
+                {t('connect.edit')}
+              </Button>
+            )
           }
         />
       ) : (

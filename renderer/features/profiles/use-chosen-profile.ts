@@ -37,14 +37,14 @@ function firstChoice(profiles: Readonly<Record<string, ProfileRow>>, lastProfile
 // Which profile the editor shows, if any. The editor lies above every screen.
 
 export interface ProfileEditorState {
-  readonly editing: { readonly profile: Profile | null } | null;
+  readonly editing: { readonly profile: Profile | null; readonly opens: 'stores' | undefined } | null;
 }
 
 export const profileEditorStore = createStore<ProfileEditorState>(() => ({ editing: null }));
 
 /** `null` makes a new one. */
-export function openProfileEditor(profile: Profile | null): void {
-  profileEditorStore.setState({ editing: { profile } });
+export function openProfileEditor(profile: Profile | null, opens?: 'stores'): void {
+  profileEditorStore.setState({ editing: { profile, opens } });
 }
 
 export function closeProfileEditor(): void {

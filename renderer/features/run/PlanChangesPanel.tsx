@@ -5,7 +5,7 @@ import type { Plan, PlannedChange, PlannedCommand, RunbookInfo } from '../../../
 import { Button, CopyButton } from '../../components/Button.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { sayText, useWords } from '../../words/words.ts';
-import { Code } from '../../components/Code.tsx';
+import { Code, WrappingName } from '../../components/Code.tsx';
 import { DataTable } from '../../components/DataTable.tsx';
 import { SlotMapBeforeAfter } from '../slots/SlotMapBeforeAfter.tsx';
 import en from './en.json';
@@ -58,7 +58,7 @@ export function PlanCommands({ plan }: Pick<PlanChangesPanelProps, 'plan'>) {
   const [showsAll, setShowsAll] = useState(false);
   if (commands.length === 0)
     return <p className="row small justify-between gap-8 min-h-30 mt-12 mb-4">{t('plan.noCommands')}</p>;
-  const heading = t(onlyReads ? 'plan.commandsRead' : 'plan.commands', { count: commands.length });
+  const heading = t(onlyReads ? 'plan.commandsRead' : 'plan.commands');
   const shown = showsAll ? commands : commands.slice(0, SHOWN_AT_FIRST);
   return (
     <div>
@@ -116,7 +116,7 @@ export function PlannedChangeTable({ caption, changes, texts }: PlannedChangeTab
           header: t('plan.node'),
           // An address stays in one piece; a short name leaves the room to the sentences beside it.
           width: changes.some(({ where }) => where.length > SHORT_NAME) ? '42%' : '28%',
-          cell: (row) => <Code className="whitespace-normal! wrap-anywhere">{row.where}</Code>,
+          cell: (row) => <WrappingName>{row.where}</WrappingName>,
           isRowHeader: true,
         },
         {
@@ -133,7 +133,7 @@ export function PlannedChangeTable({ caption, changes, texts }: PlannedChangeTab
         {
           id: 'after',
           header: t('plan.after'),
-          cell: (row) => <strong className="wrap-anywhere">{nonBreakingRanges(sayText(row.after, texts))}</strong>,
+          cell: (row) => <strong className="wrap-break-word">{nonBreakingRanges(sayText(row.after, texts))}</strong>,
         },
       ]}
     />

@@ -30,7 +30,11 @@ export function RunActions({ state, rows, texts }: RunActionsProps) {
   return (
     <>
       <RunMenu state={state} rows={rows} texts={texts} />
-      {goesOn && <Button onPress={() => setIsHandingOver(true)}>{t('handOver')}</Button>}
+      {goesOn && (
+        <Button aria-haspopup="dialog" onPress={() => setIsHandingOver(true)}>
+          {t('handOver')}
+        </Button>
+      )}
       {run.status === 'paused' ? (
         <ContinueButton state={state} />
       ) : (

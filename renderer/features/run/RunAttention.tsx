@@ -2,7 +2,7 @@
 
 import { useEffect, useRef } from 'react';
 import { CirclePause } from 'lucide-react';
-import type { RunSummary } from '../../../shared/model/run.ts';
+import { type RunSummary, shownRunStatus } from '../../../shared/model/run.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { showToast } from '../../components/toasts.ts';
 import { sayText, useWords } from '../../words/words.ts';
@@ -62,7 +62,11 @@ export function RunAttentionBanner() {
   return (
     <Banner tone="attention" Icon={CirclePause} role="status">
       <span className="flex-1 min-w-200">
-        <strong>{t(`attention.${run.status}`, { title: sayText(run.title, texts) })}</strong>{' '}
+        <strong>
+          {t(shownRunStatus(run) === 'waiting' ? 'attention.waiting' : `attention.${run.status}`, {
+            title: sayText(run.title, texts),
+          })}
+        </strong>{' '}
         <span className="text-muted">
           <RelativeTime atMs={run.startedMs} />
         </span>

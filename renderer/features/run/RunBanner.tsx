@@ -1,23 +1,23 @@
 // Where the run stands, in one sentence that is always in the same place: what it does now, or how it ended and what to do next.
 
-import type { ReactNode } from 'react';
 import {
   isRunFinished,
-  followUpRunbooks,
   HEALTH_BY_RUN_STATUS,
   type RunbookInfo,
   type RunState,
+  type StepKind,
 } from '../../../shared/model/run.ts';
 import { unmetSteps } from '../../../shared/unmet.ts';
 import { HealthIcon } from '../../components/Health.tsx';
 import { StepStatusIcon } from '../../components/RunbookStepRow.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
-import { formatLocalisedDuration, formatNumber } from '../../words/format.ts';
+import { formatLocalisedDuration } from '../../words/format.ts';
 import { translateError, sayText, type UiTranslator, useWords } from '../../words/words.ts';
-import { OfferedRunbookLinks } from '../runbooks/OfferedRunbookLinks.tsx';
 import { rerunHref } from '../runbooks/plan-address.ts';
 import { countSteps, type StepRow } from './step-rows.ts';
 import en from './en.json';
+import { Advice } from '../../components/Advice.tsx';
+import { NextSteps } from './outcome/NextSteps.tsx';
 
 export interface RunBannerProps {
   readonly state: RunState;
@@ -39,8 +39,9 @@ export function RunBanner({ state, rows, texts, nowMs }: RunBannerProps) {
   // Nobody may take it for a run that goes on by itself.
   const isStuck = run.status === 'waiting' || run.status === 'interrupted';
   const hasDoubt = run.status === 'done' && unmetSteps(state).length > 0;
-  const status = hasOnlyNewerValues(state) ? 'done' : run.status;
-  const mayPlanAgain = isRunFinished(run.status) && (status !== 'done' || run.dryRun);
+  const { status } = run;
+  const { conclusion } = state;
+  const mayPlanAgain = isRunFinished(run.status) && !conclusion && (status !== 'done' || run.dryRun);
   return (
     <div
       data-run-status={run.status}
@@ -52,37 +53,29 @@ export function RunBanner({ state, rows, texts, nowMs }: RunBannerProps) {
         <HealthIcon health={hasDoubt ? 'attention' : HEALTH_BY_RUN_STATUS[status]} decorative />
       )}
       <div className="flex-1 min-w-240">
-        <p className="font-semibold">{title}</p>
-        <p className="min-h-19 text-muted whitespace-pre-line wrap-anywhere">{text}</p>
+        {conclusion && (
+          <p className="mb-2 text-[16px] font-semibold wrap-break-word">{sayText(conclusion.sentence, texts)}</p>
+        )}
+        <p className={conclusion && status === 'done' && !hasDoubt ? 'text-muted' : 'font-semibold'}>{title}</p>
+        <p className={`${conclusion ? '' : 'min-h-19'} text-muted whitespace-pre-line wrap-break-word`}>
+          <Advice>{text}</Advice>
+        </p>
+        <NextSteps state={state} texts={texts} />
       </div>
-      <OfferedRunbookLinks offers={followUpRunbooks(state)} texts={texts} belongs={{ incidentId: run.incidentId }} />
       {mayPlanAgain && <ButtonLink href={rerunHref(state)}>{t('banner.runAgain')}</ButtonLink>}
     </div>
   );
 }
 
-/** A revert that has left only what clients wrote again has done all that it should, though scripts are told by its exit code. */
-function hasOnlyNewerValues({ run, missing, aftermath }: RunState): boolean {
-  const isRevert = run.runbookId === 'backup.revert' && run.status === 'incomplete' && !aftermath?.harm.length;
-  return isRevert && Object.values(missing).every(({ key }) => key === 'missing.newer');
-}
-
 /** The panel below the banner has a table or a button for these. */
 const SHOWN_IN_REVERT_RESULT = ['missing.newer', 'missing.take', 'missing.take.several'];
-
-function revertedCounts({ measures }: RunState, texts: RunBannerProps['texts']): string {
-  return Object.values(measures)
-    .filter(({ unit }) => unit === 'count')
-    .map(({ label, value }) => `${sayText(label, texts)}: ${formatNumber(value)}`)
-    .join(' · ');
-}
 
 function useSentence(
   state: RunState,
   rows: readonly StepRow[],
   texts: RunBannerProps['texts'],
   nowMs: number,
-): { readonly title: string; readonly text: ReactNode } {
+): { readonly title: string; readonly text: string } {
   const t = useWords(en);
   const { run } = state;
   const took = Math.max(0, (run.endedMs ?? nowMs) - run.startedMs);
@@ -126,21 +119,19 @@ function useSentence(
     }
     case 'done': {
       const unmet = unmetSteps(state);
-      if (unmet.length === 0) return { title: t('banner.done', { took }), text: t(doneText(state)) };
+      if (unmet.length === 0) return { title: t('banner.done', { took }), text: doneText(state, texts, t) };
       const said = unmet.map((step) => `${sayText(step.title, texts)}: ${sayText(step.said, texts)}`);
       return { title: t('banner.doneUnmet', { took, unmet: unmet.length }), text: said.join('\n') };
     }
     case 'incomplete':
-      if (hasOnlyNewerValues(state))
-        return {
-          title: t('banner.reverted', { took }),
-          text: `${revertedCounts(state, texts)}\n${t('banner.revertedText')}`,
-        };
       if (state.outputs['revert'] === run.id && !isHarmed && !error) {
         const doubts = Object.values(state.missing).filter(({ key }) => !SHOWN_IN_REVERT_RESULT.includes(key));
         return {
-          title: t('banner.revertedUnsure', { took }),
-          text: [revertedCounts(state, texts), ...doubts.map((what) => sayText(what, texts))].join('\n'),
+          title: t('banner.incomplete', { took }),
+          text:
+            doubts.length > 0
+              ? doubts.map((what) => sayText(what, texts)).join('\n')
+              : t(state.outputs['take'] ? 'banner.revertedUnsure' : 'banner.revertedText'),
         };
       }
       return {
@@ -148,6 +139,7 @@ function useSentence(
         text: [
           isHarmed ? translateError(error).hint : translateError(error).message,
           ...missing,
+          ...keyReadings(state, texts),
           ...unmetSteps(state).map((step) => sayText(step.title, texts)),
         ]
           .filter(Boolean)
@@ -169,6 +161,7 @@ function useSentence(
     case 'stopped':
       return { title: t('banner.stopped'), text: t('banner.stoppedText') };
     case 'interrupted': {
+      if (run.awaitsAnswer) return { title: t('banner.awaits'), text: t('banner.awaitsText') };
       const { done, total, unknown } = countSteps(rows);
       return {
         title: translateError(error).message ?? t('banner.interrupted'),
@@ -182,10 +175,34 @@ function useSentence(
   }
 }
 
-function doneText({ run, plan, steps }: RunState) {
-  if (run.dryRun) return 'banner.dryRunText';
-  if (plan.steps.some((step) => step.kind === 'manual')) return 'banner.doneByHand';
-  return Object.values(steps).some(({ status }) => status === 'skipped') ? 'banner.doneSkipping' : 'banner.doneText';
+function keyReadings(
+  { steps, conclusion }: Pick<RunState, 'steps' | 'conclusion'>,
+  texts: RunBannerProps['texts'],
+): readonly string[] {
+  return (conclusion?.keySteps ?? []).flatMap((id) => (steps[id]?.reading ? sayText(steps[id].reading, texts) : []));
+}
+
+const SHOWN_READINGS = 2;
+
+/** What the last actions reported, and what was read from the servers after them. Only a verification that ran counts as checked. */
+function doneText(
+  { run, plan, steps, conclusion }: RunState,
+  texts: RunBannerProps['texts'],
+  t: UiTranslator<typeof en>,
+): string {
+  if (run.dryRun) return t('banner.dryRunText');
+  if (plan.steps.some((step) => step.kind === 'manual')) return t('banner.doneByHand');
+  if (conclusion?.keySteps) return keyReadings({ steps, conclusion }, texts).join('\n');
+  const lastOf = (wanted: StepKind): string[] =>
+    plan.steps
+      .filter(({ id, kind }) => kind === wanted && steps[id]?.status === 'done')
+      .map(({ id, title }) =>
+        [title, steps[id]!.reading].flatMap((each) => (each ? sayText(each, texts) : [])).join(' · '),
+      );
+  const checked = lastOf('verify')
+    .slice(conclusion ? -1 : -SHOWN_READINGS)
+    .map((what) => t('banner.checked', { what }));
+  return [...(conclusion ? [] : lastOf('act').slice(-SHOWN_READINGS)), ...checked].join('\n');
 }
 
 /** What a cancel would do now: said before the button is pressed. */

@@ -2,7 +2,7 @@
 
 import { isRunFinished, type RunMeasure, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { NameValueList, MetricTile } from '../../components/MetricTile.tsx';
-import { Panel } from '../../components/Screen.tsx';
+import { Panel, Disclosure } from '../../components/Screen.tsx';
 import {
   durationValueAndUnit,
   type ValueAndUnit,
@@ -39,10 +39,13 @@ export function RunMetricsPanel({ state, nowMs, texts }: RunMetricsPanelProps) {
     if (measure !== null) return sayText(measure.label, texts);
     return texts?.en[`measure.${name}`] === undefined ? '' : sayText({ key: `measure.${name}` }, texts);
   };
+  const facts = (
+    <NameValueList facts={rows.map(({ name, measure }) => [labelOf(name, measure), inWords(partsOf(measure))])} />
+  );
   if (run.status === 'interrupted' && chart === null && Object.keys(state.measures).length === 0) return null;
   return (
     <Panel title={t('stopwatch.title')}>
-      <div className="grid grid-cols-3 gap-x-20 gap-y-12 min-h-54">
+      <div className="grid grid-cols-[repeat(auto-fit,minmax(90px,1fr))] gap-x-20 gap-y-12 min-h-54">
         {run.status !== 'interrupted' && (
           <MetricTile
             parts={durationValueAndUnit(elapsedMs)}
@@ -60,8 +63,8 @@ export function RunMetricsPanel({ state, nowMs, texts }: RunMetricsPanelProps) {
       </div>
       {(chart !== null || isFailover) && <ProbeChartView chart={chart} isOver={isRunFinished(run.status)} />}
       {(rows.length > 0 || (isFailover && !isRunFinished(run.status))) && (
-        <div className="min-h-140 mt-14">
-          <NameValueList facts={rows.map(({ name, measure }) => [labelOf(name, measure), inWords(partsOf(measure))])} />
+        <div className={isRunFinished(run.status) ? 'mt-14' : 'min-h-140 mt-14'}>
+          {state.conclusion ? <Disclosure summary={t('stopwatch.more')}>{facts}</Disclosure> : facts}
         </div>
       )}
     </Panel>
@@ -103,14 +106,14 @@ function ProbeChartView({ chart, isOver }: ProbeChartViewProps) {
   const summary = summarise(chart);
   return (
     <figure className="min-h-166 mt-14">
-      <div className="relative h-96 mt-20 border-b border-line-strong" dir="ltr">
+      <div className="relative h-96 mt-20 me-44 border-b border-line-strong" dir="ltr">
         {chart.scale.linesMs.map((lineMs) => (
           <div
             key={lineMs}
             className="absolute inset-x-0 border-t border-dotted border-t-line"
             style={{ insetBlockEnd: latencyBarHeight(lineMs, chart.scale) * HEIGHT }}
           >
-            <span className="absolute end-0 bottom-0 ps-4 bg-panel text-[10px] leading-[12px] text-muted">
+            <span className="absolute start-full -bottom-6 ps-4 whitespace-nowrap text-[10px] leading-[12px] text-muted">
               {formatLocalisedDuration(lineMs)}
             </span>
           </div>
@@ -141,7 +144,7 @@ function ProbeChartView({ chart, isOver }: ProbeChartViewProps) {
           </div>
         )}
       </div>
-      <div className="flex justify-between mt-3 text-muted text-[10px]" dir="ltr">
+      <div className="flex justify-between mt-3 me-44 text-muted text-[10px]" dir="ltr">
         <span>{timeLabel(chart.fromMs, chart.handOverShare !== null)}</span>
         <span>{timeLabel(chart.toMs, chart.handOverShare !== null)}</span>
       </div>

@@ -11,7 +11,16 @@ import {
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { EmptyState, Skeleton, StreamLoader } from '../../components/States.tsx';
-import { LayoutColumn, LayoutColumns, Panel, LayoutRows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import {
+  LayoutColumn,
+  LayoutColumns,
+  Panel,
+  LayoutRows,
+  ScreenBody,
+  ScreenHeader,
+  FoldList,
+  Fold,
+} from '../../components/Screen.tsx';
 import { SegmentedControl } from '../../components/Field.tsx';
 import { Tag } from '../../components/Health.tsx';
 import { sayText, useWords } from '../../words/words.ts';
@@ -29,10 +38,15 @@ import { RunSteps } from './RunSteps.tsx';
 import { RunMetricsPanel } from './RunMetricsPanel.tsx';
 import { RunRecoveryPanel } from './ways/RunRecoveryPanel.tsx';
 import { WorkerUnreachableNotice, WorkerLocationTag } from './worker/WorkerParts.tsx';
-import { type RunStatusSnapshot, stepStatusChanges, type StepRow, stepRows } from './step-rows.ts';
+import { type RunStatusSnapshot, stepStatusChanges, type StepRow, stepRows, countSteps } from './step-rows.ts';
 import en from './en.json';
 import guidedEn from './guided/en.json';
 import { RevertResult } from '../backups/revert/RevertResult.tsx';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
+import { unmetSteps } from '../../../shared/unmet.ts';
+import { StaleCaches } from './outcome/StaleCaches.tsx';
+import { LabMachines } from '../topology/machine/LabMachine.tsx';
+import { Advice } from '../../components/Advice.tsx';
 
 export function RunScreen({ id: runId }: Pick<DetailScreenProps, 'id'>) {
   const t = useWords(en);
@@ -67,6 +81,27 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
   const [view, setView] = useRunView();
   const isGuided = plan.steps.some((step) => step.kind === 'manual');
   const isOneStep = isGuided && view === 'one';
+  const profile = useSelectedProfileRow()?.profile;
+  const replaced = profile?.id === run.profileId && profile.redis ? state.conclusion?.replaced : undefined;
+  // The steps of a health check, a guide or a dry run are its result.
+  const isFolded =
+    unmetSteps(state).length === 0 &&
+    (state.conclusion !== undefined || (run.status === 'done' && plan.effect !== 'read' && !isGuided && !run.dryRun));
+  const showsMetrics = isFolded && Object.keys(state.measures).length > 0 && !replaced;
+  const details = (
+    <LayoutColumns className="grid-cols-[minmax(0,1.6fr)_minmax(340px,1fr)] items-stretch max-[1100px]:grid-cols-[minmax(0,1fr)_minmax(300px,340px)]">
+      {/* The steps take the height there is on one side, the plan on the other. */}
+      <LayoutColumn className="first:*:flex-auto first:*:shrink-0">
+        <RunSteps state={state} rows={rows} texts={texts} drafts={drafts} />
+        <WayBack state={state} texts={texts} area={runbook?.area} />
+      </LayoutColumn>
+      <LayoutColumn className="last:*:flex-auto last:*:shrink-0">
+        {!showsMetrics && <RunMetricsPanel state={state} nowMs={nowMs} texts={texts} />}
+        <RunNotes state={state} texts={texts} drafts={drafts} />
+        <PlanChangesPanel plan={plan} texts={texts} />
+      </LayoutColumn>
+    </LayoutColumns>
+  );
   return (
     <LayoutRows>
       <ScreenHeader
@@ -85,6 +120,8 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
         }
       />
       <RunBanner state={state} rows={rows} texts={texts} nowMs={nowMs} />
+      {replaced && <StaleCaches run={run} replaced={replaced} />}
+      {run.status === 'waiting' && <LabMachines />}
       {state.outputs['revert'] === state.run.id && state.run.endedMs !== null && <RevertResult state={state} />}
       <RunAftermath state={state} texts={texts} />
       <RunRecoveryPanel state={state} texts={texts} />
@@ -96,19 +133,17 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
             <WayBack state={state} texts={texts} area={runbook?.area} />
           </div>
         </>
+      ) : isFolded ? (
+        <>
+          {showsMetrics && <RunMetricsPanel state={state} nowMs={nowMs} texts={texts} />}
+          <FoldList>
+            <Fold title={t('details')} aside={t('details.count', { ...countSteps(rows) })}>
+              {details}
+            </Fold>
+          </FoldList>
+        </>
       ) : (
-        <LayoutColumns className="grid-cols-[minmax(0,1.6fr)_minmax(340px,1fr)] items-stretch max-[1100px]:grid-cols-[minmax(0,1fr)_minmax(300px,340px)]">
-          {/* The steps take the height there is on one side, the plan on the other. */}
-          <LayoutColumn className="first:*:flex-auto first:*:shrink-0">
-            <RunSteps state={state} rows={rows} texts={texts} drafts={drafts} />
-            <WayBack state={state} texts={texts} area={runbook?.area} />
-          </LayoutColumn>
-          <LayoutColumn className="last:*:flex-auto last:*:shrink-0">
-            <RunMetricsPanel state={state} nowMs={nowMs} texts={texts} />
-            <RunNotes state={state} texts={texts} drafts={drafts} />
-            <PlanChangesPanel plan={plan} texts={texts} />
-          </LayoutColumn>
-        </LayoutColumns>
+        details
       )}
       <RunAnnouncer status={run.status} rows={rows} texts={texts} />
     </LayoutRows>
@@ -218,9 +253,11 @@ function WayBack({ state: { plan }, texts, area }: RollbackAdviceProps) {
   return (
     <Panel title={t('wayBack.title')}>
       <p className="max-w-[90ch]">
-        {plan.wayBack === null
-          ? t(plan.effect === 'read' ? 'wayBack.none' : 'wayBack.unnamed')
-          : sayText(plan.wayBack, texts)}
+        {plan.wayBack === null ? (
+          t(plan.effect === 'read' ? 'wayBack.none' : 'wayBack.unnamed')
+        ) : (
+          <Advice>{sayText(plan.wayBack, texts)}</Advice>
+        )}
       </p>
       <div className="flex flex-wrap gap-10 mt-12">
         {area === 'redis' && <ButtonLink href={href('slots')}>{t('wayBack.openSlots')}</ButtonLink>}

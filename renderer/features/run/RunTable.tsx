@@ -1,6 +1,12 @@
 // Runs in a table: when, what, how it ended, how long it took, who and why.
 
-import { isRunActive, HEALTH_BY_RUN_STATUS, type RunStatus, type RunSummary } from '../../../shared/model/run.ts';
+import {
+  isRunActive,
+  HEALTH_BY_RUN_STATUS,
+  type RunStatus,
+  type RunSummary,
+  shownRunStatus,
+} from '../../../shared/model/run.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { DataTable } from '../../components/DataTable.tsx';
 import { HealthLabel, Tag } from '../../components/Health.tsx';
@@ -87,7 +93,7 @@ function Result({ run, isCurrent }: { readonly run: RunSummary; readonly isCurre
     return <HealthLabel health="unknown">{worker('lastSeen', { status: t(`status.${run.status}`) })}</HealthLabel>;
   return (
     <span title={run.error === null ? undefined : Object.values(translateError(run.error)).join(' ')}>
-      <RunStatusLabel status={run.status} />
+      <RunStatusLabel status={shownRunStatus(run)} />
     </span>
   );
 }
@@ -114,7 +120,7 @@ export function InterruptedRun({ run }: { readonly run: RunSummary }) {
   return (
     <Notice
       health="attention"
-      title={t('list.interruptedTitle', { title: sayText(run.title, texts) })}
+      title={t(run.awaitsAnswer ? 'attention.waiting' : 'list.interruptedTitle', { title: sayText(run.title, texts) })}
       action={
         <ButtonLink kind="primary" href={href('runs', run.id)}>
           {t('list.decide')}

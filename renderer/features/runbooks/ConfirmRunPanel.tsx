@@ -84,6 +84,13 @@ export function ConfirmRunPanel({ desk, profile, act, isGuided, onAllowChanges }
       aria-label={t('confirm.title')}
       data-sticky-bottom
     >
+      <p
+        id={explanationId}
+        className={obstacle === null && !starter.error ? 'sr-only' : 'text-muted'}
+        data-obstacle={obstacle !== null || undefined}
+      >
+        {explanation}
+      </p>
       <div className="flex flex-wrap items-end gap-10">
         <div className="flex-[3_1_220px]">
           <TextField
@@ -110,31 +117,28 @@ export function ConfirmRunPanel({ desk, profile, act, isGuided, onAllowChanges }
             {t('confirm.dryRun')}
           </Button>
         )}
-      </div>
-      <div
-        className="row flex-wrap gap-x-12 gap-y-8 [&>button]:flex-initial [&>button]:min-w-220 [&>button]:min-h-34 [&>button]:whitespace-normal"
-        role="group"
-        aria-label={t('confirm.start')}
-      >
-        <span id={explanationId} className="flex-[1_1_220px] text-muted" data-obstacle={obstacle !== null || undefined}>
-          {explanation}
-        </span>
-        <Button
-          kind="primary"
-          isPending={starter.isStarting}
-          isDisabled={obstacle !== null}
-          onPress={() => desk.start()}
-          aria-describedby={explanationId}
+        <div
+          className="row ms-auto max-w-440 [&>button]:flex-initial [&>button]:min-w-220  [&>button]:whitespace-normal"
+          role="group"
+          aria-label={t('confirm.start')}
         >
-          <span className="min-w-0">{starter.isStarting ? t('confirm.starting') : act}</span>
-          <kbd
-            className="ms-6 px-6 py-1 border border-current/35 rounded-[4px] text-[10.5px] font-medium whitespace-nowrap"
-            dir="ltr"
-            aria-hidden
+          <Button
+            kind="primary"
+            isPending={starter.isStarting}
+            isDisabled={obstacle !== null}
+            onPress={() => desk.start()}
+            aria-describedby={explanationId}
           >
-            Ctrl ↵
-          </kbd>
-        </Button>
+            <span className="min-w-0">{starter.isStarting ? t('confirm.starting') : act}</span>
+            <kbd
+              className="ms-6 px-6 py-1 border border-current/35 rounded-[4px] text-[10.5px] font-medium whitespace-nowrap"
+              dir="ltr"
+              aria-hidden
+            >
+              Ctrl ↵
+            </kbd>
+          </Button>
+        </div>
       </div>
     </section>
   );

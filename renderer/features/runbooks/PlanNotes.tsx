@@ -1,4 +1,4 @@
-// What blocks a plan, and what to know before it starts. Neither is ever behind a click.
+// What blocks a plan, and the warnings that apply to this run. Neither is ever behind a click.
 
 import type { Plan, RunbookInfo } from '../../../shared/model/run.ts';
 import type { TextPlaceholderValue } from '../../../shared/text.ts';
@@ -13,22 +13,25 @@ import { Notice } from '../../components/States.tsx';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { translateWithFieldLabels, type RunbookFormInfo } from './form/advice.ts';
-import type { RunbookFormValues } from './form/form.ts';
+import { type RunbookFormValues, substituteFieldLabels } from './form/form.ts';
 import { OfferedRunbookLinks } from './OfferedRunbookLinks.tsx';
 import { type PlanRouteParams, planHref } from './plan-address.ts';
 import en from './en.json';
+import { Advice } from '../../components/Advice.tsx';
 
 export function PlanWarnings({ plan, fields, texts }: RunbookFormInfo & { readonly plan: Plan }) {
   const t = useWords(en);
-  if (plan.warnings.length === 0) return null;
+  const warnings = plan.warnings.filter((_, position) => !plan.generalWarnings?.includes(position));
+  if (warnings.length === 0) return null;
   return (
     <Panel title={t('plan.warnings')}>
       <ul className="stack gap-6">
-        {plan.warnings.map((warning, index) => (
+        {warnings.map((warning, index) => (
           <li key={index} className="flex gap-10 [&>svg]:mt-4">
             <HealthIcon health="attention" />
             <span>
-              {translateWithFieldLabels(warning, { fields, texts })} <RunLink runId={warning.values?.['runId']} />
+              <Advice>{translateWithFieldLabels(warning, { fields, texts })}</Advice>{' '}
+              <RunLink runId={warning.values?.['runId']} />
             </span>
           </li>
         ))}
@@ -45,13 +48,19 @@ export function PlanRollbackNote({
   if (wayBack === null) return null;
   return (
     <p className="pt-10 border-t border-line text-muted">
-      <strong className="font-semibold text-text">{t('plan.wayBack')}</strong> {sayText(wayBack, texts)}
+      <strong className="font-semibold text-text">{t('plan.wayBack')}</strong>{' '}
+      <Advice>{sayText(wayBack, texts)}</Advice>
     </p>
   );
 }
 
 /** Each check that blocks, with what it read and what clears the way. */
-export function PlanBlockingChecks({ plan, fields, texts }: RunbookFormInfo & { readonly plan: Plan }) {
+export function PlanBlockingChecks({
+  plan,
+  fields,
+  texts,
+  onChange,
+}: Omit<AdvisedChoicesProps, 'advice'> & { readonly plan: Plan }) {
   const t = useWords(en);
   return plan.steps.map(
     ({ id, title, reading }) =>
@@ -60,14 +69,42 @@ export function PlanBlockingChecks({ plan, fields, texts }: RunbookFormInfo & { 
           key={id}
           health="critical"
           title={t('plan.checkFailed', { title: sayText(title, texts) })}
-          action={<OfferedRunbookLinks offers={reading.offers ?? []} texts={texts} />}
+          action={
+            reading.offers?.length ? (
+              <OfferedRunbookLinks offers={reading.offers} texts={texts} />
+            ) : (
+              <AdvisedChoices advice={sayText(reading.text, texts)} fields={fields} texts={texts} onChange={onChange} />
+            )
+          }
         >
           <p className="whitespace-pre-line wrap-anywhere">
-            {translateWithFieldLabels(reading.text, { fields, texts })}
+            <Advice>{translateWithFieldLabels(reading.text, { fields, texts })}</Advice>
           </p>
         </Notice>
       ),
   );
+}
+
+interface AdvisedChoicesProps extends RunbookFormInfo {
+  readonly advice: string;
+  /** Absent where there is no form. */
+  readonly onChange?: ((name: string, value: string) => void) | undefined;
+}
+
+/** A button for each choice that the advice names. It changes the form; the new plan is still to be read and started. */
+export function AdvisedChoices({ advice, fields, texts, onChange }: AdvisedChoicesProps) {
+  return [...new Set(advice.match(/\w+=[\w-]+/g))].map((pair) => {
+    const label = substituteFieldLabels(pair, fields, (each) => sayText(each, texts));
+    const [name, value] = pair.split('=') as [string, string];
+    return (
+      onChange &&
+      label !== pair && (
+        <Button key={pair} onPress={() => onChange(name, value)}>
+          {label.slice(1, -1)}
+        </Button>
+      )
+    );
+  });
 }
 
 /** To the run a warning is about. */

@@ -28,7 +28,13 @@ import { errorWithFieldLabels } from './form/advice.ts';
 import { findInvalidField, RunbookFieldList } from './form/RunbookFieldList.tsx';
 import { PlanDetails } from './outcome/PlanDetails.tsx';
 import { PlanOutcome } from './outcome/PlanOutcome.tsx';
-import { PlanParentRunNote, PlanBlockingChecks, PlanChangedNotice, PlanWarnings } from './PlanNotes.tsx';
+import {
+  PlanParentRunNote,
+  PlanBlockingChecks,
+  PlanChangedNotice,
+  PlanWarnings,
+  AdvisedChoices,
+} from './PlanNotes.tsx';
 import { type PlanScreenState, usePlanScreenState, useRunningRun, useStartRunShortcut } from './use-plan-desk.ts';
 import { useUnavailableRunbooks } from './use-unavailable.ts';
 import en from './en.json';
@@ -37,6 +43,8 @@ import commonEn from '../../words/en.json';
 import guidedEn from '../run/guided/en.json';
 import { RevertSample } from '../backups/revert/RevertSample.tsx';
 import { RevertLedger } from '../backups/revert/RevertLedger.tsx';
+import { FirstStore, EditConnectionButton } from '../profiles/first-store/FirstStore.tsx';
+import { DAILY_FORMS } from './form/daily-forms.ts';
 
 export function PlanScreen({ id: runbookId, parameters, visit }: DetailScreenProps) {
   const t = useWords(en);
@@ -47,7 +55,7 @@ export function PlanScreen({ id: runbookId, parameters, visit }: DetailScreenPro
     <ScreenBody>
       {runbook !== undefined && profile !== undefined ? (
         <PlanWorkspace
-          key={`${profile.profile.id} ${visit}`}
+          key={`${profile.profile.id} ${profile.profile.stores.length} ${visit}`}
           runbook={runbook}
           profile={profile}
           asked={parsePlanRouteParams(parameters)}
@@ -134,18 +142,23 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
           </LayoutColumn>
         )}
         <LayoutColumn className="@min-[860px]/screen:sticky top-14">
-          <NoPlan desk={desk} runbook={runbook} />
+          {runbook.area === 'backup' && plan === null && profile.profile.stores.length === 0 ? (
+            <FirstStore />
+          ) : (
+            <NoPlan desk={desk} runbook={runbook} />
+          )}
           {plan !== null && (
             <div className="stack gap-14 transition-opacity data-old:opacity-50" data-old={isOld(desk) || undefined}>
               <PlanOutcome plan={plan} runbook={runbook} />
-              <PlanBlockingChecks plan={plan} fields={runbook.fields} texts={texts} />
+              <PlanBlockingChecks plan={plan} onChange={desk.change} fields={runbook.fields} texts={texts} />
+              <PlanWarnings plan={plan} fields={runbook.fields} texts={texts} />
               {runbook.id === 'backup.revert' && runbook.origin === 'code' && !plan.blocked && (
                 <>
                   <RevertLedger plan={plan} values={desk.values} onChange={desk.change} />
                   <RevertSample plan={plan} />
                 </>
               )}
-              <PlanWarnings plan={plan} fields={runbook.fields} texts={texts} />
+
               <PlanDetails plan={plan} runbook={runbook} />
             </div>
           )}
@@ -183,15 +196,17 @@ function Form({ runbook, desk }: { readonly runbook: RunbookInfo; readonly desk:
   const t = useWords(en);
   if (runbook.fields.length === 0) return null;
   return (
-    <Panel title={t('form.title')}>
-      <RunbookFieldList
-        runbook={runbook}
-        values={desk.values}
-        onChange={desk.change}
-        offers={desk.offers}
-        error={desk.live.error}
-      />
-    </Panel>
+    <section aria-label={t('form.title')}>
+      <Panel>
+        <RunbookFieldList
+          runbook={runbook}
+          values={desk.values}
+          onChange={desk.change}
+          offers={desk.offers}
+          error={desk.live.error}
+        />
+      </Panel>
+    </section>
   );
 }
 
@@ -215,7 +230,18 @@ function NoPlan({
     if (live.error === null) return <Skeleton lines={4} height={36} />;
     if (live.error.details?.['isUnanswered']) return translateError(live.error).message;
     if (faulty) return t('plan.faulty', { field: sayText(faulty.label, texts) });
-    return <ErrorState error={errorWithFieldLabels(live.error, { fields, texts })} onRetry={live.readAgain} />;
+    return (
+      <ErrorState
+        error={errorWithFieldLabels(live.error, { fields, texts })}
+        onRetry={live.readAgain}
+        action={
+          <>
+            <AdvisedChoices advice={live.error.hint ?? ''} fields={fields} texts={texts} onChange={desk.change} />
+            <EditConnectionButton />
+          </>
+        }
+      />
+    );
   };
   return (
     <Panel>
@@ -226,8 +252,10 @@ function NoPlan({
 }
 
 /** An address that fills the form in, as those of problems and marks do, opens it closed. It opens when a field needs the reader, or may clear a check that blocks. */
-function useFormOpen({ fields }: RunbookInfo, desk: PlanScreenState, asked: PlanRouteParams) {
-  const [isOpen, setOpen] = useState(Object.keys(asked.parameters).length === 0);
+function useFormOpen({ id, fields }: RunbookInfo, desk: PlanScreenState, asked: PlanRouteParams) {
+  const [isOpen, setOpen] = useState(
+    Object.keys(asked.parameters).length === 0 || (id in DAILY_FORMS && !asked.parameters['until']),
+  );
   const isNeeded =
     desk.missing.length > 0 ||
     desk.plan?.blocked === true ||

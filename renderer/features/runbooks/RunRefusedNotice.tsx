@@ -70,7 +70,9 @@ function Held({ error, conflict, onRetry, onTakeOver }: RunRefusedNoticeProps & 
       <NameValueList facts={facts} />
       <div className="flex flex-wrap justify-end gap-8">
         {run !== undefined && <ButtonLink href={href('runs', run.id)}>{t('confirm.runningOpen')}</ButtonLink>}
-        <Button onPress={() => setIsAsking(true)}>{t('held.takeOver')}</Button>
+        <Button aria-haspopup="dialog" onPress={() => setIsAsking(true)}>
+          {t('held.takeOver')}
+        </Button>
         <Button onPress={onRetry}>{t('held.retry')}</Button>
       </div>
       {isAsking && <TakeOverDialog conflict={conflict} onClose={() => setIsAsking(false)} onTakeOver={onTakeOver} />}

@@ -3,7 +3,7 @@
 import { useEffect, useState } from 'react';
 import type { ErrorData } from '../../../shared/errors.ts';
 import { searchHelpTasks } from '../../../shared/manual/tasks.ts';
-import type { RunbookInfo, RunSummary } from '../../../shared/model/run.ts';
+import { type RunbookInfo, type RunSummary, shownRunStatus } from '../../../shared/model/run.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { EmptyState, ErrorState, Notice, Skeleton } from '../../components/States.tsx';
@@ -12,7 +12,7 @@ import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { SearchBox } from '../../components/Field.tsx';
 import { translateError, sayText, sayWording, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
-import { useProfileId } from '../../stores/profile-store.ts';
+import { useProfileId, useSelectedProfileRow, useFleet } from '../../stores/profile-store.ts';
 import { loadRunbooks, runbooksStore, useRunbooks } from '../../stores/runbooks-store.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
@@ -21,7 +21,7 @@ import { InterruptedRun, RunStatusLabel, RunTable } from '../run/RunTable.tsx';
 import { interruptedRuns, lastRunOf, recentRuns } from '../run/run-list.ts';
 import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { RunbookEffectLabel, Tag } from '../../components/Health.tsx';
-import { groupRunbooks, runbookCategory, type RunbookGroup } from './runbook-list.ts';
+import { groupRunbooks, runbookCategory, type RunbookGroup, commonRunbooks } from './runbook-list.ts';
 import { useUnavailableRunbooks } from './use-unavailable.ts';
 import en from './en.json';
 import runEn from '../run/en.json';
@@ -98,8 +98,44 @@ function Groups({ query, runs, profileId, onClear }: GroupsProps) {
     if (ownFiles !== undefined && runbooksStore.getState().status === 'ready') void loadRunbooks();
   }, [ownFiles]);
   const unavailable = useUnavailableRunbooks(profileId);
+  const [showsAll, setShowsAll] = useState(false);
+  const profile = useSelectedProfileRow()?.profile;
+  const servers = useFleet(
+    ({ data }) =>
+      ({
+        redis: !profile?.redis
+          ? null
+          : profile.redis.sentinel
+            ? 'sentinel'
+            : (data?.redis?.mode ?? 'cluster') === 'cluster'
+              ? 'cluster'
+              : 'single',
+        mongo: !profile?.mongo ? null : data?.mongo?.mode === 'standalone' ? 'single' : 'set',
+      }) as const,
+  );
   if (error !== undefined) return <ErrorState error={error} onRetry={() => void loadRunbooks()} />;
   if (runbooks.length === 0 && status !== 'ready') return <Skeleton lines={6} height={56} />;
+  if (query.trim() === '' && !showsAll)
+    return (
+      <>
+        <ul className="grid grid-cols-[repeat(auto-fill,minmax(320px,1fr))] gap-10">
+          {commonRunbooks(
+            runbooks.filter(({ id }) => !unavailable[id]),
+            servers,
+          ).map((runbook) => (
+            <li
+              key={runbook.id}
+              className="grid overflow-hidden border border-line rounded-panel bg-panel *:border-t-0"
+            >
+              <RunbookCard runbook={runbook} last={lastRunOf(runs, profileId, runbook.id)} refusal={undefined} />
+            </li>
+          ))}
+        </ul>
+        <div>
+          <Button onPress={() => setShowsAll(true)}>{t('showAll', { all: runbooks.length })}</Button>
+        </div>
+      </>
+    );
   const groups = groupRunbooks(runbooks, query, wordsOf);
   if (groups.length === 0) {
     return (
@@ -206,7 +242,7 @@ function RunbookCard({ runbook, last, refusal }: RunbookCardProps) {
             <span>
               {t('lastRun')} <RelativeTime atMs={last.startedMs} />
             </span>
-            <RunStatusLabel status={last.status} />
+            <RunStatusLabel status={shownRunStatus(last)} />
           </span>
         )}
       </span>

@@ -50,3 +50,43 @@ export function groupRunbooks(
     runbooks: runbooks.filter((runbook) => runbookCategory(runbook) === purpose && matches(runbook)),
   })).filter((group) => group.runbooks.length > 0);
 }
+
+const MOST_COMMON = 12;
+
+/** What most people come for, as far as these servers can run it, and all of the user's own. */
+export function commonRunbooks(
+  runbooks: readonly RunbookInfo[],
+  {
+    redis,
+    mongo,
+  }: { readonly redis: 'cluster' | 'sentinel' | 'single' | null; readonly mongo: 'set' | 'single' | null },
+): readonly RunbookInfo[] {
+  const ids = [
+    'health.daily',
+    'backup.take',
+    'backup.restore',
+    'backup.revert',
+    'backup.drill',
+    redis === 'cluster' && 'redis.failover',
+    redis === 'sentinel' && 'redis.sentinel-failover',
+    mongo === 'set' && 'mongo.failover',
+    mongo && 'mongo.reindex',
+    mongo && 'mongo.create-index',
+    redis && 'redis.configure',
+    redis && 'redis.invalidate-keys',
+    redis === 'cluster' && 'redis.rebalance',
+    redis === 'cluster' && 'redis.add-node',
+    mongo === 'set' && 'mongo.add-member',
+    redis && 'redis.delete-keys',
+    mongo && 'mongo.archive',
+    mongo && 'mongo.compact',
+    redis && 'redis.acl-user',
+    'backup.verify',
+  ]
+    .filter((wanted) => runbooks.some(({ id }) => id === wanted))
+    .slice(0, MOST_COMMON);
+  return [
+    ...runbooks.filter(({ origin }) => origin === 'own'),
+    ...ids.flatMap((wanted) => runbooks.filter(({ id, origin }) => id === wanted && origin !== 'own')),
+  ];
+}

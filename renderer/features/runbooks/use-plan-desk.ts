@@ -30,6 +30,7 @@ import {
   allowedFieldValues,
 } from './form/use-offers.ts';
 import { type LivePlan, usePlan } from './use-plan.ts';
+import { DAILY_FORMS } from './form/daily-forms.ts';
 
 export interface PlanScreenState {
   readonly offers: RunbookFieldChoices;
@@ -82,7 +83,10 @@ export function usePlanScreenState(runbook: RunbookInfo, profile: ProfileRow, as
       return value === undefined ? [] : [[field.name, resolveFieldChoice(field, value, offers)]];
     }),
   );
-  const values = { ...initialParameters(fields, named, offered), ...touched };
+  const values = {
+    ...initialParameters(fields, { ...DAILY_FORMS[runbook.id]?.initial?.(named), ...named }, offered),
+    ...touched,
+  };
   const missing = missingFields(fields, values);
   // Built-in runbooks take `host:port` too. Resolved here, it would change with the board, and each change disables the start button.
   const unresolved = runbook.origin === 'code' && { ...asked.parameters, ...touched };

@@ -9,18 +9,11 @@ import {
   type EmailSettings,
   type NotificationsState,
 } from '../../../shared/model/alerting/notification.ts';
-import type { NotificationChannel } from '../../../shared/model/schedule.ts';
+import { type NotificationChannel, NOTIFICATION_CHANNELS } from '../../../shared/model/schedule.ts';
 import { Button } from '../../components/Button.tsx';
 import { Dialog } from '../../components/Dialog.tsx';
 import { ErrorNote, Skeleton } from '../../components/States.tsx';
-import {
-  CheckboxField,
-  FORM_FIELD_CLASSES,
-  FormSection,
-  FormSections,
-  SelectField,
-  TextField,
-} from '../../components/Field.tsx';
+import { CheckboxField, FORM_FIELD_CLASSES, FormSections, SelectField, TextField } from '../../components/Field.tsx';
 import { useFormFieldProps } from '../../components/use-fields.ts';
 import { HealthLabel } from '../../components/Health.tsx';
 import { showToast } from '../../components/toasts.ts';
@@ -35,19 +28,19 @@ import {
   draftToNotificationSettings,
   enteredNotificationSecrets,
   withSmtpSecurity,
+  changeNotificationDraft,
 } from './channel-form.ts';
 import en from './en.json';
 import commonEn from '../../words/en.json';
+import { FoldList, Disclosure, Fold } from '../../components/Screen.tsx';
 
 const FORMATS = ['auto', 'json', ...CHAT_FORMATS] as const;
 
 export interface NotificationsDialogProps {
-  /** What people came for stands first. */
-  readonly about?: 'results' | 'alerts';
   readonly onClose: () => void;
 }
 
-export function NotificationsDialog({ about = 'results', onClose }: NotificationsDialogProps) {
+export function NotificationsDialog({ onClose }: NotificationsDialogProps) {
   const t = useWords(en);
   const state = useStream('notifications.watch', {}, ({ data }) => data);
   const storage = useAppInfo()?.secretStorage;
@@ -58,15 +51,15 @@ export function NotificationsDialog({ about = 'results', onClose }: Notification
       </Dialog>
     );
   }
-  return <LoadedDialog about={about} state={state} storage={storage} onClose={onClose} />;
+  return <LoadedDialog state={state} storage={storage} onClose={onClose} />;
 }
 
-interface LoadedDialogProps extends Required<NotificationsDialogProps> {
+interface LoadedDialogProps extends NotificationsDialogProps {
   readonly state: NotificationsState;
   readonly storage: AppInfo['secretStorage'] | undefined;
 }
 
-function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
+function LoadedDialog({ state, storage, onClose }: LoadedDialogProps) {
   const t = useWords(en);
   const common = useWords(commonEn);
   const [draft, setDraft] = useState(() => notificationSettingsToDraft(state.settings));
@@ -75,7 +68,7 @@ function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
   const [failure, setFailure] = useState<{ readonly channel: NotificationChannel | null; readonly error: AppError }>();
 
   const change = (part: Partial<NotificationDraft>): void => {
-    setDraft({ ...draft, ...part });
+    setDraft(changeNotificationDraft(draft, part));
     setChanged(true);
     setFailure(undefined);
   };
@@ -133,16 +126,13 @@ function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
       ? t('channels.kept')
       : t('channels.session', { reason: storage ? sayText({ key: `keystore.${storage.reason}` }) : '' });
 
-  const alerts = (
-    <AlertSection draft={draft.alerts} change={(part) => change({ alerts: { ...draft.alerts, ...part } })} />
-  );
-
   return (
     <Dialog
       title={t('channels.title')}
       isOpen
       onClose={onClose}
       keepOpen={isChanged}
+      atTop
       size="large"
       footer={
         <>
@@ -156,73 +146,83 @@ function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
       }
     >
       <FormSections>
-        {about === 'alerts' ? alerts : <p>{t('channels.text')}</p>}
-        {section(
-          'desktop',
-          draft.desktop,
-          <>
-            <CheckboxField {...fields.check('desktop', 'channels.desktopUse')} />
-            <p className="small">{t('channels.desktopText')}</p>
-            {draft.desktop && <BrowserPermission />}
-          </>,
-        )}
-        {section(
-          'webhook',
-          draft.webhook.isOn,
-          <>
-            <CheckboxField {...hook.check('isOn', 'channels.webhookUse')} />
-            {draft.webhook.isOn && (
-              <div className={FORM_FIELD_CLASSES.grid}>
-                <div className="col-span-full">
-                  <TextField {...hook.text('url')} placeholder="https://" code isRequired />
-                </div>
-                <div className="col-span-full">
-                  <SelectField {...hook.choice('format', FORMATS, (value) => t(`channels.format.${value}`))} />
-                </div>
-                <TextField {...hook.text('secretHeader', 'channels.header')} code />
-                <TextField
-                  {...hook.text('secret')}
-                  type="password"
-                  help={`${t(state.channels['webhook']?.hasSecret ? 'channels.secretKnown' : 'channels.secretNone')} ${kept}`}
-                />
-              </div>
-            )}
-          </>,
-        )}
-        {section(
-          'email',
-          draft.email.isOn,
-          <>
-            <EmailFields
-              draft={draft.email}
-              change={(part) => change({ email: { ...draft.email, ...part } })}
-              state={state.channels['email']}
-              kept={kept}
-            />
-          </>,
-        )}
-        {about === 'results' && alerts}
-        <FormSection title={t('channels.reportsTitle')}>
-          <div className={FORM_FIELD_CLASSES.grid}>
-            <SelectField
-              {...fields.choice('reports', ['never', 'week', 'month'], (value) => t(`channels.reports.${value}`))}
-            />
-            {draft.reports !== 'never' && (
-              <SelectField
-                {...fields.choice('reportsIn', ['own', 'en', 'ar', 'both'], (value) =>
-                  t(`channels.reportsIn.${value}`),
-                )}
+        <FoldList>
+          {section(
+            'webhook',
+            draft.webhook.isOn,
+            <>
+              <TextField
+                {...hook.text('url')}
+                onChange={(url) => change({ webhook: { ...draft.webhook, url, isOn: url.trim() !== '' } })}
+                placeholder="https://"
+                code
+                autoFocus
               />
-            )}
-          </div>
-        </FormSection>
-        <FormSection title={t('channels.monitoring')}>
-          <p className="small">{t('channels.monitoringText')}</p>
-          <div className={FORM_FIELD_CLASSES.grid}>
-            <TextField {...monitoring.text('prometheus')} code placeholder="http://" />
-            <TextField {...monitoring.text('alertmanager')} code placeholder="http://" />
-          </div>
-        </FormSection>
+              {draft.webhook.isOn && (
+                <Disclosure summary={t('channels.formatAndSecret')}>
+                  <div className={FORM_FIELD_CLASSES.grid}>
+                    <div className="col-span-full">
+                      <SelectField {...hook.choice('format', FORMATS, (value) => t(`channels.format.${value}`))} />
+                    </div>
+                    <TextField {...hook.text('secretHeader', 'channels.header')} code />
+                    <TextField
+                      {...hook.text('secret')}
+                      type="password"
+                      help={`${t(state.channels['webhook']?.hasSecret ? 'channels.secretKnown' : 'channels.secretNone')} ${kept}`}
+                    />
+                  </div>
+                </Disclosure>
+              )}
+            </>,
+          )}
+          {section(
+            'email',
+            draft.email.isOn,
+            <>
+              <EmailFields
+                draft={draft.email}
+                change={(part) => change({ email: { ...draft.email, ...part } })}
+                state={state.channels['email']}
+                kept={kept}
+              />
+            </>,
+          )}
+          {section(
+            'desktop',
+            draft.desktop,
+            <>
+              <CheckboxField {...fields.check('desktop', 'channels.desktopUse')} />
+              <p className="small">{t('channels.desktopText')}</p>
+              {draft.desktop && <BrowserPermission />}
+            </>,
+          )}
+          <AlertSection
+            draft={draft.alerts}
+            change={(part) => change({ alerts: { ...draft.alerts, ...part } })}
+            isSetUp={{ desktop: true, webhook: draft.webhook.isOn, email: draft.email.isOn }}
+          />
+          <Fold title={t('channels.reportsTitle')}>
+            <div className={FORM_FIELD_CLASSES.grid}>
+              <SelectField
+                {...fields.choice('reports', ['never', 'week', 'month'], (value) => t(`channels.reports.${value}`))}
+              />
+              {draft.reports !== 'never' && (
+                <SelectField
+                  {...fields.choice('reportsIn', ['own', 'en', 'ar', 'both'], (value) =>
+                    t(`channels.reportsIn.${value}`),
+                  )}
+                />
+              )}
+            </div>
+          </Fold>
+          <Fold title={t('channels.monitoring')}>
+            <p className="small">{t('channels.monitoringText')}</p>
+            <div className={FORM_FIELD_CLASSES.grid}>
+              <TextField {...monitoring.text('prometheus')} code placeholder="http://" />
+              <TextField {...monitoring.text('alertmanager')} code placeholder="http://" />
+            </div>
+          </Fold>
+        </FoldList>
         {failure?.channel === null && <ErrorNote error={failure.error} />}
       </FormSections>
     </Dialog>
@@ -230,20 +230,19 @@ function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
 }
 
 interface AlertSectionProps {
+  readonly isSetUp: Readonly<Record<NotificationChannel, boolean>>;
   readonly draft: NotificationDraft['alerts'];
   readonly change: (part: Partial<NotificationDraft['alerts']>) => void;
 }
 
 /** Who is told of trouble of the servers, as against results of schedules. */
-function AlertSection({ draft, change }: AlertSectionProps) {
+function AlertSection({ draft, change, isSetUp }: AlertSectionProps) {
   const t = useWords(en);
   const { text, check } = useFormFieldProps(en, 'channels', { draft, change });
   return (
-    <FormSection title={t('channels.alerts')}>
+    <Fold title={t('channels.alerts')}>
       <p className="small">{t('channels.alertsText')}</p>
-      <CheckboxField {...check('desktop')} />
-      <CheckboxField {...check('webhook')} />
-      <CheckboxField {...check('email')} />
+      {NOTIFICATION_CHANNELS.map((channel) => isSetUp[channel] && <CheckboxField key={channel} {...check(channel)} />)}
       <CheckboxField {...check('dataLoss')} />
       <CheckboxField {...check('isQuiet')} />
       {draft.isQuiet && (
@@ -258,7 +257,7 @@ function AlertSection({ draft, change }: AlertSectionProps) {
         <TextField {...text('heartbeat')} code placeholder="https://" help={t('channels.heartbeatText')} />
         <TextField {...text('minutes')} code />
       </div>
-    </FormSection>
+    </Fold>
   );
 }
 
@@ -321,7 +320,11 @@ function Section({ title, state, isOn, isTesting, onTest, error, children }: Sec
   const t = useWords(en);
   const shown = error ?? state?.error ?? null;
   return (
-    <FormSection title={title}>
+    <Fold
+      title={title}
+      aside={t(isOn ? 'channels.on' : 'channels.off')}
+      opens={state?.id === 'webhook' || (isOn && shown !== null)}
+    >
       {children}
       {isOn && (
         <div className="row flex-wrap gap-14">
@@ -338,7 +341,7 @@ function Section({ title, state, isOn, isTesting, onTest, error, children }: Sec
         </div>
       )}
       {isOn && shown !== null && <ErrorNote error={shown} />}
-    </FormSection>
+    </Fold>
   );
 }
 

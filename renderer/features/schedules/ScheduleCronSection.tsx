@@ -1,12 +1,11 @@
 // When a schedule runs: the expression, what it means in words, and its next five times, while it is typed.
 
-import { useEffect, useMemo, useState } from 'react';
+import { useEffect, useMemo, useState, type ReactNode } from 'react';
 import { Button as AriaButton, ComboBox, Input, Label, ListBox, ListBoxItem, Popover } from 'react-aria-components';
 import { ChevronDown } from 'lucide-react';
 import type { CronPreview } from '../../../shared/contract/schedules.ts';
 import type { ScheduleDraft } from '../../../shared/model/schedule.ts';
-import { Button } from '../../components/Button.tsx';
-import { FormSection, SelectField, TextField } from '../../components/Field.tsx';
+import { SelectField, TextField, FORM_FIELD_CLASSES } from '../../components/Field.tsx';
 import { useWords } from '../../words/words.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import { call } from '../../rpc/connection.ts';
@@ -14,14 +13,8 @@ import { formatDueTime } from './format-due.ts';
 import { allTimeZones, localTimeZone } from '../../../shared/input/time-zone.ts';
 import { normaliseTypedInput } from '../../../shared/input/typed-text.ts';
 import en from './en.json';
-
-const OFTEN = {
-  hourly: '0 * * * *',
-  daily: '0 2 * * *',
-  weekdays: '0 8 * * 1-5',
-  weekly: '0 1 * * 0',
-  monthly: '0 3 1 * *',
-} as const;
+import { cronToTiming, SCHEDULE_REPEATS, timingToCron } from './schedule-form.ts';
+import { Disclosure } from '../../components/Screen.tsx';
 
 export interface ScheduleSectionProps {
   readonly draft: ScheduleDraft;
@@ -32,43 +25,72 @@ export function ScheduleCronSection({
   draft,
   change,
   preview,
-}: ScheduleSectionProps & { readonly preview: CronPreview | undefined }) {
+  children,
+}: ScheduleSectionProps & { readonly children: ReactNode; readonly preview: CronPreview | undefined }) {
   const t = useWords(en);
+  const [isCustom, setCustom] = useState(false);
+  const timing = isCustom ? undefined : cronToTiming(draft.cron);
+  const chooseRepeat = (chosen: string): void => {
+    const repeat = SCHEDULE_REPEATS.find((each) => each === chosen);
+    setCustom(repeat === undefined);
+    if (repeat) change({ cron: timingToCron({ repeat, time: timing?.time ?? '02:00' }) });
+  };
   return (
-    <FormSection title={t('editor.when')}>
-      <div className="grid grid-cols-[repeat(auto-fit,minmax(240px,1fr))] gap-x-20 gap-y-14 items-start">
-        <div className="stack gap-12 min-w-0">
+    <div className="grid grid-cols-[repeat(auto-fit,minmax(240px,1fr))] gap-x-20 gap-y-14 items-start">
+      <div className="stack gap-12 min-w-0">
+        <div className={FORM_FIELD_CLASSES.grid}>
+          <SelectField
+            label={t('editor.repeat')}
+            value={timing?.repeat ?? 'custom'}
+            onChange={chooseRepeat}
+            choices={([...SCHEDULE_REPEATS, 'custom'] as const).map((value) => ({
+              value,
+              label: t(`repeat.${value}`),
+            }))}
+          />
+          {timing && timing.repeat !== 'hourly' && (
+            <TextField
+              type="time"
+              label={t('editor.time')}
+              value={timing.time}
+              onChange={(time) => change({ cron: timingToCron({ ...timing, time }) })}
+              code
+            />
+          )}
+        </div>
+        {!timing && (
           <TextField
             label={t('editor.cron')}
             help={t('editor.cronHelp')}
             error={preview?.problem ?? undefined}
             value={draft.cron}
-            onChange={(cron) => change({ cron })}
+            onChange={(cron) => {
+              setCustom(true);
+              change({ cron });
+            }}
             code
             isRequired
           />
-          <div className="flex flex-wrap gap-4 -mt-6" role="group" aria-label={t('editor.often')}>
-            {(Object.keys(OFTEN) as (keyof typeof OFTEN)[]).map((name) => (
-              <Button key={name} kind="quiet" onPress={() => change({ cron: OFTEN[name] })}>
-                {t(`editor.${name}`)}
-              </Button>
-            ))}
+        )}
+        {children}
+        <Disclosure summary={t('editor.zoneAndMissed', { zone: draft.timeZone })}>
+          <div className="stack gap-12">
+            <TimeZoneField value={draft.timeZone} onChange={(timeZone) => change({ timeZone })} />
+            <SelectField
+              label={t('editor.missed')}
+              help={t('editor.missedText')}
+              value={draft.missed}
+              onChange={(missed) => change({ missed: missed as ScheduleDraft['missed'] })}
+              choices={[
+                { value: 'catch-up', label: t('editor.catchUp') },
+                { value: 'skip', label: t('editor.skip') },
+              ]}
+            />
           </div>
-          <TimeZoneField value={draft.timeZone} onChange={(timeZone) => change({ timeZone })} />
-          <SelectField
-            label={t('editor.missed')}
-            help={t('editor.missedText')}
-            value={draft.missed}
-            onChange={(missed) => change({ missed: missed as ScheduleDraft['missed'] })}
-            choices={[
-              { value: 'catch-up', label: t('editor.catchUp') },
-              { value: 'skip', label: t('editor.skip') },
-            ]}
-          />
-        </div>
-        <Meaning preview={preview} timeZone={draft.timeZone} />
+        </Disclosure>
       </div>
-    </FormSection>
+      <Meaning preview={preview} timeZone={draft.timeZone} />
+    </div>
   );
 }
 

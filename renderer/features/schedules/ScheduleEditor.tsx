@@ -16,7 +16,7 @@ import {
 import { Button } from '../../components/Button.tsx';
 import { Dialog } from '../../components/Dialog.tsx';
 import { ErrorNote, Skeleton } from '../../components/States.tsx';
-import { CheckboxField, FormSection, FormSections, SelectField, TextField } from '../../components/Field.tsx';
+import { CheckboxField, FormSections, SelectField, TextField } from '../../components/Field.tsx';
 import { showToast } from '../../components/toasts.ts';
 import { translateError, sayText, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
@@ -38,6 +38,9 @@ import { type ScheduleSectionProps, useCronPreview, ScheduleCronSection } from '
 import { blockingChecks } from '../../../shared/unmet.ts';
 import en from './en.json';
 import commonEn from '../../words/en.json';
+import { useScheduleRetention } from './backups/use-schedule-retention.tsx';
+import { FoldList, Fold } from '../../components/Screen.tsx';
+import { NotificationsDialog } from './NotificationsDialog.tsx';
 
 export interface ScheduleEditorProps {
   readonly profileId: string;
@@ -48,7 +51,6 @@ export interface ScheduleEditorProps {
   readonly choices: ScheduleChoices | undefined;
   readonly onClose: () => void;
   readonly onSaved: (schedule: Schedule) => void;
-  readonly onSetUpChannels: () => void;
 }
 
 export function ScheduleEditor(props: ScheduleEditorProps) {
@@ -72,7 +74,6 @@ function LoadedEditor({
   runbooks,
   onClose,
   onSaved,
-  onSetUpChannels,
 }: ScheduleEditorProps & { readonly choices: ScheduleChoices; readonly runbooks: readonly RunbookInfo[] }) {
   const t = useWords(en);
   const common = useWords(commonEn);
@@ -89,7 +90,11 @@ function LoadedEditor({
   const preview = useCronPreview(draft.cron, draft.timeZone);
   const runbook = runbooks.find(({ id }) => id === draft.runbookId);
   const chosen = choices.runbooks.find(({ id }) => id === draft.runbookId);
-  const asksName = chosen?.asksName ?? false;
+  const retention = useScheduleRetention(draft);
+  const [isSettingUp, setSettingUp] = useState(false);
+  const asksName = choices.runbooks.some(
+    (each) => each.asksName && (each === chosen || (retention.addsSchedule && each.id === 'backup.retain')),
+  );
   const profileName = row?.profile.name ?? '';
 
   const change = (part: Partial<ScheduleDraft>): void => {
@@ -100,6 +105,7 @@ function LoadedEditor({
   const canSave =
     isScheduleDraftComplete(draft, runbook) &&
     chosen?.refusal === null &&
+    retention.isValid &&
     preview?.problem === null &&
     (!asksName || confirmation === profileName) &&
     !isSaving;
@@ -117,21 +123,26 @@ function LoadedEditor({
   const save = (): void => {
     if (!runbook || !canSave) return;
     setSaving(true);
-    call('schedules.save', {
-      id: schedule?.id ?? null,
-      schedule: scheduleDraftToSubmit(draft, runbook),
-      confirmation,
-    }).then(
-      (saved) => {
-        showToast({ health: 'healthy', text: t('editor.saved', { name: saved.name }) });
-        onSaved(saved);
-        void warnIfBlocked(saved, runbook);
-      },
-      (failure: unknown) => {
-        setError(toAppError(failure));
-        setSaving(false);
-      },
-    );
+    retention
+      .save(confirmation)
+      .then(() =>
+        call('schedules.save', {
+          id: schedule?.id ?? null,
+          schedule: scheduleDraftToSubmit(draft, runbook),
+          confirmation,
+        }),
+      )
+      .then(
+        (saved) => {
+          showToast({ health: 'healthy', text: t('editor.saved', { name: saved.name }) });
+          onSaved(saved);
+          void warnIfBlocked(saved, runbook);
+        },
+        (failure: unknown) => {
+          setError(toAppError(failure));
+          setSaving(false);
+        },
+      );
   };
 
   return (
@@ -140,6 +151,7 @@ function LoadedEditor({
       isOpen
       onClose={onClose}
       keepOpen={isChanged}
+      atTop
       size="large"
       footer={
         <>
@@ -153,28 +165,42 @@ function LoadedEditor({
       }
     >
       <FormSections>
-        <FormSection title={t('editor.what')}>
-          <RunbookFields
-            draft={draft}
-            change={change}
-            setDraft={setDraft}
-            choices={choices}
-            runbooks={runbooks}
-            schedule={schedule}
-          />
-          {runbook !== undefined && (
-            <RunbookFieldList
-              key={runbook.id}
-              runbook={runbook}
-              values={draft.parameters}
-              onChange={(name, value) => change({ parameters: { ...draft.parameters, [name]: value } })}
-              offers={offers}
-              error={error}
+        <ScheduleCronSection draft={draft} change={change} preview={preview}>
+          {retention.fields}
+        </ScheduleCronSection>
+        <FoldList>
+          <Fold
+            title={t('editor.what')}
+            aside={draft.name}
+            opens={!isScheduleDraftComplete(draft, runbook) || chosen?.refusal !== null || error !== undefined}
+          >
+            <RunbookFields
+              draft={draft}
+              change={change}
+              setDraft={setDraft}
+              choices={choices}
+              runbooks={runbooks}
+              schedule={schedule}
             />
-          )}
-        </FormSection>
-        <ScheduleCronSection draft={draft} change={change} preview={preview} />
-        <TellSection draft={draft} change={change} onSetUp={onSetUpChannels} />
+            {runbook !== undefined && (
+              <RunbookFieldList
+                key={runbook.id}
+                runbook={runbook}
+                values={draft.parameters}
+                onChange={(name, value) => change({ parameters: { ...draft.parameters, [name]: value } })}
+                offers={offers}
+                error={error}
+              />
+            )}
+          </Fold>
+          <Fold
+            title={t('editor.notify')}
+            aside={draft.notify.channels.map((channel) => t(`channel.${channel}`)).join(' · ')}
+          >
+            <TellSection draft={draft} change={change} onSetUp={() => setSettingUp(true)} />
+          </Fold>
+        </FoldList>
+        {isSettingUp && <NotificationsDialog onClose={() => setSettingUp(false)} />}
         {asksName && (
           <TextField
             label={t('editor.confirm', { name: profileName })}
@@ -234,7 +260,6 @@ function RunbookFields({ draft, change, setDraft, choices, runbooks, schedule }:
           choices={choices.presets.map((preset) => ({
             value: preset.id,
             label: schedulePresetName(preset, titleOf(preset.runbookId)),
-            description: preset.cron,
           }))}
         />
       )}
@@ -247,7 +272,7 @@ function RunbookFields({ draft, change, setDraft, choices, runbooks, schedule }:
         error={isLacking(chosen?.refusal ?? null) ? t('editor.cannotRun') : undefined}
         value={draft.runbookId === '' ? null : draft.runbookId}
         onChange={chooseRunbook}
-        choices={offered.map(({ id }) => ({ value: id, label: titleOf(id), description: id }))}
+        choices={offered.map(({ id }) => ({ value: id, label: titleOf(id) }))}
         isRequired
       />
       <TextField
@@ -306,42 +331,40 @@ function TellSection({ draft, change, onSetUp }: ScheduleSectionProps & { readon
     });
   const isReady = (channel: NotificationChannel): boolean => states?.[channel]?.ready !== false;
   return (
-    <FormSection title={t('editor.result')}>
-      <div className="grid grid-cols-[repeat(auto-fit,minmax(240px,1fr))] gap-x-20 gap-y-14 items-start">
-        <SelectField
-          label={t('editor.notify')}
-          value={on}
-          onChange={(rule) => change({ notify: { on: rule as NotifyRule['on'], channels } })}
-          choices={[
-            { value: 'failure', label: t('editor.notifyFailure') },
-            { value: 'always', label: t('editor.notifyAlways') },
-            { value: 'never', label: t('editor.notifyNever') },
-          ]}
-        />
-        <div role="group" aria-label={t('editor.channels')} className="stack gap-12 min-w-0">
-          {NOTIFICATION_CHANNELS.map((channel) => (
-            <CheckboxField
-              key={channel}
-              label={
-                <span>
-                  {t(`channel.${channel}`)}
-                  {!isReady(channel) && <span className="small"> ({t('editor.notReady')})</span>}
-                </span>
-              }
-              isSelected={channels.includes(channel)}
-              onChange={(isOn) => toggle(channel, isOn)}
-              isDisabled={on === 'never'}
-            />
-          ))}
-          {channels.some((channel) => !isReady(channel)) && (
-            <div>
-              <Button kind="quiet" onPress={onSetUp}>
-                {t('editor.setUp')}
-              </Button>
-            </div>
-          )}
-        </div>
+    <div className="grid grid-cols-[repeat(auto-fit,minmax(240px,1fr))] gap-x-20 gap-y-14 items-start">
+      <SelectField
+        label={t('editor.notify')}
+        value={on}
+        onChange={(rule) => change({ notify: { on: rule as NotifyRule['on'], channels } })}
+        choices={[
+          { value: 'failure', label: t('editor.notifyFailure') },
+          { value: 'always', label: t('editor.notifyAlways') },
+          { value: 'never', label: t('editor.notifyNever') },
+        ]}
+      />
+      <div role="group" aria-label={t('editor.channels')} className="stack gap-12 min-w-0">
+        {NOTIFICATION_CHANNELS.map((channel) => (
+          <CheckboxField
+            key={channel}
+            label={
+              <span>
+                {t(`channel.${channel}`)}
+                {!isReady(channel) && <span className="small"> ({t('editor.notReady')})</span>}
+              </span>
+            }
+            isSelected={channels.includes(channel)}
+            onChange={(isOn) => toggle(channel, isOn)}
+            isDisabled={on === 'never'}
+          />
+        ))}
+        {channels.some((channel) => !isReady(channel)) && (
+          <div>
+            <Button kind="quiet" onPress={onSetUp}>
+              {t('editor.setUp')}
+            </Button>
+          </div>
+        )}
       </div>
-    </FormSection>
+    </div>
   );
 }

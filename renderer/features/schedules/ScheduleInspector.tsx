@@ -156,7 +156,7 @@ function Actions({
         <ButtonLink href={href('runbooks', runbookId, schedule.parameters)}>{t('one.plan')}</ButtonLink>
       )}
       <Button onPress={onEdit}>{t('one.edit')}</Button>
-      <Button kind="quiet" onPress={() => setRemoving(true)}>
+      <Button kind="quiet" aria-haspopup="dialog" onPress={() => setRemoving(true)}>
         {t('one.remove')}
       </Button>
       {isRemoving && <RemoveDialog id={schedule.id} name={schedule.name} onClose={() => setRemoving(false)} />}

@@ -55,9 +55,13 @@ export function SchedulesScreen() {
         actions={
           <>
             <HelpLink task="schedule" />
-            <Button onPress={() => setOpen({ what: 'channels' })}>{t('notifications')}</Button>
-            <Button onPress={() => setOpen({ what: 'units' })}>{t('units')}</Button>
-            <Button kind="primary" onPress={() => edit(null, null)}>
+            <Button aria-haspopup="dialog" onPress={() => setOpen({ what: 'channels' })}>
+              {t('notifications')}
+            </Button>
+            <Button aria-haspopup="dialog" onPress={() => setOpen({ what: 'units' })}>
+              {t('units')}
+            </Button>
+            <Button kind="primary" aria-haspopup="dialog" onPress={() => edit(null, null)}>
               {t('add')}
             </Button>
           </>
@@ -85,7 +89,6 @@ export function SchedulesScreen() {
             close();
             goTo('schedules', id);
           }}
-          onSetUpChannels={() => setOpen({ what: 'channels' })}
         />
       )}
       {open?.what === 'channels' && <NotificationsDialog onClose={close} />}
@@ -158,7 +161,7 @@ function NothingYet({ choices, onPreset }: Pick<SchedulesProps, 'choices' | 'onP
         action={
           <div className="flex flex-wrap justify-center gap-8 max-w-640" role="group" aria-label={t('empty.presets')}>
             {choices?.presets.map((preset) => (
-              <Button key={preset.id} onPress={() => onPreset(preset.id)}>
+              <Button key={preset.id} aria-haspopup="dialog" onPress={() => onPreset(preset.id)}>
                 {schedulePresetName(preset, titleOf(preset.runbookId))}
               </Button>
             ))}

@@ -172,3 +172,14 @@ export function enteredNotificationSecrets({ webhook, email }: NotificationDraft
     ...(email.password === '' ? {} : { smtpPassword: email.password }),
   };
 }
+
+/** A channel that is set up gets the alerts too, and one that is removed no longer does. */
+export function changeNotificationDraft(
+  before: NotificationDraft,
+  part: Partial<NotificationDraft>,
+): NotificationDraft {
+  const now = { ...before, ...part };
+  const hasAlerts = (channel: 'webhook' | 'email'): boolean =>
+    now[channel].isOn === before[channel].isOn ? now.alerts[channel] : now[channel].isOn;
+  return { ...now, alerts: { ...now.alerts, webhook: hasAlerts('webhook'), email: hasAlerts('email') } };
+}

@@ -115,7 +115,7 @@ function ProfileEditorHost() {
   if (!editing) return null;
   return (
     <Suspense fallback={null}>
-      <ProfileEditor profile={editing.profile} />
+      <ProfileEditor {...editing} />
     </Suspense>
   );
 }

@@ -2,22 +2,24 @@
 
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import { evaluateOnboardingSteps, type OnboardingStep } from '../../../shared/manual/first-steps.ts';
-import { Button, ButtonLink, CopyButton } from '../../components/Button.tsx';
-import { Code } from '../../components/Code.tsx';
+import { Button, ButtonLink } from '../../components/Button.tsx';
 import { CheckboxField } from '../../components/Field.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { ProgressBar } from '../../components/ProgressIndicator.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { Notice } from '../../components/States.tsx';
 import { StepStatusIcon, type StepDisplayStatus } from '../../components/RunbookStepRow.tsx';
-import { href } from '../../route.ts';
+import { href, goTo } from '../../route.ts';
 import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
 import { profileDisplayName } from '../profiles/profile-name.ts';
 import profilesEn from '../profiles/en.json';
-import { openProfileEditor } from '../profiles/use-chosen-profile.ts';
+import { openProfileEditor, selectAndRememberProfile } from '../profiles/use-chosen-profile.ts';
 import { onboardingProgress, useOnboardingSteps, useOnboardingReminder } from './OnboardingReminder.tsx';
 import en from './en.json';
+import { useStream } from '../../stores/use-stream.ts';
+import { AsyncActionButton } from '../../components/AsyncActionButton.tsx';
+import { call } from '../../rpc/connection.ts';
 
 const SIGNS: Readonly<Record<OnboardingStep['state'], StepDisplayStatus>> = {
   done: 'done',
@@ -74,7 +76,7 @@ function Steps({ row, steps }: { readonly row: ProfileRow | undefined; readonly 
             ))}
           </ol>
         </Panel>
-        {row === undefined && <WithoutServers />}
+        {!row?.fromLab && <WithoutServers />}
         {row === undefined && <Recover />}
         {row && next && <CheckboxField label={t('remind')} isSelected={isShown} onChange={show} />}
       </div>
@@ -122,15 +124,16 @@ function Action({ name, state, row, set }: ActionProps) {
       {words}
     </ButtonLink>
   );
-  if (row === undefined || (name === 'store' && state === 'open' && !row.fromLab))
+  if (row === undefined)
     return (
-      <Button kind="primary" onPress={() => openProfileEditor(row?.profile ?? null)}>
+      <Button kind="primary" aria-haspopup="dialog" onPress={() => openProfileEditor(null)}>
         {t(`${name}.action`)}
       </Button>
     );
+  if (name === 'store' && state === 'open') return link(href('backups'), t('store.action'));
   if (name === 'connect') return link(href('fleet'), t('look'));
   if (name === 'schedule' && state !== 'open') return link(href('schedules'), t('look'));
-  if (name === 'schedule') return link(href('schedules', undefined, { new: 'backup' }), t('schedule.action'));
+  if (name === 'schedule') return link(href('backups', undefined, { schedule: 'new' }), t('schedule.action'));
   if (name === 'store' || state === 'unknown') return link(href('backups'), t('look'));
   if (name === 'backup' || state === 'failed') return link(href('runbooks', 'backup.take'), t('backup.action'));
   return link(href('runbooks', 'backup.drill', { set }), t('drill.action'));
@@ -141,23 +144,27 @@ function Recover() {
   return (
     <Panel title={t('recover.title')} aside={<HelpLink task="recover-from-a-store" />}>
       <p className="mb-12 text-muted">{t('recover.text')}</p>
-      <Button onPress={() => openProfileEditor(null)}>{t('recover.action')}</Button>
+      <Button aria-haspopup="dialog" onPress={() => openProfileEditor(null, 'stores')}>
+        {t('recover.action')}
+      </Button>
     </Panel>
   );
+}
+
+function openLab(): void {
+  selectAndRememberProfile('lab');
+  goTo('fleet');
 }
 
 function WithoutServers() {
   const t = useWords(en);
   const first = useWords(profilesEn);
+  const isStarting = useStream('lab.watch', {}, ({ data }) => data?.lab.isStarting);
   return (
     <Panel title={t('lab.title')} aside={<HelpLink task="try-the-lab" />}>
-      <p className="mb-12 text-muted">{t('lab.text')}</p>
+      <p className="mb-12 text-muted">{isStarting ? first('first.starting') : t('lab.text')}</p>
       <div className="row flex-wrap gap-10">
-        <div className="row gap-10 ps-12 pe-2 border border-line rounded-small bg-raised">
-          <span className="small">{first('first.lab')}</span>
-          <Code>{first('first.command')}</Code>
-          <CopyButton text={first('first.command')} kind="quiet" iconOnly />
-        </div>
+        <AsyncActionButton act={() => call('lab.start', {}).then(openLab)}>{first('first.lab')}</AsyncActionButton>
         <ButtonLink href={href('school')}>{first('first.school')}</ButtonLink>
       </div>
     </Panel>

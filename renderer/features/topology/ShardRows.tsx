@@ -1,6 +1,6 @@
 // All Redis shards, side by side. A large cluster gets small cards, and comes in pages.
 
-import { useEffect, useMemo, useState } from 'react';
+import { useEffect, useMemo } from 'react';
 import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { RedisNode, Shard } from '../../../shared/model/redis.ts';
@@ -28,13 +28,15 @@ export interface ShardRowsProps {
   readonly isPortEnough: boolean;
 }
 
+/** By node id. It outlives the screen, so that a dead primary is in the same shard on the next one. */
+const companions = new Map<string, readonly string[]>();
+
 /** Remembers who stood together, so that a deposed primary stays in its shard. */
 export function useShardLayout(nodes: FleetState['redisNodes']): ShardLayout {
-  const [companions] = useState(() => new Map<string, readonly string[]>());
-  const arrangement = useMemo(() => computeShardLayout(nodes, companions), [nodes, companions]);
+  const arrangement = useMemo(() => computeShardLayout(nodes, companions), [nodes]);
   useEffect(() => {
     for (const [id, replicas] of shardPeersByPrimary(arrangement)) companions.set(id, replicas);
-  }, [arrangement, companions]);
+  }, [arrangement]);
   return arrangement;
 }
 

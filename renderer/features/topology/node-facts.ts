@@ -120,7 +120,16 @@ export function computeShardLayout(
     replicas: [...deposed.filter(({ id }) => successorOf(all, id, companions) === shard.primary.id), ...shard.replicas],
   });
   const shards = deposed.length === 0 ? all : all.filter((shard) => !isDeposed(shard)).map(withDeposed);
-  return { shards, strays: nodesWithoutShard(nodes) };
+  // A dead primary whose successor is unknown is no shard of its own.
+  const dead = shards.filter(
+    ({ primary, replicas }) => primary.presence === 'down' && primary.ranges.length + replicas.length === 0,
+  );
+  if (dead.length === 0 || shards.every(({ primary }) => primary.ranges.length === 0))
+    return { shards, strays: nodesWithoutShard(nodes) };
+  return {
+    shards: shards.filter((shard) => !dead.includes(shard)),
+    strays: [...nodesWithoutShard(nodes), ...dead.map(({ primary }) => primary)],
+  };
 }
 
 /** What {@link computeShardLayout} has to remember of the present picture. */

@@ -102,6 +102,9 @@ function Groups({ ledger, isTaken, choose, onWindow }: GroupsProps) {
       onChange={(isSelected) => choose(group, isSelected ? 'taken' : 'kept')}
     />
   );
+  // A drop or a flush is one write, which says nothing of its size.
+  const withAll = ({ operation }: WriteGroup, cell: ReactNode): ReactNode =>
+    /^(?:drop|dropDatabase|flushall|flushdb)$/i.test(operation) ? t('ledger.all') : cell;
   const withKeep = (group: WriteGroup, cell: ReactNode): ReactNode => (
     <div className="row gap-8">
       {cell}
@@ -123,6 +126,11 @@ function Groups({ ledger, isTaken, choose, onWindow }: GroupsProps) {
     <div className="small">
       {cell}
       <WriteGroupChart group={group} period={ledger} window={window} onDrag={onDrag} />
+      <div dir="ltr" className="flex justify-between w-260 text-[10px]">
+        {[ledger.fromMs, ledger.toMs].map((atMs, end) => (
+          <span key={end}>{formatTimesOfDay({ fromMs: atMs, toMs: atMs })}</span>
+        ))}
+      </div>
     </div>
   );
   const caption = `${say(`timeline.${ledger.database}`)} · ${say(describeLedger(ledger))}`;
@@ -142,7 +150,7 @@ function Groups({ ledger, isTaken, choose, onWindow }: GroupsProps) {
         <ViewTable
           title="ledger.title"
           columns={LEDGER_COLUMNS}
-          around={{ container: withCheckbox, time: withChart, verdict: withKeep }}
+          around={{ container: withCheckbox, count: withAll, time: withChart, verdict: withKeep }}
           rows={rows}
           rowKey={({ id }) => id}
         />

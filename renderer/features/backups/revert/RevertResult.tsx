@@ -8,7 +8,7 @@ import type { RevertedFamily, RevertRow } from '../../../../shared/model/revert.
 import type { RunState } from '../../../../shared/model/run.ts';
 import { readAllRevertConflicts, revertedFamilyColumns } from '../../../../shared/timeline/revert-view.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
-import { Panel } from '../../../components/Screen.tsx';
+import { Panel, Disclosure } from '../../../components/Screen.tsx';
 import { ErrorNote, Notice } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
 import { findRunbook } from '../../../../shared/runbook-id.ts';
@@ -42,14 +42,14 @@ export function RevertResult({ state: { run, plan, outputs, missing } }: { reado
       <div className="stack gap-12">
         {texts && left.map(([name, what]) => <Notice key={name} health="critical" title={sayText(what, texts)} />)}
         {families.length > 0 && (
-          <div className="stack">
+          <Disclosure summary={t('result.families')}>
             <ViewTable
               title="revert.back"
               columns={revertedFamilyColumns(families)}
               rows={families}
               rowKey={({ name }) => name}
             />
-          </div>
+          </Disclosure>
         )}
         <div className="row flex-wrap gap-8">
           <p className="flex-[1_1_240px] text-muted">
@@ -70,7 +70,11 @@ export function RevertResult({ state: { run, plan, outputs, missing } }: { reado
           <ButtonLink href={href('runbooks', 'backup.revert', { undo: runId })}>{t('result.undo')}</ButtonLink>
         </div>
         {error && <ErrorNote error={error} />}
-        {hasConflicts && <RevertValuesTable caption={t('result.rows')} rows={rows} />}
+        {hasConflicts && (
+          <Disclosure summary={t('result.rows')}>
+            <RevertValuesTable caption={t('result.rows')} rows={rows} />
+          </Disclosure>
+        )}
       </div>
     </Panel>
   );

@@ -131,7 +131,9 @@ function RedisPart({ set: { id, redis } }: { readonly set: BackupSet }) {
         ]}
       />
       <div className={styles.actions}>
-        <Button onPress={() => setShowsSettings(true)}>{t('settings.open')}</Button>
+        <Button aria-haspopup="dialog" onPress={() => setShowsSettings(true)}>
+          {t('settings.open')}
+        </Button>
       </div>
       {showsSettings && <RedisSettingsDialog setId={id} onClose={() => setShowsSettings(false)} />}
     </>

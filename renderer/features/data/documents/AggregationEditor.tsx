@@ -97,7 +97,11 @@ export function AggregationEditor({
         <Notice
           health="attention"
           title={t('writes', { stage: String(writer) })}
-          action={<Button onPress={() => setIsWriting(true)}>{t('writes.plan')}</Button>}
+          action={
+            <Button aria-haspopup="dialog" onPress={() => setIsWriting(true)}>
+              {t('writes.plan')}
+            </Button>
+          }
         />
       ) : (
         documents.sent.texts && (

@@ -32,7 +32,9 @@ export function SavedQueries({ onChoose, ...props }: SavedQueriesProps) {
   };
   return (
     <>
-      <Button onPress={() => setOpen(true)}>{t('queries')}</Button>
+      <Button aria-haspopup="dialog" onPress={() => setOpen(true)}>
+        {t('queries')}
+      </Button>
       <Dialog title={t('queries.title')} isOpen={isOpen} atTop onClose={() => setOpen(false)}>
         <QueryLists {...props} onChoose={choose} />
       </Dialog>

@@ -87,7 +87,9 @@ export function KeyBrowser({ profileId, database, analysis }: KeyBrowserProps) {
         <Button type="submit" kind="primary">
           {t('search')}
         </Button>
-        <Button onPress={() => setIsCreating(true)}>{t('create')}</Button>
+        <Button aria-haspopup="dialog" onPress={() => setIsCreating(true)}>
+          {t('create')}
+        </Button>
         <Button
           icon
           aria-label={t('list.hide')}

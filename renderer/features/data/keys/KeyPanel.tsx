@@ -105,7 +105,7 @@ export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress;
         />
         {details && (
           <span className="row flex-wrap gap-4">
-            <Button kind="quiet" onPress={() => setEdit({ action: 'expire' })}>
+            <Button kind="quiet" aria-haspopup="dialog" onPress={() => setEdit({ action: 'expire' })}>
               {t('key.expire')}
             </Button>
             <ButtonLink
@@ -117,7 +117,7 @@ export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress;
             >
               {t('key.rename')}
             </ButtonLink>
-            <Button kind="quiet" onPress={() => setEdit({ action: 'delete' })}>
+            <Button kind="quiet" aria-haspopup="dialog" onPress={() => setEdit({ action: 'delete' })}>
               {t('key.delete')}
             </Button>
           </span>
@@ -157,7 +157,9 @@ export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress;
             {details.type === 'string' ? (
               <p className="small">{t('key.large', { maxBytes: MAX_EDITABLE_VALUE_BYTES })}</p>
             ) : (
-              <Button onPress={() => setEdit({ action: 'add' })}>{t('key.add')}</Button>
+              <Button aria-haspopup="dialog" onPress={() => setEdit({ action: 'add' })}>
+                {t('key.add')}
+              </Button>
             )}
             {(pages.length > 0 ||
               details.next !== null ||

@@ -114,7 +114,7 @@ function Next({ road: { stations, next, unfinishedRunId } }: { readonly road: Ro
           </ButtonLink>
         )}
         {offer === null && next === 'nginx' && row?.fromLab === false && (
-          <Button kind="primary" onPress={() => openProfileEditor(row.profile)}>
+          <Button kind="primary" aria-haspopup="dialog" onPress={() => openProfileEditor(row.profile)}>
             {t('edit')}
           </Button>
         )}

@@ -127,7 +127,14 @@ function Plan(props: UseRoadmapResult & { readonly roadmap: Roadmap; readonly pr
         />
       )}
       {calendar === null && (
-        <Notice title={t('start.none')} action={<Button onPress={() => setAsked('start')}>{t('start.open')}</Button>} />
+        <Notice
+          title={t('start.none')}
+          action={
+            <Button aria-haspopup="dialog" onPress={() => setAsked('start')}>
+              {t('start.open')}
+            </Button>
+          }
+        />
       )}
       <RoadmapLegend tally={tally} />
       <RoadmapWeeklyProgress roadmap={roadmap} shown={week} />

@@ -79,7 +79,7 @@ function Probes({ profileId }: { readonly profileId: string }) {
               />
             )}
             {data !== undefined && data.origins.length > 0 && (
-              <Button isDisabled={isProbing} onPress={() => setIsAsked(true)}>
+              <Button isDisabled={isProbing} aria-haspopup="dialog" onPress={() => setIsAsked(true)}>
                 {t('site.open')}
               </Button>
             )}

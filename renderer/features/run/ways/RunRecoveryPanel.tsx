@@ -122,7 +122,11 @@ function Choice({ state, desk, ways, texts }: ChoiceProps) {
         <Notice
           health="attention"
           title={t('readOnly', { name: profileDisplayName(row.profile) })}
-          action={<Button onPress={() => setIsAllowing(true)}>{t('allow')}</Button>}
+          action={
+            <Button aria-haspopup="dialog" onPress={() => setIsAllowing(true)}>
+              {t('allow')}
+            </Button>
+          }
         />
       )}
       <div className="grid grid-cols-[repeat(auto-fit,minmax(280px,1fr))] gap-12 items-stretch">

@@ -6,7 +6,6 @@ import { Code } from '../../../components/Code.tsx';
 import { Scrollable } from '../../../components/Screen.tsx';
 import { Skeleton } from '../../../components/States.tsx';
 import { groupBy } from '../../../group-by.ts';
-import { formatSize } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
@@ -96,7 +95,7 @@ function Ticks({
         </span>
       </legend>
       {all.length >= FILTER_FROM && <SearchBox label={t('form.filter')} value={filter} onChange={setFilter} small />}
-      <Scrollable label={label} className="max-h-260 overflow-auto border border-line rounded-small">
+      <Scrollable label={label} className="max-h-180 overflow-auto border border-line rounded-small">
         {[...groupBy(shown, ({ database }) => database)].map(([database, collections]) => (
           <div key={database} className="stack gap-7 px-12 py-9 not-first:border-t border-line">
             <CheckboxField
@@ -113,9 +112,7 @@ function Ticks({
                   onChange={(isTicked) => tick([each], isTicked)}
                 />
                 {each.documents !== undefined && !isReplayed && (
-                  <span className="small flex-none">
-                    {t('form.documents', { count: each.documents })} · {formatSize(each.sizeBytes ?? 0)}
-                  </span>
+                  <span className="small flex-none">{t('form.documents', { count: each.documents })}</span>
                 )}
               </div>
             ))}

@@ -1,6 +1,6 @@
 // The control of one field: what is really there for replicas, members, collections and sets; a plain control for the rest.
 
-import type { ComponentProps } from 'react';
+import { type ComponentProps, useState } from 'react';
 import { formatClusterTimeUtc, parseClusterTime } from '../../../../shared/backups/moment.ts';
 import { useFleet } from '../../../stores/profile-store.ts';
 import type { ParameterField, RunbookInfo } from '../../../../shared/model/run.ts';
@@ -162,7 +162,8 @@ function MomentField({ help, ...field }: Omit<TargetFieldProps<never>, 'offered'
   const t = useWords(en);
   const isTimestamp = parseClusterTime(field.value).value === field.value;
   const said = isTimestamp ? t('form.oplogTimestamp', { time: formatClusterTimeUtc(field.value) }) : help;
-  return <TextField {...field} {...(said !== undefined && { help: said })} />;
+  const [example] = useState(() => new Date().toLocaleString('sv'));
+  return <TextField {...field} placeholder={example} {...(said !== undefined && { help: said })} />;
 }
 
 /** Backup stores in a form: one of them, or several. */

@@ -12,14 +12,29 @@ import { defaultMongoBackupId } from './field-options.ts';
 import { isFieldApplicable, changedAdvancedFields, formSections, type RunbookFormValues } from './form.ts';
 import type { RunbookFieldChoices } from './use-offers.ts';
 import en from '../en.json';
+import { RestoreFields, ReindexFields } from './DailyFields.tsx';
+import { DAILY_FORMS } from './daily-forms.ts';
 
 export interface RunbookFieldListProps {
-  readonly runbook: Pick<RunbookInfo, 'fields' | 'texts'>;
+  readonly runbook: Pick<RunbookInfo, 'id' | 'origin' | 'fields' | 'texts'>;
   readonly values: RunbookFormValues;
   readonly onChange: (name: string, value: string) => void;
   readonly offers: RunbookFieldChoices;
   /** Shown at the field it names; others are shown by whoever asked. */
   readonly error?: AppError | null | undefined;
+}
+
+const LAYOUTS: Readonly<Record<string, typeof RestoreFields>> = {
+  'backup.restore': RestoreFields,
+  'mongo.reindex': ReindexFields,
+};
+
+/** The plan beside a daily form explains each choice, so its fields need no help. */
+function dailyField(field: ParameterField, shown: readonly string[], initial: RunbookFormValues = {}): ParameterField {
+  const { help: _help, ...bare } = field;
+  return shown.includes(field.name)
+    ? bare
+    : { ...field, rare: true, ...(field.name in initial && { initial: initial[field.name]! }) };
 }
 
 /** The field whose value is what is wrong, if it is on the form. */
@@ -35,13 +50,16 @@ export function findInvalidField(
 }
 
 export function RunbookFieldList({
-  runbook: { fields, texts },
+  runbook: { id, origin, fields: declared, texts },
   values,
   onChange,
   offers,
   error,
 }: RunbookFieldListProps) {
   const t = useWords(en);
+  const daily = origin === 'code' ? DAILY_FORMS[id] : undefined;
+  const Layout = daily && LAYOUTS[id];
+  const fields = daily ? declared.map((field) => dailyField(field, daily.shown, daily.initial?.(values))) : declared;
   // What the address set is not folded away. No field moves under the reader's hands.
   const [preset] = useState(() => new Set(changedAdvancedFields(fields, values).map(({ name }) => name)));
   const changed = changedAdvancedFields(fields, values).filter(({ name }) => !preset.has(name)).length;
@@ -53,6 +71,9 @@ export function RunbookFieldList({
     : undefined;
   const isNamed = (values['set'] || 'newest') !== 'newest';
   const known = newest === undefined || isNamed ? values : { ...values, set: newest };
+  const fault = error && faulty && !error.details?.['isUnanswered'] && (
+    <ErrorNote error={errorWithFieldLabels(error, { fields, texts })} />
+  );
   const controls = (some: readonly ParameterField[]) =>
     some.map((field) => (
       <div key={field.name} className="stack gap-8">
@@ -64,22 +85,32 @@ export function RunbookFieldList({
           values={known}
           texts={texts}
         />
-        {error && field === faulty && !error.details?.['isUnanswered'] && (
-          <ErrorNote error={errorWithFieldLabels(error, { fields, texts })} />
-        )}
+        {!Layout && field === faulty && fault}
       </div>
     ));
   const rare = shown.filter((field) => field.rare === true && !preset.has(field.name));
   return (
     <div className="stack gap-16">
-      {formSections(shown.filter((field) => field.rare !== true)).map(({ title, fields: grouped }) =>
-        title === undefined ? (
-          <Fragment key="">{controls(grouped)}</Fragment>
-        ) : (
-          <Section key={title.key} title={sayText(title, texts)}>
-            {controls(grouped)}
-          </Section>
-        ),
+      {Layout ? (
+        <>
+          <Layout
+            values={values}
+            onChange={onChange}
+            offers={offers}
+            control={(name) => controls(shown.filter((field) => field.name === name))}
+          />
+          {fault}
+        </>
+      ) : (
+        formSections(shown.filter((field) => field.rare !== true)).map(({ title, fields: grouped }) =>
+          title === undefined ? (
+            <Fragment key="">{controls(grouped)}</Fragment>
+          ) : (
+            <Section key={title.key} title={sayText(title, texts)}>
+              {controls(grouped)}
+            </Section>
+          ),
+        )
       )}
       {controls(shown.filter(({ name }) => preset.has(name)))}
       {rare.length > 0 && (

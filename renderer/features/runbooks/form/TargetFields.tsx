@@ -158,7 +158,7 @@ export function BackupPickerField({ offered, ...field }: TargetFieldProps<Backup
     facts: [
       <RelativeTime key="age" atMs={set.finishedMs} />,
       formatSize(set.sizeBytes),
-      t(`form.holds.${holds(set)}`),
+      t(`form.holds.${databasesOfBackup(set)}`),
       [isProven(set) ? t('form.proven') : t(`form.verification.${set.verification}`), ...set.marks.map(say)].join(
         ' · ',
       ),
@@ -188,7 +188,7 @@ export function UnfinishedBackupField({ offered, ...field }: TargetFieldProps<Re
   return <RadioList {...field} groups={[{ id: 'unfinished', rows }]} empty={t('form.noUnfinished')} />;
 }
 
-function holds(set: BackupSelectOption): 'both' | 'mongo' | 'redis' | 'none' {
+export function databasesOfBackup(set: BackupSelectOption): 'both' | 'mongo' | 'redis' | 'none' {
   if (set.holdsMongo && set.holdsRedis) return 'both';
   if (set.holdsMongo) return 'mongo';
   return set.holdsRedis ? 'redis' : 'none';

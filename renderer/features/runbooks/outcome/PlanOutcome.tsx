@@ -9,6 +9,7 @@ import { durationValueAndUnit, formatNumber, sizeValueAndUnit, type ValueAndUnit
 import { sayText, useWords } from '../../../words/words.ts';
 import { PlanRollbackNote } from '../PlanNotes.tsx';
 import en from '../en.json';
+import { DAILY_FORMS } from '../form/daily-forms.ts';
 
 /** So many changes can be told in a sentence. */
 const MAX_TOLD = 2;
@@ -26,10 +27,13 @@ export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomePro
   return (
     <section className="stack gap-12 p-16 border border-line rounded-panel bg-panel" aria-label={t('outcome.title')}>
       <div className="flex flex-wrap items-baseline justify-between gap-x-16 gap-y-4">
-        <p className="flex-[1_1_300px] text-[15px] wrap-anywhere">
+        <p className="flex-[1_1_300px] text-[15px] wrap-break-word">
           <Sentence plan={plan} texts={texts} />
         </p>
-        <RunbookEffectLabel effect={plan.writesElsewhere ? 'write' : plan.effect} byHand={guided} />
+        <RunbookEffectLabel
+          effect={plan.writesElsewhere || plan.outcome?.keepsData ? 'write' : plan.effect}
+          byHand={guided}
+        />
       </div>
       <div className="flex flex-wrap gap-x-44 gap-y-10 empty:hidden [--size-figure:24px]">
         {figures.map((figure) => (
@@ -52,7 +56,7 @@ export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomePro
         )}
         {tookMs !== null && <MetricTile parts={durationValueAndUnit(tookMs)} label={t('outcome.lastTook')} />}
       </div>
-      <PlanRollbackNote plan={plan} texts={texts} />
+      {!isBriefPlan(plan) && <PlanRollbackNote plan={plan} texts={texts} />}
     </section>
   );
 }
@@ -73,6 +77,10 @@ function Sentence({
     </span>
   ));
 }
+
+/** A daily plan that puts no data at risk: its own sentence says enough. */
+export const isBriefPlan = ({ outcome, effect, runbookId }: Plan): boolean =>
+  outcome !== undefined && (effect !== 'destroy' || outcome.keepsData === true) && runbookId in DAILY_FORMS;
 
 /** Of those that were read while planning. */
 export function countPlanChecks({ steps }: Plan): { readonly passed: number; readonly all: number } {

@@ -21,7 +21,9 @@ export function OpenClassPanel(props: OpenProps) {
     <Panel title={t('open.panel')}>
       <div className="stack items-start gap-12">
         <p className="text-muted">{t('open.why')}</p>
-        <Button onPress={() => setIsAsking(true)}>{t('open.new')}</Button>
+        <Button aria-haspopup="dialog" onPress={() => setIsAsking(true)}>
+          {t('open.new')}
+        </Button>
       </div>
       {isAsking && <OpenClassDialog {...props} onClose={() => setIsAsking(false)} />}
     </Panel>

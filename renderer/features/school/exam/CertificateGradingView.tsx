@@ -60,7 +60,12 @@ export function CertificateGradingView({ wanted = LOCAL_EXAM_CANDIDATE_ID }: { r
               title={sayWording(candidate.why)}
               action={
                 isEarned && (
-                  <Button kind="primary" isDisabled={key.publicKey === null} onPress={() => setIsIssuing(true)}>
+                  <Button
+                    kind="primary"
+                    isDisabled={key.publicKey === null}
+                    aria-haspopup="dialog"
+                    onPress={() => setIsIssuing(true)}
+                  >
                     {t('issue')}
                   </Button>
                 )

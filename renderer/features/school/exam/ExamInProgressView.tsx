@@ -74,7 +74,9 @@ export function ExamInProgressView({ sitting, endsMs, onStale }: SittingViewProp
           <ExamCountdown endsMs={endsMs} onOver={onStale} />
           <ExamQuestionNavigator questions={questions} here={number} onGo={setNumber} />
           <p className="small">{t('progress', { open, marked })}</p>
-          <Button onPress={() => setIsHandingIn(true)}>{t('handIn')}</Button>
+          <Button aria-haspopup="dialog" onPress={() => setIsHandingIn(true)}>
+            {t('handIn')}
+          </Button>
         </div>
       </Panel>
       {isHandingIn && (

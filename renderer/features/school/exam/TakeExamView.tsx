@@ -54,8 +54,10 @@ export function TakeExamView() {
                 }))}
               />
             )}
-            <Button onPress={() => setAsking('start')}>{t('start.again')}</Button>
-            <Button kind="quiet" onPress={() => setAsking('forget')}>
+            <Button aria-haspopup="dialog" onPress={() => setAsking('start')}>
+              {t('start.again')}
+            </Button>
+            <Button kind="quiet" aria-haspopup="dialog" onPress={() => setAsking('forget')}>
               {t('forget')}
             </Button>
           </div>

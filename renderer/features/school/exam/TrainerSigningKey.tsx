@@ -17,7 +17,9 @@ export function TrainerSigningKey({ ownKey, onKey }: ApprovalKeyPanelProps) {
       <div className="stack gap-10 items-start">
         <p className="text-muted">{t(publicKey === null ? 'key.none' : 'key.give')}</p>
         {publicKey === null ? (
-          <Button onPress={() => setIsMaking(true)}>{t('key.create')}</Button>
+          <Button aria-haspopup="dialog" onPress={() => setIsMaking(true)}>
+            {t('key.create')}
+          </Button>
         ) : (
           <>
             <Code className="wrap-anywhere whitespace-normal!">{fingerprint}</Code>

@@ -91,10 +91,16 @@ export function ExercisePage({ exercise, level, school: { current, attempts, isF
               )}
               {isWorking && !isDemo && (
                 <>
-                  <Button isDisabled={isFrozen || view.phase === 'preparing'} onPress={() => setAsking('reset')}>
+                  <Button
+                    isDisabled={isFrozen || view.phase === 'preparing'}
+                    aria-haspopup="dialog"
+                    onPress={() => setAsking('reset')}
+                  >
                     {t('reset')}
                   </Button>
-                  <Button onPress={() => setAsking('leave')}>{t('leave')}</Button>
+                  <Button aria-haspopup="dialog" onPress={() => setAsking('leave')}>
+                    {t('leave')}
+                  </Button>
                 </>
               )}
             </div>

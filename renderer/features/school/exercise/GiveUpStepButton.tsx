@@ -17,7 +17,7 @@ export function GiveUpStepButton({ step: { id: stepId, title } }: { readonly ste
   return (
     <div className="stack items-start gap-8">
       {act.error && <ErrorNote error={act.error} />}
-      <Button kind="quiet" isPending={act.isPending} onPress={() => setAsking(true)}>
+      <Button kind="quiet" isPending={act.isPending} aria-haspopup="dialog" onPress={() => setAsking(true)}>
         {t('giveUp')}
       </Button>
       {isAsking && (

@@ -8,8 +8,9 @@ import { Panel } from '../../../components/Screen.tsx';
 import { showToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from './AsyncActionButton.tsx';
+import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from '../../../components/AsyncActionButton.tsx';
 import en from './en.json';
+import { useFaultWork, asFaultWork } from './fault-work.ts';
 
 export function ActiveFaults({
   lab,
@@ -19,8 +20,9 @@ export function ActiveFaults({
   readonly faults: readonly LabFaultInfo[];
 }) {
   const t = useWords(en);
+  const doing = useFaultWork();
   const undoAll = async (): Promise<void> => {
-    const { undone } = await call('classLab.undo', {});
+    const { undone } = await asFaultWork(t('working.undo'), call('classLab.undo', {}));
     showToast({ health: 'healthy', text: undone === 0 ? t('undone.none') : t('undone', { undone }) });
   };
   return (
@@ -29,7 +31,7 @@ export function ActiveFaults({
       title={t('active')}
       aside={<AsyncActionButton act={undoAll}>{t('undo.all')}</AsyncActionButton>}
     >
-      {lab.faults.length === 0 && <p className="text-muted">{t('active.none')}</p>}
+      {lab.faults.length === 0 && doing === null && <p className="text-muted">{t('active.none')}</p>}
       <ul className="stack gap-10">
         {lab.faults.map(({ id, fault, words, sinceMs }) => {
           const info = faults.find((each) => each.fault === fault);
@@ -43,7 +45,10 @@ export function ActiveFaults({
                   {title} · <RelativeTime atMs={sinceMs} />
                 </p>
               </div>
-              <AsyncActionButton aria-label={t('undo.named', { title })} act={() => call('classLab.undo', { id })}>
+              <AsyncActionButton
+                aria-label={t('undo.named', { title })}
+                act={() => asFaultWork(t('working.undo'), call('classLab.undo', { id }))}
+              >
                 {t('undo')}
               </AsyncActionButton>
             </li>

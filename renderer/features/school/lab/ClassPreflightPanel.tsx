@@ -9,7 +9,7 @@ import { showErrorToast } from '../../../components/toasts.ts';
 import { useRoute } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from './AsyncActionButton.tsx';
+import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from '../../../components/AsyncActionButton.tsx';
 import en from './en.json';
 
 const HEALTH: Readonly<Record<ClassPreflightCheck['verdict'], Health>> = {

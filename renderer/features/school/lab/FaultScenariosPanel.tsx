@@ -10,11 +10,10 @@ import { SelectField, TextField } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from './AsyncActionButton.tsx';
-import { ClassLabCommandHint } from './ClassLabCommandHint.tsx';
+import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from '../../../components/AsyncActionButton.tsx';
 import { parseInteger } from '../../../../shared/input/numbers.ts';
-import { marsadCommand } from '../../../../shared/writers/marsad-command.ts';
 import en from './en.json';
+import { Advice } from '../../../components/Advice.tsx';
 
 interface ScenariosProps {
   readonly lab: ClassLabState;
@@ -88,9 +87,6 @@ function ScenarioChoice({ scenarios }: Pick<ScenariosProps, 'scenarios'>) {
           {t('scenario.start')}
         </AsyncActionButton>
       </div>
-      {isSeed && (
-        <ClassLabCommandHint command={marsadCommand('class-lab scenario', [scenario.id], { seed: String(typed) })} />
-      )}
     </div>
   );
 }
@@ -110,7 +106,9 @@ function Story({ revealed, onClose }: { readonly revealed: RevealedFault; readon
                 <RelativeTime atMs={sinceMs} />
               </p>
               <p className="font-semibold">{sayWording(words)}</p>
-              <p className="text-muted">{sayWording(repair)}</p>
+              <p className="text-muted">
+                <Advice>{sayWording(repair)}</Advice>
+              </p>
             </li>
           ))}
         </ol>

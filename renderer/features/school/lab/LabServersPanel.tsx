@@ -8,8 +8,9 @@ import { HealthLabel } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
-import { AsyncActionButton } from './AsyncActionButton.tsx';
+import { AsyncActionButton } from '../../../components/AsyncActionButton.tsx';
 import en from './en.json';
+import { MachineMenu } from '../../topology/machine/LabMachine.tsx';
 
 const HEALTH: Readonly<Record<ClassLabServer['process'], Health>> = {
   running: 'healthy',
@@ -69,6 +70,7 @@ function ServerActions({ server: { name, process } }: { readonly server: ClassLa
       >
         {t('server.kill')}
       </AsyncActionButton>
+      <MachineMenu name={name} label={t('server.more')} />
     </div>
   );
 }

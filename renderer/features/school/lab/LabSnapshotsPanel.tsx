@@ -11,7 +11,7 @@ import { Panel } from '../../../components/Screen.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
-import { PANEL_HEADER_BUTTON_CLASS } from './AsyncActionButton.tsx';
+import { PANEL_HEADER_BUTTON_CLASS } from '../../../components/AsyncActionButton.tsx';
 import en from './en.json';
 
 interface Asked {
@@ -31,7 +31,11 @@ export function LabSnapshotsPanel({ lab }: { readonly lab: ClassLabState }) {
       className={PANEL_HEADER_BUTTON_CLASS}
       title={t('snapshots')}
       aside={
-        isRunning && <Button onPress={() => setAsked({ what: 'save', name: '' })}>{t('snapshot.save.ask')}</Button>
+        isRunning && (
+          <Button aria-haspopup="dialog" onPress={() => setAsked({ what: 'save', name: '' })}>
+            {t('snapshot.save.ask')}
+          </Button>
+        )
       }
     >
       {lab.snapshots.length === 0 && <p className="text-muted">{t('snapshots.none')}</p>}
@@ -53,6 +57,7 @@ export function LabSnapshotsPanel({ lab }: { readonly lab: ClassLabState }) {
             <Button
               kind="quiet"
               aria-label={t('snapshot.delete.named', { name })}
+              aria-haspopup="dialog"
               onPress={() => setAsked({ what: 'delete', name })}
             >
               {t('snapshot.delete')}

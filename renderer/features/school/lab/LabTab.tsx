@@ -22,17 +22,24 @@ import { LabTopologyPicker } from './LabTopologyPicker.tsx';
 import { LabSnapshotsPanel } from './LabSnapshotsPanel.tsx';
 import en from './en.json';
 import { CLASS_LAB_PROFILE } from '../../../../shared/model/places/class-lab-profile.ts';
+import { useFaultWork } from './fault-work.ts';
 
 export function LabTab() {
   const t = useWords(en);
   const stream = useStream('classLab.watch', {});
   const lab = stream.data;
+  const doing = useFaultWork();
   return (
     <>
       <ScreenHeader title={t('title')} subtitle={t('subtitle')} actions={lab && <Actions lab={lab} />} />
       <StreamLoader stream={stream}>
         {(state) => (state.status === 'ready' ? <ReadyLab lab={state} /> : <NoLab lab={state} />)}
       </StreamLoader>
+      {doing !== null && (
+        <Panel title={doing} className="sticky bottom-0 shadow-raised">
+          <ProgressBar share={null} label={doing} />
+        </Panel>
+      )}
     </>
   );
 }
@@ -50,7 +57,9 @@ function Actions({ lab }: { readonly lab: ClassLabState }) {
   if (lab.status === 'off') return null;
   return (
     <>
-      <Button onPress={() => setIsStopping(true)}>{t('stop.ask')}</Button>
+      <Button aria-haspopup="dialog" onPress={() => setIsStopping(true)}>
+        {t('stop.ask')}
+      </Button>
       {lab.status === 'ready' && (
         <Button kind="primary" isDisabled={!isKnown} onPress={open}>
           {t(isForRoad ? 'open.road' : 'open')}

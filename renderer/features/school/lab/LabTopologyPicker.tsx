@@ -13,7 +13,7 @@ import { Panel } from '../../../components/Screen.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
-import { AsyncActionButton } from './AsyncActionButton.tsx';
+import { AsyncActionButton } from '../../../components/AsyncActionButton.tsx';
 import en from './en.json';
 
 export function LabTopologyPicker({ lab }: { readonly lab: ClassLabState }) {
@@ -21,7 +21,7 @@ export function LabTopologyPicker({ lab }: { readonly lab: ClassLabState }) {
   const [asked, setAsked] = useState<LabTopologyName>();
   const isRunning = lab.status === 'ready';
   return (
-    <Panel title={t(isRunning ? 'shapes.other' : 'shapes')} aside={<Code>marsad class-lab start</Code>}>
+    <Panel title={t(isRunning ? 'shapes.other' : 'shapes')}>
       <ul className="grid grid-cols-[repeat(auto-fill,minmax(240px,1fr))] gap-10">
         {LAB_TOPOLOGY_NAMES.map((shape) => {
           const label = t('build.named', { shape: t(`shape.${shape}`) });
@@ -32,7 +32,7 @@ export function LabTopologyPicker({ lab }: { readonly lab: ClassLabState }) {
               <div className="row justify-between gap-8">
                 <Code className="small">{shape}</Code>
                 {isRunning ? (
-                  <Button aria-label={label} onPress={() => setAsked(shape)}>
+                  <Button aria-label={label} aria-haspopup="dialog" onPress={() => setAsked(shape)}>
                     {t('build.ask')}
                   </Button>
                 ) : (

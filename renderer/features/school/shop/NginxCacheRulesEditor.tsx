@@ -10,7 +10,7 @@ import { call, toAppError } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useWords } from '../../../words/words.ts';
 import { SourceTextArea } from '../../editor/SourceTextArea.tsx';
-import { AsyncActionButton } from '../lab/AsyncActionButton.tsx';
+import { AsyncActionButton } from '../../../components/AsyncActionButton.tsx';
 import en from './en.json';
 import { errorFactsOf } from '../../../../shared/errors/kinds.ts';
 

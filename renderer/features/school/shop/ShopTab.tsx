@@ -15,7 +15,7 @@ import { call } from '../../../rpc/connection.ts';
 import { useUi } from '../../../stores/ui-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { AsyncActionButton } from '../lab/AsyncActionButton.tsx';
+import { AsyncActionButton } from '../../../components/AsyncActionButton.tsx';
 import { NginxCacheRulesEditor } from './NginxCacheRulesEditor.tsx';
 import { LatencyChart } from './LatencyChart.tsx';
 import { ShopSwitchLesson } from './ShopSwitchLesson.tsx';

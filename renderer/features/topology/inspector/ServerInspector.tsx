@@ -12,6 +12,7 @@ import { goTo, parseRoute } from '../../../route.ts';
 import en from '../en.json';
 import { LabServerName } from '../LabServerName.tsx';
 import type { Wording } from '../../../../shared/text.ts';
+import { LabMachine } from '../machine/LabMachine.tsx';
 
 const close = (): void => goTo(parseRoute(window.location.hash).screen);
 
@@ -55,7 +56,10 @@ export function ServerInspector({ kind, address, tag, health, trouble, actions, 
           <HealthLabel health={health} />
         </p>
         {trouble !== null && <p className="text-critical wrap-anywhere">{sayWording(trouble)}</p>}
-        <div className="flex flex-wrap gap-8">{actions}</div>
+        <div className="flex flex-wrap gap-8">
+          <LabMachine address={address} />
+          {actions}
+        </div>
         {children}
       </div>
     </Panel>

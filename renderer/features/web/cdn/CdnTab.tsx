@@ -58,7 +58,11 @@ function Audited({ profileId, site }: SiteProps) {
         actions={
           <>
             <HelpLink task="check-cache-headers" />
-            {row?.fromLab === false && <Button onPress={() => openProfileEditor(row.profile)}>{t('edit')}</Button>}
+            {row?.fromLab === false && (
+              <Button aria-haspopup="dialog" onPress={() => openProfileEditor(row.profile)}>
+                {t('edit')}
+              </Button>
+            )}
             <Button kind="primary" onPress={run} isPending={isRunning}>
               {t(isRunning ? 'running' : 'run')}
             </Button>

@@ -1,8 +1,8 @@
-// A button that asks something of the lab. It is pending until the lab has answered, and a refusal becomes a toast.
+// A button that asks something of the engine. It is pending until the engine has answered, and a refusal becomes a toast.
 
 import { useState } from 'react';
-import { Button, type ButtonProps } from '../../../components/Button.tsx';
-import { showErrorToast } from '../../../components/toasts.ts';
+import { Button, type ButtonProps } from './Button.tsx';
+import { showErrorToast } from './toasts.ts';
 
 /** For a panel with a button beside its title, where words are muted: a muted button looks disabled. */
 export const PANEL_HEADER_BUTTON_CLASS = '[&>header_button]:text-text';

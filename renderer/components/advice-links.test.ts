@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { splitAdvice } from './advice-links.ts';
+
+const linked = (text: string): string =>
+  splitAdvice(text, (id) => id === 'backup.cut-back')
+    .map((part) => (typeof part === 'string' ? part : `<${part.href}>`))
+    .join('');
+
+test('commands and runbook ids become links, with their parameters', () => {
+  assert.equal(
+    linked('backup.cut-back restored=\u2068a1\u2069 puts it back.'),
+    '<#/runbooks/backup.cut-back?restored=a1> puts it back.',
+  );
+  assert.equal(linked('`marsad backups` lists them.'), '<#/backups> lists them.');
+  assert.equal(linked('See: marsad runs ways r-1'), 'See: <#/runs/r-1>');
+});
+
+test('names, paths and commands without a screen stay text', () => {
+  for (const text of [
+    'shop.orders is in /srv/backup.cut-back',
+    'Start `marsad backups continuous run`.',
+    'Run: marsad connections trust',
+  ])
+    assert.equal(linked(text), text);
+});

@@ -1,0 +1,55 @@
+// The engine's advice is written for the command line too. This finds its commands and runbook ids, so that the window can link to their screens. Pure.
+
+import { href } from '../route.ts';
+
+const PLACES = {
+  fleet: href('fleet'),
+  lag: href('lag'),
+  logs: href('recorder'),
+  backups: href('backups'),
+  runs: href('runs'),
+  schedule: href('schedules'),
+  audit: href('audit'),
+  approval: href('approvals'),
+  queries: href('mongo', undefined, { tab: 'queries' }),
+  operations: href('mongo', undefined, { tab: 'operations' }),
+  collections: href('mongo', undefined, { tab: 'data' }),
+  slowlog: href('redis', undefined, { tab: 'slowlog' }),
+  sentinels: href('redis', undefined, { tab: 'sentinel' }),
+  'config-diff': href('redis', undefined, { tab: 'settings' }),
+  'cache-advice': href('cache', undefined, { tab: 'advice' }),
+  'class-lab': href('school', undefined, { tab: 'lab' }),
+};
+
+export type AdviceLink = { readonly href: string } & (
+  | { readonly place: keyof typeof PLACES }
+  | { readonly runbookId: string }
+);
+
+/** A command in backticks, a command that ends its text, or a runbook's id with its parameters. */
+const MENTION =
+  /(`marsad [^`]+`|marsad [a-z](?:(?!\. )[ -~\u2066-\u2069])*$|(?<![\w./-])[a-z]+\.[a-z-]+(?![\w/-]|\.\w)(?: \w+=[\w\u2066-\u2069-]+)*)/;
+
+/** No screen does what these do: a service of the system, work on another machine, a file. */
+const TERMINAL_ONLY = /continuous run|schedule run|audit accept|--on\b|--log\b|['"]/;
+
+export function linkOfCommand(command: string, isRunbook: (id: string) => boolean): AdviceLink | undefined {
+  if (TERMINAL_ONLY.test(command)) return undefined;
+  const [first = '', ...rest] = command
+    .replaceAll(/[`\u2066-\u2069]/g, '')
+    .replace(/^marsad (?:run|plan) /, '')
+    .split(' ');
+  if (isRunbook(first)) {
+    const parameters = rest.map((word) => word.split(/=(.*)/, 2)).filter((pair) => pair.length === 2);
+    return { runbookId: first, href: href('runbooks', first, Object.fromEntries(parameters)) };
+  }
+  const place = (Object.keys(PLACES) as (keyof typeof PLACES)[]).find((name) => first === 'marsad' && name === rest[0]);
+  const runId = ['ways', 'conflicts'].includes(rest[1] ?? '') ? rest[2] : undefined;
+  return place && (runId ? { place: 'runs', href: href('runs', runId) } : { place, href: PLACES[place] });
+}
+
+export const mayMentionCommand = (text: string): boolean => MENTION.test(text);
+
+export function splitAdvice(text: string, isRunbook: (id: string) => boolean): readonly (string | AdviceLink)[] {
+  return text.split(MENTION).map((part, position) => (position % 2 === 1 && linkOfCommand(part, isRunbook)) || part);
+}

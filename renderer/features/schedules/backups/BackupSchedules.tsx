@@ -1,0 +1,69 @@
+// On Backups: when the next backup is taken and how long backups are kept, with the form that changes both.
+
+import { useWords, sayWording } from '../../../words/words.ts';
+import en from '../en.json';
+import commonEn from '../../../words/en.json';
+import { useShownProfileId, useSelectedProfileRow } from '../../../stores/profile-store.ts';
+import { useBackupSchedules } from './use-backup-schedules.ts';
+import { useRoute, updateRouteParams, href } from '../../../route.ts';
+import { Notice, ErrorNote } from '../../../components/States.tsx';
+import { Button, ButtonLink } from '../../../components/Button.tsx';
+import { formatDueTime } from '../format-due.ts';
+import { type ScheduleEditorProps, ScheduleEditor } from '../ScheduleEditor.tsx';
+import { useAnswer } from '../../../rpc/use-answer.ts';
+import { call } from '../../../rpc/connection.ts';
+
+export function BackupSchedules() {
+  const [t, common] = [useWords(en), useWords(commonEn)];
+  const profileId = useShownProfileId();
+  const rows = useBackupSchedules(profileId);
+  const isRetaining = useBackupSchedules(profileId, 'backup.retain').some(({ schedule }) => schedule.enabled);
+  const days = useSelectedProfileRow()?.profile.stores[0]?.keep?.days;
+  const asked = useRoute().parameters['schedule'];
+  const edited = rows.find(({ id }) => id === asked)?.schedule ?? null;
+  const edit = (id?: string): void => updateRouteParams({ schedule: id }, true);
+  return (
+    <>
+      {rows.length === 0 && (
+        <Notice
+          title={t('backups.none')}
+          action={
+            <Button aria-haspopup="dialog" onPress={() => edit('new')}>
+              {t('backups.add')}
+            </Button>
+          }
+        />
+      )}
+      {rows.map(({ id, inWords, nextMs: [nextMs] }) => (
+        <Notice
+          key={id}
+          title={sayWording(inWords)}
+          action={
+            <>
+              <ButtonLink kind="quiet" href={href('schedules', id)}>
+                {t('backups.results')}
+              </ButtonLink>
+              <Button aria-haspopup="dialog" onPress={() => edit(id)}>
+                {common('edit')}
+              </Button>
+            </>
+          }
+        >
+          {nextMs === undefined ? t('backups.notDue') : t('backups.next', { when: formatDueTime(nextMs) })}{' '}
+          {isRetaining && days !== undefined && t('backups.kept', { days })}
+        </Notice>
+      ))}
+      {(asked === 'new' || edited) && <Editor profileId={profileId} schedule={edited} onClose={() => edit()} />}
+    </>
+  );
+}
+
+function Editor(props: Pick<ScheduleEditorProps, 'profileId' | 'schedule' | 'onClose'>) {
+  const { profileId, onClose } = props;
+  const { data, error } = useAnswer(profileId, (signal) => call('schedules.choices', { profileId }, { signal }));
+  return error ? (
+    <ErrorNote error={error} />
+  ) : (
+    <ScheduleEditor {...props} presetId="backup" choices={data} onSaved={onClose} />
+  );
+}
