@@ -28,3 +28,8 @@ export async function chooseInPalette(page: Page, words: string): Promise<void> 
 export async function goByLetter(page: Page, letter: string): Promise<void> {
   await Promise.all([page.keyboard.press('g'), page.keyboard.press(letter)]);
 }
+
+/** Opens a folded part by its title. */
+export async function unfold(within: Page | Locator, title: string): Promise<void> {
+  await within.locator('summary', { hasText: title }).first().click();
+}

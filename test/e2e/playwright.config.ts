@@ -7,7 +7,7 @@ import { FULL_TAG, type Job } from '../runner/suites.ts';
 /** `npm test` runs these in the browser. */
 const MAIN_STORIES = /[\\/](?:first-look|arabic)\.spec\.ts$/;
 /** The job `core` of the full suite runs these. */
-const CORE_STORIES = /[\\/](?:mongo-runbooks|timeline|slot-map|backup|redis-failover)\.spec\.ts$/;
+const CORE_STORIES = /[\\/](?:crawl-states|mongo-runbooks|timeline|slot-map|backup|redis-failover)\.spec\.ts$/;
 /** `npm run test:full` runs these in the desktop's window, which has the same pages, and all that are left in the browser. */
 const IN_WINDOW = /[\\/](?:desktop[\w-]*|backup|redis-failover|schedules|slot-map)\.spec\.ts$/;
 

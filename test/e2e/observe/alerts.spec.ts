@@ -1,7 +1,7 @@
 import { expect, test } from '../demo.ts';
 import { boardDrawn } from '../page-checks.ts';
 
-test('a rule of one’s own is tried on the past, added, seen on the board, and removed', async ({ open }) => {
+test('a rule of one’s own is tried on the past, added, edited, seen on the board, and removed', async ({ open }) => {
   const page = await open('#/fleet');
   const show = (screen: string): Promise<void> => page.evaluate((name) => void (location.hash = name), `#/${screen}`);
   await boardDrawn(page); // the past is asked for once, and must have a reading by then
@@ -18,7 +18,10 @@ test('a rule of one’s own is tried on the past, added, seen on the board, and 
   await rules.getByLabel('For minutes').fill('0');
   await expect(rules.getByText(/Redis: keys above 1: it would have fired/)).toBeVisible();
   await rules.getByRole('button', { name: 'Add the rule' }).click();
-  const remove = rules.getByRole('button', { name: 'Remove the rule: Redis: keys above 1' });
+  await rules.getByRole('button', { name: 'Edit' }).click();
+  await page.getByRole('dialog').getByLabel('Threshold').fill('2');
+  await page.getByRole('button', { name: 'Save the rule' }).click();
+  const remove = rules.getByRole('button', { name: 'Remove the rule: Redis: keys above 2' });
   await expect(remove).toBeVisible();
 
   await show('fleet');

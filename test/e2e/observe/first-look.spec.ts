@@ -4,6 +4,7 @@ import { expect, test } from '../demo.ts';
 import { boardDrawn, overflows, settled, violations } from '../page-checks.ts';
 import { startButton } from '../runbook-page.ts';
 import { withOwnConsole } from '../own-console.ts';
+import { crawl } from '../crawl.ts';
 
 /** Of a cluster, `redis` shows the slot map once more. */
 const PLACES = [
@@ -40,7 +41,7 @@ test('the Overview has every server without scrolling, and opens one in place', 
 
 test('each of the four operations is ready to start after two clicks at most', async ({ demo, open }) => {
   expect((await demo.marsad('run', 'backup.take')).code).toBe(0);
-  const page = await open('');
+  const page = await open('', { width: 1366, height: 768 });
   const operations = page.getByRole('group', { name: 'Operations' });
   for (const [name, runbook, choice] of [
     ['Fail over…', 'redis.failover', /^Redis shard 1/],
@@ -48,7 +49,7 @@ test('each of the four operations is ready to start after two clicks at most', a
     ['Back up…', 'backup.take', null],
     ['Restore…', 'backup.restore', /^MongoDB/],
     ['Restore…', 'backup.restore', /^Redis/],
-    ['Reindex…', 'mongo.reindex', /^almashooq\.orders/],
+    ['Reindex…', 'mongo.reindex', /^almashooq\.products/],
   ] as const) {
     await operations.getByRole(choice ? 'button' : 'link', { name }).click();
     if (choice) await page.getByRole('menuitem', { name: choice }).click();
@@ -56,6 +57,10 @@ test('each of the four operations is ready to start after two clicks at most', a
     await expect(page.getByRole('region', { name: 'Outcome' })).toBeInViewport();
     await expect(startButton(page), runbook).toBeEnabled();
     await expect(startButton(page)).toBeInViewport();
+    expect(
+      await page.locator('#screen').evaluate((screen) => screen.scrollHeight - screen.clientHeight),
+      `${runbook} fits the window`,
+    ).toBe(0);
     await page.goBack();
   }
 });
@@ -107,21 +112,16 @@ test('g and a letter go to a screen', async ({ open }) => {
   await expect(page.getByRole('heading', { name: 'Topology', level: 1 })).toBeVisible();
 });
 
-test('School and About open without a connection, and a screen that fails leaves the window usable', async ({
+test('every screen and dialog opens without a connection, and a screen that fails leaves the window usable', async ({
   demo,
 }) => {
   await withOwnConsole(demo, { seesLab: false }, async ({ page }) => {
     const go = (name: string) => page.getByRole('navigation', { name: 'Screens' }).getByRole('link', { name }).click();
-    await go('Overview');
-    await go('About Marsad');
-    await expect(page.getByRole('heading', { name: 'About Marsad', level: 1 })).toBeVisible();
     await page.route('**/SchoolScreen*', (route) => route.abort());
     await go('School');
     await expect(page.getByRole('alert')).toContainText('This could not be shown');
     await page.unrouteAll();
     await page.getByRole('button', { name: 'Reload the window' }).click();
-    await go('Overview');
-    await go('School');
-    await expect(page.getByRole('navigation', { name: 'School' })).toBeVisible();
+    expect((await crawl(page)).screens).toBeGreaterThan(15);
   });
 });

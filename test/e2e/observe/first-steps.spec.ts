@@ -1,4 +1,4 @@
-import { mkdir } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { searchPalette } from '../controls.ts';
 import { expect, test } from '../demo.ts';
@@ -8,7 +8,7 @@ import { startAndFinish } from '../runbook-page.ts';
 
 test('the first steps lead a newcomer from no connection to a proven backup on a schedule', async ({ demo }) => {
   const { port } = (await demo.servers()).find(({ kind }) => kind === 'redis')!;
-  await withOwnConsole(demo, { seesLab: false }, async ({ page, open, dataFolder }) => {
+  await withOwnConsole(demo, { seesLab: false }, async ({ page, open, settingsFolder }) => {
     const navigation = page.getByRole('navigation', { name: 'Screens' });
     const dialog = page.getByRole('dialog');
     const comeBack = async (done: number): Promise<void> => {
@@ -19,23 +19,17 @@ test('the first steps lead a newcomer from no connection to a proven backup on a
     await expect(page.getByText('0 of 5 done')).toBeVisible();
     await page.getByRole('button', { name: 'Add a connection' }).click();
     await dialog.getByLabel('Name', { exact: true }).fill('Shop');
-    await dialog.getByText('This connection has MongoDB').click();
-    await dialog.getByRole('textbox', { name: 'Seeds' }).first().fill(`127.0.0.1:${port}`);
+    await dialog.getByLabel('Address', { exact: true }).fill(`redis://127.0.0.1:${port}`);
     await dialog.getByRole('button', { name: 'Save' }).click();
 
     // The board reminds of the next step, until it is told not to.
-    const reminder = page.getByRole('link', { name: /First steps, 1 of 5: Choose where backups go/ });
+    const reminder = page.getByRole('link', { name: /First steps, 2 of 5/ });
     await expect(reminder).toBeVisible();
     await page.getByRole('button', { name: 'Hide the first steps' }).click();
     await expect(reminder).toBeHidden();
-    await comeBack(1);
+    await comeBack(2);
     await expect(page.getByRole('checkbox', { name: /Show the next step/ })).not.toBeChecked();
 
-    const folder = join(dataFolder, 'backups');
-    await mkdir(folder, { recursive: true });
-    await page.getByRole('button', { name: 'Add a store…' }).click();
-    await dialog.getByLabel('Folder', { exact: true }).fill(folder);
-    await dialog.getByRole('button', { name: 'Save' }).click();
     await page.getByRole('link', { name: 'Plan the backup…' }).click();
     await startAndFinish(page);
     await comeBack(3);
@@ -43,8 +37,16 @@ test('the first steps lead a newcomer from no connection to a proven backup on a
     await startAndFinish(page);
     await comeBack(4);
     await page.getByRole('link', { name: 'Schedule it…' }).click();
+    await dialog.getByLabel('Time', { exact: true }).fill('03:15');
+    await dialog.getByLabel('Days to keep backups').fill('14');
+    await dialog.getByLabel('Type Shop to let it').fill('Shop');
     await dialog.getByRole('button', { name: 'Save schedule' }).click();
     await expect(dialog).toBeHidden();
+    await expect(page.getByText('Backups are kept for 14 days.')).toBeVisible();
+    expect(JSON.parse(await readFile(join(settingsFolder, 'schedules.json'), 'utf8')).schedules).toMatchObject([
+      { runbookId: 'backup.retain' },
+      { runbookId: 'backup.take', cron: '15 3 * * *' },
+    ]);
     await comeBack(5);
     await expect(page.getByText('You have a proven backup, and a schedule for the next one.')).toBeVisible();
   });

@@ -6,6 +6,7 @@ import { newSshKey, startSshHost } from '../../fixtures/network/ssh-host.ts';
 import { expect, test } from '../demo.ts';
 import { withOwnConsole } from '../own-console.ts';
 import { startButton } from '../runbook-page.ts';
+import { unfold } from '../controls.ts';
 
 test('a production profile starts read-only, and every change asks for its name', async ({ demo, open }) => {
   const servers = (await demo.servers()).filter(({ kind }) => kind === 'redis');
@@ -16,7 +17,8 @@ test('a production profile starts read-only, and every change asks for its name'
   await editor.getByLabel('Name', { exact: true }).fill('Shop live');
   await editor.getByRole('button', { name: /Environment/ }).click();
   await page.getByRole('option', { name: 'production' }).click();
-  await editor.getByText('This connection has MongoDB').click();
+  await unfold(editor, 'Redis');
+  await editor.getByText('This connection has Redis').click();
   await editor.getByRole('textbox', { name: 'Seeds' }).first().fill(`127.0.0.1:${servers[0]!.port}`);
   await editor.getByRole('button', { name: 'Test' }).click();
   await expect(editor.getByText(/6 nodes/)).toBeVisible();
@@ -87,6 +89,7 @@ test('a pasted address fills the form, and its password is in no file', async ({
       field.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
     }, `redis://:canary-81f2@127.0.0.1:${port}/0?protocol=3`);
     await expect(editor.getByText('Redis was filled in from the address. Ignored: protocol.')).toBeVisible();
+    await unfold(editor, 'Redis');
     await expect(editor.getByRole('textbox', { name: 'Seeds' })).toHaveValue(`127.0.0.1:${port}`);
     await expect(editor.getByLabel('Password', { exact: true })).toHaveValue('canary-81f2');
     await expect(editor).not.toContainText('canary-81f2');
@@ -116,8 +119,10 @@ test('servers behind an SSH host: its key is shown, trusted and saved, and the b
       await page.getByRole('menuitem', { name: 'New connection…' }).click();
       const editor = page.getByRole('dialog');
       await editor.getByLabel('Name', { exact: true }).fill('Behind a host');
-      await editor.getByText('This connection has MongoDB').click();
+      await unfold(editor, 'Redis');
+      await editor.getByText('This connection has Redis').click();
       await editor.getByRole('textbox', { name: 'Seeds' }).fill(`127.0.0.1:${port}`);
+      await unfold(editor, 'SSH');
       await editor.getByText('The servers are reached through an SSH host').click();
       const section = editor.getByRole('group', { name: 'SSH host' });
       await section.getByLabel('Host', { exact: true }).fill(`${target.host}:${target.port}`);
@@ -165,6 +170,7 @@ test('a page cannot allow the credential plugin of a kubeconfig, and a terminal 
     await page.getByRole('button', { name: /^Connection:/ }).click();
     await page.getByRole('menuitem', { name: 'New connection…' }).click();
     const section = page.getByRole('dialog').getByRole('group', { name: 'Kubernetes' });
+    await unfold(page, 'Kubernetes');
     await section.getByText('The servers run on Kubernetes').click();
     await section.getByLabel('Kubeconfig file').fill(kubeconfig);
     await section.getByRole('button', { name: 'Read contexts' }).click();

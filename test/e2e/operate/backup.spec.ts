@@ -28,12 +28,6 @@ test('take a set, lose a collection and keys, restore: everything is back', asyn
 
   await page.goto(page.url().replace(/#.*/, '#/backups'));
   await page.getByRole('link', { name: 'Restore…', exact: true }).first().click();
-  await page.getByRole('button', { name: 'Options' }).click();
-  await expect(page.getByRole('region', { name: 'Parameters' }).getByRole('heading', { level: 3 })).toHaveText([
-    'What to restore',
-    'From when',
-    'Where to',
-  ]);
   await choose(page, 'MongoDB destination', 'In place');
   await choose(page, 'If a Redis key already exists', 'Overwrite it');
   await startAndFinish(page);

@@ -11,13 +11,18 @@ test('restore beside, cut over, undo, release: the screen leads from one to the 
   const { output } = await demo.marsad('backups', '--json');
   const [set] = (JSON.parse(output) as { readonly sets: readonly { readonly id: string }[] }).sets;
   await users.insertOne({ name: 'somebody who came later' });
-  const restored = ['run', 'backup.restore', `set=${set!.id}`, 'what=mongo', 'collections=almashooq.users'];
-  expect((await demo.marsad(...restored)).code).toBe(0);
+  const page = await open(`#/runbooks/backup.restore?set=${set!.id}`);
+  await page.getByText('users', { exact: true }).click();
+  await startAndFinish(page);
+  await expect(page.getByText(/A copy holds .* documents of almashooq.users/)).toBeVisible();
+  const outcome = page.url();
+  await page.getByRole('link', { name: 'Look at it' }).click();
+  await expect(page.getByText(/almashooq__restore_\w+\.users/).first()).toBeVisible();
   const left = await demo.marsad('backups', 'left', '--json');
   const [{ id }] = JSON.parse(left.output) as [{ readonly id: string }];
 
   // The other way, in place, shows its warnings without scrolling.
-  const page = await open(`#/runbooks/backup.restore?set=${set!.id}&mode=in-place`, { width: 1440, height: 900 });
+  await page.goto(`${demo.origin}/#/runbooks/backup.restore?set=${set!.id}&mode=in-place`);
   const warnings = page.getByRole('region', { name: 'Know before you start' }).getByRole('list');
   await expect(warnings).toContainText('is missing for a few milliseconds');
   await expect(warnings).toBeInViewport({ ratio: 1 });
@@ -29,8 +34,8 @@ test('restore beside, cut over, undo, release: the screen leads from one to the 
 
   const row = page.getByRole('table', { name: 'What earlier restores left on MongoDB' }).getByRole('row', { name: id });
   const back = (): Promise<unknown> => page.goto(page.url().replace(/#.*/, '#/backups'));
-  await back();
-  await row.getByRole('link', { name: 'Cut over…' }).click();
+  await page.goto(outcome);
+  await page.getByRole('link', { name: 'Make it live…' }).click();
   await expect(page.getByText('Later writes remain only in the old collections')).toBeVisible();
   await startAndFinish(page);
   expect(await users.countDocuments()).toBe(then);

@@ -3,6 +3,8 @@ import type { AddressInfo } from 'node:net';
 import { expect } from '../demo.ts';
 import { test } from '../desktop.ts';
 import { violations } from '../page-checks.ts';
+import { unfold } from '../controls.ts';
+import { choose } from '../runbook-page.ts';
 
 test('a preset becomes a schedule: said in words, run now, its result told and kept', async ({ open }) => {
   const posts: { result: string; runId: string }[] = [];
@@ -22,13 +24,13 @@ test('a preset becomes a schedule: said in words, run now, its result told and k
 
     await page.getByRole('button', { name: 'Notifications', exact: true }).click();
     const channels = page.getByRole('dialog', { name: 'Notifications' });
-    await channels.getByText('Post results to an address').click();
+
     await channels
-      .getByRole('group', { name: 'Webhook' })
+      .getByRole('region', { name: 'Webhook' })
       .getByRole('textbox', { name: 'Address' })
       .fill(`http://127.0.0.1:${(hook.address() as AddressInfo).port}/marsad`);
     await channels
-      .getByRole('group', { name: 'Webhook' })
+      .getByRole('region', { name: 'Webhook' })
       .getByRole('button', { name: 'Save and send a test' })
       .click();
     await expect(channels.getByText(/last sent/)).toBeVisible();
@@ -40,6 +42,7 @@ test('a preset becomes a schedule: said in words, run now, its result told and k
     await page.getByRole('button', { name: 'Daily health check' }).click();
     const editor = page.getByRole('dialog', { name: 'New schedule' });
     await expect(editor.getByText('Every day at 08:00')).toBeVisible();
+    await choose(page, 'Repeat', 'Custom (cron)');
     const cron = editor.getByRole('textbox', { name: 'Cron expression' });
     await cron.fill('0 25 * * *');
     await expect(editor.getByText(/25 is not a valid hour/).first()).toBeVisible();
@@ -47,6 +50,8 @@ test('a preset becomes a schedule: said in words, run now, its result told and k
     await cron.fill('30 7 * * 1-5');
     await expect(editor.getByText('At 07:30, Monday through Friday')).toBeVisible();
     await expect(editor.getByRole('listitem')).toHaveCount(5);
+    await unfold(editor, 'What');
+    await unfold(editor, 'Notify');
     await editor.getByRole('textbox', { name: 'Name' }).fill('Morning');
     await editor.getByText('webhook', { exact: true }).click();
     await editor.getByRole('button', { name: /when it fails/ }).click();
@@ -75,6 +80,7 @@ test('a preset becomes a schedule: said in words, run now, its result told and k
     const name = edited.getByRole('textbox', { name: 'Name' });
     const editTo = async (runbook: string): Promise<void> => {
       await page.getByRole('button', { name: 'Edit', exact: true }).click();
+      await unfold(edited, 'What');
       await edited.getByRole('button', { name: /Runbook/ }).click();
       await page.getByRole('option', { name: runbook }).click();
       await expect(edited.getByRole('button', { name: /Runbook/ })).toContainText(runbook);

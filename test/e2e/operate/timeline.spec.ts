@@ -1,5 +1,6 @@
 // The README's tour: flush Redis, drop a collection, look at what was there, and get both back.
 
+import { Redis } from 'ioredis';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Page } from 'playwright/test';
@@ -7,6 +8,7 @@ import type { BackupTimeline } from '../../../shared/model/timeline.ts';
 import { expect, test, type Demo } from '../demo.ts';
 import { violations } from '../page-checks.ts';
 import { expectDone, startButton, startPlan } from '../runbook-page.ts';
+import { unfold } from '../controls.ts';
 
 const readme = await readFile(new URL('../../../README.md', import.meta.url), 'utf8');
 const ACCIDENT = /npm run marsad -- (.+?) {2}/.exec(readme)![1]!.split(' ');
@@ -97,11 +99,23 @@ test('two clicks revert the accident, and keep what was written since @full', as
     expect(await violations(page)).toEqual([]);
     await startPlan(page);
     await expect(page.locator('[data-run-status]')).toHaveAttribute('data-run-status', /^(?:done|incomplete)$/);
+    await unfold(page, 'Values that were not reverted');
     await expect(page.getByRole('table', { name: 'Values that were not reverted' })).toContainText(
       product._id.toHexString(),
     );
     expect(await products.countDocuments({ price: 0 })).toBe(0);
     expect(await orders.countDocuments()).toBeGreaterThan(ordered);
+
+    // The application reads the cache, which it has filled with the wrong prices meanwhile.
+    expect(await cachedPrices(demo)).toContain(0);
+    await page
+      .getByRole('region', { name: 'Redis may still hold' })
+      .getByText('product:product-*', { exact: true })
+      .click();
+    await page.getByRole('link', { name: 'Expire the ticked caches…' }).click();
+    await startPlan(page);
+    await expectDone(page);
+    await expect.poll(() => cachedPrices(demo)).not.toContain(0);
 
     await page.goto(page.url().replace(/#.*/, '#/backups'));
     await panel.getByText('History of one document or key').click();
@@ -130,6 +144,18 @@ async function showLosses(page: Page, events: readonly RegExp[]): Promise<void> 
   await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible();
   const notice = page.locator('section', { hasText: 'Data was deleted or overwritten, and can be brought back' });
   for (const event of events) await expect(notice.getByText(event)).toBeVisible();
+}
+
+async function cachedPrices(demo: Demo): Promise<readonly number[]> {
+  const prices: number[] = [];
+  for (const port of await primariesOf(demo)) {
+    const redis = new Redis(port, '127.0.0.1');
+    const values = await Promise.all((await redis.keys('product:*')).map((key) => redis.get(key))).finally(() =>
+      redis.disconnect(),
+    );
+    prices.push(...values.flatMap((value) => (value === null ? [] : JSON.parse(value).price)));
+  }
+  return prices;
 }
 
 async function primariesOf(demo: Demo): Promise<readonly number[]> {

@@ -2,6 +2,8 @@
 
 import { expect, test } from '../demo.ts';
 import { overflows, violations } from '../page-checks.ts';
+import { unfold } from '../controls.ts';
+import { startAndFinish } from '../runbook-page.ts';
 
 test('a trainer builds the lab, kills a server, reveals a scenario, and sees an outage on the board', async ({
   open,
@@ -30,6 +32,7 @@ test('a trainer builds the lab, kills a server, reveals a scenario, and sees an 
     await press('Undo all');
     await expect(page.getByText('Its faults are hidden.')).toBeHidden();
 
+    await unfold(page, 'Three primaries');
     await press('Break: Three primaries');
     await expect(page.getByRole('region', { name: 'Injected faults' })).toContainText('Each Sentinel monitors');
     await page.goto(`${demo.origin}/#/connections`);
@@ -37,6 +40,36 @@ test('a trainer builds the lab, kills a server, reveals a scenario, and sees an 
     await expect(page.getByRole('region', { name: 'What needs attention' })).toContainText('Split brain');
     await expect(page.getByRole('heading', { name: 'Side 3' })).toBeVisible();
     await expect(page.getByText('Its plan passes all checks now.').first()).toBeVisible();
+  } finally {
+    await demo.marsad('class-lab', 'stop');
+  }
+});
+
+test('a class cures faults of the machine by buttons, also right after Undo all', async ({ open, demo }) => {
+  const page = await open('#/school?tab=lab');
+  const press = (name: string | RegExp) => page.getByRole('button', { name }).first().click();
+  const faults = page.getByRole('region', { name: 'Injected faults' });
+  const problems = page.getByRole('region', { name: 'What needs attention' });
+  try {
+    await press(/^Build: (?:Redis )?Cluster/i);
+    await unfold(page, 'Failed snapshot');
+    await press('Break: Disputed slot');
+    await expect(faults).toContainText('Disputed slot');
+    await press('Undo all');
+    await press('Break: Failed snapshot');
+    await expect(faults.getByRole('listitem')).toHaveText([/Failed snapshot/]);
+
+    await page.goto(`${demo.origin}/#/connections`);
+    await page.getByRole('link', { name: 'Class lab' }).click();
+    await press(/^Work on/);
+    await page.getByRole('menuitem', { name: 'Free the disk' }).click();
+    await problems.locator('a[href*=BGSAVE]').first().click();
+    await startAndFinish(page);
+
+    await demo.marsad('class-lab', 'fault', 'kill', '--on', 'redis-replica');
+    await page.getByRole('link', { name: 'See the servers' }).click();
+    await press(/^Start redis/);
+    await expect(page.getByText('3 of 3 shards')).toBeVisible();
   } finally {
     await demo.marsad('class-lab', 'stop');
   }
