@@ -11,8 +11,8 @@ steps:
   - en: Open **Alerts**, and press **Set up notifications…**
     ar: افتح **التنبيهات**، واضغط **إعداد الإشعارات…**
     go: '#/alerts'
-  - en: Choose this desktop, a webhook or email. Press **Save and send a test**, and check that it arrives.
-    ar: اختر سطح المكتب أو webhook أو البريد. اضغط **حفظ وإرسال رسالة اختبار** وتأكد من وصول الرسالة.
+  - en: Enter a webhook's address, or set up email. Press **Save and send a test**, and check that it arrives.
+    ar: أدخل عنوان webhook أو أعدّ البريد. اضغط **حفظ وإرسال رسالة اختبار** وتأكد من وصول الرسالة.
   - en: For a custom threshold, fill in **Your own rules**. Marsad shows how often the rule would have fired.
     ar: لوضع حد خاص بك املأ **قواعدك**. يخبرك مرصد كم مرة كانت القاعدة ستنبّهك.
   - en: For the application's response time, error rate and availability, choose one under **Start from a common rule**. List whom to call in **Contacts for escalation**.

@@ -10,8 +10,8 @@ when:
 steps:
   - en: Open the list of connections in the top bar, and edit yours.
     ar: افتح قائمة ملفات الاتصال في الشريط العلوي، وعدّل ملفك.
-  - en: Under **Backup stores**, enter a **Folder**, or press **Add an S3 store** and then **Test this store**.
-    ar: تحت **مخازن النسخ** أدخل **المجلد**، أو اضغط **إضافة مخزن S3** ثم **اختبار هذا المخزن**.
+  - en: Enter a **Backup folder**. For a bucket, open **Retention, S3 and encryption**, and press **Add an S3 store** and then **Test this store**.
+    ar: أدخل **مجلد النسخ الاحتياطية**. أو افتح **سياسة الاحتفاظ وS3 والتشفير**، واضغط **إضافة مخزن S3** ثم **اختبار هذا المخزن**.
   - en: To set a retention policy, select **Apply a retention policy**. Press **Save**.
     ar: اختر **الاحتفاظ بالنسخ الاحتياطية لمدة محددة** إن أردت حذف القديم منها، ثم اضغط **حفظ**.
   - en: '**Backups** now shows the store.'

@@ -10,8 +10,8 @@ when:
 steps:
   - en: Open the list of connections in the top bar, and choose **New connection…**
     ar: افتح قائمة ملفات الاتصال في الشريط العلوي، واختر **ملف اتصال جديد…**
-  - en: Paste a `mongodb://` or `redis://` address into **Fill in from an address**.
-    ar: الصق عنوان `mongodb://` أو `redis://` في **ملء النموذج من عنوان**.
+  - en: Paste a `mongodb://` or `redis://` address into **Address**. For both databases, paste one after the other.
+    ar: الصق عنوان `mongodb://` أو `redis://` في **العنوان**. للقاعدتين معًا الصق العنوانين واحدًا بعد الآخر.
   - en: Give it a name, and choose its **Environment**. A production connection starts read-only.
     ar: أعطه اسمًا واختر **البيئة**. يبدأ ملف اتصال الإنتاج للقراءة فقط.
   - en: Press **Test**, read what Marsad found, and press **Save**.

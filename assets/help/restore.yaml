@@ -11,13 +11,13 @@ steps:
   - en: Open **Backups**, choose the backup, and press **Restore…**
     ar: افتح **النسخ الاحتياطية**، واختر النسخة، ثم اضغط **استعادة…**
     go: '#/backups'
-  - en: Choose the collections under **Options**, and start the run. By default, they are restored to new databases.
-    ar: افتح **الخيارات**. اختر الـ collections وابدأ. توضع افتراضيًا في قواعد بيانات خاصة بها.
-  - en: Inspect the restored documents. Their database has `__restore_` in its name.
-    ar: افحص المستندات المستعادة. في اسم قاعدة بياناتها `__restore_`.
+  - en: Tick the collections, and start the run. By default, they are restored to new databases.
+    ar: حدّد الـ collections وابدأ. توضع افتراضيًا في قواعد بيانات خاصة بها.
+  - en: Press **Look at it** to inspect the copy. Its database has `__restore_` in its name.
+    ar: اضغط **عرض البيانات** لتفحص المستعاد. في اسم قاعدة بياناته `__restore_`.
     go: '#/mongo?tab=data'
-  - en: Under **What earlier restores left on MongoDB**, press **Cut over…** The previous collections are kept.
-    ar: تحت **ما بقي على MongoDB من استعادات سابقة** اضغط **اعتماد المستعاد…** تبقى الـ collections السابقة محفوظة.
+  - en: Press **Make it live** in the result, or later **Cut over…** on **Backups**. The previous collections are kept.
+    ar: اضغط **اعتماد المستعاد…** في النتيجة، أو لاحقًا في **النسخ الاحتياطية**. تبقى الـ collections السابقة محفوظة.
     go: '#/backups'
   - en: When you are sure, press **Delete leftovers…**
     ar: عندما تتأكد اضغط **حذف المتبقي…**

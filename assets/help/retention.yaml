@@ -8,8 +8,8 @@ when:
   en: A store is filling up, or backups must be kept for longer. The retention policy says which backups a store keeps.
   ar: يوشك مخزن أن يمتلئ، أو يجب الاحتفاظ بالنسخ مدة أطول. تحدد سياسة الاحتفاظ (retention) النسخ التي تبقى في المخزن.
 steps:
-  - en: Edit the connection. Under **Backup stores**, select **Apply a retention policy**.
-    ar: عدّل ملف الاتصال. تحت **مخازن النسخ** اختر **الاحتفاظ بالنسخ الاحتياطية لمدة محددة**.
+  - en: On **Backups**, press **Stores and retention…**, and select **Apply a retention policy**.
+    ar: في **النسخ الاحتياطية** اضغط **المخازن وسياسة الاحتفاظ…** واختر **الاحتفاظ بالنسخ الاحتياطية لمدة محددة**.
   - en: Enter how many days or backups to keep, and press **Save**. Saving deletes nothing.
     ar: أدخل عدد الأيام أو النسخ التي تبقى، واضغط **حفظ**. الحفظ لا يحذف شيئًا.
   - en: Run or schedule **Apply retention**. Its plan shows what it will delete.

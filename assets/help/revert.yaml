@@ -15,6 +15,8 @@ steps:
     ar: اضغط **تراجع…**. اقرأ الكتابات التي يشملها التراجع، وحدّد كل مجموعة غير محسومة تتبع الخطأ. اسحب فوق أي رسم لتغيير الفترة. ثم ابدأ التنفيذ. يمكن للعملاء مواصلة الكتابة.
   - en: Check **What is back**. The values that were written again after the mistake are listed there, and were left as they are.
     ar: راجع **ما عاد** في شاشة التنفيذ. تُعرض فيه القيم التي كُتبت مرة أخرى بعد الخطأ فتُركت كما هي.
+  - en: Redis may still hold the wrong values. Tick the key families that are caches, and press **Expire the ticked caches…**
+    ar: قد يحتفظ Redis بالقيم الخاطئة. حدّد عائلات المفاتيح التي هي cache، واضغط **إنهاء صلاحية المحدد…**
 commands:
   - run: marsad backups history --key cart:42
     en: Lists the changes of one key, each with the command that reverts it.

@@ -11,8 +11,8 @@ steps:
   - en: Open **Runbooks**, then the tab **Schedules**, and press **New schedule**.
     ar: افتح **الـ runbooks** ثم تبويب **الجدولة**، واضغط **مهمة مجدولة جديدة**.
     go: '#/schedules'
-  - en: Choose a template under **Start from**, or a runbook and its times. Check **The next five times**.
-    ar: اختر اقتراحًا من **بداية سريعة**، أو اختر runbook ومواعيده. راجع **المواعيد الخمسة القادمة**.
+  - en: Set **Repeat** and **Time**, and choose a runbook. For a backup, enter the **Days to keep backups**.
+    ar: حدّد **التكرار** و**الوقت**، واختر runbook. وللنسخ الاحتياطي أدخل **أيام الاحتفاظ بالنسخ**.
   - en: Choose who is notified of a failure, and press **Save schedule**.
     ar: حدّد من يُبلَّغ عند الفشل، ثم اضغط **حفظ المهمة المجدولة**.
   - en: Press **Run without a window** for the files that let cron or systemd run it.

@@ -8,8 +8,8 @@ when:
   en: You want to learn a procedure before you need it. The lab is a real Redis Cluster and a real replica set on this machine.
   ar: تريد تعلّم إجراء قبل أن تحتاج إليه. المختبر Redis Cluster حقيقي وreplica set حقيقي على هذا الجهاز.
 steps:
-  - en: Run `marsad lab start` in a terminal. The lab's connection appears in the console automatically.
-    ar: نفّذ `marsad lab start` في الطرفية. يظهر ملف اتصال المختبر في مرصد تلقائيًا.
+  - en: Open **First steps**, and press **Start the lab**. The lab ends with the console.
+    ar: افتح **الخطوات الأولى**، واضغط **تشغيل المختبر**. ينتهي المختبر عند إغلاق مرصد.
   - en: Open **Overview**, choose a replica, and press **Fail over to this replica…**
     ar: افتح **نظرة عامة**، واختر عقدة replica، ثم اضغط **تنفيذ failover إلى عقدة replica هذه…**
     go: '#/fleet'
