@@ -13,7 +13,7 @@ import { loadInitialLanguage } from './words/words.ts';
 import { keepEngineConnected } from './rpc/connection.ts';
 import { electronWire, openSocketWire } from './rpc/wires.ts';
 import { syncHtmlThemeAndLanguage } from './stores/ui-store.ts';
-import { ErrorBoundary } from './components/ErrorBoundary.tsx';
+import { ErrorBoundary } from './components/States.tsx';
 
 syncHtmlThemeAndLanguage();
 await loadInitialLanguage().catch(() => undefined); // words that cannot be loaded: English

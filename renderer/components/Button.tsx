@@ -5,7 +5,7 @@ import { memo, useState, type ReactNode } from 'react';
 import { Button as AriaButton, Link as AriaLink, type ButtonProps as AriaButtonProps } from 'react-aria-components';
 import { Check, Copy } from 'lucide-react';
 import { useWords } from '../words/words.ts';
-import { showToast } from './toasts.ts';
+import { showToast, showErrorToast } from './toasts.ts';
 import commonEn from '../words/en.json';
 
 const COPIED_SHOWN_MS = 1_500;
@@ -81,4 +81,19 @@ export function CopyButton({ text, label, kind = 'plain', iconOnly = false }: Co
       {!iconOnly && words}
     </Button>
   );
+}
+
+/** For a panel with a button beside its title, where words are muted: a muted button looks disabled. */
+export const PANEL_HEADER_BUTTON_CLASS = '[&>header_button]:text-text';
+
+/** A button that asks something of the engine. It is pending until the engine has answered, and a refusal becomes a toast. */
+export function AsyncActionButton({ act, ...props }: ButtonProps & { readonly act: () => Promise<unknown> }) {
+  const [isPending, setIsPending] = useState(false);
+  const press = (): void => {
+    setIsPending(true);
+    void act()
+      .catch(showErrorToast)
+      .finally(() => setIsPending(false));
+  };
+  return <Button {...props} isPending={isPending} onPress={press} />;
 }

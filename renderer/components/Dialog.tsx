@@ -8,9 +8,8 @@ import { toAppError } from '../rpc/connection.ts';
 import { useWords } from '../words/words.ts';
 import { Button } from './Button.tsx';
 import { TextField, type TextFieldProps } from './Field.tsx';
-import { ErrorNote } from './States.tsx';
+import { ErrorNote, ErrorBoundary } from './States.tsx';
 import commonEn from '../words/en.json';
-import { ErrorBoundary } from './ErrorBoundary.tsx';
 
 const WIDTHS = { small: 'max-w-440', medium: 'max-w-640', large: 'max-w-900' };
 

@@ -15,7 +15,7 @@ import {
   useLayoutEffect,
 } from 'react';
 import { ChevronRight } from 'lucide-react';
-import { ErrorBoundary } from './ErrorBoundary.tsx';
+import { ErrorBoundary } from './States.tsx';
 
 /** A component may fail before it has drawn its panel, so each part of a layout has a boundary too. */
 function contained(children: ReactNode): ReactNode {

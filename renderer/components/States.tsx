@@ -1,15 +1,15 @@
 // What stands where the content would be: its space while it comes, why there is nothing, what failed. And a sentence above it.
 
-import type { ReactNode } from 'react';
+import { type ReactNode, Component } from 'react';
 import type { LucideIcon } from 'lucide-react';
 import type { ErrorData } from '../../shared/errors.ts';
 import type { Health } from '../../shared/model/health.ts';
 import type { StreamState } from '../stores/stream-store.ts';
 import { translateError, useWords, type TranslatableError } from '../words/words.ts';
-import { Button } from './Button.tsx';
+import { Button, CopyButton } from './Button.tsx';
 import { HealthIcon } from './Health.tsx';
 import commonEn from '../words/en.json';
-import { Advice } from './Advice.tsx';
+import { Advice } from './advice/Advice.tsx';
 
 export interface SkeletonProps {
   readonly lines?: number;
@@ -211,5 +211,54 @@ export function Banner({ tone, Icon, role, children }: BannerProps) {
       <Icon size={15} className="flex-none" aria-hidden />
       {children}
     </div>
+  );
+}
+
+interface ErrorBoundaryProps {
+  readonly children: ReactNode;
+  /** The content is tried again when this changes. */
+  readonly resetKey?: unknown;
+}
+
+interface Caught {
+  readonly message: string | null;
+  readonly resetKey?: unknown;
+}
+
+/** Keeps a fault in drawing inside the panel, dialog or screen where it happened. Without it, React empties the whole window. */
+export class ErrorBoundary extends Component<ErrorBoundaryProps, Caught> {
+  override state: Caught = { message: null };
+
+  static getDerivedStateFromError(error: unknown): Caught {
+    return { message: String(error) };
+  }
+
+  static getDerivedStateFromProps({ resetKey }: ErrorBoundaryProps, state: Caught): Caught | null {
+    return resetKey === state.resetKey ? null : { message: null, resetKey };
+  }
+
+  override render(): ReactNode {
+    const { message } = this.state;
+    return message === null ? (
+      this.props.children
+    ) : (
+      <Fault message={message} onRetry={() => this.setState({ message: null })} />
+    );
+  }
+}
+
+function Fault({ message, onRetry }: { readonly message: string; readonly onRetry: () => void }) {
+  const t = useWords(commonEn);
+  return (
+    <ErrorState
+      error={{ message: t('error.title'), hint: t('error.drawing') }}
+      onRetry={onRetry}
+      action={
+        <>
+          <Button onPress={() => window.location.reload()}>{t('error.reload')}</Button>
+          <CopyButton kind="quiet" label={t('error.copy')} text={message} />
+        </>
+      }
+    />
   );
 }

@@ -7,7 +7,7 @@ import { Button } from './Button.tsx';
 import { HealthIcon } from './Health.tsx';
 import { dismissToast, toastStore } from './toasts.ts';
 import commonEn from '../words/en.json';
-import { Advice } from './Advice.tsx';
+import { Advice } from './advice/Advice.tsx';
 
 export function Toasts() {
   const t = useWords(commonEn);

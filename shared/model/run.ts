@@ -5,6 +5,7 @@ import type { SlotRange } from '../slots.ts';
 import type { ErrorData } from '../errors.ts';
 import type { Catalogue, Language, Text } from '../text.ts';
 import type { FleetSubsystem, Health } from './health.ts';
+import type { SuggestedView, ReplacedData } from './runs/conclusion.ts';
 
 /** A form field of a runbook; `kind` chooses the control that offers what is really there. */
 export interface ParameterField {
@@ -245,11 +246,6 @@ export interface RunSummary {
   readonly scheduleId: string | null;
 }
 
-/** The status that every screen and list shows to people. */
-export function shownRunStatus({ status, awaitsAnswer }: RunSummary): RunStatus {
-  return status === 'interrupted' && awaitsAnswer ? 'waiting' : status;
-}
-
 export interface Progress {
   readonly done: number;
   readonly total: number | null;
@@ -331,19 +327,6 @@ export interface RunOutage {
   readonly untilMs: number;
 }
 
-/** A next step that is no runbook: the documents of a collection (or the list of all), or the form of a nightly backup. */
-export type SuggestedView = { readonly label: Text } & (
-  | { readonly opens: 'documents'; readonly namespace: string | null }
-  | { readonly opens: 'backup-schedule' }
-);
-
-/** MongoDB data that a run has replaced. A cache may still hold copies of it. */
-export interface ReplacedData {
-  readonly collections: readonly string[];
-  /** The replaced values were written from then on. Null if that is unknown. */
-  readonly sinceMs: number | null;
-}
-
 /** What a run that reached its end has achieved, in its runbook's words. */
 export interface RunConclusion {
   readonly sentence: Text;
@@ -375,12 +358,6 @@ export interface RunState {
   readonly canCancel: boolean;
   /** An interrupted run whose remaining steps may be run now. */
   readonly canResume: boolean;
-}
-
-/** Tells what is offered after a run. A dry run has changed nothing that another could go on from. */
-export function followUpRunbooks({ run, plan, conclusion }: RunState): readonly SuggestedRunbook[] {
-  const planned = run.status === 'done' && !run.dryRun ? plan.next : [];
-  return [...(conclusion?.next ?? []), ...(planned ?? [])];
 }
 
 export const RUN_TABLES = [

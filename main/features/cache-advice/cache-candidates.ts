@@ -3,7 +3,6 @@
 import { ObjectId, type Document } from 'mongodb';
 import { ledgersOfRequest, type RevertRequest } from '../../backup/revert.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
-import type { ReplacedData } from '../../../shared/model/run.ts';
 import type { KeyFamilyName, CacheCandidates, CacheCandidate } from '../../../shared/contract/redis/cache-advice.ts';
 import type { RunbookContext } from '../../runbooks/engine/runbook.ts';
 import type { RedisAccess, RedisCommand } from '../../servers/redis/redis-access.ts';
@@ -12,6 +11,7 @@ import { databasesInUse } from '../../servers/redis/keys/databases.ts';
 import { keyFamilyPattern } from '../../servers/redis/keys/key-family.ts';
 import { parseRunbookParameters } from '../../runbooks/engine/planning.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
+import type { ReplacedData } from '../../../shared/model/runs/conclusion.ts';
 
 /** Each kind of evidence is gathered for so long at most. */
 const GATHER_MS = 8000;
@@ -141,7 +141,7 @@ async function findIds(
   async function lookUp(name: string): Promise<void> {
     const { database, collection } = parseNamespace(name);
     const documents = mongo!.client().db(database).collection(collection);
-    for (const index of await documents.indexes({ timeoutMS: GATHER_MS })) {
+    for (const index of await documents.indexes({ maxTimeMS: GATHER_MS })) {
       const [field = '', ...more] = Object.keys(index.key);
       if (
         more.length > 0 ||
@@ -152,7 +152,7 @@ async function findIds(
       )
         continue;
       const filter: Document = { [field]: { $in: values } };
-      for (const id of await documents.distinct(field, filter, { timeoutMS: GATHER_MS }))
+      for (const id of await documents.distinct(field, filter, { maxTimeMS: GATHER_MS }))
         found.get(name)!.add(String(id));
     }
   }

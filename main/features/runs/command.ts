@@ -22,8 +22,8 @@ import { exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
 import { addJsonLinesOption, printRun, withImpliedJsonFlag, type JsonLinesOption } from './print-run.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { shownRunStatus } from '../../../shared/model/run.ts';
 import { readCacheAdvice } from './stale-caches.ts';
+import { shownRunStatus } from '../../../shared/model/runs/shown-run.ts';
 
 const t = terminalWords(en, ar);
 

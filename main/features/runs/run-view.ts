@@ -1,6 +1,6 @@
 // A run in words: as JSON with stable keys, and as lines for people.
 
-import { followUpRunbooks, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
+import { type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { isStepUnmet, unmetSteps } from '../../../shared/unmet.ts';
 import { formatCliBytes, formatCliCount, formatCliDuration } from '../../terminal/figures.ts';
 import { formatRunbookOffer, runbookOfferViews } from '../../terminal/parameters.ts';
@@ -13,6 +13,7 @@ import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { isErrorOf } from '../../../shared/errors/kinds.ts';
 import { type CacheAdvice, formatCacheAdvice } from './stale-caches.ts';
+import { followUpRunbooks } from '../../../shared/model/runs/shown-run.ts';
 
 const t = terminalWords(en, ar);
 

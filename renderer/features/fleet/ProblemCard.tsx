@@ -17,7 +17,7 @@ import styles from './ProblemList.module.css';
 import { call } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { showErrorToast } from '../../components/toasts.ts';
-import { Advice } from '../../components/Advice.tsx';
+import { Advice } from '../../components/advice/Advice.tsx';
 
 export interface ProblemCardProps {
   readonly problem: Problem;

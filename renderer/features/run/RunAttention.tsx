@@ -2,7 +2,7 @@
 
 import { useEffect, useRef } from 'react';
 import { CirclePause } from 'lucide-react';
-import { type RunSummary, shownRunStatus } from '../../../shared/model/run.ts';
+import { type RunSummary } from '../../../shared/model/run.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { showToast } from '../../components/toasts.ts';
 import { sayText, useWords } from '../../words/words.ts';
@@ -14,6 +14,7 @@ import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Banner } from '../../components/States.tsx';
 import en from './en.json';
+import { shownRunStatus } from '../../../shared/model/runs/shown-run.ts';
 
 export function useRunsNeedingAttention(): readonly RunSummary[] {
   return runsNeedingAttention(useStream('runs.watch', {}, ({ data }) => data?.runs) ?? {});

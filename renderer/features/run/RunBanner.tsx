@@ -16,8 +16,8 @@ import { translateError, sayText, type UiTranslator, useWords } from '../../word
 import { rerunHref } from '../runbooks/plan-address.ts';
 import { countSteps, type StepRow } from './step-rows.ts';
 import en from './en.json';
-import { Advice } from '../../components/Advice.tsx';
 import { NextSteps } from './outcome/NextSteps.tsx';
+import { Advice } from '../../components/advice/Advice.tsx';
 
 export interface RunBannerProps {
   readonly state: RunState;

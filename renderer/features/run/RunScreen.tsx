@@ -46,7 +46,7 @@ import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { unmetSteps } from '../../../shared/unmet.ts';
 import { StaleCaches } from './outcome/StaleCaches.tsx';
 import { LabMachines } from '../topology/machine/LabMachine.tsx';
-import { Advice } from '../../components/Advice.tsx';
+import { Advice } from '../../components/advice/Advice.tsx';
 
 export function RunScreen({ id: runId }: Pick<DetailScreenProps, 'id'>) {
   const t = useWords(en);

@@ -1,12 +1,6 @@
 // Runs in a table: when, what, how it ended, how long it took, who and why.
 
-import {
-  isRunActive,
-  HEALTH_BY_RUN_STATUS,
-  type RunStatus,
-  type RunSummary,
-  shownRunStatus,
-} from '../../../shared/model/run.ts';
+import { isRunActive, HEALTH_BY_RUN_STATUS, type RunStatus, type RunSummary } from '../../../shared/model/run.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { DataTable } from '../../components/DataTable.tsx';
 import { HealthLabel, Tag } from '../../components/Health.tsx';
@@ -23,6 +17,7 @@ import { countSteps, stepRows } from './step-rows.ts';
 import { WorkerLocationTag } from './worker/WorkerParts.tsx';
 import en from './en.json';
 import workerEn from './worker/en.json';
+import { shownRunStatus } from '../../../shared/model/runs/shown-run.ts';
 
 export interface RunTableProps {
   readonly caption: string;

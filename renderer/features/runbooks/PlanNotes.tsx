@@ -17,7 +17,7 @@ import { type RunbookFormValues, substituteFieldLabels } from './form/form.ts';
 import { OfferedRunbookLinks } from './OfferedRunbookLinks.tsx';
 import { type PlanRouteParams, planHref } from './plan-address.ts';
 import en from './en.json';
-import { Advice } from '../../components/Advice.tsx';
+import { Advice } from '../../components/advice/Advice.tsx';
 
 export function PlanWarnings({ plan, fields, texts }: RunbookFormInfo & { readonly plan: Plan }) {
   const t = useWords(en);

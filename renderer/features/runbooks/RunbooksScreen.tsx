@@ -3,7 +3,7 @@
 import { useEffect, useState } from 'react';
 import type { ErrorData } from '../../../shared/errors.ts';
 import { searchHelpTasks } from '../../../shared/manual/tasks.ts';
-import { type RunbookInfo, type RunSummary, shownRunStatus } from '../../../shared/model/run.ts';
+import { type RunbookInfo, type RunSummary } from '../../../shared/model/run.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { EmptyState, ErrorState, Notice, Skeleton } from '../../components/States.tsx';
@@ -25,6 +25,7 @@ import { groupRunbooks, runbookCategory, type RunbookGroup, commonRunbooks } fro
 import { useUnavailableRunbooks } from './use-unavailable.ts';
 import en from './en.json';
 import runEn from '../run/en.json';
+import { shownRunStatus } from '../../../shared/model/runs/shown-run.ts';
 
 const RECENT_RUNS = 8;
 const SHOWN_TASKS = 3;

@@ -20,7 +20,7 @@ import { useKeyboardShortcuts } from './use-keys.ts';
 import { useApplyThemeAndLanguage } from './use-settings.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import en from './en.json';
-import { ErrorBoundary } from '../../components/ErrorBoundary.tsx';
+import { ErrorBoundary } from '../../components/States.tsx';
 
 export function AppShell({ children }: { readonly children: ReactNode }) {
   const t = useWords(en);

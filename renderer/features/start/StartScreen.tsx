@@ -2,7 +2,7 @@
 
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import { evaluateOnboardingSteps, type OnboardingStep } from '../../../shared/manual/first-steps.ts';
-import { Button, ButtonLink } from '../../components/Button.tsx';
+import { Button, ButtonLink, AsyncActionButton } from '../../components/Button.tsx';
 import { CheckboxField } from '../../components/Field.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { ProgressBar } from '../../components/ProgressIndicator.tsx';
@@ -18,7 +18,6 @@ import { openProfileEditor, selectAndRememberProfile } from '../profiles/use-cho
 import { onboardingProgress, useOnboardingSteps, useOnboardingReminder } from './OnboardingReminder.tsx';
 import en from './en.json';
 import { useStream } from '../../stores/use-stream.ts';
-import { AsyncActionButton } from '../../components/AsyncActionButton.tsx';
 import { call } from '../../rpc/connection.ts';
 
 const SIGNS: Readonly<Record<OnboardingStep['state'], StepDisplayStatus>> = {

@@ -3,7 +3,7 @@
 import type { StepContext } from '../job.ts';
 import { textsOf, someOf } from '../../../../shared/text.ts';
 import type { RestoreWords } from '../word-keys.ts';
-import type { ReplacedData, RunConclusion } from '../../../../shared/model/run.ts';
+import type { RunConclusion } from '../../../../shared/model/run.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { RestoredRecord } from '../../mongo/in-place/restored-record.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
@@ -11,6 +11,7 @@ import type { RestorePlanData } from '../../restore/plan/choice.ts';
 import type { EndedRun } from '../../../steps/step.ts';
 import { runbookOffer } from '../../../steps/make-steps.ts';
 import { sideBySideDatabase } from '../../mongo/in-place/restore-names.ts';
+import type { ReplacedData } from '../../../../shared/model/runs/conclusion.ts';
 
 const text = textsOf<RestoreWords>();
 const MOST_NAMES = 3;

@@ -10,7 +10,6 @@ import {
   type RunState,
   type RunStatus,
   type RunStep,
-  shownRunStatus,
   type RunSummary,
 } from '../../../../shared/model/run.ts';
 import { text, type Text, type Wording } from '../../../../shared/text.ts';
@@ -19,6 +18,7 @@ import type { LeaseView } from '../../lease/lease.ts';
 import type { ProcessIdentity } from '../../../kit/process/process-identity.ts';
 import type { JournalEntry, StepCompletionVerdict } from './journal.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { shownRunStatus } from '../../../../shared/model/runs/shown-run.ts';
 
 export interface RunRecord {
   /** What screens show. The rest is for the engine. */

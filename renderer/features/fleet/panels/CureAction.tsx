@@ -3,11 +3,11 @@
 import type { CureStep } from '../../../../shared/model/health.ts';
 import { useWords, sayText } from '../../../words/words.ts';
 import commonEn from '../../../words/en.json';
-import { linkOfCommand } from '../../../components/advice-links.ts';
 import { ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { marsadCommand, FILL_IN } from '../../../../shared/writers/marsad-command.ts';
 import { ChooseLogButton } from '../../topology/machine/StartLog.tsx';
 import { LabMachine } from '../../topology/machine/LabMachine.tsx';
+import { linkOfCommand } from '../../../components/advice/advice-links.ts';
 
 export function CureAction({ step }: { readonly step: CureStep }) {
   const t = useWords(commonEn);

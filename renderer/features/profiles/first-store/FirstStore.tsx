@@ -9,8 +9,7 @@ import { useAppInfo } from '../../../stores/use-app-info.ts';
 import { call } from '../../../rpc/connection.ts';
 import { Panel } from '../../../components/Screen.tsx';
 import { TextField } from '../../../components/Field.tsx';
-import { AsyncActionButton } from '../../../components/AsyncActionButton.tsx';
-import { Button } from '../../../components/Button.tsx';
+import { Button, AsyncActionButton } from '../../../components/Button.tsx';
 import { openProfileEditor } from '../use-chosen-profile.ts';
 
 /** Directly in the data folder: a store takes a missing parent for a disk that is not mounted. */

@@ -1,6 +1,6 @@
 // The buttons below the result of a run.
 
-import { type RunState, type RunbookInfo, type SuggestedView, followUpRunbooks } from '../../../../shared/model/run.ts';
+import { type RunState, type RunbookInfo } from '../../../../shared/model/run.ts';
 import { useWords, sayText } from '../../../words/words.ts';
 import commonEn from '../../../words/en.json';
 import { useBackupSchedules } from '../../schedules/backups/use-backup-schedules.ts';
@@ -8,6 +8,8 @@ import { useProfileId } from '../../../stores/profile-store.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { OfferedRunbookLinks } from '../../runbooks/OfferedRunbookLinks.tsx';
 import { href } from '../../../route.ts';
+import type { SuggestedView } from '../../../../shared/model/runs/conclusion.ts';
+import { followUpRunbooks } from '../../../../shared/model/runs/shown-run.ts';
 
 export function NextSteps({
   state,

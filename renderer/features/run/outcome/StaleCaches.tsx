@@ -1,7 +1,7 @@
 // After a repair of MongoDB: the key families that may hold the replaced data. Nothing is ticked until a person has said that it is a cache.
 
 import { useState } from 'react';
-import type { RunSummary, ReplacedData } from '../../../../shared/model/run.ts';
+import type { RunSummary } from '../../../../shared/model/run.ts';
 import { useWords, sayText } from '../../../words/words.ts';
 import en from '../en.json';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -20,6 +20,7 @@ import { href } from '../../../route.ts';
 import { RunStatusLabel } from '../RunTable.tsx';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { planHref } from '../../runbooks/plan-address.ts';
+import type { ReplacedData } from '../../../../shared/model/runs/conclusion.ts';
 
 export function StaleCaches({ run, replaced }: { readonly run: RunSummary; readonly replaced: ReplacedData }) {
   const t = useWords(en);

@@ -6,9 +6,9 @@ import { plannedWriteCommands, PlanChanges, PlanCommands, PlanTarget } from '../
 import { PlannedSteps } from '../PlannedSteps.tsx';
 import { countPlanChecks, type PlanOutcomeProps, isBriefPlan } from './PlanOutcome.tsx';
 import en from '../en.json';
-import { Advice } from '../../../components/Advice.tsx';
 import { translateWithFieldLabels } from '../form/advice.ts';
 import { PlanRollbackNote } from '../PlanNotes.tsx';
+import { Advice } from '../../../components/advice/Advice.tsx';
 
 export function PlanDetails({ plan, runbook: { texts, fields, guided } }: PlanOutcomeProps) {
   const t = useWords(en);

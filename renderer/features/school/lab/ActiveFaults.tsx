@@ -8,9 +8,9 @@ import { Panel } from '../../../components/Screen.tsx';
 import { showToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from '../../../components/AsyncActionButton.tsx';
 import en from './en.json';
 import { useFaultWork, asFaultWork } from './fault-work.ts';
+import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from '../../../components/Button.tsx';
 
 export function ActiveFaults({
   lab,

@@ -9,8 +9,8 @@ import { showErrorToast } from '../../../components/toasts.ts';
 import { useRoute } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from '../../../components/AsyncActionButton.tsx';
 import en from './en.json';
+import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from '../../../components/Button.tsx';
 
 const HEALTH: Readonly<Record<ClassPreflightCheck['verdict'], Health>> = {
   ok: 'healthy',

@@ -10,10 +10,10 @@ import { SelectField, TextField } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from '../../../components/AsyncActionButton.tsx';
 import { parseInteger } from '../../../../shared/input/numbers.ts';
 import en from './en.json';
-import { Advice } from '../../../components/Advice.tsx';
+import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from '../../../components/Button.tsx';
+import { Advice } from '../../../components/advice/Advice.tsx';
 
 interface ScenariosProps {
   readonly lab: ClassLabState;

@@ -8,10 +8,10 @@ import { Disclosure, Panel, Fold } from '../../../components/Screen.tsx';
 import { showToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { AsyncActionButton } from '../../../components/AsyncActionButton.tsx';
 import en from './en.json';
 import { useFaultWork, asFaultWork } from './fault-work.ts';
-import { Advice } from '../../../components/Advice.tsx';
+import { AsyncActionButton } from '../../../components/Button.tsx';
+import { Advice } from '../../../components/advice/Advice.tsx';
 
 /** No server has this name: the lab picks one. */
 const ANY = '*';

@@ -8,9 +8,9 @@ import { HealthLabel } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
-import { AsyncActionButton } from '../../../components/AsyncActionButton.tsx';
 import en from './en.json';
 import { MachineMenu } from '../../topology/machine/LabMachine.tsx';
+import { AsyncActionButton } from '../../../components/Button.tsx';
 
 const HEALTH: Readonly<Record<ClassLabServer['process'], Health>> = {
   running: 'healthy',

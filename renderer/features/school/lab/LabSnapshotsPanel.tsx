@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts';
 import { RelativeTime } from '../../../components/RelativeTime.tsx';
-import { Button } from '../../../components/Button.tsx';
+import { Button, PANEL_HEADER_BUTTON_CLASS } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { TextField } from '../../../components/Field.tsx';
@@ -11,7 +11,6 @@ import { Panel } from '../../../components/Screen.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
-import { PANEL_HEADER_BUTTON_CLASS } from '../../../components/AsyncActionButton.tsx';
 import en from './en.json';
 
 interface Asked {

@@ -6,14 +6,13 @@ import {
   type ClassLabState,
   type LabTopologyName,
 } from '../../../../shared/model/school/class-lab.ts';
-import { Button } from '../../../components/Button.tsx';
+import { Button, AsyncActionButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
-import { AsyncActionButton } from '../../../components/AsyncActionButton.tsx';
 import en from './en.json';
 
 export function LabTopologyPicker({ lab }: { readonly lab: ClassLabState }) {

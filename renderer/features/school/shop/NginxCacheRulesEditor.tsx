@@ -2,7 +2,7 @@
 
 import { useId, useState } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
-import { Button } from '../../../components/Button.tsx';
+import { Button, AsyncActionButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { Disclosure } from '../../../components/Screen.tsx';
 import { ErrorNote, ErrorState, Skeleton } from '../../../components/States.tsx';
@@ -10,7 +10,6 @@ import { call, toAppError } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useWords } from '../../../words/words.ts';
 import { SourceTextArea } from '../../editor/SourceTextArea.tsx';
-import { AsyncActionButton } from '../../../components/AsyncActionButton.tsx';
 import en from './en.json';
 import { errorFactsOf } from '../../../../shared/errors/kinds.ts';
 

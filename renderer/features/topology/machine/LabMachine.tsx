@@ -6,13 +6,13 @@ import { CLASS_LAB_PROFILE } from '../../../../shared/model/places/class-lab-pro
 import { useWords } from '../../../words/words.ts';
 import en from './en.json';
 import { useStream } from '../../../stores/use-stream.ts';
-import { AsyncActionButton } from '../../../components/AsyncActionButton.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { showToast, showErrorToast } from '../../../components/toasts.ts';
 import { MenuButton } from '../../../components/Menu.tsx';
 import { StartLogDialog } from './StartLog.tsx';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { formatAddress } from '../../../../shared/address.ts';
+import { AsyncActionButton } from '../../../components/Button.tsx';
 
 interface LabMachineProps {
   readonly address: string;

@@ -8,11 +8,11 @@ import { useAnswer } from '../../../rpc/use-answer.ts';
 import { call } from '../../../rpc/connection.ts';
 import { Dialog } from '../../../components/Dialog.tsx';
 import { ErrorNote, Skeleton } from '../../../components/States.tsx';
-import { Advice } from '../../../components/Advice.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
 import { readChosenLogTail } from '../../../rpc/chosen-file.ts';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { Button } from '../../../components/Button.tsx';
+import { Advice } from '../../../components/advice/Advice.tsx';
 
 const SHOWN_LINES = 30;
 

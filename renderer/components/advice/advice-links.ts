@@ -1,6 +1,6 @@
 // The engine's advice is written for the command line too. This finds its commands and runbook ids, so that the window can link to their screens. Pure.
 
-import { href } from '../route.ts';
+import { href } from '../../route.ts';
 
 const PLACES = {
   fleet: href('fleet'),

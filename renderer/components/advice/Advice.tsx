@@ -1,10 +1,10 @@
 // A sentence of the engine, with a link in place of each command and runbook id that has a screen.
 
-import { useWords, sayText } from '../words/words.ts';
-import commonEn from '../words/en.json';
-import { useRunbooks } from '../stores/runbooks-store.ts';
+import { useWords, sayText } from '../../words/words.ts';
+import commonEn from '../../words/en.json';
+import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { mayMentionCommand, splitAdvice } from './advice-links.ts';
-import { findRunbook } from '../../shared/runbook-id.ts';
+import { findRunbook } from '../../../shared/runbook-id.ts';
 
 export function Advice({ children: text }: { readonly children: string }) {
   const t = useWords(commonEn);
