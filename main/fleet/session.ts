@@ -244,7 +244,7 @@ export function createSession(options: SessionOptions): Session {
       halfDone: work.halfDone ?? [],
       restarts: profile.restarts,
     };
-    if (heartbeat !== null) void recollection.readLosses(onlookers > 0);
+    if (heartbeat !== null || before.losses) void recollection.readLosses(onlookers > 0);
     const after = withFleetProblems(recollection.addTo(read, secondLook.latest.views), known, secondLook.latest);
     const signs = signsIn({ redis: ofRedis, mongo: ofMongo });
     const isDisputed = signs.redis?.includes(MAPS_DIFFER) ?? true;

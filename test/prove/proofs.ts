@@ -172,6 +172,13 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     small: { group: 'recovery-2', count: 2 },
     load: () => import('./load.ts'),
   },
+  'open-board': {
+    shows:
+      'a page that stays open names each outage of the class lab, in any order and twice, as soon as a new console does',
+    fullCount: Infinity,
+    small: { group: 4, count: 1, only: 'disputed-slot' },
+    load: () => import('./outages/open-board.ts'),
+  },
   outages: {
     shows:
       'in each outage of the class lab the first problem names the cause, and what the board prints cures it; no cure is worse than doing nothing',

@@ -94,14 +94,14 @@ export function ProblemEffects({ effects }: { readonly effects: readonly Problem
   );
 }
 
-export function dismissProblem(profileId: string, { id: problemId }: Problem): void {
+export function dismissProblem(profileId: string, problemId: string): void {
   call('fleet.dismiss', { profileId, problemId }).catch(showErrorToast);
 }
 
 function DismissButton({ problem }: { readonly problem: Problem }) {
   const t = useWords(en);
   const profileId = useShownProfileId();
-  return <Button onPress={() => dismissProblem(profileId, problem)}>{t('forgetServer')}</Button>;
+  return <Button onPress={() => dismissProblem(profileId, problem.id)}>{t('forgetServer')}</Button>;
 }
 
 function ShowLink({ problem }: { readonly problem: Problem }) {

@@ -1,6 +1,6 @@
 // On the board and above the timeline: the last flush, drop and bulk change of each database, with their effects, a revert and a restore.
 
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import { describeEventNotes, describeDataLossEvent, dataLossEventId } from '../../../../shared/timeline/marks.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Notice } from '../../../components/States.tsx';
@@ -42,7 +42,7 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
   const groups = groupProblemsByCause(problems ?? {}).filter(({ problem }) => isDataLoss(problem));
   // The store also has marks while no server is connected, or continuous backup is off.
   const stored = usePolledQuery(losses ? null : profileId, '', read, TIMELINE_POLL_INTERVAL_MS);
-  const recent = losses ?? (stored ?? []).filter(({ atMs }) => atMs > sinceMs);
+  const recent = (losses ?? stored ?? []).filter(({ atMs }) => atMs > sinceMs);
   const marks = eventsOfLastAccident(recent);
   const ids = marks.map(dataLossEventId);
   const together = usePolledQuery(
@@ -54,6 +54,12 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
     }),
     TIMELINE_POLL_INTERVAL_MS,
   );
+  // This also passes on what was dismissed while the servers were not connected.
+  const isDismissed = losses?.every(({ atMs }) => atMs <= Number(localStorage.getItem(remembered)));
+  const dismissedIds = isDismissed ? groups.map(({ problem }) => problem.id).join() : '';
+  useEffect(() => {
+    for (const id of dismissedIds.split(',').filter(Boolean)) dismissProblem(profileId, id);
+  }, [profileId, dismissedIds]);
   const nowMs = useNow();
   if (marks.length === 0) return null;
   const isSettled = Math.abs(nowMs - marks[0]!.atMs) >= SETTLES_MS;
@@ -61,7 +67,6 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
   const dismiss = (): void => {
     localStorage.setItem(remembered, String(marks[0]!.atMs));
     setSeen(marks[0]!.atMs);
-    for (const { problem } of groups) dismissProblem(profileId, problem);
   };
   return (
     <>
