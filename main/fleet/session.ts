@@ -26,7 +26,7 @@ import type { RedisAccess } from '../servers/redis/redis-access.ts';
 import { unlessAborted } from '../kit/within-time.ts';
 import type { DatabaseAccesses } from './connections.ts';
 import { createFleetAreaReader } from './area-reader.ts';
-import { SecondLookScheduler, signsIn } from './diagnosis/second-look.ts';
+import { ProbeScheduler, hintsIn } from './diagnosis/probe.ts';
 import {
   fleetEventsBetween,
   initialFleetState,
@@ -184,7 +184,7 @@ export function createSession(options: SessionOptions): Session {
     const whole: FleetEvent = { ...event, id: `${atMs}-own-${eventCount}`, atMs };
     fleet.update((state) => ({ ...state, events: appendFleetEvents(state.events, [whole]) }));
   };
-  const secondLook = new SecondLookScheduler({ profile, redis, mongo, clock, signal: ended.signal }, report);
+  const probes = new ProbeScheduler({ profile, redis, mongo, clock, signal: ended.signal }, report);
   const recollection = new Recollection(options);
   /** The last state in which all nodes of a cluster named the same owners. */
   let agreed: FleetState | undefined;
@@ -245,11 +245,11 @@ export function createSession(options: SessionOptions): Session {
       restarts: profile.restarts,
     };
     if (heartbeat !== null || before.losses) void recollection.readLosses(onlookers > 0);
-    const after = withFleetProblems(recollection.addTo(read, secondLook.latest.views), known, secondLook.latest);
-    const signs = signsIn({ redis: ofRedis, mongo: ofMongo });
-    const isDisputed = signs.redis?.includes(MAPS_DIFFER) ?? true;
+    const after = withFleetProblems(recollection.addTo(read, probes.latest.views), known, probes.latest);
+    const hints = hintsIn({ redis: ofRedis, mongo: ofMongo });
+    const isDisputed = hints.redis?.includes(MAPS_DIFFER) ?? true;
     const isMeasuring = [ofRedis, ofMongo].some((each) => each.kind === 'read' && each.reading.summary.isMeasuring);
-    const isDiagnosing = secondLook.notice(after, signs, onlookers > 0) || isMeasuring || recollection.isPending;
+    const isDiagnosing = probes.notice(after, hints, onlookers > 0) || isMeasuring || recollection.isPending;
     fleet.update((now) => ({
       ...after,
       profile: now.profile,

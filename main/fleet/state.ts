@@ -32,7 +32,7 @@ import type { ReadingOutcome } from './area-reader.ts';
 import { formatAddress } from '../../shared/address.ts';
 import { guideTo } from './diagnosis/common-rows.ts';
 import { diagnose } from './diagnosis/diagnose.ts';
-import { NO_LOOK, type SecondLook } from './diagnosis/second-look.ts';
+import { NO_PROBE, type Probe } from './diagnosis/probe.ts';
 import { diagnosisRowOf } from './diagnosis/links.ts';
 import { isError, isErrorOf, isOrQuotesError } from '../../shared/errors/kinds.ts';
 
@@ -110,11 +110,7 @@ function troubleAfter(
 }
 
 /** The state with its problems, each with since when it stands, and every area's health no better than the worst of them. */
-export function withFleetProblems(
-  state: FleetState,
-  known: BackupProblemContext,
-  look: SecondLook = NO_LOOK,
-): FleetState {
+export function withFleetProblems(state: FleetState, known: BackupProblemContext, look: Probe = NO_PROBE): FleetState {
   const { atMs: nowMs } = state.clock;
   const before = state.problems;
   const view = { ...known, state, nowMs, wasProblem: (id: string) => Object.hasOwn(before, id) };

@@ -15,13 +15,13 @@ const OWN_SETTING = /announce|^dir$|file$/;
 export function cluesAbout(problem: ProblemFinding, evidence: Evidence): Pick<Problem, 'clues'> {
   if (diagnosisRowOf(problem).isSymptom) return { clues: [...(problem.clues ?? []), engineText('clue.unknown')] };
   const server = serverOfProblem(problem);
-  if (problem.clues || server === '' || !needsSecondLook(problem)) return {};
+  if (problem.clues || server === '' || !startsProbe(problem)) return {};
   const clues = problem.area === 'redis' ? differingSettings(server, evidence) : memberMessages(server, evidence);
   return clues.length === 0 ? {} : { clues };
 }
 
 /** Advice that nobody is alerted of stands for months, and must cost the servers nothing. */
-export function needsSecondLook(problem: ProblemFinding): boolean {
+export function startsProbe(problem: ProblemFinding): boolean {
   const { cure, near, anywhere, find, needsProbe } = diagnosisRowOf(problem);
   if (find || isDataLoss(problem) || (problem.area !== 'redis' && problem.area !== 'mongo')) return false;
   return needsProbe || (alertPolicyForProblem(problem) !== null && Boolean(cure ?? near ?? anywhere));

@@ -5,10 +5,10 @@ import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
 import { wellBackups, withMongo } from '../../../test/fixtures/fleet-problems.ts';
 import { loadRecordings, type Recording } from '../../../test/prove/outages/recordings.ts';
-import { redisHints } from '../../servers/redis/health/signs.ts';
+import { redisHints } from '../../servers/redis/health/hints.ts';
 import { withFleetProblems } from '../state.ts';
 import { infoOfView, nodeIdOfView } from './redis/views.ts';
-import { NO_LOOK, SecondLookScheduler } from './second-look.ts';
+import { NO_PROBE, ProbeScheduler } from './probe.ts';
 
 /** A recording with the hints that its polls would give. */
 function sceneOf([name, { state, look }]: readonly [string, Pick<Recording, 'state' | 'look'>]) {
@@ -25,7 +25,7 @@ function sceneOf([name, { state, look }]: readonly [string, Pick<Recording, 'sta
 }
 type Scene = ReturnType<typeof sceneOf>;
 
-const HEALTHY = sceneOf(['healthy', { state: withMongo(), look: NO_LOOK }]);
+const HEALTHY = sceneOf(['healthy', { state: withMongo(), look: NO_PROBE }]);
 
 /** The result polls a scene once a second, and gives the problems of the last poll. */
 function openConsole(): (scene: Scene, seconds: number) => Promise<string[]> {
@@ -36,7 +36,7 @@ function openConsole(): (scene: Scene, seconds: number) => Promise<string[]> {
   });
   const clock = { now: () => nowMs, sleep: (ms) => new Promise((wake) => (sleeper = { untilMs: nowMs + ms, wake })) };
   const profile = { redis: { seeds: ['seed:1'] }, mongo: { seeds: ['seed:2'] } };
-  const scheduler = new SecondLookScheduler(
+  const scheduler = new ProbeScheduler(
     { profile, redis: access('redis'), mongo: access('mongo'), clock, signal: AbortSignal.any([]) },
     assert.ifError,
   );
@@ -63,7 +63,7 @@ test('after seeded histories, an open console has every problem of a new one', a
   for (const scene of scenes) {
     const expected = await openConsole()(scene, 10);
     // The same symptoms can last for a while before their cause shows.
-    const unexplained = { ...scene, name: 'unexplained', views: NO_LOOK.views, hints: HEALTHY.hints };
+    const unexplained = { ...scene, name: 'unexplained', views: NO_PROBE.views, hints: HEALTHY.hints };
     for (let round = 0; round < 2; round += 1) {
       const history = [scene, pick(scenes), pick([HEALTHY, unexplained])].map(
         (each) => [each, pick([0, 1, 2, 6, 30])] as const,

@@ -5,7 +5,7 @@ import { inBothLanguages } from '../../../shared/text.ts';
 import { sortProblemsByCause } from '../../../shared/texts/problem-order.ts';
 import { type Problem, isDataLoss, type TrafficReport } from '../../../shared/model/health.ts';
 import { readBackupHeartbeat, readOplogBackupStatus } from '../../backup/status.ts';
-import { signsIn, takeSecondLook } from '../../fleet/diagnosis/second-look.ts';
+import { hintsIn, probeServers } from '../../fleet/diagnosis/probe.ts';
 import { toRunError } from '../engine/step-context.ts';
 import { initialFleetState, applyPollToFleetState, withFleetProblems } from '../../fleet/state.ts';
 import { appsReading } from './app-servers.ts';
@@ -66,7 +66,7 @@ async function findNow(
     proofDays: context.proofDays,
     rules: context.alertRules?.() ?? [],
   };
-  const look = await takeSecondLook(context, withFleetProblems(state, known), signsIn({ redis, mongo }));
+  const look = await probeServers(context, withFleetProblems(state, known), hintsIn({ redis, mongo }));
   const found = withFleetProblems(state, known, look).problems;
   return { problems: sortProblemsByCause(found), isUnread: redis.kind === 'failed' || mongo.kind === 'failed' };
 }

@@ -88,7 +88,7 @@ describe('symptoms without a known cause', { concurrency: true }, () => {
   });
 
   test('writes to a secondary, rejected documents and a join without an index are named', async () => {
-    const { seeds, name } = await servers.mongoSet({ members: 2 });
+    const { seeds, name } = await servers.mongoSet({ members: [{}, { priority: 0 }] });
     const board = await open({ mongo: { seeds, name } });
     const client = new MongoClient(`mongodb://${seeds}/?replicaSet=${name}`);
     const shop = client.db('shop');

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
-import { takeSecondLook } from '../../../main/fleet/diagnosis/second-look.ts';
+import { probeServers } from '../../../main/fleet/diagnosis/probe.ts';
 import { fleetView } from '../../../main/features/fleet/command.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { createMongoAccess } from '../../../main/servers/mongo/create-mongo-access.ts';
@@ -180,7 +180,7 @@ async function record({ fault }: OutageCase, lab: TestClassLab, state: FleetStat
   const redis = profile.redis ? createRedisAccess({ ...common, target: profile.redis, password: redisPassword }) : null;
   const mongo = profile.mongo ? createMongoAccess({ ...common, target: profile.mongo, password: mongoPassword }) : null;
   const sources = { profile, redis, mongo, clock: systemClock, signal: new AbortController().signal };
-  const look = await takeSecondLook(sources, state, { redis: ['recording'], mongo: ['recording'] });
+  const look = await probeServers(sources, state, { redis: ['recording'], mongo: ['recording'] });
   const lines = logFile ? (await readFile(logFile, 'utf8')).split('\n').slice(-100) : [];
   const log = lines.filter((line) => /"s":"[WEF]"| # /.test(line)).join('\n');
   saveRecording(fault, { state: { ...state, events: {}, mongoCollections: {} }, look, log }, lab.folder);

@@ -3,14 +3,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { SecondLook } from '../../../main/fleet/diagnosis/second-look.ts';
+import type { Probe } from '../../../main/fleet/diagnosis/probe.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { MONGO_FIGURES } from '../../../shared/model/mongo.ts';
 import { REDIS_FIGURES } from '../../../shared/model/redis.ts';
 
 export interface Recording {
   readonly state: FleetState;
-  readonly look: SecondLook;
+  readonly look: Probe;
   /** The end of the log of a server that exits. */
   readonly log: string;
 }

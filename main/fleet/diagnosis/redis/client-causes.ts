@@ -2,7 +2,7 @@
 
 import type { CureStep } from '../../../../shared/model/health.ts';
 import type { LoggedSlowCommand } from '../../../servers/redis/health/server-view.ts';
-import { isFragmented, isLargeBuffer } from '../../../servers/redis/health/signs.ts';
+import { isFragmented, isLargeBuffer } from '../../../servers/redis/health/hints.ts';
 import { byHand, byRunbook } from '../evidence.ts';
 import { configureStep, infoFigure, infoOfView, loosenStep, onEachNode } from './views.ts';
 

@@ -21,6 +21,9 @@ export function hintsOf(
   return Object.entries(values).flatMap(([name, value]) => (value ? { id: `${server} ${name} ${value}`, nature } : []));
 }
 
+/** Where this counter is above 0, a new console always measures, because a long healthy past hides recent failures in the totals. */
+export const EVER_FAILED = 'everFailed';
+
 export type Counters = ReadonlyMap<string, number>;
 
 /** By how much the counters grew in a period. */
@@ -43,7 +46,6 @@ interface Poll {
   readonly atMs: number;
   /** Another one for each process and role of the server. */
   readonly life: string;
-  readonly uptimeSeconds: number;
   counters(): Counters;
 }
 
@@ -52,7 +54,7 @@ const SAMPLE_MS = 900;
 /** Counters that were not read for longer say nothing about the present. */
 const MAX_GAP_MS = 120_000;
 /** The totals of a server are suspicious if they would be a symptom within this time. */
-const SUSPICIOUS_SECONDS = 20;
+const SUSPICIOUS_SECONDS = 15;
 
 export class TrafficWatch {
   readonly #rules: readonly TrafficRule[];
@@ -64,7 +66,7 @@ export class TrafficWatch {
     this.#rules = rules;
   }
 
-  take({ server, atMs, life, uptimeSeconds, counters }: Poll): TrafficReport {
+  take({ server, atMs, life, counters }: Poll): TrafficReport {
     const gapMs = atMs - (this.#samples.at(-1)?.atMs ?? atMs);
     if (life !== this.#life || gapMs < 0 || gapMs > MAX_GAP_MS)
       [this.#samples, this.#life, this.#report] = [[], life, {}];
@@ -78,8 +80,11 @@ export class TrafficWatch {
     const middles = samples.filter((each) => Math.min(each.atMs - first.atMs, atMs - each.atMs) >= HALF_MS.least);
     const middle = middles[middles.length >> 1];
     if (middle === undefined) {
-      const start = { atMs: atMs - Math.min(uptimeSeconds, SUSPICIOUS_SECONDS) * 1000, counters: new Map() };
-      const isDoubtful = this.#report.isMeasuring || [start, first].some((from) => this.#judge(from, now).length > 0);
+      const start = { atMs: atMs - SUSPICIOUS_SECONDS * 1000, counters: new Map() };
+      const isDoubtful =
+        this.#report.isMeasuring ||
+        Boolean(now.counters.get(EVER_FAILED)) ||
+        [start, first].some((from) => this.#judge(from, now).length > 0);
       return (this.#report = isDoubtful ? { isMeasuring: true } : {});
     }
     const before = [...(this.#report.symptoms ?? []), ...this.#judge(first, middle)];

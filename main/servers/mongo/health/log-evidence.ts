@@ -4,7 +4,7 @@ import type { Document } from 'mongodb';
 import { SYSTEM_DATABASES } from '../mongo-access.ts';
 import { parseLogEntry } from '../reading/refusals.ts';
 import type { MongoLogEvidence } from './server-view.ts';
-import { EXAMINED_PER_RESULT } from './signs.ts';
+import { EXAMINED_PER_RESULT } from './hints.ts';
 import { joinsIn } from '../queries/joins.ts';
 import { queryShapeOf } from '../queries/query-shape.ts';
 

@@ -1,4 +1,4 @@
-// The second look at MongoDB. It connects anew to each server, as an application would, and only reads. It needs no primary and no valid
+// The probe of MongoDB. It connects anew to each server, as an application would, and only reads. It needs no primary and no valid
 // configuration.
 
 import type { Document, MongoClient } from 'mongodb';

@@ -9,9 +9,10 @@ import {
   TrafficWatch,
   type Counters,
   type TrafficRule,
+  EVER_FAILED,
 } from '../../connect/traffic/traffic-watch.ts';
 import type { MemberPollResult } from '../reading/member-watch.ts';
-import { EXAMINED_PER_RESULT, statusFigures } from './signs.ts';
+import { EXAMINED_PER_RESULT, statusFigures } from './hints.ts';
 
 /** These report most errors for each document, and succeed as commands. The value is the counter of the documents that they changed. */
 const WRITES = { insert: 'inserted', update: 'updated', delete: 'deleted' } as const;
@@ -62,7 +63,7 @@ function countersIn({ serverStatus, hello, own }: MemberPollResult): Counters {
   }
   for (const [name, done] of Object.entries(WRITES))
     counters.set(`fruitless:${name}`, figure('opcounters', name) - figure('metrics', 'document', done));
-  return counters;
+  return counters.set(EVER_FAILED, Math.max(counters.get('failures:find')!, counters.get('fruitless:insert')!));
 }
 
 const clientErrors: TrafficRule = ({ of, seconds }) => {
@@ -133,7 +134,6 @@ export class MemberTraffic {
       server,
       atMs,
       life: `${serverStatus['pid']} ${hello.state} ${'metrics' in status}`,
-      uptimeSeconds: Number(serverStatus['uptime']) || 0,
       counters: () => (isServing ? countersIn({ ...answer, serverStatus: status }) : new Map()),
     });
   }

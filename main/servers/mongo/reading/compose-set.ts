@@ -5,7 +5,7 @@ import { parseAddress } from '../../../../shared/address.ts';
 import type { Disagreement } from '../../../../shared/model/health.ts';
 import type { FiguresRow } from '../../../../shared/model/redis.ts';
 import { acknowledgesWrites, type MongoMember, type MongoSummary } from '../../../../shared/model/mongo.ts';
-import { mongoHints } from '../health/signs.ts';
+import { mongoHints } from '../health/hints.ts';
 import { MemberFiguresMeter, oplogWindowOf, unreachableMemberFigures, type LagMeter } from './member-figures.ts';
 import { countVotes, memberHealth, replicaSetHealth } from './set-health.ts';
 import type { MemberPollResult } from './member-watch.ts';

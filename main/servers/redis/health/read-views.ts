@@ -1,4 +1,4 @@
-// The second look at Redis. It connects anew to each server, as an application would, and only reads.
+// The probe of Redis. It connects anew to each server, as an application would, and only reads.
 
 import { AppError } from '../../../../shared/errors.ts';
 import { slotsInRanges } from '../../../../shared/slots.ts';
@@ -13,7 +13,7 @@ import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 import { classifyCommandSender } from '../traffic/own-traffic.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
 import { PROMOTION_COMMANDS, primaryViewOf, type LoggedSlowCommand, type RedisServerView } from './server-view.ts';
-import { slotChanges } from './signs.ts';
+import { slotChanges } from './hints.ts';
 import { errorIdOf } from '../../../../shared/errors/kinds.ts';
 
 interface Answer {

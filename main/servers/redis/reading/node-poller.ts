@@ -12,7 +12,7 @@ import {
 } from '../../../../shared/model/redis.ts';
 import { isJsonEqual } from '../../../../shared/wire/same.ts';
 import { rowsOfTable } from '../../../../shared/wire/table.ts';
-import { redisHints, redisClocksOff } from '../health/signs.ts';
+import { redisHints, redisClocksOff } from '../health/hints.ts';
 import { cachedEndpointResolver, isSameEndpoint, unreachableNodesError } from './addresses.ts';
 import {
   nodeAsSeenByPeers,

@@ -13,6 +13,7 @@ import {
   type Counters,
   type Growth,
   type TrafficRule,
+  EVER_FAILED,
 } from '../../connect/traffic/traffic-watch.ts';
 import { isMonitoringCommand, isRequestError, parseErrorStats } from '../health/refusal-counter.ts';
 import { infoFieldsWithPrefix, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
@@ -45,6 +46,7 @@ function countersIn(info: RedisInfo): Counters {
     add('attributed', rejected + failed);
     if (command.toUpperCase() === OWN_TRAFFIC_MARKER_COMMAND) add('own', calls);
     if (!isOfApplications(command)) continue;
+    add(EVER_FAILED, command.startsWith('cluster|') ? 0 : failed);
     add('calls', calls + rejected);
     add(`calls:${command}`, calls + rejected);
     add(`failures:${command}`, rejected + failed);
@@ -144,9 +146,8 @@ export class RedisTraffic {
       const answer = node.presence === 'live' || node.presence === 'late' ? answerOf(node.id) : null;
       if (!answer) return [];
       const { info, atMs } = answer;
-      const uptimeSeconds = numericInfoField(info, 'uptime_in_seconds') ?? 0;
       const life = `${info.get('run_id')} ${node.role}`;
-      return { node, server: formatAddress(node), atMs, life, uptimeSeconds, counters: () => countersIn(info) };
+      return { node, server: formatAddress(node), atMs, life, counters: () => countersIn(info) };
     });
     this.#nodes = new Map(polls.map(({ server }) => [server, this.#nodes.get(server) ?? new TrafficWatch(NODE_RULES)]));
     const owners = polls.filter(({ node }) => node.ranges.length > 0 && node.presence === 'live');

@@ -11,20 +11,20 @@ import type { RedisNode } from '../../../shared/model/redis.ts';
 import type { MongoAccess } from '../../servers/mongo/mongo-access.ts';
 import type { RedisAccess } from '../../servers/redis/redis-access.ts';
 import type { PollTick } from '../areas/area.ts';
-import { needsSecondLook } from './clues.ts';
+import { startsProbe } from './clues.ts';
 import { findCauses } from './diagnose.ts';
 import { NO_VIEWS, subjectOfProblem, type ServerViews } from './evidence.ts';
 import { diagnosisRowOf } from './links.ts';
 import type { Hint } from '../../servers/connect/traffic/traffic-watch.ts';
 import { followedBy } from './symptoms/outsiders.ts';
 
-export interface SecondLook {
+export interface Probe {
   readonly views: ServerViews;
   /** From a moment before. */
   readonly earlier: ServerViews;
 }
 
-export interface LookSources {
+export interface ProbeSources {
   readonly profile: Profile;
   readonly redis: RedisAccess | null;
   readonly mongo: MongoAccess | null;
@@ -35,16 +35,16 @@ export interface LookSources {
 type Area = 'redis' | 'mongo';
 
 /** By area. Undefined where it was not read. */
-export type Signs = Readonly<Record<Area, readonly Hint[] | undefined>>;
+export type Hints = Readonly<Record<Area, readonly Hint[] | undefined>>;
 
-export function signsIn({ redis, mongo }: Pick<PollTick, 'redis' | 'mongo'>): Signs {
+export function hintsIn({ redis, mongo }: Pick<PollTick, 'redis' | 'mongo'>): Hints {
   return {
     redis: redis.kind === 'read' ? (redis.reading.hints ?? []) : undefined,
     mongo: mongo.kind === 'read' ? (mongo.reading.hints ?? []) : undefined,
   };
 }
 
-export const NO_LOOK: SecondLook = { views: NO_VIEWS, earlier: NO_VIEWS };
+export const NO_PROBE: Probe = { views: NO_VIEWS, earlier: NO_VIEWS };
 
 const AREAS = ['redis', 'mongo'] as const;
 /** Longer than the pause between two heartbeats of MongoDB, or two greetings of Sentinels. */
@@ -62,7 +62,7 @@ function symptomsIn(state: FleetState, area: Area): readonly string[] {
   return [
     ...symptoms.map(({ kind }) => kind),
     ...Object.values(state.problems).flatMap((problem) =>
-      problem.area === area && needsSecondLook(problem) ? [problem.id] : [],
+      problem.area === area && startsProbe(problem) ? [problem.id] : [],
     ),
     ...unlisted.flatMap(({ address, answers }) =>
       answers && state.outsiders?.every((each) => each.address !== address) !== true ? [address] : [],
@@ -107,9 +107,9 @@ function addressesIn(state: FleetState, area: Area, profile: Profile): readonly 
 }
 
 /** Reads the areas that give a reason. Where it finds a cause that `state` does not have yet, it reads once more. */
-export async function takeSecondLook(sources: LookSources, state: FleetState, signs: Signs): Promise<SecondLook> {
+export async function probeServers(sources: ProbeSources, state: FleetState, hints: Hints): Promise<Probe> {
   const wanted = (area: Area): readonly string[] =>
-    symptomsIn(state, area).length > 0 || signs[area]?.length || hasCause(state, area)
+    symptomsIn(state, area).length > 0 || hints[area]?.length || hasCause(state, area)
       ? addressesIn(state, area, sources.profile)
       : [];
   const remembered = (area: Area): readonly string[] =>
@@ -153,12 +153,12 @@ export async function takeSecondLook(sources: LookSources, state: FleetState, si
  * Probes when a symptom changes or a hint appears, and again while the servers are unwell. It compares each poll only with the one before, so
  * nothing that has passed can hide a new fault. No poll waits for it.
  */
-export class SecondLookScheduler {
-  latest = NO_LOOK;
-  readonly #sources: LookSources;
+export class ProbeScheduler {
+  latest = NO_PROBE;
+  readonly #sources: ProbeSources;
   readonly #report: (error: unknown) => void;
-  #isLooking = false;
-  #signs: Signs = { redis: undefined, mongo: undefined };
+  #isProbing = false;
+  #hints: Hints = { redis: undefined, mongo: undefined };
   #steady: readonly Hint[] = [];
   #symptoms = '';
   /** What has changed since the last probe began. */
@@ -167,19 +167,19 @@ export class SecondLookScheduler {
   #probedMs = -Infinity;
   #loadSpentUntilMs = -Infinity;
 
-  constructor(sources: LookSources, report: (error: unknown) => void) {
+  constructor(sources: ProbeSources, report: (error: unknown) => void) {
     this.#sources = sources;
     this.#report = report;
   }
 
   /** True while the views are behind the symptoms. While nobody watches, a lasting problem is probed ever more rarely. */
-  notice(state: FleetState, signs: Signs, isWatched = false): boolean {
+  notice(state: FleetState, hints: Hints, isWatched = false): boolean {
     const nowMs = this.#sources.clock.now();
-    this.#compare(state, signs, nowMs);
-    if (this.#isLooking) return true;
+    this.#compare(state, hints, nowMs);
+    if (this.#isProbing) return true;
     const isExplained = AREAS.some((area) => hasCause(state, area));
     const isUnwell = this.#symptoms !== '' || isExplained || this.#steady.some(({ nature }) => nature === 'state');
-    if (!isUnwell) this.latest = NO_LOOK;
+    if (!isUnwell) this.latest = NO_PROBE;
     if (!isUnwell && this.#steady.length === 0) this.#pending = null;
     const isLoadDue =
       this.#pending === 'load' && this.#loadSpentUntilMs - nowMs <= (LOAD_BUDGET.burst - 1) * LOAD_BUDGET.everyMs;
@@ -193,19 +193,19 @@ export class SecondLookScheduler {
       return this.#pending === 'news' && !isExplained;
     if (isLoadDue && !isUnwell) this.#loadSpentUntilMs = Math.max(this.#loadSpentUntilMs, nowMs) + LOAD_BUDGET.everyMs;
     this.#pending = null;
-    void this.#look(state, this.#signs);
+    void this.#probe(state, this.#hints);
     return true;
   }
 
-  #compare(state: FleetState, read: Signs, nowMs: number): void {
+  #compare(state: FleetState, read: Hints, nowMs: number): void {
     const isAmong = (all: readonly Hint[], { id }: Hint): boolean => all.some((each) => each.id === id);
-    const before = this.#signs;
+    const before = this.#hints;
     // A run that moves slots changes the maps and the import counters all the time.
     const isResharding = Object.values(state.problems).some(({ kind }) => kind === 'redis.slots-moving');
-    this.#signs = { redis: isResharding ? [] : (read.redis ?? before.redis), mongo: read.mongo ?? before.mongo };
+    this.#hints = { redis: isResharding ? [] : (read.redis ?? before.redis), mongo: read.mongo ?? before.mongo };
     // Healthy servers also differ, or have a queue, for the moment of one poll.
     const steady = AREAS.flatMap((area) =>
-      (this.#signs[area] ?? []).filter((hint) => hint.nature === 'load' || isAmong(before[area] ?? [hint], hint)),
+      (this.#hints[area] ?? []).filter((hint) => hint.nature === 'load' || isAmong(before[area] ?? [hint], hint)),
     );
     const fresh = steady.filter((hint) => !isAmong(this.#steady, hint));
     const symptoms = [
@@ -220,16 +220,16 @@ export class SecondLookScheduler {
     [this.#steady, this.#symptoms] = [steady, symptoms];
   }
 
-  async #look(state: FleetState, signs: Signs): Promise<void> {
-    this.#isLooking = true;
+  async #probe(state: FleetState, hints: Hints): Promise<void> {
+    this.#isProbing = true;
     try {
-      this.latest = await takeSecondLook(this.#sources, state, signs);
+      this.latest = await probeServers(this.#sources, state, hints);
     } catch (error) {
       // The poll reports what keeps Marsad from the servers.
-      this.latest = NO_LOOK;
+      this.latest = NO_PROBE;
       if (!(error instanceof AppError) && !this.#sources.signal.aborted) this.#report(error);
     } finally {
-      this.#isLooking = false;
+      this.#isProbing = false;
       this.#probedMs = this.#sources.clock.now();
     }
   }

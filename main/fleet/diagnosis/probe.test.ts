@@ -5,20 +5,20 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import { wellBackups, withFigures, withRedis } from '../../../test/fixtures/fleet-problems.ts';
 import { redisReading } from '../../../test/fixtures/fleet-rows.ts';
 import { withFleetProblems } from '../state.ts';
-import { SecondLookScheduler, type LookSources } from './second-look.ts';
+import { ProbeScheduler, type ProbeSources } from './probe.ts';
 
 /** The seconds at which the servers are asked in an hour of this state. */
-async function looksAt(read: FleetState, signs: readonly string[] = [], after10s = read): Promise<number[]> {
+async function looksAt(read: FleetState, hints: readonly string[] = [], after10s = read): Promise<number[]> {
   const [first, later] = [read, after10s].map((state) => withFleetProblems(state, wellBackups));
   const seconds: number[] = [];
   let second = 0;
   const redis = { serverViews: async () => (seconds.push(second), []) };
   const sources = { profile: {}, redis, mongo: null, clock: { now: () => second * 1000 }, signal: AbortSignal.any([]) };
-  const scheduler = new SecondLookScheduler(sources as unknown as LookSources, assert.ifError);
+  const scheduler = new ProbeScheduler(sources as unknown as ProbeSources, assert.ifError);
   for (; second < 3600; second += 1)
     if (
       scheduler.notice(second < 10 ? first! : later!, {
-        redis: signs.map((id) => ({ id, nature: 'trace' })),
+        redis: hints.map((id) => ({ id, nature: 'trace' })),
         mongo: [],
       })
     )
@@ -31,11 +31,11 @@ test('healthy servers are asked nothing more, and neither are those that only ge
   assert.deepEqual(await looksAt(withRedis(withFigures(0, { maxMemoryBytes: 0 }))), []);
 });
 
-test('a sign that leads to nothing costs one look', async () => {
+test('a hint that leads to nothing costs one look', async () => {
   assert.deepEqual(await looksAt(withRedis(redisReading()), ['imports']), [0]);
 });
 
-test('a sign that appears during an outage is looked into once more when the servers have recovered', async () => {
+test('a hint that appears during an outage is looked into once more when the servers have recovered', async () => {
   const seconds = await looksAt(
     withRedis(redisReading(3, { 4: { presence: 'down' } })),
     ['imports'],
