@@ -121,6 +121,7 @@ export function registerBackups(program: Command): void {
       },
       lastProven: t('json.backup'),
       heldElsewhere: { part: t('json.part'), set: t('json.holder') },
+      rescued: t('json.rescued'),
       pastTime: t('json.pastTime'),
       retentionHolds: [{ side: t('json.holds'), set: t('json.backup') }],
     },

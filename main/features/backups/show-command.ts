@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { unacceptedBackupShrinks } from '../../../shared/backups/shrink.ts';
-import { sortBackupsNewestFirst, type BackupSet, type BackupsState } from '../../../shared/model/backup.ts';
+import { withRescueBackups, type BackupSet, type BackupsState } from '../../../shared/model/backup.ts';
 import { backupWarningSections, BACKUP_COLUMNS_WITH_ID, backupTableRows } from '../../../shared/views/backups.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
@@ -23,8 +23,8 @@ export function registerShow(backups: Command): void {
       runWithApp(command.optsWithGlobals<CommonCliOptions>(), async (session) => {
         const { profile } = await connectProfile(session);
         const isRead = ({ stores }: BackupsState): boolean => Object.keys(stores).length >= profile.stores.length;
-        const { sets } = await awaitStreamState(session, 'backups.watch', { profileId: profile.id }, isRead);
-        const set = sortBackupsNewestFirst(Object.values(sets)).find(({ id, profileId }) =>
+        const state = await awaitStreamState(session, 'backups.watch', { profileId: profile.id }, isRead);
+        const set = withRescueBackups(state).find(({ id, profileId }) =>
           wanted === 'newest' ? profileId === profile.id : id === wanted,
         );
         if (set === undefined) throw appError('not_found', 'backup.no-backup-set', { setId: wanted });

@@ -89,12 +89,7 @@ export const mongoForceReconfigureRunbook = defineRunbook({
   },
   intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../members', '../../copies', '../../silent-servers'),
-  fields: [
-    field('typed', 'text'),
-    { ...field('hosts', 'text'), rare: true },
-    SILENT_FIELD,
-    { ...LOSING_COPY_FIELD, rare: true },
-  ],
+  fields: [field('typed', 'text'), field('hosts', 'text'), SILENT_FIELD, { ...LOSING_COPY_FIELD, rare: true }],
   parameters: z.strictObject({
     typed: z.string().max(100).default(''),
     hosts: z.string().trim().max(10_000).default(''),

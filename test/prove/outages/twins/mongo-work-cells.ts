@@ -53,11 +53,22 @@ async function blockedWriter(site: Site, by: 'transaction' | 'lock', bystander?:
   };
   const innocent = bystander === undefined ? null : await hold(bystander, 1);
   const blocker = await hold('stock', 2);
+  const release = () => set.primary.ask({ configureFailPoint: 'hangAfterDatabaseLock', mode: 'off' });
   if (by === 'lock') {
     await blocker.commitTransaction();
     await set.primary.ask({ configureFailPoint: 'hangAfterDatabaseLock', mode: 'alwaysOn' });
     shop.command({ collMod: 'stock', validationLevel: 'moderate' }).catch(ignore);
     await set.primary.ask({ waitForFailPoint: 'hangAfterDatabaseLock', timesEntered: 1, maxTimeMS: 60_000 });
+    // Unlike real work, a failpoint does not notice a kill.
+    const killed = { currentOp: 1, killPending: true, 'command.collMod': 'stock' };
+    setInterval(
+      () =>
+        set.primary
+          .ask(killed)
+          .then(({ inprog }) => inprog.length > 0 && release())
+          .catch(ignore),
+      1000,
+    );
   }
   shop
     .collection('stock')
@@ -66,7 +77,7 @@ async function blockedWriter(site: Site, by: 'transaction' | 'lock', bystander?:
   return {
     ...set,
     problem: /blocking-operation/,
-    later: async () => innocent?.commitTransaction().catch(ignore),
+    later: () => Promise.all([release(), innocent?.commitTransaction().catch(ignore)]),
     keeps: () => shop.collection(bystander ?? 'stock').countDocuments({ item: 1, held: true }),
   };
 }
