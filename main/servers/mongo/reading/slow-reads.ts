@@ -7,6 +7,8 @@ import type { RefusedCommands } from '../rights.ts';
 import { bsonToNumber, parseReplicaSetConfig, type ReplicaSetConfig, type ReplicaSetStatus } from './set-status.ts';
 
 const EVERY_MS = 60_000;
+/** Nothing else shows a resize, and the run that made it waits for the board to see it. */
+const OPLOG_EVERY_MS = 20_000;
 const TIMEOUT_MS = 2000;
 /** A full oplog drops up to a tenth of its size at once. */
 const FULL_FROM_SHARE = 0.85;
@@ -51,7 +53,7 @@ export class ReplicaSetMetadataCache {
   }
 
   async #refreshOplog(source: MongoClient, nowMs: number): Promise<void> {
-    if (nowMs - this.#oplogReadMs >= EVERY_MS) {
+    if (nowMs - this.#oplogReadMs >= OPLOG_EVERY_MS) {
       this.#oplogReadMs = nowMs;
       const reply = await this.#read('collStats on local.oplog.rs', source, 'local', { collStats: 'oplog.rs' });
       this.#oplogSizeBytes = reply === null ? null : bsonToNumber(reply['maxSize']);
