@@ -8,7 +8,7 @@ when:
   en: Whenever you change something. A runbook shows its plan first, does exactly that, and checks the result.
   ar: كلما أردت تغيير شيء. يعرض الـ runbook خطته أولًا، وينفّذها كما هي، ثم يتأكد من النتيجة.
 steps:
-  - en: Open **Runbooks**, choose one, and fill in its fields. If a button has filled them in, **Options** shows them.
+  - en: Open **Runbooks**, choose or search for one, and fill in its fields. If a button has filled them in, **Options** shows them.
     ar: افتح **الـ runbooks**، واختر واحدًا، واملأ حقوله. وإن ملأها زر عنك فتجدها في **الخيارات**.
     go: '#/runbooks'
   - en: Read the outcome, the warnings and **What will change**. **Exact commands** lists every command.

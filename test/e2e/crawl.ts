@@ -38,10 +38,12 @@ export async function crawl(page: Page): Promise<{ readonly screens: number; rea
   }
 
   async function follow(links: Locator): Promise<void> {
-    for (const address of await links.evaluateAll((all) => all.map((link) => link.getAttribute('href')!))) {
+    const addresses = await links.evaluateAll((all) => all.map((link) => link.getAttribute('href')!));
+    // Tabs of this level are claimed first, so that a deeper level follows only its own.
+    const fresh = [...new Set(addresses)].filter((address) => !screens.has(address));
+    for (const address of fresh) screens.add(address);
+    for (const address of fresh) {
       const link = links.and(page.locator(`[href="${address}"]`)).first();
-      if (screens.has(address)) continue;
-      screens.add(address);
       await link.click();
       await link.and(page.locator('[aria-current]')).waitFor();
       await expectDrawn(SCREEN, address);
@@ -54,6 +56,6 @@ export async function crawl(page: Page): Promise<{ readonly screens: number; rea
 
   await expectDrawn(SCREEN, 'the first screen');
   await follow(page.locator(`nav:has(+ ${SCREEN}) a`));
-  await openDialog(page.locator('[aria-keyshortcuts^="Control+K"]'), 'the palette');
+  await openDialog(page.locator('header button:has(kbd)'), 'the palette');
   return { screens: screens.size, dialogs: dialogs.size };
 }

@@ -62,7 +62,7 @@ export function useConnectionUriParser(onRead: (found: ParsedConnectionUri) => v
 }
 
 /** A login, an option or a flag may be followed by a password. */
-const MAY_HOLD_PASSWORD = /[@=]|\s-/;
+const MAY_HOLD_PASSWORD = /[@=]|\s-|\/\/[^/:]*:\d*[^\d/,]/;
 
 export function ConnectionUriField({ answer, typed, setTyped, readTyped, take }: ConnectionUriParser) {
   const t = useWords(en);

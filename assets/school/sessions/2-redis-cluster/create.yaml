@@ -17,7 +17,7 @@ text:
 
     The tool first prints its plan: the slots of each primary, and who will follow whom. It would then ask for confirmation, which `--cluster-yes` gives in advance. The last line is the one to look for: all slots are covered.
 
-    In Marsad, open **Runbooks** and choose **Create a Redis Cluster**. Enter the six addresses and one replica for each primary, read the plan, and run it. Afterwards **Topology** should show three primaries with one replica each. You will do this in the first exercise.
+    In Marsad, open **Runbooks** and search for **Create a Redis Cluster**. Enter the six addresses and one replica for each primary, read the plan, and run it. Afterwards **Topology** should show three primaries with one replica each. You will do this in the first exercise.
   ar: |
     ست عقد شُغّلت للتو ليست cluster بعد. كل منها لا تعرف إلا نفسها ولا تملك أي slot، فترفض كل مفتاح بالخطأ `CLUSTERDOWN`. ولا بد من ثلاث خطوات:
 
@@ -33,7 +33,7 @@ text:
 
     تطبع الأداة خطتها أولًا: الـ slots لكل عقدة primary، ومن سيتبع من. ثم تطلب التأكيد، والخيار `--cluster-yes` يعطيه سلفًا. والسطر الأخير هو ما تبحث عنه: كل الـ slots لها مالك.
 
-    وفي مرصد افتح **الـ runbooks** واختر **إنشاء Redis Cluster**. أدخل العناوين الستة، وعقدة replica واحدة لكل primary، ثم اقرأ الخطة ونفّذها. وينبغي أن يعرض تبويب **البنية** بعدها ثلاث عقد primary، لكل منها عقدة replica. وهذا ما ستفعله في التمرين الأول.
+    وفي مرصد افتح **الـ runbooks** وابحث عن **إنشاء Redis Cluster**. أدخل العناوين الستة، وعقدة replica واحدة لكل primary، ثم اقرأ الخطة ونفّذها. وينبغي أن يعرض تبويب **البنية** بعدها ثلاث عقد primary، لكل منها عقدة replica. وهذا ما ستفعله في التمرين الأول.
 mistake:
   en: |
     Leaving out `--cluster-replicas 1`. The command succeeds and makes six primaries without any replica, so the loss of any one node takes the cluster down.
