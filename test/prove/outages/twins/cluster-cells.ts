@@ -51,7 +51,7 @@ export const CLUSTER_CELLS: readonly Cell[] = [
     async (site) => {
       const it = await cluster(site, 4, () => NO_FAILOVER);
       await it.nodes[0].stop();
-      await untilSuspected(it.nodes[1], it.nodes[0], 'fail ');
+      await untilSuspected(it.nodes[1], it.nodes[0], 'fail[ ,]');
       return { ...it, problem: /primary-down/ };
     },
     {
@@ -64,7 +64,7 @@ export const CLUSTER_CELLS: readonly Cell[] = [
         await replica.until('INFO replication', /down_since_seconds:\d\d/);
         await primary.stop();
         await replica.send('CONFIG SET masterauth', '');
-        await untilSuspected(witness, primary, 'fail ');
+        await untilSuspected(witness, primary, 'fail[ ,]');
         return { ...it, problem: /primary-down/ };
       },
       async 'a deliberate cluster-replica-no-failover'(site) {
@@ -100,7 +100,7 @@ export const CLUSTER_CELLS: readonly Cell[] = [
     async (site) => {
       const it = await cluster(site, 3);
       await loseForGood(it.nodes[0]);
-      await untilSuspected(it.nodes[1], it.nodes[0], 'fail ');
+      await untilSuspected(it.nodes[1], it.nodes[0], 'fail[ ,]');
       return {
         ...it,
         problem: /primary-down/,
@@ -114,7 +114,7 @@ export const CLUSTER_CELLS: readonly Cell[] = [
         const it = await cluster(site, 3);
         await cutOff(site, it.nodes, 1);
         await it.nodes[0].until('CLUSTER INFO', /state:fail/);
-        await untilSuspected(it.nodes[1], it.nodes[0], 'fail ');
+        await untilSuspected(it.nodes[1], it.nodes[0], 'fail[ ,]');
         return {
           ...it,
           problem: /primary-down/,
@@ -218,14 +218,14 @@ export const CLUSTER_CELLS: readonly Cell[] = [
     async (site) => {
       const it = await cluster(site, 4);
       await loseForGood(it.nodes[3]);
-      await untilSuspected(it.nodes[0], it.nodes[3], 'fail ');
+      await untilSuspected(it.nodes[0], it.nodes[3], 'fail[ ,]');
       return { ...it, problem: /node-down/, impossible: /^Start|its log/ };
     },
     {
       async 'a replica that returns'(site) {
         const it = await cluster(site, 4);
         await it.nodes[3].stop();
-        await untilSuspected(it.nodes[0], it.nodes[3], 'fail ');
+        await untilSuspected(it.nodes[0], it.nodes[3], 'fail[ ,]');
         return { ...it, problem: /node-down/, impossible: /^Start|its log/ };
       },
     },

@@ -80,6 +80,7 @@ export class Site {
     this.apart = [];
   }
 
+  /** Only the servers' replies are dropped. A connection that fails at once would make Redis try again from Marsad's address. */
   #route(verb: string): void {
     for (const one of this.apart)
       for (const other of [0, 1, 2, 3, 4, 5, 6].filter((each) => !this.apart.includes(each)))
@@ -87,7 +88,19 @@ export class Site {
           [one, other],
           [other, one],
         ])
-          ip('rule', verb, 'pref', '10', 'from', `127.0.${from}.0/24`, 'to', `127.0.${to}.0/24`, 'unreachable');
+          ip(
+            'rule',
+            verb,
+            'pref',
+            '10',
+            'from',
+            `127.0.${from}.0/24`,
+            'to',
+            `127.0.${to}.0/24`,
+            'sport',
+            '1-30000',
+            'blackhole',
+          );
   }
 
   async connect(connection: object, env = {}): Promise<void> {
