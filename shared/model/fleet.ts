@@ -72,6 +72,8 @@ export interface FleetState {
   /** Absent where the profile has no application servers. */
   readonly appFigures?: AppFigures;
   readonly problems: Readonly<Record<string, Problem>>;
+  /** By the id of a problem: up to which time a person has dismissed it. */
+  readonly dismissedMs?: Readonly<Record<string, number>>;
   readonly outsiders?: readonly Outsider[];
   /** Recent flushes, drops and bulk changes that nobody has reverted or dismissed, the newest first. Absent without continuous backup. */
   readonly losses?: readonly TimelineMark[];

@@ -39,15 +39,12 @@ import { errorLines, spokenLanguage, terminalWords } from '../../terminal/words.
 import { isCriticalOrUnread, showAllConnections } from './board/all-connections.ts';
 import { checkOfferedPlans, cureView, problemLines, type PlanVerdicts } from './board/cures.ts';
 import { explainStartLog } from './board/start-log.ts';
-import { awaitNextFleetState, formatLastReadTime, repeatUntilInterrupted } from './board/watch.ts';
+import { awaitNextFleetState, formatLastReadTime, repeatUntilInterrupted, untilDiagnosed } from './board/watch.ts';
 import { marsadCommand } from '../../../shared/writers/marsad-command.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
-
-/** Symptoms that keep changing would keep the second look going. */
-const DIAGNOSIS_MS = 25_000;
 
 const TROUBLE = jsonOutputFields('code', 'message', 'hint', 'sinceMs');
 
@@ -132,8 +129,7 @@ export function registerFleet(program: Command): void {
     },
     async read(session, { dismiss }, _words, preview) {
       let fleet = await readFleet(session, isBoardComplete, (first) => boardOf(session, first).then(preview));
-      for (const endMs = performance.now() + DIAGNOSIS_MS; fleet.isDiagnosing && performance.now() < endMs;)
-        fleet = await awaitNextFleetState(session, fleet);
+      fleet = await untilDiagnosed(session, fleet);
       if (dismiss !== undefined) {
         await session.app.call('fleet.dismiss', { profileId: fleet.profile.id, problemId: dismiss });
         fleet = await awaitNextFleetState(session, fleet);

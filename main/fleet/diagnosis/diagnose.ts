@@ -46,7 +46,9 @@ export function diagnose(
   earlier: ServerViews,
 ): readonly ProblemFinding[] {
   const symptoms = [
-    ...polled.map((problem) => withUnlistedCopies(problem, evidence)),
+    ...polled
+      .filter(({ id }) => evidence.state.dismissedMs?.[id] === undefined)
+      .map((problem) => withUnlistedCopies(problem, evidence)),
     ...[trafficProblems, heavyShard, outsiderProblems, dataLossProblems].flatMap((find) => find(readable(evidence))),
   ];
   return withSharedSuspects(explain(symptoms, evidence, earlier), evidence.state);

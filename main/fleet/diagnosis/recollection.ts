@@ -82,16 +82,16 @@ export class Recollection {
     for (const each of outsiders)
       if (outside && belongsToTopology(each, outside, state)) memory.dismissServer(each.address).catch(report);
     const losses = this.#losses?.filter(
-      ({ database, atMs }) => atMs > Math.max(restoredMs, memory.dismissedLossMs(database)),
+      ({ database, atMs }) => atMs > Math.max(restoredMs, memory.dismissed()[`${database}.data-lost`] ?? 0),
     );
-    return { ...state, outsiders, ...(losses && { losses }) };
+    return { ...state, outsiders, dismissedMs: memory.dismissed(), ...(losses && { losses }) };
   }
 
   /** Throws `not_found` unless the state has such a problem, and a person may dismiss it. */
-  async dismiss({ problems, losses = [] }: FleetState, id: string): Promise<void> {
+  async dismiss({ problems, clock, losses = [] }: FleetState, id: string): Promise<void> {
     const [problem, { memory }] = [problems[id], this.#sources];
     if (!problem?.isDismissible || !memory) throw appError('not_found', 'fleet.not-dismissible', { id });
-    if (isDataLoss(problem)) await memory.dismissLosses(problem.area, losses[0]!.atMs);
-    else await memory.dismissServer(problem.subject.server!);
+    if (problem.subject.server) await memory.dismissServer(problem.subject.server);
+    else await memory.dismiss(id, isDataLoss(problem) ? losses[0]!.atMs : clock.atMs);
   }
 }

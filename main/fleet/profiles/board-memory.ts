@@ -23,8 +23,8 @@ const Remembered = z.object({
   /** The seeds that led to these servers. With other seeds they do not count. */
   from: z.array(z.string()),
   servers: z.record(z.string(), SeenServer),
-  /** By database: the time of the last loss that was dismissed. */
-  dismissedLossMs: z.record(z.string(), z.number()),
+  /** By the id of a problem: up to which time it was dismissed. */
+  dismissedMs: z.record(z.string(), z.number()).default({}),
 });
 type Remembered = z.infer<typeof Remembered>;
 const MemoryFile = z.object({ version: z.literal(1), connections: z.record(z.string(), Remembered) });
@@ -41,8 +41,8 @@ export interface BoardMemory {
   /** Notes the servers of a poll, and returns the known ones that it lacks. `removed`: the ids of those that a run took out. */
   outsidersOf(state: FleetState, removed: readonly string[]): readonly Outsider[];
   dismissServer(address: string): Promise<void>;
-  dismissLosses(database: string, untilMs: number): Promise<void>;
-  dismissedLossMs(database: string): number;
+  dismiss(problemId: string, untilMs: number): Promise<void>;
+  dismissed(): Readonly<Record<string, number>>;
 }
 
 export interface BoardMemories {
@@ -61,7 +61,7 @@ export function createBoardMemories(folder: string, report: (error: unknown) => 
   });
 
   async function of(profile: Profile, isPassing: boolean): Promise<BoardMemory> {
-    const nothing: Remembered = { from: originOf(profile), servers: {}, dismissedLossMs: {} };
+    const nothing: Remembered = { from: originOf(profile), servers: {}, dismissedMs: {} };
     const ownIn = ({ connections: { [profile.id]: own } }: z.infer<typeof MemoryFile>): Remembered =>
       own && isJsonEqual(own.from, nothing.from) ? own : nothing;
     let [known, loadedMs, isStored] = [nothing, 0, !isPassing];
@@ -72,7 +72,7 @@ export function createBoardMemories(folder: string, report: (error: unknown) => 
     }
     async function reload(): Promise<void> {
       const before = known;
-      const stored = isStored ? await file.idle().then(file.read).catch(stopStoring) : undefined;
+      const stored = isStored ? await file.peek().catch(stopStoring) : undefined;
       if (stored && isStored && known === before) known = ownIn(stored);
     }
     async function change(next: (before: Remembered) => Partial<Remembered>): Promise<void> {
@@ -104,9 +104,12 @@ export function createBoardMemories(folder: string, report: (error: unknown) => 
         change(({ servers }) =>
           servers[address] ? { servers: { ...servers, [address]: { ...servers[address], isDismissed: true } } } : {},
         ),
-      dismissLosses: (database, untilMs) =>
-        change(({ dismissedLossMs }) => ({ dismissedLossMs: { ...dismissedLossMs, [database]: untilMs } })),
-      dismissedLossMs: (database) => known.dismissedLossMs[database] ?? 0,
+      dismiss: (problemId, untilMs) =>
+        change(({ dismissedMs }) => {
+          const recent = Object.entries(dismissedMs).filter(([, atMs]) => untilMs - atMs < FORGOTTEN_MS);
+          return { dismissedMs: { ...Object.fromEntries(recent), [problemId]: untilMs } };
+        }),
+      dismissed: () => known.dismissedMs,
     };
   }
 

@@ -25,6 +25,8 @@ import { errorFactsOf } from '../../../shared/errors/kinds.ts';
 
 export interface JsonFileStore<Value> {
   read(): Promise<Value>;
+  /** Takes no lock, so it does not wait for another process that is about to write. */
+  peek(): Promise<Value>;
   /** Resolves with what is on disk afterwards. Changes of this process run in the order they were asked for. Throws `damaged`. */
   change(change: (value: Value) => Value): Promise<Value>;
   /** Resolves when no change is under way. */
@@ -66,6 +68,11 @@ export function createJsonFileStore<Value>(options: JsonFileStoreOptions<Value>)
     return parsed;
   }
 
+  async function current(): Promise<Value> {
+    const stored = await load();
+    return stored.fault ? initial : stored.value;
+  }
+
   function parse(text: string): ParseResult<Value> {
     return textHasNewerFormatVersion(version, text) ? parseFailure('newer-version') : parseCheckedJson(text, schema);
   }
@@ -82,11 +89,8 @@ export function createJsonFileStore<Value>(options: JsonFileStoreOptions<Value>)
   }
 
   return {
-    read: () =>
-      inOrder(async () => {
-        const stored = await load();
-        return stored.fault ? initial : stored.value;
-      }),
+    read: () => inOrder(current),
+    peek: () => last.then(current),
     change: (change) =>
       inOrder(async (assertHeld) => {
         const stored = await load();

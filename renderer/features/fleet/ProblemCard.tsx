@@ -101,7 +101,11 @@ export function dismissProblem(profileId: string, problemId: string): void {
 function DismissButton({ problem }: { readonly problem: Problem }) {
   const t = useWords(en);
   const profileId = useShownProfileId();
-  return <Button onPress={() => dismissProblem(profileId, problem.id)}>{t('forgetServer')}</Button>;
+  return (
+    <Button onPress={() => dismissProblem(profileId, problem.id)}>
+      {t(problem.subject.server ? 'forgetServer' : 'dismiss')}
+    </Button>
+  );
 }
 
 function ShowLink({ problem }: { readonly problem: Problem }) {

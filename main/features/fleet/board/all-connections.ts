@@ -15,7 +15,7 @@ import { EXIT, type ExitCode } from '../../../terminal/exit-codes.ts';
 import { profileSecretsFromEnv } from '../../../terminal/passwords.ts';
 import { requireReadableSettings, awaitStreamState, type AppSession } from '../../../terminal/session.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
-import { awaitNextFleetState, formatLastReadTime, repeatUntilInterrupted } from './watch.ts';
+import { awaitNextFleetState, formatLastReadTime, repeatUntilInterrupted, untilDiagnosed } from './watch.ts';
 import ar from '../ar.json' with { type: 'json' };
 import en from '../en.json' with { type: 'json' };
 
@@ -84,7 +84,7 @@ async function read(row: ProfileRow, reading: () => Promise<FleetState>): Promis
 async function firstReading(session: AppSession, { profile, fromLab }: ProfileRow): Promise<FleetState> {
   const secrets = fromLab ? {} : profileSecretsFromEnv(profile.id);
   await session.app.call('profiles.connect', { profileId: profile.id, secrets }, { signal: session.signal });
-  return readConnectedFleet(session, profile.id, isBoardComplete);
+  return untilDiagnosed(session, await readConnectedFleet(session, profile.id, isBoardComplete));
 }
 
 const rowsOf = (readings: readonly Reading[]): Row[] =>

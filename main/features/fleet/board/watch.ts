@@ -38,3 +38,13 @@ export function awaitNextFleetState(session: AppSession, { profile, clock }: Fle
 export function formatLastReadTime(atMs: number): string {
   return styleTerminalText('dim', t('watch.readAt', { atMs }));
 }
+
+/** Symptoms that keep changing would keep the probes going. */
+const DIAGNOSIS_MS = 25_000;
+
+export async function untilDiagnosed(session: AppSession, first: FleetState): Promise<FleetState> {
+  let fleet = first;
+  for (const endMs = performance.now() + DIAGNOSIS_MS; fleet.isDiagnosing && performance.now() < endMs;)
+    fleet = await awaitNextFleetState(session, fleet);
+  return fleet;
+}

@@ -107,7 +107,10 @@ function gapProblems({ coverage: { gaps, forks = [] } }: OplogBackupStatus, nowM
     )
     .map(({ from, to, reason }) => {
       const values = { from: formatClusterTimeUtc(from), to: formatClusterTimeUtc(to) };
-      return problemFinding('attention', 'backup.oplog-gap', { subject: from, cause: reason, values });
+      return {
+        ...problemFinding('attention', 'backup.oplog-gap', { subject: from, cause: reason, values }),
+        isDismissible: true,
+      };
     });
 }
 

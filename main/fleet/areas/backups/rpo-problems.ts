@@ -54,7 +54,10 @@ export const redisPitrGapProblems: ProblemRule = ({ heartbeat, nowMs }) => {
   const { fromMs, toMs, reason: cause } = gap;
   return [
     ...ofForks,
-    problemFinding('attention', 'backup.stream-gap', { subject: String(fromMs), cause, values: { fromMs, toMs } }),
+    {
+      ...problemFinding('attention', 'backup.stream-gap', { subject: String(fromMs), cause, values: { fromMs, toMs } }),
+      isDismissible: true,
+    },
   ];
 };
 

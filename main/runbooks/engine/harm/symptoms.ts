@@ -144,20 +144,20 @@ function newProblems(ledger: HarmLedger): HarmSymptom[] {
   if (baseline.board.trouble[baseline.area] !== null) return [];
   /** The board reports counted refusals only after a few readings, so it may not have shown those that were going on. */
   const isJudged = (problem: Problem): boolean => {
-    if (isOf('redis.cluster-fail', problem) && hasDeadPrimaryFromBefore(ledger)) return false;
-    const code = isOf('redis.rejected', problem) ? 'maxclients' : problem.id.split('/').at(-1)!;
+    if (problem.kind === 'redis.cluster-fail' && hasDeadPrimaryFromBefore(ledger)) return false;
+    const code = problem.kind === 'redis.rejected' ? 'maxclients' : (problem.facts.code ?? '');
     return !ACCESS_CODES.has(code) && !ledger.wasGrowing(code);
   };
   const found = FAMILIES.flatMap((family) => {
     const [before = [], now = []] = [baseline, latest].map(({ board }) =>
-      Object.values(board.problems).filter((one) => isJudged(one) && family.kinds.some((kind) => isOf(kind, one))),
+      Object.values(board.problems).filter((one) => isJudged(one) && family.kinds.includes(one.kind)),
     );
     if (now.length <= before.length) return [];
     return now.filter(({ id }) => !(id in baseline.board.problems)).map((problem) => ({ problem, ...family }));
   });
   const isInOutage = found.some(({ isOutage }) => isOutage);
-  return found.map(({ problem: { id, title }, acceptedBy }) => {
-    const isOutage = isInOutage || OUTAGE_CODES.has(id.split('/').at(-1)!);
+  return found.map(({ problem: { id, title, facts }, acceptedBy }) => {
+    const isOutage = isInOutage || OUTAGE_CODES.has(facts.code ?? '');
     const what = errorPart('harm.problem', { problem: engineTextToWording(title) });
     return { id, what, patienceMs: isOutage ? OUTAGE_MS : HARM_GRACE_PERIOD_MS, acceptedBy, isOutage };
   });
@@ -169,8 +169,4 @@ function hasDeadPrimaryFromBefore({ baseline, latest }: HarmLedger): boolean {
     ({ id, presence, ranges }) =>
       presence === 'down' && ranges.length > 0 && baseline.board.redisNodes[id]?.presence === 'down',
   );
-}
-
-function isOf(kind: ProblemKind, { id }: Problem): boolean {
-  return id === kind || id.startsWith(`${kind}/`);
 }
