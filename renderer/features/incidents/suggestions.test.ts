@@ -42,8 +42,8 @@ test('the worst problem’s runbook comes first, each with its parameters once',
   assert.deepEqual(
     suggested.map(({ runbook: { id }, parameters, problem: cause }) => [id, parameters, cause?.id]),
     [
-      ['redis.failover', { replica: 'a' }, 'down'],
-      ['redis.failover', { replica: 'b' }, 'other shard'],
+      ['redis.failover', { replica: 'a', cures: 'down' }, 'down'],
+      ['redis.failover', { replica: 'b', cures: 'other shard' }, 'other shard'],
       ['backup.take', {}, 'old'],
     ],
   );

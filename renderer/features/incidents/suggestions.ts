@@ -4,7 +4,7 @@ import type { Problem, CureStep } from '../../../shared/model/health.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { findRunbook, shippedRunbookId } from '../../../shared/runbook-id.ts';
 import { groupProblemsByCause } from '../../../shared/texts/problem-order.ts';
-import { cureStepsOf } from '../../../shared/views/cures.ts';
+import { cureStepsOf, CURES_PARAMETER } from '../../../shared/views/cures.ts';
 
 export interface RunbookSuggestion {
   readonly runbook: RunbookInfo;
@@ -21,7 +21,10 @@ export function runbooksForProblems(
   const found = new Map<string, RunbookSuggestion>();
   for (const { problem } of groupProblemsByCause(Object.fromEntries(problems.map((each) => [each.id, each]))))
     for (const { id, parameters } of cureStepsOf(problem).flatMap((step) => step.runbook ?? [])) {
-      const [runbook, key] = [findRunbook(runbooks, shippedRunbookId(id)), JSON.stringify([id, parameters])];
+      const [runbook, key] = [
+        findRunbook(runbooks, shippedRunbookId(id)),
+        JSON.stringify([id, { ...parameters, [CURES_PARAMETER]: '' }]),
+      ];
       if (runbook !== undefined && !found.has(key)) found.set(key, { runbook, parameters, problem });
     }
   return [...found.values()];
