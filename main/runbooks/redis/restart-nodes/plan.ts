@@ -146,6 +146,7 @@ async function restartOf(
   const restart = { node: name, runId, settings: await readPreRestartSettings(context, name) };
   if (node.role === 'replica') return restart;
   if (reading.summary.mode !== 'cluster') {
+    if (Object.values(reading.nodes).every(({ role }) => role !== 'replica')) return { ...restart, failover: null };
     const { data } = await planSentinelFailover(context, { mode: 'plain', impact });
     return { ...restart, sentinelFailover: data };
   }
