@@ -1,12 +1,13 @@
 // A dump in a tar archive, compressed or not. Only its regular files are written, and only inside the folder that is given.
 
 import { createWriteStream } from 'node:fs';
-import { mkdir, rename, rm, stat, utimes } from 'node:fs/promises';
+import { mkdir, rm, stat, utimes } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
+import { renamePath } from '../../kit/platform/files.ts';
 import { RdbReader } from '../redis/rdb/rdb-reader.ts';
 import { readFailureReason, toBackupStoreError } from '../set/errors.ts';
 import { requireDiskSpace } from '../set/room.ts';
@@ -59,7 +60,7 @@ export async function extractTar(path: string, folder: string, reading: DumpRead
   const [only, ...others] = (await extractFiles(path, folder, reading)).filter((name) => !NO_DATA.test(name));
   if (only === undefined || others.length > 0 || !(await hasMagic(join(folder, only)).catch(() => false))) return;
   const inner = `${folder}.inner`;
-  await rename(join(folder, only), inner);
+  await renamePath(join(folder, only), inner);
   await rm(folder, { recursive: true });
   await extractFiles(inner, folder, { ...reading, onRead: async () => reading.onRead?.(0) });
   await rm(inner);

@@ -17,7 +17,6 @@ import {
   runningOperations,
   type RunningOperation,
 } from '../../steps/mongo-operations.ts';
-import { majorityOf } from '../parts.ts';
 import { figureCheckReadings } from './checks.ts';
 import {
   labelledDetailLine,
@@ -147,7 +146,7 @@ export const mongoReadings: readonly ReadingDefinition[] = [
       const reading = await mongoReading(context);
       const [{ voters, votersUp }, { votes, state }] = [reading.summary, membersOf(reading, of)[0]!];
       if (voters === null || votersUp === null) return NOT_TOLD;
-      return { value: Math.max(0, majorityOf(voters) - votersUp + (state === 'DOWN' ? 0 : (votes ?? 1))) };
+      return { value: Math.max(0, Math.floor(voters / 2) + 1 - votersUp + (state === 'DOWN' ? 0 : (votes ?? 1))) };
     },
   },
   {
