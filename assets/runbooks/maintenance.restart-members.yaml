@@ -35,6 +35,16 @@ steps:
         check:
           - { reading: mongo.lag.max, below: 10 s }
           - { reading: mongo.oplog.window, above: 1 h }
+      - for-each:
+          nodes: mongo.secondaries
+          as: node
+          steps:
+            - id: spare
+              title: { en: 'A majority remains without {node}', ar: 'تبقى أغلبية دون {node}' }
+              otherwise:
+                en: The primary would step down while this member restarts. Add a third voting member first.
+                ar: سيتنحى عضو primary أثناء إعادة تشغيل هذا العضو. أضف أولًا عضوًا مصوّتًا ثالثًا.
+              check: { reading: mongo.votes.lacking, of: '{node}', is: 0 }
       - id: load
         title: { en: Load on the replica set, ar: مدى انشغال الـ replica set }
         look: [mongo.connections.share, mongo.long-operations]
@@ -55,12 +65,6 @@ steps:
                 en: It has been elected primary in the meantime. Leave it running and start this runbook again; the primary goes last.
                 ar: أصبح primary بسبب انتخاب جرى أثناء ذلك. اتركه يعمل وابدأ هذا الـ runbook مرة أخرى؛ العضو primary آخر ما يُعاد تشغيله.
               check: { reading: mongo.member.state, of: '{node}', is: SECONDARY }
-            - id: spare
-              title: { en: 'A majority remains without {node}', ar: 'تبقى أغلبية دون {node}' }
-              otherwise:
-                en: The primary would step down while this member restarts. Add a third voting member first.
-                ar: سيتنحى عضو primary أثناء إعادة تشغيل هذا العضو. أضف أولًا عضوًا مصوّتًا ثالثًا.
-              check: { reading: mongo.votes.lacking, of: '{node}', is: 0 }
             - id: restart
               title: { en: 'Restart {node}', ar: 'أعد تشغيل {node}' }
               how:
