@@ -88,6 +88,7 @@ const TEXT_READERS: Readonly<Record<string, readonly string[]>> = {
   'they put texts into words': [
     'main/features/recorder/read-history.ts',
     'main/fleet/alerts/notice.ts',
+    'main/fleet/areas/backups/set-problems.ts',
     'main/kit/app-error.ts',
     'main/runbooks/engine/records/report.ts',
     'main/runbooks/files/steps.ts',

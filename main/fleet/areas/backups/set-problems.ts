@@ -76,9 +76,7 @@ function leftOutProblem({ what, sets }: Part, view: ProblemRuleContext): Problem
     }),
   ];
   if (sets.length === 0) return reported('never');
-  return ageProblem(sets, view).flatMap(({ measured }) =>
-    reported('old', { value: measured!.value, limit: measured!.limit }),
-  );
+  return ageProblem(sets, view).flatMap(({ cause }) => reported('old', cause.values));
 }
 
 function storeProblems(stores: readonly BackupStoreState[], isRunning: boolean): ProblemFinding[] {

@@ -81,10 +81,10 @@ export class TrafficWatch {
     const middle = middles[middles.length >> 1];
     if (middle === undefined) {
       const start = { atMs: atMs - SUSPICIOUS_SECONDS * 1000, counters: new Map() };
-      const isDoubtful =
-        this.#report.isMeasuring ||
-        Boolean(now.counters.get(EVER_FAILED)) ||
-        [start, first].some((from) => this.#judge(from, now).length > 0);
+      const wasSuspicious =
+        this.#report.isMeasuring || Boolean(now.counters.get(EVER_FAILED)) || this.#judge(start, now).length > 0;
+      // A first half without a finding settles it.
+      const isDoubtful = this.#judge(first, now).length > 0 || (wasSuspicious && atMs - first.atMs < HALF_MS.least);
       return (this.#report = isDoubtful ? { isMeasuring: true } : {});
     }
     const before = [...(this.#report.symptoms ?? []), ...this.#judge(first, middle)];

@@ -11,7 +11,8 @@ import {
   type TrafficRule,
   EVER_FAILED,
 } from '../../connect/traffic/traffic-watch.ts';
-import type { MemberPollResult } from '../reading/member-watch.ts';
+import type { MongoHelloReply } from '../reading/set-status.ts';
+import type { OpcounterValues } from '../wire/own-operations.ts';
 import { EXAMINED_PER_RESULT, statusFigures } from './hints.ts';
 
 /** These report most errors for each document, and succeed as commands. The value is the counter of the documents that they changed. */
@@ -34,7 +35,14 @@ const MANY_EXAMINED_PER_SECOND = 20_000;
 /** Members count some errors of their own, such as missed heartbeats. */
 const BACKGROUND_ERRORS_PER_SECOND = 5;
 
-function countersIn({ serverStatus, hello, own }: MemberPollResult): Counters {
+interface MemberAnswer {
+  readonly atMs: number;
+  readonly serverStatus: Document | null;
+  readonly hello: MongoHelloReply;
+  readonly own?: OpcounterValues;
+}
+
+function countersIn({ serverStatus, hello, own }: MemberAnswer): Counters {
   const figure = statusFigures(serverStatus!);
   const counters = new Map(
     Object.entries({
@@ -124,7 +132,7 @@ const RULES: readonly TrafficRule[] = [
 export class MemberTraffic {
   readonly #watch = new TrafficWatch(RULES);
 
-  read(server: string, answer: MemberPollResult | null): TrafficReport {
+  read(server: string, answer: MemberAnswer | null): TrafficReport {
     if (!answer?.serverStatus) return {};
     const { atMs, hello, serverStatus } = answer;
     const isServing = ['PRIMARY', 'SECONDARY', 'STANDALONE'].includes(hello.state);

@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { text } from '../../../shared/text.ts';
-import { builtInRunbooks } from '../../../test/fixtures/processes/built-in-runbooks.ts';
-import { needsOf } from '../../steps/needs.ts';
-import type { Runbook } from '../engine/runbook.ts';
-import { compileRunbookFile } from './compile.ts';
-import { findRunbook } from '../../../shared/runbook-id.ts';
+import { text } from '../../shared/text.ts';
+import { builtInRunbooks } from '../../test/fixtures/processes/built-in-runbooks.ts';
+import { needsOf } from '../steps/needs.ts';
+import type { Runbook } from './engine/runbook.ts';
+import { compileRunbookFile } from './files/compile.ts';
+import { findRunbook } from '../../shared/runbook-id.ts';
 
 /** A file that calls these, and the data of its plan. */
 function callerOf(...called: readonly Runbook[]) {
