@@ -3,7 +3,7 @@
 import { memoiseByObject } from '../once-per.ts';
 import type { Text } from '../text.ts';
 import { rowsOfTable } from '../wire/table.ts';
-import type { ProblemKind } from '../texts/texts.ts';
+import type { ProblemKind } from '../texts/problem-kind.ts';
 
 export type Health = 'healthy' | 'attention' | 'critical' | 'unknown';
 

@@ -9,12 +9,7 @@ import english from './en.json' with { type: 'json' };
 export const ENGLISH_ENGINE_TEXTS: Readonly<Record<EngineTextKey, string>> = english;
 
 export type EngineTextKey = keyof typeof english;
-/** `redis.lag`, …: what `problem.<kind>.title` is known for. */
-export type ProblemKind = EngineTextKey extends infer Key
-  ? Key extends `problem.${infer Kind}.title`
-    ? Kind
-    : never
-  : never;
+export type { ProblemKind } from './problem-kind.ts';
 export type FleetEventKind = EngineTextKey extends infer Key
   ? Key extends `event.${infer Kind}`
     ? Kind
