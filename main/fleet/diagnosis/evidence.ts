@@ -17,7 +17,7 @@ import type { CureName } from './cure-names.ts';
 export interface ServerViews {
   readonly redis: readonly RedisServerView[];
   readonly mongo: readonly MongoServerView[];
-  /** Of servers that Marsad only remembers. They may belong to somebody else by now, so no cure is made from them. */
+  /** Of servers that Marsad only remembers. They may belong to somebody else by now, so a cure has to ask. */
   readonly outside?: Pick<ServerViews, 'redis' | 'mongo'>;
 }
 

@@ -92,8 +92,8 @@ export function certificateRemainingMs(life: CertificateValidity | null, nowMs: 
   return (leftMs > 0 ? Math.ceil(leftMs / MINUTE_MS) : Math.min(-1, Math.floor(leftMs / MINUTE_MS))) * MINUTE_MS;
 }
 
-/** A new certificate is seen only by whoever connects anew, so whoever warns of the old one connects anew so often. */
-export const CERT_RECHECK_INTERVAL_MS = 3_600_000;
+/** Only a new connection sees a new certificate. While the old one is about to expire, a poll reconnects often enough for a renewal's run to see it. */
+export const CERT_RECHECK_INTERVAL_MS = 25_000;
 
 let isDone = false;
 

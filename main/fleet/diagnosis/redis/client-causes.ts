@@ -4,7 +4,7 @@ import type { CureStep } from '../../../../shared/model/health.ts';
 import type { LoggedSlowCommand } from '../../../servers/redis/health/server-view.ts';
 import { isFragmented, isLargeBuffer } from '../../../servers/redis/health/hints.ts';
 import { byHand, byRunbook } from '../evidence.ts';
-import { configureStep, infoFigure, infoOfView, loosenStep, onEachNode } from './views.ts';
+import { infoFigure, infoOfView, loosenStep, onEachNode } from './views.ts';
 
 const RECENT_MS = 10_000;
 /** Of the recent time. The server has one thread for commands, so every client waits meanwhile. */
@@ -61,7 +61,6 @@ export const fragmentedMemory = onEachNode('redis.fragmented', 'attention', (vie
   isFragmented(infoOfView(view)) && view.settings['activedefrag'] === 'no'
     ? {
         values: { bytes: infoFigure(view, 'allocator_frag_bytes') },
-        cure: [{ ...configureStep('defragment', [view.address], 'activedefrag', 'yes'), leavesProblem: true }],
       }
     : null,
 );

@@ -8,16 +8,7 @@ import { someOf, text } from '../../../../shared/text.ts';
 import { isJsonEqual } from '../../../../shared/wire/same.ts';
 import type { NodeAsSeen, RedisServerView } from '../../../servers/redis/health/server-view.ts';
 import { problemFinding } from '../../areas/finding.ts';
-import {
-  byHand,
-  byRunbook,
-  hostOf,
-  onceStopped,
-  otherwise,
-  portOf,
-  type Evidence,
-  type FindCause,
-} from '../evidence.ts';
+import { byHand, byRunbook, hostOf, onceStopped, portOf, type Evidence, type FindCause } from '../evidence.ts';
 import { giveUpStep } from './role-cures.ts';
 import { answeringNodes, infoFigure, nodeViewAt, onEachNode, ownLineOf, sendCommandStep } from './views.ts';
 
@@ -95,14 +86,7 @@ export const blockedBus = onEachNode('redis.bus-blocked', 'attention', (view, ev
   const open = byHand('open-port', deaf[0]!.address, ['nc', '-vz', host, String(busPort)], {
     target: formatAddress({ host, port: busPort }),
   });
-  const isAnnounced = Number(view.settings['cluster-announce-bus-port']) > 0;
-  const reset = byRunbook(
-    'announce-bus',
-    'redis.announce',
-    { server: view.address, busPort: '0' },
-    { announced: String(busPort) },
-  );
-  return { values, cure: isAnnounced ? [open, otherwise(reset)] : [open] };
+  return { values, cure: [open] };
 });
 
 /** A primary sends clients to a primary that answers, and that does not claim the slot. Or both claim it. */

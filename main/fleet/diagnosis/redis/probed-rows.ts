@@ -95,7 +95,6 @@ export const PROBED_ROWS = {
     refutes: SEEMS_DOWN,
     near: [...OF_FAILED_SYNC, 'redis.cluster-fail', 'redis.epochs-differ', 'redis.refuses-clients/CLUSTERDOWN'],
     anywhere: ['redis.node-suspected'],
-    runbooks: ['redis.announce'],
   },
   'redis.slot-maps-differ': {
     rank: 1.3,
@@ -204,5 +203,5 @@ export const PROBED_ROWS = {
     runbooks: ['redis.configure'],
   },
   'redis.slow-commands': { rank: 1.8, alert: notify(5), find: slowCommands, runbooks: ['redis.disconnect-client'] },
-  'redis.fragmented': { rank: 4.3, alert: null, find: fragmentedMemory, runbooks: ['redis.configure'] },
+  'redis.fragmented': { rank: 4.3, alert: null, find: fragmentedMemory },
 } satisfies DiagnosisTable;

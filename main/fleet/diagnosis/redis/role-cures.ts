@@ -123,3 +123,13 @@ export const followAgreedPrimary: FindCure = (problem, evidence) => {
   const stray = nodeViewAt(evidence, serverOfProblem(problem));
   return stray ? [setPrimaryStep('repoint', [primary, stray], [primary])] : [];
 };
+
+/** Marsad only remembers its address, which may have been given to somebody else's server. */
+export const rejoinDisplacedPrimary: FindCure = (problem, evidence) => {
+  const server = serverOfProblem(problem);
+  const old = [...evidence.redis, ...(evidence.outside?.redis ?? [])].find(({ address }) => address === server);
+  const primary = answeringNodes(evidence).find((view) => view !== old && view.info['role'] === 'master');
+  if (old?.info['cluster_enabled'] !== '0' || primary === undefined) return [];
+  const step = setPrimaryStep('repoint', [primary, old], [primary]);
+  return [{ ...step, text: engineText('cure.still-ours', { server, step: engineTextToWording(step.text) }) }];
+};

@@ -1,6 +1,7 @@
 // The rows of the problems that need no known cause.
 
 import type { DiagnosisTable, FindCure } from '../evidence.ts';
+import { rejoinDisplacedPrimary } from '../redis/role-cures.ts';
 import { shownBy } from '../suspects.ts';
 import { engineText } from '../../../../shared/texts/texts.ts';
 import { marsadCommand } from '../../../../shared/writers/marsad-command.ts';
@@ -32,7 +33,14 @@ export const LEADING_ROWS = {
 } satisfies DiagnosisTable;
 
 export const SYMPTOM_ROWS = {
-  'redis.displaced-primary': { rank: 2, alert: null, graveAlert: page(30), follows: ['redis.split'] },
+  'redis.displaced-primary': {
+    rank: 2,
+    alert: null,
+    graveAlert: page(30),
+    follows: ['redis.split'],
+    cure: rejoinDisplacedPrimary,
+    runbooks: ['redis.set-primary'],
+  },
   'redis.outsider': {
     rank: 2.5,
     alert: null,

@@ -45,7 +45,23 @@ async function withSpare(site, lines = []) {
   return { ...it, spare, problem: /no-healthy-replica/ };
 }
 
+/** All three restart on other machines, as pods do. */
+async function moved(site, count) {
+  const it = await cluster(site, 3);
+  await Promise.all(it.nodes.map((node) => Object.assign(node, { isGone: true }).stop('SIGTERM')));
+  const again = it.nodes
+    .slice(0, count)
+    .map(({ folder, machine }) =>
+      startRedis(site, machine + 3, ['cluster-enabled yes', 'cluster-node-timeout 4000', `dir ${folder}`]),
+    );
+  it.nodes.splice(0, 3, ...(await Promise.all(again)));
+  it.connection.redis.seeds = it.nodes.map(({ address }) => address);
+  for (const node of it.nodes) await node.until('CLUSTER INFO', /state:fail[^]*slots_pfail:\d{5}/);
+  return { ...it, problem: /nodes-moved/ };
+}
+
 export const CLUSTER_CELLS: readonly Cell[] = [
+  ...cellsOf('redis.meet-nodes', (site) => moved(site, 3), { 'one node has not come back': (site) => moved(site, 2) }),
   ...cellsOf(
     'failover',
     async (site) => {
@@ -151,30 +167,6 @@ export const CLUSTER_CELLS: readonly Cell[] = [
         site.hideFromMarsad(1);
         it.connection.redis.seeds[0] = '127.0.0.1:17001';
         return { ...it, problem: null, keeps: repliesOf(it.nodes, 'CONFIG GET cluster-announce-ip') };
-      },
-    },
-  ),
-  ...cellsOf(
-    'announce-bus',
-    async (site) => {
-      const it = await cluster(site, 3);
-      await it.nodes[0].send('CONFIG SET cluster-announce-bus-port 2');
-      await untilSuspected(it.nodes[1], it.nodes[0]);
-      return { ...it, problem: /bus-blocked/, impossible: /Open the network/ };
-    },
-    {
-      async 'a deliberate bus port whose forwarder is down'(site) {
-        const it = await cluster(site, 3);
-        await it.nodes[0].send('CONFIG SET cluster-announce-bus-port 17002');
-        await it.nodes[0].send('CONFIG REWRITE');
-        await untilSuspected(it.nodes[1], it.nodes[0]);
-        return {
-          ...it,
-          problem: /bus-blocked/,
-          impossible: /Open the network/,
-          untrue: /nothing forwards/,
-          keeps: repliesOf(it.nodes, 'CONFIG GET cluster-announce-bus-port'),
-        };
       },
     },
   ),

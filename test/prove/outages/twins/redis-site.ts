@@ -177,12 +177,15 @@ function redisApplication(site: Site, nodes: RedisServer[], sentinels: RedisServ
     async isSettled() {
       const [near, serving] = [nodes.filter(isNear), await primaries()];
       const infos = await Promise.all(near.map((node) => node.send('INFO replication')));
-      const states = await Promise.all(serving.map((node) => node.send('CLUSTER INFO')));
+      const states = await Promise.all(
+        serving.flatMap((node) => [node.send('CLUSTER INFO'), node.send('CLUSTER NODES')]),
+      );
+      // A node that has just started serves until it notices that an owner of slots is missing.
+      if (/state:fail|disconnected \d/.test(states.join())) return false;
       const positionOf = (info: string) => `${fieldOf(info, 'master_replid')} ${fieldOf(info, 'master_repl_offset')}`;
       const positions = serving.map((node) => positionOf(infos[near.indexOf(node)]!));
-      return (
-        !states.join().includes('state:fail') &&
-        infos.every((info) => positions.includes(positionOf(info)) && fieldOf(info, 'master_link_status') !== 'down')
+      return infos.every(
+        (info) => positions.includes(positionOf(info)) && fieldOf(info, 'master_link_status') !== 'down',
       );
     },
     async strangerAccess() {

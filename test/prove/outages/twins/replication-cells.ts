@@ -27,6 +27,7 @@ async function restartEmpty(primary) {
 
 async function emptiedAfterBackup(site) {
   const it = await replicated(site);
+  await it.app.write('large', { bytes: 2000 });
   await site.connect(it.connection, it.env);
   assert.equal((await site.marsad('run', 'backup.take', '--yes')).code, 0);
   await restartEmpty(it.nodes[0]);
@@ -96,6 +97,16 @@ export const REPLICATION_CELLS: readonly Cell[] = [
     },
   ),
   ...cellsOf('keep-primary', async (site) => ({ ...(await split(site)), answers: { primary: '127.0.1.1:6379' } }), {
+    async 'a displaced primary that returns, and that the Sentinels have forgotten'(site) {
+      const it = await watched(site, [[], ['replica-priority 0']]);
+      await site.connect(it.connection, it.env);
+      await it.nodes[0].stop();
+      await site.marsad('fleet');
+      assert.equal((await site.marsad('run', 'redis.set-primary', 'primary=127.0.2.1:6379', '--yes')).code, 0);
+      await it.nodes[0].start();
+      await it.app.write('on-displaced', { to: it.nodes[0] });
+      return { ...it, problem: /displaced-primary/, answers: { primary: '127.0.2.1:6379' }, runs: /keep-primary:0/ };
+    },
     async 'the person chooses the wrong one'(site) {
       const it = await split(site);
       return {

@@ -3,6 +3,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeCertificates } from '../../../../main/lab/servers/certificates.ts';
+import { shiftedClocks } from '../../../fixtures/processes/shifted-clock.ts';
 import { cellsOf, type Cell } from './cell.ts';
 import { ADMIN, cluster, replicated, repliesOf } from './redis-site.ts';
 
@@ -23,20 +24,10 @@ async function full(it) {
 
 async function crowded(site) {
   const it = await replicated(site, [['maxclients 200'], ['maxclients 50']]);
-  const idle = Array.from({ length: 175 }, () => overTcp(it.nodes[0]));
+  const idle = Array.from({ length: 184 }, () => overTcp(it.nodes[0]));
   await Promise.all(idle.map((client) => client.ping()));
   await it.nodes[0].until('CLIENT LIST', /idle=7/);
   return { ...it, problem: /idle-clients/ };
-}
-
-async function fragmented(site) {
-  const it = await replicated(site, [['maxmemory 1gb']]);
-  await it.nodes[0].send(
-    'EVAL',
-    'for n = 1, 200000 do redis.call("SETRANGE", n, 1000, "x") end for n = 1, 200000 do if n % 10 > 0 then redis.call("DEL", n) end end',
-    '0',
-  );
-  return { ...it, problem: /fragmented/ };
 }
 
 async function unwritable(site) {
@@ -55,7 +46,8 @@ async function stalledReader(site) {
   const reader = overTcp(it.nodes[0]);
   await reader.ping();
   reader.stream.pause().write('MONITOR\r\n');
-  await it.nodes[0].until(`EXISTS ${'x'.repeat(30e6)}`, /0/);
+  await it.nodes[0].until('CLIENT LIST', /flags=O/);
+  for (let round = 0; round < 20; round += 1) await it.nodes[0].send('EXISTS', 'x'.repeat(1e6));
   return { ...it, problem: /client-buffer/, later: async () => reader.stream.destroy() };
 }
 
@@ -85,7 +77,8 @@ async function denied(site, ofReplica) {
 /** Its certificate expires in two days. */
 async function expiring(site) {
   const [old, renewed] = [site.folderOf('old'), site.folderOf('renewed')];
-  const files = [await makeCertificates(old, 2), await makeCertificates(renewed)];
+  const longAgo = (await shiftedClocks(site.folder)).environment(-88 * 86_400);
+  const files = [await makeCertificates(old, 90, longAgo), await makeCertificates(renewed)];
   const caFile = join(site.folder, 'authorities.crt');
   writeFileSync(caFile, files.map((each) => readFileSync(each.caFile)).join(''));
   const { certFile, keyFile } = files[0];
@@ -118,12 +111,6 @@ export const SERVER_CELLS: readonly Cell[] = [
         ...it,
         keeps: () => Promise.all([it.nodes[0].send('CONFIG GET timeout'), it.nodes[1].send('CONFIG GET maxclients')]),
       };
-    },
-  }),
-  ...cellsOf('defragment', fragmented, {
-    async 'no processor time to spare'(site) {
-      const it = await fragmented(site);
-      return { ...it, untrue: /can spare/, keeps: repliesOf(it.nodes, 'CONFIG GET activedefrag') };
     },
   }),
   ...cellsOf('save-again', (site) => unwritable(site).then((it) => ({ ...it, byHand: it.repair })), {
