@@ -39,7 +39,7 @@ test('a trainer builds the lab, kills a server, reveals a scenario, and sees an 
     await page.getByRole('link', { name: 'Class lab' }).click();
     await expect(page.getByRole('region', { name: 'What needs attention' })).toContainText('Split brain');
     await expect(page.getByRole('heading', { name: 'Side 3' })).toBeVisible();
-    await expect(page.getByText('Its plan passes all checks now.').first()).toBeVisible();
+    await expect(page.getByRole('link', { name: 'Plan: Choose the Redis primary' }).first()).toBeVisible();
   } finally {
     await demo.marsad('class-lab', 'stop');
   }
