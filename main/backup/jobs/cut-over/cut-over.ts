@@ -105,7 +105,7 @@ export const cutOverJob = defineJob({
     restore: id,
     collections: [...entries, ...copies].map(namespaceOf),
   }),
-  conclude({ id: restored, entries, momentMs = null }: CutOverPlanData) {
+  conclude({ id: restored, entries, momentMs }: CutOverPlanData) {
     const collections = entries.map(namespaceOf);
     if (collections.length === 0) return undefined;
     const keepsOld = entries.some(({ live }) => live?.type === 'collection');
@@ -118,7 +118,7 @@ export const cutOverJob = defineJob({
         runbookOffer('cutBack', 'backup.cut-back', { restored }),
         ...(keepsOld ? [runbookOffer('release', 'backup.release', { restored, typed: '' })] : []),
       ],
-      replaced: { collections, sinceMs: momentMs },
+      replaced: { collections, sinceMs: momentMs ?? null },
     };
   },
   steps: (data: CutOverPlanData): readonly Step[] => {
