@@ -70,7 +70,7 @@ test('every runbook that a text names exists', () => {
 
 /** The flags of other programs, which texts name too. */
 const FOREIGN_FLAGS = new Set(
-  '--archive --drop --fix --insecure --loadmodule --numParallelCollections --oplogReplay --rdb --replSet --setParameter --tls'.split(
+  '--archive --drop --fix --insecure --loadmodule --numParallelCollections --oplogReplay --rdb --replicaof --replSet --setParameter --tls'.split(
     ' ',
   ),
 );
@@ -99,7 +99,7 @@ test('a flag beside a command belongs to that command', () => {
 
 /** These look like parameters: the options of servers and addresses, and examples of a value. */
 const NO_PARAMETER = new Set(
-  'disableLogicalSessionCacheRefresh job-name loading shop tls ttlMonitorEnabled'.split(' '),
+  'disableLogicalSessionCacheRefresh job-name loading old shop tls ttlMonitorEnabled'.split(' '),
 );
 
 function parametersIn(text: string): readonly (readonly [string, string])[] {

@@ -158,6 +158,8 @@ describe('a run that is looked at afterwards', () => {
       byOthers: [],
       result: {},
       next: [],
+      outcome: null,
+      caches: null,
       error: null,
     };
     const lines = formatRunDetails(view as unknown as RunResult)

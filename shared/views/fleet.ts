@@ -166,7 +166,10 @@ function redisFailoverFact(fleet: FleetState): LabelledValue {
   const isReady = (replica: RedisNode): boolean =>
     replicaFailoverReadiness(replica) === 'ready' &&
     !isBehind(withLagLowerBound(redisReplicaLag(replica, fleet.redisFigures[replica.id])));
-  const canElect = fleet.redis?.mode !== 'cluster' || fleet.redis.voters >= MIN_PRIMARIES_FOR_FAILOVER;
+  const canElect =
+    fleet.redis?.mode !== 'cluster' ||
+    (fleet.redis.voters >= MIN_PRIMARIES_FOR_FAILOVER &&
+      2 * shards.filter(({ primary }) => primary.presence === 'down').length < fleet.redis.voters);
   const unready = shards.filter(({ replicas }) => !canElect || !replicas.some(isReady));
   const unknown = unready.filter(
     ({ replicas }) => canElect && replicas.some((replica) => replicaFailoverReadiness(replica) === 'unknown'),

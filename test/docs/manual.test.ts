@@ -246,6 +246,8 @@ test('the release notes begin with this version, and have the same sections in A
   const [english, arabic] = ['CHANGELOG.md', 'docs/changelog.ar.md'].map((path) =>
     parseChangelog(read(path)).map(({ title, sections }) => [bare(title).split(' ')[0], sections.length]),
   );
+  // Notes that are not released yet have no number, and a title in each language.
+  if (english[0][0] === 'Unreleased') assert.equal(arabic.shift()[1], english.shift()[1]);
   assert.equal(english?.[0]?.[0], version);
   assert.deepEqual(arabic, english);
 });

@@ -4,11 +4,11 @@ import type { Plan } from '../../../shared/model/run.ts';
 import { planBootstrapRehearsal, canSubstituteLabServers } from './new-servers.ts';
 import { builtInRunbooks } from '../../../test/fixtures/processes/built-in-runbooks.ts';
 
-test('lab servers replace new servers in built-in runbooks, with four exceptions, but not in user runbooks', () => {
+test('lab servers replace new servers in built-in runbooks, with five exceptions, but not in user runbooks', () => {
   assert.deepEqual(
     builtInRunbooks.filter((runbook) => !canSubstituteLabServers(runbook)).map(({ id }) => id),
     // The class lab is where outages and the road are practised.
-    ['redis.set-primary', 'redis.announce', 'road.grow-set', 'road.grow-cluster'],
+    ['redis.set-primary', 'redis.announce', 'backup.rescue', 'road.grow-set', 'road.grow-cluster'],
   );
   const called = builtInRunbooks.find(({ id }) => id === 'mongo.add-member')!;
   assert.equal(canSubstituteLabServers({ ...called, id: 'own.grow' }), false);

@@ -127,7 +127,10 @@ export function onceStopped(step: CureStep): CureStep {
 }
 
 /** A server that exits says why only in its log. */
-export function restartSteps(server: string, key: 'start' | 'start.last-copy' = 'start'): readonly CureStep[] {
+export function restartSteps(
+  server: string,
+  key: 'start' | 'start.last-copy' | 'start.former' = 'start',
+): readonly CureStep[] {
   return [
     byHand(key, server),
     otherwise({ text: text('cure.read-log'), command: marsadCommand('fleet', [], { log: FILL_IN }) }),

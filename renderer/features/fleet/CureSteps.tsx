@@ -41,6 +41,7 @@ export function CureSteps({ steps, isFirst }: CureStepsProps) {
             <RunbookOffer
               runbook={step.runbook}
               request={planRequestOf(step, place, steps)}
+              needsConsent={step.consent !== undefined}
               isFirst={isFirst && place === 0}
             />
           )}
@@ -55,10 +56,12 @@ export interface RunbookOfferProps {
   readonly runbook: NonNullable<Problem['runbook']>;
   /** Null: its plan is not checked. */
   readonly request: ReturnType<typeof planRequestOf>;
+  /** Its plan is checked with an answer that the person has yet to give. */
+  readonly needsConsent?: boolean;
   readonly isFirst: boolean;
 }
 
-export function RunbookOffer({ runbook, request, isFirst }: RunbookOfferProps) {
+export function RunbookOffer({ runbook, request, needsConsent, isFirst }: RunbookOfferProps) {
   const t = useWords(en);
   const profileId = useShownProfileId();
   const info = useRunbook(shippedRunbookId(runbook.id));
@@ -84,7 +87,12 @@ export function RunbookOffer({ runbook, request, isFirst }: RunbookOfferProps) {
       {reason ? (
         <span className="small text-attention">{sayText({ key: 'diagnosis.refused', values: { reason } })}</span>
       ) : (
-        plan && !failed && <span className="small">{sayText({ key: 'diagnosis.accepted' })}</span>
+        plan &&
+        !failed && (
+          <span className="small">
+            {sayText({ key: needsConsent ? 'diagnosis.needs-consent' : 'diagnosis.accepted' })}
+          </span>
+        )
       )}
       <ButtonLink
         kind={isFirst && !reason ? 'primary' : 'plain'}

@@ -95,6 +95,14 @@ test('a promotion asks about a silent primary, and only warns a script that does
   await assert.rejects(bench.plan('redis.set-primary', { primary, cures: 'redis.primary-lots' }), /not the id/);
 });
 
+test('a promotion that would evict keys is blocked, and names that loss when the primary is down', async () => {
+  const { nodes, bench, swap } = await pair();
+  await send(nodes[1], 'CONFIG SET maxmemory 100kb');
+  assert.match(blockers(await bench.plan('redis.set-primary', swap)), /does not fit into the maxmemory/);
+  await nodes[0].kill();
+  assert.ok(warningsOf(await bench.plan('redis.set-primary', { primary: swap.primary })).includes('finding.overfull'));
+});
+
 test('enabling a user without a password is blocked', async () => {
   const node = await servers.redisNode();
   await send(node, 'ACL SETUSER old off nopass ~* +@all');

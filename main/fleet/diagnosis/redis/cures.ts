@@ -130,7 +130,7 @@ export const forgetNode: FindCure = (problem) => [
 ];
 
 export const restartNode: FindCure = (problem, evidence) => [
-  ...restartSteps(serverOfProblem(problem)),
+  ...restartSteps(serverOfProblem(problem), 'start.former'),
   ...(evidence.state.redis?.mode === 'cluster' ? forgetNode(problem, evidence).map(otherwise) : []),
 ];
 

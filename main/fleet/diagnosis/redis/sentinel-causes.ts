@@ -9,6 +9,7 @@ import {
   type SentinelMasterReport,
 } from '../../../../shared/sentinel.ts';
 import { someOf, text } from '../../../../shared/text.ts';
+import { attachedReplicas } from '../../../servers/redis/reading/parse-info.ts';
 import { problemFinding, type ProblemFindingDetails } from '../../areas/finding.ts';
 import {
   askIfStopped,
@@ -22,7 +23,7 @@ import {
   type FindCause,
 } from '../evidence.ts';
 import { promoteOrRestart } from './role-cures.ts';
-import { nodeViewAt, onEachNode } from './views.ts';
+import { infoOfView, nodeViewAt, onEachNode } from './views.ts';
 
 function opinionsIn({ state }: Evidence): readonly SentinelMasterReport[] {
   return state.redis?.sentinel && !state.redis.split ? sentinelMasterReports(state.redis.sentinel) : [];
@@ -110,6 +111,9 @@ export const unreachableReplicas: FindCause = (evidence) => {
   const isUnmet = ({ address, runId, obstacle }: SentinelFailoverCandidate): boolean =>
     runId === '' && obstacle === 'down' && evidence.redis.some((view) => view.address === address && view.failure);
   if (replicas.length === 0 || !replicas.every(isUnmet)) return [];
+  // The Sentinels list a replaced primary in the same way. A replica that only announces a wrong address is still attached to its primary.
+  const serving = nodeViewAt(evidence, opinions[0]!.watched);
+  if (serving && attachedReplicas(infoOfView(serving)).length === 0) return [];
   const announce: CureStep = {
     ...byRunbook('announce', 'redis.announce', { server: '' }),
     text: text('cure.announce-unknown'),

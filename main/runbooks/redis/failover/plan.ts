@@ -13,7 +13,7 @@ import type { RunbookContext } from '../../engine/runbook.ts';
 import { majorityOf } from '../../parts.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
-import { defineClientImpactCheck, compareNodeConfigs } from '../parity/parity.ts';
+import { defineClientImpactCheck, compareNodeConfigs, overfullReplicaFindings } from '../parity/parity.ts';
 import { SilentAnswer, withSilentServers, type WithSilentServers } from '../../silent-servers/silent-servers.ts';
 import { copyText, readRedisCopy } from '../../copies/server-copy.ts';
 import type en from './en.json';
@@ -91,10 +91,12 @@ export const failoverClientImpact = defineClientImpactCheck(
     const [other] = slotOwners(reading)
       .filter(({ presence }) => presence === 'live')
       .toSorted((a, b) => (a.id < b.id ? -1 : 1));
-    if (other === undefined || reading.nodes[replica.id]?.presence !== 'live') return [];
+    if (reading.nodes[replica.id]?.presence !== 'live') return [];
+    const overfull = await overfullReplicaFindings(context, replica);
+    if (other === undefined) return overfull;
     const serving = { id: other.id, label: formatAddress(other) };
     const findings = await compareNodeConfigs(context, [{ serving, node: replica, role: 'peer' }]);
-    return findings.map((finding) => ({ ...finding, isHarmful: false }));
+    return [...overfull, ...findings.map((finding) => ({ ...finding, isHarmful: false }))];
   },
 );
 

@@ -18,6 +18,7 @@ import {
   type ClientImpactFinding,
   type WithClientImpactPolicy,
 } from './findings.ts';
+import { parseNodeMemoryUsage } from './memory.ts';
 import { minReplicasToWrite, readNodeConfigSnapshot } from './node-traits.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
@@ -47,6 +48,17 @@ export async function compareNodeConfigs(
     }),
   );
   return (await Promise.all(each)).flat();
+}
+
+/** For a replica whose primary is lost, so that nothing can be compared. It does not block, because a full cache is in the same state. */
+export function overfullReplicaFindings(
+  context: RunbookContext,
+  replica: ServerName,
+): Promise<readonly ClientImpactFinding[]> {
+  return findingsUnlessUnreachable(replica, async () => {
+    const { used, limit, policy } = parseNodeMemoryUsage((await readNodeConfigSnapshot(context, replica)).info);
+    return limit > 0 && used > limit ? [warningFinding('overfull', { node: replica.label, limit, policy })] : [];
+  });
 }
 
 /** For a node that leaves its shard. Only a connected replica of a primary with slots is missed there. */

@@ -12,7 +12,7 @@ import type { ServerName } from '../nodes/meeting.ts';
 import { isOlderRedisVersion } from '../nodes/outsider.ts';
 import { sentinelServerName, requireAgreedPrimary, sentinelGroup } from '../sentinels/group.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
-import { defineClientImpactCheck, compareNodeConfigs } from '../parity/parity.ts';
+import { defineClientImpactCheck, compareNodeConfigs, overfullReplicaFindings } from '../parity/parity.ts';
 import { canKeepDeadline } from './deadline.ts';
 import {
   SilentAnswer,
@@ -64,6 +64,7 @@ export const newPrimaryClientImpact = defineClientImpactCheck(async (context, da
       context,
       mode === 'force' ? [] : successors.map((node) => ({ serving: primary, node, role: 'successor' })),
     ),
+    ...(mode === 'force' ? successors.map((node) => overfullReplicaFindings(context, node)) : []),
     keeping === 'coordinated' ? [] : promotionFindings(context, data),
   ]);
   return findings.flat();

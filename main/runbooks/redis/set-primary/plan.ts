@@ -35,6 +35,8 @@ import {
   type WithSilentServers,
 } from '../../silent-servers/silent-servers.ts';
 import { planWriteStops, type WriteStop } from './stop-writes.ts';
+import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
+import { compareNodeConfigs, defineClientImpactCheck, overfullReplicaFindings } from '../parity/parity.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -44,9 +46,10 @@ export const SetPrimaryParameters = z.strictObject({
   replicas: serverAddressListSchema('6379', 'replicas').default([]),
   losingCopy: LosingCopyParameter,
   silent: SilentAnswer,
+  impact: ClientImpactPolicy,
 });
 
-export interface SetPrimaryPlanData extends WithSilentServers {
+export interface SetPrimaryPlanData extends WithSilentServers, WithClientImpactPolicy {
   readonly primary: string;
   readonly replicas: readonly string[];
   /** Those that name another primary, or none. */
@@ -55,14 +58,29 @@ export interface SetPrimaryPlanData extends WithSilentServers {
   readonly monitor: SentinelMonitorConfig | null;
   /** Journals of older versions lack these. */
   readonly rescue?: RescuePlan | null;
+  /** The server that the chosen one follows now, if it responds. */
+  readonly serving?: string | undefined;
   readonly writeStops?: readonly WriteStop[];
   /** The present primary, if the chosen one is linked to it and only has to catch up. */
   readonly handsOver?: string | undefined;
+  /** The connection leads only to the former primary, which may return empty and pass for the deployment. */
+  readonly addsSeed?: boolean;
 }
 
 export async function readServerInfo(context: RunbookContext, address: string): Promise<RedisInfo> {
   return parseInfo(String(await redisOf(context).command(unjoinedNodeId(address), ['INFO'], { timeoutMs: 2500 })));
 }
+
+export const setPrimaryClientImpact = defineClientImpactCheck(
+  async (context, { primary, serving }: SetPrimaryPlanData) => {
+    const named = (label: string): ServerName => ({ id: unjoinedNodeId(label), label });
+    if (serving)
+      return compareNodeConfigs(context, [{ serving: named(serving), node: named(primary), role: 'successor' }]);
+    return (await readServerInfo(context, primary)).get('role') === 'master'
+      ? []
+      : overfullReplicaFindings(context, named(primary));
+  },
+);
 
 export async function planSetPrimary(
   context: RunbookContext,
@@ -104,6 +122,8 @@ export async function planSetPrimary(
     address && !servers.includes(address) ? address : [],
   );
   const withoutDisplaced = withSilentServers(displaced, parameters.silent);
+  const { seeds } = context.profile.redis!;
+  const addsSeed = !group && !seeds.includes(primary) && displaced.some((address) => seeds.includes(address));
   const fileless = servers.filter(
     (_, place) => !infos[place]!.get('config_file') && followed[place] !== (place === 0 ? null : primary),
   );
@@ -111,6 +131,19 @@ export async function planSetPrimary(
     info.get('role') === 'master'
       ? text('is.primary')
       : text('is.replica', { primary: formatAddress(primaryAddressFromInfo(info)) });
+  const data: SetPrimaryPlanData = {
+    primary,
+    replicas,
+    sentinels: dissenting.map(sentinelServerName),
+    monitor: group && monitorOf(group, primary),
+    impact: parameters.impact,
+    serving: handsOver ?? replicas.find((address) => address === followed[0]),
+    rescue,
+    writeStops,
+    handsOver,
+    addsSeed,
+    ...withoutDisplaced,
+  };
   return {
     title: text('plan.title', { primary }),
     changes: [
@@ -129,6 +162,7 @@ export async function planSetPrimary(
     warnings: [
       ...(kept.count === 0 && losing.length > 0 ? [text('warning.empty', { primary })] : []),
       ...ofRescue,
+      ...(await setPrimaryClientImpact.warnings(context, data)),
       ...silentServerWarnings(withoutDisplaced),
       ...(fileless.length > 0 ? [text('warning.noFile', { servers: someOf(fileless) })] : []),
       ...(kept.info.get('slave_priority') === '0' ? [text('warning.priority', { primary })] : []),
@@ -138,16 +172,7 @@ export async function planSetPrimary(
       ...(group ? [] : [text('warning.clients', { primary })]),
     ],
     wayBack: null,
-    data: {
-      primary,
-      replicas,
-      sentinels: dissenting.map(sentinelServerName),
-      monitor: group && monitorOf(group, primary),
-      rescue,
-      writeStops,
-      handsOver,
-      ...withoutDisplaced,
-    },
+    data,
   };
 }
 

@@ -28,8 +28,15 @@ import { SILENT_FIELD, silentServerChecks } from '../../silent-servers/silent-se
 import { commandsUnknownToNode } from '../parity/compare-access.ts';
 import { readNodeConfigSnapshot } from '../parity/node-traits.ts';
 import { endWriteStops, stopWritesStep } from './stop-writes.ts';
+import { CLIENT_IMPACT_FIELD, acceptedSideEffects } from '../parity/findings.ts';
 import type en from './en.json';
-import { SetPrimaryParameters, planSetPrimary, readServerInfo, type SetPrimaryPlanData } from './plan.ts';
+import {
+  SetPrimaryParameters,
+  planSetPrimary,
+  readServerInfo,
+  setPrimaryClientImpact,
+  type SetPrimaryPlanData,
+} from './plan.ts';
 
 const text = textsOf<typeof en>();
 
@@ -38,15 +45,28 @@ export const redisSetPrimaryRunbook = defineRunbook({
   area: 'redis',
   effect: 'destroy',
   needs: { noOperatorOn: ['redis'], healsRedis: true },
-  intends: () => ['removes-keys', 'reduces-redundancy', 'refuses-clients', 'stops-servers'],
+  intends: (data: SetPrimaryPlanData) => [
+    ...acceptedSideEffects(data),
+    'removes-keys',
+    'reduces-redundancy',
+    'refuses-clients',
+    'stops-servers',
+  ],
   namesNewServers: true,
-  texts: wordsIn(import.meta.dirname, '../nodes', '../../copies', '../../silent-servers'),
-  fields: [{ ...field('primary', 'text'), required: true }, field('replicas', 'list'), LOSING_COPY_FIELD, SILENT_FIELD],
+  texts: wordsIn(import.meta.dirname, '../nodes', '../parity', '../../copies', '../../silent-servers'),
+  fields: [
+    { ...field('primary', 'text'), required: true },
+    field('replicas', 'list'),
+    LOSING_COPY_FIELD,
+    SILENT_FIELD,
+    CLIENT_IMPACT_FIELD,
+  ],
   parameters: SetPrimaryParameters,
   plan: planSetPrimary,
   steps: (data: SetPrimaryPlanData): readonly Step[] => [
     check('alone', (context) => leavesNoOtherPrimary(context, data)),
     check('able', (context) => canTakeTheirRoles(context, data)),
+    setPrimaryClientImpact.check(data),
     ...silentServerChecks('redis.set-primary', data),
     ...rescueChecks(data.rescue),
     stopWritesStep(data.writeStops ?? []),
@@ -84,6 +104,19 @@ export const redisSetPrimaryRunbook = defineRunbook({
       ],
       cancellable: false,
       act: (context) => repoint(context, data),
+    }),
+    journalledAct<RunbookContext>('seed-added', {
+      id: 'add-seed',
+      title: text('act.addSeed', { primary: data.primary }),
+      isLeftOut: !data.addsSeed,
+      cancellable: false,
+      async act({ followServers }) {
+        await followServers?.((profile) => ({
+          ...profile,
+          redis: { ...profile.redis!, seeds: [...new Set([data.primary, ...profile.redis!.seeds])] },
+        }));
+        return undefined;
+      },
     }),
     {
       kind: 'verify',

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { backupChartBars } from './set-strip.ts';
 
 const set = (id: string, finishedMs: number, more: object = {}) =>
-  ({ id, finishedMs, sizeBytes: 100, verified: null, proven: null, drill: null, ...more }) as never;
+  ({ id, profileId: 'shop', finishedMs, sizeBytes: 100, verified: null, proven: null, drill: null, ...more }) as never;
 
 test('bars run with time, end with the newest set, and the smallest is still seen', () => {
   const bars = backupChartBars(

@@ -111,6 +111,7 @@ test('a collection is split at the first dot only', () => {
 test('sets are newest first and say whether they were ever verified', () => {
   const set = (id: string, finishedMs: number, verified: unknown) => ({
     id,
+    profileId: 'shop',
     finishedMs,
     verified,
     proven: null,

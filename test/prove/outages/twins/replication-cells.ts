@@ -89,6 +89,12 @@ export const REPLICATION_CELLS: readonly Cell[] = [
         await cutOff(site, it.nodes, 1);
         return { ...it, problem: /primary-lost/, runs: /^promote:3$/ };
       },
+      async 'the Sentinels have replaced it already'(site) {
+        const it = await watched(site);
+        await it.nodes[0].stop();
+        await it.sentinels[0].until('SENTINEL REPLICAS main', /name,127.0.1.1.*s_down/);
+        return { ...it, problem: /node-down/, byHand: async (step) => assert.match(step, /copy its data directory/) };
+      },
       async 'a deliberate replica-priority 0'(site) {
         const it = await watched(site, [[], ['replica-priority 0'], ['replica-priority 10']]);
         await it.nodes[2].stop();
@@ -125,6 +131,25 @@ export const REPLICATION_CELLS: readonly Cell[] = [
       return { ...it, problem: /wrong-primary/ };
     },
     {
+      async 'the only seed returns empty after a promotion'(site) {
+        const it = await replicated(site);
+        it.connection.redis.seeds.pop();
+        await site.connect(it.connection, it.env);
+        await site.marsad('fleet');
+        await it.nodes[0].stop();
+        const { code, stdout, stderr } = await site.marsad(
+          'run',
+          'redis.set-primary',
+          'primary=127.0.2.1:6379',
+          'cures=redis.primary-lost/127.0.1.1:6379',
+          '--yes',
+        );
+        assert.equal(code, 0, stdout + stderr);
+        await it.app.write('promoted');
+        await restartEmpty(it.nodes[0]);
+        assert.equal((await site.marsad('run', 'backup.take', '--yes')).code, 3);
+        return { ...it, problem: /split/, runs: /repoint:0/ };
+      },
       async 'a primary that has restarted empty'(site) {
         const it = await replicated(site);
         await it.nodes[1].send('REPLICAOF 127.0.5.1 6379');

@@ -104,12 +104,13 @@ export class Site {
   }
 
   async connect(connection: object, env = {}): Promise<void> {
+    if (this.#run) return;
     const stores = [{ id: 'local', kind: 'local', folder: this.folderOf('backups') }];
     await storeProfiles(this.folder, [
       { id: 'it', name: 'it', environment: 'staging', colour: '#336699', stores, ...connection },
     ]);
     const environment = { ...environmentOf(this.folder, join(this.folder, 'lab')), MARSAD_PROFILE: 'it', ...env };
-    this.#run ??= commandRunner(environment, (end) => process.on('exit', end));
+    this.#run = commandRunner(environment, (end) => process.on('exit', end));
   }
 
   marsad(...words: string[]): Promise<Result> {
