@@ -212,7 +212,8 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
           dataFolder: paths.data,
         }),
       lab: managedLab.controlOf(profile),
-      readBoard: session.reading,
+      // The run may have changed the connection's addresses.
+      readBoard: async () => (await fleet.currentSession(profileId)).reading(),
       scorecardPoint: async (id) =>
         (await options.self().call('scorecard.judge', { profileId, points: [id] }, { signal }))[0],
       async followServers(change) {

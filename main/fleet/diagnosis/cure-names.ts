@@ -28,6 +28,7 @@ export const REDIS_CURE_NAMES = [
   'reload-certificate',
   'raise-memory',
   'raise-clients',
+  'fewer-replicas',
   'raise-buffer',
   'save-again',
   'disconnect',

@@ -1,5 +1,8 @@
 // The cures of the Redis problems that a poll finds, with their values taken from the servers.
 
+import { formatAddress } from '../../../../shared/address.ts';
+import { presentIn } from '../../../../shared/model/health.ts';
+import { shardsOf, type RedisNode } from '../../../../shared/model/redis.ts';
 import { SENTINEL_OPTIONS, type SentinelSetting } from '../../../../shared/sentinel.ts';
 import { quoteShellCommand } from '../../../../shared/writers/shell-words.ts';
 import { primaryViewOf, type RedisServerView } from '../../../servers/redis/health/server-view.ts';
@@ -92,6 +95,28 @@ export const repairFolder: FindCure = (problem, evidence) => {
   ];
 };
 
+/** While a replica is missing, the rule is doing its work: that replica may have been promoted. So only a rule that all replicas together cannot meet is lowered. */
+const requireFewerReplicas: FindCure = (problem, { state }) => {
+  const goodAt = (node?: RedisNode) => node?.refusals?.find(({ code }) => code === 'NOREPLICAS')?.replicas?.good;
+  const [own, all] = [state.redisNodes[subjectOfProblem(problem)], presentIn(state.redisNodes)];
+  const good = goodAt(own);
+  if (all.some(({ presence }) => presence !== 'live') || state.redis?.unlisted?.length) return [];
+  const shards = shardsOf(state.redisNodes).filter(
+    ({ primary, replicas }) => goodAt(primary) === good && replicas.length === good,
+  );
+  const nodes = shards.flatMap(({ primary, replicas }) => [primary, ...replicas]);
+  return nodes.includes(own!)
+    ? [
+        loosenStep(
+          'fewer-replicas',
+          nodes.length === all.length ? [] : nodes.map(formatAddress),
+          'min-replicas-to-write',
+          good!,
+        ),
+      ]
+    : [];
+};
+
 export const serveClientsAgain: FindCure = (problem, evidence) => {
   const [server, { runbook, variant, facts }] = [serverOfProblem(problem), problem];
   switch (facts.code) {
@@ -99,6 +124,8 @@ export const serveClientsAgain: FindCure = (problem, evidence) => {
       return repairFolder(problem, evidence);
     case 'OOM':
       return raiseMemory(problem, evidence);
+    case 'NOREPLICAS':
+      return requireFewerReplicas(problem, evidence);
     case 'PAUSE':
       return [sendCommandStep('unpause', server, 'CLIENT UNPAUSE')];
     case 'FAILOVER':

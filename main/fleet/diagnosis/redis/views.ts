@@ -52,6 +52,7 @@ export function onEachNode(
     });
 }
 
+/** Without `nodes`, it changes all. */
 export function configureStep(
   name: CureName,
   nodes: readonly string[],
@@ -59,7 +60,12 @@ export function configureStep(
   value: string | number,
   more = {},
 ): CureStep {
-  return byRunbook(name, 'redis.configure', { setting, value: String(value), nodes: nodes.join(','), ...more });
+  return byRunbook(name, 'redis.configure', {
+    setting,
+    value: String(value),
+    ...(nodes.length > 0 && { nodes: nodes.join(',') }),
+    ...more,
+  });
 }
 
 /** Somebody may have raised the limit further by the time that the step is run. */

@@ -190,6 +190,23 @@ export const REPLICATION_CELLS: readonly Cell[] = [
       },
     },
   ),
+  ...cellsOf(
+    'fewer-replicas',
+    async (site) => {
+      const it = await replicated(site);
+      await it.nodes[0].send('CONFIG SET min-replicas-to-write 2');
+      return { ...it, problem: /NOREPLICAS/ };
+    },
+    {
+      async 'a partition, behind which the replica was promoted'(site) {
+        const it = await watched(site, [['min-replicas-to-write 1'], []]);
+        await cutOff(site, it.nodes, 2, 3);
+        for (const sentinel of it.sentinels.slice(1))
+          await sentinel.until('SENTINEL GET-MASTER-ADDR-BY-NAME main', /^127.0.2.1/);
+        return { ...it, problem: /NOREPLICAS/, later: () => it.app.write('on-isolated', { to: it.nodes[0] }) };
+      },
+    },
+  ),
   ...cellsOf('sentinel-login', sentinelsShutOut, {
     async 'Sentinels that must not have the administrator’s login'(site) {
       const it = await sentinelsShutOut(site);
