@@ -23,7 +23,7 @@ const sessionOf = (page: string): string =>
 /** Ids, times and sizes differ in every run. */
 const shapeOf = (line: string): string =>
   line
-    .replaceAll(/(?<=Z-|restore_|restored: )\w+/g, '')
+    .replaceAll(/(?<=Z-|restore_|restored: |clients\/)\w+/g, '')
     .replaceAll(/(?<!value=|lost: )(?:\d[\d,.]*(?:\s(?:ms|s|min|[kM]?B)\b)?\s*)+/g, '#')
     .replaceAll(/\s/g, '');
 
