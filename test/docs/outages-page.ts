@@ -57,10 +57,12 @@ twice, two seconds apart. In a split brain, backups and changes are refused.
 
 The board also reports these, with the commands and clients that it finds, and says that it does not know the cause. The counters must show a
 symptom for about four seconds. Servers with the same symptom are one problem. From 200 Redis nodes on, only the sizes of shards are compared.
+Stalls, and clients that are dropped only now and then, take longer to show, so only a running console finds them.
 
 | Symptom | Redis | MongoDB |
 | --- | --- | --- |
-| Clients fail | A tenth of a command's calls fail, a tenth of all calls get MOVED, or clients are dropped for their buffers. | A tenth of a command's calls fail, or writes go to a secondary. |
+| Clients fail | A tenth of a command's calls fail, a tenth of all calls get MOVED, or clients are dropped for their buffers (if INFO counts them; 7.0 does not). | Reads keep failing, a tenth of another command's calls fail, or writes go to a secondary. |
+| Clients wait or retry | Most transactions with WATCH change nothing, the queues have lost all workers, or 5 of 16 polls wait 250 ms. | |
 | Work far exceeds results | A slow command takes a tenth of the time, replies average 256 kB, or flushes repeat. | Queries examine 100 documents for each result, operations average 100 ms, or writes keep conflicting. |
 | Clients waste connections | Clients keep reconnecting, or open connections keep growing. | The same, or open cursors keep growing. |
 | One shard is far above the others | It has three times the keys, memory or commands of any other. | |

@@ -12,16 +12,20 @@ import {
   withRedis,
 } from '../../../../test/fixtures/fleet-problems.ts';
 import { nodeId, redisReading } from '../../../../test/fixtures/fleet-rows.ts';
+import { parseLogEvidence } from '../../../servers/mongo/health/log-evidence.ts';
+import { MemberTraffic } from '../../../servers/mongo/health/traffic-symptoms.ts';
+import { StallWatch } from '../../../servers/redis/traffic/stall-watch.ts';
 import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import { RedisTraffic } from '../../../servers/redis/traffic/traffic-symptoms.ts';
 import { buildAlertNotification } from '../../alerts/notice.ts';
 import { withFleetProblems } from '../../state.ts';
+import { trafficProblems } from './traffic.ts';
 
-/** The states of twelve seconds, in which each primary answers with these lines of INFO. */
-function statesOf(linesAt: (second: number, shard: number) => readonly string[]): FleetState[] {
+/** The states of each second, in which each primary answers with these lines of INFO. */
+function statesOf(linesAt: (second: number, shard: number) => readonly string[], length = 12): FleetState[] {
   const [traffic, reading] = [new RedisTraffic(), redisReading()];
   const primaries = Object.values(reading.nodes).filter(({ role }) => role === 'primary');
-  return Array.from({ length: 12 }, (_, second) => {
+  return Array.from({ length }, (_, second) => {
     const report = traffic.read(primaries, (id) => ({
       atMs: second * 1000,
       info: parseInfo(
@@ -42,6 +46,13 @@ function statesOf(linesAt: (second: number, shard: number) => readonly string[])
 const stat = (name: string, calls: number, { usec = calls, rejected = 0 } = {}): string =>
   `cmdstat_${name}:calls=${calls},usec=${usec},usec_per_call=1.00,rejected_calls=${rejected},failed_calls=0`;
 
+const transactions = (sent: number, changes: number): readonly string[] => [
+  stat('watch', sent),
+  stat('exec', sent),
+  'rdb_last_save_time:1',
+  `rdb_changes_since_last_save:${changes}`,
+];
+
 const TRAFFIC: Readonly<Record<string, (count: number, shard: number) => readonly string[]>> = {
   'redis.client-errors': (count) => [
     stat('mget', 0, { rejected: count * 5 }),
@@ -60,6 +71,7 @@ const TRAFFIC: Readonly<Record<string, (count: number, shard: number) => readonl
   'redis.connection-churn': (count) => [stat('get', count * 200), `total_connections_received:${count * 200}`],
   'redis.connection-leak': (count) => [`connected_clients:${count * 20}`],
   'redis.dropped-clients': (count) => [`client_output_buffer_limit_disconnections:${count}`],
+  'redis.aborted-transactions': (count) => transactions(count * 80, count * 10),
   'redis.repeated-flushes': (count) => [stat('flushdb', count)],
   'redis.hot-shard': (count, shard) => [stat('get', count * (shard === 0 ? 9000 : 300))],
 };
@@ -76,6 +88,118 @@ test('heavy, even traffic with rare errors is healthy', () => {
     `errorstat_ERR:count=${second * 9}`,
   ]);
   assert.deepEqual(states.flatMap(problemsOf), []);
+});
+
+test('transactions that mostly commit are healthy', () => {
+  assert.deepEqual(statesOf((second) => transactions(second * 80, second * 70)).flatMap(problemsOf), []);
+});
+
+test('a client that is dropped every ten seconds is a problem from the third time, until the next is overdue', () => {
+  const states = statesOf((second) => TRAFFIC['redis.dropped-clients']!(Math.min(4, Math.floor(second / 10)), 0), 65);
+  assert.match(states.map((state) => problemsOf(state).length).join(''), /^0{30}1{30}0+$/);
+});
+
+test('a queue is a problem once its workers are gone, but not while they work or wait, or if it never had any', () => {
+  const problemsWith = (lines: (second: number) => string[], command = 'LPUSH'): number => {
+    const state = statesOf((second) => [stat('lpush', 500 + second * 20), ...lines(second)])[8]!;
+    const redis = Object.values(state.redisNodes).map(({ host, port }) => ({
+      address: `${host}:${port}`,
+      recentCommands: [command],
+    }));
+    return trafficProblems({ state, redis, mongo: [] }).length;
+  };
+  assert.equal(
+    problemsWith(() => [stat('brpop', 500)]),
+    1,
+  );
+  assert.equal(
+    problemsWith(() => [stat('brpop', 500)], 'BRPOP'),
+    0,
+  );
+  assert.equal(
+    problemsWith(() => [stat('brpop', 500), 'blocked_clients:1']),
+    0,
+  );
+  assert.equal(
+    problemsWith((second) => [stat('brpop', 500 + second)]),
+    0,
+  );
+  assert.equal(
+    problemsWith(() => []),
+    0,
+  );
+});
+
+test('repeated stalls are a symptom, unlike one stall, a distant server, a busy console or a clock that was set', () => {
+  const verdicts = (delaysAt: (second: number) => readonly [arrivalMs: number, tookMs: number]): string => {
+    const watch = new StallWatch();
+    return Array.from({ length: 24 }, (_, second) => {
+      const [arrivalMs, tookMs] = delaysAt(second);
+      const info = parseInfo(`server_time_usec:${second * 1e6 + arrivalMs * 1000}\r\n`);
+      return watch.take('a:1', { info, tookMs, atMs: second * 1000 + tookMs / 2 }).symptoms?.length ?? 0;
+    }).join('');
+  };
+  assert.match(
+    verdicts((second) => (second % 2 && second < 14 ? [600, 601] : [0, 1])),
+    /^0+1+0+$/,
+  );
+  assert.doesNotMatch(
+    verdicts((second) => (second === 5 ? [900, 901] : [0, 1])),
+    /1/,
+  );
+  assert.doesNotMatch(
+    verdicts(() => [300, 600]),
+    /1/,
+  );
+  assert.doesNotMatch(
+    verdicts((second) => [0, (second % 2) * 600]),
+    /1/,
+  );
+  assert.doesNotMatch(
+    verdicts((second) => [second > 5 ? 9000 : 0, 1]),
+    /1/,
+  );
+});
+
+const MEMBER_TRAFFIC: Readonly<Record<string, (count: number) => object>> = {
+  'mongo.client-errors': (count) => ({ metrics: { commands: { find: { total: count * 500, failed: count } } } }),
+  'mongo.write-conflicts': (count) => ({ metrics: { operation: { writeConflicts: count * 50 } } }),
+  'mongo.cursor-leak': (count) => ({ metrics: { cursor: { open: { total: count * 10 } } } }),
+  'mongo.connection-leak': (count) => ({ connections: { current: count * 10 } }),
+  'mongo.connection-churn': (count) => ({ connections: { totalCreated: count * 50 } }),
+  'mongo.slow-operations': (count) => ({ opLatencies: { reads: { ops: count * 5, latency: count * 1e6 } } }),
+};
+
+for (const [kind, statusAt] of Object.entries(MEMBER_TRAFFIC))
+  test(`${kind} shows while it lasts, and not after one burst`, () => {
+    const kindsOf = (counts: readonly number[]): string[] => {
+      const traffic = new MemberTraffic();
+      const reports = counts.map((count, second) =>
+        traffic.read('a:1', { atMs: second * 1000, hello: { state: 'PRIMARY' }, serverStatus: statusAt(count) }),
+      );
+      return reports.flatMap(({ symptoms = [] }) => symptoms.map((symptom) => symptom.kind));
+    };
+    assert.deepEqual(kindsOf([0, 1, 2, 3, 4]), [kind]);
+    assert.deepEqual(kindsOf([0, 0, 0, 0, 50, 50, 50, 50, 50]), []);
+  });
+
+test('conflicts that fail transactions count, unlike those inside the server', () => {
+  const kindWith = (failures: number): string | undefined => {
+    const traffic = new MemberTraffic();
+    const reports = [0, 1, 2, 3, 4].map((second) => {
+      const metrics = { commands: { findAndModify: { failed: second * failures } } };
+      const serverStatus = { metrics, wiredTiger: { transaction: { 'update conflicts': second * 40 } } };
+      return traffic.read('a:1', { atMs: second * 1000, hello: { state: 'PRIMARY' }, serverStatus });
+    });
+    return reports.at(-1)!.symptoms?.[0]?.kind;
+  };
+  assert.deepEqual([40, 0].map(kindWith), ['mongo.write-conflicts', undefined]);
+});
+
+test('the log gives the error of a fast query, without its message', () => {
+  const attr = { error: { codeName: 'BadValue', errmsg: 'private' }, cmd: { find: 'orders', $db: 'shop' } };
+  const line = JSON.stringify({ t: { $date: new Date(0) }, s: 'W', c: 'QUERY', id: 23_798, attr });
+  assert.deepEqual(parseLogEvidence([line], 0).failures, ['BadValue (shop.orders)']);
 });
 
 test('a shard with far more keys than the others is a problem', () => {

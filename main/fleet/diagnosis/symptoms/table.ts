@@ -67,6 +67,15 @@ export const SYMPTOM_ROWS = {
     isSymptom: true,
     follows: ['redis.client-buffer', 'redis.sync-buffer', 'redis.replica-unfit'],
   },
+  'redis.aborted-transactions': { rank: 4.3, alert: null, isSymptom: true, follows: ['redis.client-errors'] },
+  'redis.unread-queue': { rank: 4.3, alert: notify(5), isSymptom: true },
+  'redis.stalls': {
+    rank: 4.3,
+    alert: notify(5),
+    isSymptom: true,
+    follows: ['redis.slow-commands', 'redis.costly-commands', 'redis.large-replies'],
+    suspects: [shownBy('slowlog')],
+  },
   'redis.costly-commands': {
     rank: 4.3,
     alert: null,

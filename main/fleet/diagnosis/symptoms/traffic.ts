@@ -19,6 +19,7 @@ export const trafficProblems: FindCause = (evidence) => {
   const { state, isResharding } = evidence;
   const symptoms = [state.redis, state.mongo]
     .flatMap((summary) => summary?.symptoms ?? [])
+    .filter((symptom) => symptom.kind !== 'redis.unread-queue' || hasLostWorkers(symptom, evidence))
     .filter(({ kind }) => !isResharding || (kind !== 'redis.redirects' && kind !== 'redis.hot-shard'));
   return [...Map.groupBy(symptoms, ({ kind }) => kind)].map(([kind, alike]): ProblemFinding => {
     const servers = alike.map(({ server }) => server).toSorted();
@@ -41,6 +42,12 @@ export const trafficProblems: FindCause = (evidence) => {
   });
 };
 
+/** A worker that is busy with a job takes nothing either, but CLIENT LIST shows that it did a moment ago. */
+function hasLostWorkers({ server, commands = [] }: TrafficSymptom, { redis }: Evidence): boolean {
+  const recent = redis.find(({ address }) => address === server)?.recentCommands ?? [];
+  return recent.length > 0 && !commands.some((command) => recent.includes(command));
+}
+
 /** The errors whose meaning the code alone tells. */
 const EXPLAINED_CODES = ['CROSSSLOT', 'WRONGTYPE', 'NOSCRIPT', 'NOGROUP', 'EXECABORT', 'TRYAGAIN'] as const;
 
@@ -50,12 +57,18 @@ function cluesAbout(alike: readonly TrafficSymptom[], evidence: Evidence): reado
   const slowest = evidence.mongo.find(
     ({ address, log }) => log?.slowest && alike.some(({ server }) => server === address),
   )?.log?.slowest;
+  const failures = evidence.mongo.flatMap(({ address, log }) =>
+    alike.some(({ kind, server }) => kind === 'mongo.client-errors' && server === address) ? (log?.failures ?? []) : [],
+  );
   return [
     ...EXPLAINED_CODES.filter((code) => alike.some(({ codes }) => codes?.includes(code))).map((code) =>
       engineText(`clue.code.${code}`),
     ),
-    ...(slowest ? [engineText('clue.slowest', slowest)] : []),
-    ...(shared.length > 0
+    ...(failures.length > 0 ? [engineText('clue.failures', { errors: someOf(distinct(failures)) })] : []),
+    ...(slowest && (alike[0]!.commands?.some((name) => slowest.query.startsWith(name)) ?? true)
+      ? [engineText('clue.slowest', slowest)]
+      : []),
+    ...(shared.length > 0 && alike[0]!.kind !== 'redis.stalls'
       ? [engineText(others.length > 0 ? 'clue.shared.clients' : 'clue.clients', { clients: someOf(shared) })]
       : []),
   ];

@@ -31,6 +31,8 @@ export interface Growth {
   readonly seconds: number;
   readonly names: readonly string[];
   of(name: string): number;
+  /** Its value at the end of the period. */
+  total(name: string): number;
 }
 
 export type Finding = Omit<TrafficSymptom, 'server'> & { readonly server?: string };
@@ -55,6 +57,8 @@ const SAMPLE_MS = 900;
 const MAX_GAP_MS = 120_000;
 /** The totals of a server are suspicious if they would be a symptom within this time. */
 const SUSPICIOUS_SECONDS = 15;
+/** Events further apart than the two halves are a symptom from the third on, until the next is overdue. */
+const RECURRENCE = { events: 3, withinMs: 300_000 } as const;
 
 export class TrafficWatch {
   readonly #rules: readonly TrafficRule[];
@@ -62,18 +66,25 @@ export class TrafficWatch {
   #life = '';
   #report: TrafficReport = {};
 
-  constructor(rules: readonly TrafficRule[]) {
+  readonly #eventRule: TrafficRule | undefined;
+  /** The sample before each of the latest events. */
+  #events: Sample[] = [];
+
+  /** `eventRule` is that one of `rules` whose every finding has harmed a client, however rare it is. */
+  constructor(rules: readonly TrafficRule[], eventRule?: TrafficRule) {
+    this.#eventRule = eventRule;
     this.#rules = rules;
   }
 
   take({ server, atMs, life, counters }: Poll): TrafficReport {
     const gapMs = atMs - (this.#samples.at(-1)?.atMs ?? atMs);
     if (life !== this.#life || gapMs < 0 || gapMs > MAX_GAP_MS)
-      [this.#samples, this.#life, this.#report] = [[], life, {}];
+      [this.#samples, this.#events, this.#life, this.#report] = [[], [], life, {}];
     // A command decides after its second poll whether it has to wait, so that one always counts.
     if (this.#samples.length > 1 && gapMs < SAMPLE_MS) return this.#report;
     const now = { atMs, counters: counters() };
     const samples = this.#samples;
+    const recurring = this.#recurring(samples.at(-1) ?? now, now);
     samples.push(now);
     while (samples.length > 3 && atMs - samples[1]!.atMs >= 2 * HALF_MS.most) samples.shift();
     const first = samples[0]!;
@@ -91,16 +102,31 @@ export class TrafficWatch {
     const symptoms = this.#judge(middle, now)
       .filter(({ kind }) => before.some((each) => each.kind === kind))
       .map((found) => ({ server, ...found }));
+    if (recurring && symptoms.every(({ kind }) => kind !== recurring.kind)) symptoms.push({ server, ...recurring });
     return (this.#report = symptoms.length > 0 ? { symptoms } : {});
   }
 
-  #judge(from: Sample, to: Sample): Finding[] {
+  #recurring(previous: Sample, now: Sample): Finding | undefined {
+    const rules = this.#eventRule ? [this.#eventRule] : [];
+    const isApart = previous.atMs - (this.#events.at(-1)?.atMs ?? -Infinity) >= HALF_MS.most;
+    if (isApart && this.#judge(previous, now, rules).length > 0)
+      this.#events = [...this.#events, previous].slice(-RECURRENCE.events);
+    if (this.#events.length < RECURRENCE.events) return undefined;
+    const [first, last] = [this.#events[0]!, this.#events.at(-1)!];
+    const spanMs = last.atMs - first.atMs;
+    return spanMs <= RECURRENCE.withinMs && now.atMs - last.atMs <= spanMs
+      ? this.#judge(first, now, rules)[0]
+      : undefined;
+  }
+
+  #judge(from: Sample, to: Sample, rules = this.#rules): Finding[] {
     const growth: Growth = {
       seconds: (to.atMs - from.atMs) / 1000,
       names: [...to.counters.keys()],
+      total: (name) => to.counters.get(name) ?? 0,
       of: (name) => Math.max(0, (to.counters.get(name) ?? 0) - (from.counters.get(name) ?? 0)),
     };
-    return growth.seconds > 0 ? this.#rules.flatMap((rule) => rule(growth) ?? []) : [];
+    return growth.seconds > 0 ? rules.flatMap((rule) => rule(growth) ?? []) : [];
   }
 }
 

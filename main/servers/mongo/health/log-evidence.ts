@@ -30,11 +30,25 @@ export function parseLogEvidence(lines: readonly string[], nowMs: number): Mongo
     ...(declined && { notElectable: String(declined['attr']?.reason).slice(0, MAX_LENGTH) }),
     ...(namespaces.length > 0 && folder.includes('rollback') && { rollback: { folder, namespaces } }),
     ...slowestIn(recent),
+    ...failuresIn(recent),
     scans: recent.flatMap(({ id, attr }) => (id === SLOW_QUERY ? scanIn(attr ?? {}) : [])),
   };
 }
 
 const isOfUser = (namespace: string): boolean => !SYSTEM_DATABASES.has(namespace.split('.', 1)[0]!);
+
+/** The server logs the error of a query's execution even where the query was fast. */
+function failuresIn(entries: readonly Document[]): Pick<MongoLogEvidence, 'failures'> {
+  const failures = entries.flatMap(({ attr }) => {
+    const { errName, error, ns, cmd, appName } = attr ?? {};
+    const name = errName ?? error?.codeName;
+    const namespace = String(
+      ns ?? [cmd?.$db, cmd?.find ?? cmd?.aggregate ?? cmd?.collection].filter(Boolean).join('.'),
+    );
+    return name && namespace && appName !== 'marsad' && isOfUser(namespace) ? `${name} (${namespace})` : [];
+  });
+  return failures.length > 0 ? { failures: [...new Set(failures.toReversed())] } : {};
+}
 
 function slowestIn(entries: readonly Document[]): Pick<MongoLogEvidence, 'slowest'> {
   const [worst] = entries

@@ -53,6 +53,8 @@ export interface MongoLogEvidence {
     readonly tookMs: number;
     readonly examined: number;
   };
+  /** The names of the errors with which the applications' recent operations ended. A message may hold values, so it is left out. */
+  readonly failures?: readonly string[];
   /** Slow queries that read a whole collection for few results. */
   readonly scans: readonly {
     readonly namespace: string;

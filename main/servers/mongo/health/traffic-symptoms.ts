@@ -17,20 +17,14 @@ import { EXAMINED_PER_RESULT, statusFigures } from './hints.ts';
 
 /** These report most errors for each document, and succeed as commands. The value is the counter of the documents that they changed. */
 const WRITES = { insert: 'inserted', update: 'updated', delete: 'deleted' } as const;
-const COMMANDS = [
-  ...Object.keys(WRITES),
-  'find',
-  'getMore',
-  'aggregate',
-  'count',
-  'distinct',
-  'createIndexes',
-  'commitTransaction',
-];
+/** Applications expect some writes to fail, but no read. The calls of other queries, and the getMore of replication, must not hide one that does. */
+const READS = ['find', 'getMore', 'aggregate', 'count', 'distinct'];
+const COMMANDS = [...Object.keys(WRITES), ...READS, 'createIndexes', 'commitTransaction'];
 /** The default of `slowms`. */
 const SLOW_MICROS = 100_000;
 /** An operation on so many documents is a batch of an import or a backup, which may take its time. */
 const BATCH_DOCUMENTS = 100;
+const CONFLICTS_PER_SECOND = 10;
 const MANY_EXAMINED_PER_SECOND = 20_000;
 /** Members count some errors of their own, such as missed heartbeats. */
 const BACKGROUND_ERRORS_PER_SECOND = 5;
@@ -54,6 +48,7 @@ function countersIn({ serverStatus, hello, own }: MemberAnswer): Counters {
       'results:writes': Object.values(WRITES).reduce((sum, name) => sum + figure('metrics', 'document', name), 0),
       getMores: figure('opcounters', 'getmore'),
       conflicts: figure('metrics', 'operation', 'writeConflicts'),
+      engineConflicts: figure('wiredTiger', 'transaction', 'update conflicts'),
       cursors: figure('metrics', 'cursor', 'open', 'total'),
       connections: figure('connections', 'totalCreated'),
       clients: figure('connections', 'current'),
@@ -71,7 +66,10 @@ function countersIn({ serverStatus, hello, own }: MemberAnswer): Counters {
   }
   for (const [name, done] of Object.entries(WRITES))
     counters.set(`fruitless:${name}`, figure('opcounters', name) - figure('metrics', 'document', done));
-  return counters.set(EVER_FAILED, Math.max(counters.get('failures:find')!, counters.get('fruitless:insert')!));
+  return counters.set(
+    EVER_FAILED,
+    Math.max(counters.get('failures:find')!, counters.get('failures:getMore')!, counters.get('fruitless:insert')!),
+  );
 }
 
 const clientErrors: TrafficRule = ({ of, seconds }) => {
@@ -81,7 +79,7 @@ const clientErrors: TrafficRule = ({ of, seconds }) => {
   const failuresOf = (name: string): number =>
     Math.max(of(`failures:${name}`), Math.min(of(`fruitless:${name}`), of('errors')));
   const commands = COMMANDS.filter(
-    (name) => of(`calls:${name}`) > 0 && isFailing(failuresOf(name), of(`calls:${name}`)),
+    (name) => of(`calls:${name}`) > 0 && isFailing(failuresOf(name), READS.includes(name) ? 0 : of(`calls:${name}`)),
   );
   if (commands.length > 0)
     return {
@@ -117,13 +115,20 @@ const slowOperations: TrafficRule = ({ of, seconds }) => {
     : null;
 };
 
-const conflicts = growsFasterThan('mongo.write-conflicts', 'conflicts', 10);
+/** `writeConflicts` has those that the server retries. In a transaction the command fails instead, and only WiredTiger counts the conflict. */
+const conflicts: TrafficRule = ({ of, seconds }) => {
+  const failed = [...Object.keys(WRITES), 'findAndModify'].reduce((sum, name) => sum + of(`failures:${name}`), 0);
+  const count = Math.max(of('conflicts'), Math.min(of('engineConflicts'), failed));
+  return count > Math.max(CONFLICTS_PER_SECOND * Math.max(1, seconds), (of('writes') - failed) / 2)
+    ? { kind: 'mongo.write-conflicts', perSecond: count / seconds }
+    : null;
+};
 
 const RULES: readonly TrafficRule[] = [
   clientErrors,
   wastedReads,
   slowOperations,
-  (growth) => (growth.of('conflicts') * 2 > growth.of('writes') ? conflicts(growth) : null),
+  conflicts,
   growsFasterThan('mongo.connection-churn', 'connections', 20),
   growsFasterThan('mongo.connection-leak', 'clients', 4),
   growsFasterThan('mongo.cursor-leak', 'cursors', 4),

@@ -24,7 +24,7 @@ import type { RefusedCommands } from '../rights.ts';
 import { HostMetricsPoller, EMPTY_HOST_METRICS, type HostMetrics } from './machine.ts';
 import { decodeLazily } from './lazy-reply.ts';
 import { SERVER_STATUS_COMMAND } from './member-figures.ts';
-import { ClientRefusalWatch } from './refusals.ts';
+import { ClientRefusalWatch, writeCommandCount } from './refusals.ts';
 import {
   parseHelloReply,
   parseReplicaSetStatus,
@@ -203,8 +203,13 @@ export class MongoMemberWatch extends ServerPoller<MemberPollResult, { readonly 
       const takesWrites = !['SECONDARY', 'ARBITER'].includes(this.answer?.hello.state ?? '');
       const command = { ...SERVER_STATUS_COMMAND, metrics: takesWrites ? 1 : 0 };
       const engine = this.answer?.serverStatus?.['wiredTiger'] as Document | undefined;
-      if (engine !== undefined && !isCooldownOver(this.#engineReadMs + ENGINE_EVERY_MS, ENGINE_EVERY_MS, nowMs))
-        return { ...(await this.#runLarge({ ...command, wiredTiger: 0 })), wiredTiger: engine };
+      if (engine !== undefined && !isCooldownOver(this.#engineReadMs + ENGINE_EVERY_MS, ENGINE_EVERY_MS, nowMs)) {
+        const failed = writeCommandCount(this.answer!.serverStatus!, 'failed');
+        const status = await this.#runLarge({ ...command, wiredTiger: 0 });
+        // Only WiredTiger counts the conflicts that fail a transaction, so the next poll reads it after a failed write.
+        if (takesWrites && writeCommandCount(status, 'failed') !== failed) this.#engineReadMs = nowMs - ENGINE_EVERY_MS;
+        return { ...status, wiredTiger: engine };
+      }
       const status = await this.#runLarge(command);
       this.#engineReadMs = nowMs;
       return status;

@@ -117,6 +117,7 @@ async function readDetails(address: string, info: RedisInfo, ask: Ask): Promise<
       slowCommands: slowCommandsIn(slow, Number(info.get('server_time_usec')) / 1000, clients),
       ...(Array.isArray(commands) && { missingCommands: PROMOTION_COMMANDS.filter((_, place) => !commands[place]) }),
       senders: sendersAmong(clients),
+      recentCommands: [...new Set(clients.flatMap(({ cmd, idle }) => (Number(idle) < 60 ? cmd.toUpperCase() : [])))],
     },
     login: masterauth === undefined ? undefined : toReplicationLogin(masteruser, masterauth),
     users: Array.isArray(users) ? parseAclList(users.map(String)) : undefined,

@@ -28,6 +28,8 @@ export interface RedisServerView {
   readonly idleClients?: { readonly host: string; readonly count: number };
   /** The machines and names of its clients, each with its last command. Those with most connections come first. */
   readonly senders?: readonly { readonly name: string; readonly command: string }[];
+  /** The last commands of the clients that sent one within a minute. */
+  readonly recentCommands?: readonly string[];
   readonly slowCommands?: readonly LoggedSlowCommand[];
   /** Keys in slots that it neither owns nor imports. */
   readonly strayKeys?: number;

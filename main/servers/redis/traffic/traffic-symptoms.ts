@@ -19,6 +19,7 @@ import { isMonitoringCommand, isRequestError, parseErrorStats } from '../health/
 import { infoFieldsWithPrefix, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
 import { OWN_TRAFFIC_MARKER_COMMAND } from '../wire/work-mark.ts';
 import { classifyCommandSender } from './own-traffic.ts';
+import { StallWatch, type TimedInfo } from './stall-watch.ts';
 
 /** In a larger fleet, parsing the statistics of every command would delay each poll. */
 const MAX_NODES = 200;
@@ -27,6 +28,16 @@ const LARGE_REPLIES = { eachBytes: 256 * 1024, bytesPerSecond: 4 * 2 ** 20 } as 
 const HOT_CALLS_PER_SECOND = 500;
 /** Libraries send CLIENT SETINFO twice when they connect, which older servers do not know. */
 const HANDSHAKE_ERRORS = 2;
+
+/** The commands that fill a queue, those with which workers wait for it, and the others that take from it. */
+const QUEUES = [
+  {
+    adds: ['lpush', 'rpush'],
+    waits: ['blpop', 'brpop', 'blmove', 'blmpop', 'brpoplpush'],
+    takes: ['lpop', 'rpop', 'lmove', 'lmpop', 'rpoplpush', 'ltrim', 'lrem'],
+  },
+  { adds: ['xadd'], waits: ['xreadgroup'], takes: ['xread', 'xack', 'xclaim', 'xautoclaim'] },
+] as const;
 
 function isOfApplications(command: string): boolean {
   return (
@@ -54,6 +65,14 @@ function countersIn(info: RedisInfo): Counters {
     if (command.startsWith('flush') && info.get('role') === 'master') add('flushes', calls);
   }
   for (const [code, count] of parseErrorStats(info)) add(`code:${code}`, count);
+  add('blocked', figure('blocked_clients'));
+  add('savedAt', figure('rdb_last_save_time'));
+  add('changes', figure('rdb_changes_since_last_save'));
+  add('isPrimary', Number(info.get('role') === 'master'));
+  // The totals of a server whose workers have just gone still look healthy.
+  if (figure('blocked_clients') === 0)
+    for (const name of QUEUES.flatMap(({ waits }) => waits)) add(EVER_FAILED, counters.get(`calls:${name}`) ?? 0);
+  add(EVER_FAILED, counters.get('calls:watch') ?? 0);
   add('errors', figure('total_error_replies'));
   add('connections', figure('total_connections_received'));
   add('clients', figure('connected_clients'));
@@ -115,6 +134,31 @@ const largeReplies: TrafficRule = (growth) => {
   return { kind: 'redis.large-replies', perSecond: of('calls') / seconds, amount: of('bytes') / of('calls'), commands };
 };
 
+/** An EXEC that WATCH aborts counts as a success. But it changes nothing, so the changes are an upper bound of the commits. */
+const abortedTransactions: TrafficRule = ({ of, total, seconds }) => {
+  // A snapshot resets the count of changes, and some providers withhold both.
+  if (of('savedAt') > 0 || total('savedAt') === 0 || !total('isPrimary')) return null;
+  const watched = Math.min(of('calls:watch') - of('calls:unwatch'), of('calls:exec'));
+  const fruitless = watched - of('changes');
+  return fruitless > Math.max(seconds, watched / 2)
+    ? { kind: 'redis.aborted-transactions', perSecond: fruitless / seconds }
+    : null;
+};
+
+const unreadQueue: TrafficRule = ({ of, total, seconds }) => {
+  if (total('blocked') > 0 || !total('isPrimary') || of('own') > 0) return null;
+  const calls = (names: readonly string[], count = of): number =>
+    names.reduce((sum, name) => sum + count(`calls:${name}`), 0);
+  const queue = QUEUES.find(({ adds, waits, takes }) => {
+    const hadWorkers = calls(waits, total) * 10 >= calls(adds, total);
+    return hadWorkers && calls(adds) > seconds && calls([...waits, ...takes]) === 0;
+  });
+  if (queue === undefined) return null;
+  const commands = queue.waits.filter((name) => total(`calls:${name}`) > 0).map(spelled);
+  return { kind: 'redis.unread-queue', perSecond: calls(queue.adds) / seconds, commands };
+};
+
+const droppedClients = growsFasterThan('redis.dropped-clients', 'dropped', 0);
 const churn = growsFasterThan('redis.connection-churn', 'connections', 50);
 
 const NODE_RULES: readonly TrafficRule[] = [
@@ -124,7 +168,9 @@ const NODE_RULES: readonly TrafficRule[] = [
   largeReplies,
   (growth) => (growth.of('connections') * 10 > growth.of('calls') ? churn(growth) : null),
   growsFasterThan('redis.connection-leak', 'clients', 4),
-  growsFasterThan('redis.dropped-clients', 'dropped', 0),
+  droppedClients,
+  abortedTransactions,
+  unreadQueue,
   growsFasterThan('redis.repeated-flushes', 'flushes', 0),
 ];
 
@@ -134,10 +180,10 @@ const hotShard: TrafficRule = ({ names, of, seconds }) => {
   return found && { kind: 'redis.hot-shard', server: found.top, perSecond: found.value, amount: found.next };
 };
 
-type AnswerOf = (id: string) => { readonly info: RedisInfo; readonly atMs: number } | null | undefined;
+type AnswerOf = (id: string) => TimedInfo | null | undefined;
 
 export class RedisTraffic {
-  #nodes = new Map<string, TrafficWatch>();
+  #nodes = new Map<string, { readonly counters: TrafficWatch; readonly stalls: StallWatch }>();
   readonly #shards = new TrafficWatch([hotShard]);
 
   read(nodes: readonly RedisNode[], answerOf: AnswerOf): TrafficReport {
@@ -147,9 +193,14 @@ export class RedisTraffic {
       if (!answer) return [];
       const { info, atMs } = answer;
       const life = `${info.get('run_id')} ${node.role}`;
-      return { node, server: formatAddress(node), atMs, life, counters: () => countersIn(info) };
+      return { node, answer, server: formatAddress(node), atMs, life, counters: () => countersIn(info) };
     });
-    this.#nodes = new Map(polls.map(({ server }) => [server, this.#nodes.get(server) ?? new TrafficWatch(NODE_RULES)]));
+    this.#nodes = new Map(
+      polls.map(({ server }) => [
+        server,
+        this.#nodes.get(server) ?? { counters: new TrafficWatch(NODE_RULES, droppedClients), stalls: new StallWatch() },
+      ]),
+    );
     const owners = polls.filter(({ node }) => node.ranges.length > 0 && node.presence === 'live');
     const ofShards = owners.slice(0, 1).map((first) =>
       this.#shards.take({
@@ -161,6 +212,10 @@ export class RedisTraffic {
         counters: () => new Map(owners.map(({ server, counters }) => [server, counters().get('calls') ?? 0])),
       }),
     );
-    return joinTrafficReports([...polls.map((poll) => this.#nodes.get(poll.server)!.take(poll)), ...ofShards]);
+    const ofNodes = polls.flatMap((poll) => {
+      const { counters, stalls } = this.#nodes.get(poll.server)!;
+      return [counters.take(poll), stalls.take(poll.server, poll.answer)];
+    });
+    return joinTrafficReports([...ofNodes, ...ofShards]);
   }
 }
