@@ -154,6 +154,8 @@ export interface PlanOutcome {
   readonly sentence: Text;
   /** Its runbook could lose data, but this plan cannot. It changes the label, and no safeguard. */
   readonly keepsData?: boolean;
+  /** The opposite: this plan can lose data, although its runbook usually does not. */
+  readonly mayLoseData?: boolean;
   /** `isLoss`: so much is lost, or could be. */
   readonly figures: readonly (RunMeasure & { readonly isLoss?: true })[];
 }

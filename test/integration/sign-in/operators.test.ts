@@ -5,12 +5,16 @@ import { test } from 'node:test';
 import type { PodOperator } from '../../../main/servers/kubernetes/operators.ts';
 import { planRunbookCall } from '../../../main/runbooks/files/doing.ts';
 import { benchContext, engineBench, killAt, stepsRunbook, tellingAct } from '../../fixtures/bench/file-runbook.ts';
+import { builtInRunbooks } from '../../fixtures/processes/built-in-runbooks.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 
 test('once an operator has the pods, a change of members is not planned, started, called or resumed', () =>
   engineBench(async ({ folder, open }) => {
     const [runbookId, parameters] = ['mongo.remove-member', { value: 'x' }];
-    const runbook = stepsRunbook([tellingAct('remove', [])], { id: runbookId });
+    const runbook = stepsRunbook([tellingAct('remove', [])], {
+      id: runbookId,
+      needs: builtInRunbooks.find(({ id }) => id === runbookId).needs,
+    });
     const operators: Partial<Record<string, PodOperator>> = { redis: { owner: 'RedisCluster/cache' } };
     const contextOf = async (profileId: string, signal: AbortSignal) => ({
       ...(await benchContext(profileId, signal)),

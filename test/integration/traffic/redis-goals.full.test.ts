@@ -103,6 +103,18 @@ test('a promotion that would evict keys is blocked, and names that loss when the
   assert.ok(warningsOf(await bench.plan('redis.set-primary', { primary: swap.primary })).includes('finding.overfull'));
 });
 
+test('the repair of an open slot says beforehand that its target has no room', async () => {
+  const { cluster, client, bench } = await clusterBench(servers, { ...STEADY_CLUSTER, replicasPerPrimary: 0 });
+  const [from, to] = cluster.nodes;
+  await Promise.all(Array.from({ length: 100 }, (_, at) => client.set(`{b}:${at}`, Buffer.alloc(100_000))));
+  await send(to, `CLUSTER SETSLOT 3300 IMPORTING ${await send(from, 'CLUSTER MYID')}`);
+  await send(from, `CLUSTER SETSLOT 3300 MIGRATING ${await send(to, 'CLUSTER MYID')}`);
+  await send(from, `MIGRATE 127.0.0.1 ${to.port} {b}:0 0 5000`);
+  assert.ok(!warningsOf(await bench.plan('redis.repair-slots')).includes('warning.noRoom'));
+  await send(to, 'CONFIG SET maxmemory 6mb');
+  assert.ok(warningsOf(await bench.plan('redis.repair-slots')).includes('warning.noRoom'));
+});
+
 test('enabling a user without a password is blocked', async () => {
   const node = await servers.redisNode();
   await send(node, 'ACL SETUSER old off nopass ~* +@all');

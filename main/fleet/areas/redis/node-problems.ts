@@ -92,7 +92,13 @@ function nodeProblem(node: RedisNode, state: FleetState): ProblemFinding | null 
     const { hearing, asked } = node.peers ?? { hearing: 0, asked: 0 };
     // The other nodes accept this login, so the refusal is a fact about the node, whereas silence may be the fault of the path.
     if (node.troubleCode === 'denied') return found('attention', 'redis.node-refuses', { trouble, hearing, asked });
-    return found('unknown', 'redis.node-unreached', { trouble, hearing, asked });
+    const isHeardByLinksOnly = state.redis?.mode !== 'cluster' && !state.redis?.sentinel && node.role === 'primary';
+    return found(
+      'unknown',
+      'redis.node-unreached',
+      { trouble, hearing, asked },
+      isHeardByLinksOnly ? 'linked' : undefined,
+    );
   }
   if (node.presence !== 'live') return null;
   const { loadingMs } = node;

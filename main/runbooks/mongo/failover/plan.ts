@@ -10,6 +10,7 @@ import { mongoReading } from '../../../steps/shared-reading.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { writeConcernGapIfStopped } from '../members/write-concern.ts';
 import type en from './en.json';
 import { generalWarning } from '../../../steps/make-steps.ts';
 
@@ -82,6 +83,8 @@ export async function planMongoFailover(
       successor && member !== primary && member !== successor && canBecomePrimary(member) && member.presence === 'live',
   );
   const names = { primary: toMemberName(primary).label, successor: successor ? toMemberName(successor).label : '' };
+  // Most failovers prepare work on the primary's machine.
+  const shortfall = writeConcernGapIfStopped(reading, primary);
   return {
     title: text(successor ? 'plan.title' : 'plan.anyTitle', names),
     outcome: {
@@ -98,7 +101,11 @@ export async function planMongoFailover(
         .filter((member) => member !== primary && canBecomePrimary(member))
         .map((member) => changeOf(member, successor)),
     ],
-    warnings: [...priorityWarnings(members, successor), generalWarning(text('warning.writes'))],
+    warnings: [
+      ...(shortfall ? [text('warning.keepRunning', { ...names, shortfall })] : []),
+      ...priorityWarnings(members, successor),
+      generalWarning(text('warning.writes')),
+    ],
     wayBack: text('wayBack', { ...names, seconds: STEP_DOWN_SECONDS }),
     data: {
       setName: reading.summary.name,

@@ -148,6 +148,7 @@ export async function planRedisFailover(
     title: text('plan.title', names),
     outcome: {
       sentence: text(parameters.mode === 'plain' ? 'outcome.plain' : 'outcome.forced', names),
+      mayLoseData: parameters.mode !== 'plain',
       figures: [
         { label: text('outcome.slots'), value: countSlots(primary.ranges), unit: 'count' },
         ...(lacksBytes === undefined

@@ -29,7 +29,7 @@ import {
   SKIPPED_SLOTS_JOURNAL_KEY,
 } from '../slots/steps.ts';
 import { receiversAllowedToEvict } from '../slots/safety/evicting.ts';
-import { slotReceiverClientImpact } from '../slots/safety/checks.ts';
+import { receiverMemoryCheck, slotReceiverClientImpact } from '../slots/safety/checks.ts';
 import { moveStrayKeysToOwner } from './adopt-strays.ts';
 import { moveSlotsWithDefinitions } from '../slots/safety/carry-definitions.ts';
 import type en from './en.json';
@@ -94,6 +94,8 @@ export const redisRepairSlotsRunbook = defineRunbook({
     );
     // Clients are sent to the receiver of an open slot already, so its differences are no reason to leave the slot open.
     const differences = await slotReceiverClientImpact.warnings(context, { moves, impact: 'accept' });
+    // It only warns, because the other slots can be repaired, and the run stops before a key would be evicted.
+    const room = await receiverMemoryCheck({ moves, evicting, movesLarge: large === 'move' }).read(context);
     const data: RepairData = {
       evicting,
       repairs,
@@ -107,7 +109,12 @@ export const redisRepairSlotsRunbook = defineRunbook({
     return {
       title: text('plan.title', { slots: repairs.length }),
       changes: alikeIn(cases).map((alike) => ({ ...changeOf(alike, data), seen: seenOf(alike, data) })),
-      warnings: [...warningsOf(cases, data), ...warnings, ...differences],
+      warnings: [
+        ...(room.offers ?? []).map(({ parameters }) => text('warning.noRoom', { node: parameters['nodes']! })),
+        ...warningsOf(cases, data),
+        ...warnings,
+        ...differences,
+      ],
       wayBack: null,
       data,
     };
@@ -117,14 +124,15 @@ export const redisRepairSlotsRunbook = defineRunbook({
 
 /** The pairs of nodes between which keys will travel. */
 function movesIn(repairs: readonly SlotRepair[], nodes: RepairData['nodes'], adopts: boolean) {
-  return kindsOf(repairs).flatMap(([repair]) => {
+  return kindsOf(repairs).flatMap((alike) => {
+    const [repair] = alike;
     const [from, to] =
       repair?.kind === 'finish'
         ? [nodes[repair.from], nodes[repair.to]]
         : repair?.kind === 'strays' && adopts
           ? [nodes[repair.at], nodes[repair.owner]]
           : [];
-    return from && to ? [{ from, to }] : [];
+    return from && to ? [{ from, to, ranges: toSlotRanges(alike.map(({ slot }) => slot)), keys: 0 }] : [];
   });
 }
 

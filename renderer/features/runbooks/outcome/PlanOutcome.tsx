@@ -31,7 +31,13 @@ export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomePro
           <Sentence plan={plan} texts={texts} />
         </p>
         <RunbookEffectLabel
-          effect={plan.writesElsewhere || plan.outcome?.keepsData ? 'write' : plan.effect}
+          effect={
+            plan.writesElsewhere || plan.outcome?.keepsData
+              ? 'write'
+              : plan.outcome?.mayLoseData
+                ? 'destroy'
+                : plan.effect
+          }
           byHand={guided}
         />
       </div>
