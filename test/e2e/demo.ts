@@ -16,6 +16,7 @@ import type { Settings } from '../../shared/model/settings.ts';
 import { launchChromium } from '../fixtures/page/chromium.ts';
 import { commandRunner } from '../fixtures/processes/command-runner.ts';
 import { PATIENCE_MS } from '../fixtures/wait-for.ts';
+import { programsFolder } from '../../main/lab/programs/programs.ts';
 
 export { expect };
 
@@ -158,6 +159,7 @@ async function expectSteadyLab(demo: Demo): Promise<void> {
 export function environmentIn(folder: string): NodeJS.ProcessEnv {
   return {
     ...process.env,
+    MARSAD_PROGRAMS_DIR: programsFolder(),
     XDG_CONFIG_HOME: join(folder, 'config'),
     XDG_DATA_HOME: join(folder, 'data'),
     XDG_CACHE_HOME: join(folder, 'cache'),
