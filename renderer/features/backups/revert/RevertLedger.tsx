@@ -14,7 +14,7 @@ import {
 } from '../../../../shared/timeline/ledger-view.ts';
 import { Button } from '../../../components/Button.tsx';
 import { CheckboxField } from '../../../components/Field.tsx';
-import { Panel } from '../../../components/Screen.tsx';
+import { Fold, FoldList } from '../../../components/Screen.tsx';
 import { ErrorNote, Skeleton } from '../../../components/States.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
@@ -55,23 +55,28 @@ export function RevertLedger({ plan, values, onChange }: RevertLedgerProps) {
   );
   const isTaken = ({ id, verdict }: WriteGroup): boolean =>
     !values['keep']?.includes(id) && (verdict === 'taken' || values['take']?.includes(id) === true);
+  const needsDecision = (ledgers ?? []).some(
+    ({ groups, mayGoOn, reachesEdge }) => mayGoOn || reachesEdge || groups.some(({ verdict }) => verdict === 'unsure'),
+  );
   return (
-    <Panel title={say('ledger.title')}>
-      <div className="stack gap-12">
-        <RunningWriteNotice collections={collections} />
-        {error && <ErrorNote error={error} />}
-        {ledgers?.map((ledger) => (
-          <Groups
-            key={`${ledger.database} ${ledger.fromMs}`}
-            ledger={ledger}
-            isTaken={isTaken}
-            choose={choose}
-            onWindow={(window) => change(choiceInWindow(ledgers, window))}
-          />
-        ))}
-        {!ledgers && !error && <Skeleton lines={2} height={28} />}
-      </div>
-    </Panel>
+    <>
+      <RunningWriteNotice collections={collections} />
+      {error && <ErrorNote error={error} />}
+      <FoldList>
+        <Fold title={say('ledger.title')} opens={needsDecision}>
+          {ledgers?.map((ledger) => (
+            <Groups
+              key={`${ledger.database} ${ledger.fromMs}`}
+              ledger={ledger}
+              isTaken={isTaken}
+              choose={choose}
+              onWindow={(window) => change(choiceInWindow(ledgers, window))}
+            />
+          ))}
+          {!ledgers && !error && <Skeleton lines={2} height={28} />}
+        </Fold>
+      </FoldList>
+    </>
   );
 }
 

@@ -7,7 +7,7 @@ import type { Plan } from '../../../../shared/model/run.ts';
 import { revertFacts, revertNotes } from '../../../../shared/timeline/revert-view.ts';
 import { Button } from '../../../components/Button.tsx';
 import { SegmentedControl } from '../../../components/Field.tsx';
-import { Panel } from '../../../components/Screen.tsx';
+import { Disclosure, Panel } from '../../../components/Screen.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
 import { ViewMetricTile } from '../../../views/ViewTable.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -42,26 +42,28 @@ function OfDatabase({ preview }: { readonly preview: RevertPreview }) {
           {revertFacts(preview).map((fact) => (
             <ViewMetricTile key={fact.title.key} fact={fact} />
           ))}
-          <div className="row gap-8 ms-auto">
-            {preview.conflicts.length > 0 && (
-              <SegmentedControl
-                label={t('sample.rows')}
-                value={shown}
-                onChange={setShown}
-                choices={(['sample', 'conflicts'] as const).map((value) => ({ value, label: t(`sample.${value}`) }))}
-              />
-            )}
-            {preview.sample.length > 0 && (
-              <Button onPress={() => downloadRevertCsv(preview[shown], `revert-${shown}.csv`)}>
-                {t('sample.save', { rows: preview[shown].length })}
-              </Button>
-            )}
-          </div>
         </div>
         {revertNotes(preview).map((note, index) => (
           <p key={index}>{say(note)}</p>
         ))}
-        {preview.sample.length > 0 && <RevertValuesTable caption={t(`sample.${shown}`)} rows={preview[shown]} />}
+        {preview.sample.length > 0 && (
+          <Disclosure summary={t('sample.values')}>
+            <div className="row justify-end gap-8">
+              {preview.conflicts.length > 0 && (
+                <SegmentedControl
+                  label={t('sample.rows')}
+                  value={shown}
+                  onChange={setShown}
+                  choices={(['sample', 'conflicts'] as const).map((value) => ({ value, label: t(`sample.${value}`) }))}
+                />
+              )}
+              <Button onPress={() => downloadRevertCsv(preview[shown], `revert-${shown}.csv`)}>
+                {t('sample.save', { rows: preview[shown].length })}
+              </Button>
+            </div>
+            <RevertValuesTable caption={t(`sample.${shown}`)} rows={preview[shown]} />
+          </Disclosure>
+        )}
       </div>
     </Panel>
   );

@@ -84,9 +84,10 @@ function Sentence({
   ));
 }
 
-/** A daily plan that puts no data at risk: its own sentence says enough. */
+/** A daily plan that puts no data at risk: its own sentence says enough. A revert shows its changes in its own preview. */
 export const isBriefPlan = ({ outcome, effect, runbookId }: Plan): boolean =>
-  outcome !== undefined && (effect !== 'destroy' || outcome.keepsData === true) && runbookId in DAILY_FORMS;
+  outcome !== undefined &&
+  (runbookId === 'backup.revert' || ((effect !== 'destroy' || outcome.keepsData === true) && runbookId in DAILY_FORMS));
 
 /** Of those that were read while planning. */
 export function countPlanChecks({ steps }: Plan): { readonly passed: number; readonly all: number } {
