@@ -19,7 +19,18 @@ export const toastStore = createStore<{ readonly toasts: readonly Toast[] }>(() 
 export function showToast(toast: Omit<Toast, 'id'>): void {
   const id = nextId++;
   toastStore.setState(({ toasts }) => ({ toasts: [...toasts.slice(-1), { ...toast, id }] }));
-  setTimeout(() => dismissToast(id), SHOWN_MS);
+  setTimeout(() => dismissAtNextAction(id), SHOWN_MS);
+}
+
+/** The buttons above the strip move when it closes. On a timer, they would move while somebody aims at one. */
+function dismissAtNextAction(id: number): void {
+  const listening = new AbortController();
+  const dismiss = (): void => {
+    listening.abort();
+    dismissToast(id);
+  };
+  for (const event of ['click', 'keyup', 'hashchange'])
+    window.addEventListener(event, dismiss, { capture: true, signal: listening.signal });
 }
 
 export function dismissToast(id: number): void {

@@ -91,7 +91,9 @@ export function translateError(error: TranslatableError | null | undefined): {
 } {
   if (!error) return {};
   const { message, hint, text, hintText } = error;
-  return { message: inArabic(text) ?? message, ...(hint && { hint: inArabic(hintText) ?? hint }) };
+  // A form has no use for the command line's `name=value`.
+  const isSyntax = /runbook\.(?:needs-value|value-not-valid)\.hint$/.test(hintText?.key ?? '');
+  return { message: inArabic(text) ?? message, ...(hint && !isSyntax && { hint: inArabic(hintText) ?? hint }) };
 }
 
 export interface TranslatableError {

@@ -21,6 +21,7 @@ import { ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 import { ReadPreferencePanels } from './ReadPreferencePanels.tsx';
+import { planFormHref } from '../runbooks/plan-address.ts';
 
 export function MongoMembersTab() {
   const t = useWords(en);
@@ -81,7 +82,7 @@ function MemberActions({ row: { key, state, arbiter } }: { readonly row: MongoMe
   return (
     <span className="row flex-wrap">
       {!arbiter && (
-        <ButtonLink kind="quiet" href={to('mongo.change-member')}>
+        <ButtonLink kind="quiet" href={planFormHref('mongo.change-member', { member: key })}>
           {t('change')}
         </ButtonLink>
       )}

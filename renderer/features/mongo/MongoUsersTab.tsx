@@ -13,6 +13,7 @@ import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 import { ExposedSecrets } from './ExposedSecrets.tsx';
+import { planFormHref } from '../runbooks/plan-address.ts';
 
 export function MongoUsersTab() {
   const t = useWords(en);
@@ -66,7 +67,7 @@ function UserActions({ id, isOwn, roles }: MongoUserRow) {
       <ButtonLink kind="quiet" href={href('runbooks', 'mongo.rotate-password', { user: id })}>
         {t('newPassword')}
       </ButtonLink>
-      <ButtonLink kind="quiet" href={href('runbooks', 'mongo.change-user', { user: id, roles: roles.join(', ') })}>
+      <ButtonLink kind="quiet" href={planFormHref('mongo.change-user', { user: id, roles: roles.join(', ') })}>
         {t('change')}
       </ButtonLink>
     </span>

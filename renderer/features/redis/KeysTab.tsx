@@ -31,6 +31,7 @@ import { useWords } from '../../words/words.ts';
 import { lazyComponent } from '../data/on-demand.tsx';
 import { RedisDatabasePicker, useSelectedRedisDatabase } from './RedisDatabasePicker.tsx';
 import en from './en.json';
+import { planFormHref } from '../runbooks/plan-address.ts';
 
 export const KeyBrowser = lazyComponent(async () => (await import('../data/keys/KeyBrowser.tsx')).KeyBrowser);
 
@@ -234,7 +235,7 @@ function FamilyActions({ family, database }: { readonly family: ScannedKeyFamily
   const wildcards = pattern.replaceAll(/\\./g, '').replaceAll(/[^*?]/g, '');
   return (
     <span className="row justify-end gap-4">
-      <ButtonLink kind="quiet" href={href('runbooks', 'redis.expire-keys', { pattern, change, database })}>
+      <ButtonLink kind="quiet" href={planFormHref('redis.expire-keys', { pattern, change, database })}>
         {t('expire')}
       </ButtonLink>
       {/* Which part of the name stays can be said of one star. */}

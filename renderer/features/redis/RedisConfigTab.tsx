@@ -1,4 +1,4 @@
-// How the nodes are set up, compared: settings, then ACL users. What differs is shown; the rest is one switch away.
+// How the nodes are set up, compared: settings, then ACL users. Where nodes differ, only the differences are shown at first.
 
 import { type ReactNode, useState } from 'react';
 import type { MultiServerList } from '../../../shared/contract/redis/insight.ts';
@@ -32,6 +32,7 @@ import { useWords } from '../../words/words.ts';
 import en from './en.json';
 import { RedisClientSettings } from './RedisClientSettings.tsx';
 import { useAnswer, type Answer } from '../../rpc/use-answer.ts';
+import { planFormHref } from '../runbooks/plan-address.ts';
 
 export function RedisConfigTab() {
   const t = useWords(en);
@@ -40,7 +41,12 @@ export function RedisConfigTab() {
   const users = useAnswer(profileId, (signal) => call('redis.users', { profileId }, { signal }));
   return (
     <>
-      <Compared answer={settings} title="settings.title" summary={redisConfigSummary}>
+      <Compared
+        answer={settings}
+        title="settings.title"
+        summary={redisConfigSummary}
+        differs={settings.data?.rows.some(hasConfigDrift)}
+      >
         {(list: RedisConfigList, isAll) => (
           <Rows
             title="settings.title"
@@ -50,7 +56,12 @@ export function RedisConfigTab() {
           />
         )}
       </Compared>
-      <Compared answer={users} title="users.title" summary={aclUsersSummary}>
+      <Compared
+        answer={users}
+        title="users.title"
+        summary={aclUsersSummary}
+        differs={users.data?.rows.some(isAclUserInconsistent)}
+      >
         {(list: AclUserList, isAll) => (
           <>
             <Rows
@@ -83,8 +94,8 @@ function SettingAction({ line: { row, value } }: { readonly line: RedisConfigTab
   const written = value === '' ? '""' : (value ?? '');
   const runbook =
     row.kind === 'fixed'
-      ? href('runbooks', 'redis.restart-nodes', { setting: `${row.name} ${written}` })
-      : href('runbooks', 'redis.configure', { setting: row.name, value: written });
+      ? planFormHref('redis.restart-nodes', { setting: `${row.name} ${written}` })
+      : planFormHref('redis.configure', { setting: row.name, value: written });
   return (
     <ButtonLink kind="quiet" href={runbook}>
       {t(row.values.length > 1 ? 'setEverywhere' : 'change')}
@@ -99,7 +110,7 @@ function UserAction({ line: { user, version, servers } }: { readonly line: AclUs
     ? { user: user.name, change: 'copy', from: servers[0]! }
     : { user: user.name, rules: version.rules };
   return (
-    <ButtonLink kind="quiet" href={href('runbooks', 'redis.acl-user', parameters)}>
+    <ButtonLink kind="quiet" href={planFormHref('redis.acl-user', parameters)}>
       {t(isAclUserInconsistent(user) ? 'setEverywhere' : 'change')}
     </ButtonLink>
   );
@@ -107,15 +118,22 @@ function UserAction({ line: { user, version, servers } }: { readonly line: AclUs
 
 interface ComparedProps<List> {
   readonly answer: Answer<List>;
+  readonly differs: boolean | undefined;
   readonly title: ViewTextKey;
   readonly summary: (list: List) => readonly Text[];
   readonly children: (list: List, isAll: boolean) => ReactNode;
 }
 
-function Compared<List extends MultiServerList<unknown>>({ answer, title, summary, children }: ComparedProps<List>) {
+function Compared<List extends MultiServerList<unknown>>({
+  answer,
+  title,
+  summary,
+  differs,
+  children,
+}: ComparedProps<List>) {
   const t = useWords(en);
   const say = useViewWords();
-  const [isAll, setIsAll] = useState(false);
+  const [isAll = !differs, setIsAll] = useState<boolean>();
   const { data, error, isAsking, ask } = answer;
   return (
     <Panel

@@ -22,7 +22,7 @@ import { MenuButton } from '../../components/Menu.tsx';
 import { showToast } from '../../components/toasts.ts';
 import { checklistText, planChecklistRows } from '../run/paper/checklist.ts';
 import { PrintableChecklist, useChecklistLabels } from '../run/paper/PrintableChecklist.tsx';
-import { parsePlanRouteParams, planHref, type PlanRouteParams } from './plan-address.ts';
+import { OPENS_FORM, parsePlanRouteParams, planHref, type PlanRouteParams } from './plan-address.ts';
 import { ConfirmRunPanel, RunStartNotices } from './ConfirmRunPanel.tsx';
 import { errorWithFieldLabels } from './form/advice.ts';
 import { findInvalidField, RunbookFieldList } from './form/RunbookFieldList.tsx';
@@ -59,6 +59,7 @@ export function PlanScreen({ id: runbookId, parameters, visit }: DetailScreenPro
           runbook={runbook}
           profile={profile}
           asked={parsePlanRouteParams(parameters)}
+          opensForm={OPENS_FORM in parameters}
         />
       ) : error !== undefined ? (
         <ErrorState error={error} onRetry={() => void loadRunbooks()} />
@@ -79,10 +80,11 @@ export interface PlanWorkspaceProps {
   readonly profile: ProfileRow;
   /** What the address asks for. */
   readonly asked: PlanRouteParams;
+  readonly opensForm: boolean;
 }
 
 /** Form, plan and confirmation of one runbook on one profile, in the order they are read. */
-function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
+function PlanWorkspace({ runbook, profile, asked, opensForm }: PlanWorkspaceProps) {
   const t = useWords(en);
   const { texts } = runbook;
   const displaced = findShadowedRunbook(useRunbooks().runbooks, runbook);
@@ -91,8 +93,9 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
   const running = useRunningRun(profile.profile.id);
   const [isAllowing, setIsAllowing] = useState(false);
   const refusal = useUnavailableRunbooks(profile.profile.id)[runbook.id];
-  const { hasForm, isFormOpen, isNeeded, toggleForm } = useFormOpen(runbook, desk, asked);
+  const { hasForm, isFormOpen, isNeeded, toggleForm } = useFormOpen(runbook, desk, asked, opensForm);
   useStartRunShortcut(desk.start);
+  const isRevert = runbook.id === 'backup.revert' && runbook.origin === 'code';
   const title = sayText(plan === null ? { key: 'title' } : plan.title, texts);
   return (
     <LayoutRows>
@@ -152,10 +155,12 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
               <PlanOutcome plan={plan} runbook={runbook} />
               <PlanBlockingChecks plan={plan} onChange={desk.change} fields={runbook.fields} texts={texts} />
               <PlanWarnings plan={plan} fields={runbook.fields} texts={texts} />
-              {runbook.id === 'backup.revert' && runbook.origin === 'code' && !plan.blocked && (
+              {isRevert && !plan.blocked && (
                 <>
                   <RevertLedger plan={plan} values={desk.values} onChange={desk.change} />
-                  <RevertSample plan={plan} />
+                  <div className="flex flex-wrap gap-14 *:flex-[1_1_400px] *:has-[[open]]:basis-full">
+                    <RevertSample plan={plan} />
+                  </div>
                 </>
               )}
 
@@ -170,7 +175,7 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
         profile={profile}
         act={
           runbook.origin === 'code'
-            ? nonBreakingRanges(title)
+            ? nonBreakingRanges(isRevert && !desk.values['undo'] ? sayText({ key: 'title' }, texts) : title)
             : t('confirm.startOf', { title: nonBreakingRanges(title) })
         }
         isGuided={runbook.guided}
@@ -252,9 +257,9 @@ function NoPlan({
 }
 
 /** An address that fills the form in, as those of problems and marks do, opens it closed. It opens when a field needs the reader, or may clear a check that blocks. */
-function useFormOpen({ id, fields }: RunbookInfo, desk: PlanScreenState, asked: PlanRouteParams) {
+function useFormOpen({ id, fields }: RunbookInfo, desk: PlanScreenState, asked: PlanRouteParams, opensForm: boolean) {
   const [isOpen, setOpen] = useState(
-    Object.keys(asked.parameters).length === 0 || (id in DAILY_FORMS && !asked.parameters['until']),
+    opensForm || Object.keys(asked.parameters).length === 0 || (id in DAILY_FORMS && !asked.parameters['until']),
   );
   const isNeeded =
     desk.missing.length > 0 ||

@@ -20,6 +20,13 @@ export interface PlanRouteParams {
 
 const RESERVED = { from: 'run.from', parentRunId: 'run.parent', incidentId: 'run.incident', on: 'run.on' } as const;
 
+export const OPENS_FORM = 'form.open';
+
+/** A plan with its form open, for a link that fills in the present values and leaves the new ones to the reader. */
+export function planFormHref(runbookId: string, parameters: RunbookFormValues): string {
+  return href('runbooks', runbookId, { ...parameters, [OPENS_FORM]: 'true' });
+}
+
 export function planHref(runbookId: string, address: Partial<PlanRouteParams> = {}): string {
   const query: Record<string, string> = { ...address.parameters };
   for (const [field, name] of Object.entries(RESERVED)) {
@@ -30,7 +37,7 @@ export function planHref(runbookId: string, address: Partial<PlanRouteParams> = 
 }
 
 export function parsePlanRouteParams(query: Readonly<Record<string, string>>): PlanRouteParams {
-  const names: readonly string[] = Object.values(RESERVED);
+  const names: readonly string[] = [...Object.values(RESERVED), OPENS_FORM];
   const on = WORKER_LOCATIONS.find((place) => place === query[RESERVED.on]);
   return {
     parameters: Object.fromEntries(Object.entries(query).filter(([name]) => !names.includes(name))),

@@ -67,7 +67,8 @@ export function usePlanScreenState(runbook: RunbookInfo, profile: ProfileRow, as
   const on = wanted === place ? place : null;
   const allOffers = useRunbookFieldChoices(profileId);
   const offers = on === null ? allOffers : limitChoicesToBuckets(allOffers, profile.profile);
-  const [touched, setTouched] = useState<RunbookFormValues>({});
+  const [entered, setEntered] = useState<RunbookFormValues>({});
+  const touched = { ...DAILY_FORMS[runbook.id]?.implied?.(entered, asked.parameters), ...entered };
   const [reason, setReason] = useState('');
   const [confirmation, setConfirmation] = useState('');
   const [given, setGiven] = useState<{ readonly planHash: string; readonly approval: string } | null>(null);
@@ -119,7 +120,7 @@ export function usePlanScreenState(runbook: RunbookInfo, profile: ProfileRow, as
     values,
     change(name, value) {
       starter.forgetError();
-      setTouched((before) => ({ ...before, [name]: value }));
+      setEntered((before) => ({ ...before, [name]: value }));
     },
     place,
     on,

@@ -15,6 +15,9 @@ import en from './en.json';
 
 const RUNBOOK = 'redis.edit-key';
 
+/** A bare number is seconds, as in EXPIRE. */
+const withTtlUnit = (ttl: string): string => ttl.replace(/^\s*(\d+)\s*$/, '$1 s');
+
 interface ElementEdit {
   readonly action: 'set' | 'remove';
   /** Empty for a key that is one value. */
@@ -130,7 +133,7 @@ function ExpiryDialog({ details, onClose }: OfKey) {
   const t = useWords(en);
   const [ttl, setTtl] = useState('');
   const [isPersistent, setPersistent] = useState(false);
-  const change = isPersistent ? { action: 'persist' } : ttl !== '' && { action: 'expire', ttl };
+  const change = isPersistent ? { action: 'persist' } : ttl !== '' && { action: 'expire', ttl: withTtlUnit(ttl) };
   return (
     <ChangeDialog
       title={t('title.expire', { key: details.key.text })}
@@ -141,6 +144,7 @@ function ExpiryDialog({ details, onClose }: OfKey) {
     >
       <TextField
         label={t('ttl')}
+        help={t('ttl.help')}
         value={ttl}
         onChange={setTtl}
         placeholder="30 min"
@@ -188,6 +192,7 @@ export function AddKeyOrElementDialog({ database, details, onClose }: AddDialogP
     key !== '' && (elementWord ? element !== '' && (takesBytes || value !== '') : value !== '' || type === 'string');
   const parameters = {
     ...typed,
+    ttl: withTtlUnit(typed.ttl),
     element: elementWord ? element : '',
     format: takesBytes ? typed.format : 'auto',
     action: details ? 'add' : 'create',
