@@ -8,8 +8,8 @@ when:
   en: The nodes have different values, or all need a new one.
   ar: تختلف العقد في إعداد، أو تحتاج كلها إلى قيمة أخرى.
 steps:
-  - en: Open **Redis**, then **Settings**. It lists the parameters that differ between nodes.
-    ar: افتح **Redis** ثم **الإعدادات**. تجد فيها ما يختلف بين العقد.
+  - en: Open **Redis**, then **Settings**. It lists the parameters that differ between nodes, or all if none does.
+    ar: افتح **Redis** ثم **الإعدادات**. تجد فيها ما يختلف بين العقد، أو كل الإعدادات إن اتفقت.
     go: '#/redis?tab=settings'
   - en: Press **Apply to all nodes…** beside the right value. It changes on all nodes or on none.
     ar: اضغط **تطبيقه على كل العقد…** بجانب القيمة الصحيحة. يتغير الإعداد على كل العقد أو لا يتغير على أي منها.

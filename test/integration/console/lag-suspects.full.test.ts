@@ -34,6 +34,10 @@ test('a lagging secondary names the bulk write on its primary, and the printed c
     return stdout;
   });
   assert.match(board, /vmstat 1 5[^]*ss -tni[^]*marsad plan emergency\.degradation/);
+  // The failpoint stands for the bulk write's load, so it ends with it. The run then waits for the lag to go.
+  const relieved = bulk.then(() =>
+    secondary.db('admin').command({ configureFailPoint: 'stopReplProducer', mode: 'off' }),
+  );
   const killed = await marsad([
     'run',
     ...shellWords(/marsad plan (mongo\.kill-operation.*)/.exec(board)![1]!),
@@ -41,6 +45,7 @@ test('a lagging secondary names the bulk write on its primary, and the printed c
   ]);
   assert.equal(killed.code, 0, killed.stdout + killed.stderr);
   assert.equal((await bulk).code, 11_601);
+  await relieved;
 });
 
 test('a replica that was paused before the command began is reported, with the command that ends the pause', async () => {

@@ -95,7 +95,8 @@ async function tryOutage(outage: OutageCase, lifetime: Lifetime): Promise<string
       assert.match(said[0] ?? '', outage.says, `the open console says: ${said.join('\n')}`);
     });
   const state = await untilNamed();
-  let { stdout: board } = await marsad('fleet');
+  const first = await marsad('fleet');
+  let board = first.stdout || assert.fail(`fleet ended with ${first.code}: ${first.stderr}`);
   try {
     assert.match(firstProblemOn(board).words, outage.says);
     await assertNothingUntrue(board, lab);
