@@ -25,8 +25,9 @@ async function settle(): Promise<void> {
 
 await site.connect(scene.connection, scene.env);
 const isOwn = state === OWN_STATE;
+const mustRun = isOwn || [0, 7].some((code) => scene.runs?.test(`${cure}:${code}`));
 const { ran, rescued } =
-  side === 'cured' ? await followBoard(site, scene, isOwn ? cure : undefined) : { ran: [], rescued: [] };
+  side === 'cured' ? await followBoard(site, scene, mustRun ? cure : undefined) : { ran: [], rescued: [] };
 if (side === 'cured') assert.match(ran.join(), scene.runs ?? (isOwn ? new RegExp(`${cure}:0`) : /^/));
 
 const served = [await app.write('after-cure')];
