@@ -102,6 +102,8 @@ export interface CureStep {
   readonly isQuestion?: true;
   /** The problem tells of the past, or fades slowly, so the run does not wait for it to go. */
   readonly leavesProblem?: true;
+  /** It stands under a cause, but cures only this effect of it. */
+  readonly effectId?: string;
 }
 
 /** `page`: requests fail or data are lost now. `notify`: it can wait until morning. */

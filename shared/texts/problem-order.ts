@@ -35,8 +35,11 @@ export function groupProblemsByCause(problems: Readonly<Record<string, Problem>>
     const effects = all.filter((problem) => problem !== cause);
     if (effects.length === 0) return { problem: cause, effects };
     const isOffered = ({ cure }: Problem): boolean => (cause.cure ? cure?.[0]?.isAlternative === true : !cause.runbook);
-    const steps = [cause, ...effects.filter(isOffered)].flatMap(({ cure = [] }) => cure);
-    const cure = [...new Map(steps.map((step) => [JSON.stringify(step), step])).values()];
+    const steps = new Map(cause.cure?.map((step) => [JSON.stringify(step), step]));
+    for (const { id, cure = [] } of effects.filter(isOffered))
+      for (const step of cure)
+        if (!steps.has(JSON.stringify(step))) steps.set(JSON.stringify(step), { ...step, effectId: id });
+    const cure = [...steps.values()];
     return { problem: { ...cause, health: all[0]!.health, ...(cure.length > 0 && { cure }) }, effects };
   });
 }

@@ -22,7 +22,10 @@ export function cureStepsOf({ id, area, cure, runbook }: Problem): readonly Cure
     if (!isLast || step.leavesProblem || !isServerRepair(step) || (area !== 'redis' && area !== 'mongo')) return step;
     return {
       ...step,
-      runbook: { ...step.runbook!, parameters: { ...step.runbook!.parameters, [CURES_PARAMETER]: id } },
+      runbook: {
+        ...step.runbook!,
+        parameters: { ...step.runbook!.parameters, [CURES_PARAMETER]: step.effectId ?? id },
+      },
     };
   });
 }

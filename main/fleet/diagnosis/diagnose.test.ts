@@ -62,6 +62,12 @@ test('a warning that Redis survives does not outrank the damage that ends it', (
   assert.equal(findStartFailure(`${log}\n# Failed to write PID file: Permission denied`)?.name, 'aof');
 });
 
+test('the cure of an effect has that effect as its goal, although it stands under the cause', () => {
+  const { problem } = boardOf(recordings.get('lone-arbiter')!).groups[0]!;
+  const { runbook } = cureStepsOf(problem).find(({ name }) => name === 'remove-vote')!;
+  assert.deepEqual([problem.kind, runbook.parameters.cures], ['mongo.member-down', 'mongo.majority-writes']);
+});
+
 test('only the last start in a log counts', () => {
   const { log } = recordings.get('damaged-aof')!;
   assert.equal(

@@ -58,7 +58,13 @@ const on = (shape: LabTopologyName, cases: readonly Omit<OutageCase, 'shape'>[])
 
 export const OUTAGE_CASES: readonly OutageCase[] = [
   ...on('cluster', [
-    { fault: 'closed-announce-port', says: /cluster-announce-port/, runs: ['redis.announce'] },
+    {
+      fault: 'closed-announce-port',
+      says: /cluster-announce-port/,
+      runs: ['redis.announce'],
+      // The lab's servers are behind forwarded ports.
+      fillsIn: ({ named }) => ({ 'redis.announce': [{ address: named.address }] }),
+    },
     {
       fault: 'blocked-bus',
       says: /cluster bus .* is unreachable/,

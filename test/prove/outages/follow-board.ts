@@ -16,7 +16,9 @@ export interface PrintedProblem {
 export function firstProblemOn(board: string): PrintedProblem {
   const [title = '', cause = '', ...rest] =
     /What needs attention\n(.*\n(?: {8}.*\n)*)/.exec(board)?.[1]?.split('\n') ?? [];
-  const cure = rest
+  // Clues stand between the cause and the first step.
+  const firstStep = rest.findIndex((line) => /^ *• /.test(line));
+  const cure = (firstStep < 0 ? [] : rest.slice(firstStep))
     .filter((line) => !line.includes('↳'))
     .join('\n')
     .trim();
