@@ -117,7 +117,7 @@ test('a shard that is down keeps its slots; without a majority nobody takes over
   const dead = problemsOf(reading);
   assert.ok(!dead.has('redis.slots-unowned'));
   const [helps] = dead.values();
-  assert.match(helps!.words, new RegExp(`^127.0.0.1:${second!.primary.port}, .* is down. Restart it.`));
+  assert.match(helps!.words, new RegExp(`^127.0.0.1:${second!.primary.port}, .* is down. No replica of shard`));
 
   await handleOf(first!.primary).kill();
   const minority = await seen('the cluster to lose it', access, (now) => {
