@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setSmallLimits } from '../../../shared/limits.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { slowLink } from '../../fixtures/network/slow-link.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -39,6 +40,36 @@ test('a backup, a restore in place and a cut-over bring back every collection, a
   await runRunbook(marsad, 'backup.cut-over', { restored: restored! });
   await runRunbook(marsad, 'backup.release', { restored: restored!, typed: restored! });
   assert.deepEqual(await hashes(), before);
+});
+
+test('the large collections of a backup share four cursors', async (t) => {
+  t.after(() => setSmallLimits([]));
+  const own = await servers.mongoSet({ members: [{}] });
+  const application = await own.connect();
+  lifetime.add(() => application.close());
+  const shop = application.db('shop');
+  for (const name of ['orders', 'carts'])
+    await shop.collection(name).insertMany(Array.from({ length: 2000 }, () => ({ note: 'order '.repeat(60) })));
+  const link = slowLink(lifetime, { roundTripMs: 20, bytesPerSecond: 50e6 });
+  const far = `127.0.0.1:${await link.to(own.members[0]!.port)}`;
+  const mongo = { seeds: [far], replicaSet: own.name, addressMap: { [own.seeds[0]!]: far } };
+  const marsad = await startConsole({ lifetime, folder: await servers.newFolder(), profile: { mongo } });
+  await shop.command({ profile: 2 });
+  setSmallLimits(['cursorBatchBytes', 'idRangeBytes']);
+  await runRunbook(marsad, 'backup.take');
+
+  // The server's profiler has the first and the last batch of each cursor.
+  const batches = await shop
+    .collection('system.profile')
+    .find({ cursorid: { $exists: true } })
+    .toArray();
+  const open = new Set<string>();
+  let most = 0;
+  for (const { cursorid, cursorExhausted } of batches) {
+    open[cursorExhausted ? 'delete' : 'add'](String(cursorid));
+    most = Math.max(most, open.size);
+  }
+  assert.equal(most, 4);
 });
 
 test('a backup and a restore leave a member near its connection limit room for the application', async () => {

@@ -38,3 +38,15 @@ export class ByteBudget {
     }
   }
 }
+
+/** Over a slow link a cursor waits for its round trip and for the server about three times as long as its batch is on the wire. */
+export const RANGE_CURSORS = 4;
+
+/** Lets the large collections of a backup share {@link RANGE_CURSORS}, each of which holds two batches and a chunk. */
+export class CursorBudget {
+  readonly #bytes = new ByteBudget();
+
+  during(signal: AbortSignal, read: () => Promise<void>): Promise<void> {
+    return this.#bytes.during((LARGE_COLLECTIONS_AT_ONCE * limits.largeCollectionBytes) / RANGE_CURSORS, signal, read);
+  }
+}

@@ -24,7 +24,7 @@ import {
 import { FULL_ID_RANGE } from './read-segments.ts';
 import { CollectionDroppedError } from './snapshots.ts';
 import { EMPTY_COLLECTION_TOTALS } from './write-documents.ts';
-import { ByteBudget, LARGE_COLLECTIONS_AT_ONCE } from '../collections/byte-budget.ts';
+import { ByteBudget, LARGE_COLLECTIONS_AT_ONCE, CursorBudget } from '../collections/byte-budget.ts';
 import { collectionsAtOnce, isFarAway } from '../../../servers/mongo/wire/distance.ts';
 
 export interface CollectionCopierOptions
@@ -45,6 +45,7 @@ export class CollectionCopier {
   readonly #options: CollectionCopierOptions;
   readonly #kept: Map<string, CollectionResumeState>;
   readonly #budget = new ByteBudget();
+  readonly #cursorBudget = new CursorBudget();
   readonly #copied = new Map<string, CopiedCollection>();
   readonly #refusals = new Map<string, unknown>();
 
@@ -114,8 +115,8 @@ export class CollectionCopier {
       pace = NO_RATE_LIMIT,
       bytesPerSecond = null,
       isGentle = false,
-      // One cursor leaves a slow link idle while it waits for each batch, so a second one pays for much smaller collections.
-      rangeBytes = limits.idRangeBytes / (isFarAway(this.#options.source.client()) ? 8 : 1),
+      // One cursor leaves a slow link idle while it waits for each batch, so several pay for much smaller collections.
+      rangeBytes = limits.idRangeBytes / (isFarAway(this.#options.source.client()) ? 16 : 1),
     } = this.#options;
     const { onBegin, onBatch, onEnd } = this.#options;
     const [key, namespace] = [stableCollectionKey(found), namespaceOf(found)];
@@ -126,6 +127,7 @@ export class CollectionCopier {
         ...this.#options,
         ...turn,
         budget: this.#budget,
+        cursorBudget: this.#cursorBudget,
         pace,
         bytesPerSecond,
         isGentle,

@@ -4,6 +4,7 @@ import { type Document, MongoServerError } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { isRefused } from '../../../servers/mongo/errors.ts';
+import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
 import type { BackupWriteContext } from '../../set/file-writer.ts';
 import type { ServerDocumentCount } from '../../set/manifest.ts';
 import type { RateLimiter } from '../../workers/pace.ts';
@@ -28,7 +29,7 @@ import {
 } from './read-segments.ts';
 import type { DumpSource, SnapshotReadConcern, MongoSnapshotReader } from './snapshots.ts';
 import { withholdsFindOption } from '../../../servers/mongo/withheld.ts';
-import type { ByteBudget } from '../collections/byte-budget.ts';
+import { type ByteBudget, CursorBudget, RANGE_CURSORS } from '../collections/byte-budget.ts';
 
 /** All documents of a collection. */
 export interface CopiedCollection {
@@ -59,6 +60,7 @@ export interface DumpCollectionOptions {
   readonly snapshots: MongoSnapshotReader;
   readonly format: BackupWriteContext;
   readonly budget: ByteBudget;
+  readonly cursorBudget: CursorBudget;
   readonly pace: RateLimiter;
   /** The limit of `pace`, if it has one. */
   readonly bytesPerSecond: number | null;
@@ -76,7 +78,7 @@ export interface DumpCollectionOptions {
   readonly onNote: (note: CollectionCheckpoint) => Promise<void>;
 }
 
-const RANGES_AT_ONCE = 2;
+const NEARBY_RANGE_CURSORS = 2;
 /** NamespaceNotFound and CommandNotSupportedOnView: since it was listed, its name was given up. */
 const NOT_THERE_CODES: ReadonlySet<unknown> = new Set([26, 166]);
 
@@ -163,7 +165,11 @@ async function copyDocuments(
   const byRanges = () =>
     counting(found, options, false, async (onReading) => {
       const { source, signal } = options;
-      const split = () => splitIntoIdRanges(source.client(), found, sizeBytes / rangeBytes);
+      const affordable = options.isGentle ? 1 : await collectionsAtOnce(source.client(), NEARBY_RANGE_CURSORS);
+      const cursors = Math.min(RANGE_CURSORS, affordable);
+      // With the same number of ranges for each cursor, none is left to read alone at the end.
+      const ranges = cursors * Math.round(sizeBytes / rangeBytes / cursors);
+      const split = () => splitIntoIdRanges(source.client(), found, ranges);
       const bounds = kept?.bounds ?? (await retryOnTransientError(split, source, signal));
       if (kept?.bounds === undefined) await onNote({ kind: 'ranges', key, bounds });
       const before = idRangeCoverage(kept?.segments ?? [], bounds);
@@ -174,12 +180,14 @@ async function copyDocuments(
         segments.push(segment);
         return onNote({ kind: 'segment', key, segment });
       };
-      const cursors = options.isGentle ? 1 : RANGES_AT_ONCE;
       const batchSize = batchSizeFor(Math.min(cursors, before.gaps.length));
       await mapConcurrently(
         before.gaps,
         cursors,
-        (gap, stopped) => readIdRange(gap, { ...options, found, batchSize, onReading, signal: stopped }, onSegment),
+        (gap, stopped) =>
+          options.cursorBudget.during(stopped, () =>
+            readIdRange(gap, { ...options, found, batchSize, onReading, signal: stopped }, onSegment),
+          ),
         signal,
       );
       return idRangeCoverage(segments, bounds).segments;

@@ -7,6 +7,7 @@ import { createRequire } from 'node:module';
 import type { Writable } from 'node:stream';
 import { BSON, MongoServerError, type Binary, type Document, type MongoClient } from 'mongodb';
 import { encodeMongoMessage, MORE_TO_COME } from './bare-command.ts';
+import { decompressRepliesInOnePiece } from './decompress-replies.ts';
 import { hasSlowLink, noteReplyTime } from './distance.ts';
 
 export interface MongoDriverNamespace {
@@ -49,6 +50,8 @@ const { Connection } = require('mongodb/lib/cmap/connection.js') as {
 const { DocumentSequence } = require('mongodb/lib/cmap/commands.js') as {
   DocumentSequence: new (field: string) => DriverSequence;
 };
+
+decompressRepliesInOnePiece();
 
 const NO_DOCUMENT: Document = {};
 const sequenceLengths = new WeakMap<object, number>();
