@@ -3,6 +3,7 @@
 
 import { z } from 'zod';
 import { textsOf, someOf } from '../../../../shared/text.ts';
+import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
 import {
   chooseCutOverCollections,
   incompleteCutOverNamespaces,
@@ -49,9 +50,11 @@ import { errorPart } from '../../../kit/app-error.ts';
 import { keepSearchIndexes } from './search-indexes.ts';
 import type { CutOverWords } from '../word-keys.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
-import { renamesAtOnce } from '../../mongo/in-place/put-in-place.ts';
 
 const text = textsOf<CutOverWords>();
+
+/** Over a slow link. The server copies each collection that changes its database. */
+const MOVES_AT_ONCE = 4;
 
 export const cutOverJob = defineJob({
   intends: () => ['changes-collections', 'removes-documents'],
@@ -162,7 +165,7 @@ const bringBeside = ({ id, entries }: CutOverPlanData): ActStep => {
         await context.record('bringing', true);
       }
       let done = 0;
-      await mapConcurrently(away, await renamesAtOnce(client), async (entry) => {
+      await mapConcurrently(away, Math.min(MOVES_AT_ONCE, await collectionsAtOnce(client, 1)), async (entry) => {
         context.signal.throwIfAborted();
         const detail = text('reading', { file: namespaceOf(entry) });
         context.progress({ done, total: away.length, unit: 'collections', detail });

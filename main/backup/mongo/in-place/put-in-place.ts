@@ -1,6 +1,7 @@
 // Exchanges restored collections with those that were there, one right after the other, by renames inside their database. Both renames of a
 // name are sent together. Can be repeated: it leaves what is already right. Never drops documents.
 
+import { setTimeout as delay } from 'node:timers/promises';
 import { type Document, type MongoClient, MongoServerError } from 'mongodb';
 import {
   type CollectionEntry,
@@ -15,7 +16,7 @@ import { retryAfterElection } from '../../../servers/mongo/transient-errors.ts';
 import { preRestoreCollectionName, stagingCollectionName } from './restore-names.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
-import { collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
+import { collectionsAtOnce, roundTripMsOf } from '../../../servers/mongo/wire/distance.ts';
 import { precededBy } from '../../../servers/mongo/wire/bulk-connection.ts';
 
 const NAMESPACE_NOT_FOUND = 26;
@@ -37,12 +38,12 @@ export interface CollectionPlacement extends Namespace {
   readonly was: CollectionIdentity | null;
 }
 
-/**
- * Four over a slow link. Most of them are then on the wire and not at the server, where another rename could come between the two of one
- * name. The database shows a mix of old and restored collections for a quarter of the time.
- */
-export async function renamesAtOnce(client: MongoClient): Promise<number> {
-  return Math.min(4, await collectionsAtOnce(client, 1));
+/** A server takes a few milliseconds for both renames of a name. Another rename in between would leave that name empty for longer. */
+const EXCHANGE_EVERY_MS = 7;
+
+/** So many names are on the wire while the server exchanges one. */
+async function exchangesAtOnce(client: MongoClient): Promise<number> {
+  return Math.min(1 + Math.floor(roundTripMsOf(client) / EXCHANGE_EVERY_MS), await collectionsAtOnce(client, 1));
 }
 
 export function collectionIdentityOf({ type, options, uuid }: CollectionEntry): CollectionIdentity {
@@ -158,11 +159,12 @@ async function exchange(
         changes.map(({ database }) => database),
       );
       const exchangeEach = (some: readonly Change[], most: number) =>
-        mapConcurrently(some, most, async (change) => {
+        mapConcurrently([...some.entries()], most, async ([index, change]) => {
+          if (index > 0 && index < most) await delay(index * EXCHANGE_EVERY_MS);
           const count = await exchangeOne(client, change, all.get(change.database)!, watch);
           renamed += count;
         });
-      await exchangeEach(collections, await renamesAtOnce(client));
+      await exchangeEach(collections, await exchangesAtOnce(client));
       await exchangeEach(views, 1);
       await settle();
       isQuiet = renamed === before;

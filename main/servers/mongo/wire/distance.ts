@@ -22,15 +22,19 @@ export function noteReplyTime(connectionType: object, sentMs: number, nowMs: num
   else if (tookMs < known.currentMs) fastestReplies.set(connectionType, { ...known, currentMs: tookMs });
 }
 
-export function hasSlowLink(connectionType: object): boolean {
+function fastestReplyMs(connectionType: object): number {
   const { currentMs = 0, previousMs = 0 } = fastestReplies.get(connectionType) ?? {};
-  return Math.min(currentMs, previousMs) > limits.slowLinkMs;
+  return Math.min(currentMs, previousMs);
 }
 
-/** False until the client has had a reply. */
-export function isFarAway({ options }: MongoClient): boolean {
-  return hasSlowLink((options as { readonly connectionType?: object }).connectionType ?? options);
+export const hasSlowLink = (connectionType: object): boolean => fastestReplyMs(connectionType) > limits.slowLinkMs;
+
+/** 0 until the client has had a reply. */
+export function roundTripMsOf({ options }: MongoClient): number {
+  return fastestReplyMs((options as { readonly connectionType?: object }).connectionType ?? options);
 }
+
+export const isFarAway = (client: MongoClient): boolean => roundTripMsOf(client) > limits.slowLinkMs;
 
 /** A run has up to three clients, and each lane may take two connections. Together they leave the application more than half of what is free. */
 const FREE_CONNECTIONS_PER_LANE = 16;
