@@ -42,9 +42,12 @@ export const majorityWriteCheck = (): CheckStep => ({
 
 export const writablePrimaryCheck = (): CheckStep =>
   checkStepOnPrimary('mongo', async ({ signal }, client) => {
-    const hello = await client.db('admin').command({ hello: 1 });
+    const [hello, isConfirmed] = await Promise.all([
+      client.db('admin').command({ hello: 1 }),
+      hasMajority(client, signal),
+    ]);
     if (hello['isWritablePrimary'] !== true) return failedCheckFromErrorKey('backup.redis-no-primary-for-writes');
-    if (!(await hasMajority(client, signal))) return failedCheckFromErrorKey('backup.no-majority-for-writes');
+    if (!isConfirmed) return failedCheckFromErrorKey('backup.no-majority-for-writes');
     return { ok: true, text: text('mongo.ok', { host: String(hello['me'] ?? hello['primary'] ?? 'mongod') }) };
   });
 

@@ -20,15 +20,16 @@ export async function runningWrites(
 ): Promise<readonly RunningWrite[] | null> {
   if (patterns.length === 0) return [];
   try {
-    return (await runningOperations(context, LEAST_RUNNING_MS)).filter(
-      ({ kind, namespace }) =>
-        ['insert', 'update', 'remove'].includes(kind) && patterns.some((each) => matchesWildcard(each, namespace)),
-    );
+    const all = await runningOperations(context, LEAST_RUNNING_MS);
+    return all.filter((each) => ['insert', 'update', 'remove'].includes(each.kind) && writesTo(each, patterns));
   } catch (error) {
     if (error instanceof AppError) return null;
     throw error;
   }
 }
+
+export const writesTo = ({ namespace }: RunningWrite, patterns: readonly string[]): boolean =>
+  patterns.some((pattern) => matchesWildcard(pattern, namespace));
 
 export function runningWriteText({ opid, kind, namespace, client, runningMs }: RunningWrite, profileId: string): Text {
   const running = viewWording(viewText('timeline.running', { kind, namespace, client, runningMs }));

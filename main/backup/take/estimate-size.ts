@@ -10,11 +10,11 @@ import { isRefused, withMongoErrors } from '../../servers/mongo/errors.ts';
 import { mapSideBySide } from '../../servers/mongo/wire/distance.ts';
 import { readRedisWithRetry } from '../../servers/redis/reading/read-with-retry.ts';
 import type { ReplayContext } from '../context.ts';
-import { chooseMongoBackupSource } from '../mongo/copy/backup-source.ts';
+import { backupSourceOf } from '../mongo/copy/backup-source.ts';
 
 /** Uncompressed: what it takes at most. */
-export async function estimateMongoBackupBytes({ mongo }: ReplayContext): Promise<number> {
-  const { client, member } = await chooseMongoBackupSource(mongo!);
+export async function estimateMongoBackupBytes(context: ReplayContext): Promise<number> {
+  const { client, member } = await backupSourceOf(context);
   return withMongoErrors(formatAddress(member), async () => {
     return sum(
       await mapSideBySide(client, await listUserDatabases(client), 1, (database) => databaseBytes(client, database)),

@@ -22,7 +22,7 @@ import { canResumeDump, resumableDumpFiles, toDumpResumeState, appendDumpCheckpo
 import { createRateLimiter } from '../workers/pace.ts';
 import { withMongoErrors } from '../../servers/mongo/errors.ts';
 import { isShard } from '../../servers/mongo/reading/set-status.ts';
-import { dumpSourceWithFailover, chooseMongoBackupSource } from '../mongo/copy/backup-source.ts';
+import { dumpSourceWithFailover, backupSourceOf } from '../mongo/copy/backup-source.ts';
 import { createBackupPartDispatcher } from '../parts/in-parts.ts';
 import { estimateRedisBackupBytes, estimateMongoBackupBytes } from './estimate-size.ts';
 import type { TakeContext, TakeBackupPlanData } from './plan-data.ts';
@@ -124,7 +124,7 @@ export function backUpMongo(
   return takeResumableBackupPart(context, data, async (part) => {
     if (context.recorded(REDIS_PART) !== undefined && part.kept.redis === null)
       throw appError('damaged', 'backup.files-redis-not-unfinished-set');
-    const first = await chooseMongoBackupSource(context.mongo!, data.mongoFrom);
+    const first = await backupSourceOf(context, data.mongoFrom);
     const { member, reading, instead } = first;
     if (instead !== null) observer.onOtherMember(member);
     const source = dumpSourceWithFailover(context.mongo!, first, data.mongoFrom);

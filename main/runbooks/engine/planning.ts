@@ -44,7 +44,8 @@ export function createRunbookPlanner(options: RunbookEngineOptions, list: RunLis
   const newest = new Map<string, PlannedRun>();
   return {
     async plan(runbook, context, request) {
-      const planned = await planRun(options, list, runbook, context, request);
+      const servers = { redis: context.redis?.forPlanning() ?? null, mongo: context.mongo?.forPlanning() ?? null };
+      const planned = await planRun(options, list, runbook, { ...context, ...servers }, request);
       const { hash } = planned.plan;
       newest.delete(hash);
       newest.set(hash, planned);
@@ -71,29 +72,34 @@ async function planRun(
   { parameters, from }: PlanRequest,
 ): Promise<PlannedRun> {
   const { profile, clock } = context;
+  if (runbook.area !== 'redis') context.mongo?.connectAhead(runbook.effect !== 'read');
   await requireRunbookAvailable(context, runbook);
   const earlier = earlierRuns(list, runbook, profile.id);
   const draft = await runbook.plan(context, parseRunbookParameters(runbook, parameters), earlier);
   const { data } = draft;
-  const limitations = await checkPlanCommands(context, runbook, data);
-  const needed = stepsFrom(runbook.steps(data), from).filter(({ isLeftOut }) => !isLeftOut);
-  const steps = [
-    ...(await directShardWriteCheck(runbook, data, context)),
-    ...needed,
+  const own = [
+    ...stepsFrom(runbook.steps(data), from).filter(({ isLeftOut }) => !isLeftOut),
     ...cureGoalSteps(runbook, parameters),
   ];
-  if (new Set(steps.map((step) => step.id)).size !== steps.length) {
+  if (new Set(own.map((step) => step.id)).size !== own.length) {
     throw appError('internal', 'runbook.two-steps-same-id', { id: runbook.id });
   }
   // A check with a condition is read when the run reaches it.
-  const checks = steps.filter((step): step is CheckStep => step.kind === 'check' && !step.when);
+  const checks = own.filter((step): step is CheckStep => step.kind === 'check' && !step.when);
   const report = (error: unknown): void => options.report?.(error);
   const read = async (check: CheckStep) =>
     [
       check.id,
       withAmendedOffers(await evaluateCheckStep(runbook, check, context, report), runbook, parameters),
     ] as const;
-  const readings = new Map(await Promise.all(checks.map(read)));
+  // All are asked at once, because each takes a round trip or more. No check goes on after the plan has been refused.
+  const ofChecks = Promise.all(checks.map(read));
+  const [limitations, ofShard] = await Promise.all([
+    checkPlanCommands(context, runbook, data),
+    directShardWriteCheck(runbook, data, context),
+  ]).finally(() => ofChecks);
+  const steps = [...ofShard, ...own];
+  const readings = new Map([...(await Promise.all(ofShard.map(read))), ...(await ofChecks)]);
   const library = await options.library.load();
   const contents = {
     runbookId: runbook.id,

@@ -160,7 +160,11 @@ function infoOf({ id, area, effect, texts, fields, origin, guided, asksApproval,
 }
 
 export function findRunbookInfo(source: RunbookSource, id: string): RunbookInfo | undefined {
-  return findRunbook(source.infos(), id);
+  // The list of all would parse every runbook file, which takes a quarter of a second.
+  const library = source.loaded();
+  if (library === undefined) return findRunbook(source.infos(), id);
+  const runbook = library.find(id);
+  return runbook && infoOf(runbook);
 }
 
 /** Tells why there is no such runbook: its file has a fault (`bad_request`), or nobody wrote one (`not_found`). */

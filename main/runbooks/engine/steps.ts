@@ -164,7 +164,8 @@ async function actOnce(
   const { write, opened } = execution;
   await untilLeasesHeld(execution, execution.signal);
   await write({ type: 'intent', step: step.id });
-  await untilLeasesHeld(execution, signal); // asked again, because the disk may have been slow
+  // A lease may have expired while the disk was slow. A run that only copies finds out before its next step.
+  if (execution.runbook.effect !== 'read') await untilLeasesHeld(execution, signal);
   signal.throwIfAborted();
   const reading = (await step.act(createStepContext(execution, step, signal))) ?? null;
   const [verdict] = await Promise.all([

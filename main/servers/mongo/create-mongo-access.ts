@@ -14,6 +14,7 @@ import type { Tunnel } from '../connect/tunnel.ts';
 import { loadTlsOptions, type CertificateValidity, type ReadFile } from '../connect/tls-files.ts';
 import { openRawSocket, type ProbeEndpoint } from '../connect/endpoint.ts';
 import { readMongoServerView } from './health/read-views.ts';
+import { isFarAway, collectionsAtOnce } from './wire/distance.ts';
 import { LocalSocksProxy, type ProxyDialer } from './wire/local-proxy.ts';
 import {
   mongoClientSettings,
@@ -25,7 +26,7 @@ import {
   withCertificateListener,
 } from './wire/client-settings.ts';
 import { isMongoDriverError, readOnlySessionError, splitError } from '../connect/server-error.ts';
-import { closeMongoClient, createGuardedMongoClient } from './wire/guarded-client.ts';
+import { closeMongoClient, createGuardedMongoClient, hasFoundPrimary } from './wire/guarded-client.ts';
 import { UnansweredMongoChanges } from './wire/unanswered-changes.ts';
 import { MemberAddresses } from './wire/member-addresses.ts';
 import {
@@ -96,7 +97,9 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     loaded ??= mongoClientSettings(target, options, readFile, minTimeoutMs);
     return needsProxy() ? withProxySettings(loaded, proxy.place) : loaded;
   };
-  const poller = new ReplicaSetPoller({
+  const discovered = Promise.withResolvers<void>();
+  let firstMembers: readonly string[] | undefined;
+  const poller: ReplicaSetPoller = new ReplicaSetPoller({
     target,
     known: target.replicaSet === undefined ? [] : Object.values(known),
     settings,
@@ -104,6 +107,10 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     addresses,
     openWay,
     wayFailure: (host) => wayFailures.get(host),
+    onMembers() {
+      firstMembers ??= poller.seeds;
+      discovered.resolve();
+    },
   });
   own.add(() => poller.close());
   let hasRead = false;
@@ -117,13 +124,15 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     const opened = new Map<string, MongoClient>();
     return (hosts: readonly string[], options: MongoClientOptions): MongoClient => {
       if (owner.ended || own.ended) throw closedError();
-      const uri = mongoUriForHosts(hosts);
       // Once members turned out to be elsewhere than they say, clients that do not know it are of no use.
-      const name = `${uri} ${options.proxyPort ?? ''}`;
-      const known = opened.get(name);
+      const nameOf = (seeds: readonly string[]): string => `${seeds.join()} ${options.proxyPort ?? ''}`;
+      // A client that began at the profile's seeds beside the first reading has found the same members by itself.
+      const early = hosts === firstMembers && !opened.has(nameOf(hosts)) && opened.get(nameOf(target.seeds));
+      if (early && hasFoundPrimary(early)) opened.set(nameOf(hosts), early);
+      const known = opened.get(nameOf(hosts));
       if (known !== undefined) return known;
-      const client = createGuardedMongoClient(uri, options, permit, changes);
-      opened.set(name, client);
+      const client = createGuardedMongoClient(mongoUriForHosts(hosts), options, permit, changes);
+      opened.set(nameOf(hosts), client);
       owner.add(() => closeMongoClient(client));
       return client;
     };
@@ -268,18 +277,23 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   /** Of all runs, because an undo must not be overtaken by a change of the run that it undoes. */
   const unanswered = new UnansweredMongoChanges();
 
-  function forRun({ lifetime: run, permit }: MongoRunOptions): MongoAccess {
+  /** A new client takes four round trips, and eight with TLS and a password. A failure shows again when the client is used. */
+  async function connectIfFar(clientOf: (primary: string) => MongoClient): Promise<MongoClient | null> {
+    await discovered.promise;
+    const { primary } = poller;
+    try {
+      return primary && isFarAway(primary.client) ? await clientOf(primary.host).connect() : null;
+    } catch {
+      return null;
+    }
+  }
+
+  function forRun({ lifetime, permit }: MongoRunOptions): MongoAccess {
     // A follower and a direct client may have one and the same address: they are kept apart.
-    const clients = () => openedOnce(run, permit, unanswered);
+    const clients = () => openedOnce(lifetime, permit, unanswered);
     const [following, direct, unsigned] = [clients(), clients(), clients()];
-    return {
-      ready,
-      read: readUnlessSplit,
-      serverViews,
-      readCollections,
-      readRestored,
-      withheld,
-      denied,
+    const run: MongoAccess = {
+      ...session,
       client() {
         // The driver finds the other primary even where the connection does not name it.
         if (split) throw splitError(split);
@@ -290,15 +304,16 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
         if (place !== null) return unsigned([place], settings().unsigned);
         return direct([addressOfMovedMemberKey(key) ?? required(key, poller.host(key))], settings().direct);
       },
-      signIn,
-      certificate,
-      probeEndpoint,
-      leaseClient,
-      forRun,
+      // Only the run's clients wait for unanswered changes, and refuse a split.
+      forPlanning: () => (unanswered.isEmpty && !split ? session : run),
     };
+    // The client remembers the free connections, for which the first step would have to wait.
+    void connectIfFar(run.client).then((client) => (client && !lifetime.ended ? collectionsAtOnce(client, 1) : null));
+    void connectIfFar((primary) => direct([primary], settings().direct));
+    return run;
   }
 
-  return {
+  const session: MongoAccess = {
     ready,
     read: readUnlessSplit,
     serverViews,
@@ -317,8 +332,14 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     certificate,
     probeEndpoint,
     leaseClient,
+    connectAhead(writes) {
+      void connectIfFar(follower);
+      if (writes) void connectIfFar(leaseClient);
+    },
     forRun,
+    forPlanning: () => session,
   };
+  return session;
 }
 
 const reach: ProxyDialer = async (host, port) => {

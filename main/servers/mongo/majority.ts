@@ -10,8 +10,19 @@ const SHORT_WAIT_MS = 3000;
 
 /** True if a majority acknowledges writes now. A server without a replica set needs none, nor does a service that does not replicate by an oplog. */
 export async function hasMajority(client: MongoClient, signal: AbortSignal): Promise<boolean> {
-  const { lastWrite } = await client.db('admin').command({ hello: 1 });
-  return lastWrite?.opTime === undefined || (await awaitMajorityCommitTime({ client, signal }, SHORT_WAIT_MS)) !== null;
+  const hello = await readHello(client);
+  if (hello['lastWrite']?.opTime === undefined) return true;
+  return (await awaitMajorityCommitTime({ client, signal, hello }, SHORT_WAIT_MS)) !== null;
+}
+
+const readHello = (client: MongoClient): Promise<Document> =>
+  client.db('admin').command({ hello: 1 }, { promoteLongs: false });
+
+interface MajorityWait {
+  readonly client: MongoClient;
+  readonly signal: AbortSignal;
+  /** A reply that the member has just given. */
+  readonly hello?: Document | undefined;
 }
 
 /**
@@ -19,14 +30,14 @@ export async function hasMajority(client: MongoClient, signal: AbortSignal): Pro
  * arbiter, accepts writes that nobody confirms.
  */
 export async function awaitMajorityCommitTime(
-  { client, signal }: { readonly client: MongoClient; readonly signal: AbortSignal },
+  { client, signal, hello }: MajorityWait,
   waitMs = MAJORITY_WAIT_MS,
 ): Promise<Timestamp | null> {
   let wanted: Timestamp | undefined;
   const deadlineMs = performance.now() + waitMs;
   for (let tries = 1; ; tries += 1) {
     signal.throwIfAborted();
-    const lastWrite = requireLastWrite(await client.db('admin').command({ hello: 1 }, { promoteLongs: false }));
+    const lastWrite = requireLastWrite((tries === 1 && hello) || (await readHello(client)));
     wanted ??= lastWrite['opTime'].ts as Timestamp;
     const confirmed = lastWrite['majorityOpTime']?.ts as Timestamp | undefined;
     if (confirmed !== undefined && confirmed.greaterThanOrEqual(wanted)) return wanted;

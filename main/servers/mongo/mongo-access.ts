@@ -50,6 +50,10 @@ export interface MongoAccess {
   leaseClient(): MongoClient;
   /** The same servers through clients of a run's own. */
   forRun(options: MongoRunOptions): MongoAccess;
+  /** Over a slow link, connects in the background the clients that the start of a run needs. */
+  connectAhead(writes: boolean): void;
+  /** For a run's plan, which only reads: the session's clients, which are connected already, unless they might see less. */
+  forPlanning(): MongoAccess;
 }
 
 export interface MongoLogin {

@@ -57,8 +57,11 @@ export async function withholdsFindOption(client: MongoClient, option: keyof typ
 
 /** False if a member of a replica set cannot read all collections at one cluster time, as on DocumentDB. */
 export async function hasSnapshotReads(client: MongoClient): Promise<boolean> {
-  const { lastWrite } = await client.db('admin').command({ hello: 1 });
-  return lastWrite?.opTime !== undefined && !(await withholdsFindOption(client, 'snapshot'));
+  const [{ lastWrite }, isWithheldOption] = await Promise.all([
+    client.db('admin').command({ hello: 1 }),
+    withholdsFindOption(client, 'snapshot'),
+  ]);
+  return lastWrite?.opTime !== undefined && !isWithheldOption;
 }
 
 async function askOnce(client: MongoClient, database: string, question: Document): Promise<Document | null> {

@@ -7,7 +7,7 @@ import type { RedisAccess } from './redis-access.ts';
 
 /** The clock of the node that is furthest behind, so that no key counts as expired which its node would keep. Throws if no node answers. */
 export async function redisClock(redis: RedisAccess, clock: Clock): Promise<Clock> {
-  const nodes = Object.values((await redis.read()).nodes);
+  const nodes = Object.values((await redis.read({ mayShare: true })).nodes);
   const live = nodes.filter(({ presence }) => presence !== 'down' && presence !== 'gone');
   const asked = (live.length > 0 ? live : nodes).map(({ id }) => measureClockAheadMs(() => readRedisTimeMs(redis, id)));
   const answers = await Promise.allSettled(asked);

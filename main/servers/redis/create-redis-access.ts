@@ -22,6 +22,7 @@ import { openRawSocket } from '../connect/endpoint.ts';
 import { readOnlySessionError, splitError } from '../connect/server-error.ts';
 import { createRedisViewReader } from './health/read-views.ts';
 import { UnlistedSeeds } from './health/unlisted-seeds.ts';
+import { planningRedisAccess } from './planning-access.ts';
 import { openLeaseConnection, parseNamedClients } from './wire/lease-connection.ts';
 import { openRedisCommandPipe } from './wire/command-pipe.ts';
 import { subscribeKeyspaceEvents } from './wire/event-listener.ts';
@@ -313,6 +314,9 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
       options?: RedisCommandOptions,
     ): Promise<RedisReply> => wordsText(await commandBuffer(nodeId, argv, options));
 
+    const connect = async (nodeId: string): Promise<unknown> =>
+      run && actors.use(nodeId, endpoint(nodeId), (node) => node.connect({ timeoutMs: COMMAND_TIMEOUT_MS }));
+
     function placeOf(nodeId: string): RedisSocketOptions {
       const place = endpoint(nodeId);
       const { username, password: secret, credentials: source, tls: material } = login(nodeId);
@@ -362,6 +366,13 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
         return other === database ? this : (siblings.get(other) ?? accessOf(run, other, siblings));
       },
       forRun: (options) => accessOf(options),
+      // A failure to connect shows again when the connection is used.
+      forPlanning: () =>
+        planningRedisAccess(
+          access,
+          session.inDatabase(database),
+          (nodeId) => void connect(nodeId).catch(() => undefined),
+        ),
       leases: {
         nodeIds,
         voterIds,
@@ -374,7 +385,8 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     return access;
   }
 
-  return accessOf(null);
+  const session: RedisAccess = accessOf(null);
+  return session;
 }
 
 function wordsText(reply: RedisBufferReply): RedisReply {

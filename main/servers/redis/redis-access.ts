@@ -173,6 +173,8 @@ export interface RedisAccess {
       readonly isExact?: boolean;
       readonly maxAgeMs?: number;
       readonly allowsSplit?: boolean;
+      /** The caller looks for nodes, and compares nothing with an earlier reading. Within a plan, such callers share one. */
+      readonly mayShare?: boolean;
     },
   ): Promise<RedisReading>;
   /** Dates backups and saved writes. It is this machine's clock, unless the readings show that one to be off from all nodes. */
@@ -220,6 +222,8 @@ export interface RedisAccess {
   inDatabase(database: number): RedisAccess;
   /** The same servers on connections of a run's own. */
   forRun(options: RedisRunOptions): RedisAccess;
+  /** For one plan, which only reads. It asks on the session's connections, while those of a run open in the background. */
+  forPlanning(): RedisAccess;
   /** Where leases live. */
   readonly leases: RedisLeases;
 }

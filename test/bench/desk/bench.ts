@@ -12,6 +12,7 @@ import { largeCollection, smallCollections } from './mongo.ts';
 
 const PARTS = {
   fleet,
+  start: redisStart,
   large: largeCollection,
   small: smallCollections,
   redis: (servers: TestServers, desk: Desk) => redisRestore(servers, desk, 'repetitive'),
@@ -42,6 +43,21 @@ async function* fleet(servers: TestServers, desk: Desk): AsyncGenerator<BenchRow
   yield { name: 'marsad fleet, nine servers', ours, peer: null, unit: 'trips', bar: '≤ 15 trips', note: costOf(runs) };
 }
 
+async function* redisStart(servers: TestServers, desk: Desk): AsyncGenerator<BenchRow> {
+  const node = await servers.redisNode();
+  const client = new Redis(node.port, '127.0.0.1');
+  servers.lifetime.add(() => client.disconnect());
+  await client.rpush('cart', 'book');
+  await desk.connect({ redis: await desk.reach([node]) });
+  await desk.marsad('run', 'backup.take');
+  await client.flushall();
+  // It leaves a list of one item as it is.
+  const written = client.blmove('cart', 'cart', 'LEFT', 'RIGHT', 0);
+  yield await desk.startOf('a Redis restore', written, () =>
+    desk.marsad('run', 'backup.restore', 'set=newest', '--yes'),
+  );
+}
+
 /** Redis compresses repetitive values in a dump, so a restore sends far fewer bytes than their commands have. */
 async function* redisRestore(servers: TestServers, desk: Desk, values: ValueKind): AsyncGenerator<BenchRow> {
   const node = await servers.redisNode();
@@ -62,7 +78,7 @@ async function* redisRestore(servers: TestServers, desk: Desk, values: ValueKind
         desk.marsad('run', 'backup.restore', 'set=newest', '--yes'),
     },
     peers: { 'redis-cli --pipe': () => pipe(far.seeds[0]!) },
-    goal: 1,
+    goals: [[1]],
     afterEach: () => client.flushall(),
   });
 }

@@ -37,6 +37,12 @@ export async function openDesk(servers: TestServers) {
     folder,
     run,
     marsad,
+    /** The round trips from the start of the command until the server has its first write. `written` resolves then. */
+    async startOf(name: string, written: Promise<unknown>, command: Command): Promise<BenchRow> {
+      const before = link.used().roundTrips;
+      const [ours] = await Promise.all([written.then(() => link.used().roundTrips - before), command()]);
+      return { name: `before the first write of ${name}`, ours, peer: null, unit: 'trips', bar: '≤ 25 trips' };
+    },
     /** The seeds and the address map by which the desk reaches these servers. */
     async reach(handles: readonly { readonly port: number; readonly pid: number }[]) {
       const addressMap: Record<string, string> = {};
@@ -60,14 +66,14 @@ export async function openDesk(servers: TestServers) {
 export interface Race {
   /** By the name of their rows. */
   readonly ours: Readonly<Record<string, Command>>;
-  /** The goal is against the first, which has the peer's defaults. */
+  /** The first has the peer's defaults. */
   readonly peers: Readonly<Record<string, Command>>;
-  /** So many times as fast. */
-  readonly goal: number;
+  /** So many times as fast: for each of `ours`, against each of `peers`. */
+  readonly goals: readonly (readonly number[])[];
   readonly afterEach?: () => Promise<unknown>;
 }
 
-export async function* race({ ours, peers, goal, afterEach }: Race): AsyncGenerator<BenchRow> {
+export async function* race({ ours, peers, goals, afterEach }: Race): AsyncGenerator<BenchRow> {
   const runs: Record<string, Crossing[]> = {};
   for (let turn = 1; turn <= turns(3); turn += 1)
     for (const [name, command] of Object.entries({ ...ours, ...peers })) {
@@ -77,14 +83,14 @@ export async function* race({ ours, peers, goal, afterEach }: Race): AsyncGenera
       await afterEach?.();
     }
   const speedOf = (name: string): number => 60_000 / median(runs[name]!.map(({ ms }) => ms));
-  for (const name of Object.keys(ours))
+  for (const [row, name] of Object.keys(ours).entries())
     for (const [place, peer] of Object.keys(peers).entries())
       yield {
         name,
         ours: speedOf(name),
         peer: { name: peer, value: speedOf(peer) },
         unit: 'runs/min',
-        bar: place === 0 ? `≥ ${goal}×` : null,
+        bar: goals[row]?.[place] ? `≥ ${goals[row][place]}×` : null,
         note: `${costOf(runs[name]!)}; against ${costOf(runs[peer]!)}`,
       };
 }

@@ -31,7 +31,7 @@ export async function* largeCollection(servers: TestServers, desk: Desk): AsyncG
   yield* race({
     ours: { 'verified backup, one large collection': take },
     peers: await peers('mongodump', '--out', dump),
-    goal: 2,
+    goals: [[2, 1]],
   });
 }
 
@@ -47,20 +47,27 @@ export async function* smallCollections(servers: TestServers, desk: Desk): Async
   yield* race({
     ours: { [`verified backup, ${what}`]: take },
     peers: await peers('mongodump', '--db=shop', '--out', dump),
-    goal: 2,
+    goals: [[2]],
   });
 
   const restore = (...words: string[]) => desk.marsad('run', 'backup.restore', 'set=newest', '--yes', ...words);
-  yield* race({
-    ours: { [`restore, ${what}`]: restore, [`restore in place, ${what}`]: () => restore('mode=in-place') },
-    peers: await peers('mongorestore', '--nsFrom=shop.*', '--nsTo=shop_copy.*', dump),
-    goal: 1.5,
-    async afterEach() {
-      for (const { name } of (await shop.admin().listDatabases()).databases)
-        if (name.startsWith('shop_')) await client.db(name).dropDatabase();
-      await Promise.all(
-        (await shop.listCollections({ name: /^__before/ }).toArray()).map(({ name }) => shop.dropCollection(name)),
-      );
-    },
-  });
+  const ours = { [`restore, ${what}`]: restore, [`restore in place, ${what}`]: () => restore('mode=in-place') };
+  async function afterEach() {
+    for (const { name } of (await shop.admin().listDatabases()).databases)
+      if (name.startsWith('shop_')) await client.db(name).dropDatabase();
+    await Promise.all(
+      (await shop.listCollections({ name: /^__before/ }).toArray()).map(({ name }) => shop.dropCollection(name)),
+    );
+  }
+  const mongorestore = await peers('mongorestore', '--nsFrom=shop.*', '--nsTo=shop_copy.*', dump);
+  yield* race({ ours, peers: mongorestore, goals: [[1.5], [1.2]], afterEach });
+
+  for (const [name, command] of Object.entries(ours)) {
+    // The lease and the restore's own record do not count.
+    const creations = client.watch([{ $match: { operationType: 'create', 'ns.db': /^shop/ } }], {
+      showExpandedEvents: true,
+    });
+    yield await desk.startOf(`a ${name}`, creations.next(), command).finally(() => creations.close());
+    await afterEach();
+  }
 }

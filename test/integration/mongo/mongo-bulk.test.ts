@@ -4,6 +4,8 @@ import assert from 'node:assert/strict';
 import { Socket } from 'node:net';
 import { test } from 'node:test';
 import { BSON, MongoClient, type MongoClientOptions } from 'mongodb';
+import { setSmallLimits } from '../../../shared/limits.ts';
+import { sumDocumentCounts } from '../../../main/servers/mongo/collections/collection-totals.ts';
 import { readRawBatches } from '../../../main/servers/mongo/raw/raw-batches.ts';
 import { canFreeReplyBuffers, rawDocumentSequence } from '../../../main/servers/mongo/wire/bulk-connection.ts';
 import { createGuardedMongoClient } from '../../../main/servers/mongo/wire/guarded-client.ts';
@@ -42,6 +44,29 @@ test('a connection that compresses sends them in the driver’s own way', async 
   const db = open({ compressors: ['zlib'] });
   await db.command({ insert: 'packed', documents: rawDocumentSequence('documents', parts) });
   assert.deepEqual(await db.collection('packed').find().sort('_id').toArray(), documents);
+});
+
+test('a compressed reply is unpacked into one buffer', async (t) => {
+  setSmallLimits(['slowLinkMs']);
+  t.after(() => setSmallLimits([]));
+  const db = open({ compressors: ['zstd'] });
+  const packedBytes = async () => (await db.admin().serverStatus())['network'].compression.zstd.compressor.bytesIn;
+  const before = await packedBytes();
+  const concat = t.mock.method(Buffer, 'concat');
+  assert.deepEqual(await db.collection('plain').find().sort('_id').batchSize(1000).toArray(), documents);
+  assert.ok((await packedBytes()) - before > 10e6);
+  assert.equal(concat.mock.calls.filter(({ result }) => result.length > 1e6).length, 0);
+});
+
+test('many collections are counted by a few commands, and one that is gone counts as empty', async () => {
+  const { client } = open({ monitorCommands: true });
+  const sent: string[] = [];
+  client.on('commandStarted', ({ commandName }) => sent.push(commandName));
+  const plain = { database: 'bulk', name: 'plain' };
+  assert.equal(await sumDocumentCounts(client, Array(251).fill(plain)), 251 * documents.length);
+  assert.deepEqual(sent, ['aggregate', 'aggregate']);
+  assert.equal(await sumDocumentCounts(client, [plain, { ...plain, name: 'gone' }]), documents.length);
+  assert.equal(await sumDocumentCounts(client, [{ ...plain, name: 'gone' }, plain]), documents.length);
 });
 
 test('a raw reply may be freed: the next commands do not need it', async () => {

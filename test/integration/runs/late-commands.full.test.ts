@@ -39,7 +39,7 @@ for (const way of ['command', 'pipe'])
     assert.equal(await primary.get(way), null);
   });
 
-test('a run reads MongoDB only after its unanswered write has arrived', async () => {
+test('a run, and the plan of the next one, read MongoDB only after an unanswered write has arrived', async () => {
   const set = await servers.mongoSet({ members: [{}] });
   const { relay, target } = await behindRelay(set.members[0]!);
   const mongo = createMongoAccess({ target: { ...target, replicaSet: set.name }, lifetime, clock: systemClock });
@@ -48,9 +48,10 @@ test('a run reads MongoDB only after its unanswered write has arrived', async ()
   const held = relay.holdBack(/delayed/);
   await assert.rejects(shop.command({ insert: 'orders', documents: [{ note: 'delayed' }] }));
   const counted = shop.collection('orders').countDocuments();
-  await Promise.race([counted, delay(2000)]);
+  const planned = mongo.forRun(run).forPlanning().client().db('shop').collection('orders').countDocuments();
+  await Promise.race([counted, planned, delay(2000)]);
   await held.then((deliver) => deliver());
-  assert.equal(await counted, 1);
+  assert.deepEqual([await counted, await planned], [1, 1]);
 });
 
 test('a Sentinel discards a delayed SENTINEL FAILOVER by itself, and the run sends another', async () => {

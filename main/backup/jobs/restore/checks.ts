@@ -122,13 +122,15 @@ export const redisRestoreTargetCheck = (): CheckStep =>
     const redis = context.redis!;
     const reading = await readRedisWithRetry(redis);
     const { summary } = reading;
+    const denied = deniedRestoreCommands(redis);
+    denied.catch(() => undefined); // awaited last, because the other reasons say more
     const refusal =
       whyNotOwnPrimary(reading, context.profile.redis?.seeds ?? []) ?? (await whyRedisTakesNoWrites(redis));
     if (refusal !== null) return failedCheckResult(refusal);
     if (summary.state !== 'ok') return failedCheckFromErrorKey('backup.cluster-not-ok');
     if (summary.mode === 'cluster' && summary.slotsCovered < SLOT_COUNT)
       return failedCheckFromErrorKey('backup.slots-without-owner', { covered: summary.slotsCovered, all: SLOT_COUNT });
-    if ((await deniedRestoreCommands(redis)).includes('RESTORE'))
+    if ((await denied).includes('RESTORE'))
       return failedCheckFromErrorKey('backup.restore-needs-rights', { missing: 'RESTORE' });
     return { ok: true, text: text('redis.ok', { mode: summary.mode, nodes: summary.known }) };
   });

@@ -24,7 +24,7 @@ import type { JobContext } from '../../context.ts';
 import { keptLibraryWarnings } from './forecast/kept-libraries.ts';
 import { withRestoreOutcomeSummary } from './forecast/outcome.ts';
 import { planRestoreFromBackup, definitionLabelsOf } from './plan.ts';
-import { runningWrites, runningWriteText } from '../../../steps/running-writes.ts';
+import { runningWrites, runningWriteText, writesTo } from '../../../steps/running-writes.ts';
 import type { RestoreWords } from '../word-keys.ts';
 
 const text = textsOf<RestoreWords>();
@@ -34,13 +34,19 @@ const SAME_TIME_MS = 1000;
 
 export async function planRestore(context: JobContext, typed: RestoreParameters): Promise<PlanDraft<RestorePlanData>> {
   const request = await readRestoreRequest(context, typed);
-  const draft = await withRestoreOutcomeSummary(context, typed, await planRequest(context, request));
+  // The engine asks next which commands the servers withhold. The answers are remembered, and take new connections, so they begin now.
+  if (request.mongo) context.mongo?.withheld([]).catch(() => undefined);
+  if (request.redis) context.redis?.withheld(['RESTORE', 'EXISTS', 'CLIENT ID']).catch(() => undefined);
+  const [draft, writes] = await Promise.all([
+    planRequest(context, request).then((planned) => withRestoreOutcomeSummary(context, typed, planned)),
+    runningWrites(context, request.mongo?.where.mode === 'in-place' ? ['*'] : []),
+  ]);
   const doubts = await Promise.all(
     [failedProofs, unreplayableCommands].map((find) => find(context, request, draft.data)),
   );
   const { mongo } = draft.data;
   const replaced = mongo?.mode === 'in-place' ? (mongo.only ?? mongo.databases.map((name) => `${name}.*`)) : [];
-  const [running] = (await runningWrites(context, replaced)) ?? [];
+  const running = writes?.find((write) => writesTo(write, replaced));
   const outcome = running && { ...draft.outcome!, sentence: runningWriteText(running, context.profile.id) };
   return { ...draft, ...(outcome && { outcome }), warnings: [...doubts.flat(), ...draft.warnings] };
 }

@@ -3,6 +3,7 @@
 import type { Plan } from '../../../../shared/model/run.ts';
 import { formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
 import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import { sumDocumentCounts } from '../../../servers/mongo/collections/collection-totals.ts';
 import { planRestoreCollections } from '../../restore/plan/plan-collections.ts';
 import { readPersistenceModes } from '../../redis/restore/target.ts';
 import {
@@ -15,8 +16,8 @@ import {
 import type { RestoreRequest } from '../../restore/plan/request.ts';
 import { resolveBackupCopy } from '../../stores/planned-copy.ts';
 import type { Manifest, CollectionManifest } from '../../set/manifest.ts';
-import { readCollectionsByName, storageNamespaceOf } from '../../../servers/mongo/collections/list-collections.ts';
-import { namespaceOf, parseNamespace, type Namespace } from '../../../servers/mongo/collections/names.ts';
+import { storageNamespaceOf, readCollectionsOfDatabases } from '../../../servers/mongo/collections/list-collections.ts';
+import { namespaceOf, parseNamespace } from '../../../servers/mongo/collections/names.ts';
 import { isRefused, withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { readInternalNamespaces } from '../../../servers/mongo/own-names.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
@@ -29,7 +30,7 @@ import { generalWarning } from '../../../steps/make-steps.ts';
 
 const text = textsOf<RestoreWords>();
 
-const COUNTS_AT_ONCE = 4;
+const DATABASES_AT_ONCE = 4;
 
 /** Plans what comes from the backup `id`: MongoDB, and Redis unless it goes to a point in time. */
 export async function planRestoreFromBackup(
@@ -58,10 +59,7 @@ export async function planRestoreFromBackup(
       manifest.mongo?.missing === undefined,
   };
   const own = context.profile.redis?.database;
-  // The engine asks next which commands the server withholds. That needs other connections, so they are opened beside the counts.
-  const [ofCollections = []] = await Promise.all(
-    mongo ? [mongoChanges(context, collectionsToRestore(manifest, mongo), mongo), context.mongo!.withheld([])] : [],
-  );
+  const ofCollections = mongo ? await mongoChanges(context, collectionsToRestore(manifest, mongo), mongo) : [];
   return {
     title:
       mongo?.replay && !redis
@@ -118,27 +116,24 @@ async function mongoChanges(
   { mode, replay, ...chosen }: NonNullable<RestorePlanData['mongo']>,
 ): Promise<Plan['changes']> {
   const client = mongo!.client();
-  const own = await withMongoErrors(errorPart('server.primary'), () => readInternalNamespaces(client));
   const younger = (chosen.younger ?? []).map((namespace) => ({ ...parseNamespace(namespace), documents: 0 }));
   const placed = [...collections, ...younger].map((collection) => ({
     ...restoreTargetNamespace(chosen, collection),
     documents: collection.documents,
   }));
   const databases = restoreTargetDatabases(chosen).filter((name) => placed.some(({ database }) => database === name));
-  return mapSideBySide(client, databases, COUNTS_AT_ONCE, (database) =>
+  const [own, live] = await withMongoErrors(errorPart('server.primary'), () =>
+    Promise.all([readInternalNamespaces(client), readCollectionsOfDatabases(client, databases)]),
+  );
+  return mapSideBySide(client, databases, DATABASES_AT_ONCE, (database) =>
     withMongoErrors(database, async () => {
-      const names = await readCollectionsByName(client, database);
+      const names = live.get(database)!;
       const mine = placed.filter((each) => each.database === database);
       const replaced = mine.filter(({ name }) => names.has(name));
       const stored = replaced.filter(({ name }) => names.get(name)?.type !== 'view');
-      const countOf = async ({ name }: Namespace): Promise<number> => {
-        // A backup counts the buckets of a time series, and not its measurements.
-        const { name: count, rawData } = storageNamespaceOf({ database, name, ...names.get(name)! });
-        return Number((await client.db(database).command({ count, ...(rawData && { rawData }) }))['n']);
-      };
-      const documents = isConfirmed
-        ? null
-        : await mapSideBySide(client, stored, COUNTS_AT_ONCE, countOf).catch(nullIfRefused);
+      // A backup counts the buckets of a time series, and not its measurements.
+      const places = stored.map(({ name }) => storageNamespaceOf({ database, name, ...names.get(name)! }));
+      const documents = isConfirmed ? null : await sumDocumentCounts(client, places).catch(nullIfRefused);
       return {
         where: database,
         now: text('change.now', {
@@ -154,12 +149,7 @@ async function mongoChanges(
           database,
         }),
         ...(replaced.length > 0 &&
-          documents && {
-            seen: text('change.seen', {
-              documents: documents.reduce((sum, count) => sum + count, 0),
-              replaced: replaced.length,
-            }),
-          }),
+          documents !== null && { seen: text('change.seen', { documents, replaced: replaced.length }) }),
       };
     }),
   );

@@ -84,12 +84,18 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
       // After a crash, keys that exist may be those this very run has written.
       const policy = wasBegun && conflict === 'fail' ? 'skip' : conflict;
       const redis = context.redis!;
-      if (context.recorded(EVICTED) === undefined) await context.record(EVICTED, await evictedKeysByNode(redis));
-      if (!wasBegun && conflict !== 'replace') await context.record(COUNTERS, await readRestoreCounters(redis));
+      const [evicted, counters, options, form] = await Promise.all([
+        context.recorded(EVICTED) === undefined ? evictedKeysByNode(redis) : undefined,
+        !wasBegun && conflict !== 'replace' ? readRestoreCounters(redis) : undefined,
+        keyRestoreOptions(context, data),
+        readTargetRdbFormat(redis),
+      ]);
+      if (evicted !== undefined) await context.record(EVICTED, evicted);
+      if (counters !== undefined) await context.record(COUNTERS, counters);
       let isRepeated = wasBegun;
       const { expired, left, ...replied } = await restoreKeys({
-        ...(await keyRestoreOptions(context, data)),
-        form: await readTargetRdbFormat(redis),
+        ...options,
+        form,
         conflict: policy,
         onAgain() {
           isRepeated = true;

@@ -3,6 +3,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { textsOf } from '../../../../shared/text.ts';
+import { backupSourceOf } from '../../mongo/copy/backup-source.ts';
 import { sumFileSizes } from '../../set/files.ts';
 import { estimateMongoBackupBytes, estimateRedisBackupBytes } from '../../take/estimate-size.ts';
 import type { TakeBackupPlanData } from '../../take/plan-data.ts';
@@ -10,7 +11,6 @@ import { requireMemoryForBacklog } from '../../redis/copy/backlog-room.ts';
 import { requirePsyncSupport } from '../../redis/copy/replication-stream.ts';
 import { readSlotLayout, chooseShardBackupSources } from '../../redis/copy/shard-sources.ts';
 import { wouldDumpAffectEviction, requireScanAndDumpSupport } from '../../redis/scan/scan-checks.ts';
-import { chooseMongoBackupSource } from '../../mongo/copy/backup-source.ts';
 import { earlierFailedBackups } from '../../take/resumable-part.ts';
 import { groupDatabasesByAccess } from '../../../servers/mongo/collections/list-collections.ts';
 import { toMongoError, withMongoErrors } from '../../../servers/mongo/errors.ts';
@@ -29,17 +29,18 @@ export const mongoBackupSourceCheck = ({ mongoFrom, leavesDenied }: TakeBackupPl
   checkStep(
     'check-mongo',
     text('check.mongo'),
-    async ({ mongo, signal }) => {
-      const { member, client, instead } = await chooseMongoBackupSource(mongo!, mongoFrom);
+    async (context) => {
+      const { member, client, instead } = await backupSourceOf(context, mongoFrom);
       // A database that the user cannot list cannot be backed up. Report that before the run starts.
-      const { denied } = await withMongoErrors(member.host, () => groupDatabasesByAccess(client));
+      const [{ denied }, isConfirmed] = await withMongoErrors(member.host, () =>
+        Promise.all([groupDatabasesByAccess(client), hasMajority(client, context.signal)]),
+      );
       const [first] = denied.values();
       if (first !== undefined) {
         const reason = errorWordingWithHint(toMongoError(first, formatAddress(member)));
         const values = { host: formatAddress(member), databases: [...denied.keys()].join(', '), reason };
         return { ok: leavesDenied === true, text: text(leavesDenied ? 'mongo.leaves' : 'mongo.denied', values) };
       }
-      const isConfirmed = await withMongoErrors(member.host, () => hasMajority(client, signal));
       const key = !isConfirmed ? 'mongo.unconfirmed' : instead === null ? 'mongo.from' : 'mongo.instead';
       return { ok: true, text: text(key, { host: formatAddress(member), state: member.state }) };
     },

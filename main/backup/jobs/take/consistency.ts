@@ -2,9 +2,9 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import { backupSourceOf } from '../../mongo/copy/backup-source.ts';
 import { isOplogWindowShort } from '../../mongo/oplog/oplog-window.ts';
 import type { TakeBackupPlanData } from '../../take/plan-data.ts';
-import { chooseMongoBackupSource } from '../../mongo/copy/backup-source.ts';
 import { canReadOplog } from '../../mongo/oplog/find-entry.ts';
 import { findAdminCollections } from '../../mongo/collections/accounts.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
@@ -24,16 +24,22 @@ const wasWindowShort = new WeakMap<MongoAccess, boolean>();
 
 /** Null if the servers cannot be asked now: the checks say that. */
 export async function backupConsistencyWarnings(
-  { mongo, isConfirmed }: JobContext,
+  context: JobContext,
   { mongoFrom }: TakeBackupPlanData,
 ): Promise<readonly Text[] | null> {
+  const { mongo, isConfirmed } = context;
   try {
-    const { reading, member, client } = await chooseMongoBackupSource(mongo!, mongoFrom);
+    const { reading, member, client } = await backupSourceOf(context, mongoFrom);
     if (reading.summary.mode !== 'replica-set') return [text('warning.standalone')];
     return await withMongoErrors(member.host, async () => {
-      if (!(await hasSnapshotReads(client))) return [text('warning.noSnapshots')];
-      const ofShard = (await isShard(client)) ? [text('warning.shard')] : [];
-      if (!(await canReadOplog(client))) return [...ofShard, text('warning.noOplog')];
+      const [hasSnapshots, isOfShard, hasOplog] = await Promise.all([
+        hasSnapshotReads(client),
+        isShard(client),
+        canReadOplog(client),
+      ]);
+      if (!hasSnapshots) return [text('warning.noSnapshots')];
+      const ofShard = isOfShard ? [text('warning.shard')] : [];
+      if (!hasOplog) return [...ofShard, text('warning.noOplog')];
       const isShort = (isConfirmed && wasWindowShort.get(mongo!)) ?? (await isOplogWindowShort(client));
       wasWindowShort.set(mongo!, isShort);
       if (isShort) return [...ofShard, text('warning.shortOplog')];
@@ -46,10 +52,10 @@ export async function backupConsistencyWarnings(
 }
 
 export async function adminCollectionWarnings(
-  { mongo }: JobContext,
+  context: JobContext,
   { mongoFrom }: TakeBackupPlanData,
 ): Promise<readonly Text[]> {
-  const names = await chooseMongoBackupSource(mongo!, mongoFrom)
+  const names = await backupSourceOf(context, mongoFrom)
     .then(({ client }) => findAdminCollections(client))
     .catch(() => []); // the checks say why it cannot be read
   return names.length === 0 ? [] : [text('warning.adminCollections', { names: someOf(names) })];

@@ -36,9 +36,10 @@ export const takeBackupJob = defineJob({
   async plan(context, parameters) {
     const { data, stores } = await prepareBackupPlan(context, parameters);
     const { mongo, redis } = data;
-    const [failed, inconsistencies, figures] = await Promise.all([
+    const [failed, inconsistencies, ofAdmin, figures] = await Promise.all([
       earlierFailedBackups(context, data),
       mongo ? backupConsistencyWarnings(context, data) : null,
+      mongo ? adminCollectionWarnings(context, data) : [],
       context.isConfirmed ? [] : sizesOf(context, data),
     ]);
     const signsIn = (context.profile.mongo?.username ?? context.profile.mongo?.signIn) !== undefined;
@@ -66,7 +67,7 @@ export const takeBackupJob = defineJob({
       warnings: [
         ...failingStoreWarnings(data),
         ...(inconsistencies ?? []),
-        ...(inconsistencies ? await adminCollectionWarnings(context, data) : []),
+        ...ofAdmin,
         ...(data.parts === undefined ? [] : [text('warning.parts', { parts: data.parts })]),
         ...(data.encrypts ? [text('warning.encrypted')] : []),
         ...(mongo && signsIn && data.mongoAccounts === 'databases' ? [text('warning.adminAccounts')] : []),

@@ -41,10 +41,23 @@ const ANY: BackupReadPreference = { from: 'primary', mostLagSeconds: null, tags:
 export async function chooseMongoBackupSource(
   mongo: MongoAccess,
   choice: BackupReadPreference = ANY,
+  members: Promise<MongoReading> = readMembers(mongo),
 ): Promise<MongoBackupSource> {
-  const reading = await readWithRetry(() => mongo.read());
+  const reading = await members;
   const [member, instead] = await chooseMember(mongo, reading, choice);
   return { reading, member, client: mongo.member(member.key), instead };
+}
+
+const readMembers = (mongo: MongoAccess): Promise<MongoReading> => readWithRetry(() => mongo.read());
+const readings = new WeakMap<object, Promise<MongoReading>>();
+
+/** The same from one reading for all who share the context: a plan and its checks, or one step. */
+export function backupSourceOf(
+  context: { readonly mongo: MongoAccess | null },
+  choice?: BackupReadPreference,
+): Promise<MongoBackupSource> {
+  if (!readings.has(context)) readings.set(context, readMembers(context.mongo!));
+  return chooseMongoBackupSource(context.mongo!, choice, readings.get(context));
 }
 
 async function chooseMember(

@@ -39,7 +39,7 @@ import { MongoSnapshotReader } from './snapshots.ts';
 import { writeCollectionMetadata } from './write-documents.ts';
 import { formatClusterTime, canReadOplog } from '../oplog/find-entry.ts';
 import { readSearchIndexSpecs } from '../../../servers/mongo/collections/search-indexes.ts';
-import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
+import { mapSideBySide, collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
 
 export interface DumpMongoOptions extends Omit<CollectionCopierOptions, 'snapshots' | 'kept' | 'onNote'> {
   /** Default: every user database. */
@@ -115,8 +115,11 @@ class MomentLost extends Error {}
 
 export async function dumpMongo(options: DumpMongoOptions): Promise<MongoDumpResult> {
   const { source, level, signal } = options;
-  const hasOplog =
-    level === 'snapshot' && (await retryOnTransientError(() => canReadOplog(source.client()), source, signal));
+  // The client remembers how many connections are free, so that no later listing waits for that answer.
+  const [hasOplog] = await Promise.all([
+    level === 'snapshot' && retryOnTransientError(() => canReadOplog(source.client()), source, signal),
+    collectionsAtOnce(source.client(), 1),
+  ]);
   for (let { kept } = options, attempt = 1; ; attempt += 1) {
     const first = kept?.found ?? (await findStart(options, hasOplog));
     const start = first.clusterTime && formatClusterTime(first.clusterTime);
@@ -330,6 +333,8 @@ async function describe({ options, copies, oplog, start }: Dump, outcome: Outcom
     if (searchIndexes.length > 0) collection.searchIndexNames = searchIndexes.map(({ name }) => String(name));
     return [{ collection, files: [...copied.segments.flatMap(({ file }) => file ?? []), metadata] }];
   };
+  const ofAdmin = retryOnTransientError(() => findAdminCollections(source.client()), source, signal);
+  ofAdmin.catch(() => undefined); // awaited below
   const written = (await mapSideBySide(source.client(), all, METADATA_AT_ONCE, describeOne, signal))
     .flat()
     .sort((a, b) => (a.collection.metadataFile < b.collection.metadataFile ? -1 : 1));
@@ -342,7 +347,7 @@ async function describe({ options, copies, oplog, start }: Dump, outcome: Outcom
     asOf: moment.asOf && { fromMs: moment.asOf.fromMs, toMs: isOneTime ? moment.asOf.toMs : clock.now() },
     isUnconfirmed: start === null && level === 'snapshot',
     lacksAccounts: moment.accounts === null,
-    adminCollections: await retryOnTransientError(() => findAdminCollections(source.client()), source, signal),
+    adminCollections: await ofAdmin,
     apart,
     ...(hasCause && { inconsistency: cause }),
     ...(replayed && { oplog: { after: start!, parts: segmentFileEntries(replayed.parts) } }),

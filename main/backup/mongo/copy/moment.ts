@@ -1,7 +1,7 @@
 // Chooses the moment at which a copy begins, and finds out which collections there were. A server cannot list the past, so it is asked
 // before and after. A collection may also come and go between the two answers, which only the oplog shows.
 
-import { type MongoClient, MongoError, type Timestamp } from 'mongodb';
+import { type MongoClient, MongoError, type Timestamp, type Document } from 'mongodb';
 import { requireLastWrite, awaitMajorityCommitTime } from '../../../servers/mongo/majority.ts';
 import { documentToBase64 } from '../../../servers/mongo/values/documents.ts';
 import type { Clock } from '../../../../shared/clock.ts';
@@ -61,10 +61,12 @@ export async function chooseSnapshotTime(
   let before = await listCollectionsToDump(options);
   for (let listing = 1; ; listing += 1) {
     const { clusterTime, asOf } = await readSnapshotTime(options);
-    const after = await listCollectionsToDump(options);
+    const [after, logged] = await Promise.all([
+      listCollectionsToDump(options),
+      hasOplog && clusterTime !== null ? changedInOplog(options, since, clusterTime) : [],
+    ]);
     // Without a common moment each collection is read when its turn comes.
     if (clusterTime === null) return { ...after, clusterTime, asOf, unsettled: new Set() };
-    const logged = hasOplog ? await changedInOplog(options, since, clusterTime) : [];
     const unsettled = new Set([...changedBetween(before.collections, after.collections), ...logged]);
     if (unsettled.size === 0 || listing === (hasOplog ? MAX_LISTINGS_WITH_OPLOG : MAX_LISTINGS))
       return { ...after, clusterTime, asOf, unsettled };
@@ -132,9 +134,9 @@ export async function readSnapshotTime(
 ): Promise<Pick<CollectionsAtSnapshot, 'clusterTime' | 'asOf'>> {
   const { client, primary = client, clock } = options;
   const fromMs = clock.now();
-  const newest = await lastWriteOf(primary).catch(unlessOfDriver);
-  const behindMs = newest?.isOfPrimary === true ? await behindOf(newest, options) : null;
-  const clusterTime = await awaitMajorityCommitTime(options);
+  const [newest, first] = await Promise.all([lastWriteOf(primary).catch(unlessOfDriver), lastWriteOf(client)]);
+  const { behindMs, own } = newest?.isOfPrimary ? await catchUp(first, newest, options) : { behindMs: null, own: null };
+  const clusterTime = await awaitMajorityCommitTime({ ...options, hello: own?.hello });
   return { clusterTime, asOf: behindMs === null ? null : { fromMs: fromMs - behindMs, toMs: clock.now() } };
 }
 
@@ -143,22 +145,26 @@ interface LastWrite {
   /** By the clock of the primary that wrote it. */
   readonly wallMs: number;
   readonly isOfPrimary: boolean;
+  readonly hello: Document;
 }
 
 async function lastWriteOf(client: MongoClient): Promise<LastWrite> {
   const hello = await client.db('admin').command({ hello: 1 }, { promoteLongs: false, maxTimeMS: PRIMARY_ANSWERS_MS });
   const { opTime, lastWriteDate } = requireLastWrite(hello);
-  return { at: opTime.ts, wallMs: lastWriteDate.getTime(), isOfPrimary: hello['isWritablePrimary'] === true };
+  return { at: opTime.ts, wallMs: lastWriteDate.getTime(), isOfPrimary: hello['isWritablePrimary'] === true, hello };
 }
 
-/** 0 once the member has `newest`. Otherwise how much later `newest` was written than what it has, both by clocks of primaries. */
-async function behindOf(newest: LastWrite, { client, signal }: SnapshotTimeOptions): Promise<number> {
+/** `behindMs` is 0 once the member has `newest`. Otherwise it is how much later `newest` was written than its own last write. */
+async function catchUp(
+  first: LastWrite,
+  newest: LastWrite,
+  { client, signal }: SnapshotTimeOptions,
+): Promise<{ readonly own: LastWrite; readonly behindMs: number }> {
   const deadlineMs = performance.now() + CATCH_UP_MS;
-  for (let tries = 1; ; tries += 1) {
-    const own = await lastWriteOf(client);
-    if (own.at.greaterThanOrEqual(newest.at)) return 0;
-    if (performance.now() > deadlineMs) return Math.max(0, newest.wallMs - own.wallMs);
-    await pauseBeforeNextTry(signal, tries);
+  for (let own = first, tries = 1; ; own = await lastWriteOf(client), tries += 1) {
+    if (own.at.greaterThanOrEqual(newest.at)) return { own, behindMs: 0 };
+    if (performance.now() > deadlineMs) return { own, behindMs: Math.max(0, newest.wallMs - own.wallMs) };
+    if (tries > 1) await pauseBeforeNextTry(signal, tries - 1);
   }
 }
 

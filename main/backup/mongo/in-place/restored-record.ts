@@ -59,9 +59,14 @@ export async function awaitMajority(client: MongoClient, id: string): Promise<vo
   await stored(client).updateOne({ _id: id }, { $inc: { settled: 1 } }, { upsert: true });
 }
 
-/** From now on, names with this id belong to the console. */
-export async function registerRestoreId(client: MongoClient, id: string): Promise<void> {
-  await stored(client).updateOne({ _id: id }, { $setOnInsert: { settled: 0 } }, { upsert: true });
+/** From now on, names with this id belong to the console. False if they did already. */
+export async function registerRestoreId(client: MongoClient, id: string): Promise<boolean> {
+  const { upsertedCount } = await stored(client).updateOne(
+    { _id: id },
+    { $setOnInsert: { settled: 0 } },
+    { upsert: true },
+  );
+  return upsertedCount === 1;
 }
 
 /** Keeps the id: a replay of the oplog may meet these collections long after they are gone. */

@@ -99,19 +99,22 @@ export async function readBackupLineage(
   saved: SavedOplogHistory,
   { moment, databases }: { readonly moment: ClusterTime; readonly databases: readonly string[] },
 ): Promise<BackupLineage | undefined> {
-  if (!(await canReadOplog(client))) return undefined;
-  const hello = await client.db('admin').command({ hello: 1 });
+  const [hasOplog, hello, own] = await Promise.all([
+    canReadOplog(client),
+    client.db('admin').command({ hello: 1 }),
+    readInternalNamespaces(client),
+  ]);
+  if (!hasOplog) return undefined;
   const upTo = hello['isWritablePrimary'] === true ? undefined : formatClusterTime(hello['lastWrite'].opTime.ts);
-  const [own, omits] = [await readInternalNamespaces(client), new Set<string>()];
-  await mapSideBySide(client, databases, 1, async (database) => {
-    const filter = { name: /^__(restore|before)_/ };
-    for await (const { name } of client.db(database).listCollections(filter, { nameOnly: true }))
-      if (own.hasCollection(name)) omits.add(parseRestoreCollectionName(name)!.id);
-  });
-  const entry = await readOplogFingerprintAt(client, moment);
-  return {
-    ...(await locateOplogBranch(client, saved, upTo)),
-    entry,
-    ...(omits.size > 0 && { omits: [...omits].sort() }),
-  };
+  const omits = new Set<string>();
+  const [position, entry] = await Promise.all([
+    locateOplogBranch(client, saved, upTo),
+    readOplogFingerprintAt(client, moment),
+    mapSideBySide(client, databases, 1, async (database) => {
+      const filter = { name: /^__(restore|before)_/ };
+      for await (const { name } of client.db(database).listCollections(filter, { nameOnly: true }))
+        if (own.hasCollection(name)) omits.add(parseRestoreCollectionName(name)!.id);
+    }),
+  ]);
+  return { ...position, entry, ...(omits.size > 0 && { omits: [...omits].sort() }) };
 }

@@ -13,16 +13,16 @@ const MIN_SHARE = 0.5;
 
 /** The window that the oplog has when it is full. One that is mostly empty says nothing. */
 export async function isOplogWindowShort(client: MongoClient): Promise<boolean> {
-  const { lastWriteDate } = requireLastWrite(await client.db('admin').command({ hello: 1 }));
-  const windowMs = lastWriteDate.getTime() - clusterTimeToMs((await oldestOplogEntry(client)).at);
-  if (windowMs >= SHORT_WINDOW_MS) return false;
-  const stats = await storageStatsOf(client, {
-    database: OPLOG_NAMESPACE.database,
-    name: OPLOG_NAMESPACE.collection,
-  }).catch((error) => {
-    if (error instanceof MongoServerError) return null;
-    throw error;
-  });
+  const { database, collection: name } = OPLOG_NAMESPACE;
+  const [hello, oldest, stats] = await Promise.all([
+    client.db('admin').command({ hello: 1 }),
+    oldestOplogEntry(client),
+    storageStatsOf(client, { database, name }).catch((error) => {
+      if (error instanceof MongoServerError) return null;
+      throw error;
+    }),
+  ]);
+  const windowMs = requireLastWrite(hello)['lastWriteDate'].getTime() - clusterTimeToMs(oldest.at);
   const share = stats === null ? 0 : Math.min(1, Number(stats['size']) / Number(stats['maxSize']));
   return share >= MIN_SHARE && windowMs / share < SHORT_WINDOW_MS;
 }

@@ -22,10 +22,11 @@ export function whyNotOwnPrimary({ nodes }: RedisReading, seeds: readonly string
 
 /** By the word of each node itself. One that does not tell is believed to take them: it says so when it is asked to. */
 export async function whyRedisTakesNoWrites(redis: RedisAccess): Promise<AppError | null> {
-  const { nodes } = await readRedisWithRetry(redis);
-  const primaries = await primariesOf(redis);
-  for (const { id, host, port } of primaries.length > 0 ? primaries : Object.values(nodes)) {
-    const info = parseInfo(String(await redis.command(id, ['INFO']).catch(() => '')));
+  const [{ nodes }, primaries] = await Promise.all([readRedisWithRetry(redis), primariesOf(redis)]);
+  const asked = primaries.length > 0 ? primaries : Object.values(nodes);
+  const replies = await Promise.all(asked.map(({ id }) => redis.command(id, ['INFO']).catch(() => '')));
+  for (const [index, { host, port }] of asked.entries()) {
+    const info = parseInfo(String(replies[index]));
     const where = formatAddress({ host, port });
     if (info.get('role') === 'slave') return isReplica(where, formatAddress(primaryAddressFromInfo(info)));
     if (info.get('loading') === '1')

@@ -86,6 +86,8 @@ export async function forecastTtlExpiry(context: RecoveryContext, data: RestoreP
   const rules = await mapConcurrently(stored, AT_ONCE, async (collection) =>
     ttlRulesOf(await readCollectionMetadata(set, collection)),
   );
+  const names = stored.filter((_, index) => rules[index]!.length > 0).map(namespaceOf);
+  if (names.length === 0) return { names, expired: 0, mayHaveCausedLoss: isNew };
   const limitMs =
     (await mongoTimeMs(context.mongo!.client(), context.clock)) -
     (replay && !replay.isOfDump ? clusterTimeToMs(replay.upTo) - clusterTimeToMs(replay.after) : 0);
@@ -104,7 +106,6 @@ export async function forecastTtlExpiry(context: RecoveryContext, data: RestoreP
       }
     }
   }
-  const names = stored.filter((_, index) => rules[index]!.length > 0).map(namespaceOf);
   return { names, expired, mayHaveCausedLoss: isNew || overdue > 0 };
 }
 

@@ -76,10 +76,10 @@ async function eachStored(
 
 /** Under side names; what an earlier attempt of this same run made there goes first. */
 export async function loadStagingCollections(context: MongoRestoreRun, data: RestorePlanData): Promise<Loaded> {
-  await dropStagingCollections(context, data);
   const { client, id, stored } = await openMongoRestoreContext(context, data);
   // Before the first name is there: what it makes is never taken for a user's.
-  await registerRestoreId(client, id);
+  const isFirstTry = await registerRestoreId(client, id);
+  if (!isFirstTry) await dropStagingCollections(context, data);
   const { finished, ...loaded } = await loadBackupCollections(context, data, stored);
   await recordFinishedCollections(
     context,

@@ -29,11 +29,12 @@ export async function checkPlanCommands({ redis, mongo }: Servers, runbook: Runb
   const leased = runbook.effect === 'read' ? [] : runbookTargetAreas(runbook, data);
   const needs = runbook.needs?.ofPlan?.(data) ?? {};
   const ofMongo = [...(needs.mongoCommands ?? []), ...(leased.includes('mongo') ? MONGO_LEASE_COMMANDS : [])];
-  const [command] = await withheldOf({ redis, mongo }, needs.redisCommands ?? [], ofMongo);
+  const [[command], ofLease] = await Promise.all([
+    withheldOf({ redis, mongo }, needs.redisCommands ?? [], ofMongo),
+    withheldOf({ redis, mongo }, leased.includes('redis') ? REDIS_LEASE_COMMANDS : [], []),
+  ]);
   if (command !== undefined) throw withheldError(command);
-  const hasNoLease =
-    leased.includes('redis') && (await withheldOf({ redis, mongo }, REDIS_LEASE_COMMANDS, [])).length > 0;
-  return hasNoLease ? [engineText('engine.noRedisLease')] : [];
+  return ofLease.length > 0 ? [engineText('engine.noRedisLease')] : [];
 }
 
 async function withheldOf<OfRedis extends WithholdableRedisCommand, OfMongo extends string>(

@@ -1,7 +1,7 @@
 // Figures of two collections that people compare: documents, bytes, options, indexes.
 
 import { type MongoClient, MongoServerError, ObjectId } from 'mongodb';
-import { listCollections, storageStatsOf, type ListedCollection } from './list-collections.ts';
+import { listCollections, storageStatsOf, type ListedCollection, type StorageNamespace } from './list-collections.ts';
 import type { Namespace } from './names.ts';
 import { mapSideBySide } from '../wire/distance.ts';
 
@@ -19,6 +19,43 @@ export async function readCollectionTotals(client: MongoClient, place: Namespace
     if (error instanceof MongoServerError && error.code === 26) return { documents: 0, sizeBytes: 0 };
     throw error;
   }
+}
+
+/** A pipeline may have 1,000 stages. */
+const COUNTED_TOGETHER = 250;
+const COUNTS_AT_ONCE = 4;
+
+/** The sum of the server's own counters for collections of one database. One pipeline asks for many of them. */
+export async function sumDocumentCounts(client: MongoClient, places: readonly StorageNamespace[]): Promise<number> {
+  const alone = async ({ database, name: count, rawData }: StorageNamespace): Promise<number> =>
+    Number((await client.db(database).command({ count, ...(rawData && { rawData }) }))['n']);
+  const together = async ([first, ...others]: readonly StorageNamespace[]): Promise<number> => {
+    const pipeline = [{ $collStats: { count: {} } }];
+    const [total] = await client
+      .db(first!.database)
+      .collection(first!.name)
+      .aggregate([
+        ...pipeline,
+        ...others.map(({ name: coll }) => ({ $unionWith: { coll, pipeline } })),
+        { $group: { _id: null, count: { $sum: '$count' } } },
+      ])
+      .toArray();
+    return Number(total?.['count'] ?? 0);
+  };
+  let documents = 0;
+  for (let from = 0; from < places.length; from += COUNTED_TOGETHER) {
+    const some = places.slice(from, from + COUNTED_TOGETHER);
+    const oneByOne = async (): Promise<number> =>
+      (await mapSideBySide(client, some, COUNTS_AT_ONCE, alone)).reduce((sum, count) => sum + count, 0);
+    // The pipeline needs the privilege collStats, and fails if one of the collections has just been dropped.
+    documents += await (some.some(({ rawData }) => rawData)
+      ? oneByOne()
+      : together(some).catch((error: unknown) => {
+          if (error instanceof MongoServerError) return oneByOne();
+          throw error;
+        }));
+  }
+  return documents;
 }
 
 /** Counting stops here. */

@@ -77,8 +77,11 @@ export async function listCollections(
   database: string,
   wanted?: (entry: Document) => boolean,
 ): Promise<readonly ListedCollection[]> {
-  const isWanted = wanted ?? userCollectionFilter(await readInternalNamespaces(client));
-  const entries = (await readRawCursorDocuments(client, database, { listCollections: 1 })).map(decodeDocument);
+  const [isWanted, listed] = await Promise.all([
+    wanted ?? readInternalNamespaces(client).then(userCollectionFilter),
+    readRawCursorDocuments(client, database, { listCollections: 1 }),
+  ]);
+  const entries = listed.map(decodeDocument);
   const uuids = new Map(entries.map((entry) => [String(entry.name), uuidOf(entry)]));
   // A time series has buckets and no view while `$out` fills it, and for a moment while it is created.
   const unfinished = entries.flatMap(({ name: buckets, options }) => {

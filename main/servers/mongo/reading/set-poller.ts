@@ -43,6 +43,8 @@ export interface ReplicaSetPollerOptions {
   /** Where members are elsewhere than they say, the way there has to be open before a client is made. */
   readonly openWay: () => Promise<void>;
   readonly wayFailure: MongoMemberWatchOptions['wayFailure'];
+  /** Called in each reading, as soon as `seeds` has the members. */
+  readonly onMembers: () => void;
 }
 
 /** A member that just died is still up for the others, until they miss its heartbeats. */
@@ -77,6 +79,13 @@ export class ReplicaSetPoller {
     return this.#comparison.isSideChosen(this.#options.target.seeds);
   }
 
+  /** The member that accepted writes when it last answered. */
+  get primary(): MongoMemberWatch | undefined {
+    return [...this.#watches.values()].find(
+      ({ answer, error }) => error === null && ['PRIMARY', 'STANDALONE'].includes(answer?.hello.state ?? ''),
+    );
+  }
+
   client(key: string): MongoClient | undefined {
     return this.#watches.get(key)?.client;
   }
@@ -105,6 +114,7 @@ export class ReplicaSetPoller {
     const status = await this.#statusOf(asked, startMs, leftMs());
     if (status === null) throw this.#noAnswer();
     this.#learnSeeds(status);
+    this.#options.onMembers();
     await this.#readSlowThings(status);
     await this.#adopt(status, leftMs());
     return buildMongoReading(

@@ -54,6 +54,11 @@ export function createGuardedMongoClient(
   return client;
 }
 
+export function hasFoundPrimary(client: MongoClient): boolean {
+  const { topology } = client as { readonly topology?: { readonly description: { readonly type: string } } };
+  return topology?.description.type === 'ReplicaSetWithPrimary';
+}
+
 function guardedType(permit: Permit, unanswered?: UnansweredMongoChanges): typeof MongoBulkConnection {
   /** DocumentDB has no retryable writes. It refuses the first before it runs it, and from then on writes go without their number. */
   let lacksRetryableWrites = false;

@@ -25,7 +25,7 @@ export async function readWithRetry<Reading>(
 
 export function readRedisWithRetry(redis: RedisAccess, signal?: AbortSignal): Promise<RedisReading> {
   return readWithRetry(
-    () => redis.read(signal && { signal }),
+    () => redis.read({ mayShare: true, ...(signal && { signal }) }),
     ({ nodes }) => Object.values(nodes).some(({ presence }) => presence === 'late'),
   );
 }

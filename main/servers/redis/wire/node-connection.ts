@@ -49,6 +49,8 @@ export interface SendCommandsOptions {
 
 export interface NodeConnection {
   readonly endpoint: RedisEndpoint;
+  /** Opens the socket ahead of the first command. */
+  connect(options: SendCommandsOptions): Promise<void>;
   /** All commands in one round trip. Replies of the server that are errors come back in place; a broken connection throws. */
   send(commands: readonly RedisCommand[], options: SendCommandsOptions): Promise<(RedisBufferReply | AppError)[]>;
   /** Whether the server offers this command to nobody. A broken connection throws. */
@@ -236,6 +238,7 @@ export function openNodeConnection(
   });
   return {
     endpoint,
+    connect: async (options) => void (await inTime(opened(), options)),
     send: async (commands, options) => (commands.length === 0 ? [] : send(commands, options)),
     withholds: (command, options) => inTime(withholds(command), options),
     drop,
