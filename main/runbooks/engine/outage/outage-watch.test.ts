@@ -39,6 +39,7 @@ function brokenOff(
     const redis = {
       read: () => Promise.reject(link.isUp ? appError('denied', 'redis.noPassword') : noResponseError('Redis')),
       withheld: async () => [],
+      forPlanning: () => redis,
     };
     const engine = await open(stepsRunbook([act]), { contextOf: (...asked) => ({ ...benchContext(...asked), redis }) });
     const runId = await startRun(engine);
@@ -101,7 +102,8 @@ describe('an outage during an act', { concurrency: true }, () => {
         if (performance.now() > backMs) throw appError('denied', 'redis.noPassword');
         return redisReading(1, { 0: { presence: 'down' } });
       };
-      const contextOf = (...asked) => ({ ...benchContext(...asked), redis: { read, withheld: async () => [] } });
+      const redis = { read, withheld: async () => [], forPlanning: () => redis };
+      const contextOf = (...asked) => ({ ...benchContext(...asked), redis });
       const engine = await open(stepsRunbook([act]), { contextOf });
       const { run } = await engine.settled(await startRun(engine));
       assert.deepEqual([run.status, tries], ['interrupted', 3]);

@@ -4,7 +4,6 @@
 import { createRequire } from 'node:module';
 import { promisify } from 'node:util';
 import { constants, zstdDecompress } from 'node:zlib';
-import { MongoDecompressionError } from 'mongodb';
 
 const require = createRequire(import.meta.url);
 const compression = require('mongodb/lib/cmap/wire_protocol/compression.js') as {
@@ -13,6 +12,8 @@ const compression = require('mongodb/lib/cmap/wire_protocol/compression.js') as 
 const { OpMsgResponse } = require('mongodb/lib/cmap/commands.js') as {
   OpMsgResponse: new (message: Buffer, header: object, body: Buffer) => unknown;
 };
+
+const ofDriver = compression.decompressResponse;
 
 const OP_COMPRESSED = 2012;
 const OP_MSG = 2013;
@@ -23,7 +24,6 @@ const AT = { requestId: 4, responseTo: 8, opCode: 12, originalOpCode: 16, size: 
 
 /** The driver has no option for it, so this replaces its function for all clients of the process. */
 export function decompressRepliesInOnePiece(): void {
-  const ofDriver = compression.decompressResponse;
   compression.decompressResponse = (message) => (isZstdReply(message) ? decompress(message) : ofDriver(message));
 }
 
@@ -41,7 +41,7 @@ async function decompress(message: Buffer): Promise<unknown> {
   // Node allocates a second buffer if the first one is full.
   const chunkSize = length + constants.Z_MIN_CHUNK;
   const body = await promisify(zstdDecompress)(message.subarray(AT.data), { chunkSize, maxOutputLength: chunkSize });
-  if (body.length !== length) throw new MongoDecompressionError('The reply has another size than its header says');
+  if (body.length !== length) return ofDriver(message); // which throws its own error
   const [requestId, responseTo] = [message.readInt32LE(AT.requestId), message.readInt32LE(AT.responseTo)];
   return new OpMsgResponse(message, { length, requestId, responseTo, opCode: OP_MSG, fromCompressed: true }, body);
 }
