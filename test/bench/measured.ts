@@ -47,7 +47,6 @@ export async function openEngine(lifetime: Lifetime, options: TestProfileOptions
   });
   lifetime.add(stop);
   const { profileId } = await connectTestProfile(app, options);
-  const forgetPeak = () => writeFile(`/proc/${pid}/clear_refs`, '5').catch(() => undefined);
   return {
     async saving() {
       const { enabled, sides } = await app.call('continuous.status', { profileId });
@@ -55,16 +54,25 @@ export async function openEngine(lifetime: Lifetime, options: TestProfileOptions
       return { rpoMs: sides[0]!.rpoMs, ...(await look(pid)) };
     },
     async run(runbookId, parameters = {}) {
-      await forgetPeak();
-      const [before, startMs] = [await look(pid), performance.now()];
+      const measure = await beginMeasuring(pid);
       const { outputs, steps } = await runRunbook({ app, profileId }, runbookId, parameters);
-      const [ms, after] = [performance.now() - startMs, await look(pid)];
+      const measured = await measure();
       const stepMs = Object.fromEntries(
         Object.values(steps).map(({ id, startedMs, endedMs }) => [id, endedMs! - startedMs!]),
       );
-      const cpuSeconds = before && after && after.cpuSeconds - before.cpuSeconds;
-      return { ms, cpuSeconds, peakBytes: after?.peakBytes ?? null, outputs, stepMs };
+      return { ...measured, outputs, stepMs };
     },
+  };
+}
+
+/** The returned function tells what that process has used since. */
+export async function beginMeasuring(pid: number): Promise<() => Promise<Measured>> {
+  await writeFile(`/proc/${pid}/clear_refs`, '5').catch(() => undefined); // resets the peak
+  const [before, startMs] = [await look(pid), performance.now()];
+  return async () => {
+    const [ms, after] = [performance.now() - startMs, await look(pid)];
+    const cpuSeconds = before && after && after.cpuSeconds - before.cpuSeconds;
+    return { ms, cpuSeconds, peakBytes: after?.peakBytes ?? null };
   };
 }
 

@@ -34,6 +34,8 @@ export interface LabServer {
 
 export interface Demo {
   readonly origin: string;
+  /** Of the engine. */
+  readonly pid: number;
   readonly environment: NodeJS.ProcessEnv;
   /** A browser that has been let in. */
   readonly browser: Browser;
@@ -205,6 +207,7 @@ async function enter(
   const mongo = await MongoClient.connect(`mongodb://${members.join(',')}/?replicaSet=almashooq-rs`);
   return {
     origin: new URL(address).origin,
+    pid: child.pid!,
     environment,
     browser,
     door,

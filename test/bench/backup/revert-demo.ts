@@ -7,6 +7,7 @@ import type { Page } from 'playwright';
 import { STILL, withDemo, type Demo } from '../../e2e/demo.ts';
 import { startButton } from '../../e2e/runbook-page.ts';
 import { timed, type Bench } from '../bench.ts';
+import { beginMeasuring, memoryRow } from '../measured.ts';
 
 const PATIENCE_MS = 600_000;
 const EVENTS = [/Bulk update of \W?almashooq.products/, /Collection dropped/, /FLUSHALL on Redis/];
@@ -26,11 +27,13 @@ export const bench: Bench = () =>
     const restoreLink = await page.getByRole('link', { name: 'Restore both databases…' }).getAttribute('href');
 
     using rpo = await watchRpo(demo);
+    const measureRevert = await beginMeasuring(demo.pid);
     const preview = await seconds('preview', async () => {
       await page.getByRole('link', { name: 'Revert all…' }).click();
       await page.getByRole('region', { name: 'What will change in MongoDB' }).waitFor();
     });
     const run = await seconds('run', () => runPlan(page));
+    const ofRevert = await measureRevert();
     const worstRpo = rpo.worstMs / 1000;
     const after = await readShop(demo);
     assert.deepEqual(after.prices, before.prices);
@@ -40,9 +43,11 @@ export const bench: Bench = () =>
     ];
     assert.deepEqual(lost, []);
 
+    const measureRestore = await beginMeasuring(demo.pid);
     const restore = await seconds('restore', () =>
       page.goto(`${demo.origin}/${restoreLink}`).then(() => runPlan(page)),
     );
+    const ofRestore = await measureRestore();
     return [
       {
         name: "revert of the README's accident",
@@ -50,8 +55,9 @@ export const bench: Bench = () =>
         peer: { name: 'backup.restore', value: restore },
         unit: 's',
         bar: '≤ 2×',
-        note: `once; preview ${preview.toFixed(1)} s, run ${run.toFixed(1)} s; load average ${loadavg()[1]!.toFixed(1)}`,
+        note: `once; preview ${preview.toFixed(1)} s, run ${run.toFixed(1)} s; the engine's processor time ${ofRevert.cpuSeconds?.toFixed(1)} s against ${ofRestore.cpuSeconds?.toFixed(1)} s; load average ${loadavg()[1]!.toFixed(1)}`,
       },
+      memoryRow('memory of that revert', [ofRevert]),
       { name: 'worst RPO during that revert', ours: worstRpo, peer: null, unit: 's', bar: '≤ 10 s' },
     ];
   });
