@@ -113,6 +113,8 @@ export const LIMIT_VALUES = {
   revertCommandBytes: [8 * MIB, KIB],
   /** One document takes at most this much of a shared statement, so that a whole batch fits. */
   revertSharedStatementBytes: [2048, 100],
+  /** The server searches the `_id`s of such a statement for each of its documents, so the cost grows with the square of this. */
+  revertSharedDocuments: [100, 3],
   previewBatchDocuments: [500, 3],
 
   // Import

@@ -6,6 +6,7 @@ import { BSONType, encodeDocument, rawBsonDocument, rawBsonValue } from '../../.
 import { hasEmptyTimestamp } from '../../../servers/mongo/raw/insert-raw.ts';
 import { buildBsonDocument, type RawBsonField } from '../../../servers/mongo/raw/bson.ts';
 import type { WriteCommand } from '../../../servers/mongo/raw/write-commands.ts';
+import { allItems, splitList } from '../lazy-list.ts';
 import type { RevertMergeResult } from '../merge.ts';
 import { splitFieldPath, type FieldPath } from '../paths.ts';
 import { fieldDifferences, unpackDocumentId, type FieldDifference } from './document-model.ts';
@@ -55,9 +56,9 @@ export function buildRevertStatements(
   );
   return [
     ...inserts.map((edit): WriteStatement => ({ command: 'insert', edits: [edit], bytes: edit.result! })),
-    ...[...groups.values()].map((group) =>
-      group.length > 1 ? sharedUpdate(group) : singleStatement(group[0]!, isCollated, tries),
-    ),
+    ...[...groups.values()]
+      .flatMap((group) => splitList(group, limits.revertSharedDocuments).map(allItems))
+      .map((group) => (group.length > 1 ? sharedUpdate(group) : singleStatement(group[0]!, isCollated, tries))),
   ];
 }
 
@@ -71,7 +72,7 @@ function canShare({ edit: { subject, result }, changed }: Compared): boolean {
   );
 }
 
-/** Each document looks its own values up by its `_id`. The server then plans one query for a batch, and not one for each document. */
+/** Each document looks its own values up by its `_id`. The server then plans one query for the group, and not one for each document. */
 function sharedUpdate(group: readonly Compared[]): WriteStatement {
   const listOf = (value: (each: Compared) => RawBsonField): unknown =>
     rawBsonValue({
