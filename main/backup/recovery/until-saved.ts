@@ -6,6 +6,8 @@ import type { RecoveryContext } from '../context.ts';
 /** Continuous backup saves more often than this. */
 export const CONTINUOUS_BACKUP_WAIT_MS = 12_000;
 const LOOK_EVERY_MS = 500;
+/** Continuous backup in this process saves as soon as it is asked, so the first looks come sooner. */
+const FIRST_LOOK_MS = 125;
 
 /** Waits a little for writes of a moment ago, if the saving is under way. Whoever asks next says what is not covered. */
 export async function waitForContinuousBackup(
@@ -21,7 +23,7 @@ export async function waitForContinuousBackup(
     if (savedMs === undefined || savedMs >= atMs || savedMs < clock.now() - withinMs - CONTINUOUS_BACKUP_WAIT_MS)
       return;
     askToSaveWrites(profile.id, atMs);
-    await clock.sleep(LOOK_EVERY_MS, signal);
+    await clock.sleep(Math.min(LOOK_EVERY_MS, Math.max(FIRST_LOOK_MS, (clock.now() - startedMs) / 4)), signal);
     for (const catalogue of [backups.oplog, backups.stream]) catalogue.expire();
   }
 }

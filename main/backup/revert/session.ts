@@ -32,6 +32,7 @@ import type { LiveValueAccess } from './write-batch.ts';
 import { findUndoLog } from './undo-log.ts';
 import { RevertWriteIndex } from './write-index.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
+import { collectGarbageNow } from '../../kit/garbage.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { planMongoRevertHistory, planRedisRevertHistory } from '../recovery/revert-history.ts';
 import { mongoRevertWindow, redisRevertWindow } from './windows.ts';
@@ -69,6 +70,8 @@ export async function withRevertSession<Result>(
 ): Promise<Result> {
   const { backups, profile, clock, signal } = context;
   await idleWorkerThreads.endAll();
+  // The buffers of the last session are old by now, and V8 would keep them beside this one's.
+  collectGarbageNow();
   using index = new RevertWriteIndex(REVERT_KEY_TABLES_SQL);
   const undo = async <Value>(
     live: LiveValueAccess<Value>,
@@ -165,8 +168,9 @@ export async function withTemporaryMongo<Result>(
   use: (server: TemporaryMongo) => Promise<Result>,
 ): Promise<Result> {
   let opening: Promise<ScratchTarget> | undefined;
-  const isInstalled = (await installedMongoVersion(scratch)) !== null;
+  let version: Promise<string | null> | undefined;
   const server: TemporaryMongo = async (work, options) => {
+    const isInstalled = (await (version ??= installedMongoVersion(scratch))) !== null;
     if (!isInstalled && !options?.stores) return retryReadAfterElection(() => work(mongo!.client()), signal);
     const target = await (opening ??= scratch.open({ mongo: true, redis: false, signal, onWaiting }));
     return withMongoErrors(errorPart('server.temporary'), () => work(target.mongo!.client()));
@@ -175,6 +179,7 @@ export async function withTemporaryMongo<Result>(
     return await withMongoErrors(errorPart('server.primary'), () => use(server));
   } finally {
     // A server that did not start has failed the work that needed it.
+    await version?.catch(() => undefined);
     await opening?.then(
       (target) => target.close(),
       () => undefined,

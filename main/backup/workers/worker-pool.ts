@@ -28,8 +28,11 @@ interface Job {
 }
 
 /** Runs `work` with a pool of its own, and ends the pool afterwards. */
-export async function withWorkerPool<Result>(work: (pool: WorkerPool) => Promise<Result>): Promise<Result> {
-  const pool = new WorkerPool();
+export async function withWorkerPool<Result>(
+  work: (pool: WorkerPool) => Promise<Result>,
+  mostWorkers?: number,
+): Promise<Result> {
+  const pool = new WorkerPool('normal', mostWorkers);
   try {
     return await work(pool);
   } finally {

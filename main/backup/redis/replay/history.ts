@@ -4,6 +4,7 @@ import { isOlderVersion } from '../../../../shared/model/server-version.ts';
 import type { RedisShardManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { isValkeyRdbVersion } from '../rdb/rdb-grammar.ts';
+import { trackBufferBytesForGc } from '../../../kit/garbage.ts';
 import { readBackupFile } from '../../set/read-file.ts';
 import type { ReplicationFrame } from '../stream/frames.ts';
 import type { SlotRange } from '../../../../shared/slots.ts';
@@ -70,12 +71,8 @@ export async function readRdbSourceServer({
   base,
   releases = [],
 }: Pick<ShardHistory, 'set' | 'base' | 'releases'>): Promise<RdbSourceServer> {
-  let head = Buffer.alloc(0);
   const { file, snapshotFile, rdbVersion } = base ?? set.manifest.redis!.shards[0]!;
-  for await (const bytes of readBackupFile(set, snapshotFile ?? file)) {
-    head = Buffer.from(bytes.subarray(0, HEAD_BYTES));
-    break;
-  }
+  const head = await readHead(set, snapshotFile ?? file);
   const field = (name: string): string | undefined => {
     const found = head.indexOf(name);
     if (found < 0) return undefined;
@@ -95,4 +92,17 @@ export async function readRdbSourceServer({
     hasRelativeTtl: all.some(([, each]) => Number.parseInt(each, 10) < 7),
     database: base === null ? 0 : Math.max(0, Number(field('repl-stream-db') ?? 0)),
   };
+}
+
+/** A replay asks several times for each shard, and every reading unpacks a whole chunk. */
+const heads = new WeakMap<OpenedBackup, Map<string, Buffer>>();
+
+async function readHead(set: OpenedBackup, file: string): Promise<Buffer> {
+  const known = heads.get(set) ?? heads.set(set, new Map()).get(set)!;
+  for await (const bytes of known.has(file) ? [] : readBackupFile(set, file)) {
+    known.set(file, Buffer.from(bytes.subarray(0, HEAD_BYTES)));
+    trackBufferBytesForGc(bytes.length);
+    break;
+  }
+  return known.get(file) ?? Buffer.alloc(0);
 }

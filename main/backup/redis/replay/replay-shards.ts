@@ -50,6 +50,8 @@ export function replayShards(histories: readonly ShardHistory[], options: Replay
   const { time, folder, clock, signal } = options;
   const { manifest: first, seal } = histories[0]!.set;
   const files = backupFilesInFolder(folder);
+  // Without a base only chosen keys are replayed, and a thread would take more memory than they do.
+  const mostWorkers = histories.some(({ base }) => base) ? undefined : 0;
   return withWorkerPool(async (pool) => {
     const format: BackupWriteContext = { files, compression: 'none', pool, seal };
     const shards: RedisShardManifest[] = [];
@@ -97,7 +99,7 @@ export function replayShards(histories: readonly ShardHistory[], options: Replay
     await writeFile(join(folder, 'new'), JSON.stringify(manifest), { mode: 0o600 });
     await renamePath(join(folder, 'new'), join(folder, MANIFEST_FILE));
     return { files, manifest, seal };
-  });
+  }, mostWorkers);
 }
 
 /** What `replayShards` has finished in the folder from that base, or null. */

@@ -8,6 +8,7 @@ import { buildRestorePayload } from '../rdb/restore-payload.ts';
 import type { StreamEntry } from '../rdb/stream-entries.ts';
 import { redisValueDigest } from '../rdb/value-digest.ts';
 import { NEED_MORE_BYTES, readRdbCollection, readRdbStreamElements } from '../rdb/value-elements.ts';
+import { hyperLogLogRegisters, MAX_HYPERLOGLOG_BYTES } from './hyperloglog.ts';
 import { opaqueValueDigest } from './opaque-digest.ts';
 
 /** `other`: an array, or what only a module can read. */
@@ -173,12 +174,12 @@ export class RedisValue {
     if (this.kind === 'other') return KEY_OVERHEAD_BYTES + 4 * this.dump.length;
     const packed = this.stream?.entries.flatMap(({ fields }) => fields) ?? this.elements;
     const overhead = TABLE_OVERHEAD_BYTES[this.dump[0]!] ?? PACKED_OVERHEAD_BYTES;
-    return (
-      KEY_OVERHEAD_BYTES +
-      sum(packed, PACKED_OVERHEAD_BYTES) +
-      sum(this.members.keys(), overhead) +
-      sum([...this.members.values()].flat(), PACKED_OVERHEAD_BYTES)
-    );
+    let bytes = KEY_OVERHEAD_BYTES + sum(packed, PACKED_OVERHEAD_BYTES);
+    // It runs for every key of a revert, so it builds no map of the members.
+    const collection = this.memberKind && this.#collection();
+    for (const parts of collection && collection.kind !== 'list' ? collection.elements : [])
+      bytes += sum(whole(parts), PACKED_OVERHEAD_BYTES) + overhead - PACKED_OVERHEAD_BYTES;
+    return bytes;
   }
 
   /** Returns it without the fields that have expired at that time, and with the expiry of the others later by `shiftMs`. */
@@ -201,6 +202,9 @@ export class RedisValue {
         this.members.size === other.members.size &&
         [...this.members].every(([name, parts]) => isSameMember(parts, other.members.get(name)))
       );
+    // A long string is hashed as it is unpacked, so that it is never held whole.
+    if (this.kind === 'string' && a.value.length + b.value.length <= MAX_HYPERLOGLOG_BYTES)
+      return isSameString(this.bytes!, other.bytes!);
     if (this.kind === 'list') return isSameList(this.elements, other.elements);
     if (this.isOpaque || other.isOpaque) return opaqueValueDigest(a).equals(opaqueValueDigest(b));
     const digest = ({ type, value, rdbVersion }: EncodedRdbValue): Buffer =>
@@ -216,6 +220,14 @@ export class RedisValue {
     const { type, rdbVersion } = this.encoding;
     return whole(readRdbCollection(type, rdbVersion, this.#cursor()).next().value);
   }
+}
+
+function isSameString(a: Buffer, b: Buffer): boolean {
+  if (a.equals(b)) return true;
+  const [own, others] = [a, b].map((bytes) =>
+    bytes.length > MAX_HYPERLOGLOG_BYTES ? null : hyperLogLogRegisters(bytes),
+  );
+  return own && others ? own.equals(others) : false;
 }
 
 export const isSameList = (a: readonly string[], b: readonly string[]): boolean =>

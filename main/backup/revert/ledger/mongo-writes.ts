@@ -10,7 +10,7 @@ import { parseNamespace } from '../../../servers/mongo/collections/names.ts';
 import { packDocumentId } from '../mongo/document-model.ts';
 import { idOfWrite, KIND_OF_WRITE } from '../mongo/indexed-writes.ts';
 import type { CommittedOperation } from '../mongo/oplog-reader.ts';
-import { splitFieldPath } from '../paths.ts';
+import { splitFieldPath, type FieldPath } from '../paths.ts';
 import type { LoggedWrite } from './tally.ts';
 
 const NO_SUBJECT = Buffer.alloc(0);
@@ -50,8 +50,18 @@ export function shapeOfOperation(operation: CommittedOperation): WriteShape | nu
   }
 }
 
+/** The updates of a bulk change follow each other. */
+let last: { readonly key: string; readonly fields: readonly string[] } = { key: '', fields: [] };
+
 function fieldsOf(update: Buffer): readonly string[] {
-  const names = updatedFieldPaths(update).map((path) =>
+  const paths = updatedFieldPaths(update);
+  const key = paths.join(' ');
+  if (key !== last.key) last = { key, fields: fieldNamesOf(paths) };
+  return last.fields;
+}
+
+function fieldNamesOf(paths: readonly FieldPath[]): readonly string[] {
+  const names = paths.map((path) =>
     splitFieldPath(path)
       .map((name) => (GENERATED_NAME.test(name) ? '*' : name))
       .join('.'),

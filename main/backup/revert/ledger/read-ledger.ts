@@ -36,7 +36,7 @@ export type RevertWindow =
 
 export type MarkLedger = RevertLedger & JudgedLedger;
 
-const remembered = new WeakMap<object, Map<string, { log: CountedLog; atMs: number }>>();
+const remembered = new WeakMap<object, Map<string, Promise<{ log: CountedLog; atMs: number } | null>>>();
 /** The plan, its list and its preview ask for the same ledger, and judging a log holds the event loop. */
 const lastLedgers = new WeakMap<CountedLog, { choice: string; ledger: MarkLedger }>();
 
@@ -44,12 +44,18 @@ async function countOnce(...given: Parameters<typeof countLog>): Promise<Counted
   const [{ backups, clock }, window, request, periods] = given;
   const known = remembered.get(backups) ?? remembered.set(backups, new Map()).get(backups)!;
   const [key, nowMs] = [JSON.stringify([request.key, window, periods]), clock.now()];
-  const last = known.get(key);
+  // The page and the start of a run may ask at the same time. Whoever allows no age needs a count that begins now.
+  const last = request.maxAgeMs !== 0 && known.has(key) && (await known.get(key));
   if (last && nowMs - last.atMs < (request.maxAgeMs ?? Infinity)) return last.log;
-  const log = await countLog(...given);
-  known.set(key, { log, atMs: clock.now() });
-  setTimeout(() => known.delete(key), Math.max(REMEMBERED_MS, 10 * (clock.now() - nowMs))).unref();
-  return log;
+  const counting = countLog(...given);
+  // A count may fail because its caller was cancelled, so those who waited for it count again.
+  const entry = counting.then(
+    (log) => ({ log, atMs: clock.now() }),
+    () => null,
+  );
+  known.set(key, entry);
+  const forget = (): boolean => known.get(key) === entry && known.delete(key);
+  return counting.finally(() => setTimeout(forget, Math.max(REMEMBERED_MS, 10 * (clock.now() - nowMs))).unref());
 }
 
 export const primaryTimeMs = async ({ mongo, signal }: RecoveryContext): Promise<number> =>

@@ -237,7 +237,10 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
       this.selectedWrites += 1;
       this.#index.add(collection.number, packDocumentId(id));
       affect(collection, operation.position);
-      needsServer ||= operation.op === 'u';
+      if (needsServer || operation.op !== 'u') return;
+      needsServer = true;
+      // It starts while the oplog and the backup are read. Whoever uses it hears of a failure.
+      if (!hasKeptReplays()) this.#server(() => Promise.resolve()).catch(() => undefined);
     };
     const end = this.#selection.rules.map(({ upTo }) => upTo).reduce(maxClusterTime);
     await new OplogReader(this.#history, after).read(onOperation, end);
@@ -275,8 +278,6 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
       if (isWhole && this.#affected.has(number) && drops[0] && this.#isSelected(drops[0], 'drop'))
         this.#gone.add(number, { drop: drops[0].position, last: affected.last, end });
     }
-    // It starts while the backup is read. Whoever uses it hears of a failure.
-    if (needsServer && !hasKeptReplays()) this.#server(() => Promise.resolve()).catch(() => undefined);
   }
 
   #whyNotInPlace(collection: TrackedCollection): AppError | null {
