@@ -1,7 +1,7 @@
 // The three-way merge of one document or key: its changes are taken back one by one, the newest first. Pure.
 
 import type { RevertOutcome, RevertRow } from '../../../shared/model/revert.ts';
-import type { LazyList } from './lazy-list.ts';
+import { pickItems, type LazyList } from './lazy-list.ts';
 import { ROOT_FIELD_PATH, type FieldPath } from './paths.ts';
 
 /** What one selected write did, or several with no other write between them. Null: it did not exist. */
@@ -34,6 +34,8 @@ export const NO_LATER_WRITES: LaterWritesByField = new Map();
 /** The documents or keys that the selected writes changed, with what was written to them since. */
 export interface RevertChangeSet<Value> {
   readonly size: number;
+  /** Tells this order of the subjects from others of the same size, whose checkpoints must not match. */
+  readonly orderId?: number;
   readonly fields?: readonly FieldPath[] | undefined;
   /** Without drops and flushes. */
   readonly selectedWrites?: number;
@@ -108,12 +110,33 @@ export interface RevertMergeResult<Value> extends RevertMergeDraft<Value> {
 }
 
 /** False if the selection has left it no change, or none of the chosen fields. */
-export function hasChangesToRevert<Value>(
+function hasChangesToRevert<Value>(
   { changesAnyOf }: RevertMergeStrategy<Value>,
   { changes }: RevertSubject<Value>,
   fields: readonly FieldPath[] | undefined,
 ): boolean {
   return fields && changesAnyOf ? changes.some((change) => changesAnyOf(change, fields)) : changes.length > 0;
+}
+
+/**
+ * `absent` are gone, and the log shows no later write to them, so they need neither a read nor a merge. Subjects without changes are in
+ * neither list. `mayBeAbsent`: the batch is of gone ones, and the log is complete and has just been read.
+ */
+export function splitAbsentSubjects<Value>(
+  subjects: LazyList<RevertSubject<Value>>,
+  mistake: RevertChangeSet<Value>,
+  model: RevertMergeStrategy<Value>,
+  mayBeAbsent: boolean,
+): Readonly<Record<'absent' | 'others', LazyList<RevertSubject<Value>>>> {
+  const [absent, others]: [number[], number[]] = [[], []];
+  for (let index = 0; index < subjects.length; index += 1) {
+    const subject = subjects.at(index)!;
+    if (!hasChangesToRevert(model, subject, mistake.fields)) continue;
+    const isAbsent =
+      mayBeAbsent && mistake.touchesOf(subject).size === 0 && model.comesBackWhole(subject, mistake.fields);
+    (isAbsent ? absent : others).push(index);
+  }
+  return { absent: pickItems(subjects, absent), others: pickItems(subjects, others) };
 }
 
 const NO_CONFLICTS: readonly FieldPath[] = [];

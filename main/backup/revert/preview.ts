@@ -7,11 +7,13 @@ import {
   type ValueChange,
 } from '../../../shared/model/revert.ts';
 import { limits } from '../../../shared/limits.ts';
-import { allItems } from './lazy-list.ts';
+import { allItems, splitList } from './lazy-list.ts';
 import {
-  hasChangesToRevert,
   mergeRevertBatch,
   revertReportRows,
+  splitAbsentSubjects,
+  wholeComeBack,
+  type RevertMergeResult,
   type ChangeToRevert,
   type RevertMergeStrategy,
   type RevertChangeSet,
@@ -44,14 +46,7 @@ export async function previewRevertChangeSet<Value>(
 ): Promise<Omit<RevertPreview, 'database' | 'recreated' | 'skipped'>> {
   const counts = { ...ZERO_REVERT_COUNTS };
   const [sample, conflicts]: [RevertRow[], RevertRow[]] = [[], []];
-  await mistake.catchUp();
-  for await (const { subjects: all, done, readAhead } of revertSubjectBatches(mistake, 0, limits.revertBatchSubjects)) {
-    await nextTurn();
-    readAhead();
-    const subjects = allItems(all).filter((subject) => hasChangesToRevert(live.model, subject, mistake.fields));
-    const forcedUpTo = oldWins ? Infinity : undefined;
-    const open = (await live.read(subjects)).map((now, index) => ({ subject: subjects[index]!, now, forcedUpTo }));
-    const batch = await mergeRevertBatch(mistake, live.model, open);
+  const count = async (batch: readonly RevertMergeResult<Value>[]): Promise<void> => {
     const refusals = await live.refusalsOf?.(batch.filter(({ isChanged }) => isChanged));
     for (const merged of batch) {
       const refusal = refusals?.get(merged);
@@ -64,8 +59,30 @@ export async function previewRevertChangeSet<Value>(
             most,
           );
         if (sample.length < SAMPLE_ROWS) sample.push(...rows(ROWS_OF_ONE));
-        if (outcome !== 'reverted') conflicts.push(...rows(CONFLICT_ROWS - conflicts.length));
+        if (outcome !== 'reverted' && conflicts.length < CONFLICT_ROWS)
+          conflicts.push(...rows(CONFLICT_ROWS - conflicts.length));
       }
+    }
+  };
+  const forcedUpTo = oldWins ? Infinity : undefined;
+  await mistake.catchUp();
+  // To read one batch takes less time than to wait for the saved stream.
+  const reliesOnLog = mistake.size > limits.revertBatchSubjects;
+  let upToDate: Promise<unknown> | undefined;
+  for await (const { subjects, done, last, readAhead } of revertSubjectBatches(mistake, 0, Infinity)) {
+    await nextTurn();
+    const mayBeAbsent = (): boolean => reliesOnLog && last.isGone === true && mistake.isStreamComplete;
+    if (mayBeAbsent()) await (upToDate ??= mistake.untilSaved?.().then(() => mistake.catchUp()));
+    const { absent, others } = splitAbsentSubjects(subjects, mistake, live.model, mayBeAbsent());
+    for (const part of splitList(absent, limits.revertBatchSubjects)) {
+      if (live.refusalsOf || sample.length < SAMPLE_ROWS) await count(allItems(part).map(wholeComeBack));
+      else counts.reverted += part.length;
+    }
+    readAhead();
+    for (const part of splitList(others, limits.revertBatchSubjects)) {
+      const own = allItems(part);
+      const open = (await live.read(own)).map((now, index) => ({ subject: own[index]!, now, forcedUpTo }));
+      await count(await mergeRevertBatch(mistake, live.model, open));
     }
     onShare(done / mistake.size);
   }

@@ -71,7 +71,7 @@ export async function revertChangeSet<Value>(
       ? undefined
       : (await mistake.batchAfter(options.from.done - 1, 1)).at(0);
   const from =
-    reached && checksumOf(reached, mistake.size) === options.from.checksum ? options.from : INITIAL_REVERT_CHECKPOINT;
+    reached && checksumOf(reached, mistake) === options.from.checksum ? options.from : INITIAL_REVERT_CHECKPOINT;
   const startedAt = await mistake.catchUp();
   const work = { mistake, live, log, forcedUpTo: options.oldWins ? startedAt : undefined };
   const counts = { ...from.counts };
@@ -131,7 +131,7 @@ export async function revertChangeSet<Value>(
     if (postponed.length === 0)
       await options.onCheckpoint({
         done,
-        checksum: checksumOf(batch.last, mistake.size),
+        checksum: checksumOf(batch.last, mistake),
         conflictPages,
         undoPages: await log.lastPage(),
         ...totals(),
@@ -189,8 +189,10 @@ async function* lostWrites<Value>(log: UndoLog, live: LiveValueAccess<Value>): A
 }
 
 /** The checkpoints of earlier releases have only the id in it. They must not match, because those releases took the subjects in another order. */
-const checksumOf = ({ container, id }: RevertSubject<unknown>, all: number): number =>
-  crc32(id, crc32(`${all} ${container}`));
+const checksumOf = (
+  { container, id }: RevertSubject<unknown>,
+  { size, orderId = 0 }: Pick<RevertChangeSet<unknown>, 'size' | 'orderId'>,
+): number => crc32(id, crc32(`${size} ${container}`, orderId));
 
 export async function* revertSubjectBatches<Value>(
   mistake: RevertChangeSet<Value>,

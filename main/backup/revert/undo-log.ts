@@ -2,26 +2,23 @@
 // encrypted as backups are. docs/backup-format.md describes the files.
 
 import { randomBytes } from 'node:crypto';
-import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import { zstdDecompressSync } from 'node:zlib';
 import { z } from 'zod';
-import { limits } from '../../../shared/limits.ts';
 import type { RevertRow } from '../../../shared/model/revert.ts';
 import type { TimelineDatabaseKind } from '../../../shared/model/timeline.ts';
 import { appError } from '../../kit/app-error.ts';
-import { freeChunk } from '../../kit/garbage.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { WrappedKey, type StoredWrappedKey } from '../keys/wrapped-key.ts';
 import { SALT_BYTES, decryptChunk, encryptChunk, deriveFileEncryptionKey, type BackupDataKey } from '../set/seal.ts';
-import { allItems, splitList, type LazyList } from './lazy-list.ts';
+import type { LazyList } from './lazy-list.ts';
 import type { ChangeToRevert, RevertMergeResult, RevertMergeStrategy, RevertChangeSet } from './merge.ts';
+import { packEdits, packPage, withoutEdits } from './undo-page.ts';
 import { RevertWriteIndex, type IndexedWrite } from './write-index.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
 
 const FOLDER = 'reverts';
 const HEADER = 'header.json';
 const MAX_PAGE_BYTES = 500 * 1024 * 1024;
-/** Level 1, as for backups. */
-const ZSTD_PARAMETERS = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 };
 const NEWEST_SUMMARIES = 20;
 const Header = z.object({ version: z.literal(1), profileId: z.string(), key: WrappedKey.nullable() });
 const Edits = z.array(z.tuple([z.string(), z.string(), z.string().nullable(), z.string().nullable()]));
@@ -151,6 +148,11 @@ function unlessDamaged<Result>(name: string, read: () => Result): Result {
   }
 }
 
+interface UndoPage {
+  /** Saves the page again without the edits that have these indexes. Call it once at most. */
+  readonly remove: (indexes: readonly number[]) => Promise<void>;
+}
+
 export class UndoLog {
   readonly #objects: ObjectStore;
   readonly #folder: string;
@@ -163,37 +165,27 @@ export class UndoLog {
     this.#seal = seal;
   }
 
-  /** Adds a page, or replaces the given one. Returns its number. */
+  /** Adds a page. */
   async saveEdits<Value>(
     model: RevertMergeStrategy<Value>,
     edits: LazyList<RevertMergeResult<Value>>,
-    page?: number,
-  ): Promise<number> {
-    page ??= this.#lastPage = (await this.lastPage()) + 1;
-    const encoded = (value: Value | null): string | null => (value === null ? null : model.encode(value));
-    // The text is made a few rows at a time, so that its strings die young.
-    const parts: Buffer[] = [];
-    for (const part of splitList(edits, limits.undoRowsAtOnce)) {
-      const rows = allItems(part).map(({ subject, now, result }) => [
-        subject.container,
-        subject.id.toString('base64'),
-        encoded(now),
-        encoded(result),
-      ]);
-      parts.push(Buffer.from(parts.length === 0 ? '' : ','), Buffer.from(JSON.stringify(rows)).subarray(1, -1));
-    }
-    const json = Buffer.concat([Buffer.from('['), ...parts.splice(0), Buffer.from(']')]);
-    await this.#put(`undo-${page}`, json);
-    freeChunk(json);
-    return page;
+  ): Promise<UndoPage> {
+    const page = `undo-${(this.#lastPage = (await this.lastPage()) + 1)}`;
+    const packed = await packEdits(model, edits);
+    await this.#put(page, packed);
+    return {
+      remove: async (indexes) => {
+        if (indexes.length > 0) await this.#put(page, await withoutEdits(packed, indexes));
+      },
+    };
   }
 
-  saveConflicts(page: number, rows: readonly RevertRow[]): Promise<void> {
-    return this.#put(`conflicts-${page}`, JSON.stringify(rows));
+  async saveConflicts(page: number, rows: readonly RevertRow[]): Promise<void> {
+    return this.#put(`conflicts-${page}`, await packPage(JSON.stringify(rows)));
   }
 
-  saveSummary(summary: z.infer<typeof Summary>): Promise<void> {
-    return this.#put('summary', JSON.stringify(summary));
+  async saveSummary(summary: z.infer<typeof Summary>): Promise<void> {
+    return this.#put('summary', await packPage(JSON.stringify(summary)));
   }
 
   summary(): Promise<z.infer<typeof Summary> | null> {
@@ -263,12 +255,11 @@ export class UndoLog {
     return [...names].reduce((last, name) => Math.max(last, Number(/^undo-(\d+)$/.exec(name)?.[1] ?? 0)), 0);
   }
 
-  async #put(page: string, json: string | Buffer): Promise<void> {
+  async #put(page: string, packed: Buffer): Promise<void> {
     const [name, salt] = [`${this.#folder}/${page}`, randomBytes(SALT_BYTES)];
     // If the folder is gone, so is the disk. A new one would hold pages that no undo finds.
     if (!this.#objects.isRemote && (await this.#objects.stat(`${this.#folder}/${HEADER}`)) === null)
       throw appError('not_found', 'backup.something-store-missing', { path: this.#folder });
-    const packed = zstdCompressSync(json, { params: ZSTD_PARAMETERS });
     await this.#objects.put(
       name,
       this.#seal

@@ -4,8 +4,8 @@
 import { limits } from '../../../shared/limits.ts';
 import { allItems, pickItems, splitList, type LazyList } from './lazy-list.ts';
 import {
-  hasChangesToRevert,
   mergeRevertBatch,
+  splitAbsentSubjects,
   wholeComeBack,
   type LiveRevertSubject,
   type RevertChangeSet,
@@ -61,8 +61,8 @@ export interface WrittenBatch<Value> {
 interface SentEdits<Value> {
   readonly edits: readonly RevertMergeResult<Value>[];
   readonly results: readonly RevertWriteResult[];
-  /** Takes the others out of the undo log, because an undo must not take back what was never written. */
-  keepOnly(written: readonly RevertMergeResult<Value>[]): Promise<unknown>;
+  /** Takes those with these indexes out of the undo log, because an undo must not take back what was never written. */
+  unlog(indexes: readonly number[]): Promise<void>;
 }
 
 const MAX_TRIES = 30;
@@ -73,19 +73,12 @@ export async function writeRevertBatch<Value>(
 ): Promise<WrittenBatch<Value>> {
   const { mistake, live, onWrite } = work;
   await nextTurn();
-  const mayBeAbsent = onWrite !== undefined && mistake.isStreamComplete && subjects.at(0)!.isGone;
+  const mayBeAbsent = onWrite !== undefined && mistake.isStreamComplete && subjects.at(0)!.isGone === true;
   if (mayBeAbsent) await mistake.catchUp();
-  const [absent, others]: [number[], number[]] = [[], []];
-  for (let index = 0; index < subjects.length; index += 1) {
-    const subject = subjects.at(index)!;
-    if (!hasChangesToRevert(live.model, subject, mistake.fields)) continue;
-    const isAbsent =
-      mayBeAbsent && mistake.touchesOf(subject).size === 0 && live.model.comesBackWhole(subject, mistake.fields);
-    (isAbsent ? absent : others).push(index);
-  }
-  const { restored, settled } = await restoreAbsent(pickItems(subjects, absent), work);
+  const { absent, others } = splitAbsentSubjects(subjects, mistake, live.model, mayBeAbsent);
+  const { restored, settled } = await restoreAbsent(absent, work);
   const merged = [settled];
-  for (const part of splitList(pickItems(subjects, others), limits.revertBatchSubjects))
+  for (const part of splitList(others, limits.revertBatchSubjects))
     merged.push(await mergeAndWrite(allItems(part), work));
   return { restored, settled: merged.flat() };
 }
@@ -113,11 +106,7 @@ async function restoreAbsent<Value>(
     {
       edits,
       results: failed.map((index) => results[index]!),
-      async keepOnly(perhapsWritten) {
-        const kept = new Set(perhapsWritten);
-        const indexes = [...written, ...failed.filter((_, nth) => kept.has(edits[nth]!))];
-        if (indexes.length < all.length) await log.saveEdits(live.model, pickItems(all, indexes), page);
-      },
+      unlog: (indexes) => page.remove(indexes.map((nth) => failed[nth]!)),
     },
   );
   return { restored: pickItems(subjects, written), settled };
@@ -151,11 +140,7 @@ async function mergeAndWrite<Value>(
     if (edits.length === 0) return null;
     const page = await log.saveEdits(model, edits);
     onWrite?.();
-    return {
-      edits,
-      results: await live.write(edits, tries),
-      keepOnly: async (written) => written.length < edits.length && log.saveEdits(model, written, page),
-    };
+    return { edits, results: await live.write(edits, tries), unlog: page.remove };
   }
 
   const values = first ? [] : await live.read(subjects);
@@ -189,7 +174,8 @@ async function mergeAndWrite<Value>(
       if (refusal.isInPart) written.push(edits[index]!);
     }
     for (const { subject } of written) underWay.delete(subject);
-    await sent.keepOnly(written);
+    const logged = new Set(written);
+    await sent.unlog([...edits.keys()].filter((index) => !logged.has(edits[index]!)));
   }
   const lastValues = underWay.size === 0 ? [] : await live.read([...underWay.keys()]);
   const late = [...underWay.values()].filter((edit, index) => isApplied(edit, lastValues[index] ?? null));

@@ -219,3 +219,16 @@ test('a run respects the removal of the old index and validator, but not that of
     assert.deepEqual([await db.collection('users').indexExists('seen_1'), validator], expected);
   }
 });
+
+test('the preview of a drop counts the documents that clients have made again, and those past a TTL', async () => {
+  const { db, bench, window } = await dropped('previewed', async (db) => {
+    await db
+      .collection('carts')
+      .insertMany(Array.from({ length: 30 }, (_, _id) => ({ _id, ...(_id === 29 && { at: new Date(0) }) })));
+  });
+  await db.collection('carts').createIndex({ at: 1 }, { expireAfterSeconds: 60 });
+  await db.collection('carts').insertMany([{ _id: 1, items: 2 }, { _id: 2 }]);
+
+  const [preview] = await previewOfRevert(bench.context, window, () => undefined);
+  assert.deepEqual(preview!.counts, { reverted: 27, conflict: 1, deleted: 0, refused: 1, unchanged: 1 });
+});

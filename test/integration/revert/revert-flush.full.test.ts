@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
+import { previewOfRevert } from '../../../main/features/timeline/revert.ts';
 import { setSmallLimits } from '../../../shared/limits.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { hookedBench } from '../../fixtures/backup/hooked-bench.ts';
@@ -204,4 +205,44 @@ test('an undo keeps the keys that clients have just built again with the same va
 
   await bench.run('backup.revert', { undo: run.id });
   assert.deepEqual((await redis.keys('*')).sort(), ['key:0', 'key:1']);
+});
+
+test('the preview of a flush reads only the keys with later writes, also if those are not saved yet', async () => {
+  const { redis, bench, window } = await flushed((redis, key) =>
+    key < 'key:3' ? redis.set(key, 10) : redis.zadd(key, 1, 'old'),
+  );
+  await redis.multi().set('key:0', 'newer').incr('key:1').zadd('key:3', 2, 'old').exec();
+  await redis.config('RESETSTAT');
+
+  const [preview] = await previewOfRevert(bench.context, window, () => undefined);
+  assert.deepEqual(preview!.counts, { reverted: 58, conflict: 2, deleted: 0, refused: 0, unchanged: 0 });
+  assert.match(await redis.info('commandstats'), /cmdstat_dump:calls=3,/);
+
+  await redis.multi().set('key:2', 'x').del('key:2').zadd('key:4', 2, 'new').exec();
+  await bench.run('backup.revert', window);
+  assert.deepEqual(
+    [await redis.mget('key:0', 'key:1', 'key:2'), await redis.zrange('key:4', 0, '-1'), await redis.dbsize()],
+    [['newer', '11', null], ['old', 'new'], 59],
+  );
+  assert.equal((await previewOfRevert(bench.context, window, () => undefined))[0]!.counts.reverted, 0);
+});
+
+test('flushed queues come back after all other keys, and ahead of the jobs that clients push during the run', async () => {
+  const isQueue = (key: string): boolean => key >= 'key:3';
+  const { redis, bench, hook, window } = await flushed((redis, key) =>
+    isQueue(key) ? redis.rpush(key, 'old') : redis.set(key, 'data'),
+  );
+  const monitor = await redis.monitor();
+  lifetime.add(() => monitor.disconnect());
+  const order: boolean[] = [];
+  monitor.on('monitor', (_, [name, key]) => name === 'RESTORE' && order.push(isQueue(key)));
+  hook.meanwhile = () => redis.rpush('key:5', 'new');
+
+  const revert = await bench.run('backup.revert', window);
+  assertDone(revert);
+  assert.deepEqual([await redis.lrange('key:5', 0, -1), await redis.dbsize()], [['old', 'new'], 60]);
+  assert.equal(order.indexOf(true), order.lastIndexOf(false) + 1);
+
+  await bench.run('backup.revert', { undo: revert.run.id });
+  assert.deepEqual([await redis.lrange('key:5', 0, -1), await redis.dbsize()], [['new'], 1]);
 });

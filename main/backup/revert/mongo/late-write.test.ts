@@ -31,9 +31,9 @@ async function revertWithLateWrite(lateValue) {
       },
     },
     log: {
-      async saveEdits(_, edits, page = pages.length) {
-        pages[page] = edits.map(({ now, result }) => [now, result]);
-        return page;
+      async saveEdits(_, edits) {
+        const page = pages.push(edits.map(({ now, result }) => [now, result])) - 1;
+        return { remove: async (indexes) => (pages[page] = pages[page].filter((_, at) => !indexes.includes(at))) };
       },
     },
   });

@@ -11,8 +11,6 @@ import type { UnrevertedSchemaChange } from '../../../../shared/model/revert.ts'
 import { slotOfKey, type SlotRange } from '../../../../shared/slots.ts';
 import { limits } from '../../../../shared/limits.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { RedisCommand } from '../../../servers/redis/redis-access.ts';
-import { encodeRespCommands } from '../../../servers/redis/wire/resp.ts';
 import type { BackupCatalogue } from '../../catalogue.ts';
 import { openShardHistories } from '../../recovery/planner.ts';
 import {
@@ -32,7 +30,7 @@ import type { FieldPath } from '../paths.ts';
 import type { RedisRevertSelection } from '../selection.ts';
 import { RevertWriteIndex, type IndexedWrite } from '../write-index.ts';
 import { GoneSubjects } from '../gone-subjects.ts';
-import { partFlushedKeys, readFlushedKeys } from './flushed-keys.ts';
+import { countFlushedKeys, readFlushedKeys, type FlushedKind } from './flushed-keys.ts';
 import { CLOCK_SLACK_MS } from './key-merge.ts';
 import { databaseOf, type RedisValueWithExpiry } from './key-value.ts';
 import { LaterWriteLog } from './later-write-log.ts';
@@ -40,7 +38,13 @@ import { laterWritePath } from './later-writes.ts';
 import type { TemporaryRedis } from './repeat-edits.ts';
 import { RestoredKeys } from './restored-keys.ts';
 import { RevertKeyCollector } from './key-survey.ts';
-import { BEFORE_EXPIRY_IMAGE_OP, KeySnapshotScript, collectKeySnapshots, keySnapshotValue } from './snapshot-script.ts';
+import {
+  arrivalsOf,
+  BEFORE_EXPIRY_IMAGE_OP,
+  KeySnapshotScript,
+  collectKeySnapshots,
+  keySnapshotValue,
+} from './snapshot-script.ts';
 import { LostDefinitions } from './lost-definitions.ts';
 
 export interface RedisRevertSource {
@@ -98,10 +102,7 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
   #order = new Int32Array();
   #beforeGone = 0;
   #histories: readonly ShardHistory[] = [];
-  readonly #gone = new GoneSubjects<RedisValueWithExpiry>(
-    () => readFlushedKeys(this.#histories, this.#survey, this.#history.signal),
-    (dump, expiresAtMs) => ({ content: new RedisValue(dump), expiresAtMs }),
-  );
+  readonly #gone = { data: this.#flushed('data'), queues: this.#flushed('queues') };
   readonly #history: RedisRevertSource;
   readonly #index: RevertWriteIndex;
   readonly #survey: RevertKeyCollector;
@@ -128,12 +129,28 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
     this.isStreamComplete = history.isComplete;
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#gone[Symbol.asyncDispose]();
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const gone of Object.values(this.#gone)) await gone[Symbol.asyncDispose]();
+  }
+
+  #flushed(kind: FlushedKind): GoneSubjects<RedisValueWithExpiry> {
+    return new GoneSubjects(
+      () => readFlushedKeys(this.#histories, this.#survey, kind, this.#history.signal),
+      (dump, expiresAtMs) => ({ content: new RedisValue(dump), expiresAtMs }),
+    );
+  }
+
+  get #goneSize(): number {
+    return this.#gone.data.size + this.#gone.queues.size;
+  }
+
+  /** Earlier releases replayed these queues too, and so took them in another order. */
+  get orderId(): number {
+    return this.#gone.queues.size;
   }
 
   get size(): number {
-    return this.#index.size + this.#gone.size;
+    return this.#index.size + this.#goneSize;
   }
 
   get selectedWrites(): number {
@@ -161,7 +178,7 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
       for await (const commands of readReplicatedCommands(backups.stream, starts, signal))
         if (!commands.every((command) => this.#survey.needWritten(withCompactions(command)))) break;
     }
-    this.#gone.size = await partFlushedKeys(histories, this.#survey, signal);
+    this.#survey.needConnected();
     const follow = (reach: number, shard: ShardReplayPlan, { database }: RdbSourceServer): void => {
       const reader = new ReplicatedCommandReader(shard.offset, database, this.#followed.length);
       this.#followed.push({ reach, shard, database, reader, pieces: shard.pieces });
@@ -174,16 +191,21 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
         follow(index + 1, shard, await readRdbSourceServer({ set, base: file }));
       }
     }
+    // The keys are counted while the temporary server starts.
+    const counting = countFlushedKeys(histories, this.#survey, signal).then(({ data, queues }) => {
+      [this.#gone.data.size, this.#gone.queues.size] = [data, queues];
+    });
+    counting.catch(() => undefined); // the script throws it
     const scripts = histories.map((history, number) => ({
       ...history,
       base: null,
       // Only some keys are replayed, and none of them may be a module's.
       modules: [],
-      arrivals: () => this.#script(history, number, most === undefined),
+      arrivals: () => this.#script(history, number, most === undefined, counting),
     }));
     this.#server = this.#history.temporaryServer(scripts);
     // Without a key to replay, the stream is read only for its later writes.
-    if (!this.#survey.needsReplay) return void (await this.catchUp());
+    if (!this.#survey.needsReplay) return void (await counting.then(() => this.catchUp()));
     await this.#history.replay(scripts, async (set) => {
       const queues = await collectKeySnapshots(set, this.#index, signal);
       // Queues come last: a worker takes a job at once, and then needs the key with its data.
@@ -194,6 +216,8 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
         ...numbers.filter((each) => queues.has(each)),
       ]);
     });
+    // It starts while the first batches are merged. Whoever uses it hears of a failure.
+    if (most === undefined && this.#later.hasEdits) this.#server([['PING']]).catch(() => undefined);
   }
 
   forget({ container, id, isGone }: KeySubject): void {
@@ -216,7 +240,7 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
   /** In the index. It is 0 for a flushed key without later writes. */
   #numberOf({ number, container, id, isGone }: KeySubject): number {
     if (isGone) return this.#index.find(databaseOf(container), id) ?? 0;
-    return this.#order[number - 1 - (number > this.#beforeGone ? this.#gone.size : 0)]!;
+    return this.#order[number - 1 - (number > this.#beforeGone ? this.#goneSize : 0)]!;
   }
 
   async catchUp(): Promise<number> {
@@ -261,9 +285,11 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
   }
 
   async batchAfter(after: number, most: number): Promise<LazyList<KeySubject>> {
-    const [isBefore, goneEnd] = [after < this.#beforeGone, this.#beforeGone + this.#gone.size];
-    if (!isBefore && after < goneEnd) return this.#gone.batchAfter(after, most, this.#beforeGone);
-    const from = isBefore ? after : after - this.#gone.size;
+    const { data, queues } = this.#gone;
+    const [isBefore, dataEnd] = [after < this.#beforeGone, this.#beforeGone + data.size];
+    if (!isBefore && after < dataEnd) return data.batchAfter(after, most, this.#beforeGone);
+    if (!isBefore && after < dataEnd + queues.size) return queues.batchAfter(after, most, dataEnd);
+    const from = isBefore ? after : after - this.#goneSize;
     const to = Math.min(from + most, from + limits.revertBatchSubjects, isBefore ? this.#beforeGone : Infinity);
     const numbers = [...this.#order.subarray(from, to)];
     return this.#index.subjectsOf(numbers).map(({ number, container, id, writes }, turn) => {
@@ -294,7 +320,13 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
     return { changes: changes.filter(({ before, after }) => (before ?? after) !== null), more: this.#survey.leftOut };
   }
 
-  async *#script({ set, base }: ShardHistory, shard: number, joins: boolean): AsyncGenerator<ReplicationFrame> {
+  async *#script(
+    { set, base }: ShardHistory,
+    shard: number,
+    joins: boolean,
+    counting: Promise<void>,
+  ): AsyncGenerator<ReplicationFrame> {
+    await counting;
     const { backups, signal } = this.#history;
     const [survey, followed] = [this.#survey, this.#followed[shard]!];
     const script = new KeySnapshotScript({
@@ -315,7 +347,7 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
   #touch(command: ReplicatedCommand, write: KeyWrite): void {
     if (command.atMs < this.#fromMs) return;
     const { database, key } = write;
-    const isFollowed = this.#gone.size > 0 && !this.#survey.isNeeded(key);
+    const isFollowed = this.#goneSize > 0 && !this.#survey.isNeeded(key);
     const subject = isFollowed ? this.#index.follow(database, key) : this.#index.find(database, key);
     if (subject === undefined) return;
     this.laterWrites += 1;
@@ -349,17 +381,4 @@ function changesIn(copies: readonly IndexedWrite[]): readonly KeyChange[] {
       command: after.operation,
     };
   });
-}
-
-function* arrivalsOf(commands: Iterable<RedisCommand>, atMs: number): Generator<ReplicationFrame> {
-  const held: RedisCommand[] = [];
-  let bytes = 0;
-  for (const command of commands) {
-    held.push(command);
-    bytes += command.reduce((sum, { length }) => sum + length, 0);
-    if (bytes < limits.revertArrivalBytes) continue;
-    yield { atMs, bytes: encodeRespCommands(held.splice(0)) };
-    bytes = 0;
-  }
-  if (held.length > 0) yield { atMs, bytes: encodeRespCommands(held) };
 }

@@ -52,7 +52,7 @@ export function keyMergeStrategy(clock: Clock, slackMs: number): RevertMergeStra
       path === KEY_EXPIRY_PATH ? '(TTL)' : printableBytes(Buffer.from(splitFieldPath(path)[1] ?? '', 'latin1')),
     idText: (key) => printableBytes(key),
     encode: ({ content, expiresAtMs }) =>
-      JSON.stringify([expiresAtMs, content.memberKind ?? 'other', content.dump.toString('base64')] satisfies LoggedKey),
+      `[${expiresAtMs},"${content.memberKind ?? 'other'}","${content.dump.toString('base64')}"]`,
     decode(text) {
       const [expiresAtMs, kind, content] = JSON.parse(text) as LoggedKey;
       if (typeof content === 'string') return { content: new RedisValue(Buffer.from(content, 'base64')), expiresAtMs };

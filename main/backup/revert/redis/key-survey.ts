@@ -27,7 +27,7 @@ export class RevertKeyCollector {
   leftOut = 0;
   isEmpty = true;
   selectedWrites = 0;
-  /** The keys that a flush took are needed only if `needWritten` or `need` has named them. The others come straight from the backup. */
+  /** The keys that a flush took are needed only if `needWritten` or `needConnected` has named them. The others come straight from the backup. */
   partsFlushedKeys = false;
   readonly #index: RevertWriteIndex;
   readonly #selection: RedisRevertSelection;
@@ -35,6 +35,8 @@ export class RevertKeyCollector {
   /** The first flush of each database of each shard, by `${shard} ${database}`. FLUSHALL stands under the database -1. */
   readonly #firstFlushes = new Map<string, ReplicatedCommand>();
   readonly #needed = new IdFilter();
+  /** The rules say the same of all keys in one database of a shard, and those follow each other in a backup. */
+  #lastFlush: { shard: number; database: number; selected: ReplicatedCommand | undefined } | undefined;
   #hasFlush = false;
   #hasSwap = false;
   #lastSelectedMs = 0;
@@ -109,7 +111,7 @@ export class RevertKeyCollector {
       this.isEmpty = false;
       this.selectedWrites += 1;
       this.#lastSelectedMs = atMs;
-      this.need(key);
+      this.#need(key);
       this.#index.add(database, key);
       if (most !== undefined && this.#newest.push(command.position) > 2 * most) this.#keepNewest(most);
     }
@@ -126,24 +128,27 @@ export class RevertKeyCollector {
   needWritten({ atMs, name, words, writes }: ReplicatedCommand): boolean {
     if (atMs > this.#lastSelectedMs) return false;
     for (const key of name === 'RESTORE-ASKING' ? [words[1]!] : writes.map((write) => write.key))
-      if (this.#selection.hasKey(key)) this.need(key);
+      if (this.#selection.hasKey(key)) this.#need(key);
     return true;
   }
 
   /** The flush that took this key of a shard's backup, if it is part of the mistake. */
   selectedFlushOf(shard: number, database: number, key: Buffer): ReplicatedCommand | undefined {
-    const [own, all] = [this.#firstFlushes.get(`${shard} ${database}`), this.#firstFlushes.get(`${shard} -1`)];
-    const flush = own && own.position < (all?.position ?? Infinity) ? own : all;
-    const isSelected =
-      flush && this.isSelected(flush, { database, key, effect: 'delete', members: [], words: flush.words });
-    return isSelected ? flush : undefined;
+    if (this.#lastFlush?.shard !== shard || this.#lastFlush.database !== database) {
+      const [own, all] = [this.#firstFlushes.get(`${shard} ${database}`), this.#firstFlushes.get(`${shard} -1`)];
+      const flush = own && own.position < (all?.position ?? Infinity) ? own : all;
+      const isSelected =
+        flush && this.meetsRules(flush, { database, key, effect: 'delete', members: [], words: flush.words });
+      this.#lastFlush = { shard, database, selected: isSelected ? flush : undefined };
+    }
+    return this.#selection.hasKey(key, database) ? this.#lastFlush.selected : undefined;
   }
 
-  /** Adds the keys that commands connect with the needed ones. Returns true if there were any. */
-  needConnected(): boolean {
+  /** Adds the keys that commands connect with the needed ones. */
+  needConnected(): void {
     for (const [key] of this.#index.rows<[Uint8Array]>('SELECT DISTINCT one FROM links'))
-      if (this.isNeeded(asBuffer(key))) this.need(asBuffer(key));
-    const { changes } = this.#index
+      if (this.isNeeded(asBuffer(key))) this.#need(asBuffer(key));
+    this.#index
       .sql(
         `WITH RECURSIVE reached (key) AS (SELECT one FROM links JOIN needed ON one = key UNION SELECT other FROM links JOIN reached ON one = key)
          INSERT OR IGNORE INTO needed SELECT key FROM reached`,
@@ -151,10 +156,9 @@ export class RevertKeyCollector {
       .run();
     for (const [key] of this.#index.rows<[Uint8Array]>('SELECT DISTINCT one FROM links'))
       this.#needed.add(asBuffer(key));
-    return changes > 0;
   }
 
-  need(key: Buffer): void {
+  #need(key: Buffer): void {
     this.#needed.add(key);
     this.#index.sql('INSERT OR IGNORE INTO needed VALUES (?)').run(key);
   }

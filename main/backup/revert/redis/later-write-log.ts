@@ -18,6 +18,8 @@ type Subject = RevertSubject<RedisValueWithExpiry>;
 
 /** `number` is always the index's own number of a subject. */
 export class LaterWriteLog {
+  /** A replayed key has writes that a server will have to repeat. */
+  hasEdits = false;
   readonly #index: RevertWriteIndex;
   /** Most keys have no later write, and need no query. The index knows a flushed key only if it has one. */
   readonly #written = new Set<number>();
@@ -40,6 +42,7 @@ export class LaterWriteLog {
         .sql('INSERT OR IGNORE INTO restores VALUES (?, ?, ?, ?)')
         .run(number, position, Number(words[2]), words[3]!);
     if (isMerge || (effect !== 'edit' && effect !== 'increment' && effect !== 'expiry')) return;
+    this.hasEdits ||= effect === 'edit' && number > 0;
     const command = effect === 'expiry' ? null : encodeRespCommand(words);
     this.#index.sql('INSERT INTO edits VALUES (?, ?, ?, ?)').run(number, position, effect, command);
   }

@@ -1,6 +1,9 @@
 // Rewrites the history of a shard for the ordinary replay. It keeps only the needed keys, and adds a COPY of a key before and after each
 // selected write. The copies are then read from the result. No key expires during a replay, so they hold exactly what was there.
 
+import { limits } from '../../../../shared/limits.ts';
+import { encodeRespCommands } from '../../../servers/redis/wire/resp.ts';
+import type { ReplicationFrame } from '../../redis/stream/frames.ts';
 import type { ReplicatedCommand } from '../../redis/decoder/command-reader.ts';
 import type { KeyWrite } from '../../redis/decoder/commands.ts';
 import { formatExpiryArgument } from '../../redis/rdb/restore-payload.ts';
@@ -175,6 +178,19 @@ export class KeySnapshotScript {
     if (database !== this.#database) yield ['SELECT', String((this.#database = database))];
     yield words;
   }
+}
+
+export function* arrivalsOf(commands: Iterable<Words>, atMs: number): Generator<ReplicationFrame> {
+  const held: Words[] = [];
+  let bytes = 0;
+  for (const command of commands) {
+    held.push(command);
+    bytes += command.reduce((sum, { length }) => sum + length, 0);
+    if (bytes < limits.revertArrivalBytes) continue;
+    yield { atMs, bytes: encodeRespCommands(held.splice(0)) };
+    bytes = 0;
+  }
+  if (held.length > 0) yield { atMs, bytes: encodeRespCommands(held) };
 }
 
 const EXPIRY_BYTES = 8;
