@@ -4,5 +4,5 @@ export { revertJob } from './jobs/revert/revert.ts';
 export { ledgersOfRequest } from './revert/ledger/request-ledgers.ts';
 export type { RevertRequest } from './revert/parameters.ts';
 export { previewRevertRequest } from './revert/session.ts';
-export { readRevertConflicts, readRevertedFamilies } from './revert/undo-summary.ts';
+export { readRevertConflicts, readRevertedFamilies } from './revert/undo/undo-summary.ts';
 export { valueHistory } from './revert/value-history.ts';

@@ -12,7 +12,7 @@ import {
 import { limits } from '../../../shared/limits.ts';
 import { splitList, type LazyList } from './lazy-list.ts';
 import { revertConflictKind, revertReportRows, type RevertSubject, type RevertChangeSet } from './merge.ts';
-import type { UndoLog } from './undo-log.ts';
+import type { UndoLog } from './undo/undo-log.ts';
 import { writeRevertBatch, type LiveValueAccess, type SettledRevertMerge } from './write-batch.ts';
 
 export interface RevertCheckpoint {

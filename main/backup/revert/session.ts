@@ -29,7 +29,7 @@ import { createLiveKeyAccess } from './redis/live-keys.ts';
 import { RedisRevertChangeSet, type RedisRevertSource } from './redis/change-set.ts';
 import { readWritesSinceRevert } from './redis/since-revert.ts';
 import type { LiveValueAccess } from './write-batch.ts';
-import { findUndoLog } from './undo-log.ts';
+import { findUndoLog } from './undo/undo-log.ts';
 import { RevertWriteIndex } from './write-index.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { collectGarbageNow } from '../../kit/garbage.ts';

@@ -13,7 +13,7 @@ import {
   type RevertMergeStrategy,
   type RevertSubject,
 } from './merge.ts';
-import type { UndoLog } from './undo-log.ts';
+import type { UndoLog } from './undo/undo-log.ts';
 import { nextTurn } from '../continuous/turns.ts';
 
 /**

@@ -19,7 +19,7 @@ import { readRedisSlices } from '../redis/stream/read-stream.ts';
 import { readOplogSlices } from '../recovery/read-coverage.ts';
 import type { BackupSetStore } from './set-store.ts';
 import type { RecoveryContext } from '../context.ts';
-import { undoLogsBefore } from '../revert/undo-log.ts';
+import { undoLogsBefore } from '../revert/undo/undo-log.ts';
 import { mongoTimeMs } from '../../servers/mongo/clock.ts';
 import { redisClock } from '../../servers/redis/clock.ts';
 

@@ -4,7 +4,7 @@ import { withRescueBackups } from '../../../shared/model/backup.ts';
 import type { BackupCatalogue, BackupSetCatalogue } from '../catalogue.ts';
 import type { RecoveryContext } from '../context.ts';
 import type { StoredWrappedKey } from '../keys/wrapped-key.ts';
-import { readUndoLogWrappedKey, listUndoLogs } from '../revert/undo-log.ts';
+import { readUndoLogWrappedKey, listUndoLogs } from '../revert/undo/undo-log.ts';
 import { requireEncryptedManifest, manifestWithRewrappedKey } from '../set/sealed-manifest.ts';
 
 /** One copy of a set, of a slice of the oplog or of Redis' replication stream, or of a revert's undo log. */

@@ -44,7 +44,7 @@ export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventRe
     const listing = store.objects.isRemote ? await store.read().catch(() => ({})) : {};
     const [key, before] = [JSON.stringify([profileId, marks]), revertsByListing.get(listing)];
     if (before?.key === key) return before.reverts;
-    const { readRevertSummaries } = await import('../revert/undo-log.ts');
+    const { readRevertSummaries } = await import('../revert/undo/undo-log.ts');
     const revertsIn = async (database: DataLossEvent['database']) =>
       marks.some((mark) => mark.database === database)
         ? readRevertSummaries(backups, profileId, database).catch(() => [])

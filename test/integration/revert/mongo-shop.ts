@@ -1,7 +1,7 @@
 // A replica set with some products and a backup, for the tests of the revert and the history.
 
 import { type Document } from 'mongodb';
-import { readRevertConflicts } from '../../../main/backup/revert/undo-summary.ts';
+import { readRevertConflicts } from '../../../main/backup/revert/undo/undo-summary.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, startBench } from '../../fixtures/bench/start-bench.ts';

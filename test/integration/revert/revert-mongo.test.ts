@@ -8,7 +8,7 @@ import { zstdDecompressSync } from 'node:zlib';
 import { BSON, Decimal128, Long, Timestamp, type Document } from 'mongodb';
 import { createLiveDocumentAccess } from '../../../main/backup/revert/mongo/live-documents.ts';
 import { previewOfRevert } from '../../../main/features/timeline/revert.ts';
-import { readRevertConflicts } from '../../../main/backup/revert/undo-summary.ts';
+import { readRevertConflicts } from '../../../main/backup/revert/undo/undo-summary.ts';
 import { createBackupTimelineReader } from '../../../main/backup/timeline/read-timeline.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { dataLossEventId } from '../../../shared/timeline/marks.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
-import { readRevertConflicts } from '../../../main/backup/revert/undo-summary.ts';
+import { readRevertConflicts } from '../../../main/backup/revert/undo/undo-summary.ts';
 import { setSmallLimits } from '../../../shared/limits.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { testServers } from '../../fixtures/servers.ts';

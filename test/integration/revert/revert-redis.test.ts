@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
 import { createLiveKeyAccess } from '../../../main/backup/revert/redis/live-keys.ts';
-import { readRevertConflicts } from '../../../main/backup/revert/undo-summary.ts';
+import { readRevertConflicts } from '../../../main/backup/revert/undo/undo-summary.ts';
 import { createBackupTimelineReader } from '../../../main/backup/timeline/read-timeline.ts';
 import { valueHistory } from '../../../main/backup/revert/value-history.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';

@@ -11,7 +11,7 @@ import type { RevertLedger, WriteGroup, WriteShape } from '../../../../shared/mo
 import { EVENT_MERGE_WINDOW_MS } from '../../../../shared/timeline/activity.ts';
 import { revertThatTookBack } from '../earlier-reverts.ts';
 import type { GroupRule } from '../selection.ts';
-import type { RevertSummary } from '../undo-log.ts';
+import type { RevertSummary } from '../undo/undo-log.ts';
 import { strangersOf, type CountedLog, type LoggedEvent } from './events.ts';
 import { isRemoval, judgeRest } from './doubts.ts';
 import { suggestSelection, type Suggestion } from './suggestion.ts';

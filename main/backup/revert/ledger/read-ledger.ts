@@ -16,7 +16,7 @@ import { clockSkewOf, countOplog, countStream, type OplogToCount, type StreamToC
 import { eventsOfMark, type CountedLog } from './events.ts';
 import { ledgerOf, type JudgedLedger, type LedgerChoice } from './ledger.ts';
 import { hullOf } from './traffic.ts';
-import { readRevertSummaries } from '../undo-log.ts';
+import { readRevertSummaries } from '../undo/undo-log.ts';
 
 /** A screen asks for its plan every few seconds. The log is counted again after this time, or after ten times what counting took. */
 const REMEMBERED_MS = 10_000;

@@ -8,7 +8,7 @@ import type { DataLossEvent } from '../../../../shared/model/timeline.ts';
 import { exactNamePattern } from '../../../../shared/name-patterns.ts';
 import { isBulkWriteEvent } from '../../../../shared/timeline/marks.ts';
 import { nextTurn } from '../../continuous/turns.ts';
-import type { RevertSummary } from '../undo-log.ts';
+import type { RevertSummary } from '../undo/undo-log.ts';
 import { AROUND_MS, clockSkewOf, countOplog, countStream, type LogSource } from './count-log.ts';
 import { eventsOfMark, type CountedLog, type LoggedEvent } from './events.ts';
 import { boundsOf, ledgerOf } from './ledger.ts';

@@ -4,17 +4,17 @@
 import { randomBytes } from 'node:crypto';
 import { zstdDecompressSync } from 'node:zlib';
 import { z } from 'zod';
-import type { RevertRow } from '../../../shared/model/revert.ts';
-import type { TimelineDatabaseKind } from '../../../shared/model/timeline.ts';
-import { appError } from '../../kit/app-error.ts';
-import type { BackupCatalogue } from '../catalogue.ts';
-import { WrappedKey, type StoredWrappedKey } from '../keys/wrapped-key.ts';
-import { SALT_BYTES, decryptChunk, encryptChunk, deriveFileEncryptionKey, type BackupDataKey } from '../set/seal.ts';
-import type { LazyList } from './lazy-list.ts';
-import type { ChangeToRevert, RevertMergeResult, RevertMergeStrategy, RevertChangeSet } from './merge.ts';
+import type { RevertRow } from '../../../../shared/model/revert.ts';
+import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
+import { appError } from '../../../kit/app-error.ts';
+import type { BackupCatalogue } from '../../catalogue.ts';
+import { WrappedKey, type StoredWrappedKey } from '../../keys/wrapped-key.ts';
+import { SALT_BYTES, decryptChunk, encryptChunk, deriveFileEncryptionKey, type BackupDataKey } from '../../set/seal.ts';
+import type { LazyList } from '../lazy-list.ts';
+import type { ChangeToRevert, RevertMergeResult, RevertMergeStrategy, RevertChangeSet } from '../merge.ts';
 import { packEdits, packPage, withoutEdits } from './undo-page.ts';
-import { RevertWriteIndex, type IndexedWrite } from './write-index.ts';
-import type { ObjectStore } from '../stores/object-store.ts';
+import { RevertWriteIndex, type IndexedWrite } from '../write-index.ts';
+import type { ObjectStore } from '../../stores/object-store.ts';
 
 const FOLDER = 'reverts';
 const HEADER = 'header.json';

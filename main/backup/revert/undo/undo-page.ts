@@ -3,10 +3,10 @@
 
 import { promisify } from 'node:util';
 import { constants, zstdCompress, zstdDecompress } from 'node:zlib';
-import { limits } from '../../../shared/limits.ts';
-import { freeChunk } from '../../kit/garbage.ts';
-import { allItems, splitList, type LazyList } from './lazy-list.ts';
-import type { RevertMergeResult, RevertMergeStrategy } from './merge.ts';
+import { limits } from '../../../../shared/limits.ts';
+import { freeChunk } from '../../../kit/garbage.ts';
+import { allItems, splitList, type LazyList } from '../lazy-list.ts';
+import type { RevertMergeResult, RevertMergeStrategy } from '../merge.ts';
 
 /** Level 1, as for backups. */
 const ZSTD_PARAMETERS = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 };

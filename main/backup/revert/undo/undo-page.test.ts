@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { zstdDecompressSync } from 'node:zlib';
-import { setSmallLimits } from '../../../shared/limits.ts';
+import { setSmallLimits } from '../../../../shared/limits.ts';
 import { packEdits, withoutEdits } from './undo-page.ts';
 
 setSmallLimits(['undoRowsAtOnce', 'revertBatchBytes']);
