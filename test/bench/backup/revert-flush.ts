@@ -39,6 +39,7 @@ export const bench: Bench = async () => {
       await engine.run('backup.take', { verify: 'false' });
       const from = await savedTime();
       await client.flushall();
+      await savedTime(); // the stream dates the flush when it arrives, which may be after its reply
       const measured = await work(from, await savedTime());
       if ((await client.call('DEBUG', 'DIGEST')) !== digest) throw new Error('The keys are not as they were');
       return measured;

@@ -61,14 +61,18 @@ async function heldConsole(onJournal: NonNullable<BenchOptions['onJournal']>): P
 }
 
 /** A console whose build of this index stands still after the old one was dropped, until `meanwhile` has ended. */
-async function consoleWithoutIndex(name: string, meanwhile: () => Promise<unknown>): Promise<Bench> {
+async function consoleWithoutIndex(
+  name: string,
+  meanwhile: () => Promise<unknown>,
+  beforeDrop?: () => Promise<unknown>,
+): Promise<Bench> {
   const direct = await set.connect();
   servers.lifetime.add(() => direct.close());
   const holdBuilds = (mode: string) =>
     direct.db('admin').command({ configureFailPoint: 'hangBeforeInitializingIndexBuild', mode });
   return heldConsole(async (entry, phase) => {
     if (phase !== 'before' || entry.type !== 'record') return;
-    if (entry.name === `spec:${name}`) await holdBuilds('alwaysOn');
+    if (entry.name === `spec:${name}`) await Promise.all([beforeDrop?.(), holdBuilds('alwaysOn')]);
     if (entry.name === `dropped:${name}`) await meanwhile().finally(() => holdBuilds('off'));
   });
 }
@@ -174,11 +178,13 @@ test('an index that the server rejects is named, and the others are rebuilt', as
     { key: { email: 1 }, name: 'changed' },
     { key: { group: 1 }, name: 'last' },
   ]);
-  const held = await consoleWithoutIndex('words_text', async () => {
+  const held = await consoleWithoutIndex(
+    'words_text',
     // Only a text index refuses this document, and it is away.
-    await collection.insertOne({ words: 'qapla', language: 'klingon' });
-    await client.db('shop').command({ collMod: 'rejected', index: { name: 'changed', hidden: true } });
-  });
+    () => collection.insertOne({ words: 'qapla', language: 'klingon' }),
+    // A server may refuse collMod during an index build.
+    () => client.db('shop').command({ collMod: 'rejected', index: { name: 'changed', hidden: true } }),
+  );
   const { run, steps, missing } = await held.run('mongo.reindex', {
     namespace: 'shop.rejected',
     acceptUnguarded: 'true',

@@ -115,7 +115,10 @@ test('a setting changes everywhere and stays in the files, or nowhere', async ()
 test('a run that is cut while files are written puts the old setting back into them', async () => {
   const node = await servers.redisNode();
   const { context } = await benchOn([addressOf(node)]);
-  const { data } = await redisConfigureRunbook.plan(context, { setting: 'timeout', value: '77' });
+  const { data } = await redisConfigureRunbook.plan(
+    context,
+    redisConfigureRunbook.parameters.parse({ setting: 'timeout', value: '77' }),
+  );
   const [set, rewrite] = redisConfigureRunbook.steps(data).filter((step) => step.kind === 'act');
   const records = new Map<string, unknown>();
   const step = {
@@ -135,7 +138,10 @@ test('a run that is cut while files are written puts the old setting back into t
 test('a node that is down keeps no other from its old setting, and is named', async () => {
   const cluster = await servers.redisCluster();
   const { context } = await benchOn(cluster.seeds);
-  const { data } = await redisConfigureRunbook.plan(context, { setting: 'timeout', value: '77' });
+  const { data } = await redisConfigureRunbook.plan(
+    context,
+    redisConfigureRunbook.parameters.parse({ setting: 'timeout', value: '77' }),
+  );
   const set = redisConfigureRunbook.steps(data).find((step) => step.kind === 'act')!;
   const { nodes } = data as RedisConfigurePlanData;
   await Promise.all(nodes.map(({ id }) => context.redis!.command(id, ['CONFIG', 'SET', 'timeout', '77'])));
