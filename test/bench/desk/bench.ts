@@ -51,9 +51,7 @@ async function* redisStart(servers: TestServers, desk: Desk): AsyncGenerator<Ben
   await desk.connect({ redis: await desk.reach([node]) });
   await desk.marsad('run', 'backup.take');
   await client.flushall();
-  // It leaves a list of one item as it is.
-  const written = client.blmove('cart', 'cart', 'LEFT', 'RIGHT', 0);
-  yield await desk.startOf('a Redis restore', written, () =>
+  yield await desk.startOf('a Redis restore', /\nRESTORE\r\n\$4\r\ncart/, () =>
     desk.marsad('run', 'backup.restore', 'set=newest', '--yes'),
   );
 }

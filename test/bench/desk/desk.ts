@@ -37,10 +37,9 @@ export async function openDesk(servers: TestServers) {
     folder,
     run,
     marsad,
-    /** The round trips from the start of the command until the server has its first write. `written` resolves then. */
-    async startOf(name: string, written: Promise<unknown>, command: Command): Promise<BenchRow> {
-      const before = link.used().roundTrips;
-      const [ours] = await Promise.all([written.then(() => link.used().roundTrips - before), command()]);
+    /** The round trips from the start of the command until it sends `write`. */
+    async startOf(name: string, write: RegExp, command: Command): Promise<BenchRow> {
+      const ours = await link.roundTripsBefore(write, command);
       return { name: `before the first write of ${name}`, ours, peer: null, unit: 'trips', bar: '≤ 25 trips' };
     },
     /** The seeds and the address map by which the desk reaches these servers. */

@@ -64,10 +64,7 @@ export async function* smallCollections(servers: TestServers, desk: Desk): Async
 
   for (const [name, command] of Object.entries(ours)) {
     // The lease and the restore's own record do not count.
-    const creations = client.watch([{ $match: { operationType: 'create', 'ns.db': /^shop/ } }], {
-      showExpandedEvents: true,
-    });
-    yield await desk.startOf(`a ${name}`, creations.next(), command).finally(() => creations.close());
+    yield await desk.startOf(`a ${name}`, /create[^]{5}(?:__restore|orders)_/, command);
     await afterEach();
   }
 }

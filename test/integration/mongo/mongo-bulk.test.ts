@@ -5,7 +5,7 @@ import { Socket } from 'node:net';
 import { test } from 'node:test';
 import { BSON, MongoClient, type MongoClientOptions } from 'mongodb';
 import { setSmallLimits } from '../../../shared/limits.ts';
-import { sumDocumentCounts } from '../../../main/servers/mongo/collections/collection-totals.ts';
+import { readDocumentCounts } from '../../../main/servers/mongo/collections/collection-totals.ts';
 import { readRawBatches } from '../../../main/servers/mongo/raw/raw-batches.ts';
 import { canFreeReplyBuffers, rawDocumentSequence } from '../../../main/servers/mongo/wire/bulk-connection.ts';
 import { createGuardedMongoClient } from '../../../main/servers/mongo/wire/guarded-client.ts';
@@ -63,10 +63,11 @@ test('many collections are counted by a few commands, and one that is gone count
   const sent: string[] = [];
   client.on('commandStarted', ({ commandName }) => sent.push(commandName));
   const plain = { database: 'bulk', name: 'plain' };
-  assert.equal(await sumDocumentCounts(client, Array(251).fill(plain)), 251 * documents.length);
+  const [packed, gone] = ['packed', 'gone'].map((name) => ({ ...plain, name }));
+  const count = async (...places) => Object.fromEntries(await readDocumentCounts(client, places));
+  assert.deepEqual(await count(...Array(251).fill(plain), packed), { 'bulk.plain': 3000, 'bulk.packed': 3000 });
   assert.deepEqual(sent, ['aggregate', 'aggregate']);
-  assert.equal(await sumDocumentCounts(client, [plain, { ...plain, name: 'gone' }]), documents.length);
-  assert.equal(await sumDocumentCounts(client, [{ ...plain, name: 'gone' }, plain]), documents.length);
+  assert.deepEqual(await count(plain, gone), { 'bulk.plain': 3000, 'bulk.gone': 0 });
 });
 
 test('a raw reply may be freed: the next commands do not need it', async () => {

@@ -3,7 +3,7 @@
 import type { Plan } from '../../../../shared/model/run.ts';
 import { formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
 import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
-import { sumDocumentCounts } from '../../../servers/mongo/collections/collection-totals.ts';
+import { readDocumentCounts } from '../../../servers/mongo/collections/collection-totals.ts';
 import { planRestoreCollections } from '../../restore/plan/plan-collections.ts';
 import { readPersistenceModes } from '../../redis/restore/target.ts';
 import {
@@ -133,7 +133,8 @@ async function mongoChanges(
       const stored = replaced.filter(({ name }) => names.get(name)?.type !== 'view');
       // A backup counts the buckets of a time series, and not its measurements.
       const places = stored.map(({ name }) => storageNamespaceOf({ database, name, ...names.get(name)! }));
-      const documents = isConfirmed ? null : await sumDocumentCounts(client, places).catch(nullIfRefused);
+      const counts = isConfirmed ? null : await readDocumentCounts(client, places).catch(nullIfRefused);
+      const documents = counts && counts.values().reduce((sum, count) => sum + count, 0);
       return {
         where: database,
         now: text('change.now', {

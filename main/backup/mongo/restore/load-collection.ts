@@ -162,6 +162,8 @@ export interface CompareDocumentsOptions {
   readonly client: MongoClient;
   readonly collection: CollectionManifest;
   readonly at: RestoreTargetNamespace;
+  /** The server's counter of documents, if it was read since the last write. */
+  readonly tally?: number | undefined;
   readonly pool: WorkerPool;
   readonly pace: RateLimiter;
   readonly signal: AbortSignal;
@@ -179,12 +181,15 @@ export async function compareDocuments(
   const { client, collection, at, signal } = options;
   if (collection.type === 'view') return;
   const found = await readCollectionDigest(options);
-  const counted = await countStoredDocuments(
-    client,
-    await findStorageNamespace(client, at, collection.type),
-    found.documents,
-    signal,
-  );
+  const counted =
+    options.tally === found.documents
+      ? options.tally
+      : await countStoredDocuments(
+          client,
+          await findStorageNamespace(client, at, collection.type),
+          found.documents,
+          signal,
+        );
   const contentHash = refused ? combineContentHashes(found.contentHash, refused.contentHash) : found.contentHash;
   const where = `${collection.database}.${collection.name}`;
   const written = collection.documents - (refused?.documents ?? 0);

@@ -25,7 +25,7 @@ import {
 } from './left-out.ts';
 import { eachSideBySide } from './load.ts';
 import { type MongoRestoreContext, openMongoRestoreContext, createStagedView, buildRestoredRecord } from './staging.ts';
-import { applyRestoreTtlPolicy } from './ttl.ts';
+import { applyRestoreTtlPolicy, ttlSuspendedNamespaces } from './ttl.ts';
 import { createSearchIndexes, readSearchIndexSpecs } from '../../../servers/mongo/collections/search-indexes.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
 import { finishedCollections } from './journal.ts';
@@ -45,11 +45,10 @@ export async function finishStagedCollections(
   data: RestorePlanData,
 ): Promise<FinishedCollections> {
   await leaveOutUnplaceable(context, await openMongoRestoreContext(context, data));
-  const expiring =
-    data.mongo!.mode === 'in-place'
-      ? await applyRestoreTtlPolicy(context, data, await openMongoRestoreContext(context, data))
-      : 0;
-  const work = await openMongoRestoreContext(context, data);
+  const placeable = await openMongoRestoreContext(context, data);
+  const expiring = placeable.inPlace ? await applyRestoreTtlPolicy(context, data, placeable) : 0;
+  // A suspended TTL changes the definitions, which are otherwise not read again.
+  const work = ttlSuspendedNamespaces(context).length > 0 ? await openMongoRestoreContext(context, data) : placeable;
   let indexes = 0;
   let lasting = 0;
   const stored = work.made.filter(({ type }) => type !== 'view');

@@ -2,6 +2,7 @@
 
 import { sum } from '../../../../shared/backups/rto/restore-time.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
+import { readDocumentCounts } from '../../../servers/mongo/collections/collection-totals.ts';
 import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/names.ts';
 import { registerRestoreId } from '../../mongo/in-place/restored-record.ts';
 import {
@@ -150,8 +151,12 @@ export async function compareBackupCollections(
     const loaded = stored.filter(
       (each) => !isCollectionSkipped(context, each) && collectionLoadFailure(context, each) === undefined,
     );
+    // Without these counters each collection asks for its own, and meets the error itself.
+    const plain = loaded.filter(({ type }) => type === 'collection').map(sideOf);
+    const tallies = await readDocumentCounts(client, plain).catch(() => null);
     const compared = await eachStored(context, data, loaded, (collection, onDocuments) => {
-      const options = { client, collection, at: sideOf(collection), pool, pace, signal, onDocuments };
+      const at = sideOf(collection);
+      const options = { client, collection, at, tally: tallies?.get(namespaceOf(at)), pool, pace, signal, onDocuments };
       return compareDocuments(options, rejectedDocumentsOf(context, collection));
     });
     return { ...compared, collections: stored.length };

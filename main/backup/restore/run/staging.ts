@@ -86,7 +86,10 @@ export async function openMongoRestoreContext(
     set,
     made: (
       replayedCollections(context) ??
-      loaded.map((each) => ({ ...each, metadata: () => readCollectionMetadata(set, each) }))
+      loaded.map((each) => {
+        let read: ReturnType<typeof readCollectionMetadata> | undefined;
+        return { ...each, metadata: () => (read ??= readCollectionMetadata(set, each)) };
+      })
     )
       .filter((collection) => !isCollectionSkipped(context, collection))
       .map((collection) => withRenamedSources(mongo, withSuspendedTtl(context, collection))),

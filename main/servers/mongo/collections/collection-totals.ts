@@ -25,37 +25,37 @@ export async function readCollectionTotals(client: MongoClient, place: Namespace
 const COUNTED_TOGETHER = 250;
 const COUNTS_AT_ONCE = 4;
 
-/** The sum of the server's own counters for collections of one database. One pipeline asks for many of them. */
-export async function sumDocumentCounts(client: MongoClient, places: readonly StorageNamespace[]): Promise<number> {
-  const alone = async ({ database, name: count, rawData }: StorageNamespace): Promise<number> =>
-    Number((await client.db(database).command({ count, ...(rawData && { rawData }) }))['n']);
-  const together = async ([first, ...others]: readonly StorageNamespace[]): Promise<number> => {
-    const pipeline = [{ $collStats: { count: {} } }];
-    const [total] = await client
-      .db(first!.database)
-      .collection(first!.name)
-      .aggregate([
-        ...pipeline,
-        ...others.map(({ name: coll }) => ({ $unionWith: { coll, pipeline } })),
-        { $group: { _id: null, count: { $sum: '$count' } } },
-      ])
-      .toArray();
-    return Number(total?.['count'] ?? 0);
+/** The server's own counters of documents, by namespace. One pipeline asks for many collections of a database. */
+export async function readDocumentCounts(
+  client: MongoClient,
+  places: readonly StorageNamespace[],
+): Promise<ReadonlyMap<string, number>> {
+  type Count = readonly [namespace: string, documents: number];
+  const alone = async ({ database, name, rawData }: StorageNamespace): Promise<Count> => {
+    const { n } = await client.db(database).command({ count: name, ...(rawData && { rawData }) });
+    return [`${database}.${name}`, Number(n)];
   };
-  let documents = 0;
-  for (let from = 0; from < places.length; from += COUNTED_TOGETHER) {
-    const some = places.slice(from, from + COUNTED_TOGETHER);
-    const oneByOne = async (): Promise<number> =>
-      (await mapSideBySide(client, some, COUNTS_AT_ONCE, alone)).reduce((sum, count) => sum + count, 0);
+  const together = async (some: readonly StorageNamespace[]): Promise<readonly Count[]> => {
+    const pipeline = [{ $collStats: { count: {} } }];
+    const stages = [...pipeline, ...some.slice(1).map(({ name: coll }) => ({ $unionWith: { coll, pipeline } }))];
+    const cursor = client
+      .db(some[0]!.database)
+      .collection(some[0]!.name)
+      .aggregate(stages, { batchSize: some.length + 1 });
+    return (await cursor.toArray()).map(({ ns, count }) => [String(ns), Number(count)]);
+  };
+  const groups = [...Map.groupBy(places, ({ database }) => database).values()].flatMap((own) => [
+    ...Map.groupBy(own, (_, index) => Math.floor(index / COUNTED_TOGETHER)).values(),
+  ]);
+  const counts = await mapSideBySide(client, groups, 1, async (some) => {
+    const oneByOne = () => mapSideBySide(client, some, COUNTS_AT_ONCE, alone);
+    if (some.length === 1 || some.some(({ rawData }) => rawData)) return oneByOne();
     // The pipeline needs the privilege collStats, and fails if one of the collections has just been dropped.
-    documents += await (some.some(({ rawData }) => rawData)
-      ? oneByOne()
-      : together(some).catch((error: unknown) => {
-          if (error instanceof MongoServerError) return oneByOne();
-          throw error;
-        }));
-  }
-  return documents;
+    return together(some).catch((error: unknown) =>
+      error instanceof MongoServerError ? oneByOne() : Promise.reject(error),
+    );
+  });
+  return new Map(counts.flat());
 }
 
 /** Counting stops here. */
