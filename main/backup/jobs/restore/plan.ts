@@ -134,7 +134,7 @@ async function mongoChanges(
       // A backup counts the buckets of a time series, and not its measurements.
       const places = stored.map(({ name }) => storageNamespaceOf({ database, name, ...names.get(name)! }));
       const counts = isConfirmed ? null : await readDocumentCounts(client, places).catch(nullIfRefused);
-      const documents = counts && counts.values().reduce((sum, count) => sum + count, 0);
+      const documents = counts && [...counts.values()].reduce((sum, count) => sum + count, 0);
       return {
         where: database,
         now: text('change.now', {
