@@ -49,8 +49,29 @@ export function revertThatTookBack(
   writes: TimePeriod,
   shapeId?: string,
 ): string | undefined {
-  const isUndone = (runId: string): boolean => reverts.some((each) => each.undoes === runId && !isUndone(each.runId));
-  const found = reverts.filter(({ taken = [] }) => {
+  const found = revertsOf(reverts, writes, shapeId);
+  return found.some(({ runId }) => isUndone(reverts, runId)) ? undefined : found[0]?.runId;
+}
+
+/** The undo that has brought these writes back after their revert. Its own undo repeats that revert. */
+export function undoThatBroughtBack(
+  reverts: readonly RevertSummary[],
+  writes: TimePeriod,
+  shapeId?: string,
+): string | undefined {
+  const lastAfter = (runId: string): string => {
+    const undo = reverts.find(({ undoes }) => undoes === runId);
+    return undo ? lastAfter(undo.runId) : runId;
+  };
+  const undone = revertsOf(reverts, writes, shapeId).find(({ runId }) => isUndone(reverts, runId));
+  return undone && lastAfter(undone.runId);
+}
+
+const isUndone = (reverts: readonly RevertSummary[], runId: string): boolean =>
+  reverts.some((each) => each.undoes === runId && !isUndone(reverts, each.runId));
+
+function revertsOf(reverts: readonly RevertSummary[], writes: TimePeriod, shapeId?: string): readonly RevertSummary[] {
+  return reverts.filter(({ taken = [] }) => {
     const has = (atMs: number): boolean =>
       taken.some(
         ({ fromMs, toMs, kinds, shape }) =>
@@ -58,5 +79,4 @@ export function revertThatTookBack(
       );
     return has(writes.fromMs) && has(writes.toMs);
   });
-  return found.some(({ runId }) => isUndone(runId)) ? undefined : found[0]?.runId;
 }

@@ -44,7 +44,7 @@ async function marksAfter(accident: () => Promise<unknown>): Promise<TimelineMar
 }
 
 const SIZES = { users: 40, orders: 3000, settings: 1, prices: 300, stock: 150, reports: 250, batches: 900, slow: 3000 };
-for (const [name, length] of Object.entries({ ...SIZES, rates: 60, long: 1500 })) await fill(name, length);
+for (const [name, length] of Object.entries({ ...SIZES, rates: 60, twice: 100, long: 1500 })) await fill(name, length);
 await client.db('shop').createCollection('log', { capped: true, size: 4096 });
 await must('connections', 'add', 'shop', set.uri, '--environment', 'staging', '--backups', join(folder, 'store'));
 await must('run', 'backup.take', 'verify=false');
@@ -191,4 +191,15 @@ test('a period that cuts a migration short ends with 7, and the printed commands
   assert.match(first.stdout, /reach the edge of the counted period/);
   await marsad([...shellWords(/run: marsad (run .* around=300s.*)$/m.exec(first.stdout)![1]!), '--yes']);
   assert.equal(await wrong(), 0);
+});
+
+test('the plan of a second revert says that the first was undone, and prints the command that repeats it', async () => {
+  const [mark] = await marksAfter(() => named('twice').drop());
+  const revert = ['run', 'backup.revert', ...wordsOf(mark!.revert!), '--yes'];
+  const runId = /revert: (\S+)/.exec((await marsad(revert)).stdout)![1];
+  await marksAfter(() => must('run', 'backup.revert', `undo=${runId}`, '--yes'));
+  const plan = await must('plan', ...revert.slice(1, -1));
+  assert.match(plan, /An earlier revert of these writes was undone/);
+  await must(...shellWords(/marsad (run backup.revert undo=.*)$/m.exec(plan)![1]!), '--yes');
+  assert.equal(await named('twice').countDocuments(), 100);
 });

@@ -1,6 +1,7 @@
 // The plan of a revert: what is selected, and whether the saved writes cover it. Values need a replay, and must reach no journal, so they
 // come from the preview (features/timeline/revert.ts).
 
+import { runbookCommand } from '../../../../shared/writers/marsad-command.ts';
 import { generalWarning } from '../../../steps/make-steps.ts';
 import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import { formatExactUtcTime, msToClusterTime, formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
@@ -13,12 +14,13 @@ import type { RevertRequest } from '../../revert/parameters.ts';
 import { type RevertPart, planRevertParts } from '../../revert/plan.ts';
 import { parseRevertTimelineMarks, parseRevertTime } from '../../revert/read-request.ts';
 import type { PlannedLedger } from '../../revert/ledger/request-ledgers.ts';
-import { type TakenGroup, wholeGroupsOf } from '../../revert/earlier-reverts.ts';
+import { type TakenGroup, wholeGroupsOf, undoThatBroughtBack } from '../../revert/earlier-reverts.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
 import type { JobContext } from '../../context.ts';
 import { describeWriteShape, inViewWords } from '../../../../shared/timeline/ledger-view.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import { runningWrites, runningWriteText } from '../../../steps/running-writes.ts';
+import { readRevertSummaries } from '../../revert/undo/undo-log.ts';
 import { selectionFigures } from './figures.ts';
 import type { RevertWords } from '../word-keys.ts';
 
@@ -41,6 +43,8 @@ export interface RevertPlanData {
   readonly outsideWindow?: readonly WriteGroup[];
   /** The operations that were writing to its collections when it was planned. */
   readonly running?: readonly RunningWrite[];
+  /** The undos of earlier reverts of the same writes. What they wrote counts as newer, so this run leaves it. */
+  readonly undos?: readonly string[];
 }
 
 export async function planRevert(context: JobContext, asked: RevertRequest): Promise<PlanDraft<RevertPlanData>> {
@@ -73,12 +77,17 @@ export async function planRevert(context: JobContext, asked: RevertRequest): Pro
   const stopFirst = running?.[0]
     ? runningWriteText(running[0], context.profile.id)
     : ledgers.some(({ mayGoOn }) => mayGoOn) && inViewWords(viewText('ledger.mayGoOn'));
+  const undos = asked.conflict === 'old' ? [] : await undosOfTakenWrites(context, [...ledgers, ...windowLedgers]);
   return {
     // With groups left out, the marks no longer tell what is reverted.
     title: asked.keep && marks.length > 1 ? text('plan.chosen', values) : titleOf(asked, marks, values.where),
     outcome: {
       sentence:
         stopFirst ||
+        (undos[0] &&
+          text('outcome.undone', {
+            command: runbookCommand('run', 'backup.revert', { undo: undos[0] }, context.profile.id),
+          })) ||
         text(
           asked.conflict === 'old'
             ? 'outcome.old'
@@ -112,6 +121,7 @@ export async function planRevert(context: JobContext, asked: RevertRequest): Pro
     data: {
       asked,
       running: running ?? [],
+      ...(undos.length > 0 && { undos }),
       databases: parts.map(({ database }) => database),
       redisDatabase: redisDatabaseMeant(asked, context.profile.redis?.database),
       ledgers: ledgers.map((ledger) => ({
@@ -128,6 +138,19 @@ export async function planRevert(context: JobContext, asked: RevertRequest): Pro
       mongoDatabases: [...new Set(collections.flatMap((name) => /^[^*.]+(?=\.)/.exec(name) ?? []))],
     },
   };
+}
+
+async function undosOfTakenWrites(
+  { backups, profile }: JobContext,
+  ledgers: readonly PlannedLedger[],
+): Promise<readonly string[]> {
+  const undos = ledgers.map(async ({ database, groups }) => {
+    const reverts = await readRevertSummaries(backups, profile.id, database).catch(() => []);
+    return groups
+      .filter(({ verdict }) => verdict === 'taken')
+      .flatMap((group) => undoThatBroughtBack(reverts, group, group.kind === 'drop' ? undefined : group.shapeId) ?? []);
+  });
+  return [...new Set((await Promise.all(undos)).flat())];
 }
 
 function titleOf(asked: RevertRequest, marks: readonly DataLossEventKey[], where: string): Text {

@@ -8,7 +8,7 @@ import { RevertParameters } from '../../revert/parameters.ts';
 import { runRevert } from '../../revert/run.ts';
 import { installedMongoVersion, previewRevert } from '../../revert/session.ts';
 import { ledgersOfMarks, rulesIn } from '../../revert/ledger/request-ledgers.ts';
-import { check, journalledAct } from '../../../steps/make-steps.ts';
+import { check, journalledAct, runbookOffer } from '../../../steps/make-steps.ts';
 import { writablePrimaryCheck, mongoPrivilegesCheck } from '../../../steps/mongo-primary.ts';
 import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import type { RevertCounts } from '../../../../shared/model/revert.ts';
@@ -53,7 +53,10 @@ export const revertJob = defineJob({
   steps: (data: RevertPlanData) => [...checksOf(data), ...data.databases.map((database) => revertIn(database, data))],
 });
 
-function concludeRevert({ asked, databases, ledgers = [] }: RevertPlanData, { recorded }: EndedRun): RunConclusion {
+function concludeRevert(
+  { asked, databases, ledgers = [], undos }: RevertPlanData,
+  { recorded }: EndedRun,
+): RunConclusion {
   const revertedIn = (database: TimelineDatabaseKind): number => recorded(countsKey(database))?.reverted ?? 0;
   const collections = recorded(CHANGED_COLLECTIONS) ?? [];
   const starts = asked.from ? [parseRevertTime(asked, 'from').atMs] : ledgers.map(({ window }) => window.fromMs);
@@ -62,6 +65,7 @@ function concludeRevert({ asked, databases, ledgers = [] }: RevertPlanData, { re
       documents: revertedIn('mongo'),
       keys: revertedIn('redis'),
     }),
+    ...(undos && { next: undos.map((undo) => runbookOffer('repeat', 'backup.revert', { undo })) }),
     ...(collections.length > 0 && {
       replaced: { collections, sinceMs: starts.length > 0 ? Math.min(...starts) : null },
     }),
