@@ -302,7 +302,7 @@ export function Fold({ title, aside, opens = false, children }: FoldProps) {
             aria-hidden
             className="flex-none text-muted transition-transform in-[[open]>summary]:rotate-90 rtl:rotate-180 rtl:in-[[open]>summary]:rotate-90"
           />
-          <span className="flex-[1_0_auto] font-semibold">{title}</span>
+          <h2 className="flex-[1_0_auto] text-body font-semibold">{title}</h2>
           <span className="truncate text-muted">{aside}</span>
         </summary>
         <div className="stack gap-12 pb-12">

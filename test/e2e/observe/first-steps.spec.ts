@@ -45,6 +45,7 @@ test('the first steps lead a newcomer from no connection to a proven backup on a
     await expect(page.getByText('Backups are kept for 14 days.')).toBeVisible();
     expect(JSON.parse(await readFile(join(settingsFolder, 'schedules.json'), 'utf8')).schedules).toMatchObject([
       { runbookId: 'backup.retain' },
+      { runbookId: 'backup.drill' },
       { runbookId: 'backup.take', cron: '15 3 * * *' },
     ]);
     await comeBack(5);
