@@ -2,7 +2,6 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
-import { collectGarbageNow } from '../../kit/garbage.ts';
 import {
   ZERO_REVERT_COUNTS,
   type RevertCounts,
@@ -49,7 +48,6 @@ export interface RevertOptions {
   readonly mayHaveLostWrites?: (() => Promise<boolean>) | undefined;
 }
 
-const COLLECT_EVERY_BATCHES = 10;
 /** Each checkpoint goes into the journal. */
 const MOST_FAMILIES = 30;
 
@@ -208,7 +206,7 @@ export async function* revertSubjectBatches<Value>(
 }> {
   let next: Promise<LazyList<RevertSubject<Value>>> | undefined;
   try {
-    for (let done = after, sinceCollected = 0; done < mistake.size;) {
+    for (let done = after; done < mistake.size;) {
       const batch = await (next ?? mistake.batchAfter(done, size));
       const last = batch.at(batch.length - 1)!;
       done = last.number;
@@ -219,11 +217,6 @@ export async function* revertSubjectBatches<Value>(
         next ??= setImmediate().then(() => mistake.batchAfter(done, size));
         next.catch(() => undefined); // the next round throws it
       };
-      // The buffers of a batch outlive the nursery, and V8 hardly counts their bytes.
-      if ((sinceCollected += 1) >= COLLECT_EVERY_BATCHES) {
-        collectGarbageNow();
-        sinceCollected = 0;
-      }
       yield { subjects: batch, done, last, readAhead };
     }
   } finally {

@@ -32,7 +32,7 @@ import type { LiveValueAccess } from './write-batch.ts';
 import { findUndoLog } from './undo/undo-log.ts';
 import { RevertWriteIndex } from './write-index.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
-import { collectGarbageNow } from '../../kit/garbage.ts';
+import { collectGarbageOverBudget } from '../../kit/garbage.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { planMongoRevertHistory, planRedisRevertHistory } from '../recovery/revert-history.ts';
 import { mongoRevertWindow, redisRevertWindow } from './windows.ts';
@@ -70,8 +70,7 @@ export async function withRevertSession<Result>(
 ): Promise<Result> {
   const { backups, profile, clock, signal } = context;
   await idleWorkerThreads.endAll();
-  // The buffers of the last session are old by now, and V8 would keep them beside this one's.
-  collectGarbageNow();
+  using _budget = collectGarbageOverBudget();
   using index = new RevertWriteIndex(REVERT_KEY_TABLES_SQL);
   const undo = async <Value>(
     live: LiveValueAccess<Value>,

@@ -27,13 +27,14 @@ export interface IndexedRevertSubject {
 
 const SCHEMA = `
   PRAGMA journal_mode = OFF;
-  PRAGMA cache_size = -8000;
+  PRAGMA cache_size = -4000;
   CREATE TABLE subjects (number INTEGER PRIMARY KEY, container INTEGER, id BLOB, UNIQUE (container, id));
   CREATE TABLE writes (subject INTEGER, position INTEGER, atMs INTEGER, moment TEXT, offset INTEGER, operation TEXT, isSelected INTEGER, body BLOB);
   CREATE INDEX writes_in_order ON writes (subject, position);
   CREATE TABLE touches (subject INTEGER, path TEXT, position INTEGER, PRIMARY KEY (subject, path)) WITHOUT ROWID;
   BEGIN;`;
-const FILTER_BYTES = 4 * 1024 * 1024;
+/** With 100,000 ids in it, one of 80 others costs a query. With a million, one of nine does. */
+const FILTER_BYTES = 1024 * 1024;
 
 type WriteRow = [number, number, Uint8Array, number | null, number, string, number, string, number, Uint8Array | null];
 

@@ -42,7 +42,7 @@ export async function withWorkerPool<Result>(
 
 export class WorkerPool {
   readonly size: number;
-  readonly slabs = new Slabs();
+  readonly slabs: Slabs;
   readonly #priority: ThreadPriority;
   readonly #idle: Worker[] = [];
   readonly #all: Worker[] = [];
@@ -56,6 +56,8 @@ export class WorkerPool {
   constructor(priority: ThreadPriority = 'normal', mostWorkers = priority === 'low' ? 1 : MAX_WORKERS) {
     this.#priority = priority;
     this.size = Math.min(availableParallelism(), mostWorkers);
+    // The pools of continuous backup have no workers, and stand idle most of the time.
+    this.slabs = new Slabs({ keepsUnused: this.size > 0 });
   }
 
   /** How many workers each of those who are `sharing` the pool should keep busy. More would only hold memory. */
@@ -153,7 +155,12 @@ const SLAB_BYTES = BACKUP_CHUNK_BYTES + GROWTH_BYTES;
 /** Memory that is lent to workers and used again. So it depends on the chunks under way, not on the size of the data. */
 class Slabs {
   readonly #free: Buffer<ArrayBuffer>[] = [];
+  readonly #keepsUnused: boolean;
   #made = 0;
+
+  constructor({ keepsUnused }: { readonly keepsUnused: boolean }) {
+    this.#keepsUnused = keepsUnused;
+  }
 
   /** How many are in use. */
   get lent(): number {
@@ -162,12 +169,14 @@ class Slabs {
 
   take(): Buffer<ArrayBuffer> {
     if (this.#free.length === 0) this.#made += 1;
-    return this.#free.pop() ?? Buffer.from(new ArrayBuffer(SLAB_BYTES));
+    // It is not cleared, so a small chunk takes only the pages that it fills.
+    return this.#free.pop() ?? Buffer.allocUnsafeSlow(SLAB_BYTES);
   }
 
   /** Takes back a slab that a worker returned. A buffer that was sent away cannot be used again, but its memory can. */
   give({ buffer }: Uint8Array<ArrayBuffer>): void {
     this.#free.push(Buffer.from(buffer));
+    if (!this.#keepsUnused) this.free();
   }
 
   /** Frees the memory at once. The garbage collector might keep it for long. */

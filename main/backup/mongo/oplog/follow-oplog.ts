@@ -37,7 +37,8 @@ export const followOplog: ContinuousBackupFollower<MongoAccess> = async (followi
   try {
     await access.ready;
     await access.client().db('admin').command({ ping: 1 }); // during an outage, each new try would list the store
-    await withWorkerPool((pool) => follow(following, pool, hardStop.signal));
+    // A thread would hold 20 MB for as long as the console runs, to save milliseconds for each slice.
+    await withWorkerPool((pool) => follow(following, pool, hardStop.signal), 0);
   } catch (error) {
     if (error instanceof OplogGap) throw appError('conflict', 'backup.oplog-changed-while-read-does');
     throw toMongoError(error, errorPart('server.primary'));

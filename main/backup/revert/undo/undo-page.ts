@@ -26,31 +26,35 @@ export function packEdits<Value>(
   const encoded = (value: Value | null): string | null => (value === null ? null : model.encode(value));
   const lineOf = ({ subject, now, result }: RevertMergeResult<Value>): string =>
     JSON.stringify([subject.container, subject.id.toString('base64'), encoded(now), encoded(result)]) + EDIT_END;
+  let json = Buffer.allocUnsafeSlow(Buffer.poolSize);
+  let length = json.write('[');
   // The text is made a few lines at a time, so that its strings die young.
-  return packLines(
-    splitList(edits, limits.undoRowsAtOnce).map((part) => Buffer.from(allItems(part).map(lineOf).join(''))),
-  );
+  for (const part of splitList(edits, limits.undoRowsAtOnce)) {
+    const lines = allItems(part).map(lineOf).join('');
+    const needed = length + Buffer.byteLength(lines);
+    if (needed > json.length) json = Buffer.from(json.buffer.transfer(Math.max(needed, Math.ceil(1.5 * json.length))));
+    length += json.write(lines, length);
+  }
+  return packLines(json.subarray(0, length));
 }
 
 /** `packed` is a result of `packEdits`, and `indexes` ascend. */
 export async function withoutEdits(packed: Buffer, indexes: readonly number[]): Promise<Buffer> {
   const json = await promisify(zstdDecompress)(packed, { chunkSize: limits.revertBatchBytes });
-  const kept: Buffer[] = [];
-  let [at, line] = ['['.length, 0];
+  let [at, length, line] = ['['.length, '['.length, 0];
   const skipTo = (wanted: number): number => {
     for (; line < wanted; line += 1) at = json.indexOf(LINE_FEED, at) + 1;
     return at;
   };
   for (const index of indexes) {
-    kept.push(json.subarray(at, skipTo(index)));
+    length += json.copy(json, length, at, skipTo(index));
     skipTo(index + 1);
   }
-  return packLines([...kept, json.subarray(at)]).finally(() => freeChunk(json));
+  return packLines(json.subarray(0, length + json.copy(json, length, at)));
 }
 
 /** The closing bracket takes the place of the last line's comma. */
-function packLines(lines: readonly Buffer[]): Promise<Buffer> {
-  const json = Buffer.concat([Buffer.from('['), ...lines]);
+function packLines(json: Buffer): Promise<Buffer> {
   if (json.length === 1) return packPage('[]');
   json.write(']', json.length - EDIT_END.length);
   return packPage(json).finally(() => freeChunk(json));
