@@ -10,7 +10,7 @@ import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { serversIn } from '../../fixtures/servers.ts';
 import { startBench } from '../../fixtures/bench/start-bench.ts';
 import { inTurn, median, timed, type BenchRow, scaled, turns } from '../bench.ts';
-import { COMPILE_CACHE, runTool } from '../measured.ts';
+import { COMPILE_CACHE, runTool, toolOfRedis } from '../measured.ts';
 
 const RUNS = turns(3);
 const COMMANDS = scaled(5_000_000);

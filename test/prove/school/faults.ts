@@ -6,6 +6,7 @@ import { FAULT_SCENARIOS } from '../../../main/school/class-lab/faults/scenarios
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { LabTopologyName } from '../../../shared/model/school/class-lab.ts';
 import { LAB_FAULT_NAMES, FAULT_SCENARIO_IDS, type FaultScenarioId } from '../../../shared/model/school/faults.ts';
+import { isLabOutage } from '../../../shared/model/school/outages.ts';
 import { TINY_SAMPLE } from '../../fixtures/class-lab.ts';
 import { faultBench, TRIALS, tryFault, type Bench } from '../../fixtures/fault-trials.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
