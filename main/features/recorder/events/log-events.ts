@@ -91,22 +91,24 @@ export function createServerLogEventReader(): (
   /** It keeps known trouble, which can be found when the member's buffer has long turned over. Nobody is called for it. */
   function troubleLines(server: string, log: RecentMongoLog, nowMs: number): FleetEvent[] {
     const [lines, from] = unread(server, log);
-    return collapseRepeatedLogLines(parseMongoLogLines(lines, server, from)).flatMap(
-      ({ id, atMs, code, health, text, count }) => {
-        const kind = `${server} ${code}`;
-        const isNews =
-          isKnownMongoLogId(Number(code)) &&
-          !isSetEventOrSlowQueryLogId(Number(code)) &&
-          (health === 'attention' || health === 'critical');
-        if (!isNews || nowMs - (toldMs.get(kind) ?? 0) < AGAIN_MS) return [];
-        toldMs.set(kind, nowMs);
-        const title = engineText('event.log.line', {
-          server,
-          words: count === 1 ? truncateEventText(text) : `${truncateEventText(text)} · ${count}×`,
-        });
-        return [{ id: `line ${id}`, atMs, area: 'mongo', health, title }];
-      },
-    );
+    // A busy server logs mostly slow queries, which are long, so a line is parsed only if its id matters.
+    const known = lines.flatMap((line, place) => {
+      const id = Number(/"id":\s*(\d+)/.exec(line)?.[1]);
+      return isKnownMongoLogId(id) && !isSetEventOrSlowQueryLogId(id)
+        ? parseMongoLogLines([line], server, from + place)
+        : [];
+    });
+    return collapseRepeatedLogLines(known).flatMap(({ id, atMs, code, health, text, count }) => {
+      const kind = `${server} ${code}`;
+      const isNews = health === 'attention' || health === 'critical';
+      if (!isNews || nowMs - (toldMs.get(kind) ?? 0) < AGAIN_MS) return [];
+      toldMs.set(kind, nowMs);
+      const title = engineText('event.log.line', {
+        server,
+        words: count === 1 ? truncateEventText(text) : `${truncateEventText(text)} · ${count}×`,
+      });
+      return [{ id: `line ${id}`, atMs, area: 'mongo', health, title }];
+    });
   }
 
   async function memberNews(session: Session, nowMs: number, signal: AbortSignal): Promise<ServerLogPollResult> {
