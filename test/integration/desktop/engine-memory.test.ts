@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { ENGINE_FLAGS } from './engine-memory.mjs';
+import { ENGINE_FLAGS } from '../../../main/kit/engine-memory.mjs';
 
 /** Holds `liveMb`, then lets `deadMb` grow old and drops them. It returns how many of those are still there after the next look. */
 function leftMb(liveMb: number, deadMb: number, between = ''): number {
   const script = `
     import { setTimeout as delay } from 'node:timers/promises';
-    import { collectGarbageOverBudget } from '${import.meta.resolve('./garbage.ts')}';
+    import { collectGarbageOverBudget } from '${import.meta.resolve('../../../main/kit/garbage.ts')}';
     globalThis.live = new ArrayBuffer(${liveMb}e6);
     const budget = collectGarbageOverBudget();
     await delay(100);

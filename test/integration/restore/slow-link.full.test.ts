@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { setSmallLimits } from '../../../shared/limits.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { slowLink } from '../../fixtures/network/slow-link.ts';
@@ -40,6 +41,34 @@ test('a backup, a restore in place and a cut-over bring back every collection, a
   await runRunbook(marsad, 'backup.cut-over', { restored: restored! });
   await runRunbook(marsad, 'backup.release', { restored: restored!, typed: restored! });
   assert.deepEqual(await hashes(), before);
+});
+
+test('a restore in place keeps every insert that clients send while it exchanges many collections', async () => {
+  const own = await servers.mongoSet({ members: [{}] });
+  const application = await own.connect();
+  lifetime.add(() => application.close());
+  const shop = application.db('shop');
+  const collections = Array.from({ length: 20 }, (_, number) => shop.collection(`c${number}`));
+  for (const each of collections) await each.insertOne({ isInBackup: true });
+  const link = slowLink(lifetime, { roundTripMs: 60, bytesPerSecond: 50e6 });
+  const far = `127.0.0.1:${await link.to(own.members[0]!.port)}`;
+  const mongo = { seeds: [far], replicaSet: own.name, addressMap: { [own.seeds[0]!]: far } };
+  const marsad = await startConsole({ lifetime, folder: await servers.newFolder(), profile: { mongo } });
+  await runRunbook(marsad, 'backup.take');
+  for (const each of collections) await each.deleteMany();
+
+  const [acknowledged, stop] = [new Set<string>(), new AbortController()];
+  const writers = collections.map(async (each) => {
+    for (; !stop.signal.aborted; await delay(50)) acknowledged.add(`${(await each.insertOne({})).insertedId}`);
+  });
+  await runRunbook(marsad, 'backup.restore', { set: 'newest', mode: 'in-place' }).finally(() => stop.abort());
+  await Promise.all(writers);
+
+  for (const each of collections) assert.equal(await each.countDocuments({ isInBackup: true }), 1);
+  // The earlier inserts are in the collections that the restore has set aside.
+  for (const each of await shop.collections())
+    for (const id of await each.distinct('_id')) acknowledged.delete(`${id}`);
+  assert.deepEqual([...acknowledged], []);
 });
 
 test('the large collections of a backup share four cursors', async (t) => {
