@@ -157,7 +157,8 @@ function PlanWorkspace({ runbook, profile, asked, opensForm }: PlanWorkspaceProp
           )}
           {plan !== null && (
             <div className="stack gap-14 transition-opacity data-old:opacity-50" data-old={isOld(desk) || undefined}>
-              <PlanOutcome plan={plan} runbook={runbook} />
+              {/* The checks that the last plan passed say nothing about the one that was refused. */}
+              {live.error === null && <PlanOutcome plan={plan} runbook={runbook} />}
               <PlanBlockingChecks plan={plan} onChange={desk.change} fields={runbook.fields} texts={texts} />
               <PlanWarnings plan={plan} fields={runbook.fields} texts={texts} />
               {isRevert && !plan.blocked && (
