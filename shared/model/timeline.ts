@@ -128,6 +128,8 @@ export interface DataLossEvent extends DestructiveWriteMark {
   readonly mayGoOn?: boolean;
   /** The id of the run that has reverted it. */
   readonly revertedBy?: string;
+  /** The id of the run that has undone its revert. A new revert would leave that run's writes, so its undo is offered first. */
+  readonly undoneBy?: string;
   /** The id of the run of `backup.revert` that made these writes. */
   readonly revertRun?: string;
   /** Of a flush: how many shards Redis had. */

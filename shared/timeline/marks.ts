@@ -133,11 +133,13 @@ export function describeDataLossEvent(mark: DataLossEvent): Text {
 }
 
 /** What to know before the event is reverted or restored. */
-export function describeEventNotes({ unsure, earlierMs, mayGoOn, revertedBy }: DataLossEvent): readonly Text[] {
+export function describeEventNotes(event: DataLossEvent): readonly Text[] {
+  const { unsure, earlierMs, mayGoOn, revertedBy, undoneBy } = event;
   if (revertedBy) return [viewText('timeline.mark.reverted', { run: revertedBy })];
   return [
     ...(mayGoOn ? [viewText('ledger.mayGoOn')] : []),
     ...(unsure ? [viewText('timeline.mark.unsure', { groups: unsure })] : []),
     ...(earlierMs ? [viewText('timeline.mark.earlier', { at: formatExactUtcTime(earlierMs) })] : []),
+    ...(undoneBy ? [viewText('timeline.mark.undone', { run: undoneBy })] : []),
   ];
 }

@@ -6,7 +6,7 @@ import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { DataLossEvent } from '../../../shared/model/timeline.ts';
 import { dataLossEventId, isBulkWriteEvent } from '../../../shared/timeline/marks.ts';
 import type { SavedLogs } from '../revert/ledger/saved-events.ts';
-import { revertThatTookBack, revertThatWrote } from '../revert/earlier-reverts.ts';
+import { revertThatTookBack, revertThatWrote, undoThatBroughtBack } from '../revert/earlier-reverts.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 
 const MOST_REMEMBERED = 5000;
@@ -107,8 +107,12 @@ const isPartOf = ({ group, branch, atMs, toMs }: DataLossEvent, whole: DataLossE
 function withReverts(event: DataLossEvent, reverts: SavedLogs['reverts']['mongo']): DataLossEvent {
   const { unsure: _unsure, earlierMs: _earlierMs, mayGoOn: _mayGoOn, ...settled } = event;
   const period = { fromMs: event.atMs, toMs: event.toMs };
-  const revertedBy = (event.group || !isBulkWriteEvent(event)) && revertThatTookBack(reverts, period, event.group);
-  if (revertedBy) return { ...event, revertedBy };
+  if (event.group || !isBulkWriteEvent(event)) {
+    const revertedBy = revertThatTookBack(reverts, period, event.group);
+    if (revertedBy) return { ...event, revertedBy };
+    const undoneBy = undoThatBroughtBack(reverts, period, event.group);
+    if (undoneBy) return { ...event, undoneBy };
+  }
   const revertRun =
     isBulkWriteEvent(event) && revertThatWrote(reverts, period, event.collections ?? event.families, event.count);
   return revertRun ? { ...settled, revertRun } : event;

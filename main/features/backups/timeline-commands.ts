@@ -68,7 +68,7 @@ export function registerTimeline(backups: Command): void {
           ),
           kind: 'flushall, flushdb, deletes, drop, drop-database, rename, updates',
           ...jsonOutputFields('fields', 'families', 'redisDatabase', 'group', 'unsure', 'revertRun'),
-          ...jsonOutputFields('earlierMs', 'mayGoOn', 'revertedBy'),
+          ...jsonOutputFields('earlierMs', 'mayGoOn', 'revertedBy', 'undoneBy'),
           revert: t('json.revert'),
           restore: t('json.restore'),
         },
@@ -95,6 +95,9 @@ export function registerTimeline(backups: Command): void {
           // A script that runs the first printed revert must not undo one.
           ...(mark.revertedBy
             ? [draw.command(runbookCommand('plan', 'backup.revert', { undo: mark.revertedBy }, profileId))]
+            : []),
+          ...(mark.undoneBy
+            ? [draw.command(runbookCommand('run', 'backup.revert', { undo: mark.undoneBy }, profileId))]
             : []),
           ...(mark.revert && !mark.revertedBy
             ? [draw.command(runbookCommand('run', 'backup.revert', mark.revert, profileId))]

@@ -136,6 +136,35 @@ test('two clicks revert the accident, and keep what was written since @full', as
   }
 });
 
+test('after an undo, the board repeats the revert of a flush @full', async ({ demo, open }) => {
+  const page = await open('#/backups');
+  await dismissEarlierLosses(page);
+  const panel = page.getByRole('region', { name: 'Timeline' });
+  const primaries = await primariesOf(demo);
+  const redis = (...command: [string, ...string[]]) => primaries.map((port) => demo.redis(port, ...command));
+  const cartAfter = async (link: string | RegExp): Promise<unknown> => {
+    await page.getByRole('link', { name: link }).click();
+    await startPlan(page);
+    await expect(page.locator('[data-run-status]')).toHaveAttribute('data-run-status', /^(?:done|incomplete)$/);
+    return Promise.any(redis('GET', 'cart:44'));
+  };
+  await Promise.any(redis('SET', 'cart:44', 'a lamp'));
+  await expect(panel.getByRole('checkbox')).toBeEnabled();
+  await panel.getByText('Continuous backup', { exact: true }).click();
+  try {
+    await expect(panel.getByText(/^(?:Redis|MongoDB): RPO/)).toHaveCount(2);
+    await Promise.all(redis('FLUSHALL'));
+    await showLosses(page, [/FLUSHALL on Redis/]);
+    expect(await cartAfter(/^Revert.*…$/)).toBe('a lamp');
+    expect(await cartAfter(/^Undo/)).toBeNull();
+    await showLosses(page, [/Its revert was undone/]);
+    expect(await cartAfter('Repeat the revert…')).toBe('a lamp');
+  } finally {
+    await demo.marsad('backups', 'continuous', 'off');
+    await tidy(demo);
+  }
+});
+
 /** Earlier stories on this lab have dropped collections, and restored them from other consoles. */
 async function dismissEarlierLosses(page: Page): Promise<void> {
   await page.evaluate(() => localStorage.setItem('marsad.loss-seen.lab', String(Date.now())));

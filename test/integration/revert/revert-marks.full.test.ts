@@ -193,13 +193,17 @@ test('a period that cuts a migration short ends with 7, and the printed commands
   assert.equal(await wrong(), 0);
 });
 
-test('the plan of a second revert says that the first was undone, and prints the command that repeats it', async () => {
+test('the timeline and the plan of a second revert say that the first was undone, and print the command that repeats it', async () => {
   const [mark] = await marksAfter(() => named('twice').drop());
   const revert = ['run', 'backup.revert', ...wordsOf(mark!.revert!), '--yes'];
   const runId = /revert: (\S+)/.exec((await marsad(revert)).stdout)![1];
   await marksAfter(() => must('run', 'backup.revert', `undo=${runId}`, '--yes'));
   const plan = await must('plan', ...revert.slice(1, -1));
   assert.match(plan, /An earlier revert of these writes was undone/);
-  await must(...shellWords(/marsad (run backup.revert undo=.*)$/m.exec(plan)![1]!), '--yes');
+  const repeat = /marsad (run backup.revert undo=.*)$/m.exec(plan)![1]!;
+  const timeline = await must('backups', 'timeline');
+  assert.equal(/Its revert was undone.*\s+.*marsad (run .*)$/m.exec(timeline)?.[1], repeat, timeline);
+  await must(...shellWords(repeat), '--yes');
   assert.equal(await named('twice').countDocuments(), 100);
+  assert.doesNotMatch(await must('backups', 'timeline'), /was undone/);
 });

@@ -18,8 +18,8 @@ export const dataLossProblems: FindCause = ({ state: { losses = [], profile } })
         inBothLanguages((language) => say({ en, ar }[language], describeDataLossEvent(mark), language)),
       ),
     );
-    // Reverting one of several events would leave the others, so the timeline makes that offer.
-    const parameters = marks.length === 1 ? marks[0]!.revert : null;
+    // Reverting one of several events would leave the others, and a second revert what an undo wrote. The timeline has those offers.
+    const parameters = marks.length === 1 && !marks[0]!.undoneBy ? marks[0]!.revert : null;
     const timeline = {
       text: engineText('cure.timeline'),
       command: marsadCommand('backups timeline', [], { profile: profile.id }),

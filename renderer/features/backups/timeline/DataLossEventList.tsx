@@ -66,8 +66,18 @@ export function DataLossEventList({ timeline: { marks, moreMarks }, onLook }: Ma
               <Button kind="quiet" onPress={() => onLook(mark)}>
                 {t('mark.look')}
               </Button>
+              {mark.undoneBy && (
+                <ButtonLink href={href('runbooks', 'backup.revert', { undo: mark.undoneBy })}>
+                  {t('mark.repeat')}
+                </ButtonLink>
+              )}
               {mark.revert && (
-                <ButtonLink href={href('runbooks', 'backup.revert', mark.revert)}>{t('mark.revert')}</ButtonLink>
+                <ButtonLink
+                  kind={mark.undoneBy ? 'quiet' : 'plain'}
+                  href={href('runbooks', 'backup.revert', mark.revert)}
+                >
+                  {t('mark.revert')}
+                </ButtonLink>
               )}
               <ButtonLink
                 kind={mark.revert ? 'quiet' : 'plain'}

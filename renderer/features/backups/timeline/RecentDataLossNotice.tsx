@@ -68,6 +68,7 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
   const isSettled = settledMs === newestMs;
   if (!isSettled && isAccidentSaved(nowMs - newestMs, rposMs ?? [])) setSettledMs(newestMs);
   const offers = marks.length === 1 ? marks[0] : together?.ids === ids.join() ? together : undefined;
+  const undo = marks.find(({ undoneBy }) => undoneBy)?.undoneBy;
   const dismiss = (): void => {
     localStorage.setItem(remembered, String(marks[0]!.atMs));
     setSeen(marks[0]!.atMs);
@@ -85,7 +86,8 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
             </Button>
             {!isOnTimeline && <ButtonLink href={href('backups')}>{t('loss.timeline')}</ButtonLink>}
             {!isSettled && <Button isDisabled>{t('loss.waiting')}</Button>}
-            {offers?.revert && isSettled && (
+            {undo && <ButtonLink href={href('runbooks', 'backup.revert', { undo })}>{t('mark.repeat')}</ButtonLink>}
+            {offers?.revert && isSettled && marks.some(({ undoneBy }) => !undoneBy) && (
               <ButtonLink
                 kind={isOnTimeline ? 'plain' : 'primary'}
                 href={href('runbooks', 'backup.revert', offers.revert)}
@@ -107,6 +109,7 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
             <bdi>{formatTime(mark.atMs)}</bdi> · {say(describeDataLossEvent(mark))}
             {/* Each of several events counts the others as unusual. */}
             {(marks.length === 1 ||
+              mark.undoneBy ||
               (mark.earlierMs &&
                 marks.every(({ database, atMs }) => database !== mark.database || atMs >= mark.atMs))) &&
               describeEventNotes({ ...mark, mayGoOn: false }).map((note) => ` · ${say(note)}`)}
