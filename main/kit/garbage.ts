@@ -28,6 +28,8 @@ export function collectGarbageNow(): void {
 const BUSY_LOOK_EVERY_MS = 50;
 /** With Node itself, and with what the allocators hold back, this makes an engine of less than 300 MB. */
 const BUDGET_BYTES = 140_000_000;
+/** A smaller process has room for its garbage, and is spared the time. */
+const SMALL_PROCESS_BYTES = 260_000_000;
 /** Where little of the budget is garbage, the collections must not take most of the time. */
 const LEAST_GROWTH = 0.15;
 
@@ -45,6 +47,7 @@ export function collectGarbageOverBudget(): Disposable {
     const bytes = usedBytes();
     leastBytes = Math.min(leastBytes, bytes);
     if (bytes < Math.max(BUDGET_BYTES, leastBytes * (1 + LEAST_GROWTH))) return;
+    if (process.memoryUsage.rss() < SMALL_PROCESS_BYTES) return;
     globalThis.gc?.();
     // Another thread frees the buffers, and V8 goes on counting them until its next collection.
     globalThis.gc?.({ type: 'minor' });

@@ -27,7 +27,7 @@ export interface IndexedRevertSubject {
 
 const SCHEMA = `
   PRAGMA journal_mode = OFF;
-  PRAGMA cache_size = -4000;
+  PRAGMA cache_size = -8000;
   CREATE TABLE subjects (number INTEGER PRIMARY KEY, container INTEGER, id BLOB, UNIQUE (container, id));
   CREATE TABLE writes (subject INTEGER, position INTEGER, atMs INTEGER, moment TEXT, offset INTEGER, operation TEXT, isSelected INTEGER, body BLOB);
   CREATE INDEX writes_in_order ON writes (subject, position);

@@ -8,6 +8,7 @@ function leftMb(liveMb: number, deadMb: number, between = ''): number {
   const script = `
     import { setTimeout as delay } from 'node:timers/promises';
     import { collectGarbageOverBudget } from '${import.meta.resolve('../../../main/kit/garbage.ts')}';
+    process.memoryUsage.rss = () => 280e6;
     globalThis.live = new ArrayBuffer(${liveMb}e6);
     const budget = collectGarbageOverBudget();
     await delay(100);
@@ -26,6 +27,10 @@ test('dead buffers are freed once they pass the budget, and only until it is dis
   assert.equal(leftMb(20, 50), 50);
   assert.equal(leftMb(100, 50), 0);
   assert.equal(leftMb(100, 50, 'budget[Symbol.dispose]();'), 50);
+});
+
+test('a small process keeps its garbage', () => {
+  assert.equal(leftMb(100, 50, 'process.memoryUsage.rss = () => 200e6;'), 50);
 });
 
 test('an engine whose live data is over the budget is not collected for a little garbage', () => {

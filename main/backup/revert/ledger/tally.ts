@@ -151,6 +151,8 @@ export class WriteTally {
 
   end(): readonly Series[] {
     this.#endUnit();
+    // A counted log is remembered for minutes, and with it this tally.
+    this.#updated.cells.clear();
     for (const { cells } of this.#series.values()) cells.sort((a, b) => a.fromMs - b.fromMs);
     return [...this.#series.values()];
   }
