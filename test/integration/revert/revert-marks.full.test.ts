@@ -103,7 +103,7 @@ test('the batches of a migration are named, reverted by the printed commands, an
   assert.deepEqual([code, await wrong()], [7, 600]);
   await must(...shellWords(/too, run: marsad (run .*)$/m.exec(stdout)![1]!), '--yes');
   assert.equal(await wrong(), 0);
-  const undos = async () => (await must('backups', 'timeline')).match(/undo=\S+/g)!;
+  const undos = async () => (await must('backups', 'timeline')).match(/(?<=plan backup.revert )undo=\S+/g)!;
   const [undo, ...others] = await undos();
   await must('run', 'backup.revert', undo, '--yes');
   assert.deepEqual([await wrong(), await undos()], [300, others]);
@@ -205,5 +205,5 @@ test('the timeline and the plan of a second revert say that the first was undone
   assert.equal(/Its revert was undone.*\s+.*marsad (run .*)$/m.exec(timeline)?.[1], repeat, timeline);
   await must(...shellWords(repeat), '--yes');
   assert.equal(await named('twice').countDocuments(), 100);
-  assert.doesNotMatch(await must('backups', 'timeline'), /was undone/);
+  assert.match(await must('backups', 'timeline'), /dropped \(shop.twice\)\s+Reverted by/);
 });
