@@ -67,6 +67,9 @@ export async function answerFrom({ answers }: Recording, page: Page): Promise<Re
       const frame = JSON.parse(String(text)) as ClientFrame;
       if (frame.t !== 'call' && frame.t !== 'open') return;
       const answer = answers[questionOf(frame)];
+      // The page asks this when its socket has been quiet, and takes any reply as a sign of life.
+      if (answer === undefined && frame.name === 'app.info')
+        return socket.send(JSON.stringify({ t: 'ok', id: frame.id, output: null } satisfies ServerFrame));
       if (answer === undefined) return void unknown.add(questionOf(frame));
       socket.send(JSON.stringify({ ...answer, id: frame.id }));
       if (frame.name !== 'settings.watch' || answer.t !== 'snap') return;
