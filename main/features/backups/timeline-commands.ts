@@ -92,12 +92,12 @@ export function registerTimeline(backups: Command): void {
         ...marks.flatMap((mark) => [
           `${draw.cell({ value: mark.atMs, as: 'time' })}  ${draw.health((mark.revertRun ?? mark.revertedBy) ? 'healthy' : 'critical', describeDataLossEvent(mark))}`,
           ...describeEventNotes(mark).map((note) => `  ${draw.say(note)}`),
-          // A script that runs the first printed revert must not undo one.
+          // A script that runs the first printed revert must neither undo one nor repeat one that was undone.
           ...(mark.revertedBy
             ? [draw.command(runbookCommand('plan', 'backup.revert', { undo: mark.revertedBy }, profileId))]
             : []),
           ...(mark.undoneBy
-            ? [draw.command(runbookCommand('run', 'backup.revert', { undo: mark.undoneBy }, profileId))]
+            ? [draw.command(runbookCommand('plan', 'backup.revert', { undo: mark.undoneBy }, profileId))]
             : []),
           ...(mark.revert && !mark.revertedBy
             ? [draw.command(runbookCommand('run', 'backup.revert', mark.revert, profileId))]

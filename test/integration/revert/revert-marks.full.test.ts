@@ -103,7 +103,7 @@ test('the batches of a migration are named, reverted by the printed commands, an
   assert.deepEqual([code, await wrong()], [7, 600]);
   await must(...shellWords(/too, run: marsad (run .*)$/m.exec(stdout)![1]!), '--yes');
   assert.equal(await wrong(), 0);
-  const undos = async () => (await must('backups', 'timeline')).match(/(?<=plan backup.revert )undo=\S+/g)!;
+  const undos = async () => (await must('backups', 'timeline')).match(/(?<=Reverted by.*\n.*)undo=\S+/g)!;
   const [undo, ...others] = await undos();
   await must('run', 'backup.revert', undo, '--yes');
   assert.deepEqual([await wrong(), await undos()], [300, others]);
@@ -202,7 +202,12 @@ test('the timeline and the plan of a second revert say that the first was undone
   assert.match(plan, /An earlier revert of these writes was undone/);
   const repeat = /marsad (run backup.revert undo=.*)$/m.exec(plan)![1]!;
   const timeline = await must('backups', 'timeline');
-  assert.equal(/Its revert was undone.*\s+.*marsad (run .*)$/m.exec(timeline)?.[1], repeat, timeline);
+  assert.equal(
+    /Its revert was undone.*\s+.*marsad (.*)$/m.exec(timeline)?.[1],
+    repeat.replace('run', 'plan'),
+    timeline,
+  );
+  assert.doesNotMatch(timeline, /run backup.revert undo=/);
   await must(...shellWords(repeat), '--yes');
   assert.equal(await named('twice').countDocuments(), 100);
   assert.match(await must('backups', 'timeline'), /dropped \(shop.twice\)\s+Reverted by/);
