@@ -104,7 +104,7 @@ export const test = base.extend<{ readonly open: OpenPage; readonly steadyLab: v
     { auto: true },
   ],
 
-  open: async ({ demo }, use) => {
+  open: async ({ demo }, use, { errors }) => {
     const contexts: BrowserContext[] = [];
     const troubles: string[] = [];
     await use(async (address, { width = 1440, height = 900, theme = 'dark' } = {}) => {
@@ -123,8 +123,14 @@ export const test = base.extend<{ readonly open: OpenPage; readonly steadyLab: v
       await page.goto(`${demo.origin}/${address}`);
       return page;
     });
+    // The runner keeps no files, and an element that is missing does not say what stood in its place.
+    const pages = errors.length > 0 ? contexts.flatMap((context) => context.pages()) : [];
+    const shown = await Promise.all(
+      pages.map((page) => page.locator('main').innerText({ timeout: 10_000 }).catch(String)),
+    );
     for (const context of contexts) await context.close();
-    expect(troubles, 'errors in the page').toEqual([]);
+    expect.soft(troubles, 'errors in the page').toEqual([]);
+    if (shown.length > 0) throw new Error(`The page showed: ${shown.join('\n').replaceAll(/\n+/g, ' | ')}`);
   },
 });
 
