@@ -2,7 +2,7 @@
 // slider lies over it, so that pointer, keyboard and screen reader choose a time in the same way.
 
 import type { CSSProperties } from 'react';
-import type { TimelineLane, TimePeriod, BackupTimeline } from '../../../../shared/model/timeline.ts';
+import type { TimelineLane, TimelineMark, TimePeriod, BackupTimeline } from '../../../../shared/model/timeline.ts';
 import { dataLossEventId, isBulkWriteEvent, describeDataLossEvent } from '../../../../shared/timeline/marks.ts';
 import {
   describeAbandonedBranch,
@@ -156,42 +156,36 @@ function LaneRow({ lane, timeline }: { readonly lane: TimelineLane; readonly tim
           style={{ insetInlineStart: `${((column + 0.5) / lane.writes.length) * 100}%` }}
         />
       ))}
-      {/* For the pointer. The list below has the same links, with their words. */}
-      {marks.map((mark) => (
-        <a
-          key={dataLossEventId(mark)}
-          data-own={mark.revertRun !== undefined || undefined}
-          className={styles.mark}
-          data-burst={isBulkWriteEvent(mark) || undefined}
-          style={placeOf(mark.atMs, timeline)}
-          href={
-            mark.revertRun
-              ? href('runs', mark.revertRun)
-              : mark.revert
-                ? href('runbooks', 'backup.revert', mark.revert)
-                : mark.restore
-                  ? href('runbooks', 'backup.restore', mark.restore)
-                  : undefined
-          }
-          title={t(
-            mark.revertRun
-              ? 'mark.ownTitle'
-              : mark.revert
-                ? 'mark.revertTitle'
-                : mark.restore
-                  ? 'mark.title'
-                  : 'mark.lost',
-            {
-              what: say(describeDataLossEvent(mark)),
-              at: formatExactTime(mark.atMs),
-            },
-          )}
-          tabIndex={-1}
-          aria-hidden
-        />
-      ))}
+      {/* For the pointer. The list below has the same events, with buttons. */}
+      {marks.map((mark) => {
+        const link = linkOf(mark);
+        return (
+          <a
+            key={dataLossEventId(mark)}
+            data-own={mark.revertRun !== undefined || undefined}
+            className={styles.mark}
+            data-burst={isBulkWriteEvent(mark) || undefined}
+            style={placeOf(mark.atMs, timeline)}
+            href={link.href}
+            title={t(link.title, { what: say(describeDataLossEvent(mark)), at: formatExactTime(mark.atMs) })}
+            tabIndex={-1}
+            aria-hidden
+          />
+        );
+      })}
     </div>
   );
+}
+
+/** A marker has no label, so that of a reverted event opens the revert's run, and does not plan its undo. */
+function linkOf({ revertRun, revertedBy, undoneBy, revert, restore }: TimelineMark) {
+  if (revertRun) return { href: href('runs', revertRun), title: 'mark.ownTitle' } as const;
+  if (revertedBy) return { href: href('runs', revertedBy), title: 'mark.revertedTitle' } as const;
+  if (undoneBy)
+    return { href: href('runbooks', 'backup.revert', { undo: undoneBy }), title: 'mark.repeatTitle' } as const;
+  if (revert) return { href: href('runbooks', 'backup.revert', revert), title: 'mark.revertTitle' } as const;
+  if (restore) return { href: href('runbooks', 'backup.restore', restore), title: 'mark.title' } as const;
+  return { href: undefined, title: 'mark.lost' } as const;
 }
 
 /** At round times of this machine's clock, and not so near an end that the label would be cut. */
