@@ -107,7 +107,8 @@ export function ErrorState({ error, onRetry, action }: ErrorStateProps) {
 }
 
 /** The same inside a form or dialog: one block above the buttons. */
-export function ErrorNote({ error }: { readonly error: DisplayableError }) {
+export function ErrorNote({ error, onRetry }: Omit<ErrorStateProps, 'action'>) {
+  const t = useWords(commonEn);
   const { message, hint } = translateError(error);
   return (
     <div
@@ -123,6 +124,11 @@ export function ErrorNote({ error }: { readonly error: DisplayableError }) {
           </p>
         )}
       </div>
+      {onRetry && (
+        <div className="ms-auto shrink-0">
+          <Button onPress={onRetry}>{t('retry')}</Button>
+        </div>
+      )}
     </div>
   );
 }

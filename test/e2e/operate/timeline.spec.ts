@@ -1,7 +1,7 @@
 // The README's tour: flush Redis, drop a collection, look at what was there, and get both back.
 
 import { Redis } from 'ioredis';
-import { readFile, rm } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Page } from 'playwright/test';
 import type { BackupTimeline } from '../../../shared/model/timeline.ts';
@@ -92,7 +92,11 @@ test('two clicks revert the accident, and keep what was written since @full', as
       /Collection dropped/,
       /FLUSHALL on Redis/,
     ]);
-    await page.getByRole('link', { name: 'Revert all…' }).click();
+    await withoutTemporaryServers(demo, async () => {
+      await page.getByRole('link', { name: 'Revert all…' }).click();
+      await expect(page.getByRole('region', { name: 'Counting what will change' }).getByRole('alert')).toBeVisible();
+    });
+    await page.getByRole('button', { name: 'Try again' }).click();
     await expect(page.getByRole('region', { name: 'What will change in MongoDB' })).toContainText(
       /1\s*with a newer value/,
     );
@@ -158,6 +162,10 @@ test('after an undo, the board repeats the revert of a flush @full', async ({ de
     expect(await cartAfter(/^Revert.*…$/)).toBe('a lamp');
     expect(await cartAfter(/^Undo/)).toBeNull();
     await showLosses(page, [/Its revert was undone/]);
+    const repeat = await page.getByRole('link', { name: 'Repeat the revert…' }).getAttribute('href');
+    await page.goto(page.url().replace(/#.*/, '#/backups'));
+    await expect(panel.getByTitle(/FLUSHALL/).first(), 'the marker on the chart').toHaveAttribute('href', repeat!);
+    await showLosses(page, [/Its revert was undone/]);
     expect(await cartAfter('Repeat the revert…')).toBe('a lamp');
   } finally {
     await demo.marsad('backups', 'continuous', 'off');
@@ -176,6 +184,14 @@ async function showLosses(page: Page, events: readonly RegExp[]): Promise<void> 
   await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible();
   const notice = page.locator('section', { hasText: 'Data was deleted or overwritten, and can be brought back' });
   for (const event of events) await expect(notice.getByText(event)).toBeVisible();
+}
+
+/** A file stands in the place of their folder, so that a preview fails. */
+async function withoutTemporaryServers(demo: Demo, meanwhile: () => Promise<void>): Promise<void> {
+  const folder = join(demo.environment['XDG_CACHE_HOME']!, 'marsad', 'scratch');
+  await rm(folder, { recursive: true, force: true });
+  await writeFile(folder, '');
+  await meanwhile().finally(() => rm(folder));
 }
 
 async function cachedPrices(demo: Demo): Promise<readonly number[]> {

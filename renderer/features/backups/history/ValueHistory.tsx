@@ -22,11 +22,11 @@ export function ValueHistory({ of }: { readonly of: ValueHistoryTarget }) {
   const profileId = useShownProfileId();
   const asked = JSON.stringify(of);
   const request = useMemo(() => ({ profileId, of: JSON.parse(asked) as ValueHistoryTarget }), [profileId, asked]);
-  const { state, error } = useBackupPreview('timeline.history', request);
+  const { state, error, retry } = useBackupPreview('timeline.history', request);
   const history = state?.result;
   return (
     <div className="stack gap-10 min-w-0">
-      {error && <ErrorNote error={error} />}
+      {error && <ErrorNote error={error} onRetry={retry} />}
       <output className="stack gap-6">
         <BackupPreviewProgress state={state} />
         {history && (

@@ -43,7 +43,7 @@ export function useRevertRequest({ profileId, parameters }: Plan) {
 export function RevertLedger({ plan, values, onChange }: RevertLedgerProps) {
   const t = useWords(en);
   const say = useViewWords();
-  const { state, error } = useBackupPreview('timeline.ledger', useRevertRequest(plan));
+  const { state, error, retry } = useBackupPreview('timeline.ledger', useRevertRequest(plan));
   // The list stays while the next one is read, so that the check box under the pointer does not move.
   const [ledgers, setLedgers] = useState<readonly Ledger[]>();
   if (state?.result && state.result !== ledgers) setLedgers(state.result);
@@ -63,7 +63,7 @@ export function RevertLedger({ plan, values, onChange }: RevertLedgerProps) {
   return (
     <>
       <RunningWriteNotice collections={collections} />
-      {error && <ErrorNote error={error} />}
+      {error && <ErrorNote error={error} onRetry={retry} />}
       <FoldList>
         <Fold
           title={say('ledger.title')}

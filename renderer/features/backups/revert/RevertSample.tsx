@@ -18,7 +18,7 @@ import { useRevertRequest } from './RevertLedger.tsx';
 
 export function RevertSample({ plan }: { readonly plan: Plan }) {
   const t = useWords(en);
-  const { state, error } = useBackupPreview('timeline.revert', useRevertRequest(plan));
+  const { state, error, retry } = useBackupPreview('timeline.revert', useRevertRequest(plan));
   if (state?.result)
     return (
       // Side by side the plan fits the window. An unfolded table needs the whole width.
@@ -30,7 +30,7 @@ export function RevertSample({ plan }: { readonly plan: Plan }) {
     );
   return (
     <Panel title={t('sample.pending')}>
-      {error && <ErrorNote error={error} />}
+      {error && <ErrorNote error={error} onRetry={retry} />}
       <output className="stack gap-6">
         <BackupPreviewProgress state={state} />
       </output>

@@ -14,6 +14,8 @@ type PreviewName = 'timeline.preview' | 'timeline.history' | 'timeline.revert' |
 interface Previewed<State> {
   readonly state?: State;
   readonly error?: AppError;
+  /** It comes with an error, and begins the same preview again. */
+  readonly retry?: () => void;
 }
 
 /**
@@ -25,19 +27,24 @@ export function useBackupPreview<Name extends PreviewName>(
   request: RpcRequestOf<Name> | null,
 ): Previewed<StreamStateOf<Name>> {
   const [seen, setSeen] = useState<Previewed<BackupPreviewState<unknown>> & { readonly of: unknown }>();
+  const [attempt, setAttempt] = useState(0);
   const isConnected = useStore(engineConnectionStore, ({ status }) => status === 'open');
   const hasResult = seen?.of === request && Boolean(seen.state?.result);
   const mayRun = isConnected && !hasResult;
   useEffect(() => {
     if (request === null || !mayRun) return undefined;
+    const retry = (): void => {
+      setSeen(undefined);
+      setAttempt(attempt + 1);
+    };
     return watchEngineStream(name, request, {
       onState: (state) => setSeen({ of: request, state: state as BackupPreviewState<unknown> }),
       onEnd: (error) =>
         setSeen((last) =>
-          last?.of === request && last.state?.result ? last : { of: request, ...(error && { error }) },
+          last?.of === request && last.state?.result ? last : { of: request, ...(error && { error, retry }) },
         ),
     });
-  }, [name, request, mayRun]);
+  }, [name, request, mayRun, attempt]);
   if (request === null) return {};
   return (seen?.of === request ? seen : { state: { stage: 'starting', share: null, result: null } }) as Previewed<
     StreamStateOf<Name>
