@@ -41,6 +41,11 @@ export function createScratchTargets({
 
   const workFolders = join(cacheFolder, 'replayed');
 
+  const explainFileError = (cause: NodeJS.ErrnoException): never => {
+    if (!cause.syscall) throw cause;
+    throw appError('denied', 'backup.temporary-folder-unusable', { folder, code: cause.code! }, { cause });
+  };
+
   async function start({
     redis,
     mongo,
@@ -85,12 +90,12 @@ export function createScratchTargets({
       return { redis: redis ? await versionOf('redis-server') : null, mongo: mongo ? await versionOf('mongod') : null };
     },
     async room() {
-      await mkdir(folder, { recursive: true, mode: 0o700 });
+      await mkdir(folder, { recursive: true, mode: 0o700 }).catch(explainFileError);
       const { bavail, bsize } = await statfs(folder);
       return { diskBytes: bavail * bsize, memoryBytes: process.availableMemory() };
     },
     async open(options) {
-      const release = await waitForTurn(folder, clock, options);
+      const release = await waitForTurn(folder, clock, options).catch(explainFileError);
       try {
         await removeLeftovers(folder);
         const target = await start(options);

@@ -94,7 +94,9 @@ test('two clicks revert the accident, and keep what was written since @full', as
     ]);
     await withoutTemporaryServers(demo, async () => {
       await page.getByRole('link', { name: 'Revert all…' }).click();
-      await expect(page.getByRole('region', { name: 'Counting what will change' }).getByRole('alert')).toBeVisible();
+      await expect(page.getByRole('region', { name: 'Counting what will change' }).getByRole('alert')).toContainText(
+        /cannot start a temporary server in .*scratch/,
+      );
     });
     await page.getByRole('button', { name: 'Try again' }).click();
     await expect(page.getByRole('region', { name: 'What will change in MongoDB' })).toContainText(
