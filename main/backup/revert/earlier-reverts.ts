@@ -67,6 +67,14 @@ export function undoThatBroughtBack(
   return undone && lastAfter(undone.runId);
 }
 
+/** The revert that an undo of this run puts into effect again. Undefined if that undo takes a revert back. */
+export function revertRepeatedByUndoOf(reverts: readonly RevertSummary[], runId: string): string | undefined {
+  // A set visits what is added during the loop, and ends it even if damaged summaries form a circle.
+  const chain = new Set([runId]);
+  for (const id of chain) chain.add(reverts.find((each) => each.runId === id)?.undoes ?? id);
+  return chain.size % 2 === 0 ? [...chain].at(-1) : undefined;
+}
+
 const isUndone = (reverts: readonly RevertSummary[], runId: string): boolean =>
   reverts.some((each) => each.undoes === runId && !isUndone(reverts, each.runId));
 

@@ -14,7 +14,12 @@ import type { RevertRequest } from '../../revert/parameters.ts';
 import { type RevertPart, planRevertParts } from '../../revert/plan.ts';
 import { parseRevertTimelineMarks, parseRevertTime } from '../../revert/read-request.ts';
 import type { PlannedLedger } from '../../revert/ledger/request-ledgers.ts';
-import { type TakenGroup, wholeGroupsOf, undoThatBroughtBack } from '../../revert/earlier-reverts.ts';
+import {
+  type TakenGroup,
+  revertRepeatedByUndoOf,
+  wholeGroupsOf,
+  undoThatBroughtBack,
+} from '../../revert/earlier-reverts.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
 import type { JobContext } from '../../context.ts';
 import { describeWriteShape, inViewWords } from '../../../../shared/timeline/ledger-view.ts';
@@ -79,8 +84,7 @@ export async function planRevert(context: JobContext, asked: RevertRequest): Pro
     : ledgers.some(({ mayGoOn }) => mayGoOn) && inViewWords(viewText('ledger.mayGoOn'));
   const undos = asked.conflict === 'old' ? [] : await undosOfTakenWrites(context, [...ledgers, ...windowLedgers]);
   return {
-    // With groups left out, the marks no longer tell what is reverted.
-    title: asked.keep && marks.length > 1 ? text('plan.chosen', values) : titleOf(asked, marks, values.where),
+    title: asked.undo ? await titleOfUndo(context, asked.undo, parts) : titleOf(asked, marks, values.where),
     outcome: {
       sentence:
         stopFirst ||
@@ -153,9 +157,18 @@ async function undosOfTakenWrites(
   return [...new Set((await Promise.all(undos)).flat())];
 }
 
+async function titleOfUndo({ backups, profile }: JobContext, run: string, parts: readonly RevertPart[]): Promise<Text> {
+  const reverts = await Promise.all(
+    parts.map(({ database }) => readRevertSummaries(backups, profile.id, database).catch(() => [])),
+  );
+  const repeated = revertRepeatedByUndoOf(reverts.flat(), run);
+  return repeated ? text('plan.repeat', { run: repeated }) : text('plan.undo', { run });
+}
+
 function titleOf(asked: RevertRequest, marks: readonly DataLossEventKey[], where: string): Text {
   const [mark] = marks;
-  if (asked.undo) return text('plan.undo', { run: asked.undo });
+  // With groups left out, the marks no longer tell what is reverted.
+  if (asked.keep && marks.length > 1) return text('plan.chosen', { where });
   if (marks.length > 1) return text('plan.marks', { marks: marks.length, where });
   if (mark)
     return text(
