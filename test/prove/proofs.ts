@@ -113,8 +113,7 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     load: () => import('./formats.ts'),
   },
   histories: {
-    shows:
-      'generated histories of MongoDB 6.0, 8.0 and 8.3 are restored to any point in time as the server said they were',
+    shows: 'generated histories of MongoDB 6.0 to 8.3 are restored to any point in time as the server said they were',
     fullCount: 500,
     small: { group: 'recovery-3', count: 3, only: '^(?!branches)' },
     load: () => import('./histories.ts'),

@@ -9,13 +9,7 @@ import type { Wording } from '../../shared/text.ts';
 import { findNssWrapper, findOpenSsh } from '../fixtures/network/ssh-host.ts';
 import { electronRuntime } from '../fixtures/page/electron-runtime.ts';
 import { findCompose, findLogrotate, findSystemd } from '../fixtures/readiness/kit.ts';
-import {
-  defaultMongod,
-  findMinio,
-  findRedisModule,
-  findTestServer,
-  SERVER_VERSIONS,
-} from '../fixtures/test-servers.ts';
+import { findMinio, findRedisModule, findTestServer, SERVER_VERSIONS } from '../fixtures/test-servers.ts';
 import type { Job, Suite } from './suites.ts';
 
 type Finders = Readonly<Record<string, () => Promise<unknown>>>;
@@ -43,11 +37,14 @@ const QUICK: readonly Finders[] = [
     openssh: findOpenSsh,
     nss_wrapper: findNssWrapper,
   },
-  { 'mongod 6.0': defaultMongod, minio: findMinio },
+  { minio: findMinio },
 ];
 
 const VERSIONS: Finders = Object.fromEntries(
-  [...SERVER_VERSIONS, 'mongo-8.0' as const].map((name) => [name, () => findTestServer(name)]),
+  ([...SERVER_VERSIONS, 'mongo-6.0', 'mongo-8.0', 'mongo-8.3'] as const).map((name) => [
+    name,
+    () => findTestServer(name),
+  ]),
 );
 
 const RECOVERY: readonly Finders[] = [

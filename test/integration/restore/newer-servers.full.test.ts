@@ -1,4 +1,4 @@
-// What MongoDB 8 and Redis 8.8 do otherwise than MongoDB 6.0 and Redis 7.0, on one server of each. All else about them is in the proof of deployments.
+// What MongoDB 8 and Redis 8.8 do otherwise than MongoDB 7.0 and Redis 7.0, on one server of each. All else about them is in the proof of deployments.
 
 import assert from 'node:assert/strict';
 import { before, test } from 'node:test';

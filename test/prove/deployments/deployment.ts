@@ -157,7 +157,7 @@ export interface RedisServers {
 
 export interface MongoServers {
   readonly kind: 'mongo';
-  /** Default: 6.0. */
+  /** Default: 7.0. */
   readonly version?: MongoVersion;
   /** The set is the shard of a cluster, without logins. Its mongos is counted after the members; only `seeds` and steps reach it. */
   readonly withRouter?: boolean;

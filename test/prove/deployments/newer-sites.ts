@@ -4,7 +4,7 @@ import type { Site, Step } from './deployment.ts';
 import { DEFINITIONS, EMPTY_TIMESTAMP, ODD_VALUES, SHOP, TIME_SERIES } from './mongo/contents.ts';
 import { SAMPLE } from './redis-sites.ts';
 
-const setOf = (line: '7.0' | '8.0' | '8.3'): Site => ({
+const setOf = (line: '6.0' | '7.0' | '8.0' | '8.3'): Site => ({
   servers: {
     kind: 'mongo',
     version: `mongo-${line}`,
@@ -48,6 +48,7 @@ const SHARDED: readonly Step[] = [
 ];
 
 export const NEWER_SITES: readonly Site[] = [
+  setOf('6.0'),
   setOf('7.0'),
   setOf('8.0'),
   setOf('8.3'),

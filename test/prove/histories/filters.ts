@@ -23,7 +23,7 @@ import {
 } from './filters/uses.ts';
 import { EXTREMES, neighbours } from './filters/values.ts';
 
-const VERSIONS = ['6.0', '8.0', '8.3'] as const;
+const VERSIONS = ['7.0', '8.0', '6.0', '8.3'] as const;
 type Version = (typeof VERSIONS)[number];
 
 const SEARCHES_PER_SEED = 12;
@@ -54,7 +54,7 @@ export const prove: Prove = async (count, { seed: first = 1 } = {}) => {
   const allSeeds = Array.from({ length: count }, (_, index) => first + index);
   const byVersion = Map.groupBy(allSeeds, (seed) => VERSIONS[Math.floor(seed / 10) % VERSIONS.length]!);
   for (const [version, seeds] of byVersion) {
-    const lacking = version !== '6.0' && (await lacksTestServer(`mongo-${version}`));
+    const lacking = version !== '7.0' && (await lacksTestServer(`mongo-${version}`));
     if (lacking) notRun.push(`MongoDB ${version}: ${lacking}`);
     else {
       const tally = await proveOn(version, seeds, faults);
@@ -80,7 +80,7 @@ async function proveOn(version: Version, seeds: readonly number[], faults: Fault
   const tally: Tally = { seeds: 0, holding: 0, filters: 0, selective: 0 };
   try {
     const servers = await serversIn(lifetime);
-    const program = version === '6.0' ? {} : { program: (await findTestServer(`mongo-${version}`)).path };
+    const program = version === '7.0' ? {} : { program: (await findTestServer(`mongo-${version}`)).path };
     const set = await servers.mongoSet({ members: [{}], ...program });
     const client = await set.connect();
     lifetime.add(() => client.close());

@@ -1,6 +1,6 @@
 // Generated histories are backed up in the middle and restored to a point in time: whole and by name, beside and in place. The result has
 // to be what the server itself said at that time. Two of five histories go on while their backup copies.
-// Seeds go to MongoDB 6.0, 8.0 and 8.3 in turn; `--only restores/8.3` gives all to one.
+// Seeds go to MongoDB 7.0, 8.0, 6.0 and 8.3 in turn; `--only restores/8.3` gives all to one.
 
 import { join } from 'node:path';
 import { Lifetime } from '../../../shared/lifetime.ts';
@@ -24,7 +24,7 @@ import { type Case, shrink } from './restores/shrink.ts';
 import { SourceCrashed, tryHistory, type World } from './restores/trial.ts';
 import { upTo } from './restores/values.ts';
 
-const VERSIONS = ['6.0', '8.0', '8.3'] as const;
+const VERSIONS = ['7.0', '8.0', '6.0', '8.3'] as const;
 type Version = (typeof VERSIONS)[number];
 
 /** The small run does not download MongoDB 8.3, so its few seeds go to the other two. */
@@ -51,7 +51,7 @@ type Failures = Map<string, { readonly seeds: string[]; readonly example: Case }
 export const prove: Prove = async (count, { seed: first = 1, only = '' } = {}) => {
   const versions =
     only === '' && count < MIN_COUNT_FOR_ALL
-      ? VERSIONS.slice(0, 2)
+      ? VERSIONS.slice(0, -1)
       : VERSIONS.filter((version) => version.startsWith(only));
   const failures: Failures = new Map();
   const notRun: string[] = [];
@@ -63,7 +63,7 @@ export const prove: Prove = async (count, { seed: first = 1, only = '' } = {}) =
       (seed) => (seed - first) % versions.length === turn,
     );
     if (seeds.length === 0) continue;
-    const lacking = version !== '6.0' && (await lacksTestServer(`mongo-${version}`));
+    const lacking = version !== '7.0' && (await lacksTestServer(`mongo-${version}`));
     if (lacking) notRun.push(`MongoDB ${version}: ${lacking}`);
     if (lacking) continue;
     // A proof starts a server for each seed, which a small run has no time for. The lab's cannot hold what 8.3 wrote.
@@ -141,7 +141,7 @@ async function startWorld(version: Version, lifetime: Lifetime, provesReplays: b
   const set = await servers.mongoSet({
     members: [{}],
     args: ['--setParameter', 'ttlMonitorEnabled=false', '--setParameter', 'minSnapshotHistoryWindowInSeconds=30'],
-    ...(version !== '6.0' && { program: (await findTestServer(`mongo-${version}`)).path }),
+    ...(version !== '7.0' && { program: (await findTestServer(`mongo-${version}`)).path }),
   });
   const mongo = { seeds: set.seeds, name: set.name };
   return {

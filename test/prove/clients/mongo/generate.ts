@@ -8,13 +8,12 @@ import { MongoSite, type Shape } from './site.ts';
 import { traitsOf } from './traits.ts';
 
 export function drawMongoCase(draw: Draw, hasCondaForge: boolean): Case<MongoSite> {
-  const version = draw.of(['mongo-6.0', 'mongo-8.0', 'mongo-8.3']);
-  // The lab's own server comes without mongos.
-  const isShard = draw.chance(0.08) && version !== 'mongo-6.0' && hasCondaForge;
+  const version = draw.of(['mongo-6.0', 'mongo-7.0', 'mongo-8.0', 'mongo-8.3']);
+  const isShard = draw.chance(0.08) && version.startsWith('mongo-8') && hasCondaForge;
   const topology = draw.of(['P', 'P', 'P', 'PSS', 'PSS', 'PSS', 'PSA']);
   const shape: Shape = {
     topology: isShard ? 'shard' : topology,
-    version: hasCondaForge ? version : 'mongo-6.0',
+    version: hasCondaForge ? version : 'mongo-7.0',
     hasLogin: draw.chance(topology === 'P' ? 0.4 : 0.65) && !isShard,
   };
   const lines = drawLines(draw, { traits: traitsOf(shape), faults: faultsOf(shape), runs: runsOf(shape) });

@@ -8,7 +8,7 @@ import type { MongodHandle } from '../../../../main/lab/servers/mongod.ts';
 import type { Lifetime } from '../../../../shared/lifetime.ts';
 import type { Secrets } from '../../../../shared/model/profile.ts';
 import { serversIn, type TestServers } from '../../../fixtures/servers.ts';
-import { findTestServer } from '../../../fixtures/test-servers.ts';
+import { findTestServer, type MongoVersion } from '../../../fixtures/test-servers.ts';
 import { PATIENCE_MS, waitFor } from '../../../fixtures/wait-for.ts';
 import { startRouter } from '../../deployments/mongo/router.ts';
 import type { Site } from '../case.ts';
@@ -18,8 +18,8 @@ import { APP, close, DATABASE, FIRST_LOG_ID, MongoApplication } from './applicat
 export interface Shape {
   /** P, PSS and PSA are replica sets by their members. With `shard`, Marsad is connected to one of two shards. */
   readonly topology: 'P' | 'PSS' | 'PSA' | 'shard';
-  /** `mongo-6.0` is the default server of the tests. */
-  readonly version: 'mongo-6.0' | 'mongo-8.0' | 'mongo-8.3';
+  /** `mongo-7.0` is the default server of the tests. */
+  readonly version: MongoVersion;
   readonly hasLogin: boolean;
 }
 
@@ -143,7 +143,7 @@ export class MongoSite implements Site {
 
   async #formSet(): Promise<void> {
     const { topology, version, hasLogin } = this.shape;
-    if (version !== 'mongo-6.0') this.#options.program = (await findTestServer(version)).path;
+    if (version !== 'mongo-7.0') this.#options.program = (await findTestServer(version)).path;
     if (hasLogin) {
       this.#options.keyFile = join(this.#servers.folder, 'key');
       await writeFile(this.#options.keyFile, 'keyOfTheMembers', { mode: 0o600 });

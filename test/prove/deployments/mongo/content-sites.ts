@@ -78,7 +78,7 @@ export const MONGO_CONTENT_SITES: readonly Site[] = [
     ],
   },
   {
-    servers: { kind: 'mongo', members: 'alone', steps: SHOP },
+    servers: { kind: 'mongo', version: 'mongo-6.0', members: 'alone', steps: SHOP },
     deployments: [
       {
         name: 'a backup restored into a MongoDB that is set to an older version',

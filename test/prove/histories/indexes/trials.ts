@@ -1,4 +1,4 @@
-// Tries generated index sets on MongoDB 6.0, 8.0 and 8.3 in turn, and shrinks the first failure of each kind.
+// Tries generated index sets on MongoDB 7.0, 8.0, 6.0 and 8.3 in turn, and shrinks the first failure of each kind.
 
 import type { Db } from 'mongodb';
 import { Lifetime } from '../../../../shared/lifetime.ts';
@@ -29,7 +29,7 @@ export interface Outcome {
 /** It finds the database empty. */
 export type Trial = (world: World, set: IndexSet) => Promise<Outcome>;
 
-const VERSIONS = ['6.0', '8.0', '8.3'] as const;
+const VERSIONS = ['7.0', '8.0', '6.0', '8.3'] as const;
 /** A short run stays on one server, because starting one takes longer than these seeds. */
 const SEEDS_IN_A_ROW = 5;
 
@@ -46,7 +46,7 @@ export async function trySets(trial: Trial, judgedAs: string, count: number, opt
       (seed) => Math.floor((seed - first) / SEEDS_IN_A_ROW) % versions.length === turn,
     );
     if (seeds.length === 0) continue;
-    const lacking = version !== '6.0' && (await lacksTestServer(`mongo-${version}`));
+    const lacking = version !== '7.0' && (await lacksTestServer(`mongo-${version}`));
     if (lacking) {
       notRun.push(`MongoDB ${version}: ${lacking}`);
       continue;
@@ -97,7 +97,7 @@ async function startWorld(version: (typeof VERSIONS)[number], lifetime: Lifetime
   const servers = await serversIn(lifetime);
   const set = await servers.mongoSet({
     members: [{}],
-    ...(version !== '6.0' && { program: (await findTestServer(`mongo-${version}`)).path }),
+    ...(version !== '7.0' && { program: (await findTestServer(`mongo-${version}`)).path }),
   });
   const client = await set.connect();
   lifetime.add(() => client.close());

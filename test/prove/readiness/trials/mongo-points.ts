@@ -10,7 +10,7 @@ import type { RecordedFigureValues } from '../../../../shared/readings/recorded-
 import { runRunbook, type TestConsole } from '../../../fixtures/console.ts';
 import { clockAhead } from '../../../fixtures/clocks/clock-ahead.ts';
 import { followRemedy, type Trial, type TrialBench } from '../../../fixtures/point-trials.ts';
-import { defaultMongod, findTestServer } from '../../../fixtures/test-servers.ts';
+import { findTestServer } from '../../../fixtures/test-servers.ts';
 import { forHours, readFigures, recordPast } from './past.ts';
 
 const DAY_MS = 86_400_000;
@@ -120,11 +120,11 @@ int getrlimit(__rlimit_resource_t kind, struct rlimit *limit) {
   return result;
 }`;
 
-/** A mongod that finds itself an ordinary user with 64,000 open files. A test machine often cannot grant those, so the host says so. */
+/** A mongod 6.0, whose support has ended, that finds itself an ordinary user with 64,000 open files. A test machine often cannot grant those, so the host says so. */
 async function carefulProgram(folder: string): Promise<string> {
   const [library, program] = [join(folder, 'careful-host.so'), join(folder, 'careful-mongod')];
   execFileSync('cc', ['-shared', '-fPIC', '-x', 'c', '-o', library, '-'], { input: CAREFUL_HOST });
-  const path = await defaultMongod();
+  const { path } = await findTestServer('mongo-6.0');
   await writeFile(program, `#!/bin/sh\nLD_PRELOAD='${library}' exec '${path}' "$@"\n`, { mode: 0o755 });
   return program;
 }
