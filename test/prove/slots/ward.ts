@@ -97,8 +97,11 @@ async function assertWell(patient: Patient, { values = {} }: Row, tag: string): 
     const found = Object.values(nodes).filter(({ role }: RedisNode) => role === 'primary');
     return found.length === 3 && found;
   });
+  // From Redis 8.4, a node counts the keys of another node's slot only while it imports that slot. The owner refuses the mark.
+  const asked = [['SETSLOT', 'IMPORTING', primaries[0]!.id], ['COUNTKEYSINSLOT'], ['SETSLOT', 'STABLE']];
+  const commands = asked.map(([verb, ...words]) => ['CLUSTER', verb!, String(slot), ...words]);
   const counts = await Promise.all(
-    primaries.map(({ id }) => bench.context.redis!.command(id, ['CLUSTER', 'COUNTKEYSINSLOT', String(slot)])),
+    primaries.map(async ({ id }) => (await bench.context.redis!.pipeline(id, commands))[1]),
   );
   const held = Object.values(wanted).filter((value) => value !== null).length;
   assert.deepEqual(counts.map(Number).toSorted(), [0, 0, held], 'all keys are on one node');

@@ -26,7 +26,7 @@ import { nodesAtNewAddresses } from '../meet-nodes/whereabouts.ts';
 import { clusterForgetStep, verifyNodesForgottenStep } from '../nodes/forgetting.ts';
 import { readClusterSlotViews, findSlotOwner, slotOwnerSeenBy, type ClusterSlotViews } from '../slots/cluster-views.ts';
 import { assignUnservedSlots, type SlotAssignment } from '../slots/give-slots.ts';
-import { countKeysInSlots } from '../slots/slot-keys.ts';
+import { countHeldKeys } from '../slots/safety/held-keys.ts';
 import { GiveUpShardParameters, planGiveUpShard, replicasOfLostPrimary, type GiveUpShardPlanData } from './plan.ts';
 import type en from './en.json';
 
@@ -149,7 +149,7 @@ async function giftsOf(
 ): Promise<readonly SlotAssignment[]> {
   const holders = new Map<number, { readonly by: string; readonly keys: number }>();
   for (const by of receivers)
-    for (const [slot, keys] of await countKeysInSlots(redis, by, slots))
+    for (const [slot, keys] of await countHeldKeys(redis, by, slots))
       if (keys > (holders.get(slot)?.keys ?? 0)) holders.set(slot, { by, keys });
   const empty = slots.filter((slot) => !holders.has(slot));
   const share = Math.ceil(empty.length / receivers.length);

@@ -13,6 +13,7 @@ import {
   type ClusterSlotViews,
   type NodeSlotView,
 } from '../slots/cluster-views.ts';
+import { countHeldKeys, hiddenKeysOn } from '../slots/safety/held-keys.ts';
 import { countKeysInSlots, sumOf } from '../slots/slot-keys.ts';
 import type { SlotOwnershipState } from './diagnosis.ts';
 
@@ -20,8 +21,8 @@ const ALL = [{ from: 0, to: SLOT_COUNT - 1 }] as const;
 const NEWS_MS = 1500;
 
 /**
- * Only slots about which there is something to say; `asked`: of these alone. Throws while a primary is silent or forgotten by the others: what it
- * holds is not known, and never nothing.
+ * Returns only the slots that have a fault. A run passes `asked`, and gets these slots with the keys that nodes hide in them; a plan cannot count
+ * those. Throws while a primary is silent or forgotten by the others, because what it holds is unknown.
  */
 export async function findInconsistentSlots(
   redis: RedisAccess,
@@ -43,8 +44,7 @@ export async function findInconsistentSlots(
     throw appError('blocked', 'redis.primary-forgotten', { nodes: forgotten.map(formatAddress).join(', ') });
   const counts = await Promise.all(
     words.primaries.map(
-      async (node) =>
-        [node.id, await (asked ? countKeysInSlots(redis, node.id, asked) : countAll(redis, node))] as const,
+      async (node) => [node.id, await (asked ? countHeldKeys(redis, node.id, asked) : countAll(redis, node))] as const,
     ),
   );
   const found = all
@@ -64,6 +64,18 @@ export async function findInconsistentSlots(
   if (unheard.length > 0)
     throw appError('blocked', 'redis.primary-silent', { nodes: [...new Set(unheard)].join(', ') });
   return found;
+}
+
+/** A primary that holds keys of slots which it neither owns nor imports, and does not report which slots. */
+export interface HiddenKeys {
+  readonly node: string;
+  /** Null means that the number is unknown, and may be 0. */
+  readonly keys: number | null;
+}
+
+export async function findHiddenKeys(redis: RedisAccess, primaries: readonly string[]): Promise<readonly HiddenKeys[]> {
+  const all = await Promise.all(primaries.map(async (node) => ({ node, keys: await hiddenKeysOn(redis, node) })));
+  return all.filter(({ keys }) => keys !== 0);
 }
 
 /**

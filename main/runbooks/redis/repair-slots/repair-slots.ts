@@ -4,9 +4,9 @@
 import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
-import type { PlannedCommand } from '../../../../shared/model/run.ts';
-import { countSlots, formatSlotRanges, toSlotRanges } from '../../../../shared/slots.ts';
-import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
+import { countSlots, SLOT_COUNT, toSlotRanges } from '../../../../shared/slots.ts';
+import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
@@ -14,13 +14,24 @@ import { defineRunbook, type ActStep, type StepContext, type VerifyStep } from '
 import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
 import { isNonRetryableError, SLOT_MOVE_POLL_INTERVAL_MS, SLOT_MOVE_STALL_TIMEOUT_MS } from '../slots/move.ts';
 import { LARGE_KEY_POLICIES } from '../move-slots/move-slots.ts';
-import { chooseSlotRepair, type SlotRepair, type SlotOwnershipState } from './diagnosis.ts';
-import { classifySlotProblem, slotMigrationStage, type SlotProblemKind } from './situation.ts';
-import { findInconsistentSlots } from './examine.ts';
+import { chooseSlotRepair, type SlotRepair } from './diagnosis.ts';
+import {
+  alikeIn,
+  changeOf,
+  commandsOf,
+  isUndecided,
+  kindsOf,
+  seenOf,
+  warningsOf,
+  type Case,
+  type RepairData,
+} from './describe-repairs.ts';
+import { classifySlotProblem } from './situation.ts';
+import { findHiddenKeys, findInconsistentSlots } from './examine.ts';
 import { nodesFromStaleSnapshots } from './old-copies.ts';
 import { bumpEpochForSlots } from '../slots/epochs.ts';
 import { assignDroppedSlots } from '../slots/give-slots.ts';
-import { sortedClusterPrimaries, toSlotMoveNode, type SlotMoveNode } from '../slots/plan.ts';
+import { sortedClusterPrimaries, toSlotMoveNode } from '../slots/plan.ts';
 import { withRaisedNodeTimeout, withNodeTimeoutCleanup } from '../large-keys/node-timeout.ts';
 import {
   reportDoubtfulSlots,
@@ -39,20 +50,7 @@ const text = textsOf<typeof en>();
 const STRAYS = ['leave', 'adopt'] as const;
 /** What is mended may show what lay below it: a slot without an owner gets one, and another node has keys of it. */
 const MAX_TURNS = 4;
-
-interface RepairData {
-  readonly repairs: readonly SlotRepair[];
-  /** Every primary, by its id. */
-  readonly nodes: Readonly<Record<string, SlotMoveNode>>;
-  readonly emptiest: string;
-  readonly chosen: string | null;
-  /** The plan decides this once: a half-repaired node looks otherwise. Journals of older versions lack it. */
-  readonly outdated?: readonly string[];
-  /** The receivers that evict already. Journals of older versions lack it. */
-  readonly evicting?: readonly string[];
-  readonly adopts: boolean;
-  readonly movesLarge: boolean;
-}
+const FOUND_SLOTS = journalKey<readonly number[]>('found-slots');
 
 export const redisRepairSlotsRunbook = defineRunbook({
   id: 'redis.repair-slots',
@@ -86,7 +84,9 @@ export const redisRepairSlotsRunbook = defineRunbook({
       return repair === null ? [] : [{ facts: each, repair, situation: classifySlotProblem(each, repair) }];
     });
     const repairs = cases.map(({ repair }) => repair);
-    if (repairs.length === 0) throw appError('bad_request', 'redis.no-slot-to-repair');
+    const live = primaries.filter(({ presence }) => presence === 'live').map(({ id }) => id);
+    const hidden = await findHiddenKeys(redisOf(context), live);
+    if (repairs.length + hidden.length === 0) throw appError('bad_request', 'redis.no-slot-to-repair');
     const moves = movesIn(repairs, nodes, strays === 'adopt');
     const { evicting, warnings } = await receiversAllowedToEvict(
       context,
@@ -103,12 +103,20 @@ export const redisRepairSlotsRunbook = defineRunbook({
       emptiest,
       chosen,
       outdated,
+      hidden,
       adopts: strays === 'adopt',
       movesLarge: large === 'move',
     };
     return {
-      title: text('plan.title', { slots: repairs.length }),
-      changes: alikeIn(cases).map((alike) => ({ ...changeOf(alike, data), seen: seenOf(alike, data) })),
+      title: hidden.length > 0 ? text('plan.hidden') : text('plan.title', { slots: repairs.length }),
+      changes: [
+        ...alikeIn(cases).map((alike) => ({ ...changeOf(alike, data), seen: seenOf(alike, data) })),
+        ...hidden.map(({ node, keys }) => ({
+          where: nodes[node]!.label,
+          now: keys === null ? text('now.hidden.unknown') : text('now.hidden', { keys }),
+          after: text(data.adopts ? 'after.hidden' : 'after.left'),
+        })),
+      ],
       warnings: [
         ...(room.offers ?? []).map(({ parameters }) => text('warning.noRoom', { node: parameters['nodes']! })),
         ...warningsOf(cases, data),
@@ -139,122 +147,6 @@ function movesIn(repairs: readonly SlotRepair[], nodes: RepairData['nodes'], ado
 
 function emptiestOf(primaries: readonly RedisNode[]): string {
   return primaries.toSorted((a, b) => countSlots(a.ranges) - countSlots(b.ranges))[0]!.id;
-}
-
-/** Slots with the same trouble between the same nodes. */
-function kindsOf(repairs: readonly SlotRepair[]): readonly (readonly SlotRepair[])[] {
-  const alike = Object.groupBy(repairs, ({ slot: _slot, ...rest }) => JSON.stringify({ ...rest, keys: 0 }));
-  return Object.values(alike).filter((some) => some !== undefined);
-}
-
-/** A slot that is not as it should be. */
-interface Case {
-  readonly facts: SlotOwnershipState;
-  readonly repair: SlotRepair;
-  readonly situation: SlotProblemKind;
-}
-
-function alikeIn(cases: readonly Case[]): readonly (readonly Case[])[] {
-  const alike = Map.groupBy(cases, ({ repair: { slot: _slot, ...rest }, situation }) =>
-    JSON.stringify({ ...rest, keys: 0, situation }),
-  );
-  return [...alike.values()];
-}
-
-function changeOf(alike: readonly Case[], { nodes, adopts }: RepairData) {
-  const [{ repair, situation }] = alike as readonly [Case, ...Case[]];
-  const name = (id: string): string => nodes[id]?.label ?? id;
-  const slots = formatSlotRanges(toSlotRanges(alike.map((each) => each.repair.slot)));
-  const values = valuesOf(repair, name);
-  const kind = repair.kind === 'close' && repair.isOld && adopts ? 'adopted' : repair.kind;
-  const after: Text = kind === 'strays' && !adopts ? text('after.left') : text(`after.${kind}`, values);
-  return { where: slots.slice(0, 200), now: text(`now.${situation}`, values), after };
-}
-
-/** What the primaries say: their marks, and how many keys of these slots each holds. */
-function seenOf(alike: readonly Case[], { nodes }: RepairData): Text {
-  const name = (id: string): string => nodes[id]?.label ?? id;
-  const sums = new Map<string, number>();
-  for (const { facts } of alike) for (const [id, count] of facts.keys) sums.set(id, (sums.get(id) ?? 0) + count);
-  const counts = [...sums].map(([id, count]) => `${name(id)}: ${count}`).join(', ');
-  const marks = new Set(
-    alike.flatMap(({ facts }) =>
-      facts.marks.map(({ node, kind, named }) => `${name(node)} ${kind.toUpperCase()} ${name(named)}`),
-    ),
-  );
-  const keys = sums.size === 0 ? 'none' : 'keys';
-  if (marks.size === 0) return text(`seen.${keys}`, { counts });
-  const values = { counts: counts || '0', marks: someOf([...marks], 6) };
-  const [{ repair, situation }] = alike as readonly [Case, ...Case[]];
-  const isOpen = repair.kind === 'finish' && situation === 'finish.open';
-  return text(isOpen ? `seen.${slotMigrationStage(sums, repair)}` : 'seen.marked', values);
-}
-
-/** Nobody but a person knows. */
-const isUndecided = ({ kind }: SlotRepair): boolean => kind === 'choose' || kind === 'dispute';
-
-const leavesCopies = (repair: SlotRepair): boolean =>
-  repair.kind === 'strays' || (repair.kind === 'close' && repair.isOld === true);
-
-function warningsOf(cases: readonly Case[], { outdated = [], nodes, adopts }: RepairData): readonly Text[] {
-  const isEmpty = cases.some(({ facts, repair }) => repair.kind === 'own' && facts.keys.size === 0);
-  const isSplit = cases.some(({ facts }) => facts.rivals.length > 0 && facts.keys.size > 1);
-  return [
-    ...(cases.some(({ repair }) => isUndecided(repair)) ? [text('warning.choose')] : []),
-    ...(adopts ? [] : outdated.map((id) => text('warning.old', { node: nodes[id]?.label ?? id }))),
-    ...(adopts && cases.some(({ repair }) => leavesCopies(repair)) ? [text('warning.revives')] : []),
-    ...(cases.some(({ situation }) => situation === 'finish.unseen') ? [text('warning.unsure')] : []),
-    ...(isSplit ? [text('warning.save')] : []),
-    ...(isEmpty ? [text('warning.empty')] : []),
-  ];
-}
-
-function valuesOf(repair: SlotRepair, name: (id: string) => string): Readonly<Record<string, string>> {
-  switch (repair.kind) {
-    case 'finish':
-      return { from: name(repair.from), to: name(repair.to) };
-    case 'close':
-      return { nodes: repair.at.map(name).join(', ') };
-    case 'own':
-      return { node: name(repair.by) };
-    case 'choose':
-    case 'dispute':
-      return { nodes: repair.among.map(name).join(', ') };
-    case 'settle':
-      return { node: name(repair.by), nodes: [repair.by, ...repair.rivals].map(name).join(', ') };
-    case 'tell':
-      return { owner: name(repair.owner), nodes: repair.at.map(name).join(', ') };
-    case 'strays':
-      return { node: name(repair.at), owner: name(repair.owner) };
-  }
-}
-
-function commandsOf({ repairs, nodes, adopts }: RepairData): readonly PlannedCommand[] {
-  return kindsOf(repairs).flatMap((alike) => {
-    const [repair] = alike as readonly [SlotRepair, ...SlotRepair[]];
-    const slots = formatSlotRanges(toSlotRanges(alike.map(({ slot }) => slot))).slice(0, 200);
-    const at = (ids: readonly string[], command: string): PlannedCommand[] => [
-      { where: ids.map((id) => nodes[id]?.label ?? id).join(', '), command: `${command}   (${slots})` },
-    ];
-    const forget: PlannedCommand = { where: 'replicas', command: `CLUSTER DELSLOTS …   (${slots})` };
-    switch (repair.kind) {
-      case 'finish':
-        return at([repair.from], 'CLUSTER SETSLOT … MIGRATING, MIGRATE …, CLUSTER SETSLOT … NODE');
-      case 'close':
-        return at(repair.at, `CLUSTER SETSLOT … STABLE${repair.isOld && adopts ? ', MIGRATE' : ''}`);
-      case 'own':
-        return [forget, ...at([repair.by], 'CLUSTER BUMPEPOCH, CLUSTER ADDSLOTS …')];
-      case 'tell':
-        return [...at([repair.owner], 'CLUSTER BUMPEPOCH'), forget, ...at(repair.at, 'CLUSTER SETSLOT … NODE')];
-      case 'strays':
-        return adopts ? at([repair.at], 'MIGRATE') : [];
-      case 'settle':
-        return [...at(repair.rivals, 'CLUSTER DELSLOTS'), ...at([repair.by], 'CLUSTER BUMPEPOCH'), forget];
-      case 'choose':
-      case 'dispute':
-        return [];
-    }
-  });
 }
 
 /** Looks at the slots again before it touches them: minutes may lie between the plan and the run. */
@@ -353,12 +245,29 @@ async function mend(
 /** Finds what is still to be done about the plan's slots. Slots that need a decision are left. */
 async function openRepairs(context: StepContext, data: RepairData): Promise<readonly SlotRepair[]> {
   const staying = context.recorded(SKIPPED_SLOTS_JOURNAL_KEY) ?? [];
-  const slots = data.repairs.map(({ slot }) => slot).filter((slot) => !staying.includes(slot));
+  const planned = new Set([...data.repairs.map(({ slot }) => slot), ...(await slotsOfHiddenKeys(context, data))]);
+  const slots = [...planned].filter((slot) => !staying.includes(slot));
   const facts = await findInconsistentSlots(redisOf(context), context, slots);
   return facts
     .map((each) => chooseSlotRepair(each, data.emptiest, data.chosen, data.outdated))
     .filter((repair) => repair !== null)
     .filter((repair) => !isUndecided(repair) && (repair.kind !== 'strays' || data.adopts));
+}
+
+/** The plan could not name these slots. They are searched once. */
+async function slotsOfHiddenKeys(
+  context: StepContext,
+  { hidden = [], adopts }: RepairData,
+): Promise<readonly number[]> {
+  if (hidden.length === 0 || !adopts) return [];
+  if (context.recorded(FOUND_SLOTS) === undefined) {
+    const all = Array.from({ length: SLOT_COUNT }, (_, slot) => slot);
+    const found = (await findInconsistentSlots(redisOf(context), context, all))
+      .filter(({ owner, keys }) => hidden.some(({ node }) => node !== owner && keys.has(node)))
+      .map(({ slot }) => slot);
+    await context.record(FOUND_SLOTS, found);
+  }
+  return context.recorded(FOUND_SLOTS)!;
 }
 
 const wellVerify = (data: RepairData): VerifyStep => ({

@@ -2,7 +2,7 @@
 
 import type { RedisAccess, RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { readClusterSlotViews, openSlotOnNode, currentShardPrimary, type NodeSlotView } from './cluster-views.ts';
-import { countKeysInSlots } from './slot-keys.ts';
+import { countHeldKeys } from './safety/held-keys.ts';
 
 export async function closeUnmigratedSlots(redis: RedisAccess, slots: readonly number[]): Promise<void> {
   const words = await readClusterSlotViews(redis);
@@ -30,7 +30,7 @@ async function closeBetween(
 }
 
 async function emptyAt(redis: RedisAccess, { id }: NodeSlotView, slots: readonly number[]): Promise<readonly number[]> {
-  const counts = await countKeysInSlots(redis, id, slots);
+  const counts = await countHeldKeys(redis, id, slots);
   return slots.filter((slot) => counts.get(slot) === 0);
 }
 

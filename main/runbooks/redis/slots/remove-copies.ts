@@ -9,7 +9,8 @@ import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { isOlderRedisVersion } from '../nodes/outsider.ts';
 import { readClusterSlotViews, findSlotOwner, type ClusterSlotViews } from './cluster-views.ts';
 import type { SlotMoveRequest } from './pairs.ts';
-import { countKeysInSlots, usedDatabaseNumbers, keysInSlot } from './slot-keys.ts';
+import { countHeldKeys } from './safety/held-keys.ts';
+import { usedDatabaseNumbers, keysInSlot } from './slot-keys.ts';
 import { isRedisError } from '../../../servers/redis/errors.ts';
 
 export async function removeStrayKeyCopies(
@@ -23,7 +24,7 @@ export async function removeStrayKeyCopies(
       const owner = findSlotOwner(words, slot)?.id;
       return owner !== undefined && owner !== id && family.includes(id) && family.includes(owner) ? [slot] : [];
     });
-    const copied = [...(await countKeysInSlots(redis, id, slots))].filter(([, keys]) => keys > 0).map(([slot]) => slot);
+    const copied = [...(await countHeldKeys(redis, id, slots))].filter(([, keys]) => keys > 0).map(([slot]) => slot);
     for (const slot of copied) await removeAll(redis, { node: id, slot, owner: findSlotOwner(words, slot)!.id });
   }
 }

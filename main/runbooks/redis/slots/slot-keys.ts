@@ -26,7 +26,7 @@ export async function usedDatabaseNumbers(redis: RedisAccess, node: string): Pro
   return [...new Set([0, ...used.map(({ database }) => database)])];
 }
 
-/** Keys in each of these slots, in all databases, by the node's own count. */
+/** Counts the keys of all databases in slots that the node owns or imports. `countHeldKeys` also counts in other slots. */
 export async function countKeysInSlots(
   redis: RedisAccess,
   node: string,

@@ -26,6 +26,7 @@ import {
   receiverMemoryCheck,
   surveySlotsForPlan,
 } from './safety/checks.ts';
+import { countHeldKeys, hiddenKeysOn } from './safety/held-keys.ts';
 import { countKeysInSlots, sumOf } from './slot-keys.ts';
 import { printableBytes } from '../../../servers/redis/keys/key-name.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
@@ -124,6 +125,8 @@ function cleanCheck({ moves }: SlotMovePlanData): CheckStep {
   return check('clean', async (context) => {
     const { nodes } = await clusterReading(context);
     const open = new Set(Object.values(nodes).flatMap((node) => node.open.map(({ slot }) => slot)));
+    const offers = [runbookOffer('repair', 'redis.repair-slots', { strays: 'adopt' })];
+    const hidden = new Map<string, number | null>();
     for (const { to, ranges } of moves) {
       if (nodes[to.id]?.role !== 'primary') continue; // it has a successor, which the run finds
       const counts = await countKeysInSlots(
@@ -136,9 +139,18 @@ function cleanCheck({ moves }: SlotMovePlanData): CheckStep {
         return {
           ok: false,
           text: text('clean.not', { node: to.label, slots: formatSlotRanges(toSlotRanges(old)).slice(0, 100) }),
+          offers,
         };
+      if (hidden.has(to.label)) continue;
+      const keys = await hiddenKeysOn(redisOf(context), to.id);
+      if (keys) return { ok: false, text: text('clean.hidden', { node: to.label, keys }), offers };
+      hidden.set(to.label, keys);
     }
-    return { ok: true, text: text('clean.ok') };
+    const unknown = [...hidden.keys()].filter((label) => hidden.get(label) === null);
+    return {
+      ok: true,
+      text: unknown.length > 0 ? text('clean.unknown', { nodes: someOf(unknown) }) : text('clean.ok'),
+    };
   });
 }
 
@@ -280,7 +292,7 @@ async function countMovedKeys(context: StepContext, data: SlotMovePlanData) {
       const slots = slotsInRanges(ranges).filter((slot) => moved.has(slot));
       const receiver = currentShardPrimary(words, to.id, to.replicas)?.id ?? to.id;
       const former = currentShardPrimary(words, from.id, from.replicas)?.id;
-      const keysAt = async (node: string) => sumOf((await countKeysInSlots(redis, node, slots)).values());
+      const keysAt = async (node: string) => sumOf((await countHeldKeys(redis, node, slots)).values());
       // An owner that gave away its last slot follows the receiver now.
       return Promise.all([keysAt(receiver), former === undefined || former === receiver ? 0 : keysAt(former)]);
     }),

@@ -46,11 +46,9 @@ async function closeSlot(platform: LabPlatform, slot: number): Promise<boolean> 
     await owner.redis.call('CLUSTER', 'SETSLOT', slot, 'STABLE');
     for (const { redis } of nodes.filter((node) => node !== owner)) {
       const strays = async () => (await redis.call('CLUSTER', 'GETKEYSINSLOT', slot, 1000)) as string[];
-      for (let keys = await strays(); keys.length > 0; keys = await strays()) {
-        // Only a node that imports a slot may send keys of it that it does not own.
-        await redis.call('CLUSTER', 'SETSLOT', slot, 'IMPORTING', await idOf(owner.redis));
-        await migrate(redis, owner.server, keys);
-      }
+      // Only a node that imports a slot may send keys of it that it does not own, and from Redis 8.4 only such a node lists them.
+      await redis.call('CLUSTER', 'SETSLOT', slot, 'IMPORTING', await idOf(owner.redis));
+      for (let keys = await strays(); keys.length > 0; keys = await strays()) await migrate(redis, owner.server, keys);
       await redis.call('CLUSTER', 'SETSLOT', slot, 'STABLE');
     }
     return true;

@@ -7,6 +7,7 @@ import { aclAllowsReplication } from '../acl/acl-rules.ts';
 import { parseAclList, type AclUser } from '../acl/acl-user.ts';
 import { isReplicationLoginValid, toReplicationLogin, type ReplicationLogin } from '../acl/node-logins.ts';
 import { isRedisError } from '../errors.ts';
+import { countHiddenKeys } from '../keys/hidden-keys.ts';
 import { parseClusterNodes } from '../reading/parse-cluster-nodes.ts';
 import { parseInfo, replyFields, type RedisInfo } from '../reading/parse-info.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
@@ -71,15 +72,14 @@ export function createRedisViewReader(
       const answer = await readDetails(address, fields, ask);
       const slots = foreignSlots(fields, answer.view.map);
       const imports = `${fields.get('run_id')} ${slotChanges(fields)} ${fields.get('cmdstat_asking')} ${slots.length}`;
-      const counts =
-        withoutStrays.get(address) === imports
-          ? []
-          : await ask(slots.map((slot) => ['CLUSTER', 'COUNTKEYSINSLOT', String(slot)]));
-      const strayKeys = counts.reduce<number>((sum, count) => sum + Number(count), 0);
+      const strayKeys = withoutStrays.get(address) === imports ? 0 : await countStrayKeys(ask, slots);
       if (strayKeys === 0) withoutStrays.set(address, imports);
       if (!queueMeters.has(address)) queueMeters.set(address, new QueueMeter(clock));
       const backlog = suspectsBacklog(address) && (await queueMeters.get(address)!.read(connection, fields));
-      return { ...answer, view: { ...answer.view, strayKeys, ...(backlog && { backlog }) } };
+      return {
+        ...answer,
+        view: { ...answer.view, ...(strayKeys !== null && { strayKeys }), ...(backlog && { backlog }) },
+      };
     } catch (error) {
       if (!(error instanceof AppError)) throw error;
       return { view: { address, failure: errorIdOf(error) ?? error.code, info: {}, settings: {}, map: [] } };
@@ -136,6 +136,14 @@ function foreignSlots(info: RedisInfo, map: RedisServerView['map']): readonly nu
   const self = map.find(({ isMyself }) => isMyself);
   if (self?.role !== 'primary' || self.open.length > 0 || slotChanges(info) === 0) return [];
   return slotsInRanges(map.flatMap(({ isMyself, ranges }) => (isMyself ? [] : ranges)));
+}
+
+/** Null means that the number is unknown. */
+async function countStrayKeys(ask: Ask, slots: readonly number[]): Promise<number | null> {
+  const hidden = slots.length === 0 ? 0 : await countHiddenKeys(ask);
+  if (hidden !== 0) return hidden;
+  const counts = await ask(slots.map((slot) => ['CLUSTER', 'COUNTKEYSINSLOT', String(slot)]));
+  return counts.reduce<number>((sum, count) => sum + Number(count), 0);
 }
 
 type Client = Readonly<Record<'id' | 'addr' | 'name' | 'flags' | 'cmd' | 'idle' | 'tot-mem', string>>;

@@ -45,7 +45,7 @@ export interface RedisServerView {
   readonly slowCommands?: readonly LoggedSlowCommand[];
   /** The longest queue that grows. It is measured only where the counters suggest one. */
   readonly backlog?: QueueBacklog;
-  /** Keys in slots that it neither owns nor imports. */
+  /** Keys in slots that it neither owns nor imports. It is absent where their number is unknown. */
   readonly strayKeys?: number;
   /** Commands of a Sentinel's promotion that are renamed or disabled. Read from an unlinked replica that has aborted a transaction. */
   readonly missingCommands?: readonly string[];

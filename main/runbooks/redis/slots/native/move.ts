@@ -16,6 +16,7 @@ import {
   type AtomicMigrationDialect,
   type AtomicSlotMigration,
 } from './dialects.ts';
+import { countHeldKeys } from '../safety/held-keys.ts';
 import { countKeysInSlots, measureSlotMemory } from '../slot-keys.ts';
 
 const LOOK_EVERY_MS = 100;
@@ -51,7 +52,7 @@ export async function migrateSlotsAtomically(
   if (isKeyByKey) return false;
   const counts = await countKeysInSlots(redis, from, slots);
   const { group, keys } = firstOf(slots, counts);
-  if ([...(await countKeysInSlots(redis, to, group)).values()].some((count) => count > 0)) return false;
+  if ([...(await countHeldKeys(redis, to, group)).values()].some((count) => count > 0)) return false;
   if (route.room.isTight)
     await route.room.require(
       await measureSlotMemory(redis, from, new Map(group.map((slot) => [slot, counts.get(slot)!]))),
