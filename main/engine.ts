@@ -122,6 +122,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const runs = (): RunsState => started?.runs.get().state ?? { runs: {} };
   let recall: ChartHistoryLoader = () => []; // so does the recorder
   let schedules: Parameters<Engine['watchSchedules']>[0] | undefined; // so do the schedules
+  const scheduledBackupsOf: Engine['scheduledBackupsOf'] = (profile) => schedules?.backupsOf(profile) ?? [];
   let prometheusOf: () => string | null = () => null; // and where the company's Prometheus is
   let alertsOnDataLoss = (): boolean => false;
   const fleet = await createFleet({
@@ -169,7 +170,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       audit.append({ ...about, why, runId: null, planHash: null, ...change, result: 'done' }).catch(report);
     },
     schedulesOf: (profile) => schedules?.troublesOf(profile) ?? [],
-    scheduledBackupsOf: (profile) => schedules?.backupsOf(profile) ?? [],
+    scheduledBackupsOf,
     alertsOnDataLoss: () => alertsOnDataLoss(),
     rulesOf: alertRules.of,
     outlookOf: (profileId) => outlooks.get(profileId) ?? [],
@@ -335,6 +336,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     scratch,
     contextOf,
     watchSchedules: (given) => (schedules = given),
+    scheduledBackupsOf,
     recallWith: (given) => (recall = given),
     setOutlook: (profileId, outlook) => void outlooks.set(profileId, outlook),
     self: options.self,

@@ -13,8 +13,8 @@ steps:
     go: '#/schedules'
   - en: Set **Repeat** and **Time**, and choose a runbook. For a backup, enter the **Days to keep backups**.
     ar: حدّد **التكرار** و**الوقت**، واختر runbook. وللنسخ الاحتياطي أدخل **أيام الاحتفاظ بالنسخ**.
-  - en: Choose who is notified of a failure, and press **Save schedule**.
-    ar: حدّد من يُبلَّغ عند الفشل، ثم اضغط **حفظ المهمة المجدولة**.
+  - en: Choose who is notified of a failure, and press **Save schedule**. To encrypt backups, write down the recovery text that appears, and enter it.
+    ar: حدّد من يُبلَّغ عند الفشل، ثم اضغط **حفظ المهمة المجدولة**. ولتشفير النسخ الاحتياطية دوّن نص الاسترداد الذي يظهر، ثم أدخله.
   - en: Press **Run without a window** for the files that let cron or systemd run it.
     ar: اضغط **التشغيل دون نافذة** لتحصل على الملفات التي تتيح لـ cron أو systemd تنفيذها.
 commands:

@@ -31,7 +31,8 @@ import { joinWordings } from '../../shared/text.ts';
 
 // The keys that open encrypted sets.
 export { backupKeystoreEntryName, createBackupKeyRing, type BackupKeyRing } from './keys/key-ring.ts';
-export { parseKeyRecoveryText } from './keys/recovery-text.ts';
+export { addKeyToPasswordFile, findKeyInPasswordFile, passwordFileIn } from './keys/password-file.ts';
+export { computeBackupKeyId, parseKeyRecoveryText } from './keys/recovery-text.ts';
 
 export interface BackupReadOptions {
   /** The store whose copy is read. Default: the one that holds the set. */

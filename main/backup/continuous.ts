@@ -7,3 +7,4 @@ export { runSliceHousekeeping } from './continuous/housekeeping.ts';
 export type { BackupSliceAdapter } from './continuous/slice-kind.ts';
 export { BACKUP_HEARTBEAT_INTERVAL_MS, ContinuousBackupLease } from './continuous/store-lease.ts';
 export { WorkerPool } from './workers/worker-pool.ts';
+export { prepareMongoUserComparison, prepareRedisUserComparison, type UserComparison } from './users/changed-users.ts';

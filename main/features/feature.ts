@@ -79,6 +79,7 @@ export interface Engine {
     backupsOf(profile: Profile): readonly ScheduledBackup[];
     isEnabled(scheduleId: string): boolean;
   }): void;
+  scheduledBackupsOf(profile: Profile): readonly ScheduledBackup[];
   /** Charts of a session begin with what was recorded before it. */
   recallWith(recall: ChartHistoryLoader): void;
   /** The board of a profile warns of what will be full soon. */

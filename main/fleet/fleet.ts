@@ -249,10 +249,11 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     const current = connections.get(changed.id);
     if (current !== undefined) {
       const isSameAccess = isSameServers(current.session.profile, changed) && hasSecrets(current.secrets, given);
-      const { stores } = changed;
+      const { stores, backup } = changed;
       if (isSameAccess) current.session.rename(changed);
-      // Other stores, another retention or a new password end neither a run nor the monitoring.
-      else if (isSameServers({ ...current.openedWith, stores }, changed)) await renew(changed.id);
+      // Other stores, retention, encryption or passwords end neither a run nor the monitoring.
+      else if (isSameServers({ ...current.openedWith, stores, backup }, { ...changed, backup }))
+        await renew(changed.id);
       else await closeSession(changed.id);
     }
     await storesAlone.close(changed.id);

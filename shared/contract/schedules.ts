@@ -46,6 +46,14 @@ export interface ScheduleObstacles {
   readonly drill: readonly Wording[];
   /** A restart loses a password or key that is in use. */
   readonly hasTypedSecrets: boolean;
+  /** The connection's user may not read MongoDB's users. It is false also while MongoDB cannot be asked. */
+  readonly areUsersDenied: boolean;
+}
+
+export interface KeptBackupKey {
+  readonly keyId: string;
+  /** The path of `schedule.env`, or null if the key is in the keystore only. */
+  readonly file: string | null;
 }
 
 /** The system's own schedulers; `tasks` is that of Windows. */
@@ -78,6 +86,11 @@ export const schedulesContract = {
   ),
   'schedules.choices': defineRpcCall<ScheduleChoices>()('read', z.strictObject({ profileId: z.string().max(100) })),
   'schedules.obstacles': defineRpcCall<ScheduleObstacles>()('read', z.strictObject({ profileId: z.string().max(100) })),
+  /** Stores a backup key for the connection's unattended runs. It does not change the connection. */
+  'schedules.keepBackupKey': defineRpcCall<KeptBackupKey>()(
+    'write',
+    z.strictObject({ profileId: z.string().max(100), recoveryText: z.string().max(200) }),
+  ),
   /** `id` null: a new one. `confirmation`: the profile's name, where the runbook changes a production profile. */
   'schedules.save': defineRpcCall<Schedule>()(
     'write',

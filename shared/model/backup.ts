@@ -168,6 +168,10 @@ export interface CollectionInBackup {
 
 /** What a node of Redis was set to when its shard was copied. */
 export interface RedisSettingsInBackup {
+  readonly set: string;
+  readonly atMs: number;
+  /** The users that differ on the servers now. It is null if the nodes that were copied cannot be asked. */
+  readonly changedUsers: readonly string[] | null;
   /** `host:port` */
   readonly node: string;
   readonly ranges: readonly SlotRange[];

@@ -1,5 +1,6 @@
 // Both databases on one axis of time: what can be restored, how much was written, and what destroyed data.
 
+import type { BackedUpUsers } from '../backups/users/backed-up-users.ts';
 import type { DestructiveWriteMark, DestructiveWriteKind } from '../timeline/activity.ts';
 import type { OplogCoverageGap } from './coverage.ts';
 import type { TimePeriod, RedisPitrGap } from './redis-coverage.ts';
@@ -55,6 +56,8 @@ export interface BackedUpDeployment {
     readonly finishedMs: number;
     readonly isEncrypted: boolean;
     readonly keyId: string | null;
+    /** Its key or passphrase is not at hand. */
+    readonly isLocked: boolean;
   };
   readonly lanes: readonly TimelineCoverage[];
   /** That of the first choice. Null if nothing of it can be restored into this connection. */
@@ -63,6 +66,8 @@ export interface BackedUpDeployment {
   readonly choices: readonly RecoveryChoice[];
   /** What the first choice does not bring back. */
   readonly leavesOut: readonly RecoveryOmission[];
+  /** The users that go with the first choice. A locked backup names none. */
+  readonly users: readonly BackedUpUsers[];
 }
 
 /** About how much a state of one database holds. */

@@ -83,7 +83,7 @@ export function describeRestoreChanges({ created, changed, removed, same }: Rest
 
 export function describeBackedUpDeployment({ backups, newest }: BackedUpDeployment): readonly Text[] {
   const key = newest.keyId === null ? viewText('recover.passphrase') : viewText('recover.key', { keyId: newest.keyId });
-  return [viewText('recover.backups', { backups, at: newest.finishedMs }), ...(newest.isEncrypted ? [key] : [])];
+  return [viewText('recover.backups', { backups, at: newest.finishedMs }), ...(newest.isLocked ? [key] : [])];
 }
 
 /** When it is from, and how much it holds. */

@@ -2,7 +2,7 @@
 
 import type { BackupSettings } from '../../../shared/model/profile.ts';
 import { newDataKey } from '../set/seal.ts';
-import { computeBackupKeyId, parseKeyRecoveryText, formatBackupKeyId } from './recovery-text.ts';
+import { computeBackupKeyId, parseKeyRecoveryText, formatBackupKeyId, splitRecoveryTexts } from './recovery-text.ts';
 import {
   derivePassphraseKey,
   newKeyDerivation,
@@ -74,7 +74,9 @@ export function createBackupKeys(options: BackupKeysOptions): BackupKeys {
   };
 
   const knownKey = async (keyId: string, what: Wording): Promise<Uint8Array> => {
-    const typed = typedKeys(recoveryTexts).find((key) => computeBackupKeyId(key) === keyId);
+    const typed = splitRecoveryTexts(recoveryTexts)
+      .map(parseKeyRecoveryText)
+      .find((key) => computeBackupKeyId(key) === keyId);
     const key = typed ?? (await ring.find(keyId));
     if (key) return key;
     throw appError(
@@ -122,12 +124,4 @@ export function createBackupKeys(options: BackupKeysOptions): BackupKeys {
     isCurrent: (wrapped) => wrapped.by === encryption && (wrapped.by !== 'key' || wrapped.keyId === settings?.keyId),
     keyName: async () => (settings?.keyId === undefined ? null : nameOfKey(settings.keyId)),
   };
-}
-
-/** Throws `bad_request` if one is mistyped. */
-function typedKeys(recoveryTexts: string | undefined): readonly Buffer[] {
-  return (recoveryTexts ?? '')
-    .split(/[\s,;]+(?=MK1)/i)
-    .filter((text) => text.trim() !== '')
-    .map(parseKeyRecoveryText);
 }

@@ -57,3 +57,8 @@ function checkOf(key: Uint8Array): Buffer {
 function mistyped(key: ErrorKey, values = {}): AppError {
   return appError('bad_request', key, values, { details: { field: 'recoveryText' } });
 }
+
+/** One variable may hold several recovery texts, separated by blanks. */
+export function splitRecoveryTexts(texts: string | undefined): readonly string[] {
+  return (texts ?? '').split(/[\s,;]+(?=MK1)/i).filter((text) => text.trim() !== '');
+}

@@ -9,7 +9,9 @@ import {
   readBackedUpRedisSettings,
   readRedisPitrCoverage,
   lookUpRedisRestorePoint,
+  prepareRedisUserComparison,
 } from '../../backup/coverage.ts';
+import type { BackupCatalogue } from '../../backup/catalogue.ts';
 import type { BackupTimelineReader } from '../../backup/timeline.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
@@ -46,9 +48,12 @@ export function backupsHandlers(engine: BackupsServices): Handlers<typeof backup
       const { createBackupTimelineReader, listBackedUpDeployments } = await import('../../backup/timeline.ts');
       const read = (readTimeline ??= createBackupTimelineReader(engine));
       const ever = { lengthMs: engine.clock.now(), patienceMs: NAMES_WITHIN_MS };
+      const session = fleet.sessionOf(profileId);
       return listBackedUpDeployments({
         backups,
         target: profileDatabaseKinds(fleet.profile(profileId)),
+        restoresUsers:
+          !!session?.mongo && (await (await import('./new-servers.ts')).isNewMongoForUsers(session, engine.clock)),
         signal,
         eventsOf: (source) => read(backups, { profileId: source, ...ever }).then(({ marks }) => marks),
       });
@@ -72,9 +77,24 @@ export function backupsHandlers(engine: BackupsServices): Handlers<typeof backup
         sizeBytes,
       }));
     },
-    'backups.redisSettings': async ({ profileId, setId }) =>
-      readBackedUpRedisSettings((await fleet.storesOf(profileId)).backups, setId),
+    'backups.redisSettings': async ({ profileId, setId }) => {
+      const { backups } = await fleet.storesOf(profileId);
+      const set = await backups.open(setId === 'newest' ? await newestRedisBackupId(backups, profileId) : setId);
+      const { id, startedMs: atMs } = set.manifest;
+      const compare = await prepareRedisUserComparison(set);
+      const changedUsers = await compare({ mongo: null, redis: fleet.sessionOf(profileId)?.redis ?? null });
+      return (await readBackedUpRedisSettings(set)).map((node) => ({ ...node, set: id, atMs, changedUsers }));
+    },
   };
+}
+
+/** On a new machine the connection has no backup of its own yet, so the only deployment in its stores is meant. */
+async function newestRedisBackupId(backups: BackupCatalogue, profileId: string): Promise<string> {
+  const all = (await backups.list()).filter(({ redis, isAdopted }) => redis !== null && !isAdopted);
+  const sources = new Set(all.map((set) => set.profileId));
+  const newest = sources.size === 1 ? all[0] : all.find((set) => set.profileId === profileId);
+  if (newest) return newest.id;
+  throw appError('not_found', sources.size > 1 ? 'backups.newest-of-several' : 'backup.profile-no-backup-set-yet');
 }
 
 /** Whatever makes, shows, takes in or forgets a key is in the audit log; no key is. */

@@ -3,20 +3,21 @@
 import type { Command } from 'commander';
 import type { RedisSettingsInBackup } from '../../../shared/model/backup.ts';
 import { aclFileText, redisConfFileText } from '../../../shared/backups/redis-files.ts';
+import { describeRedisSettingsAge } from '../../../shared/backups/users/backed-up-users.ts';
 import { formatSlotRanges } from '../../../shared/slots.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { escapeForTerminal } from '../../terminal/printable.ts';
 import { styleTerminalText } from '../../terminal/printer.ts';
 import { addCommonCliOptions, runWithApp, type CommonCliOptions } from '../../terminal/session.ts';
 import { appError } from '../../kit/app-error.ts';
-import { terminalWords } from '../../terminal/words.ts';
+import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
 const settingsJson = (): string => `
-JSON (--json): ${t('json.list')} {node, ranges, settings: null | {users[] | null, configuration | null, leftOut[]}}`;
+JSON (--json): ${t('json.list')} {set, atMs, changedUsers[] | null, node, ranges, settings: null | {users[] | null, configuration | null, leftOut[]}}`;
 
 interface SettingsOptions extends CommonCliOptions {
   readonly node?: string;
@@ -44,6 +45,7 @@ export function registerSettings(backups: Command): void {
             node: options.node ?? 'a Redis node',
             all: all.map(({ node }) => node).join(', ') || 'no Redis node',
           });
+        session.printer.note(describeRedisSettingsAge(chosen[0]!)[spokenLanguage()]);
         const isAlone = file !== null && chosen.length === 1;
         session.printer.result(chosen, () =>
           chosen.flatMap((each) => (isAlone ? textOf(each, file) : linesOf(each, file))),

@@ -18,6 +18,8 @@ import {
   describeTimelineCoverage,
   describeBackedUpDeployment,
 } from '../../../shared/timeline/parts.ts';
+import { describeBackedUpUsers, type BackedUpUsers } from '../../../shared/backups/users/backed-up-users.ts';
+import { wordingToText } from '../../../shared/text.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
@@ -28,7 +30,7 @@ import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
 import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { styleTerminalText } from '../../terminal/printer.ts';
-import { runbookCommand } from '../../../shared/writers/marsad-command.ts';
+import { marsadCommand, runbookCommand } from '../../../shared/writers/marsad-command.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -119,12 +121,12 @@ export function registerRecover(backups: Command): void {
     name: 'recover',
     description: t('help.backups.recover'),
     help: t('help.backups.recover.more'),
-    servers: [],
+    servers: ['mongo'],
     json: {
       deployments: [
         {
           ...jsonOutputFields('id', 'servers', 'backups'),
-          newest: jsonOutputFields('id', 'finishedMs', 'isEncrypted', 'keyId'),
+          newest: jsonOutputFields('id', 'finishedMs', 'isEncrypted', 'keyId', 'isLocked'),
           lanes: [LANE],
           restore: t('json.restore'),
           choices: [
@@ -139,6 +141,7 @@ export function registerRecover(backups: Command): void {
             },
           ],
           leavesOut: [{ kind: RECOVERY_OMISSION_KINDS.join(', '), count: '' }],
+          users: [jsonOutputFields('database', 'set', 'atMs', 'names', 'withoutPassword', 'lacks')],
         },
       ],
     },
@@ -159,6 +162,7 @@ export function registerRecover(backups: Command): void {
             draw.say(each.choices.length === 0 ? 'recover.nothing' : 'recover.first'),
             ...each.choices.slice(0, 1).flatMap((choice) => choiceLines(choice, profileId, draw)),
             ...each.leavesOut.map((omission) => draw.health('attention', describeRecoveryOmission(omission))),
+            ...each.users.flatMap((users) => userLines(users, profileId, draw)),
             ...(each.choices.length > 1 ? ['', draw.say('recover.others')] : []),
             ...each.choices.slice(1).flatMap((choice) => choiceLines(choice, profileId, draw)),
             '',
@@ -176,6 +180,14 @@ function choiceLines(
       .map(describeRecoveredState)
       .map(({ health, words: [first, ...rest] }) => [draw.health(health, first!), ...rest.map(draw.say)].join(' ')),
     draw.command(runbookCommand('run', 'backup.restore', restore, profileId)),
+  ];
+}
+
+function userLines(users: BackedUpUsers, profileId: string, draw: TerminalRenderer): readonly string[] {
+  const settings = marsadCommand('backups settings', [users.set], { profile: profileId });
+  return [
+    ...describeBackedUpUsers(users).map(({ health, words }) => draw.health(health, wordingToText(words))),
+    ...(users.database === 'redis' ? [draw.command(settings)] : []),
   ];
 }
 

@@ -12,7 +12,7 @@ async function askAfter(count: number, priority: 'low' | 'normal', isRefused = f
     start: async () => (refusals-- > 0 ? assert.fail('another run has the lease') : 'run'),
     settled: async () => ({ run: { status: 'done' }, outputs: { set: 'taken' } }),
   };
-  const engine = { runbooks, clock: { now: clock.now, sleep: async () => undefined } };
+  const engine = { runbooks, scheduledBackupsOf: () => [], clock: { now: clock.now, sleep: async () => undefined } };
   const session = { profile: {}, backups: { expire: () => undefined } };
   const bases = createBaseBackups(engine as never, session as never, new AbortController().signal);
   for (let taken = 0; taken < count; taken += 1) {

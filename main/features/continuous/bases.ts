@@ -7,6 +7,7 @@ import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { runUnattended } from './run-unattended.ts';
 import type { ContinuousServices } from './services.ts';
+import { savesAdminUsers } from './user-changes.ts';
 
 const FIRST_PAUSE_MS = 5000;
 const LONGEST_PAUSE_MS = 30 * 60_000;
@@ -43,7 +44,8 @@ export function createBaseBackups(engine: ContinuousServices, session: Session, 
     gathering = undefined;
     const { profile, backups } = session;
     const priority = [...databases.values()].includes('normal') ? 'normal' : 'low';
-    const parameters = { what: databases.size > 1 ? 'all' : [...databases.keys()][0]!, priority };
+    const what = databases.size > 1 ? 'all' : [...databases.keys()][0]!;
+    const parameters = { what, priority, ...(savesAdminUsers(engine, session) && { mongoAccounts: 'all' }) };
     const onStarted = (): void => databases.forEach((_, database) => started.add(database));
     const state = await runUnattended(engine, { profile, runbookId: 'backup.take', parameters, signal, onStarted });
     backups.expire();

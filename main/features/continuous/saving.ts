@@ -16,6 +16,7 @@ import { readRtoTarget } from '../../backup/status.ts';
 import type { Session } from '../../fleet/session.ts';
 import { toClientSafeError } from '../../kit/handlers.ts';
 import { createBaseBackups, isBaseBackupDue, type BaseBackups } from './bases.ts';
+import { watchUserChanges } from './user-changes.ts';
 import { applyRetention } from './retention.ts';
 import { verifyReplayToNewestBackup } from './assurance.ts';
 import { requireRestorable } from './restorable.ts';
@@ -138,9 +139,11 @@ async function keepTidy(
       pool.close(),
     );
   }
+  const haveUsersChanged = watchUserChanges(engine, session, database);
   async function renewBase(): Promise<void> {
     if (state.phase !== 'saving') return;
-    if (await isBaseBackupDue(session, database, await CONTINUOUS_BACKUP_ADAPTERS[database].slices(), clock.now()))
+    const kind = await CONTINUOUS_BACKUP_ADAPTERS[database].slices();
+    if ((await isBaseBackupDue(session, database, kind, clock.now())) || (await haveUsersChanged()))
       await bases.take(database, 'low');
   }
   async function keepRto(): Promise<void> {

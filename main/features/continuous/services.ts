@@ -12,4 +12,5 @@ export type ContinuousServices = Services<
   | 'fleet'
   | 'runbooks'
   | 'contextOf'
+  | 'scheduledBackupsOf'
 >;

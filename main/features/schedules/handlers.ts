@@ -27,6 +27,10 @@ export async function schedulesHandlers(engine: SchedulesServices): Promise<Hand
     'schedules.choices': ({ profileId }) => schedules.choices(profileId),
     'schedules.obstacles': async ({ profileId }) =>
       (await import('./policy/obstacles.ts')).findScheduleObstacles(engine, profileId),
+    'schedules.keepBackupKey': ({ profileId, recoveryText }) =>
+      runAudited(engine, { action: 'backupKey.keep', profileId, subject: profileId }, async () =>
+        (await import('./policy/keep-backup-key.ts')).keepBackupKey(engine, profileId, recoveryText),
+      ),
     'schedules.save': ({ id, schedule, confirmation }) =>
       runAudited(engine, { action: 'schedule.save', profileId: schedule.profileId, subject: schedule.runbookId }, () =>
         schedules.save(id, schedule, confirmation),

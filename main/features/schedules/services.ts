@@ -9,6 +9,7 @@ export type SchedulesServices = Services<
   | 'operator'
   | 'audit'
   | 'fleet'
+  | 'keyRing'
   | 'library'
   | 'runbooks'
   | 'scratch'

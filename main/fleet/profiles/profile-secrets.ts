@@ -1,9 +1,10 @@
 // Where a profile's passwords come from: typed for this session, or the keystore. They are kept in memory or in the
-// keystore, and nowhere else: never in a file of ours, a message or a log.
+// keystore, and nowhere else: never in a file of ours, a message or a log. Only a backup policy adds its key to `schedule.env`.
 
 import { AppError } from '../../../shared/errors.ts';
 import { SECRET_NAMES, type PasswordName, type Profile, type Secrets } from '../../../shared/model/profile.ts';
 import { isJsonEqual } from '../../../shared/wire/same.ts';
+import { findKeyInPasswordFile } from '../../backup/catalogue.ts';
 import type { Host } from '../../kit/host.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { describeKeystoreUnavailable } from '../../../shared/texts/say-server.ts';
@@ -59,7 +60,13 @@ export function createProfileSecrets(host: Host): ProfileSecrets {
     confirmForWorker: workerKeys.confirm,
     async missing(profile) {
       const known = await forWorker(profile);
-      return neededSecrets(profile).filter((name) => known[name] === undefined);
+      const missing = neededSecrets(profile).filter((name) => known[name] === undefined);
+      // The key ring reads that file itself. A worker has to be given the key.
+      const isInFile =
+        missing.includes('backupKey') &&
+        !(profile.ssh ?? profile.kubernetes) &&
+        (await findKeyInPasswordFile(host.paths.settings, profile.backup!.keyId!));
+      return isInFile ? missing.filter((name) => name !== 'backupKey') : missing;
     },
     hasTyped: async (profile, inFile) => !hasSecrets(mergeSecrets(await stored.of(profile), inFile), await of(profile)),
     hold: (profile, secrets) => typed.add(profile, withoutEmptySecrets(secrets)),

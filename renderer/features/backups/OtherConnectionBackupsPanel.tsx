@@ -1,5 +1,6 @@
 // What the stores hold of other connections, with the way to restore it into this one. Shown only while there is something.
 
+import { describeBackedUpUsers } from '../../../shared/backups/users/backed-up-users.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { BackedUpDeployment, RecoveryChoice } from '../../../shared/model/timeline.ts';
 import {
@@ -16,7 +17,7 @@ import { call } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { usePolledQuery } from '../../stores/use-asked-again.ts';
 import { useViewWords } from '../../views/view-words.ts';
-import { useWords } from '../../words/words.ts';
+import { sayWording, useWords } from '../../words/words.ts';
 import { TimelineCoverageText } from './timeline/TimelineCoverageText.tsx';
 import en from './en.json';
 
@@ -48,6 +49,7 @@ function Deployment({ deployment }: { readonly deployment: BackedUpDeployment })
     lanes,
     choices: [first, ...others],
     leavesOut,
+    users,
   } = deployment;
   return (
     <li className="stack gap-8">
@@ -65,6 +67,11 @@ function Deployment({ deployment }: { readonly deployment: BackedUpDeployment })
       {leavesOut.map((omission) => (
         <HealthLabel key={omission.kind} health="attention">
           {say(describeRecoveryOmission(omission))}
+        </HealthLabel>
+      ))}
+      {users.flatMap(describeBackedUpUsers).map(({ health, words }) => (
+        <HealthLabel key={words.en} health={health}>
+          {sayWording(words)}
         </HealthLabel>
       ))}
       {others.length > 0 && (

@@ -4,12 +4,14 @@ import { useEffect, useState } from 'react';
 import type { AppError } from '../../../shared/errors.ts';
 import type { RedisSettingsInBackup } from '../../../shared/model/backup.ts';
 import { aclFileText, redisConfFileText } from '../../../shared/backups/redis-files.ts';
+import { describeRedisSettingsAge } from '../../../shared/backups/users/backed-up-users.ts';
 import { formatSlotRanges } from '../../../shared/slots.ts';
 import { Dialog } from '../../components/Dialog.tsx';
+import { HealthLabel } from '../../components/Health.tsx';
 import { Disclosure } from '../../components/Screen.tsx';
 import { ErrorNote, Skeleton } from '../../components/States.tsx';
 import { Code, TextFileViewer } from '../../components/Code.tsx';
-import { useWords } from '../../words/words.ts';
+import { sayWording, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import en from './en.json';
@@ -41,6 +43,11 @@ export function RedisSettingsDialog({ setId, onClose }: RedisSettingsDialogProps
     <Dialog title={t('settings.title')} isOpen onClose={onClose} size="large">
       <div className={styles.nodes}>
         <p>{t('settings.text')}</p>
+        {nodes?.[0] && (
+          <HealthLabel health={nodes[0].changedUsers?.length === 0 ? 'healthy' : 'attention'}>
+            {sayWording(describeRedisSettingsAge(nodes[0]))}
+          </HealthLabel>
+        )}
         {error && <ErrorNote error={error} />}
         {nodes === undefined && !error && <Skeleton lines={6} height={18} />}
         {nodes?.map((each, index) => (

@@ -184,18 +184,23 @@ function RecoveryTextDialog({ title, text, of, onClose }: RecoveryTextDialogProp
         </Button>
       }
     >
-      {shown !== undefined && (
-        <div className="grid gap-12">
-          <p>{t('key.writeDown')}</p>
-          <Code className="block p-12 border border-line-strong rounded-[6px] text-title leading-[1.7] text-start wrap-anywhere whitespace-normal!">
-            {shown}
-          </Code>
-          <div>
-            <CopyButton label={t('key.copy')} text={shown} />
-          </div>
-        </div>
-      )}
+      {shown !== undefined && <RecoveryText text={shown} />}
       {error && <ErrorNote error={error} />}
     </Dialog>
+  );
+}
+
+export function RecoveryText({ text }: { readonly text: string }) {
+  const t = useWords(en);
+  return (
+    <div className="grid gap-12">
+      <p>{t('key.writeDown')}</p>
+      <Code className="block p-12 border border-line-strong rounded-[6px] text-title leading-[1.7] text-start wrap-anywhere whitespace-normal!">
+        {text}
+      </Code>
+      <div>
+        <CopyButton label={t('key.copy')} text={text} />
+      </div>
+    </div>
   );
 }

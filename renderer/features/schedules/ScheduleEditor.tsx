@@ -90,17 +90,17 @@ function LoadedEditor({
   const preview = useCronPreview(draft.cron, draft.timeZone);
   const runbook = runbooks.find(({ id }) => id === draft.runbookId);
   const chosen = choices.runbooks.find(({ id }) => id === draft.runbookId);
-  const policy = useBackupPolicy(draft, schedule === null);
-  const asksName = choices.runbooks.some(
-    (each) => each.asksName && (each === chosen || (policy.changesRetention && each.id === 'backup.retain')),
-  );
-  const profileName = row?.profile.name ?? '';
-
   const change = (part: Partial<ScheduleDraft>): void => {
     setDraft((now) => ({ ...now, ...part }));
     setChanged(true);
     setError(undefined);
   };
+  const policy = useBackupPolicy(draft, schedule === null, change);
+  const asksName = choices.runbooks.some(
+    (each) => each.asksName && (each === chosen || (policy.changesRetention && each.id === 'backup.retain')),
+  );
+  const profileName = row?.profile.name ?? '';
+
   const canSave =
     isScheduleDraftComplete(draft, runbook) &&
     chosen?.refusal === null &&
@@ -119,29 +119,20 @@ function LoadedEditor({
       showToast({ health: 'attention', text, hint: translateError(refusal).message });
     }
   };
-  const save = (): void => {
+  const save = async (): Promise<void> => {
     if (!runbook || !canSave) return;
     setSaving(true);
-    policy
-      .save(confirmation)
-      .then(() =>
-        call('schedules.save', {
-          id: schedule?.id ?? null,
-          schedule: scheduleDraftToSubmit(draft, runbook),
-          confirmation,
-        }),
-      )
-      .then(
-        (saved) => {
-          showToast({ health: 'healthy', text: t('editor.saved', { name: saved.name }) });
-          onSaved(saved);
-          void warnIfBlocked(saved, runbook);
-        },
-        (failure: unknown) => {
-          setError(toAppError(failure));
-          setSaving(false);
-        },
-      );
+    try {
+      if (!(await policy.save(confirmation))) return setSaving(false);
+      const submitted = scheduleDraftToSubmit(draft, runbook);
+      const saved = await call('schedules.save', { id: schedule?.id ?? null, schedule: submitted, confirmation });
+      showToast({ health: 'healthy', text: t('editor.saved', { name: saved.name }) });
+      onSaved(saved);
+      void warnIfBlocked(saved, runbook);
+    } catch (failure) {
+      setError(toAppError(failure));
+      setSaving(false);
+    }
   };
 
   return (
@@ -157,7 +148,7 @@ function LoadedEditor({
           <Button kind="quiet" onPress={onClose}>
             {isChanged ? t('editor.discard') : common('cancel')}
           </Button>
-          <Button kind="primary" isDisabled={!canSave} onPress={save}>
+          <Button kind="primary" isDisabled={!canSave} onPress={() => void save()}>
             {t('editor.save')}
           </Button>
         </>

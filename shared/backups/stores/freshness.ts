@@ -18,6 +18,7 @@ export interface ScheduledBackup {
   readonly databases: readonly DatabaseKind[];
   /** The latest due time whose backup should have ended by now. Null: the schedule is too new to have one. */
   readonly dueMs: number | null;
+  readonly hasAdminUsers?: boolean;
 }
 
 /** A console checks the stores this often, and so does the system's timer. */

@@ -1,7 +1,13 @@
 // A backup policy is three ordinary schedules: the backup, retention, and a weekly restore drill. The form and the command both build
 // the last two from the first.
 
+import type { Profile } from '../../model/profile.ts';
 import type { Schedule, ScheduleDraft } from '../../model/schedule.ts';
+import { wordingsOf, type Wording } from '../../text.ts';
+import ar from '../ar.json' with { type: 'json' };
+import en from '../en.json' with { type: 'json' };
+
+const w = wordingsOf(en, ar);
 
 export type CompanionRunbook = 'backup.retain' | 'backup.drill';
 
@@ -49,3 +55,34 @@ export function companionChanges(
       : { id: null, schedule: { ...backup, ...COMPANIONS[runbookId], runbookId, name, enabled } },
   ];
 }
+
+export function policyKeyName(profileId: string, nowMs: number): string {
+  return `${profileId.slice(0, 40)} ${new Date(nowMs).toISOString().slice(0, 19).replace('T', ' ').replaceAll(':', '.')}`;
+}
+
+export type PolicyOmission =
+  | 'mongo'
+  | 'redis'
+  | 'admin-users'
+  | 'users'
+  | 'users-denied'
+  | 'redis-passwords'
+  | 'server-files';
+
+/** Lists what would be missing after the loss of all servers. */
+export function policyOmissions(
+  { mongo, redis }: Pick<Profile, 'mongo' | 'redis'>,
+  { what = 'all', mongoAccounts }: ScheduleDraft['parameters'],
+  { isEncrypted, areUsersDenied }: { readonly isEncrypted: boolean; readonly areUsersDenied: boolean },
+): readonly PolicyOmission[] {
+  const ofUsers =
+    mongoAccounts === 'none' ? 'users' : areUsersDenied ? 'users-denied' : mongoAccounts !== 'all' && 'admin-users';
+  const omissions: readonly (PolicyOmission | false | undefined)[] = [
+    mongo && (what === 'redis' ? 'mongo' : ofUsers),
+    redis && (what === 'mongo' ? 'redis' : !isEncrypted && 'redis-passwords'),
+    'server-files',
+  ];
+  return omissions.filter((omission) => typeof omission === 'string');
+}
+
+export const describePolicyOmission = (omission: PolicyOmission): Wording => w(`policy.${omission}`);

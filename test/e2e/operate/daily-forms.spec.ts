@@ -121,9 +121,27 @@ test('a nightly backup brings retention and a drill, and no removal leaves them 
     await page.getByLabel(/Days to keep backups in \W?far/).fill('30');
     await expect(page.getByText('A heartbeat lets another service notice')).toBeInViewport({ ratio: 1 });
     await expect(page.getByText('Nobody will hear of a failure')).toBeVisible();
+    await page.getByText('Include the users of admin').click();
+    await expect(page.getByText('leave out the users and roles of admin')).toBeVisible();
+    await page.getByText('Include the users of admin').click();
+
+    const key = page.getByRole('dialog', { name: 'Recovery text of the backup key' });
     await page.getByRole('button', { name: 'Save schedule' }).click();
-    await expect(page.getByRole('dialog')).toBeHidden();
+    await key.getByRole('button', { name: 'Cancel' }).click();
+    await page.getByRole('button', { name: 'Save schedule' }).click();
+    const recoveryText = await key.getByText(/^MK1/).innerText();
+    await key.getByRole('button', { name: 'I have a copy' }).click();
+    await key.getByRole('textbox').fill(recoveryText.slice(0, -1));
+    await key.getByRole('button', { name: 'Encrypt and save' }).click();
+    await expect(key.getByRole('alert')).toBeVisible();
+    expect((await stored('profiles'))[0].backup).toBeUndefined();
+    await key.getByRole('textbox').fill(recoveryText);
+    await key.getByRole('button', { name: 'Encrypt and save' }).click();
+    await expect(page.getByRole('dialog')).toHaveCount(0);
     expect(await scheduled()).toEqual(['backup.drill', 'backup.retain', 'backup.take']);
+    expect((await stored('profiles'))[0].backup.encryption).toBe('key');
+    expect((await stored('schedules')).at(-1).parameters.mongoAccounts).toBe('all');
+    expect(await readFile(join(settingsFolder, 'schedule.env'), 'utf8')).toContain(recoveryText);
     expect((await stored('profiles'))[0].stores).toMatchObject([{ keep: { days: 7 } }, { keep: { days: 30 } }]);
 
     const question = page.getByRole('alertdialog');

@@ -65,7 +65,7 @@ test('users and configuration of every node lie beside its data, without passwor
     });
     const taken = await other.take();
     assertDone(await other.run('backup.verify', { set: taken.id }));
-    const [shard] = await readBackedUpRedisSettings(other.catalogue, taken.id);
+    const [shard] = await readBackedUpRedisSettings(await other.catalogue.open(taken.id));
     const { users, configuration, leftOut } = shard!.settings!;
     assert.equal(configuration!['maxmemory'], String(64 * 1024 * 1024));
     assert.deepEqual(
@@ -83,7 +83,7 @@ test('users and configuration of every node lie beside its data, without passwor
 });
 
 test('what is exported of a node is what a server starts with', async () => {
-  const [shard] = await readBackedUpRedisSettings(bench.catalogue, set.id);
+  const [shard] = await readBackedUpRedisSettings(await bench.catalogue.open(set.id));
   const { users, configuration } = shard!.settings!;
   const folder = await servers.newFolder('exported');
   const [port] = await freePorts(1);

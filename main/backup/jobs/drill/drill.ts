@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import type { RestoreDrillVerdict } from '../../../../shared/model/backup.ts';
 import { restorableFacts } from '../../../../shared/backups/restorable.ts';
-import { type KeyAfter, joinWordings, textsOf, type Wording } from '../../../../shared/text.ts';
+import { type KeyAfter, joinWordings, textsOf, type Text, type Wording } from '../../../../shared/text.ts';
 import { unlessAborted } from '../../../kit/within-time.ts';
 import { planPointInTimeDrill } from '../../drill/choose-time.ts';
 import { compareDrillWithBackup, type DrillComparison } from '../../drill/compare-restored.ts';
@@ -33,16 +33,17 @@ import {
   startDrillServers,
 } from './scratch.ts';
 import { pointInTimeDrillStep } from './to-time.ts';
+import { DRILLED_USERS, drillUsersStep } from './users.ts';
 import { appError, errorWordingWithHint, errorPart, errorWording } from '../../../kit/app-error.ts';
 import type { DrillWords } from '../word-keys.ts';
 
 const text = textsOf<DrillWords>();
 
 export const drillJob = defineJob({
-  conclude: (_data: RestoreDrillPlanData, { measures: { restore }, missing }) =>
+  conclude: (_data: RestoreDrillPlanData, { measures: { restore }, missing, recorded }) =>
     restore && Object.keys(missing).length === 0
       ? {
-          sentence: text('drill.result', { took: restore.value }),
+          sentence: drillResult(restore.value, recorded(DRILLED_USERS)),
           keySteps: ['drill'],
           views: [{ label: text('drill.nightly'), opens: 'backup-schedule' }],
         }
@@ -94,15 +95,20 @@ export const drillJob = defineJob({
   holds: () => [],
   steps: (data: RestoreDrillPlanData): readonly Step[] =>
     hasExternalDrillTarget(data)
-      ? [backupCompleteCheck(data), namedCheck(data), drill(data), confirmRemoved(data)]
+      ? [backupCompleteCheck(data), namedCheck(data), drill(data), confirmRemoved(data), drillUsersStep(data)]
       : [
           backupCompleteCheck(data),
           programsCheck(data),
           roomCheck(data),
           drill(data),
+          drillUsersStep(data),
           ...(data.until ? [pointInTimeDrillStep(data.until)] : []),
         ],
 });
+
+function drillResult(took: number, users: Wording | undefined): Text {
+  return users ? text('drill.result.users', { took, users }) : text('drill.result', { took });
+}
 
 async function connectionNamed(
   { otherConnections, signal }: JobContext,

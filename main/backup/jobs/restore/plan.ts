@@ -220,6 +220,7 @@ async function warnings(context: JobContext, manifest: Manifest, data: RestorePl
       ? [text('warning.replayAccounts')]
       : []),
     ...(data.mongo?.accounts ? [text('warning.accounts')] : []),
+    ...(data.mongo?.accountsFrom ? [text('warning.accountsFrom', { set: data.mongo.accountsFrom })] : []),
     ...(data.mongo?.lacksAdminAccounts ? [text('warning.accounts.admin')] : []),
     ...(nodes.some(({ keeps }) => keeps === 'nothing') && !data.redis?.saves ? [text('warning.redisNotKept')] : []),
     ...(data.redis?.shiftsTimes && hasKeysWithTtl ? [text('warning.redisTimes')] : []),

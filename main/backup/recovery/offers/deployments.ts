@@ -17,6 +17,7 @@ import { mongoTimelineCoverage, redisTimelineCoverage } from '../../../../shared
 import { topDataLossEvents } from '../../../../shared/timeline/marks.ts';
 import type { BackupCatalogue } from '../../catalogue.ts';
 import type { Manifest } from '../../set/manifest.ts';
+import { readRecoveryUsers, restoreUsersParameters } from '../../users/recovery-users.ts';
 import { readSavedHistory, type SavedHistory } from '../planner.ts';
 import { acceptRestore, unlessUnreadable } from './accept.ts';
 import {
@@ -47,6 +48,8 @@ export interface RecoverySource {
   readonly backups: BackupCatalogue;
   /** The databases of the connection that would be restored. */
   readonly target: readonly DatabaseKind[];
+  /** The restores bring back MongoDB's users too. */
+  readonly restoresUsers: boolean;
   readonly signal: AbortSignal;
   /** The events on the timeline of a connection, newest first. */
   eventsOf(profileId: string): Promise<readonly DataLossEvent[]>;
@@ -58,18 +61,20 @@ export async function listBackedUpDeployments(source: RecoverySource): Promise<r
     const [history, events] = await Promise.all([readSavedHistory(source.backups, id), source.eventsOf(id)]);
     const { id: newest, finishedMs, isEncrypted, keyId } = sets[0]!;
     const lanes = [mongoTimelineCoverage(history.mongo), redisTimelineCoverage(history.redis)];
-    const { choices, leavesOut } = await choicesOf(source, history, sets, events);
+    const { choices, leavesOut, users } = await choicesOf(source, history, sets, events);
+    const isLocked = isEncrypted && (await source.backups.manifestOf(newest).catch(unlessUnreadable)) === null;
     deployments.push({
       id,
       servers: [
         ...new Set(DATABASE_KINDS.flatMap((side) => sets.find((set) => set[side] && !set.isAdopted)?.sources ?? [])),
       ],
       backups: sets.length,
-      newest: { id: newest, finishedMs, isEncrypted, keyId },
+      newest: { id: newest, finishedMs, isEncrypted, keyId, isLocked },
       lanes: lanes.filter(({ spans }) => spans.length > 0),
       restore: choices[0]?.restore ?? null,
       choices,
       leavesOut,
+      users,
     });
   }
   return deployments;
@@ -80,7 +85,7 @@ async function choicesOf(
   history: SavedHistory,
   sets: readonly BackupSet[],
   events: readonly DataLossEvent[],
-): Promise<Pick<BackedUpDeployment, 'choices' | 'leavesOut'>> {
+): Promise<Pick<BackedUpDeployment, 'choices' | 'leavesOut' | 'users'>> {
   const saved = DATABASE_KINDS.filter((database) => sets.some((set) => set[database] !== null));
   const all: (readonly State[])[] = [];
   for (const database of saved.filter((each) => source.target.includes(each))) {
@@ -108,16 +113,22 @@ async function choicesOf(
       isEmptied: isLast && hasLessThanHalfOf(state, best[index]!),
     };
   };
+  const join = (states: readonly State[]): OfferedParameters | null => {
+    const restore = joinStates(history, states, source.target);
+    const base = source.restoresUsers && states.find(({ holds }) => holds.database === 'mongo')?.base;
+    return restore && base ? { ...restore, ...restoreUsersParameters(base, sets) } : restore;
+  };
   const choices = [best, ...others.map(({ states }) => states)].flatMap((states, index) => {
-    const restore = states.length > 0 && joinStates(history, states, source.target);
+    const restore = states.length > 0 && join(states);
     if (restore) return [{ restore, states: states.map(describe) }];
     // Redis from a backup cannot go with MongoDB from another one, so each has a command of its own.
     return (index === 0 ? best : [others[index - 1]!.state]).map((state) => ({
-      restore: joinStates(history, [state], source.target)!,
+      restore: join([state])!,
       states: [describe(state)],
     }));
   });
-  const mongo = best.find(({ holds }) => holds.database === 'mongo')?.base.mongo;
+  const mongoBase = best.find(({ holds }) => holds.database === 'mongo')?.base;
+  const mongo = mongoBase?.mongo;
   const first = choices[0]?.states.map(({ database }) => database) ?? [];
   const leavesOut: readonly (RecoveryOmission | false)[] = [
     ...saved.map(
@@ -126,10 +137,11 @@ async function choicesOf(
     ),
     best.some(({ base, holds }) => fullerBackupId(base, holds.database)) && { kind: 'shrunk', count: 0 },
     !!mongo?.missing && { kind: 'unreadable', count: mongo.missing },
-    !!mongo?.accounts && { kind: 'accounts', count: mongo.accounts },
+    !!mongo?.accounts && !source.restoresUsers && { kind: 'accounts', count: mongo.accounts },
     first.includes('redis') && { kind: 'redis-settings', count: 0 },
   ];
-  return { choices, leavesOut: leavesOut.filter((each) => each !== false) };
+  const users = await readRecoveryUsers(source.backups, sets, mongoBase);
+  return { choices, leavesOut: leavesOut.filter((each) => each !== false), users };
 }
 
 /** The last saved state first, and then the earlier ones that may be wanted, newest first. Only those that the planner accepts. */

@@ -8,7 +8,6 @@ import type { RedisSettingsInBackup } from '../../../../shared/model/backup.ts';
 import { damaged } from '../../../kit/damage.ts';
 import type { RedisAccess, RedisReply } from '../../../servers/redis/redis-access.ts';
 import { isSecretSetting } from '../../../servers/redis/typed/reply-text.ts';
-import type { BackupSetCatalogue } from '../../catalogue.ts';
 import { writeBackupTextFile, type BackupWriteContext } from '../../set/file-writer.ts';
 import type { RedisShardManifest, ManifestFileEntry } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
@@ -91,10 +90,8 @@ function jsonOf(content: string): unknown {
 
 /** For each shard. */
 export async function readBackedUpRedisSettings(
-  backups: BackupSetCatalogue,
-  setId: string,
-): Promise<readonly RedisSettingsInBackup[]> {
-  const set = await backups.open(setId);
+  set: OpenedBackup,
+): Promise<readonly Pick<RedisSettingsInBackup, 'node' | 'ranges' | 'settings'>[]> {
   return Promise.all(
     (set.manifest.redis?.shards ?? []).map(async (shard) => ({
       node: shard.adoptedFrom ?? formatAddress(shard.readFrom),

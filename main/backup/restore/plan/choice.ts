@@ -65,6 +65,8 @@ export interface RestorePlanData {
     readonly makesDirect?: true;
     /** Users and roles too. */
     readonly accounts: boolean;
+    /** Another backup adds those that this one lacks. */
+    readonly accountsFrom?: string;
     /** They are asked for, but the set was taken without those of `admin`. */
     readonly lacksAdminAccounts?: true;
     /** The set holds writes that were made during its copy, and they are replayed. */

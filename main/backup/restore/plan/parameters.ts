@@ -28,6 +28,8 @@ export const RestoreParameters = z.strictObject({
   keepOld: z.enum(['true', 'false']).default('true'),
   mongoTtl: z.enum(['stop', 'suspend', 'go-on']).default('stop'),
   accounts: z.enum(['true', 'false']).default('false'),
+  /** Another backup, which adds the users and roles that this one lacks. */
+  accountsFrom: z.string().min(1).max(100).optional(),
   redisConflict: z.enum(['replace', 'skip', 'fail']).default('skip'),
   redisKeys: z.string().min(1).max(1000).optional(),
   redisDatabase: z.number().int().min(0).max(1_000_000).optional(),

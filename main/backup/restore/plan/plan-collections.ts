@@ -44,7 +44,9 @@ export async function planRestoreCollections(
     : { choice: chosen, leftOut: [], taken: [], direct: [] };
   const collections = collectionsToRestore(manifest, choice);
   const accounts = isInPlace && where.accounts;
-  if (accounts) requireAccounts(manifest);
+  const accountsFrom = isInPlace ? where.accountsFrom : undefined;
+  const ofAccounts = accountsFrom ? await context.backups.manifestOf(accountsFrom) : manifest;
+  if (accounts) requireAccounts(ofAccounts);
   return {
     data: {
       ...choice,
@@ -54,7 +56,8 @@ export async function planRestoreCollections(
       ...(leftOut.length > 0 && { leftOut }),
       ...(isInPlace && (replay || collections.some(isUnrenamableCollection)) && { makesDirect: true }),
       accounts,
-      ...(accounts && manifest.parameters['mongoAccounts'] === 'databases' && { lacksAdminAccounts: true }),
+      ...(accountsFrom && { accountsFrom }),
+      ...(accounts && ofAccounts.parameters['mongoAccounts'] === 'databases' && { lacksAdminAccounts: true }),
       ...(manifest.mongo?.oplog && (replay || collections.some((each) => each.replay)) && { hasOplog: true }),
       ...(replay && { replay }),
     },

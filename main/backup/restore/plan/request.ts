@@ -40,7 +40,9 @@ export interface MongoTime {
 export interface MongoRestoreRequest {
   readonly what: CollectionPatterns;
   readonly when: FromBackup | MongoTime;
-  readonly where: { readonly mode: 'beside' } | { readonly mode: 'in-place'; readonly accounts: boolean };
+  readonly where:
+    | { readonly mode: 'beside' }
+    | { readonly mode: 'in-place'; readonly accounts: boolean; readonly accountsFrom?: string };
   readonly keepOld: boolean;
   readonly ttl: RestoreParameters['mongoTtl'];
 }
@@ -213,7 +215,8 @@ function mongoRequestOf(typed: RestoreParameters, set: string | undefined): Mong
     const what = errorPart(rename === undefined ? 'backup.in-place' : 'backup.new-names');
     refuse('backup.up-moment-only-collections-named', 'collections', { what });
   }
-  const accounts = typed.accounts === 'true';
+  const { accountsFrom } = typed;
+  const accounts = typed.accounts === 'true' || accountsFrom !== undefined;
   if (accounts && mode === 'beside') refuse('backup.users-roles-can-only-restored', 'accounts');
   return {
     what: { databases, collections, rename },
@@ -221,7 +224,7 @@ function mongoRequestOf(typed: RestoreParameters, set: string | undefined): Mong
       until === undefined
         ? { kind: 'backup', set: set! }
         : { kind: 'time', moment: parseTypedTime(until, 'until').moment, branch, set },
-    where: mode === 'beside' ? { mode } : { mode, accounts },
+    where: mode === 'beside' ? { mode } : { mode, accounts, ...(accountsFrom && { accountsFrom }) },
     keepOld: typed.keepOld === 'true',
     ttl: typed.mongoTtl,
   };

@@ -11,9 +11,17 @@ import type { CollectionManifest } from '../../set/manifest.ts';
 import type { RestorePlanData } from '../plan/choice.ts';
 import { type MongoRestoreContext, openMongoRestoreContext } from './staging.ts';
 
-/** Resolves with their number. */
+/** Resolves with the number of those in the backup that has more. A merge changes none that exists, so the restored backup goes first. */
 export async function restoreUsersAndRoles(context: RunContext, data: RestorePlanData): Promise<number> {
   const work = await openMongoRestoreContext(context, data);
+  const own = await mergeFromBackup(context, work);
+  const other = data.mongo?.accountsFrom;
+  if (other === undefined) return own;
+  const set = await context.backups.open(other, { signal: context.signal });
+  return Math.max(own, await mergeFromBackup(context, { ...work, set }));
+}
+
+async function mergeFromBackup(context: RunContext, work: MongoRestoreContext): Promise<number> {
   const { users, roles } = accountCollections(work.set.manifest.mongo?.collections ?? []);
   const names = { users: `marsad_users_${work.id}`, roles: `marsad_roles_${work.id}` };
   try {

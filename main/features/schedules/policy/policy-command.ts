@@ -2,12 +2,20 @@
 // it shows them.
 
 import { type Command, Option } from 'commander';
-import { type ScheduleChange, companionChanges, scheduleToDraft } from '../../../../shared/backups/stores/policy.ts';
+import {
+  type PolicyOmission,
+  type ScheduleChange,
+  companionChanges,
+  describePolicyOmission,
+  policyOmissions,
+  scheduleToDraft,
+} from '../../../../shared/backups/stores/policy.ts';
 import { ALL_BACKUP_STORES } from '../../../../shared/backups/stores/store-ids.ts';
 import { localTimeZone } from '../../../../shared/input/time-zone.ts';
 import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 import type { Profile } from '../../../../shared/model/profile.ts';
 import type { NotifyRule, Schedule, ScheduleDraft, ScheduleRow } from '../../../../shared/model/schedule.ts';
+import { marsadCommand } from '../../../../shared/writers/marsad-command.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { findProfile } from '../../../terminal/choose-profile.ts';
 import {
@@ -17,6 +25,7 @@ import {
   requireReadableSettings,
   runWithApp,
 } from '../../../terminal/session.ts';
+import { createTerminalRenderer } from '../../../terminal/draw.ts';
 import { escapeLinesForTerminal } from '../../../terminal/printable.ts';
 import { styleTerminalText } from '../../../terminal/printer.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
@@ -35,6 +44,13 @@ import en from '../en.json' with { type: 'json' };
 import { readSchedulePasswords } from '../timer/timer-passwords.ts';
 import { trialPlanLines, tryScheduledPlan } from '../trial-plan.ts';
 import {
+  type EncryptOptions,
+  addEncryptOptions,
+  isEncrypting,
+  withChosenEncryption,
+  withProposedEncryption,
+} from './encrypt-options.ts';
+import {
   type RecipientOptions,
   addRecipientOptions,
   describeRecipients,
@@ -43,23 +59,25 @@ import {
 
 const t = terminalWords(en, ar);
 
-interface PolicyOptions extends SaveOptions, StoreEditOptions, RecipientOptions {
+interface PolicyOptions extends SaveOptions, StoreEditOptions, RecipientOptions, EncryptOptions {
   readonly at?: string;
   readonly timeZone?: string;
   readonly drill?: 'weekly' | 'off';
+  readonly users?: 'all' | 'databases' | 'none';
 }
 
 const POLICY_RUNBOOKS = ['backup.take', 'backup.retain', 'backup.drill'];
 const POLICY_JSON = `
 JSON (--json):
-  stores[], schedules[], recipients[], hasHeartbeat, drillObstacles[], today: state, reasons[]`;
+  stores[], schedules[], recipients[], hasHeartbeat, drillObstacles[], isEncrypted, leftOut[], today: state, reasons[]`;
 
 export function registerPolicy(backups: Command): void {
   const policy = addCommonCliOptions(backups.command('policy'))
     .description(t('help.policy'))
     .option('--at <time>', t('help.policy.at'))
     .option('--time-zone <name>', t('help.schedule.add.time-zone'));
-  addRecipientOptions(addBucketOptions(addKeepOption(policy)))
+  addEncryptOptions(addRecipientOptions(addBucketOptions(addKeepOption(policy))))
+    .addOption(new Option('--users <which>', t('help.policy.users')).choices(['all', 'databases', 'none']))
     .addOption(new Option('--drill <when>', t('help.policy.drill')).choices(['weekly', 'off']))
     .option('--untested', t('help.policy.untested'))
     .option('--confirm <name>', t('help.policy.confirm'), '')
@@ -75,16 +93,21 @@ export function registerPolicy(backups: Command): void {
 async function runPolicy(session: AppSession, options: PolicyOptions): Promise<void> {
   await requireReadableSettings(session, 'profiles.json', 'schedules.json', 'notifications.json');
   const { profile: before } = await findProfile(session);
-  const profile = { ...before, stores: await editStores(before.stores, options) };
-  const isSetUp = (options.at ?? options.timeZone ?? options.keep ?? options.drill) !== undefined;
+  const edited = { ...before, stores: await editStores(before.stores, options) };
+  const isSetUp = (options.at ?? options.timeZone ?? options.keep ?? options.drill ?? options.users) !== undefined;
   // Everything that can be refused comes before the first change.
-  const changes = isSetUp ? await scheduleChanges(session, profile, options) : [];
+  const changes = isSetUp ? await scheduleChanges(session, edited, options) : [];
   const saveRecipients = await prepareRecipients(session, options);
-  await saveEditedConnection(session, before, profile, options);
+  const chosen = await withChosenEncryption(session, edited, options);
+  await saveEditedConnection(session, before, chosen, options);
   const saved: Schedule[] = [];
   for (const change of changes)
     saved.push(await session.app.call('schedules.save', { ...change, confirmation: options.confirm }));
   await saveRecipients();
+  // The policy is saved first, so that it stands whatever becomes of the question.
+  const isProposed = changes[0]?.id === null && options.encrypt === undefined;
+  const profile = isProposed ? await withProposedEncryption(session, chosen) : chosen;
+  await saveEditedConnection(session, chosen, profile, options);
 
   const today =
     saved[0] &&
@@ -96,16 +119,29 @@ async function runPolicy(session: AppSession, options: PolicyOptions): Promise<v
     ));
   for (const line of today ? trialPlanLines(today) : []) session.printer.note(line);
   const rows = await policyRows(session, profile);
-  const drillObstacles = await findDrillObstacles(session, rows);
   const backup = rows.find(({ schedule }) => schedule.runbookId === 'backup.take');
+  const obstacles = rows.length > 0 && (await session.app.call('schedules.obstacles', { profileId: profile.id }));
+  const drillObstacles = obstacles && drillsHere(rows) ? obstacles.drill.map((reason) => reason[spokenLanguage()]) : [];
+  const isEncrypted = await isEncrypting(profile);
+  const leftOut =
+    obstacles && backup ? policyOmissions(profile, backup.schedule.parameters, { ...obstacles, isEncrypted }) : [];
   const { lines, ...heard } = await describeRecipients(session, backup?.schedule.notify ?? DEFAULT_NOTIFY);
   session.printer.result(
-    { stores: profile.stores, schedules: rows.map(scheduleView), ...heard, today: today ?? null, drillObstacles },
+    {
+      stores: profile.stores,
+      schedules: rows.map(scheduleView),
+      ...heard,
+      today: today ?? null,
+      drillObstacles,
+      isEncrypted,
+      leftOut,
+    },
     () => [
       ...(backup ? formatScheduleTable(rows) : [t('policy.none')]),
       '',
       ...describeStores(profile.stores),
       '',
+      ...(backup ? contentLines(profile, isEncrypted, leftOut) : []),
       ...(drillObstacles.length > 0 ? [styleTerminalText('yellow', t('policy.drillBlocked'))] : []),
       ...drillObstacles.map((reason) => `  ${escapeLinesForTerminal(reason, '  ')}`),
       ...lines,
@@ -114,13 +150,31 @@ async function runPolicy(session: AppSession, options: PolicyOptions): Promise<v
   );
 }
 
-async function findDrillObstacles({ app }: AppSession, rows: readonly ScheduleRow[]): Promise<readonly string[]> {
-  const local = rows
-    .map(({ schedule }) => schedule)
-    .find(({ runbookId, enabled, parameters }) => runbookId === 'backup.drill' && enabled && !parameters['into']);
-  if (local === undefined) return [];
-  const { drill } = await app.call('schedules.obstacles', { profileId: local.profileId });
-  return drill.map((reason) => reason[spokenLanguage()]);
+function drillsHere(rows: readonly ScheduleRow[]): boolean {
+  return rows.some(
+    ({ schedule: { runbookId, enabled, parameters } }) =>
+      runbookId === 'backup.drill' && enabled && !parameters['into'],
+  );
+}
+
+/** Says whether the backups are encrypted and what they leave out, each with the command that changes it. */
+function contentLines(profile: Profile, isEncrypted: boolean, leftOut: readonly PolicyOmission[]): readonly string[] {
+  const draw = createTerminalRenderer(spokenLanguage());
+  const confirm = profile.environment === 'production' && { confirm: profile.name };
+  const propose = (flag: { readonly encrypt: 'on' } | { readonly users: 'all' }): string =>
+    draw.command(marsadCommand('backups policy', [], { ...flag, ...confirm, profile: profile.id }));
+  return [
+    ...(isEncrypted
+      ? [t('policy.encrypted')]
+      : [styleTerminalText('yellow', t('policy.plain')), propose({ encrypt: 'on' })]),
+    ...leftOut.flatMap((omission) => {
+      const sentence = describePolicyOmission(omission)[spokenLanguage()];
+      if (omission === 'server-files') return [sentence];
+      const lacksUsers = omission === 'admin-users' || omission === 'users';
+      return [styleTerminalText('yellow', sentence), ...(lacksUsers ? [propose({ users: 'all' })] : [])];
+    }),
+    '',
+  ];
 }
 
 const DEFAULT_NOTIFY: NotifyRule = { on: 'failure', channels: ['desktop'] };
@@ -148,12 +202,14 @@ async function scheduleChanges(
     cron: cronAt(options.at, old?.cron),
     timeZone: options.timeZone ?? old?.timeZone ?? localTimeZone(),
   };
+  // A stored schedule keeps its meaning, also where it names no users.
+  const mongoAccounts = options.users ?? (old ? undefined : 'all');
   const backup: ScheduleDraft = {
     ...(old ? scheduleToDraft(old) : { name: t('policy.backup'), missed: 'catch-up', notify: DEFAULT_NOTIFY }),
     ...normaliseCronSchedule(times, Date.now()),
     profileId: profile.id,
     runbookId: 'backup.take',
-    parameters: { ...old?.parameters, store: ALL_BACKUP_STORES },
+    parameters: { ...old?.parameters, store: ALL_BACKUP_STORES, ...(mongoAccounts && { mongoAccounts }) },
     enabled: true,
   };
   const hasRetention = profile.stores.some(({ keep }) => keep !== undefined);

@@ -16,7 +16,7 @@ export function scheduledBackupsOf(
   profile: Profile,
   nowMs: number,
 ): readonly ScheduledBackup[] {
-  return Object.values(schedules).flatMap(({ schedule }) => {
+  return Object.values(schedules).flatMap(({ schedule }): readonly ScheduledBackup[] => {
     const { profileId, enabled, runbookId, parameters, sinceMs } = schedule;
     if (profileId !== profile.id || !enabled || !['backup.take', 'backup.copy'].includes(runbookId)) return [];
     const { to = '', store = profile.stores[0]?.id, what = 'all' } = parameters;
@@ -24,6 +24,7 @@ export function scheduledBackupsOf(
     // A copy is of a backup that was taken some time before it.
     if (runbookId === 'backup.copy') return [{ store: to, databases: [], dueMs: dueMs && dueMs - MAX_BACKUP_AGE_MS }];
     const databases = DATABASE_KINDS.filter((database) => profile[database] && ['all', database].includes(what));
-    return parseBackupStoreIds(profile, store).map((id): ScheduledBackup => ({ store: id, databases, dueMs }));
+    const hasAdminUsers = databases.includes('mongo') && parameters['mongoAccounts'] === 'all';
+    return parseBackupStoreIds(profile, store).map((id) => ({ store: id, databases, dueMs, hasAdminUsers }));
   });
 }

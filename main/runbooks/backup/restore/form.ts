@@ -23,6 +23,7 @@ export const RESTORE_FORM_FIELDS: readonly ParameterField[] = [
   { ...field('keepOld', 'boolean'), initial: 'true', when: { name: 'mode', in: ['in-place'] }, section: WHERE_TO },
   { ...choiceField('redisConflict', 'skip', ['replace', 'skip', 'fail']), when: ofRedis, section: WHERE_TO },
   { ...field('accounts', 'boolean'), initial: 'false', when: ofMongo, rare: true },
+  { ...field('accountsFrom', 'backup-set'), when: ofMongo, rare: true },
   {
     ...choiceField('mongoTtl', 'stop', ['stop', 'suspend', 'go-on']),
     when: { name: 'mode', in: ['in-place'] },

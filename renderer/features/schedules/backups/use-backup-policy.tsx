@@ -8,6 +8,7 @@ import { EditConnectionButton } from '../../profiles/first-store/FirstStore.tsx'
 import en from '../en.json';
 import { useSelectedProfileRow } from '../../../stores/profile-store.ts';
 import { PolicyObstacles } from './PolicyObstacles.tsx';
+import { usePolicyEncryption } from './use-policy-encryption.tsx';
 import { useBackupSchedules } from './use-backup-schedules.ts';
 import { EMPTY_LOOSENING_CONSENT, LoosenRulesConsent } from '../../profiles/LoosenRulesConsent.tsx';
 import { retentionToDraft, parseRetentionDraft } from '../../profiles/s3-form.ts';
@@ -22,10 +23,15 @@ export interface BackupPolicy {
   readonly isValid: boolean;
   /** Saving adds or switches the schedule that deletes expired backups. */
   readonly changesRetention: boolean;
-  save(confirmation: string): Promise<void>;
+  /** Resolves with false if the person did not confirm the new key. Nothing is saved then. */
+  save(confirmation: string): Promise<boolean>;
 }
 
-export function useBackupPolicy(draft: ScheduleDraft, isNew: boolean): BackupPolicy {
+export function useBackupPolicy(
+  draft: ScheduleDraft,
+  isNew: boolean,
+  change: (part: Partial<ScheduleDraft>) => void,
+): BackupPolicy {
   const t = useWords(en);
   const row = useSelectedProfileRow();
   const retentions = useBackupSchedules(draft.profileId, 'backup.retain').map(({ schedule }) => schedule);
@@ -33,8 +39,9 @@ export function useBackupPolicy(draft: ScheduleDraft, isNew: boolean): BackupPol
   const [isTicked, setTicked] = useState<boolean>();
   const [typed, setTyped] = useState<Readonly<Record<string, string>>>({});
   const [consent, setConsent] = useState(EMPTY_LOOSENING_CONSENT);
+  const encryption = usePolicyEncryption(row?.profile, isNew);
   if (!row || row.fromLab || draft.runbookId !== 'backup.take')
-    return { fields: null, isValid: true, changesRetention: false, save: async () => undefined };
+    return { fields: null, isValid: true, changesRetention: false, save: async () => true };
 
   const { profile } = row;
   const rules = profile.stores.map(({ keep, ...store }) => {
@@ -84,28 +91,46 @@ export function useBackupPolicy(draft: ScheduleDraft, isNew: boolean): BackupPol
           ))}
         </div>
         <div className="row flex-wrap justify-between gap-12 col-span-full">
-          <CheckboxField
-            label={t(drills.length > 0 ? 'drill.scheduled' : 'drill.weekly')}
-            isSelected={hasDrill}
-            onChange={setTicked}
-          />
+          <div className="row flex-wrap gap-x-20 gap-y-12">
+            <CheckboxField
+              label={t(drills.length > 0 ? 'drill.scheduled' : 'drill.weekly')}
+              isSelected={hasDrill}
+              onChange={setTicked}
+            />
+            {encryption.field}
+            {profile.mongo && draft.parameters['what'] !== 'redis' && (
+              <CheckboxField
+                label={t('adminUsers')}
+                isSelected={draft.parameters['mongoAccounts'] === 'all'}
+                onChange={(isOn) =>
+                  change({ parameters: { ...draft.parameters, mongoAccounts: isOn ? 'all' : 'databases' } })
+                }
+              />
+            )}
+          </div>
           <EditConnectionButton opens="stores" />
         </div>
         <PolicyObstacles
-          profileId={profile.id}
+          profile={profile}
+          parameters={draft.parameters}
+          isEncrypted={encryption.isOn}
           drillsHere={hasDrill && !drills.some(({ parameters }) => parameters['into'])}
         />
         <LoosenRulesConsent before={profile} after={changed} consent={consent} onChange={setConsent} />
       </>
     ),
     async save(confirmation) {
-      if (!isJsonEqual(changed, profile))
-        await call('profiles.save', { profile: changed, secrets: {}, keepSecrets: false, consent, madeFrom: profile });
+      const encrypted = await encryption.prepare(profile.id);
+      if (encrypted === null) return false;
+      const saved = { ...changed, ...encrypted };
+      if (!isJsonEqual(saved, profile))
+        await call('profiles.save', { profile: saved, secrets: {}, keepSecrets: false, consent, madeFrom: profile });
       const { runbooks } = await call('schedules.choices', { profileId: profile.id });
       const mayDelete = runbooks.some(({ id, refusal }) => id === 'backup.retain' && refusal === null);
       if (retention.length > 0 && !mayDelete) showToast({ health: 'attention', text: t('keep.byHand') });
-      for (const change of [...(mayDelete ? retention : []), ...drill])
-        await call('schedules.save', { ...change, confirmation });
+      for (const companion of [...(mayDelete ? retention : []), ...drill])
+        await call('schedules.save', { ...companion, confirmation });
+      return true;
     },
   };
 }

@@ -89,6 +89,7 @@ function omissionWarnings(
   if (omission.kind === 'module-data') return redis === null ? [] : said;
   if (mongo === null) return [];
   if (omission.kind === 'admin-accounts' && mongo.lacksAdminAccounts) return []; // said with the warning about users
+  if (omission.kind.includes('accounts') && mongo.accountsFrom) return [];
   if (omission.kind !== 'unreadable') return said;
   const names = missingFromBackup(manifest, mongo).map(({ namespace }) => namespace);
   return names.length === 0 ? [] : [text('warning.missing', { names: names.join(', ') })];
