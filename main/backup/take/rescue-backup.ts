@@ -1,4 +1,4 @@
-// Saves what one server holds, before a run replaces it. The server is asked at its own address, because no topology may hold.
+// Saves what one server holds, or some of its keys, before a run replaces it. The server is asked at its own address, because no topology may hold.
 
 import { parseAddress } from '../../../shared/address.ts';
 import type { DatabaseKind } from '../../../shared/backups/marks.ts';
@@ -20,7 +20,7 @@ import { requireMemoryForBacklog } from '../redis/copy/backlog-room.ts';
 import { dumpShard, shardManifestFields } from '../redis/copy/dump-shard.ts';
 import { requirePsyncSupport } from '../redis/copy/replication-stream.ts';
 import { requireScanAndDumpSupport } from '../redis/scan/scan-checks.ts';
-import { scanShard } from '../redis/scan/scan-shard.ts';
+import { scanShard, type KeyListing } from '../redis/scan/scan-shard.ts';
 import type { BackupWriteContext } from '../set/file-writer.ts';
 import type { Manifest } from '../set/manifest.ts';
 import { damagedBackupError, verifyBackupSet } from '../verify/verify-set.ts';
@@ -38,6 +38,8 @@ import { mongoManifestOf } from './read-servers.ts';
 export interface RescueSource {
   readonly database: DatabaseKind;
   readonly address: string;
+  /** Only these keys of a cluster node are saved. `serial` tells apart the backups that one run takes of a node. */
+  readonly keys?: { readonly serial: number; readonly list: KeyListing };
 }
 
 interface Transfer {
@@ -48,11 +50,9 @@ interface Transfer {
 type Contents = Pick<Manifest, 'mongo' | 'redis' | 'files'>;
 
 /** Throws why the server does not hand out its data. */
-export async function requireRescuable(
-  { mongo, redis }: ReplayContext,
-  { database, address }: RescueSource,
-): Promise<void> {
-  if (database === 'redis') return void (await chooseRedisMethod(redis!, address));
+export async function requireRescuable({ mongo, redis }: ReplayContext, source: RescueSource): Promise<void> {
+  const { database, address } = source;
+  if (database === 'redis') return void (await chooseRedisMethod(redis!, source));
   const client = mongo!.member(movedMemberKey(address));
   await withMongoErrors(address, async () => {
     const [refusal] = (await groupDatabasesByAccess(client)).denied.values();
@@ -78,7 +78,7 @@ export async function takeRescueBackup(
     };
     await withWorkerPool(async (pool) => {
       const format = await openBackupPart(context, backups, data, source.database, pool, expectedBytes);
-      const contents = await (source.database === 'redis' ? copyRedis : copyMongo)(context, source.address, {
+      const contents = await (source.database === 'redis' ? copyRedis : copyMongo)(context, source, {
         format,
         onBytes,
       });
@@ -102,25 +102,27 @@ export async function discardUnfinishedRescue(run: RunContext, source: RescueSou
 }
 
 /** One run may save several servers, so each has its own id and its own part of the journal. */
-function contextFor(run: RunContext, { address }: RescueSource): RunContext {
-  const keyOf = (name: string) => journalKey<unknown>(`rescue ${address} ${name}`);
+function contextFor(run: RunContext, { address, keys }: RescueSource): RunContext {
+  const subject = keys ? `${address} keys ${keys.serial}` : address;
+  const keyOf = (name: string) => journalKey<unknown>(`rescue ${subject} ${name}`);
   return {
     ...run,
     ...stepJournalOver(
       (name, value) => run.record(keyOf(name), value),
       (name) => run.recorded(keyOf(name)),
     ),
-    runId: `${run.runId} ${address}`,
+    runId: `${run.runId} ${subject}`,
     profile: { ...run.profile, id: rescueOwnerOf(run.profile.id) },
   };
 }
 
 /** A replica without a link refuses PSYNC. A cluster that is down refuses DUMP, and so does a replica that may not serve stale data. */
-async function chooseRedisMethod(redis: RedisAccess, address: string) {
+async function chooseRedisMethod(redis: RedisAccess, { address, keys }: RescueSource) {
   const id = unjoinedNodeId(address);
   const info = parseInfo(String(await redis.command(id, ['INFO'])));
   const node = { id, ...parseAddress(address), role: info.get('role') === 'master' ? 'primary' : 'replica' } as const;
   const found = { node, info, isCluster: info.get('cluster_enabled') === '1' };
+  if (keys) return { ...found, isScan: true };
   if (node.role === 'primary' || info.get('master_link_status') === 'up') {
     try {
       await Promise.all([requirePsyncSupport(redis, node), requireMemoryForBacklog(redis, node)]);
@@ -136,13 +138,15 @@ async function chooseRedisMethod(redis: RedisAccess, address: string) {
   return { ...found, isScan: true };
 }
 
-async function copyRedis(context: RunContext, address: string, transfer: Transfer): Promise<Contents> {
+async function copyRedis(context: RunContext, source: RescueSource, transfer: Transfer): Promise<Contents> {
+  const { address, keys } = source;
   const [redis, { clock, signal }] = [context.redis!, context];
-  const { node, info, isCluster, isScan } = await chooseRedisMethod(redis, address);
+  const { node, info, isCluster, isScan } = await chooseRedisMethod(redis, source);
   const { id, host, port, role } = node;
   const map = isCluster ? await redis.viewOf(id) : [];
   const self = map.find(({ isMyself }) => isMyself);
-  const ranges = (map.find((each) => each.id === self?.primary) ?? self)?.ranges ?? [{ from: 0, to: SLOT_COUNT - 1 }];
+  const owned = (map.find((each) => each.id === self?.primary) ?? self)?.ranges ?? [];
+  const ranges = keys || owned.length === 0 ? [{ from: 0, to: SLOT_COUNT - 1 }] : owned;
   const scan = {
     ...transfer,
     redis,
@@ -154,6 +158,7 @@ async function copyRedis(context: RunContext, address: string, transfer: Transfe
     pace: NO_RATE_LIMIT,
     nodes: [id],
     ranges: null,
+    ...(keys && { only: keys.list }),
   };
   const startedMs = clock.now();
   const copy = await (isScan ? scanShard(scan) : dumpShard(scan, (path) => scanShard({ ...scan, path })));
@@ -181,7 +186,7 @@ async function copyRedis(context: RunContext, address: string, transfer: Transfe
 
 function copyMongo(
   { mongo, clock, signal }: RunContext,
-  address: string,
+  { address }: RescueSource,
   { format, onBytes }: Transfer,
 ): Promise<Contents> {
   const client = mongo!.member(movedMemberKey(address));

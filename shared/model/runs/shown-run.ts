@@ -7,8 +7,18 @@ export function shownRunStatus({ status, awaitsAnswer }: RunSummary): RunStatus 
   return status === 'interrupted' && awaitsAnswer ? 'waiting' : status;
 }
 
+/** A run's outputs whose names begin so are the ids of rescue backups of single keys. */
+export const RESCUED_KEYS_OUTPUT = 'rescuedKeys';
+
 /** Tells what is offered after a run. A dry run has changed nothing that another could go on from. */
-export function followUpRunbooks({ run, plan, conclusion }: RunState): readonly SuggestedRunbook[] {
+export function followUpRunbooks({ run, plan, conclusion, outputs }: RunState): readonly SuggestedRunbook[] {
   const planned = run.status === 'done' && !run.dryRun ? plan.next : [];
-  return [...(conclusion?.next ?? []), ...(planned ?? [])];
+  const restores = Object.entries(outputs)
+    .filter(([name]) => name.startsWith(RESCUED_KEYS_OUTPUT))
+    .map(([, set]) => ({
+      label: { key: 'offer.restoreKeys' },
+      runbookId: 'backup.restore',
+      parameters: { set, what: 'redis', redisConflict: 'replace' },
+    }));
+  return [...(conclusion?.next ?? []), ...(planned ?? []), ...restores];
 }

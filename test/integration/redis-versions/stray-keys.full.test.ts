@@ -3,8 +3,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { closeUnmigratedSlots } from '../../../main/runbooks/redis/slots/close-untouched.ts';
+import type { RunState } from '../../../shared/model/run.ts';
+import { followUpRunbooks } from '../../../shared/model/runs/shown-run.ts';
 import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
-import { assertDone, clusterBench } from '../../fixtures/bench/start-bench.ts';
+import { assertDone, clusterBench, type Bench, type BenchOptions } from '../../fixtures/bench/start-bench.ts';
 import { STEADY_CLUSTER, testServers } from '../../fixtures/servers.ts';
 import { SERVER_VERSIONS, type ServerVersion } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -16,9 +18,9 @@ const STRANDED = KEYS.slice(0, 10);
 const SLOT = String(slotOfKey('{shop}'));
 
 /** Half of the orders have migrated to `holder`, which has closed the slot since. */
-async function strandedOrders(version: ServerVersion | undefined) {
+async function strandedOrders(version: ServerVersion | undefined, more: Partial<BenchOptions> = {}) {
   const options = { ...STEADY_CLUSTER, replicasPerPrimary: 0, ...(version && { version }) };
-  const { cluster, client, bench } = await clusterBench(servers, options);
+  const { cluster, client, bench } = await clusterBench(servers, options, more);
   client.on('error', () => undefined);
   for (const key of KEYS) await client.set(key, 500);
   const redis = bench.context.redis!;
@@ -32,6 +34,12 @@ async function strandedOrders(version: ServerVersion | undefined) {
   const values = () => Promise.all(KEYS.map((key) => waitFor(async () => [await client.get(key)]).then(([it]) => it)));
   const assertAllReadable = async () => assert.deepEqual(await values(), Array(KEYS.length).fill('500'));
   return { cluster, client, bench, redis, owner, holder, setSlot, values, assertAllReadable };
+}
+
+async function followOffer(bench: Bench, state: RunState): Promise<void> {
+  const offers = followUpRunbooks(state);
+  assert.equal(offers.length, 1, JSON.stringify({ error: state.run.error, missing: state.missing }));
+  assertDone(await bench.run(offers[0]!.runbookId, offers[0]!.parameters));
 }
 
 for (const version of [undefined, ...SERVER_VERSIONS]) {
@@ -74,4 +82,39 @@ for (const version of [undefined, ...SERVER_VERSIONS]) {
     assertDone(await bench.run('redis.repair-slots'));
     assert.equal((await values()).filter((value) => value === '500').length, STRANDED.length);
   });
+
+  test(`${name}: stray keys that differ from the owner's are saved before they are deleted`, async () => {
+    const { bench, client, values, assertAllReadable } = await strandedOrders(version);
+    for (const key of STRANDED.slice(0, 5)) await client.incrby(key, 5);
+    const state = await bench.run('redis.repair-slots', { strays: 'adopt' });
+    assert.equal(state.run.status, 'incomplete');
+    assert.deepEqual(await values(), [...Array(5).fill('5'), ...Array(15).fill('500')]);
+    await followOffer(bench, state);
+    await assertAllReadable();
+  });
+
+  test(`${name}: a migration saves the receiver's differing keys before it overwrites them`, async () => {
+    const { bench, client, owner, holder, setSlot, values, assertAllReadable } = await strandedOrders(version);
+    for (const key of STRANDED.slice(0, 5)) await client.incrby(key, 5);
+    await setSlot(holder.id, 'IMPORTING', owner.id);
+    await setSlot(owner.id, 'MIGRATING', holder.id);
+    const state = await bench.run('redis.repair-slots');
+    assert.deepEqual(await values(), [...Array(5).fill('5'), ...Array(15).fill('500')]);
+    await followOffer(bench, state);
+    await assertAllReadable();
+  });
 }
+
+test('without a store, differing keys stay until the operator declines their backup', async () => {
+  const { bench, client, redis, owner, holder, setSlot } = await strandedOrders(undefined, { withoutLocal: true });
+  for (const key of STRANDED.slice(0, 5)) await client.incrby(key, 5);
+  assert.equal((await bench.run('redis.repair-slots', { strays: 'adopt' })).run.status, 'failed');
+  assert.equal(await redis.command(holder.id, ['DBSIZE']), 5);
+  await setSlot(holder.id, 'IMPORTING', owner.id);
+  await setSlot(owner.id, 'MIGRATING', holder.id);
+  assert.equal((await bench.run('redis.repair-slots')).run.status, 'failed');
+  assert.equal(String((await redis.pipeline(holder.id, [['ASKING'], ['GET', STRANDED[0]!]]))[1]), '500');
+  const state = await bench.run('redis.repair-slots', { losingCopy: 'discard-without-backup' });
+  assert.equal(state.run.status, 'incomplete');
+  assert.equal(await client.get(STRANDED[0]!), '5');
+});

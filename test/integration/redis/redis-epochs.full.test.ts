@@ -92,7 +92,7 @@ for (const version of [undefined, 'redis-6.2'] as const)
           movesLarge: false,
           untilContinued: async () => undefined,
           onMoved: () => undefined,
-          onReplaced: () => undefined,
+          rescueKeys: async () => undefined,
           aroundLarge: (_, work) => work(),
         });
         await assertKeptBy(to);

@@ -69,7 +69,7 @@ test('a receiver that is full, or a user who may not end a transaction, takes sl
         movesLarge: false,
         untilContinued: async () => undefined,
         onMoved: () => undefined,
-        onReplaced: () => undefined,
+        rescueKeys: async () => undefined,
         aroundLarge: (_, work) => work(),
       },
     );

@@ -78,7 +78,7 @@ test('slots go to another primary while clients write, also where a replica is d
     clock: { now: () => nowMs, sleep: async () => void (nowMs += 10_000) },
     untilContinued: async () => undefined,
     onMoved: () => assert.fail('keys have moved'),
-    onReplaced: () => undefined,
+    rescueKeys: async () => undefined,
     aroundLarge: (_, work) => work(),
   });
   await assert.rejects(moving, /No replica of .* keeps up/);

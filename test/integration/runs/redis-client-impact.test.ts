@@ -154,7 +154,7 @@ test('a slot migration is sized by its own keys, and stops before the target nod
       movesLarge: false,
       untilContinued: async () => undefined,
       onMoved: () => undefined,
-      onReplaced: () => undefined,
+      rescueKeys: async () => undefined,
       aroundLarge: (_, work) => work(),
     },
   );

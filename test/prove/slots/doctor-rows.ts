@@ -206,7 +206,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
   },
   'two primaries own it after a takeover in a split network': {
     says: 'now.dispute',
-    warns: 'warning.save',
+    warns: 'rescue.planned',
     async make(patient) {
       const { source, target, slot, keys } = patient;
       await leaveAtTarget(patient, { [keys[0]!]: 'of the other side' });

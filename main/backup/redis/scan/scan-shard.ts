@@ -27,6 +27,9 @@ import { databasesInUse } from '../../../servers/redis/keys/databases.ts';
 import { describeSearchIndexes, readCompactionRules } from '../definitions/on-server.ts';
 import { isError } from '../../../../shared/errors/kinds.ts';
 
+/** Hands keys to `copy`, each while the node owns or imports its slot. */
+export type KeyListing = (copy: (database: number, keys: readonly Buffer[]) => Promise<void>) => Promise<void>;
+
 export interface ScanShardOptions extends DumpShardOptions, Pick<ScanConnectionOptions, 'clock'> {
   /** Every key of the copy expires this much earlier than on the server. */
   readonly earlierMs?: number;
@@ -37,6 +40,8 @@ export interface ScanShardOptions extends DumpShardOptions, Pick<ScanConnectionO
   readonly ranges: readonly SlotRange[] | null;
   /** True with null `ranges` copies whatever one cluster node holds, without asking the others. */
   readonly isCluster?: boolean;
+  /** The copy has only these keys, and neither functions nor index definitions. */
+  readonly only?: KeyListing;
 }
 
 const PAGE_KEYS = '1000';
@@ -45,7 +50,7 @@ const LAYOUT_CHECK_MS = 5000;
 const OLDEST_RDB_VERSION = 9;
 
 export async function scanShard(options: ScanShardOptions): Promise<ShardDumpResult> {
-  const { redis, socket, format, path, ranges, clock, signal } = options;
+  const { redis, socket, format, path, ranges, clock, signal, only } = options;
   const lifetime = new Lifetime('scan');
   const close = (): void => void lifetime.dispose();
   signal.addEventListener('abort', close, { once: true });
@@ -59,12 +64,13 @@ export async function scanShard(options: ScanShardOptions): Promise<ShardDumpRes
       : await databasesInUse(redis, [{ id: options.nodes[0]! }], { signal });
     const databases = inUse.map(({ database }) => database);
     options.onSize?.(null);
-    const libraries = numericInfoField(info, 'number_of_libraries');
+    const libraries = only ? 0 : numericInfoField(info, 'number_of_libraries');
     const functions = libraries === 0 ? null : bulkStringBytes((await connection.ask([['FUNCTION', 'DUMP']]))[0]);
     const primary = options.nodes[0]!;
-    const definitions = /^module:name=(?:search|timeseries),/m.test(said)
-      ? [...(await describeSearchIndexes(redis, primary)), ...(await readCompactionRules(redis, primary, signal))]
-      : [];
+    const definitions =
+      !only && /^module:name=(?:search|timeseries),/m.test(said)
+        ? [...(await describeSearchIndexes(redis, primary)), ...(await readCompactionRules(redis, primary, signal))]
+        : [];
 
     const writeRdb = async (addKeys: (writer: RdbWriter) => Promise<void>): Promise<ShardDumpResult> => {
       const file = await BackupFileWriter.create(format, path);
@@ -91,6 +97,14 @@ export async function scanShard(options: ScanShardOptions): Promise<ShardDumpRes
       }
     };
 
+    if (only)
+      return await writeRdb((writer) => {
+        const copier = new KeyCopier(options, new ScanConnection({ ...common, socket, isAsking: true }), writer);
+        return only(async (database, keys) => {
+          copier.connection.select(database);
+          if ((await copier.copy(database, keys)).size > 0) throw slotsMovedError();
+        });
+      });
     try {
       return await writeRdb((writer) => scanNode(new KeyCopier(options, connection, writer), databases, options));
     } catch (error) {

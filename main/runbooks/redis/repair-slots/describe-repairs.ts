@@ -3,6 +3,7 @@
 import type { PlannedCommand } from '../../../../shared/model/run.ts';
 import { formatSlotRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import type { RescuePlan } from '../../copies/rescue.ts';
 import type { SlotMoveNode } from '../slots/plan.ts';
 import type { SlotRepair, SlotOwnershipState } from './diagnosis.ts';
 import type { HiddenKeys } from './examine.ts';
@@ -21,8 +22,11 @@ export interface RepairData {
   readonly outdated?: readonly string[];
   /** The receivers that evict already. Journals of older versions lack it. */
   readonly evicting?: readonly string[];
-  /** Journals of older versions lack it. */
+  /** Journals of older versions lack these three. */
   readonly hidden?: readonly HiddenKeys[];
+  readonly rescue?: RescuePlan | null;
+  /** The operator has declined the backup of differing keys. */
+  readonly discards?: boolean;
   readonly adopts: boolean;
   readonly movesLarge: boolean;
 }
@@ -87,7 +91,6 @@ export function warningsOf(
   { outdated = [], hidden = [], nodes, adopts }: RepairData,
 ): readonly Text[] {
   const isEmpty = cases.some(({ facts, repair }) => repair.kind === 'own' && facts.keys.size === 0);
-  const isSplit = cases.some(({ facts }) => facts.rivals.length > 0 && facts.keys.size > 1);
   return [
     ...(cases.some(({ repair }) => isUndecided(repair)) ? [text('warning.choose')] : []),
     ...(adopts ? [] : outdated.map((id) => text('warning.old', { node: nodes[id]?.label ?? id }))),
@@ -96,7 +99,6 @@ export function warningsOf(
       ? [text('warning.revives')]
       : []),
     ...(cases.some(({ situation }) => situation === 'finish.unseen') ? [text('warning.unsure')] : []),
-    ...(isSplit ? [text('warning.save')] : []),
     ...(isEmpty ? [text('warning.empty')] : []),
   ];
 }

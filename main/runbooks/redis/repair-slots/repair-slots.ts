@@ -33,13 +33,10 @@ import { bumpEpochForSlots } from '../slots/epochs.ts';
 import { assignDroppedSlots } from '../slots/give-slots.ts';
 import { sortedClusterPrimaries, toSlotMoveNode } from '../slots/plan.ts';
 import { withRaisedNodeTimeout, withNodeTimeoutCleanup } from '../large-keys/node-timeout.ts';
-import {
-  reportDoubtfulSlots,
-  reportOverwrittenKeys,
-  reportSkippedSlots,
-  SKIPPED_SLOTS_JOURNAL_KEY,
-} from '../slots/steps.ts';
+import { reportDoubtfulSlots, reportSkippedSlots, SKIPPED_SLOTS_JOURNAL_KEY } from '../slots/steps.ts';
 import { receiversAllowedToEvict } from '../slots/safety/evicting.ts';
+import { createKeyRescue, type RescueKeys } from '../slots/safety/rescue-keys.ts';
+import { LOSING_COPY_FIELD, LosingCopyParameter, planRescue, rescueChecks, rescueSteps } from '../../copies/rescue.ts';
 import { receiverMemoryCheck, slotReceiverClientImpact } from '../slots/safety/checks.ts';
 import { moveStrayKeysToOwner } from './adopt-strays.ts';
 import { moveSlotsWithDefinitions } from '../slots/safety/carry-definitions.ts';
@@ -58,18 +55,20 @@ export const redisRepairSlotsRunbook = defineRunbook({
   effect: 'write',
   needs: { redisCommands: ['CLUSTER SETSLOT'], noOperatorOn: ['redis'] },
   intends: () => ['removes-keys', 'reduces-redundancy'],
-  texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
+  texts: wordsIn(import.meta.dirname, '../slots', '../parity', '../../copies'),
   fields: [
     choiceField('strays', 'leave', STRAYS),
     { ...field('owner', 'redis-primary'), rare: true },
     { ...choiceField('large', 'stay', LARGE_KEY_POLICIES), rare: true },
+    { ...LOSING_COPY_FIELD, rare: true },
   ],
   parameters: z.strictObject({
     strays: z.enum(STRAYS).default('leave'),
     owner: z.string().default(''),
     large: z.enum(LARGE_KEY_POLICIES).default('stay'),
+    losingCopy: LosingCopyParameter,
   }),
-  async plan(context, { strays, owner, large }) {
+  async plan(context, { strays, owner, large, losingCopy }) {
     const reading = await clusterReading(context);
     const primaries = sortedClusterPrimaries(reading);
     const nodes = Object.fromEntries(primaries.map((node) => [node.id, toSlotMoveNode(reading, node)]));
@@ -96,7 +95,15 @@ export const redisRepairSlotsRunbook = defineRunbook({
     const differences = await slotReceiverClientImpact.warnings(context, { moves, impact: 'accept' });
     // It only warns, because the other slots can be repaired, and the run stops before a key would be evicted.
     const room = await receiverMemoryCheck({ moves, evicting, movesLarge: large === 'move' }).read(context);
+    // A rival that loses its last slot becomes a replica, and the others delete the keys of a lost slot at their next start.
+    const rivals = cases.flatMap(({ repair, facts: { keys } }) =>
+      repair.kind === 'settle' ? repair.rivals.filter((id) => keys.has(id)) : [],
+    );
+    const losing = [...new Set(rivals)].map((id) => ({ database: 'redis' as const, address: nodes[id]!.label }));
+    const { rescue, warnings: ofRescue } = planRescue(context, losing, 'redis.repair-slots', { losingCopy });
     const data: RepairData = {
+      rescue,
+      discards: losingCopy !== 'save',
       evicting,
       repairs,
       nodes,
@@ -120,6 +127,7 @@ export const redisRepairSlotsRunbook = defineRunbook({
       warnings: [
         ...(room.offers ?? []).map(({ parameters }) => text('warning.noRoom', { node: parameters['nodes']! })),
         ...warningsOf(cases, data),
+        ...ofRescue,
         ...warnings,
         ...differences,
       ],
@@ -127,7 +135,12 @@ export const redisRepairSlotsRunbook = defineRunbook({
       data,
     };
   },
-  steps: (data: RepairData) => [repairAct(data), wellVerify(data)],
+  steps: (data: RepairData) => [
+    ...rescueChecks(data.rescue),
+    ...rescueSteps(data.rescue),
+    repairAct(data),
+    wellVerify(data),
+  ],
   conclude: concludeWith('slots'),
 });
 
@@ -164,44 +177,40 @@ const repairAct = (data: RepairData): ActStep =>
       return left === null ? 'unknown' : left.length === 0 ? 'done' : 'not-done';
     },
     async act(context) {
-      const replaced: Buffer[] = [];
-      try {
-        await mendAll(context, data, replaced);
-        const unfinished = (await openRepairs(context, data)).filter((repair) => repair.kind === 'finish');
-        const staying = await moveSlotsWithDefinitions(
-          context,
-          unfinished.map(({ slot, to }) => ({ slot, to: data.nodes[to] ?? { id: to, replicas: [] } })),
-          {
-            redis: redisOf(context),
-            clock: context.clock,
-            signal: context.signal,
-            movesLarge: data.movesLarge,
-            evicting: data.evicting,
-            leavesHalf: true,
-            aroundLarge: (bytes, work) => withRaisedNodeTimeout(context, bytes, work),
-            untilContinued: () => context.untilContinued(),
-            onMoved: () => undefined,
-            onReplaced: (key) => void replaced.push(key),
-            onDoubtful: (slots) => reportDoubtfulSlots(context, slots),
-          },
-        );
-        await reportSkippedSlots(context, staying);
-      } finally {
-        await reportOverwrittenKeys(context, replaced);
-      }
+      const rescueKeys = createKeyRescue(context, data.discards);
+      await mendAll(context, data, rescueKeys);
+      const unfinished = (await openRepairs(context, data)).filter((repair) => repair.kind === 'finish');
+      const staying = await moveSlotsWithDefinitions(
+        context,
+        unfinished.map(({ slot, to }) => ({ slot, to: data.nodes[to] ?? { id: to, replicas: [] } })),
+        {
+          redis: redisOf(context),
+          clock: context.clock,
+          signal: context.signal,
+          movesLarge: data.movesLarge,
+          evicting: data.evicting,
+          leavesHalf: true,
+          aroundLarge: (bytes, work) => withRaisedNodeTimeout(context, bytes, work),
+          untilContinued: () => context.untilContinued(),
+          onMoved: () => undefined,
+          rescueKeys,
+          onDoubtful: (slots) => reportDoubtfulSlots(context, slots),
+        },
+      );
+      await reportSkippedSlots(context, staying);
       return undefined;
     },
   });
 
 /** Servers that have just found each other again refuse keys for some seconds. */
-async function mendAll(context: StepContext, data: RepairData, removed: Buffer[]): Promise<void> {
+async function mendAll(context: StepContext, data: RepairData, rescueKeys: RescueKeys): Promise<void> {
   const { clock, signal } = context;
   const untilMs = clock.now() + SLOT_MOVE_STALL_TIMEOUT_MS;
   for (let turn = 0; turn < MAX_TURNS;) {
     try {
       const repairs = (await openRepairs(context, data)).filter(({ kind }) => kind !== 'finish');
       if (repairs.length === 0) return;
-      for (const alike of kindsOf(repairs)) await mend(context, alike, data, removed);
+      for (const alike of kindsOf(repairs)) await mend(context, alike, data, rescueKeys);
       turn += 1;
     } catch (error) {
       if (isNonRetryableError(error) || signal.aborted || clock.now() > untilMs) throw error;
@@ -214,7 +223,7 @@ async function mend(
   context: StepContext,
   alike: readonly SlotRepair[],
   { nodes, evicting = [] }: RepairData,
-  removed: Buffer[],
+  rescueKeys: RescueKeys,
 ): Promise<void> {
   const redis = redisOf(context);
   const [repair] = alike as readonly [SlotRepair, ...SlotRepair[]];
@@ -229,10 +238,11 @@ async function mend(
   if (repair.kind === 'close') await mark(repair.at, 'STABLE');
   if (repair.kind === 'own') await assignDroppedSlots(redis, { slots, by: repair.by }, Object.keys(nodes));
   if (repair.kind === 'strays')
-    for (const slot of slots) {
-      context.signal.throwIfAborted();
-      await moveStrayKeysToOwner(redis, { ...repair, slot }, evicting, removed);
-    }
+    await moveStrayKeysToOwner(
+      redis,
+      { ...repair, slots },
+      { mayEvict: evicting.includes(repair.owner), rescueKeys, signal: context.signal },
+    );
   if (repair.kind === 'tell') {
     await bumpEpochForSlots(redis, repair.owner, slots);
     await mark(repair.at, 'NODE', repair.owner);

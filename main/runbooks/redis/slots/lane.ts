@@ -16,6 +16,7 @@ import { migrateKeys, type ConnectedMigrationRoute, type SlotMigrationRoute } fr
 import { migrateSlotsAtomically } from './native/move.ts';
 import type { MigrationNodePair } from './pairs.ts';
 import { createReplicaSyncWaiter } from './receiver-copy.ts';
+import type { RescueKeys } from './safety/rescue-keys.ts';
 import { createMigrationMemoryGuard } from './safety/room-guard.ts';
 import {
   countKeysInSlots,
@@ -54,7 +55,7 @@ export interface PairMigrationOptions {
   untilContinued(): Promise<void>;
   /** `bytes`: what these keys took at their owner; null: not known. */
   onMoved(keys: number, bytes: number | null): void;
-  onReplaced(key: Buffer): void;
+  readonly rescueKeys: RescueKeys;
   /** Slots with a large key are put there, and not moved; null: they are moved as well. */
   readonly staying: Map<number, LargeKey> | null;
   /** Asked between two groups: true if somebody else waits for one of the two nodes. */
@@ -83,7 +84,7 @@ export async function migrateSlotsForPair(
 ): Promise<void> {
   const address = from.sees.find(({ id }) => id === to.id);
   if (address === undefined) throw slotOwnerChangedError(to.id);
-  const { redis, clock, signal, onMoved, onReplaced } = options;
+  const { redis, clock, signal, onMoved, rescueKeys } = options;
   const ends = { redis, clock, from: from.id, to: to.id };
   const isOpen = slots.some((slot) => openSlotOnNode(from, slot) ?? openSlotOnNode(to, slot));
   const afterGroup = await options.carry?.(from.id, to.id, slots);
@@ -94,7 +95,7 @@ export async function migrateSlotsForPair(
   const mayEvict = options.evicting?.includes(to.id) ?? false;
   const room = await createMigrationMemoryGuard(redis, { ...ends, replicas: replicas.map(({ id }) => id), mayEvict });
   const onHandedOver = (group: readonly number[]): void => options.handovers.add(from, group);
-  const route: SlotMigrationRoute = { ...ends, address, room, onMoved, onReplaced, onHandedOver };
+  const route: SlotMigrationRoute = { ...ends, address, room, onMoved, rescueKeys, onHandedOver };
   if (!isOpen && (await migrateSlotsAtomically(route, slots, options))) return options.onGroup();
   const silenceMs = options.staying === null ? SILENCE_OF_LARGE_MS : SILENCE_MS;
   const counts = await countKeysInSlots(redis, from.id, slots);

@@ -8,6 +8,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { toRedisError } from '../../../servers/redis/errors.ts';
 import type { RedisCommandPipe, RedisAccess, RedisEndpoint } from '../../../servers/redis/redis-access.ts';
 import type { KeyMigrationThrottle, KeyBatch } from './pace.ts';
+import type { RescueKeys } from './safety/rescue-keys.ts';
 import type { MigrationMemoryGuard } from './safety/room-guard.ts';
 import { memoryFootprintOfKeys } from './slot-keys.ts';
 
@@ -29,8 +30,8 @@ export interface SlotMigrationRoute {
   readonly room: MigrationMemoryGuard;
   /** Says how many more keys have arrived, and what they take; null: nobody has looked. */
   onMoved(keys: number, bytes: number | null): void;
-  /** The key was on both nodes with different values. The owner's value stays, because clients wrote only there meanwhile. */
-  onReplaced(key: Buffer): void;
+  /** Saves the receiver's copies of keys that differ between the nodes. The owner's values replace them, because clients see only those. */
+  readonly rescueKeys: RescueKeys;
   /** The receiver has claimed these slots. */
   onHandedOver(slots: readonly number[]): void;
 }
@@ -50,6 +51,7 @@ export async function migrateKeys(
   slots: Iterable<KeyBatch>,
   pace: KeyMigrationThrottle,
 ): Promise<void> {
+  const differing: KeyBatch[number][] = [];
   for (const load of pace.loadsOf(slots)) {
     const keys = load.flat();
     await route.room.recheck(memoryFootprintOfKeys(keys));
@@ -59,26 +61,36 @@ export async function migrateKeys(
     const restMs = pace.took(tookMs, load);
     if (faults.some((fault) => fault !== null && /IOERR/.test(fault)))
       await route.clock.sleep(Math.min(LONGEST_REST_MS, tookMs * REST_AFTER_SILENCE));
-    for (const [index, fault] of faults.entries()) if (fault !== null) await sendOneByOne(route, load[index]!, fault);
+    for (const [index, fault] of faults.entries())
+      if (fault !== null) differing.push(...(await sendOneByOne(route, load[index]!, fault)));
     route.onMoved(
       keys.length,
       keys.reduce((sum, { bytes }) => sum + bytes, 0),
     );
     if (restMs > 0) await route.clock.sleep(restMs);
   }
+  if (differing.length === 0) return;
+  await route.rescueKeys(route.to, [{ database: route.database, keys: differing.map(({ key }) => key) }]);
+  for (const each of differing) await replace(route, each);
 }
 
-/** Keys that are on both sides. Those of the parcel that have travelled before its error are none any more. */
-async function sendOneByOne(route: ConnectedMigrationRoute, keys: KeyBatch, first: string): Promise<void> {
+/** Sends a batch of which the receiver has some keys already. Returns those whose copies differ, which have not moved. */
+async function sendOneByOne(route: ConnectedMigrationRoute, keys: KeyBatch, first: string): Promise<KeyBatch> {
   if (!/BUSYKEY/.test(first)) throw refused(route, first);
+  const differing: KeyBatch[number][] = [];
   for (const each of keys) {
     const [fault = null] = await send(route, [[each]]);
     if (fault === null) continue;
     if (!/BUSYKEY/.test(fault)) throw refused(route, fault);
-    if (!(await isKeyEqualOnBothNodes(route, each.key))) route.onReplaced(each.key);
-    const [second = null] = await send(route, [[each]], ['REPLACE']);
-    if (second !== null) throw refused(route, second);
+    if (await isKeyEqualOnBothNodes(route, each.key)) await replace(route, each);
+    else differing.push(each);
   }
+  return differing;
+}
+
+async function replace(route: ConnectedMigrationRoute, key: KeyBatch[number]): Promise<void> {
+  const [fault = null] = await send(route, [[key]], ['REPLACE']);
+  if (fault !== null) throw refused(route, fault);
 }
 
 /** `from` owns the slot; `to` is importing it. */

@@ -120,7 +120,7 @@ function isDone(words: ClusterSlotViews, { slot, to }: SlotMoveRequest): boolean
 async function clearUp(wanted: readonly SlotMoveRequest[], options: MoveSlotsOptions): Promise<void> {
   const { redis, signal } = options;
   const words = await readClusterSlotViews(redis, signal);
-  await removeStrayKeyCopies(redis, words, wanted);
+  await removeStrayKeyCopies(options, words, wanted);
   const slots = new Set(wanted.map(({ slot }) => slot));
   for (const node of words.primaries)
     for (const { slot, kind } of node.self.open) {

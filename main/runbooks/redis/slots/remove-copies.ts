@@ -8,13 +8,15 @@ import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { isOlderRedisVersion } from '../nodes/outsider.ts';
 import { readClusterSlotViews, findSlotOwner, type ClusterSlotViews } from './cluster-views.ts';
+import { isKeyEqualOnBothNodes } from './migrate-keys.ts';
 import type { SlotMoveRequest } from './pairs.ts';
 import { countHeldKeys } from './safety/held-keys.ts';
+import type { LosingKeys, RescueKeys } from './safety/rescue-keys.ts';
 import { usedDatabaseNumbers, keysInSlot } from './slot-keys.ts';
 import { isRedisError } from '../../../servers/redis/errors.ts';
 
 export async function removeStrayKeyCopies(
-  redis: RedisAccess,
+  { redis, rescueKeys }: { readonly redis: RedisAccess; readonly rescueKeys: RescueKeys },
   words: ClusterSlotViews,
   wanted: readonly SlotMoveRequest[],
 ): Promise<void> {
@@ -25,27 +27,52 @@ export async function removeStrayKeyCopies(
       return owner !== undefined && owner !== id && family.includes(id) && family.includes(owner) ? [slot] : [];
     });
     const copied = [...(await countHeldKeys(redis, id, slots))].filter(([, keys]) => keys > 0).map(([slot]) => slot);
-    for (const slot of copied) await removeAll(redis, { node: id, slot, owner: findSlotOwner(words, slot)!.id });
+    const strays = copied.map((slot) => ({ slot, owner: findSlotOwner(words, slot)!.id }));
+    await deleteStrayKeys(redis, id, strays, (node, losing) => rescueKeys(node, losing, true));
   }
 }
 
-async function removeAll(
+export interface StraySlot {
+  readonly slot: number;
+  readonly owner: string;
+}
+
+/**
+ * Deletes the keys that `node` holds in slots of other nodes. Those that the owner does not have with the same value go to `rescueKeys` first.
+ * `handOver` may move a key away instead, and then returns true.
+ */
+export async function deleteStrayKeys(
   redis: RedisAccess,
-  { node, slot, owner }: { readonly node: string; readonly slot: number; readonly owner: string },
+  node: string,
+  strays: readonly StraySlot[],
+  rescueKeys: RescueKeys,
+  handOver: (database: number, key: Buffer) => Promise<boolean> = async () => false,
 ): Promise<void> {
-  // Only a node that is importing a slot may touch keys of it.
-  await redis.command(node, ['CLUSTER', 'SETSLOT', String(slot), 'IMPORTING', owner]);
-  try {
-    for (const database of await usedDatabaseNumbers(redis, node)) {
-      const access = redis.inDatabase(database);
-      const keys = await keysInSlot(access, node, slot);
-      if (keys.length === 0) continue;
-      const [, refusal] = await access.pipeline(node, [['ASKING'], ['UNLINK', ...keys]]);
-      if (refusal instanceof Error) throw refusal;
-    }
-  } finally {
-    await redis.command(node, ['CLUSTER', 'SETSLOT', String(slot), 'STABLE']);
+  const unlink = async (database: number, keys: readonly Buffer[]): Promise<void> => {
+    const [, refusal] = await redis.inDatabase(database).pipeline(node, [['ASKING'], ['UNLINK', ...keys]]);
+    if (refusal instanceof Error) throw refusal;
+  };
+  const losing: Required<LosingKeys>[] = [];
+  for (const { slot, owner } of strays) {
+    // Only a node that is importing a slot may touch keys of it.
+    const whileImporting = async (work: () => Promise<void>): Promise<void> => {
+      await redis.command(node, ['CLUSTER', 'SETSLOT', String(slot), 'IMPORTING', owner]);
+      await work().finally(() => redis.command(node, ['CLUSTER', 'SETSLOT', String(slot), 'STABLE']));
+    };
+    await whileImporting(async () => {
+      for (const database of await usedDatabaseNumbers(redis, node)) {
+        const [access, keys] = [redis.inDatabase(database), [] as Buffer[]];
+        for (const key of await keysInSlot(access, node, slot)) {
+          if (await handOver(database, key)) continue;
+          if (await isKeyEqualOnBothNodes({ redis: access, from: owner, to: node }, key)) await unlink(database, [key]);
+          else keys.push(key);
+        }
+        if (keys.length > 0) losing.push({ database, keys, whileImporting });
+      }
+    });
   }
+  if (losing.length > 0) await rescueKeys(node, losing);
+  for (const { database, keys, whileImporting } of losing) await whileImporting(() => unlink(database, keys));
 }
 
 /** From this version on, a primary that loses slots logs that it deletes their keys (redis/redis#11084). */

@@ -27,6 +27,7 @@ import {
   surveySlotsForPlan,
 } from './safety/checks.ts';
 import { countHeldKeys, hiddenKeysOn } from './safety/held-keys.ts';
+import { createKeyRescue } from './safety/rescue-keys.ts';
 import { countKeysInSlots, sumOf } from './slot-keys.ts';
 import { printableBytes } from '../../../servers/redis/keys/key-name.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
@@ -200,7 +201,6 @@ async function move(context: StepContext, data: SlotMovePlanData) {
   // While an owner is silent, what was planned must do. The move itself waits for it.
   const expected = await estimateMigrationSize(redis, wanted, context.signal).catch(() => planned);
   const progress = createSlotMoveProgress(expected, context);
-  const replaced: Buffer[] = [];
   let hasAllReplies = context.recorded('move-begun') !== true;
   await context.record('move-begun', true);
   const staying = await moveSlotsWithDefinitions(context, wanted, {
@@ -212,16 +212,14 @@ async function move(context: StepContext, data: SlotMovePlanData) {
     isKeyByKey: await isContinuousBackupActive(context),
     untilContinued: () => context.untilContinued(),
     onMoved: (keys, bytes) => progress.moved(keys, bytes),
-    onReplaced: (key) => void replaced.push(key),
+    rescueKeys: createKeyRescue(context),
     onRetry: () => void (hasAllReplies = false),
     onDoubtful: (slots) => reportDoubtfulSlots(context, slots),
     aroundLarge: (bytes, work) => withRaisedNodeTimeout(context, bytes, work),
-  })
-    .catch(async (error: unknown) => {
-      if (error instanceof AppError && error.code === 'limited') await nameStopped(context, wanted);
-      throw error;
-    })
-    .finally(() => reportOverwrittenKeys(context, replaced));
+  }).catch(async (error: unknown) => {
+    if (error instanceof AppError && error.code === 'limited') await nameStopped(context, wanted);
+    throw error;
+  });
   await reportSkippedSlots(context, staying);
   if (hasAllReplies) return progress.summary();
   return text('act.movedCounted', { keys: (await countMovedKeys(context, data)).arrived });
@@ -253,13 +251,6 @@ export function reportDoubtfulSlots(context: StepContext, slots: readonly number
     `handover-${slots[0]}`,
     text('missing.handover', { slots: formatSlotRanges(toSlotRanges(slots)) }),
   );
-}
-
-/** Of keys that were on both sides with different values, one copy is gone: the run does not end as if nothing had been. */
-export async function reportOverwrittenKeys(context: StepContext, keys: readonly Buffer[]): Promise<void> {
-  if (keys.length === 0) return;
-  const names = keys.slice(0, NAMED_KEYS).map((key) => printableBytes(key, SHOWN_BYTES));
-  await context.missing('replaced', text('missing.replaced', { keys: keys.length, names: names.join(', ') }));
 }
 
 /** Leaves out the slots that stay because of a large key. */
