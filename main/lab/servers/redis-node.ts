@@ -31,6 +31,8 @@ export interface RedisNodeOptions {
   readonly tls?: ServerTlsFiles;
   /** Further lines of redis.conf, `{ maxmemory: '64mb' }`. They win over the defaults here. */
   readonly settings?: Readonly<Record<string, string>>;
+  /** Options of the start command, which override the file. */
+  readonly args?: readonly string[];
   readonly onSpawn?: (server: ServerHandle) => void;
 }
 
@@ -51,6 +53,7 @@ export async function startRedisNode(options: RedisNodeOptions): Promise<RedisNo
     password,
     tls,
     onSpawn,
+    args: options.args ?? [],
     settings: settingsOf(options, port, busPort),
     lines: [
       ...users.map((user) => `user ${user.name} on ${quoteRedisConfValue(`>${user.password}`)} ${user.rules}`),

@@ -26,20 +26,27 @@ async function answered(asked: readonly Promise<ServerProcessInfo>[]): Promise<r
 
 export const readRedisProcessInfo: ReadServerProcessInfo = async (context) =>
   answered(
-    Object.values((await clusterReading(context)).nodes).map(async (node) => {
-      const client = await redisOf(context).command(node.id, ['CLIENT', 'INFO']).catch(nullOnServerError);
-      const info = parseInfo(String(await redisOf(context).command(node.id, ['INFO', 'server'])));
-      return {
-        label: formatAddress(node),
-        process: info.get('run_id') ?? '',
-        pid: Number(info.get('process_id')),
-        startedMs: machineNowMs(context.clock) - Number(info.get('uptime_in_seconds')) * 1000,
-        port: Number(info.get('tcp_port')),
-        hostname: null,
-        ip: /\bladdr=([\d.]+):/.exec(String(client))?.[1] ?? null,
-      };
-    }),
+    Object.values((await clusterReading(context)).nodes).map((node) =>
+      readRedisProcessInfoOf(context, { id: node.id, label: formatAddress(node) }),
+    ),
   );
+
+export async function readRedisProcessInfoOf(
+  context: RunbookContext,
+  { id, label }: { readonly id: string; readonly label: string },
+): Promise<ServerProcessInfo> {
+  const client = await redisOf(context).command(id, ['CLIENT', 'INFO']).catch(nullOnServerError);
+  const info = parseInfo(String(await redisOf(context).command(id, ['INFO', 'server'])));
+  return {
+    label,
+    process: info.get('run_id') ?? '',
+    pid: Number(info.get('process_id')),
+    startedMs: machineNowMs(context.clock) - Number(info.get('uptime_in_seconds')) * 1000,
+    port: Number(info.get('tcp_port')),
+    hostname: null,
+    ip: /\bladdr=([\d.]+):/.exec(String(client))?.[1] ?? null,
+  };
+}
 
 export const readMongoProcessInfo: ReadServerProcessInfo = async (context) =>
   answered(

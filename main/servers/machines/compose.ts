@@ -30,6 +30,7 @@ const Container = z.object({
     .transform((name) => name.replace(/^\//, ''))
     .pipe(Name),
   Image: z.string().regex(/^sha256:[0-9a-f]+$/),
+  Path: z.string().default(''),
   Args: z.array(z.string()),
   State: z.object({ Status: z.string(), StartedAt: z.string() }),
   Config: z.object({
@@ -156,6 +157,10 @@ export function composeServiceManager(
           where,
         );
       return commands;
+    },
+    async startCommandOf(name) {
+      const { Path, Args } = (await inspect(name))[0]!;
+      return [Path, ...Args].join(' ');
     },
     async stateOf(name) {
       const { Status, StartedAt } = (await inspect(name))[0]!.State;

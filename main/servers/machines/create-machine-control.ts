@@ -112,6 +112,7 @@ export function createMachineControl(options: MachineControlOptions): MachineCon
     commandsFor: async (service, server, job) =>
       withManager(placeOf(service), (manager) => manager.commandsFor(service.name, server, job)),
     stateOf: async (service) => withManager(placeOf(service), (manager) => manager.stateOf(service.name)),
+    startCommandOf: async (service) => withManager(placeOf(service), (manager) => manager.startCommandOf(service.name)),
     // Only pods can be held back, and a host would cost an SSH connection.
     allowsStop: async (service) =>
       service.uid === undefined || withManager(placeOf(service), (manager) => manager.allowsStop(service.name)),

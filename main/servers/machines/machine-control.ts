@@ -73,6 +73,8 @@ export interface MachineControl {
     job: MachineRestartJob,
   ): Promise<readonly ServiceCommand[]>;
   stateOf(service: MachineService): Promise<ServiceState>;
+  /** The words that start the service, or an empty text where they are unknown. They may hold passwords. */
+  startCommandOf(service: MachineService): Promise<string>;
   /** False: not yet, because of a PodDisruptionBudget. Throws `blocked` if somebody else manages its restarts by now. */
   allowsStop(service: MachineService): Promise<boolean>;
   /** Throws unless the command succeeds. The caller has made sure that the run may change servers. */
@@ -85,6 +87,7 @@ export interface ServiceManager {
   list(servers: readonly ServerProcessInfo[]): Promise<readonly ServiceCandidate[]>;
   commandsFor(name: string, server: ServerProcessInfo, job: MachineRestartJob): Promise<readonly ServiceCommand[]>;
   stateOf(name: string): Promise<ServiceState>;
+  startCommandOf(name: string): Promise<string>;
   /** Absent: always. */
   allowsStop?(name: string): Promise<boolean>;
   /** Absent: the command is a program on the host. */

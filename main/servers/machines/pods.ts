@@ -81,6 +81,14 @@ export function podServiceManager(client: KubeClient): Required<ServiceManager> 
       const path = `${root}/${VOLUME_CLAIM_RESOURCE.plural}/${claim.name}`;
       return [{ argv: ['DELETE', path, `uid=${claimUid}`], leavesVolume: volume }, eviction];
     },
+    // The image's entry point and an init container may add options or replace the file, so the program is left out as unknown.
+    async startCommandOf(name) {
+      const containers = (await podNamed(name))?.spec?.containers ?? [];
+      const lines = containers.map(({ command = [], args = [] }) => ['', ...command, ...args].join(' '));
+      return lines.length === 1
+        ? lines[0]!
+        : (lines.find((line) => /(?:redis|valkey)-server(?!.*--sentinel)/.test(line)) ?? '');
+    },
     async stateOf(name) {
       const { uid = '', deletionTimestamp } = (await podNamed(name))?.metadata ?? {};
       return { status: uid === '' || deletionTimestamp ? 'changing' : 'running', instance: uid };

@@ -14,7 +14,7 @@ import { requireSudo } from './sudo.ts';
 
 /** systemd stops and restarts these together with a unit. */
 const DEPENDENTS = ['RequiredBy', 'BoundBy', 'ConsistsOf'];
-const PROPERTIES = ['Id', 'LoadState', 'ActiveState', 'MainPID', 'InvocationID', 'Job', ...DEPENDENTS];
+const PROPERTIES = ['Id', 'LoadState', 'ActiveState', 'MainPID', 'InvocationID', 'Job', 'ExecStart', ...DEPENDENTS];
 
 export function systemdServiceManager(
   { units, sudo }: SystemdTarget,
@@ -71,6 +71,7 @@ export function systemdServiceManager(
       if (job.kind === 'resync') await checkResyncDataFolder(job, server, (argv) => ask(asRoot(argv)));
       return commands;
     },
+    startCommandOf: async (unit) => /argv\[\]=(.*?) ; ignore_errors=/.exec((await show(unit))('ExecStart'))?.[1] ?? '',
     async stateOf(unit) {
       const property = await show(unit);
       const state = property('Job') === '' ? property('ActiveState') : 'queued';

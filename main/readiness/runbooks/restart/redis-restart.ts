@@ -15,6 +15,7 @@ import { check } from '../../../steps/make-steps.ts';
 import { formatRedisCliCommand } from '../../../runbooks/redis/nodes/redis-cli.ts';
 import type { RequestHoldPlanData, ModeChangeRestart } from './held-restart.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
+import { mayHaveChanged } from '../../../runbooks/redis/nodes/lasting-change.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -36,10 +37,10 @@ export const readRedisInfoAt = async (
 /** A snapshot at shutdown is not enough: a supervisor kills a server that takes long to write it. */
 export const aofEnabledCheck = ({ server }: RequestHoldPlanData): CheckStep =>
   check('aof', async (context) => {
-    const info = await readRedisInfoAt(context, server);
+    const info = await readRedisInfoAt(context, server, 'all');
     if (info.get('aof_enabled') !== '1') return { ok: false, text: text('aof.off') };
     const ok = info.get('aof_last_write_status') === 'ok';
-    return { ok, text: text(ok ? 'aof.ok' : 'aof.failing') };
+    return { ok, text: text(!ok ? 'aof.failing' : mayHaveChanged(info, 'appendonly') ? 'aof.unknown' : 'aof.ok') };
   });
 
 /** It outlasts a run that is resumed after a weekend, and goes by itself where nobody resumes. */

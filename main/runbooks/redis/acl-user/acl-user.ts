@@ -24,7 +24,7 @@ export const redisAclUserRunbook = defineRunbook({
     ...acceptedSideEffects({ impact }),
     change === 'delete' || /(^| )off( |$)/i.test(rules ?? '') ? 'refuses-clients' : 'changes-settings',
   ],
-  texts: wordsIn(import.meta.dirname, '../parity'),
+  texts: wordsIn(import.meta.dirname, '../parity', '../nodes'),
   fields: [
     { ...field('user', 'text', false), required: true },
     choiceField('change', 'set', ['set', 'add', 'copy', 'retire', 'delete'], { hasHelp: false }),

@@ -11,6 +11,7 @@ import { readNodeAclStates } from './acl-nodes.ts';
 import { toAclUserChange, describeAclUser, type AclUserPlanData, type AclChangeNode } from './plan.ts';
 import { desiredAclUser } from './target.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
+import { reportStartOrigins } from '../nodes/lasting-change.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -105,7 +106,7 @@ async function save(context: StepContext, { id, label, keeps }: AclChangeNode): 
   }
 }
 
-export async function saveAclOnAllNodes(context: StepContext, { nodes }: AclUserPlanData) {
+export async function saveAclOnAllNodes(context: StepContext, { nodes, origins }: AclUserPlanData) {
   if (context.recorded(COMPLETE) !== true) {
     await context.record(SAVING, true);
     await onAll(nodes, (node) => save(context, node));
@@ -117,7 +118,10 @@ export async function saveAclOnAllNodes(context: StepContext, { nodes }: AclUser
     if (status === 'rejected')
       await context.missing(`kept ${label}`, text('kept.left', { node: label, user: keptName(context) }));
   }
-  return text('save.done', { nodes: nodes.filter(({ keeps }) => keeps !== 'nowhere').length });
+  return (
+    (await reportStartOrigins(context, origins)) ??
+    text('save.done', { nodes: nodes.filter(({ keeps }) => keeps !== 'nowhere').length })
+  );
 }
 
 async function forget(context: StepContext, node: AclChangeNode): Promise<void> {

@@ -18,6 +18,7 @@ import { aclUsersLosingAccess } from '../parity/compare-access.ts';
 import { readNodeConfigSnapshot } from '../parity/node-traits.ts';
 import { defineClientImpactCheck } from '../parity/parity.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
+import { readStartOrigins, startCommandWarnings, type StartOrigins } from '../nodes/lasting-change.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -54,6 +55,8 @@ export interface AclUserPlanData extends WithClientImpactPolicy {
   readonly password: string | null;
   readonly from: ServerName | null;
   readonly nodes: readonly AclChangeNode[];
+  /** Journals of older versions lack it. */
+  readonly origins?: StartOrigins;
 }
 
 export async function planAclUser(
@@ -67,7 +70,14 @@ export async function planAclUser(
   if (splitAclRules(rules ?? '').some(isForbiddenAclRule)) throw appError('bad_request', 'redis.user-rule-forbidden');
   const nodes = await readNodeAclStates(context);
   const from = change === 'copy' ? await sourceOf(context, parameters) : null;
+  // Redis refuses to start with users both in an ACL file and elsewhere, so no option overrides that file.
+  const origins = await readStartOrigins(
+    context,
+    nodes.filter(({ keeps }) => keeps === 'config'),
+    'user',
+  );
   const data: AclUserPlanData = {
+    origins,
     user,
     change,
     from,
@@ -100,6 +110,7 @@ export async function planAclUser(
       ...(nodes.some(({ label }) => needsPassword(future(label))) ? [text('warning.shut', { user })] : []),
       ...(change === 'delete' ? [text('warning.delete', { user })] : []),
       ...(isOfSentinels && (change !== 'set' || rules !== null || isOpen) ? [text('warning.sentinels', { user })] : []),
+      ...startCommandWarnings(origins),
       ...(fileless.length > 0 ? [text('warning.nowhere', { nodes: someOf(fileless) })] : []),
     ],
     wayBack: text(change === 'set' || change === 'add' ? 'wayBack' : 'wayBack.gone'),

@@ -18,6 +18,12 @@ import { serverAddressSchema } from '../../server-address.ts';
 import { formatSettingValue } from '../configure/plan.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { rewriteServerConfig } from '../nodes/rewrite-config.ts';
+import {
+  readStartOrigins,
+  reportStartOrigins,
+  startCommandWarnings,
+  type StartOrigins,
+} from '../nodes/lasting-change.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -26,6 +32,8 @@ interface AnnounceData {
   readonly server: string;
   readonly changes: readonly { readonly setting: string; readonly before: string; readonly value: string }[];
   readonly isCluster: boolean;
+  /** One for each change. Journals of older versions lack it. */
+  readonly origins?: readonly StartOrigins[];
 }
 
 const Parameters = z.strictObject({
@@ -54,7 +62,11 @@ export const redisAnnounceRunbook = defineRunbook({
         command: formatRedisCliCommand(data.server, ...words),
       })),
       cancellable: false,
-      act: (context) => announce(context, data),
+      async act(context) {
+        await announce(context, data);
+        const readings = await Promise.all((data.origins ?? []).map((each) => reportStartOrigins(context, each)));
+        return readings.find(Boolean);
+      },
       cleanUpTitle: text('cleanUp.announce'),
       cleanUp: (context) =>
         announce(context, { ...data, changes: data.changes.map((change) => ({ ...change, value: change.before })) }),
@@ -94,6 +106,11 @@ async function plan(
     before: now.get(prefix + name) ?? '',
     value: String(value),
   }));
+  const origins = await Promise.all(
+    changes
+      .filter(({ before, value }) => before !== value)
+      .map(({ setting }) => readStartOrigins(context, [{ id: unjoinedNodeId(server), label: server }], setting)),
+  );
   const shown = (setting: string, value: string) => text('setting.is', { setting, value: formatSettingValue(value) });
   return {
     title: text('plan.title', { server }),
@@ -102,9 +119,9 @@ async function plan(
       now: shown(setting, before),
       after: shown(setting, value),
     })),
-    warnings: [text('warning.reach')],
+    warnings: [text('warning.reach'), ...origins.flatMap(startCommandWarnings)],
     wayBack: text('wayBack'),
-    data: { server, changes, isCluster },
+    data: { server, changes, isCluster, origins },
   };
 }
 

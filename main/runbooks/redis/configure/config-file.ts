@@ -33,6 +33,11 @@ function runsOnThisMachine(info: RedisInfo): boolean {
   return /redis|valkey/.test(process) && hints.some((hint) => process.includes(hint));
 }
 
+/** It is empty unless the server runs on this machine. It is the start command only with `set-proc-title no`. */
+export function localCommandLine(info: RedisInfo): string {
+  return runsOnThisMachine(info) ? processCommandLine(Number(info.get('process_id'))) : '';
+}
+
 /** The commands for which a Sentinel has another name. No command reports them, so this is empty unless its file can be read. */
 export async function readSentinelRenames(info: RedisInfo, master: string): Promise<readonly string[]> {
   const lines = runsOnThisMachine(info) ? await linesOf(info.get('config_file') ?? '').catch(() => []) : [];

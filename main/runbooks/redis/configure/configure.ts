@@ -19,6 +19,7 @@ import {
 import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
 import { configSetClientImpact } from './impact.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
+import { reportStartOrigins } from '../nodes/lasting-change.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -92,7 +93,8 @@ export const redisConfigureRunbook = defineRunbook({
         cancellable: false,
         async act(context) {
           await context.record(REWRITING, true);
-          return rewrite(context, data.nodes);
+          const saved = await rewrite(context, data.nodes);
+          return (await reportStartOrigins(context, data.origins)) ?? saved;
         },
       }),
       isLeftOut: !data.nodes.some(({ hasFile }) => hasFile),

@@ -22,6 +22,7 @@ import {
 } from './settings.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
 import { configSetClientImpact } from './impact.ts';
+import { readStartOrigins, startCommandWarnings, type StartOrigins } from '../nodes/lasting-change.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -40,7 +41,7 @@ export const RedisConfigureParameters = z.strictObject({
 
 export interface ConfigSetTargetNode extends ServerName {
   readonly before: string;
-  /** Started with a file: CONFIG REWRITE can keep the value there. */
+  /** The node was started with a file, which CONFIG REWRITE can write. */
   readonly hasFile: boolean;
 }
 
@@ -49,6 +50,8 @@ export interface RedisConfigurePlanData extends WithClientImpactPolicy {
   readonly value: string;
   /** Replicas first: what goes wrong goes wrong there. */
   readonly nodes: readonly ConfigSetTargetNode[];
+  /** Journals of older versions lack it. */
+  readonly origins?: StartOrigins;
 }
 
 export async function planRedisConfigure(
@@ -93,7 +96,8 @@ export async function planRedisConfigure(
   const fuller = nodes.filter(({ id }) => limit && (redisFigure(figures[id], 'usedMemoryBytes') ?? 0) > limit);
   const drift = findConfigDrift(settings).filter((name) => name !== setting);
   const old = [...new Set(nodes.map(({ before }) => before))];
-  const data: RedisConfigurePlanData = { setting, value, nodes, impact };
+  const origins = await readStartOrigins(context, nodes, setting);
+  const data: RedisConfigurePlanData = { setting, value, nodes, impact, origins };
   return {
     title: text(chosen.size > 0 ? 'plan.title.named' : looser.length > 0 ? 'plan.title.tighter' : 'plan.title', {
       nodes: someOf(nodes.map(({ label }) => label)),
@@ -111,6 +115,7 @@ export async function planRedisConfigure(
       ...(old.length > 1 ? [text('warning.differs', { setting, values: someOf(old.map(formatSettingValue), 5) })] : []),
       ...(looser.length > 0 ? [text('warning.looser', { nodes: someOf(looser.map(({ label }) => label)) })] : []),
       ...(fileless.length > 0 ? [text('warning.noFile', { nodes: someOf(fileless) })] : []),
+      ...startCommandWarnings(origins),
       ...(silent.length > 0 ? [text('warning.silent', { nodes: someOf(silent.map(formatAddress)) })] : []),
       ...(drift.length > 0 ? [text('warning.drift', { settings: someOf(drift) })] : []),
     ],

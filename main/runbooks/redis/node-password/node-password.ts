@@ -15,6 +15,12 @@ import { concludeWith, wordsIn } from '../../parts.ts';
 import { readNodeAclStates, unresponsiveNodes, type NodeAclState } from '../acl-user/acl-nodes.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
+import {
+  readStartOrigins,
+  reportStartOrigins,
+  startCommandWarnings,
+  type StartOrigins,
+} from '../nodes/lasting-change.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -24,6 +30,8 @@ interface NodePasswordData {
   /** All signed in with one password: then what one node still has is what the others had. */
   readonly wereSame: boolean;
   readonly nodes: readonly Pick<NodeAclState, 'id' | 'label' | 'keeps'>[];
+  /** Journals of older versions lack it. */
+  readonly origins?: StartOrigins;
 }
 type Node = NodePasswordData['nodes'][number];
 
@@ -38,7 +46,7 @@ export const redisNodePasswordRunbook = defineRunbook({
   effect: 'write',
   needs: { redisCommands: ['CONFIG'], noOperatorOn: ['redis'] },
   intends: () => ['changes-settings'],
-  texts: wordsIn(import.meta.dirname),
+  texts: wordsIn(import.meta.dirname, '../nodes'),
   fields: [],
   parameters: z.strictObject({}),
   async plan(context) {
@@ -52,13 +60,18 @@ export const redisNodePasswordRunbook = defineRunbook({
     if (nodes.some((node) => node.users.get(user)!.isOpen))
       throw appError('bad_request', 'redis.node-user-open', { user });
     const fileless = nodes.filter(({ keeps }) => keeps === 'nowhere').map(({ label }) => label);
+    const origins = await readStartOrigins(context, nodes, 'masterauth');
     return {
       title: text('plan.title', { user }),
       changes: nodes.map(({ label }) => ({ where: label, now: text('now'), after: text('after') })),
-      warnings: fileless.length > 0 ? [text('warning.nowhere', { nodes: someOf(fileless) })] : [],
+      warnings: [
+        ...(fileless.length > 0 ? [text('warning.nowhere', { nodes: someOf(fileless) })] : []),
+        ...startCommandWarnings(origins),
+      ],
       wayBack: text('wayBack'),
       data: {
         user,
+        origins,
         wereSame: new Set(nodes.map(({ login }) => login.password)).size === 1,
         nodes: nodes.map(({ id, label, keeps }) => ({ id, label, keeps })),
       },
@@ -119,7 +132,7 @@ async function renew(context: StepContext, data: NodePasswordData) {
     const { label } = data.nodes[index]!;
     if (status === 'rejected') await context.missing(`file ${label}`, text('file.old', { node: label }));
   }
-  return text('renew.done', { nodes: data.nodes.length });
+  return (await reportStartOrigins(context, data.origins)) ?? text('renew.done', { nodes: data.nodes.length });
 }
 
 /** What a node already has that was changed before the run was interrupted. */

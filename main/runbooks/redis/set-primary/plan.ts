@@ -37,6 +37,7 @@ import {
 import { planWriteStops, type WriteStop } from './stop-writes.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
 import { compareNodeConfigs, defineClientImpactCheck, overfullReplicaFindings } from '../parity/parity.ts';
+import { readStartOrigins, startCommandWarnings, type StartOrigins } from '../nodes/lasting-change.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -65,6 +66,7 @@ export interface SetPrimaryPlanData extends WithSilentServers, WithClientImpactP
   readonly handsOver?: string | undefined;
   /** The connection leads only to the former primary, which may return empty and pass for the deployment. */
   readonly addsSeed?: boolean;
+  readonly origins?: StartOrigins;
 }
 
 export async function readServerInfo(context: RunbookContext, address: string): Promise<RedisInfo> {
@@ -124,9 +126,13 @@ export async function planSetPrimary(
   const withoutDisplaced = withSilentServers(displaced, parameters.silent);
   const { seeds } = context.profile.redis!;
   const addsSeed = !group && !seeds.includes(primary) && displaced.some((address) => seeds.includes(address));
-  const fileless = servers.filter(
-    (_, place) => !infos[place]!.get('config_file') && followed[place] !== (place === 0 ? null : primary),
+  const changing = servers.filter((_, place) => followed[place] !== (place === 0 ? null : primary));
+  const origins = await readStartOrigins(
+    context,
+    changing.map((label) => ({ id: unjoinedNodeId(label), label })),
+    'replicaof',
   );
+  const fileless = changing.filter((server) => !origins.servers.some(({ label }) => label === server));
   const roleOf = (info: RedisInfo) =>
     info.get('role') === 'master'
       ? text('is.primary')
@@ -142,6 +148,7 @@ export async function planSetPrimary(
     writeStops,
     handsOver,
     addsSeed,
+    origins,
     ...withoutDisplaced,
   };
   return {
@@ -165,6 +172,7 @@ export async function planSetPrimary(
       ...(await setPrimaryClientImpact.warnings(context, data)),
       ...silentServerWarnings(withoutDisplaced),
       ...(fileless.length > 0 ? [text('warning.noFile', { servers: someOf(fileless) })] : []),
+      ...startCommandWarnings(origins),
       ...(kept.info.get('slave_priority') === '0' ? [text('warning.priority', { primary })] : []),
       ...(infos[0]!.get('role') === 'master' ? [] : [text('warning.promoted', { primary })]),
       ...(dissenting.length > 0 ? [text('warning.monitor')] : []),

@@ -3,7 +3,7 @@
 
 import { formatAddress, parseAddress } from '../../../../shared/address.ts';
 import { sentinelMasterReports } from '../../../../shared/sentinel.ts';
-import { someOf, textsOf } from '../../../../shared/text.ts';
+import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
 import { primaryAddressFromInfo, type RedisInfo } from '../../../servers/redis/reading/parse-info.ts';
 import { unjoinedNodeId } from '../../../servers/redis/redis-access.ts';
 import { nullIfUnreadable } from '../../engine/harm/sample.ts';
@@ -29,6 +29,7 @@ import { commandsUnknownToNode } from '../parity/compare-access.ts';
 import { readNodeConfigSnapshot } from '../parity/node-traits.ts';
 import { endWriteStops, stopWritesStep } from './stop-writes.ts';
 import { CLIENT_IMPACT_FIELD, acceptedSideEffects } from '../parity/findings.ts';
+import { reportStartOrigins } from '../nodes/lasting-change.ts';
 import type en from './en.json';
 import {
   SetPrimaryParameters,
@@ -183,7 +184,7 @@ async function canTakeTheirRoles(context: RunbookContext, { primary, replicas }:
   return { ok: true, text: text('able.ok') };
 }
 
-async function repoint(context: StepContext, data: SetPrimaryPlanData): Promise<undefined> {
+async function repoint(context: StepContext, data: SetPrimaryPlanData): Promise<Text | undefined> {
   const { sentinels, monitor, primary, writeStops = [] } = data;
   // This throws before any Sentinel has forgotten its primary.
   if (sentinels.length > 0) loginForSentinels(context, primary);
@@ -203,6 +204,7 @@ async function repoint(context: StepContext, data: SetPrimaryPlanData): Promise<
   } finally {
     for (const sentinel of sentinels) await sendSentinelMonitor(context, sentinel, monitor!);
   }
+  return reportStartOrigins(context, data.origins);
 }
 
 async function doAllFollow(
