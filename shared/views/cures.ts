@@ -14,8 +14,7 @@ export const takesCuresParameter = ({ origin }: Pick<RunbookInfo, 'origin'>): bo
 
 /** A problem without a cure may still name a runbook. The last repair of each alternative is to end the problem, and says so. */
 export function cureStepsOf({ id, area, cure, runbook }: Problem): readonly CureStep[] {
-  const steps: readonly CureStep[] =
-    cure ?? (runbook ? [{ text: engineText('cure.runbook'), isGuide: true, runbook }] : []);
+  const steps: readonly CureStep[] = cure ?? (runbook ? [{ text: guideText(runbook), isGuide: true, runbook }] : []);
   return steps.map((step, place) => {
     const next = steps.slice(place + 1).find((later) => later.isAlternative || later.runbook);
     const isLast = next === undefined || next.isAlternative;
@@ -28,6 +27,13 @@ export function cureStepsOf({ id, area, cure, runbook }: Problem): readonly Cure
       },
     };
   });
+}
+
+function guideText({ parameters }: NonNullable<Problem['runbook']>): Text {
+  const { setting, value } = parameters;
+  if (setting && value === '') return engineText('cure.runbook.setting', { setting });
+  const blanks = Object.keys(parameters).filter((name) => parameters[name] === '');
+  return blanks.length > 0 ? engineText('cure.runbook.blanks', { names: someOf(blanks) }) : engineText('cure.runbook');
 }
 
 const isServerRepair = ({ runbook }: CureStep): boolean => /^(?:redis|mongo)\./.test(runbook?.id ?? '');

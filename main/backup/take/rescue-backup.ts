@@ -12,6 +12,7 @@ import { withMongoErrors } from '../../servers/mongo/errors.ts';
 import { movedMemberKey } from '../../servers/mongo/mongo-access.ts';
 import { parseHelloReply } from '../../servers/mongo/reading/set-status.ts';
 import { hasSnapshotReads } from '../../servers/mongo/withheld.ts';
+import { countHiddenKeys } from '../../servers/redis/keys/hidden-keys.ts';
 import { parseInfo } from '../../servers/redis/reading/parse-info.ts';
 import { unjoinedNodeId, type RedisAccess } from '../../servers/redis/redis-access.ts';
 import type { ReplayContext, RunContext } from '../context.ts';
@@ -135,6 +136,9 @@ async function chooseRedisMethod(redis: RedisAccess, { address, keys }: RescueSo
   await redis.command(id, ['SCAN', '0', 'COUNT', '1']);
   if (found.isCluster && !String(await redis.command(id, ['CLUSTER', 'INFO'])).includes('cluster_state:ok'))
     throw appError('blocked', 'backup.rescue-cluster-down', { server: address });
+  // SCAN would leave out the keys that the node hides.
+  if (found.isCluster && node.role === 'primary' && (await countHiddenKeys((commands) => redis.pipeline(id, commands))))
+    throw appError('blocked', 'backup.rescue-hidden-keys', { server: address });
   return { ...found, isScan: true };
 }
 

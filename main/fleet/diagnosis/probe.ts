@@ -1,6 +1,6 @@
 // Decides when the servers are asked for their own views. Without a symptom or a hint they never are.
 
-import { formatAddress, isSocketPath } from '../../../shared/address.ts';
+import { formatAddress, isSocketPath, parseAddress } from '../../../shared/address.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
@@ -12,6 +12,7 @@ import type { MongoAccess } from '../../servers/mongo/mongo-access.ts';
 import type { RedisAccess } from '../../servers/redis/redis-access.ts';
 import type { PollTick } from '../areas/area.ts';
 import { startsProbe } from './clues.ts';
+import type { RedisServerView } from '../../servers/redis/health/server-view.ts';
 import { findCauses } from './diagnose.ts';
 import { NO_VIEWS, subjectOfProblem, type ServerViews } from './evidence.ts';
 import { diagnosisRowOf } from './links.ts';
@@ -121,7 +122,11 @@ export async function probeServers(sources: ProbeSources, state: FleetState, hin
       addressesOf('redis').length > 0 ? sources.redis?.serverViews(addressesOf('redis')) : [],
       sources.mongo?.serverViews(addressesOf('mongo')),
     ]);
-    return { redis, mongo };
+    const seeds = sources.profile.redis?.seeds.map((seed) => formatAddress(parseAddress(seed))) ?? [];
+    const marked = redis.map((view): RedisServerView =>
+      view.failure && !seeds.includes(view.address) ? { ...view, isUnnamed: true } : view,
+    );
+    return { redis: marked, mongo };
   }
   async function read(): Promise<ServerViews> {
     const [{ redis, mongo }, outside] = await Promise.all([viewsOf(wanted), viewsOf(remembered)]);

@@ -18,6 +18,7 @@ import { checkPlanCommands, requireRunbookAvailable } from './harm/service-limit
 import { evaluateCheckStep } from './steps.ts';
 import { runbookTargetAreas } from './target-locks.ts';
 import { schemaIssueWording } from '../../kit/issue-wording.ts';
+import { FILL_IN } from '../../../shared/writers/marsad-command.ts';
 import { appError } from '../../kit/app-error.ts';
 
 interface PlannedRun {
@@ -155,6 +156,10 @@ export function parseRunbookParameters(runbook: Runbook, parameters: Readonly<Re
       { advice: known.size === 0 ? 'runbook.takes-none.hint' : 'runbook.takes.hint' },
     );
   }
+  // A printed command has this mark where a person must choose. In a field that holds any data, it may be meant.
+  const blank = Object.keys(given).find((name) => given[name] === FILL_IN && !mayBeEmpty(name));
+  if (blank !== undefined && runbook.origin === 'code')
+    throw appError('bad_request', 'runbook.not-filled-in', { name: blank }, { details: { field: blank } });
   const parsed = runbook.parameters.safeParse(given, { reportInput: true });
   if (parsed.success) return parsed.data;
   const issue = parsed.error.issues[0];

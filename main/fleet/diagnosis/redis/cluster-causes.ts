@@ -8,8 +8,17 @@ import { someOf, text } from '../../../../shared/text.ts';
 import { isJsonEqual } from '../../../../shared/wire/same.ts';
 import type { NodeAsSeen, RedisServerView } from '../../../servers/redis/health/server-view.ts';
 import { problemFinding } from '../../areas/finding.ts';
-import { byHand, byRunbook, hostOf, onceStopped, portOf, type Evidence, type FindCause } from '../evidence.ts';
-import { giveUpStep } from './role-cures.ts';
+import {
+  byHand,
+  byRunbook,
+  hostOf,
+  onceStopped,
+  otherwise,
+  portOf,
+  type Evidence,
+  type FindCause,
+} from '../evidence.ts';
+import { giveUpStep, unlessOverwriting } from './role-cures.ts';
 import { answeringNodes, infoFigure, nodeViewAt, onEachNode, ownLineOf, sendCommandStep } from './views.ts';
 
 const isSuspected = ({ flags }: NodeAsSeen): boolean => flags.includes('fail') || flags.includes('fail?');
@@ -44,6 +53,30 @@ export const unjoinedNodes: FindCause = (evidence) => {
     problemFinding('critical', 'redis.nodes-unjoined', isDisputed ? { values, cause: 'disputed' } : { values, cure }),
   ];
 };
+
+/** A running node without slots lists the others, and none of them lists it. Gossip never repairs that. */
+export const forgottenNodes = onEachNode('redis.node-forgotten', 'attention', (view, evidence) => {
+  const self = ownLineOf(view);
+  if (self === undefined || self.ranges.length > 0) return null;
+  const peers = answeringNodes(evidence).filter((peer) =>
+    view.map.some(({ id, isMyself }) => !isMyself && id === ownLineOf(peer)?.id),
+  );
+  if (peers.length === 0 || peers.some(({ map }) => map.some(({ id }) => id === self.id))) return null;
+  const meet = `CLUSTER MEET ${self.host || hostOf(view.address)} ${self.port} ${self.busPort}`;
+  const step = sendCommandStep('rejoin', peers[0]!.address, meet);
+  const values = { server: view.address, command: meet, node: peers[0]!.address };
+  // A replica that rejoins copies its primary, or the successor of that one.
+  const primary = peers.find((peer) => ownLineOf(peer)!.id === self.primary);
+  const rejoin = [{ ...step, text: text('cure.rejoin', values) }];
+  const isCopying = view.info['master_link_status'] === 'up' || primary === undefined;
+  return {
+    subject: view.address,
+    cure: [
+      ...(isCopying ? rejoin : unlessOverwriting(view, primary, rejoin)),
+      otherwise(byHand('retire', view.address)),
+    ],
+  };
+});
 
 /** Where every node announces an address that fails from here, this machine is more likely outside their network. */
 export const wrongAnnouncement = onEachNode('redis.wrong-announce', 'critical', (view, evidence) => {

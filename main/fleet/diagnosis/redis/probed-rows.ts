@@ -5,6 +5,7 @@ import type { DiagnosisTable } from '../evidence.ts';
 import { fragmentedMemory, largeClientBuffer, leakedConnections, slowCommands } from './client-causes.ts';
 import {
   blockedBus,
+  forgottenNodes,
   halfForgottenNodes,
   replacedPrimaries,
   slotMapsDiffer,
@@ -19,6 +20,7 @@ import {
   replicationLogin,
   restartedEmpty,
   smallReplicaBuffer,
+  unprovenPrimary,
   wrongPrimaryAddress,
 } from './replication-causes.ts';
 import {
@@ -51,6 +53,14 @@ export const PROBED_ROWS = {
     rank: 1,
     alert: page(30),
     find: replicationCycle,
+    anywhere: [...OF_FAILED_SYNC, ...OF_OUTAGE, 'redis.refuses-clients/READONLY'],
+    runbooks: ['redis.set-primary'],
+  },
+  'redis.unproven-primary': {
+    rank: 1,
+    alert: page(30),
+    find: unprovenPrimary,
+    refutes: SEEMS_DOWN,
     anywhere: [...OF_FAILED_SYNC, ...OF_OUTAGE, 'redis.refuses-clients/READONLY'],
     runbooks: ['redis.set-primary'],
   },
@@ -110,6 +120,13 @@ export const PROBED_ROWS = {
     find: halfForgottenNodes,
     near: ['redis.node-down'],
     runbooks: ['redis.remove-node'],
+  },
+  'redis.node-forgotten': {
+    rank: 2,
+    alert: notify(5),
+    find: forgottenNodes,
+    anywhere: ['redis.no-healthy-replica'],
+    runbooks: ['redis.command', 'backup.rescue'],
   },
   'redis.restarted-empty': {
     rank: 1,

@@ -1,7 +1,7 @@
 // Causes that show where a replica is compared with its primary.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { roundedAge, someOf } from '../../../../shared/text.ts';
+import { roundedAge, someOf, text } from '../../../../shared/text.ts';
 import { FILL_IN } from '../../../../shared/writers/marsad-command.ts';
 import { primaryViewOf, type RedisServerView } from '../../../servers/redis/health/server-view.ts';
 import { wasEmptiedBy } from '../../../servers/redis/health/info-states.ts';
@@ -70,6 +70,33 @@ export const wrongPrimaryAddress = onEachNode('redis.wrong-primary', 'attention'
     cure: [setPrimaryStep('repoint', [primary, view], [primary])],
   };
 });
+
+/**
+ * Outside a cluster and without Sentinels: the only evidence of the silent primary is the word of servers that have never synced with it. Anybody
+ * who reaches a server can send it REPLICAOF, so that address may be a stranger's.
+ */
+export const unprovenPrimary: FindCause = (evidence) => {
+  const views = answeringNodes(evidence);
+  const [view, rival] = views.filter((each) => primaryViewOf(each, views) === undefined);
+  if (view === undefined || rival || ownLineOf(view) || evidence.state.redis?.sentinel) return [];
+  const dialled = formatAddress(primaryAddressFromInfo(infoOfView(view)));
+  const silent = evidence.redis.filter(({ failure }) => failure);
+  const isStranger = silent.some(({ address }) => address === dialled) && silent.every(({ isUnnamed }) => isUnnamed);
+  if (view.info['master_link_down_since_seconds'] !== '-1' || !isStranger) return [];
+  const wasSent = 'cmdstat_replicaof' in view.info || 'cmdstat_slaveof' in view.info;
+  const values = { server: view.address, dialled };
+  return [
+    problemFinding('critical', 'redis.unproven-primary', {
+      subject: dialled,
+      values,
+      ...(wasSent && { cause: view.isOpen ? 'sent-open' : 'sent' }),
+      cure: [
+        byRunbook('end-replication', 'redis.set-primary', { primary: view.address }, values),
+        otherwise({ text: text('cure.name-primary', values) }),
+      ],
+    }),
+  ];
+};
 
 export const replicationLogin = onEachNode('redis.replication-login', 'attention', (view, evidence) => {
   const primary = unlinkedPrimaryOf(view, evidence);

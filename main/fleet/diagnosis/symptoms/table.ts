@@ -50,6 +50,7 @@ export const SYMPTOM_ROWS = {
     follows: [
       'redis.wrong-primary',
       'redis.half-forgotten',
+      'redis.node-forgotten',
       'redis.replication-login',
       'redis.replicas-unreachable',
       'redis.no-healthy-replica',

@@ -88,6 +88,10 @@ export function parseRedisConf(lines: readonly string[]): RedisConfSettings {
   return settings;
 }
 
+export function isNumericSetting(setting: string): boolean {
+  return /^-?\d+$/.test(parseRedisConf([]).get(canonicalSettingName(setting)) ?? '');
+}
+
 /** `normal 0 0 0 replica 256mb 64mb 60 …` */
 function classesOf(value: string): readonly (readonly [string, string])[] {
   const words = value.replaceAll('slave', 'replica').split(' ');

@@ -21,6 +21,7 @@ import {
   REDIS_LIMIT_SETTINGS,
 } from './settings.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
+import { isNumericSetting } from './config-file.ts';
 import { configSetClientImpact } from './impact.ts';
 import { readStartOrigins, startCommandWarnings, type StartOrigins } from '../nodes/lasting-change.ts';
 import type en from './en.json';
@@ -78,6 +79,13 @@ export async function planRedisConfigure(
   if (without.length > 0) {
     throw appError('bad_request', 'redis.setting-unknown-to-some', { setting, nodes: someOf(without) });
   }
+  if (isNumericSetting(setting) && !/^-?\d+(?:[kmg]?b?|%)$/i.test(value))
+    throw appError(
+      'bad_request',
+      'redis.setting-not-a-number',
+      { setting, value: formatSettingValue(value) },
+      { details: { field: 'value' } },
+    );
   const read = await Promise.all(
     ordered.map(async (node, index) => ({
       id: node.id,

@@ -21,6 +21,15 @@ import {
   nodesAtKnownAddresses,
   type LocatedClusterNode,
 } from './whereabouts.ts';
+import {
+  LOSING_COPY_FIELD,
+  LosingCopyParameter,
+  planRescue,
+  rescueChecks,
+  rescueSteps,
+  type RescuePlan,
+} from '../../copies/rescue.ts';
+import { copiesLostByMeeting } from './losing-copies.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -31,6 +40,8 @@ interface MeetData {
   readonly movedIds: readonly string[];
   /** False if some nodes were found nowhere. The cluster may then stay down. */
   readonly isComplete: boolean;
+  /** Journals of older versions lack it. */
+  readonly rescue?: RescuePlan | null;
 }
 
 interface Pair {
@@ -45,19 +56,25 @@ const HANDSHAKE_MS = 1000;
 /** In a large cluster gossip connects most pairs. */
 const MAX_MEETINGS = 50;
 
-const Parameters = z.strictObject({ servers: z.string().max(100_000).default('') });
+const Parameters = z.strictObject({ servers: z.string().max(100_000).default(''), losingCopy: LosingCopyParameter });
 
 export const redisMeetNodesRunbook = defineRunbook({
   id: 'redis.meet-nodes',
   area: 'redis',
   effect: 'write',
   needs: { redisCommands: ['CLUSTER MEET'], noOperatorOn: ['redis'], healsRedis: true },
-  intends: () => ['reduces-redundancy'],
-  texts: wordsIn(import.meta.dirname),
-  fields: [field('servers', 'text')],
+  intends: ({ rescue }: MeetData) => ['reduces-redundancy', ...(rescue ? (['removes-keys'] as const) : [])],
+  texts: wordsIn(import.meta.dirname, '../../copies'),
+  fields: [field('servers', 'text'), { ...LOSING_COPY_FIELD, rare: true }],
   parameters: Parameters,
   plan,
-  steps: (data: MeetData): readonly Step[] => [meetAct(data), followAct(data), connectedVerify(data)],
+  steps: (data: MeetData): readonly Step[] => [
+    ...rescueChecks(data.rescue),
+    ...rescueSteps(data.rescue),
+    meetAct(data),
+    followAct(data),
+    connectedVerify(data),
+  ],
   conclude: concludeWith('servers'),
 });
 
@@ -116,7 +133,10 @@ const connectedVerify = ({ nodes, isComplete }: MeetData): VerifyStep => ({
   },
 });
 
-async function plan(context: RunbookContext, { servers }: z.output<typeof Parameters>): Promise<PlanDraft<MeetData>> {
+async function plan(
+  context: RunbookContext,
+  { servers, losingCopy }: z.output<typeof Parameters>,
+): Promise<PlanDraft<MeetData>> {
   const reading = await clusterReading(context);
   if (reading.summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
   const addresses = servers.split(/[\s,]+/).flatMap((word) => (word === '' ? [] : [formatAddress(parseAddress(word))]));
@@ -130,6 +150,8 @@ async function plan(context: RunbookContext, { servers }: z.output<typeof Parame
   const movedIds = [...new Set(moved.map(({ nodeId }) => nodeId))].toSorted();
   const lost = presentIn(reading.nodes).filter((node) => !byId.has(node.id) && !isInClusterHandshake(node));
   if (nodes.length < 2) throw appError('not_found', 'redis.no-moved-node');
+  const losing = await copiesLostByMeeting(context, nodes);
+  const { rescue, warnings } = planRescue(context, losing, 'redis.meet-nodes', { losingCopy });
   return {
     title: text('plan.title', { count: movedIds.length }),
     changes: movedIds.map((id) => ({
@@ -138,11 +160,12 @@ async function plan(context: RunbookContext, { servers }: z.output<typeof Parame
       after: text('change.after', { address: formatAddress(byId.get(id)!.place) }),
     })),
     warnings: [
+      ...warnings,
       text('warning.failover'),
       ...(lost.length === 0 ? [] : [text('warning.lost', { nodes: someOf(lost.map(formatAddress).toSorted()) })]),
     ],
     wayBack: text('wayBack'),
-    data: { nodes, movedIds, isComplete: lost.length === 0 },
+    data: { nodes, movedIds, isComplete: lost.length === 0, rescue },
   };
 }
 

@@ -17,6 +17,7 @@ import {
 import { unjoinedNodeId } from '../../../servers/redis/redis-access.ts';
 import type { Reading } from '../../../steps/step.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
+import { runbookOffer } from '../../../steps/make-steps.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -96,7 +97,17 @@ export async function checkNodeCanJoin(
   const { version, keys, functions, others, slots } = server;
   const refuse = (key: Parameters<typeof text>[0], values = {}): Reading => ({ ok: false, text: text(key, values) });
   if (!server.isCluster) return refuse('server.noCluster');
-  if (cluster !== null && others.some((id) => cluster.ids.includes(id))) return refuse('server.member');
+  const known = others.find((id) => cluster?.ids.includes(id));
+  if (known !== undefined && cluster!.ids.includes(server.id)) return refuse('server.member');
+  if (known !== undefined) {
+    const { host, port, busPort } = server.place;
+    const meet = runbookOffer('rejoin', 'redis.command', {
+      command: `CLUSTER MEET ${host} ${port} ${busPort}`,
+      node: known,
+    });
+    // A node that claims slots may lose its keys when it meets their owner.
+    return { ...refuse('server.forgotten'), offers: slots === 0 ? [meet] : [] };
+  }
   if (others.length > 0) return refuse('server.knowsOthers', { others: others.length });
   if (slots > 0) return refuse('server.ownsSlots', { slots });
   if (keys > 0) return refuse('server.holdsKeys', { keys });

@@ -15,7 +15,7 @@ import type { ServerName } from '../nodes/meeting.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
 import { defineClientImpactCheck, compareNodeConfigs, shardDepartureFindings } from '../parity/parity.ts';
 import { LosingCopyParameter, planRescue, type RescuePlan } from '../../copies/rescue.ts';
-import { copyText } from '../../copies/server-copy.ts';
+import { copyText, readRedisCopy } from '../../copies/server-copy.ts';
 import { readLeavingCopy } from '../nodes/leaving-replica.ts';
 import type en from './en.json';
 
@@ -67,7 +67,12 @@ export async function planRemoveNode(
   const silent = others.filter(({ presence }) => presence !== 'live').map(formatAddress);
   const server = node.port === 0 ? null : { id: unjoinedNodeId(label), label };
   const { copy, losing } = await readLeavingCopy(context, node);
-  const { rescue, warnings } = planRescue(context, losing, 'redis.remove-node', parameters);
+  // The replicas of a silent primary may hold the last copies of its stray keys.
+  const orphans = await Promise.all(
+    (isLive ? [] : replicas).map(({ replica }) => readRedisCopy(context, replica.label)),
+  );
+  const atRisk = [...losing, ...orphans.flatMap((each) => (each?.count ? each : []))];
+  const { rescue, warnings } = planRescue(context, atRisk, 'redis.remove-node', parameters);
   const data: RemoveNodePlanData = {
     node: { id: node.id, label },
     server,

@@ -21,6 +21,8 @@ import { planSentinelFailover } from '../sentinel-failover/plan.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
 import { restartClientImpact, readPreRestartSettings } from './impact.ts';
 import type { PlannedNodeRestart, RollingRestartPlanData, ExpectedNodeSetting } from './restart-data.ts';
+import { LosingCopyParameter, planRescue } from '../../copies/rescue.ts';
+import { readRedisCopy } from '../../copies/server-copy.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -37,6 +39,7 @@ export const RestartNodesParameters = z.strictObject({
     .optional(),
   by: RestartMethod,
   impact: ClientImpactPolicy,
+  losingCopy: LosingCopyParameter,
 });
 
 export async function planRestartNodes(
@@ -69,7 +72,12 @@ export async function planRestartNodes(
       own: own.get(formatAddress(node)),
     })),
   );
-  const data: RollingRestartPlanData = { restarts, setting, version, impact: parameters.impact };
+  // Nobody takes over the stray keys of a primary without slots, and newer versions delete them when they start.
+  const slotless = chosen.filter(({ role, ranges }) => mode === 'cluster' && role === 'primary' && ranges.length === 0);
+  const copies = await Promise.all(slotless.map((node) => readRedisCopy(context, formatAddress(node))));
+  const losing = copies.flatMap((copy) => (copy?.count ? copy : []));
+  const { rescue, warnings: ofRescue } = planRescue(context, losing, 'redis.restart-nodes', parameters);
+  const data: RollingRestartPlanData = { restarts, setting, version, impact: parameters.impact, rescue };
   const hasFailover = restarts.some(({ failover, sentinelFailover }) => failover ?? sentinelFailover);
   return {
     title: text('plan.title', { nodes: restarts.length }),
@@ -83,6 +91,7 @@ export async function planRestartNodes(
     }),
     warnings: [
       ...warnings,
+      ...ofRescue,
       ...(hasFailover ? [text('warning.roles')] : []),
       ...(chosen.length < named.length ? [text('warning.haveSetting', { nodes: named.length - chosen.length })] : []),
       ...(await restartClientImpact.warnings(context, data)),

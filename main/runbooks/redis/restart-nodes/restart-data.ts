@@ -1,5 +1,6 @@
 // What the journal keeps of a rolling restart.
 
+import type { RescuePlan } from '../../copies/rescue.ts';
 import type { AutomatedRestart } from '../../restarts/own-restart.ts';
 import type { RedisFailoverPlanData } from '../failover/plan.ts';
 import type { ServerName } from '../nodes/meeting.ts';
@@ -31,4 +32,6 @@ export interface RollingRestartPlanData extends WithClientImpactPolicy {
   readonly setting?: ExpectedNodeSetting | null;
   /** Which they shall run then. */
   readonly version?: string | undefined;
+  /** Journals of older versions lack it. */
+  readonly rescue?: RescuePlan | null;
 }

@@ -27,6 +27,7 @@ import { matchesExpectedSetting, RestartNodesParameters, planRestartNodes } from
 import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
 import { configSurvivedRestartCheck, restartClientImpact } from './impact.ts';
 import type { PlannedNodeRestart, RollingRestartPlanData, ExpectedNodeSetting } from './restart-data.ts';
+import { LOSING_COPY_FIELD, rescueChecks, rescueSteps } from '../../copies/rescue.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -51,6 +52,7 @@ export const redisRestartNodesRunbook = defineRunbook({
     '../nodes',
     '../parity',
     '../../restarts',
+    '../../copies',
   ),
   fields: [
     field('nodes', 'redis-nodes'),
@@ -58,6 +60,7 @@ export const redisRestartNodesRunbook = defineRunbook({
     field('version', 'text'),
     RESTART_METHOD_FIELD,
     CLIENT_IMPACT_FIELD,
+    { ...LOSING_COPY_FIELD, rare: true },
   ],
   parameters: RestartNodesParameters,
   plan: planRestartNodes,
@@ -66,6 +69,8 @@ export const redisRestartNodesRunbook = defineRunbook({
     check('successors', async () => haveSuccessors(data.restarts)),
     check('calm', checkMembershipStable),
     restartClientImpact.check(data),
+    ...rescueChecks(data.rescue),
+    ...rescueSteps(data.rescue),
     ...data.restarts.flatMap((restart, index) => stepsOf(restart, index + 1, data)),
     ...(data.restarts.some(({ failover }) => failover) ? [verifyNodesAgreeStep()] : []),
     ...(data.restarts.some(({ sentinelFailover }) => sentinelFailover) ? [verifySentinelsAgreeStep()] : []),

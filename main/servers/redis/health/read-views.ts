@@ -113,9 +113,11 @@ async function readDetails(address: string, info: RedisInfo, ask: Ask): Promise<
     ...settings
   } = Object.fromEntries(pairs.flatMap((reply) => [...replyFields(reply)]));
   const [map, clients] = [parseClusterNodes(String(nodes)), applicationClients(String(list))];
+  const known = Array.isArray(users) ? parseAclList(users.map(String)) : undefined;
   return {
     view: {
       address,
+      ...(known?.get('default')?.isOn && known.get('default')!.isOpen && { isOpen: true }),
       info: Object.fromEntries(info),
       settings,
       map,
@@ -127,7 +129,7 @@ async function readDetails(address: string, info: RedisInfo, ask: Ask): Promise<
       recentCommands: [...new Set(clients.flatMap(({ cmd, idle }) => (Number(idle) < 60 ? cmd.toUpperCase() : [])))],
     },
     login: masterauth === undefined ? undefined : toReplicationLogin(masteruser, masterauth),
-    users: Array.isArray(users) ? parseAclList(users.map(String)) : undefined,
+    users: known,
   };
 }
 

@@ -24,6 +24,10 @@ export interface RedisServerView {
   readonly address: string;
   /** The error, where a new connection gets no answer. */
   readonly failure?: ErrorId | ErrorCode;
+  /** The server does not answer, and the connection does not name its address. */
+  readonly isUnnamed?: true;
+  /** Its default user needs no password. */
+  readonly isOpen?: true;
   readonly info: Readonly<Record<string, string>>;
   /** Each of the following is empty where the server refuses to tell. */
   readonly settings: Readonly<Record<string, string>>;

@@ -38,6 +38,14 @@ async function unjoined(site, editOwnLine = (line) => line) {
   return { ...it, problem: /nodes-unjoined/ };
 }
 
+/** The other nodes have forgotten the replica, which still runs. */
+async function forgottenReplica(site, meanwhile = async (_it) => undefined) {
+  const it = await cluster(site, 4);
+  await meanwhile(it);
+  await Promise.all(it.nodes.slice(0, 3).map((node) => node.send(`CLUSTER FORGET ${it.ids[3]}`)));
+  return { ...it, problem: /node-forgotten/ };
+}
+
 async function withSpare(site, lines = []) {
   const it = await cluster(site, 5);
   const spare = await startRedis(site, 6, ['cluster-enabled yes', 'cluster-node-timeout 4000', ...lines]);
@@ -61,7 +69,9 @@ async function moved(site, count) {
 }
 
 export const CLUSTER_CELLS: readonly Cell[] = [
-  ...cellsOf('redis.meet-nodes', (site) => moved(site, 3), { 'one node has not come back': (site) => moved(site, 2) }),
+  ...cellsOf('redis.meet-nodes', (site) => moved(site, 3), {
+    'one node has not come back': (site) => moved(site, 2),
+  }),
   ...cellsOf(
     'failover',
     async (site) => {
@@ -144,6 +154,16 @@ export const CLUSTER_CELLS: readonly Cell[] = [
   ...cellsOf('meet', unjoined, {
     'a forgotten node that claims the slots of another': (site) =>
       unjoined(site, (line) => `${line} 3300`).then((it) => ({ ...it, keeps: repliesOf(it.nodes, 'DBSIZE') })),
+  }),
+  ...cellsOf('rejoin', forgottenReplica, {
+    async 'a replica that has keys which its primary has lost'(site) {
+      const it = await forgottenReplica(site, async ({ nodes: [primary, , , replica] }) => {
+        await replica.send('CONFIG SET masterauth wrong');
+        await replica.send('CLIENT KILL TYPE master');
+        await primary.send('FLUSHALL');
+      });
+      return { ...it, runs: /^rescue:0$/ };
+    },
   }),
   ...cellsOf(
     'announce',

@@ -102,6 +102,24 @@ export const REPLICATION_CELLS: readonly Cell[] = [
       },
     },
   ),
+  ...cellsOf(
+    'end-replication',
+    async (site) => {
+      const it = await replicated(site, [[]]);
+      await it.nodes[0].send('REPLICAOF 127.0.6.1 8886');
+      return { ...it, problem: /unproven-primary/ };
+    },
+    {
+      async 'a restarted replica whose primary is cut off, and missing in the connection'(site) {
+        const it = await replicated(site);
+        it.connection.redis.seeds.shift();
+        await cutOff(site, it.nodes, 1);
+        await it.nodes[1].stop('SIGTERM');
+        await it.nodes[1].start();
+        return { ...it, problem: /unproven-primary/, untrue: /not a primary of yours/, runs: /^$/ };
+      },
+    },
+  ),
   ...cellsOf('keep-primary', async (site) => ({ ...(await split(site)), answers: { primary: '127.0.1.1:6379' } }), {
     async 'a displaced primary that returns, and that the Sentinels have forgotten'(site) {
       const it = await watched(site, [[], ['replica-priority 0']]);
