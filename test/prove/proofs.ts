@@ -1,5 +1,6 @@
 // The proofs by name: what each shows, how often the whole proof tries, and what `npm run test:full` runs of it.
 
+import { seedOfCommit } from './outages/drawn-versions.ts';
 import type { ProofOptions, Prove } from './proof.ts';
 
 /** Each is a file in test/integration/proofs. They take about equally long. `.ci/run` runs those with names. */
@@ -185,6 +186,9 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     small: {
       group: 'core',
       count: 4,
+      get seed() {
+        return seedOfCommit();
+      },
       only: 'three-primaries|forgotten-lock|twin (?:takeover|force-failover|keep-primary|raise-memory)',
     },
     load: () => import('./outages/outages.ts'),

@@ -104,7 +104,7 @@ export async function discardUnfinishedRescue(run: RunContext, source: RescueSou
 
 /** One run may save several servers, so each has its own id and its own part of the journal. */
 function contextFor(run: RunContext, { address, keys }: RescueSource): RunContext {
-  const subject = keys ? `${address} keys ${keys.serial}` : address;
+  const subject = keys ? `${address}#${keys.serial}` : address;
   const keyOf = (name: string) => journalKey<unknown>(`rescue ${subject} ${name}`);
   return {
     ...run,

@@ -24,6 +24,7 @@ import { environmentOf } from '../../fixtures/processes/command-line.ts';
 import { commandRunner } from '../../fixtures/processes/command-runner.ts';
 import { findTestServer } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
+import { onDrawnVersions } from './drawn-versions.ts';
 import { joined, unlessUnavailable, verdictOf, type Prove } from '../proof.ts';
 import { OUTAGE_CASES, type Hands, type OutageCase } from './cases.ts';
 import { firstProblemOn, followSteps, type Marsad } from './follow-board.ts';
@@ -34,8 +35,10 @@ import { proveTwins } from './twins/twins.ts';
 /** Most of an outage is waiting for the servers' timeouts. */
 const AT_ONCE = 4;
 
-export const prove: Prove = async (count, options) =>
-  joined([await proveLabOutages(count, options), await unlessUnavailable('twins', () => proveTwins(count, options))]);
+export const prove: Prove = (count, options) =>
+  onDrawnVersions(options?.seed, async () =>
+    joined([await proveLabOutages(count, options), await unlessUnavailable('twins', () => proveTwins(count, options))]),
+  );
 
 const proveLabOutages: Prove = async (count, { only = '' } = {}) => {
   const chosen = OUTAGE_CASES.filter(({ fault, shape }) => new RegExp(only).test(`${shape} ${fault}`)).slice(0, count);

@@ -18,10 +18,13 @@ export async function startRedis(site: Site, machine: number, lines: readonly st
   const [host, isSentinel] = [`127.0.${machine}.1`, port === 26_379];
   const folder = site.folderOf(`${host}:${port}`);
   const [file, path] = [join(folder, 'redis.conf'), join(folder, 's')];
+  const program = await findProgram('redis-server');
+  // Redis 6 connects from its first bind address, and does not wait for replicas when it stops.
+  const since7 = (line: string): string[] => (program.version.startsWith('6.') ? [] : [line]);
   const usual = [
     `port ${port}`,
     `bind ${host}`,
-    `bind-source-addr ${host}`,
+    ...since7(`bind-source-addr ${host}`),
     'protected-mode no',
     `dir ${folder}`,
     `unixsocket ${path}`,
@@ -29,7 +32,7 @@ export async function startRedis(site: Site, machine: number, lines: readonly st
   ];
   const ofData = isSentinel
     ? []
-    : ['maxmemory 100mb', 'repl-diskless-sync-delay 0', 'repl-ping-replica-period 1', 'shutdown-timeout 1'];
+    : ['maxmemory 100mb', 'repl-diskless-sync-delay 0', 'repl-ping-replica-period 1', ...since7('shutdown-timeout 1')];
   writeFileSync(file, [...usual, ...ofData, 'user dba on >twin ~* &* +@all', ...lines, ''].join('\n'));
   const open = (options: object = { ...ADMIN, path }) =>
     new Redis({
@@ -51,7 +54,7 @@ export async function startRedis(site: Site, machine: number, lines: readonly st
   const send = async (command: string, ...more: string[]) => (await sendAll([[...command.split(' '), ...more]]))[0]!;
   const until = (command: string, reply: RegExp) =>
     waitFor(async () => reply.test(await send(command)), { what: `${command}: ${reply}`, intervalMs: 200 });
-  const words = [(await findProgram('redis-server')).path, file, ...(isSentinel ? ['--sentinel'] : [])];
+  const words = [program.path, file, ...(isSentinel ? ['--sentinel'] : [])];
   const server = await site.launch(`${host}:${port}`, words, async () => (await send('PING')) === 'PONG');
   // A busy machine would put a Sentinel into TILT mode.
   if (isSentinel) await send('SENTINEL DEBUG tilt-trigger 120000');
@@ -111,7 +114,8 @@ export async function cluster(site: Site, count = 6, linesOf: (at: number) => re
   const ids = await Promise.all(nodes.map((node) => node.send('CLUSTER MYID')));
   for (const [at, node] of nodes.entries()) {
     await node.send(`CLUSTER SET-CONFIG-EPOCH ${at + 1}`);
-    if (at < 3) await node.send(`CLUSTER ADDSLOTSRANGE ${at * 5462} ${Math.min(16_383, at * 5462 + 5461)}`);
+    const slots = Array.from({ length: 5462 }, (_, index) => at * 5462 + index).filter((slot) => slot < 16_384);
+    if (at < 3) await node.send('CLUSTER ADDSLOTS', ...slots.map(String));
     for (const other of nodes.slice(0, at)) await node.send(`CLUSTER MEET ${other.host} 6379`);
   }
   for (const [at, node] of nodes.slice(3).entries())
@@ -147,7 +151,7 @@ function redisApplication(site: Site, nodes: RedisServer[], sentinels: RedisServ
     const near = nodes.filter(isNear);
     const named = await sentinels.find(isNear)?.send('SENTINEL GET-MASTER-ADDR-BY-NAME main');
     if (named) return near.filter(({ host }) => named.startsWith(host));
-    const infos = await Promise.all(near.map((node) => node.send('INFO replication cluster')));
+    const infos = await Promise.all(near.map((node) => node.send('INFO')));
     const all = near.filter((_, at) => fieldOf(infos[at]!, 'role') === 'master');
     if (infos.some((info) => fieldOf(info, 'cluster_enabled') === '1') || all.length === 0) return all;
     return [(last = all.includes(last!) ? last! : all[0]!)];
