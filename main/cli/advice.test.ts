@@ -70,7 +70,7 @@ test('every runbook that a text names exists', () => {
 
 /** The flags of other programs, which texts name too. */
 const FOREIGN_FLAGS = new Set(
-  '--archive --drop --fix --insecure --loadmodule --numParallelCollections --oplogReplay --rdb --replicaof --replSet --setParameter --tls'.split(
+  '--archive --config --drop --fix --insecure --loadmodule --numParallelCollections --oplogReplay --oplogSize --rdb --replicaof --replSet --setParameter --slowms --tls'.split(
     ' ',
   ),
 );

@@ -33,6 +33,8 @@ export interface MongoSummary extends Disagreement, TrafficReport {
   readonly oplogSizeBytes: number | null;
   /** The oplog has reached its size and drops what is older: only then is its window a limit. Absent or null: not known. */
   readonly oplogFull?: boolean | null;
+  /** The full oplog with the shortest window, among the members that could be primary or that others sync from. Absent if none is full. */
+  readonly shortestOplog?: { readonly server: string; readonly windowMs: number; readonly sizeBytes: number };
   readonly electionTimeoutMs: number | null;
   /** Privileges the console misses, and MongoDB's own role that grants them: the rest of the page still works. */
   readonly missing: readonly {
@@ -117,6 +119,11 @@ export function scanReadPreference(set: {
 /** True if it could be elected, as far as is known: what nobody may read does not speak against it. */
 export function isElectable(member: Pick<MongoMember, 'arbiter' | 'priority' | 'votes' | 'hidden'>): boolean {
   return !member.arbiter && member.priority !== 0 && member.votes !== 0 && member.hidden !== true;
+}
+
+/** True if other members sync from it now, or would after its election. */
+export function mayBeSyncSource(member: MongoMember, members: readonly MongoMember[]): boolean {
+  return isElectable(member) || members.some(({ syncSource }) => syncSource === member.key);
 }
 
 /** An idle primary writes every 10 s, and heartbeats take 2 s: a member that keeps up can look that far behind. */

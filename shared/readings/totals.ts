@@ -27,12 +27,12 @@ export const REPLICA_SET_READINGS = {
   oplogWindowMs: {
     as: 'ms',
     title: 'area.oplog',
-    of: ({ mongo }) => mongo?.oplogWindowMs ?? null,
+    of: ({ mongo }) => mongo?.shortestOplog?.windowMs ?? mongo?.oplogWindowMs ?? null,
     limit: {
       below: 24 * 3_600_000,
       problem: 'mongo.oplog-window',
       step: 360_000,
-      counts: ({ mongo }) => mongo?.oplogFull === true,
+      counts: ({ mongo }) => mongo?.shortestOplog !== undefined || mongo?.oplogFull === true,
     },
   },
 } as const satisfies Readonly<Record<string, ServerMetricDefinition<FleetState, FleetState>>>;

@@ -6,7 +6,7 @@ import type { Session } from '../../fleet/session.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { withMongoErrors } from '../../servers/mongo/errors.ts';
 import { isAdministrator, summariseUserPrivileges } from '../../servers/mongo/queries/user-powers.ts';
-import { readConnectionsByUser, parseLoginHistory } from '../../servers/mongo/reading/sign-ins.ts';
+import { readClientLogins, parseLoginHistory } from '../../servers/mongo/reading/sign-ins.ts';
 import { queryEachMongoMember, requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 import { buildRankedList } from '../server-lists.ts';
 import { errorPart } from '../../kit/app-error.ts';
@@ -26,7 +26,7 @@ export async function readMongoUserList(session: Session, atMs: number, signal: 
     session,
     async (client) => {
       const [now, log] = await Promise.all([
-        readConnectionsByUser(client, MONGO_INSPECT_READ_OPTIONS),
+        readClientLogins(client, MONGO_INSPECT_READ_OPTIONS),
         client.db('admin').command({ getLog: 'global' }, MONGO_INSPECT_READ_OPTIONS),
       ]);
       return { now, past: parseLoginHistory((log['log'] ?? []) as readonly string[]) };
@@ -61,9 +61,10 @@ export async function readMongoUserList(session: Session, atMs: number, signal: 
   const logs = asked.answered.map(({ answer }) => answer.past.sinceMs);
   const sinceMs = isWhole && logs.every((since) => since !== null) ? Math.max(...logs) : null;
   const reachesFar = sinceMs !== null && atMs - sinceMs >= LONG_MS;
+  const areAllIdentified = asked.answered.every(({ answer }) => answer.now.unidentified.length === 0);
   const rows = users.map((user): MongoUserRow => {
     const id = String(user['_id']);
-    const here = asked.answered.flatMap(({ answer }) => answer.now.get(id) ?? []);
+    const here = asked.answered.flatMap(({ answer }) => answer.now.byUser.get(id) ?? []);
     const applications = [...new Set(here.flatMap((each) => each.applications))].toSorted();
     const seen = asked.answered.flatMap(({ answer }) => answer.past.lastMs.get(id) ?? []);
     const row = {
@@ -72,7 +73,10 @@ export async function readMongoUserList(session: Session, atMs: number, signal: 
       database: String(user['db']),
       roles: (user['roles'] as readonly Document[]).map(({ role, db }) => `${String(role)}@${String(db)}`),
       powers: summariseUserPrivileges(user['inheritedPrivileges'] ?? [], user['roles']),
-      connections: isWhole ? here.reduce((sum, { connections }) => sum + connections, 0) : null,
+      connections:
+        isWhole && (here.length > 0 || areAllIdentified)
+          ? here.reduce((sum, { connections }) => sum + connections, 0)
+          : null,
       applications,
       lastSeenMs: seen.length === 0 ? null : Math.max(...seen),
       isOwn: id === own,

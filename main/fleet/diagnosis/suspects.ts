@@ -1,6 +1,7 @@
 // Where the evidence fits several causes, each suspect comes with the step that confirms it or rules it out. Pure.
 
 import { formatAddress } from '../../../shared/address.ts';
+import type { CureStep } from '../../../shared/model/health.ts';
 import { roundedAge, type KeyAfter } from '../../../shared/text.ts';
 import { engineText, type ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
 import { marsadCommand } from '../../../shared/writers/marsad-command.ts';
@@ -52,9 +53,12 @@ export const pathToSource: FindCure = (problem, evidence) => {
   return replica && primary ? unlessOverwriting(replica, primary, repair) : repair;
 };
 
+export const slowLinkStep = (target: string): CureStep =>
+  byHand('slow-link', target, ['ss', '-tni', `sport = :${portOf(target)}`], { target });
+
 export const slowLink: FindCure = (problem, evidence) => {
   const target = replicationSourceOf(problem, evidence);
-  return target ? [byHand('slow-link', target, ['ss', '-tni', `sport = :${portOf(target)}`], { target })] : [];
+  return target ? [slowLinkStep(target)] : [];
 };
 
 /** A paused replica holds up its primary's connection. Only newer servers report the pause itself. */

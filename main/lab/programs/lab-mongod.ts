@@ -1,15 +1,14 @@
-// Chooses the mongod of a lab. A new lab gets a release build of MongoDB 7.0 or newer. Saved data gets the release series that wrote it, because mongod refuses
-// the files of any series but its own and the previous major release.
+// Chooses the mongod of a lab. A new lab gets a release build of MongoDB 7.0 or newer. Saved data gets the release series that wrote it, because mongod opens
+// the files of few other series.
 
 import { AppError } from '../../../shared/errors.ts';
-import { seriesOf, isOlderVersion } from '../../../shared/model/server-version.ts';
+import { seriesOf, isOlderVersion, opensMongoFiles } from '../../../shared/model/server-version.ts';
 import { appError } from '../../kit/app-error.ts';
 import { labWords } from '../lab-words.ts';
 import { installCommand } from './install-command.ts';
 import { LAB_MONGODB_PACKAGE, type ProgramRelease, sourcesOf } from './program-sources.ts';
 import {
   findProgram,
-  isInReleaseSeries,
   parseMajorVersion,
   type FindProgramOptions,
   type InstalledProgram,
@@ -47,7 +46,7 @@ export async function findMongodForData(version: string, options: Options = {}):
   } catch (cause) {
     if (!(cause instanceof AppError) || cause.code !== 'not_found') throw cause;
     const other = await findProgram('mongod', options);
-    if (isInReleaseSeries(other.version, `${parseMajorVersion(version) + 1}.0`)) return other;
+    if (opensMongoFiles(other.version, version)) return other;
     throw appError('not_found', 'lab.data-of-other-series', { series, found: other.version }, { cause });
   }
 }

@@ -91,6 +91,9 @@ test('a cache with MongoDB 6.0 gains 7.0 for a new lab, and keeps 6.0 for the da
   await placeClient('exit 1');
   const empty = { cacheFolder: join(folder, 'empty') };
   assert.equal((await findMongodForData('7.0.2', empty)).version, '8.0.4', 'the next major release opens it');
+  process.env['MARSAD_MONGOD'] = await place('newest/mongod', '9.0.1');
+  assert.equal((await findMongodForData('8.3.7', empty)).version, '9.0.1');
+  await assert.rejects(findMongodForData('8.2.1', empty), { code: 'not_found' });
 });
 
 test('the debug build of 8.0 is fetched for a backup that needs it, and a new lab still gets 7.0', async () => {

@@ -154,7 +154,8 @@ export const mongoReadings: readonly ReadingDefinition[] = [
     as: 'ms',
     of: 'none',
     read: async (context) => {
-      const { oplogWindowMs, oplogFull } = (await mongoReading(context)).summary;
+      const { oplogWindowMs, oplogFull, shortestOplog } = (await mongoReading(context)).summary;
+      if (shortestOplog) return { value: shortestOplog.windowMs };
       if (oplogFull === false)
         return {
           value: Number.MAX_SAFE_INTEGER,

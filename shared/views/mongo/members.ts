@@ -81,8 +81,13 @@ export function oplogWindowSummary({
   oplogWindowMs: windowMs,
   oplogSizeBytes: bytes,
   oplogFull,
+  shortestOplog,
 }: MongoSummary): Text | null {
   if (mode === 'standalone') return viewText('mongo.alone');
+  if (shortestOplog && shortestOplog.sizeBytes !== bytes) {
+    const { server, windowMs: shortestMs, sizeBytes } = shortestOplog;
+    return viewText('mongo.oplogShortest', { server, windowMs: shortestMs, bytes: sizeBytes });
+  }
   if (windowMs === null || bytes === null) return null;
   return viewText(oplogFull === true ? 'mongo.oplogFull' : 'mongo.oplogSoFar', { windowMs, bytes });
 }

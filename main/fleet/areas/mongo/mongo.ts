@@ -38,6 +38,9 @@ export const MONGO_FLEET_AREA: FleetArea = {
   },
 };
 
+/** The oplog window grows all the time, and is judged in minutes. A new set has only seconds to tell. */
+const roundWindow = (windowMs: number): number => floorToStepMs(windowMs, windowMs < 60_000 ? 1_000 : 60_000);
+
 function joinMembers(
   { mongo: summary, mongoMembers, clock }: FleetState,
   { mongo, endedMs }: PollTick,
@@ -45,12 +48,12 @@ function joinMembers(
   switch (mongo.kind) {
     case 'read': {
       const { members, figures } = mongo.reading;
-      const { oplogWindowMs } = mongo.reading.summary;
+      const { oplogWindowMs, shortestOplog } = mongo.reading.summary;
       return {
-        // The oplog window grows all the time; minutes are what it is judged by. A new set has only seconds to tell.
         mongo: {
           ...mongo.reading.summary,
-          oplogWindowMs: oplogWindowMs && floorToStepMs(oplogWindowMs, oplogWindowMs < 60_000 ? 1_000 : 60_000),
+          oplogWindowMs: oplogWindowMs && roundWindow(oplogWindowMs),
+          ...(shortestOplog && { shortestOplog: { ...shortestOplog, windowMs: roundWindow(shortestOplog.windowMs) } }),
         },
         mongoMembers: updateServerPresence(mongoMembers, members, { beforeMs: clock.atMs, nowMs: endedMs }, GONE),
         mongoFigures: roundFigureRows(figures, Object.values(MONGO_READINGS)),

@@ -27,8 +27,14 @@ export const mongoProblems: ProblemRule = (view) => {
   if (summary === null) return [];
   const members = presentIn(state.mongoMembers);
   return [
-    ...(summary.mode === 'replica-set' ? [...voteProblems(summary), ...priorityProblem(summary, members)] : []),
-    ...figureProblems(REPLICA_SET_READINGS, { server: state, figures: state }, view),
+    ...(summary.mode === 'replica-set'
+      ? [...voteProblems(summary, members), ...priorityProblem(summary, members)]
+      : []),
+    ...figureProblems(
+      REPLICA_SET_READINGS,
+      { server: state, figures: state, values: { server: summary.shortestOplog?.server ?? summary.name } },
+      view,
+    ),
     ...members.flatMap((member) => {
       const found = memberProblem(member, summary);
       if (found !== null || member.presence !== 'live') return found ?? [];
@@ -52,7 +58,10 @@ export const mongoProblems: ProblemRule = (view) => {
   ];
 };
 
-function voteProblems({ name: set, primary, voters, votersUp, writeMajority }: MongoSummary): ProblemFinding[] {
+function voteProblems(
+  { name: set, primary, voters, votersUp, writeMajority }: MongoSummary,
+  members: readonly MongoMember[],
+): ProblemFinding[] {
   if (voters === null || votersUp === null)
     return primary === null
       ? [problemFinding('critical', 'mongo.no-primary', { cause: 'unknown', values: { set } })]
@@ -63,12 +72,19 @@ function voteProblems({ name: set, primary, voters, votersUp, writeMajority }: M
   if (primary === null)
     add('critical', 'mongo.no-primary', { cause: votersUp * 2 > voters ? 'electing' : 'no-majority' });
   else if (writeMajority !== null && writeMajority.up < writeMajority.needed)
-    add('critical', 'mongo.majority-writes', { values: { set, ...writeMajority } });
+    add('critical', 'mongo.majority-writes', {
+      values: { set, ...writeMajority },
+      ...(members.filter(isReplicatingVoter).length >= writeMajority.needed && { cause: 'behind' }),
+    });
   if (voters > 0 && voters % 2 === 0) add('attention', 'mongo.even-voters');
   if (voters > 1 && votersUp < voters && (votersUp - 1) * 2 <= voters && primary !== null)
     add('attention', 'mongo.no-spare-voter');
   return findings;
 }
+
+/** It acknowledges writes as soon as it has caught up, so nobody has to bring it back. */
+const isReplicatingVoter = ({ state, votes, delaySeconds, isFsyncLocked }: MongoMember): boolean =>
+  ['PRIMARY', 'SECONDARY'].includes(state) && votes !== 0 && delaySeconds === 0 && !isFsyncLocked;
 
 const HOUR_MS = 3_600_000;
 

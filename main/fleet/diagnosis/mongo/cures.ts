@@ -67,10 +67,11 @@ export const stopConnectionLeak: FindCure = (problem, evidence) => {
   return [client ? byHand('stop-client', client.name.split(' ')[0]!, [], client) : findConnectionsStep(server)];
 };
 
-/** The size and the window are the primary's. Another member may have a smaller oplog for its smaller disk. */
-export const growOplog: FindCure = (_, { state }) => {
-  const [bytes, primary] = [state.mongo?.oplogSizeBytes, state.mongoMembers[state.mongo?.primary ?? '']];
-  if (!bytes || !primary) return [];
-  const sizeMb = String(Math.max(MIN_OPLOG_MB, Math.ceil((2 * bytes) / 2 ** 20)));
-  return [byRunbook('resize-oplog', 'mongo.resize-oplog', { sizeMb, member: formatAddress(primary), only: 'smaller' })];
+/** Any member that could be primary gets at least the primary's size. Another one may have a smaller oplog for its smaller disk. */
+export const growOplog: FindCure = ({ kind }, { state }) => {
+  const ofPrimary = state.mongo?.oplogSizeBytes;
+  const tooSmall = (kind === 'mongo.oplog-window' && state.mongo?.shortestOplog?.sizeBytes) || ofPrimary;
+  if (!tooSmall) return [];
+  const sizeMb = String(Math.max(MIN_OPLOG_MB, Math.ceil(Math.max(2 * tooSmall, ofPrimary ?? 0) / 2 ** 20)));
+  return [byRunbook('resize-oplog', 'mongo.resize-oplog', { sizeMb, only: 'sources' })];
 };

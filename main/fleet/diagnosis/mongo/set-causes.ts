@@ -2,11 +2,12 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn, type CureStep, type SplitSide } from '../../../../shared/model/health.ts';
-import { isElectable } from '../../../../shared/model/mongo.ts';
+import { acknowledgesWrites, isElectable, mongoFigure } from '../../../../shared/model/mongo.ts';
 import { joinWordings, someOf } from '../../../../shared/text.ts';
 import { engineTextToWording } from '../../../../shared/texts/say-server.ts';
 import { engineText } from '../../../../shared/texts/texts.ts';
 import type { MongoServerView } from '../../../servers/mongo/health/server-view.ts';
+import { slowLinkStep } from '../suspects.ts';
 import { problemFinding } from '../../areas/finding.ts';
 import {
   askIfStopped,
@@ -182,6 +183,24 @@ export const noCandidate: FindCause = (evidence) => {
 export const staleMember = onEachMember('mongo.too-stale', 'attention', ({ isTooStale, address }) =>
   isTooStale ? { cure: [byRunbook('resync', 'mongo.resync-member', { member: address })] } : null,
 );
+
+/** A secondary that is slow to apply has entries waiting. One that lags with none waiting does not receive them. */
+export const slowOplogFetch = onEachMember('mongo.slow-fetch', 'attention', (view, evidence) => {
+  const [member, members] = [memberOfView(view, evidence), view.status?.members ?? []];
+  const own = members.find(({ memberId }) => memberId === member?.memberId);
+  const source = members.find(({ host }) => host === own?.syncSourceHost);
+  if (!view.hasAppliedAll || !member || member.delaySeconds > 0 || !source?.isUp) return null;
+  if (acknowledgesWrites(member, mongoFigure(evidence.state.mongoFigures[member.key], 'lagMs'))) return null;
+  const target = source.host;
+  return {
+    values: { target, pingMs: source.pingMs ?? 0 },
+    cure: [
+      slowLinkStep(target),
+      byHand('machine-load', target, ['vmstat', '1', '5']),
+      { text: engineText('cure.write-less') },
+    ].map(otherwise),
+  };
+});
 
 /** A member that is too stale enters maintenance mode by itself. */
 export const maintenanceMode = onEachMember(

@@ -19,6 +19,7 @@ import {
   movedMembers,
   noCandidate,
   rolledBackWrites,
+  slowOplogFetch,
   staleMember,
   wrongSetName,
 } from './set-causes.ts';
@@ -98,6 +99,19 @@ export const MONGO_ROWS = {
     near: OF_IDLE_MEMBER,
     anywhere: OF_LOST_MEMBER,
     runbooks: ['mongo.resync-member'],
+  },
+  'mongo.slow-fetch': {
+    rank: 1.9,
+    ...AS_ITS_EFFECTS,
+    find: slowOplogFetch,
+    near: ['mongo.lag'],
+    anywhere: [
+      'mongo.majority-writes',
+      'mongo.write-concern',
+      'mongo.wtimeouts',
+      'mongo.no-standby',
+      'mongo.flow-control',
+    ],
   },
   'mongo.maintenance': {
     rank: 2,

@@ -3,17 +3,18 @@
 import type { RunConclusion } from '../../../../shared/model/run.ts';
 import type { Document, MongoClient } from 'mongodb';
 import { presentIn } from '../../../../shared/model/health.ts';
+import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
 import { isAdministrator, summariseUserPrivileges } from '../../../servers/mongo/queries/user-powers.ts';
-import {
-  readConnectionsByUser,
-  parseLoginHistory,
-  unauthenticatedClientsAt,
-} from '../../../servers/mongo/reading/sign-ins.ts';
+import { readClientLogins, parseLoginHistory } from '../../../servers/mongo/reading/sign-ins.ts';
 import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import type { RunbookContext, StepContext } from '../../engine/runbook.ts';
+import type { Reading } from '../../../steps/step.ts';
+import type en from './en.json';
+
+const text = textsOf<typeof en>();
 
 export interface MongoRole {
   readonly role: string;
@@ -154,13 +155,32 @@ async function onEach<Answer>(
 
 const LOOK = { maxTimeMS: 8_000 } as const;
 
+const readLogins = (context: RunbookContext) => onEach(context, (client) => readClientLogins(client, LOOK));
+
+export const UNIDENTIFIED_CHOICES = ['stop', 'go-on'] as const;
+export type UnidentifiedChoice = (typeof UNIDENTIFIED_CHOICES)[number];
+
+/** Null if the members tell the user of every application. Otherwise only the person can know whether one would be locked out. */
+export async function readUnidentifiedClients(
+  context: RunbookContext,
+  choice: UnidentifiedChoice = 'stop',
+): Promise<Reading | null> {
+  const names = [...new Set((await readLogins(context)).flatMap(({ unidentified }) => unidentified))].toSorted();
+  return names.length === 0
+    ? null
+    : {
+        ok: choice === 'go-on',
+        text: text(`unidentified.${choice}`, { applications: someOf(names), choice: 'unidentified=go-on' }),
+      };
+}
+
 /** A connection that is just being made has not signed in yet. */
 const LOOK_AGAIN_MS = 1_500;
 
 /** Applications that work without signing in, on any member. */
 export async function unauthenticatedClients(context: RunbookContext): Promise<readonly string[]> {
   const look = async (): Promise<readonly string[]> =>
-    (await onEach(context, (client) => unauthenticatedClientsAt(client, LOOK))).flat();
+    (await readLogins(context)).flatMap(({ unauthenticated }) => unauthenticated);
   const found = await look();
   if (found.length === 0) return [];
   await context.clock.sleep(LOOK_AGAIN_MS, context.signal);
@@ -173,9 +193,7 @@ export async function appsConnectedAsUser(
   context: RunbookContext,
   account: Pick<MongoUserAccount, 'name' | 'database'>,
 ): Promise<readonly string[]> {
-  const found = (await onEach(context, (client) => readConnectionsByUser(client, LOOK))).flatMap(
-    (each) => each.get(mongoUserId(account)) ?? [],
-  );
+  const found = (await readLogins(context)).flatMap(({ byUser }) => byUser.get(mongoUserId(account)) ?? []);
   return [...new Set(found.flatMap(({ applications }) => (applications.length === 0 ? ['?'] : applications)))];
 }
 

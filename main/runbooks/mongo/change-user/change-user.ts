@@ -21,6 +21,9 @@ import {
   formatMongoRoles,
   parseMongoRoles,
   appsConnectedAsUser,
+  readUnidentifiedClients,
+  UNIDENTIFIED_CHOICES,
+  type UnidentifiedChoice,
   type MongoUserAccount,
   type MongoRole,
 } from '../accounts/accounts.ts';
@@ -34,6 +37,7 @@ interface ChangeData {
   readonly account: MongoUserAccount;
   /** Null: the user is dropped. */
   readonly roles: readonly MongoRole[] | null;
+  readonly unidentified?: UnidentifiedChoice;
 }
 
 export const mongoChangeUserRunbook = defineRunbook({
@@ -47,13 +51,19 @@ export const mongoChangeUserRunbook = defineRunbook({
     { ...field('user', 'text', false), required: true },
     choiceField('change', 'roles', ['roles', 'drop'], { hasHelp: false }),
     { ...field('roles', 'list'), when: { name: 'change', in: ['roles'] } },
+    {
+      ...choiceField('unidentified', 'stop', UNIDENTIFIED_CHOICES, { hasHelp: false }),
+      when: { name: 'change', in: ['drop'] },
+      rare: true,
+    },
   ],
   parameters: z.strictObject({
     user: z.string().min(1).max(200),
     change: z.enum(['roles', 'drop']).default('roles'),
     roles: z.string().max(2_000).default(''),
+    unidentified: z.enum(UNIDENTIFIED_CHOICES).default('stop'),
   }),
-  async plan(context, { user, change, roles: typed }) {
+  async plan(context, { user, change, roles: typed, unidentified }) {
     const { raw: _raw, ...account } = await findMongoUser(context, user);
     const roles = change === 'drop' ? null : parseMongoRoles(typed);
     if (roles?.length === 0) throw appError('bad_request', 'mongo.no-roles', {}, { details: { field: 'roles' } });
@@ -73,10 +83,10 @@ export const mongoChangeUserRunbook = defineRunbook({
       warnings: roles === null ? [] : [text('warning.atOnce')],
       wayBack:
         roles === null ? text('wayBack.dropped') : text('wayBack.roles', { roles: formatMongoRoles(account.roles) }),
-      data: { account, roles } satisfies ChangeData,
+      data: { account, roles, unidentified } satisfies ChangeData,
     };
   },
-  steps: ({ account, roles }: ChangeData): readonly Step[] => [
+  steps: ({ account, roles, unidentified }: ChangeData): readonly Step[] => [
     majorityWriteCheck(),
     check('administrator', async (context) => {
       const ok = !(await isLastAdministrator(context, account));
@@ -91,7 +101,8 @@ export const mongoChangeUserRunbook = defineRunbook({
             ]);
             if (applications.length > 0)
               return { ok: false, text: text('unused.not', { applications: someOf(applications) }) };
-            return { ok: true, text: lastMs === null ? text('unused.ok') : text('unused.last', { lastMs }) };
+            const doubt = await readUnidentifiedClients(context, unidentified);
+            return doubt ?? { ok: true, text: lastMs === null ? text('unused.ok') : text('unused.last', { lastMs }) };
           }),
         ]
       : []),

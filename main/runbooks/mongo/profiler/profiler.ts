@@ -5,7 +5,7 @@ import { z } from 'zod';
 import type { PlannedCommand } from '../../../../shared/model/run.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
-import { runMemberCommand } from '../../../steps/mongo-command.ts';
+import { nullIfDenied, runMemberCommand } from '../../../steps/mongo-command.ts';
 import { namedMemberOrPrimary, profilerStates, type ProfilerState } from '../../../steps/mongo-operations.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step, type VerifyStep } from '../../engine/runbook.ts';
 import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
@@ -15,6 +15,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import { parseDuration } from '../../../../shared/input/numbers.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
+import { readMemberStartOptions } from '../members/start-options.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -88,7 +89,7 @@ export const mongoProfilerRunbook = defineRunbook({
       })),
       warnings: [
         ...(level === 'all' ? [text('warning.all')] : []),
-        ...(data.forMs > 0 ? [text('warning.open', { forMs: data.forMs })] : []),
+        ...(data.forMs > 0 ? [text('warning.open', { forMs: data.forMs })] : await restartWarnings(context, data)),
       ],
       wayBack: text('wayBack', { level: nameOf(back), slowMs: back.slowMs }),
       data,
@@ -102,6 +103,21 @@ export const mongoProfilerRunbook = defineRunbook({
   ],
   conclude: concludeWith('queries'),
 });
+
+/** The profiler's settings live in memory, so a restart brings back those of the start options. */
+async function restartWarnings(
+  context: RunbookContext,
+  { member, level, slowMs }: ProfilerData,
+): Promise<readonly Text[]> {
+  const options = await readMemberStartOptions(context, member).catch(nullIfDenied);
+  const node = member.label;
+  if (options === null) return [text('warning.restart.unknown', { node })];
+  const { mode = 'off', slowOpThresholdMs = 100 } = options.parsed['operationProfiling'] ?? {};
+  if (['off', 'slowOp', 'all'][level] === mode && slowMs === slowOpThresholdMs) return [];
+  const flags = options.flagsAmong(['profile', 'slowms']);
+  const place = flags.length > 0 || options.file === null ? 'command' : 'file';
+  return [text(`warning.restart.${place}`, { node, mode, slowMs: slowOpThresholdMs, file: options.file ?? '' })];
+}
 
 function nameOf({ level }: Pick<ProfilerState, 'level'>): (typeof LEVELS)[number] {
   return LEVELS[level] ?? LEVELS[0];

@@ -18,6 +18,7 @@ import {
   expiredCertRenewalSteps,
   type ExpiredCertsPlanData,
 } from './expired.ts';
+import { readMemberStartOptions } from '../members/start-options.ts';
 import type en from './en.json';
 import type membersEn from '../members/en.json';
 
@@ -83,10 +84,8 @@ export const renewMongoCertsRunbook = defineRunbook({
 async function look(context: RunbookContext, member: MemberName): Promise<Renewed> {
   const life = await mongoOf(context).certificate(member.key);
   if (life === null) throw appError('bad_request', 'mongo.no-tls', { label: member.label });
-  const options = await runMemberCommand(context, member, { getCmdLineOpts: 1 }, { timeoutMs: 5_000 }).catch(
-    () => null,
-  );
-  const file: unknown = options?.['parsed']?.['net']?.['tls']?.['certificateKeyFile'];
+  const options = await readMemberStartOptions(context, member).catch(() => null);
+  const file: unknown = options?.parsed['net']?.['tls']?.['certificateKeyFile'];
   return { member, file: typeof file === 'string' ? file : null, endMs: life.toMs };
 }
 

@@ -24,12 +24,27 @@ export interface MemberSecurityChange {
   readonly tls: 'allowTLS' | 'preferTLS' | 'requireTLS' | null;
   /** The member's own address, where it shall listen at no other; null: as before. */
   readonly listen: string | null;
+  /** These options of its start command would override the new lines. */
+  readonly overriding?: readonly string[];
+  readonly hasNoFile?: true;
 }
 
 const LOCAL = /^(?:localhost|127\.0\.0\.1|::1|\/.*)$/;
 
 export const bindsOnlyOwnAddress = (addresses: readonly string[], host: string): boolean =>
   addresses.every((address) => address === host || LOCAL.test(address));
+
+/** setParameter can raise tlsMode on a running member, which then returns to the mode that it is started with. */
+export function requiresTlsOnlyUntilRestart({
+  encryption,
+  started,
+}: {
+  readonly encryption: MemberTlsMode;
+  readonly started: MemberSecurityState['started'];
+}): boolean {
+  const { tls, ssl } = started?.parsed['net'] ?? {};
+  return encryption === 'only' && started !== undefined && !/^require/.test(tls?.mode ?? ssl?.mode ?? '');
+}
 
 /** One for each member, in their order. Null: that one is as wished. */
 export function planMemberSecurityChanges(
@@ -42,15 +57,28 @@ export function planMemberSecurityChanges(
   const haveTls = members.some(({ encryption }) => encryption === 'only');
   // With allowTLS a member would call the others without TLS, and those that require TLS would refuse it.
   const firstMode = haveTls ? 'preferTLS' : 'allowTLS';
-  return members.map(({ door, encryption, addresses, host }) => {
+  return members.map(({ door, encryption, addresses, host, started }) => {
     const login = door === 'unknown' ? !isClosed : isPreparing ? door === 'open' : isForAll(door);
     const lacksTls = isPreparing
       ? encryption === 'none' || (encryption === 'unknown' && !haveTls)
-      : encryption !== 'only';
+      : encryption !== 'only' || requiresTlsOnlyUntilRestart({ encryption, started });
     const tls = wish.tls && lacksTls ? (isPreparing ? firstMode : 'requireTLS') : null;
     const listensElsewhere = wish.listensAtOwn && (addresses === null || !bindsOnlyOwnAddress(addresses, host));
     if (!login && tls === null && !listensElsewhere) return null;
-    return { step: wish.step, login, tls, listen: wish.listensAtOwn ? host : null };
+    const overriding =
+      started?.flagsAmong([
+        ...(login ? (isPreparing ? ['noauth'] : ['transitionToAuth']) : []),
+        ...(tls === null ? [] : ['tlsMode', 'sslMode']),
+        ...(wish.listensAtOwn ? ['bind_ip', 'bind_ip_all'] : []),
+      ]) ?? [];
+    return {
+      step: wish.step,
+      login,
+      tls,
+      listen: wish.listensAtOwn ? host : null,
+      ...(overriding.length > 0 && { overriding }),
+      ...(started?.file === null && { hasNoFile: true as const }),
+    };
   });
 }
 

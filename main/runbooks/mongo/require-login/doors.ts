@@ -1,13 +1,12 @@
 // Who gets in at a member, and where it listens: by the settings it was started with, and by what it answers to a stranger.
 
-import type { Document } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
 import { toMongoError } from '../../../servers/mongo/errors.ts';
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
 import { newServerKey } from '../../../servers/mongo/mongo-access.ts';
-import { runMemberCommand } from '../../../steps/mongo-command.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
 import type { RunbookContext } from '../../engine/runbook.ts';
+import { readMemberStartOptions, type MemberStartOptions } from '../members/start-options.ts';
 
 /** `both`: it takes logins, and strangers as well. `unknown`: it does not answer. */
 export type MemberAuthMode = 'open' | 'both' | 'closed' | 'unknown';
@@ -16,11 +15,8 @@ export interface MemberAuthAndBindIps {
   readonly door: MemberAuthMode;
   /** Where it listens. Null: it does not tell, as arbiters do not once there are logins. */
   readonly addresses: readonly string[] | null;
-}
-
-/** Throws an AppError. */
-export async function readMemberStartupOptions(context: RunbookContext, member: MemberName): Promise<Document> {
-  return (await runMemberCommand(context, member, { getCmdLineOpts: 1 }, { timeoutMs: 5_000 }))['parsed'] ?? {};
+  /** Absent where it does not tell. */
+  readonly started?: MemberStartOptions;
 }
 
 export async function readMemberAuthAndBindIps(
@@ -28,11 +24,12 @@ export async function readMemberAuthAndBindIps(
   member: MemberName,
 ): Promise<MemberAuthAndBindIps> {
   try {
-    const { security = {}, net = {} } = await readMemberStartupOptions(context, member);
+    const started = await readMemberStartOptions(context, member);
+    const { security = {}, net = {} } = started.parsed;
     const addresses = net.bindIpAll === true ? ['*'] : String(net.bindIp ?? 'localhost').split(/\s*,\s*/);
-    if (security.transitionToAuth === true) return { door: 'both', addresses };
+    if (security.transitionToAuth === true) return { door: 'both', addresses, started };
     const hasKey = security.keyFile !== undefined || security.clusterAuthMode !== undefined;
-    return { door: hasKey || security.authorization === 'enabled' ? 'closed' : 'open', addresses };
+    return { door: hasKey || security.authorization === 'enabled' ? 'closed' : 'open', addresses, started };
   } catch (error) {
     // A member that takes strangers refuses nobody anything.
     const isRefused =

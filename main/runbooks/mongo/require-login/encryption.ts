@@ -10,7 +10,7 @@ import { mongoOf } from '../../../steps/shared-reading.ts';
 import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
 import type { MemberTlsMode } from './change.ts';
-import { readMemberStartupOptions } from './doors.ts';
+import { readMemberStartOptions } from '../members/start-options.ts';
 import type en from './en.json';
 import type membersEn from '../members/en.json';
 
@@ -44,7 +44,7 @@ async function faultOf(context: RunbookContext, member: MemberName): Promise<Tex
   if (distrust !== null) return text('certificates.untrusted', { node, why: distrust });
   if (certificate?.keyUsage?.includes(CLIENT_AUTH) ?? true) return null;
   // A member that calls another shows its certificate as a client, unless it has a second one or is told to show none.
-  const settings = await readMemberStartupOptions(context, member).catch(nullIfDenied);
+  const settings = (await readMemberStartOptions(context, member).catch(nullIfDenied))?.parsed ?? null;
   const showsIt =
     settings !== null &&
     settings['net']?.tls?.clusterFile === undefined &&

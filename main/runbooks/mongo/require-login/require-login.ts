@@ -22,6 +22,9 @@ import {
   currentMongoUser,
   testMongoUserLogin,
   unauthenticatedClients,
+  readUnidentifiedClients,
+  UNIDENTIFIED_CHOICES,
+  type UnidentifiedChoice,
   undoCreateMongoUser,
   type MongoUserAccount,
 } from '../accounts/accounts.ts';
@@ -37,6 +40,7 @@ import {
   planMemberSecurityChanges,
   mongodSecurityConfigLines,
   bindsOnlyOwnAddress,
+  requiresTlsOnlyUntilRestart,
   bindHostnameToVerify,
   type MemberSecurityChange,
   type MemberSecurityState,
@@ -56,6 +60,7 @@ interface LoginData {
   readonly tls: boolean;
   readonly set: string;
   readonly keyFile: string;
+  readonly unidentified?: UnidentifiedChoice;
   readonly members: readonly MemberName[];
   /** Keys of the arbiters that require a login. */
   readonly silent: readonly string[];
@@ -83,20 +88,26 @@ export const mongoRequireLoginRunbook = defineRunbook({
     choiceField('step', 'prepare', ['prepare', 'enforce']),
     choiceField('tls', 'no', ['no', 'yes']),
     choiceField('listen', 'same', ['same', 'own']),
+    {
+      ...choiceField('unidentified', 'stop', UNIDENTIFIED_CHOICES, { hasHelp: false }),
+      when: { name: 'step', in: ['enforce'] },
+      rare: true,
+    },
   ],
   parameters: z.strictObject({
     step: z.enum(['prepare', 'enforce']).default('prepare'),
     tls: z.enum(['no', 'yes']).default('no'),
     listen: z.enum(['same', 'own']).default('same'),
+    unidentified: z.enum(UNIDENTIFIED_CHOICES).default('stop'),
   }),
-  async plan(context, { step, tls: typedTls, listen }) {
+  async plan(context, { step, tls: typedTls, listen, unidentified }) {
     const reading = await mongoReading(context);
     if (reading.summary.mode !== 'replica-set') throw appError('unsupported', 'mongo.server-not-part-replica-set');
     const set = reading.summary.name;
     const wish: EnableAuthRequest = { step, tls: typedTls === 'yes', listensAtOwn: listen === 'own' };
     // Arbiters first: one that takes no command learns only by its restart to call the others with TLS.
     const members = presentIn(reading.members).toSorted((a, b) => Number(b.arbiter) - Number(a.arbiter));
-    const found = await Promise.all(members.map((member) => lookAt(context, member, wish)));
+    const found = await Promise.all(members.map((member) => readSecurityState(context, member, wish)));
     const changes = planMemberSecurityChanges(found, wish);
     const left = members.filter((_, index) => changes[index] !== null);
     if (left.length === 0) throw appError('bad_request', whyNothingIsLeft(found, wish));
@@ -128,6 +139,7 @@ export const mongoRequireLoginRunbook = defineRunbook({
         tls,
         set,
         restarts,
+        unidentified,
         members: members.map(toMemberName),
         silent: members.flatMap(({ key, arbiter }, index) => (arbiter && found[index]!.door === 'closed' ? [key] : [])),
         keyFile: context.passwords.fileOf(keyName(set)),
@@ -160,14 +172,27 @@ export const mongoRequireLoginRunbook = defineRunbook({
 export function securityChangeInstructions(change: MemberSecurityChange, key: string): Text {
   const lines = mongodSecurityConfigLines(change);
   const host = bindHostnameToVerify(change);
-  const advice = text('guide.address', { command: `\`getent ahosts ${host}\`` });
-  const address = host === null ? '' : inBothLanguages((language) => say(WORDS[language], advice, language));
+  const notes = [
+    ...startCommandNotes(change),
+    ...(host === null ? [] : [text('guide.address', { command: `\`getent ahosts ${host}\`` })]),
+  ];
+  const address =
+    notes.length === 0
+      ? ''
+      : inBothLanguages((language) => notes.map((note) => say(WORDS[language], note, language)).join('\n\n'));
   if (!change.login) return text('guide.change', { lines, address });
   if (change.step === 'prepare') return text('guide.prepare', { lines, address, key });
   return text(lines === '' ? 'guide.enforceOnly' : 'guide.enforce', { lines, address });
 }
 
-async function lookAt(
+function startCommandNotes({ overriding, hasNoFile }: MemberSecurityChange): readonly Text[] {
+  return [
+    ...(hasNoFile ? [text('guide.noFile')] : []),
+    ...(overriding ? [text('guide.overriding', { flags: overriding.map((flag) => `\`${flag}\``).join(', ') })] : []),
+  ];
+}
+
+async function readSecurityState(
   context: RunbookContext,
   member: MongoMember,
   { tls }: EnableAuthRequest,
@@ -196,7 +221,18 @@ function rowsOf(
     ...(login
       ? [row(text(isPreparing ? 'now.open' : 'now.both'), text(isPreparing ? 'now.both' : 'after.closed'))]
       : []),
-    ...(tls ? [row(text(`tls.${found.encryption}`), text(isPreparing ? 'tls.both' : 'tls.only'))] : []),
+    ...(tls
+      ? [
+          row(
+            text(
+              requiresTlsOnlyUntilRestart({ encryption: found.encryption, started: found.started })
+                ? 'tls.untilRestart'
+                : `tls.${found.encryption}`,
+            ),
+            text(isPreparing ? 'tls.both' : 'tls.only'),
+          ),
+        ]
+      : []),
     ...(listen === null || (addresses !== null && bindsOnlyOwnAddress(addresses, listen))
       ? []
       : [row(listens, text('after.listens', { host: listen }))]),
@@ -252,7 +288,7 @@ function prepareSteps({ set, keyFile }: LoginData): readonly Step[] {
   ];
 }
 
-function enforceSteps({ login, tls, members, silent }: LoginData): readonly Step[] {
+function enforceSteps({ login, tls, members, silent, unidentified }: LoginData): readonly Step[] {
   return [
     // Else the console would lock itself out.
     check('own', async (context) => {
@@ -261,12 +297,12 @@ function enforceSteps({ login, tls, members, silent }: LoginData): readonly Step
       const isReady = !tls || context.profile.mongo?.tls !== undefined;
       return { ok: isReady, text: text(isReady ? 'own.ok' : 'own.noTls', { name: own }) };
     }),
-    ...(login ? loginChecks(members) : []),
+    ...(login ? loginChecks(members, unidentified) : []),
     ...(tls ? tlsUpgradeSteps(members, silent) : []),
   ];
 }
 
-const loginChecks = (members: readonly MemberName[]): readonly Step[] => [
+const loginChecks = (members: readonly MemberName[], unidentified: UnidentifiedChoice | undefined): readonly Step[] => [
   check('keys', async (context) => {
     const found = await Promise.all(members.map((member) => readMemberAuthAndBindIps(context, member)));
     const open = members.filter((_, index) => found[index]!.door === 'open').map(({ label }) => label);
@@ -278,7 +314,10 @@ const loginChecks = (members: readonly MemberName[]): readonly Step[] => [
   check('strangers', async (context) => {
     const applications = await unauthenticatedClients(context);
     const ok = applications.length === 0;
-    return { ok, text: text(ok ? 'strangers.none' : 'strangers.some', { applications: someOf(applications) }) };
+    const doubt = ok ? await readUnidentifiedClients(context, unidentified) : null;
+    return (
+      doubt ?? { ok, text: text(ok ? 'strangers.none' : 'strangers.some', { applications: someOf(applications) }) }
+    );
   }),
 ];
 
@@ -293,11 +332,13 @@ const changedStep = (member: MemberName, change: MemberSecurityChange, number: n
   async read(context) {
     const { step, login, tls, listen } = change;
     const isEnforcing = step === 'enforce';
-    const { door, addresses } = await readMemberAuthAndBindIps(context, member);
+    const { door, addresses, started } = await readMemberAuthAndBindIps(context, member);
     if (login && door !== (isEnforcing ? 'closed' : 'both')) return { ok: false, text: text(`door.${door}`) };
     const encryption = tls ? await probeMemberTlsMode(context, member) : null;
     if (encryption !== null && encryption !== (isEnforcing ? 'only' : 'both'))
       return { ok: false, text: text(`tls.${encryption}`) };
+    if (encryption !== null && requiresTlsOnlyUntilRestart({ encryption, started }))
+      return { ok: false, text: text('tls.untilRestart') };
     if (listen === null) return { ok: true, text: text('changed.ok') };
     if (addresses === null) return { ok: true, text: text('now.untold') };
     return {

@@ -3,15 +3,18 @@
 
 import { Double } from 'mongodb';
 import { z } from 'zod';
-import { textsOf } from '../../../../shared/text.ts';
+import { mayBeSyncSource, type MongoMember } from '../../../../shared/model/mongo.ts';
+import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { findMember, toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
-import { runMemberCommand } from '../../../steps/mongo-command.ts';
+import { nullIfDenied, runMemberCommand } from '../../../steps/mongo-command.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
 import { concludeWith, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import { memberWithLeastFreeDisk } from '../../../steps/mongo-primary.ts';
+import { isPrimaryOrSecondary } from '../watch-build.ts';
+import { readMemberStartOptions } from '../members/start-options.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import type en from './en.json';
 
@@ -36,23 +39,28 @@ export const mongoResizeOplogRunbook = defineRunbook({
   fields: [
     { ...field('sizeMb', 'number'), required: true },
     field('member', 'mongo-member'),
-    { ...choiceField('only', 'all', ['all', 'smaller'], { hasHelp: false }), rare: true },
+    { ...choiceField('only', 'all', ['all', 'smaller', 'sources'], { hasHelp: false }), rare: true },
   ],
   parameters: z.strictObject({
     sizeMb: numberParameterSchema(z.number().int().min(SMALLEST_MB).max(LARGEST_MB), 'MiB'),
     member: z.string().min(1).optional(),
-    only: z.enum(['all', 'smaller']).default('all'),
+    only: z.enum(['all', 'smaller', 'sources']).default('all'),
   }),
   async plan(context, { sizeMb, member: wanted, only }) {
     const reading = await mongoReading(context);
     if (reading.summary.mode !== 'replica-set') throw appError('unsupported', 'mongo.no-oplog');
     const chosen = wanted === undefined ? Object.values(reading.members) : [findMember(reading, wanted)];
-    const holding = chosen.filter(({ arbiter }) => !arbiter).map(toMemberName);
+    // A member that is down cannot be resized, and the board names its oplog once it is back.
+    const isSource = (member: MongoMember): boolean =>
+      isPrimaryOrSecondary(member) && mayBeSyncSource(member, Object.values(reading.members));
+    const holding = chosen
+      .filter((member) => (only === 'sources' ? isSource(member) : !member.arbiter))
+      .map(toMemberName);
     const read = await Promise.all(
       holding.map(async (member) => ({ member, formerMb: Math.round((await oplogBytes(context, member)) / MEGABYTE) })),
     );
     const members = read.filter(({ formerMb }) => only === 'all' || formerMb < sizeMb);
-    if (only === 'smaller' && members.length === 0) throw appError('conflict', 'mongo.no-oplog-smaller', { sizeMb });
+    if (only !== 'all' && members.length === 0) throw appError('conflict', 'mongo.no-oplog-smaller', { sizeMb });
     const smallest = Math.min(...members.map(({ formerMb }) => formerMb));
     return {
       title: text('plan.title', { size: sizeMb * MEGABYTE }),
@@ -61,7 +69,10 @@ export const mongoResizeOplogRunbook = defineRunbook({
         now: text('size', { size: formerMb * MEGABYTE }),
         after: text('size', { size: sizeMb * MEGABYTE }),
       })),
-      warnings: members.some(({ formerMb }) => formerMb > sizeMb) ? [text('warning.smaller')] : [],
+      warnings: [
+        ...(members.some(({ formerMb }) => formerMb > sizeMb) ? [text('warning.smaller')] : []),
+        ...(await Promise.all(members.map(({ member }) => startSizeWarnings(context, member, sizeMb)))).flat(),
+      ],
       wayBack: text('wayBack', { size: smallest }),
       data: { sizeMb, members } satisfies ResizeData,
     };
@@ -110,6 +121,19 @@ export const mongoResizeOplogRunbook = defineRunbook({
   ],
   conclude: concludeWith('members'),
 });
+
+/** The new size survives a restart. A resync creates the oplog anew, with the size that the member is started with. */
+async function startSizeWarnings(
+  context: RunbookContext,
+  member: MemberName,
+  sizeMb: number,
+): Promise<readonly Text[]> {
+  const options = await readMemberStartOptions(context, member).catch(nullIfDenied);
+  const startMb = Number(options?.parsed['replication']?.oplogSizeMB ?? sizeMb);
+  if (options === null || startMb === sizeMb) return [];
+  const place = options.flagsAmong(['oplogSize']).length > 0 ? 'command' : 'file';
+  return [text(`warning.started.${place}`, { node: member.label, startMb, sizeMb, file: options.file ?? '' })];
+}
 
 /** Tells how large it may grow. */
 async function oplogBytes(context: RunbookContext, member: MemberName): Promise<number> {

@@ -10,7 +10,7 @@ import { defineRunbook, type Step } from '../../engine/runbook.ts';
 import { concludeWith, field, wordsIn } from '../../parts.ts';
 import { RestartMethod, RESTART_METHOD_FIELD, planAutomatedRestarts } from '../../restarts/own-restart.ts';
 import { readMongoProcessInfo } from '../../restarts/server-facts.ts';
-import { readMemberDbPath } from '../members/data-folder.ts';
+import { readMemberDbPath } from '../members/start-options.ts';
 import {
   keepsPrimaryCheck,
   memberRestartSteps,

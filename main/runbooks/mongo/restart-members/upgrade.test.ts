@@ -14,5 +14,9 @@ test('one major version at a time, from data that are marked as of the present o
   assert.equal(verdict('8.3', '8.0.23', '8.0'), 'upgrade.ok');
   assert.equal(verdict('8.3', '8.0.23', '7.0'), 'upgrade.marked');
   assert.equal(verdict('8.3', '7.0.34', '7.0'), 'upgrade.leap');
+  assert.equal(verdict('9.0', '8.3.7', '8.3'), 'upgrade.ok');
+  assert.equal(verdict('9.0', '8.2.1', '8.2'), 'upgrade.leap');
+  assert.equal(verdict('9.0', '8.3.7', '8.2'), 'upgrade.marked');
+  assert.equal(verdict('8.3', '8.1.2', '8.1'), 'upgrade.leap');
   assert.equal(verdict('8.0', '8.3.7', '8.3'), 'upgrade.older');
 });

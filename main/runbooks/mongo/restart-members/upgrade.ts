@@ -1,10 +1,11 @@
 // A rolling restart into another version. MongoDB goes up one major version at a time, and only from data that are marked as of the present one
 // (featureCompatibilityVersion): a member that does not start would be found out too late.
 
+import { opensMongoFiles, seriesOf } from '../../../../shared/model/server-version.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
 import { runMemberCommand } from '../../../steps/mongo-command.ts';
-import { requireMongoPrimary } from '../../../steps/mongo-operations.ts';
+import { askDataMembers } from '../../../steps/mongo-operations.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import type { CheckStep, VerifyStep } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
@@ -22,29 +23,39 @@ export function checkMongoUpgradePath(
   { oldest, compatible }: { readonly oldest: string; readonly compatible: string },
 ): Reading {
   const [to, from] = [majorOf(wanted), majorOf(oldest)];
-  const values = { wanted, oldest, compatible, next: from + 1 };
+  const values = { wanted, oldest, compatible, next: nextSeriesAfter(oldest) };
   if (to < from || (to === from && minorOf(wanted) < minorOf(oldest)))
     return { ok: false, text: text('upgrade.older', values) };
-  // 8.3 opens the data of 8.0, but not those of 7.0.
-  if (to > from + 1 || (to > from && minorOf(wanted) > 0)) return { ok: false, text: text('upgrade.leap', values) };
-  // Before version 5 there were several of them: 4.0, 4.2 and 4.4.
-  const isBehind = majorOf(compatible) < from || (from === 4 && to > from && compatible !== '4.4');
-  if ((to > from || minorOf(wanted) > minorOf(oldest)) && isBehind)
-    return { ok: false, text: text('upgrade.marked', values) };
+  if (!opensMongoFiles(wanted, oldest)) return { ok: false, text: text('upgrade.leap', values) };
+  if (!opensMongoFiles(wanted, compatible)) return { ok: false, text: text('upgrade.marked', values) };
   return { ok: true, text: text('upgrade.ok', values) };
 }
 
+function nextSeriesAfter(version: string): string {
+  const [major, minor] = [majorOf(version), minorOf(version)];
+  return [`${major + 1}.0`, `${major}.${minor + 1}`, `${major}.${minor + 2}`].find((each) =>
+    opensMongoFiles(each, version),
+  )!;
+}
+
+/** Each member has its own featureCompatibilityVersion: one that lags or is delayed still has the former one. */
 export const mongoUpgradeCheck = (wanted: string): CheckStep =>
   check('upgrade', async (context) => {
     const { members } = await mongoReading(context);
     const versions = Object.values(members).flatMap(({ version }) => (version === '' ? [] : [version]));
+    const oldest = versions.toSorted((a, b) => majorOf(a) - majorOf(b) || minorOf(a) - minorOf(b))[0]!;
     const asked = { getParameter: 1, featureCompatibilityVersion: 1 };
-    const reported = await runMemberCommand(context, await requireMongoPrimary(context), asked, { timeoutMs: 5_000 });
-    const compatible = String(reported['featureCompatibilityVersion']?.['version']);
-    return checkMongoUpgradePath(wanted, {
-      oldest: versions.toSorted((a, b) => majorOf(a) - majorOf(b) || minorOf(a) - minorOf(b))[0]!,
-      compatible,
+    // Another check blocks the run while a member does not answer.
+    const { answers } = await askDataMembers(context, async (member) => {
+      const { featureCompatibilityVersion } = await runMemberCommand(context, member, asked, { timeoutMs: 5_000 });
+      const { version, targetVersion } = featureCompatibilityVersion ?? {};
+      const node = member.label;
+      if (targetVersion !== undefined && seriesOf(oldest) !== `${majorOf(wanted)}.${minorOf(wanted)}`)
+        return { ok: false, text: text('upgrade.changing', { node, targetVersion }) };
+      const { ok, text: said } = checkMongoUpgradePath(wanted, { oldest, compatible: String(version) });
+      return { ok, text: { ...said, values: { ...said.values, node } } };
     });
+    return answers.find(({ ok }) => !ok) ?? answers[0]!;
   });
 
 /** A member that came back as it was did not get the new program. */

@@ -110,7 +110,8 @@ export const rollingIndexBuildRunbook = defineRunbook({
 
 /** It only tells. The window moves with every write, and a reading is no part of what is confirmed. */
 const windowCheck = check('window', async (context) => {
-  const { oplogWindowMs: ms } = (await mongoReading(context)).summary;
+  const { oplogWindowMs, shortestOplog } = (await mongoReading(context)).summary;
+  const ms = shortestOplog?.windowMs ?? oplogWindowMs;
   return { ok: true, text: ms === null ? text('window.unknown') : text('window.is', { ms }) };
 });
 

@@ -6,6 +6,7 @@ import type { Clock } from '../../../../shared/clock.ts';
 import { withTimeout } from '../../../kit/within-time.ts';
 import { toMongoError, NOT_IN_CONFIGURATION } from '../errors.ts';
 import { SYSTEM_DATABASES } from '../mongo-access.ts';
+import { SERVER_STATUS_COMMAND } from '../reading/member-figures.ts';
 import { parseHelloReply, parseReplicaSetConfig, parseReplicaSetStatus } from '../reading/set-status.ts';
 import { possibleBlockersOf } from './lock-holders.ts';
 import { parseLogEvidence } from './log-evidence.ts';
@@ -42,7 +43,7 @@ async function readDetails(client: MongoClient): Promise<Omit<MongoServerView, '
   const ask = (command: Document): Promise<Document> =>
     admin.command({ ...command, maxTimeMS: COMMAND_MS }).catch((error: Document) => ({ code: error['code'] }));
   const isMember = parseHelloReply(hello).state !== 'STANDALONE';
-  const [status, configuration, { parsed }, { log }, current, { databases }] = await Promise.all([
+  const [status, configuration, { parsed }, { log }, current, { databases }, { metrics }] = await Promise.all([
     isMember ? ask({ replSetGetStatus: 1 }) : ({} as Document),
     isMember ? ask({ replSetGetConfig: 1 }) : ({} as Document),
     ask({ getCmdLineOpts: 1 }),
@@ -53,6 +54,7 @@ async function readDetails(client: MongoClient): Promise<Omit<MongoServerView, '
       cursor: { batchSize: 100_000 },
     }),
     ask({ listDatabases: 1, nameOnly: true }),
+    hello['secondary'] ? ask({ ...SERVER_STATUS_COMMAND, metrics: 1, wiredTiger: 0 }) : ({} as Document),
   ]);
   const self = (status['members'] as Document[] | undefined)?.find((member) => member['self']) ?? {};
   const operations: Document[] = current['cursor']?.firstBatch ?? [];
@@ -65,6 +67,8 @@ async function readDetails(client: MongoClient): Promise<Omit<MongoServerView, '
     isRemoved: status['code'] === NOT_IN_CONFIGURATION,
     isTooStale: status['tooStale'] === true || self['tooStale'] === true,
     isInMaintenance: Number(self['maintenanceMode'] ?? status['maintenanceMode']) > 0,
+    ...(metrics?.repl?.buffer &&
+      current['cursor'] && { hasAppliedAll: hasAppliedAll(metrics.repl.buffer, operations) }),
     ...(configuration['config'] && {
       config: { ...parseReplicaSetConfig(configuration), name: String(configuration['config']._id) },
     }),
@@ -80,6 +84,14 @@ async function readDetails(client: MongoClient): Promise<Omit<MongoServerView, '
     senders: sendersIn(operations),
     ...(Array.isArray(log) && { log: parseLogEvidence(log, Number(hello['localTime'])) }),
   };
+}
+
+/** From MongoDB 8.0 on, entries wait in one buffer to be written and in another to be applied. */
+function hasAppliedAll(buffer: Document, operations: readonly Document[]): boolean {
+  const isEmpty = [buffer, buffer['write'], buffer['apply']].every((each) => !(Number(each?.count) > 0));
+  const isSlowBatch = ({ desc, microsecs_running: micros }: Document): boolean =>
+    /^ReplWriterWorker/.test(desc) && Number(micros) / 1000 >= COMMAND_MS;
+  return isEmpty && !operations.some(isSlowBatch);
 }
 
 function optionsIn({ replication, storage, security }: Document): NonNullable<MongoServerView['options']> {

@@ -27,6 +27,8 @@ export interface MongoServerView {
   readonly isRemoved?: boolean;
   readonly isTooStale?: boolean;
   readonly isInMaintenance?: boolean;
+  /** This secondary has no oplog entries that wait to be applied, and none that take long. */
+  readonly hasAppliedAll?: boolean;
   readonly config?: ReplicaSetConfig & { readonly name: string };
   /** From its command line or configuration file. */
   readonly options?: { readonly replSet: string | null; readonly dbPath: string; readonly keyFile: string | null };

@@ -43,8 +43,6 @@ function composed(members: readonly ObservedMember[]) {
       },
       config: null,
       members,
-      oplogSizeBytes: null,
-      oplogFull: null,
       missing: [],
     },
     { meterOf: () => new MemberFiguresMeter(), lag: new LagMeter() },

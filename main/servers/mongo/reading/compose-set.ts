@@ -4,7 +4,12 @@ import type { Document } from 'mongodb';
 import { parseAddress } from '../../../../shared/address.ts';
 import type { Disagreement } from '../../../../shared/model/health.ts';
 import type { FiguresRow } from '../../../../shared/model/redis.ts';
-import { acknowledgesWrites, type MongoMember, type MongoSummary } from '../../../../shared/model/mongo.ts';
+import {
+  acknowledgesWrites,
+  mayBeSyncSource,
+  type MongoMember,
+  type MongoSummary,
+} from '../../../../shared/model/mongo.ts';
 import { mongoHints } from '../health/hints.ts';
 import { MemberFiguresMeter, oplogWindowOf, unreachableMemberFigures, type LagMeter } from './member-figures.ts';
 import { countVotes, memberHealth, replicaSetHealth } from './set-health.ts';
@@ -19,6 +24,7 @@ import {
   type ReplicaSetConfig,
   type ReplicaSetStatus,
 } from './set-status.ts';
+import type { OplogSize } from './slow-reads.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { clocksOffIn } from '../../connect/server-clock.ts';
 import { hintsOf, joinTrafficReports } from '../../connect/traffic/traffic-watch.ts';
@@ -32,6 +38,7 @@ export interface ObservedMember {
   readonly lastSeenMs: number;
   /** The newest answer, however old. */
   readonly answer: MemberPollResult | null;
+  readonly oplog?: OplogSize | null;
   readonly trouble: Wording | null;
   /** It accepts a connection and closes it at once, as a server at its connection limit does. */
   readonly closesConnections?: boolean;
@@ -49,8 +56,6 @@ export interface ReplicaSetObservation {
   /** Null where the user may not read it. */
   readonly config: ReplicaSetConfig | null;
   readonly members: readonly ObservedMember[];
-  readonly oplogSizeBytes: number | null;
-  readonly oplogFull: boolean | null;
   readonly missing: MongoSummary['missing'];
   readonly disagreement?: Disagreement;
 }
@@ -205,7 +210,7 @@ function summaryOf(
   rows: readonly MongoMember[],
   acknowledging: ReadonlySet<number>,
 ): MongoSummary {
-  const { mode, status, config, members, oplogSizeBytes, oplogFull, missing } = observation;
+  const { mode, status, config, members, missing } = observation;
   const primary = primaryOf(observation);
   const informant = [primary, ...members].find((member) => member?.presence === 'live');
   // An arbiter has no copy of the default write concern, and a member in initial sync may have none yet.
@@ -229,11 +234,29 @@ function summaryOf(
     configVersion: config?.version ?? status.configVersion,
     version: informant?.answer?.version ?? '',
     oplogWindowMs: oplogWindow(informant?.answer?.serverStatus ?? null),
-    oplogSizeBytes,
-    oplogFull,
+    oplogSizeBytes: informant?.oplog?.sizeBytes ?? null,
+    oplogFull: informant?.oplog?.isFull ?? null,
+    ...shortestOplogOf(members, rows),
     electionTimeoutMs: config?.electionTimeoutMs ?? null,
     missing,
   };
+}
+
+/** Each member has an oplog of its own. A small one limits the set only once others sync from it, as they do from a new primary. */
+function shortestOplogOf(
+  members: readonly ObservedMember[],
+  rows: readonly MongoMember[],
+): Pick<MongoSummary, 'shortestOplog'> {
+  const [shortestOplog] = members
+    .flatMap(({ presence, oplog, answer, status }, index) => {
+      const isSource = mayBeSyncSource(rows[index]!, rows);
+      const windowMs = presence === 'down' ? null : oplogWindow(answer?.serverStatus ?? null);
+      return isSource && oplog?.isFull && windowMs !== null
+        ? { server: status.host, windowMs, sizeBytes: oplog.sizeBytes }
+        : [];
+    })
+    .toSorted((a, b) => a.windowMs - b.windowMs);
+  return shortestOplog ? { shortestOplog } : {};
 }
 
 const NO_VOTES = { voters: 1, votersUp: 1, writeMajority: null } as const;

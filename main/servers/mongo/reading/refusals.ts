@@ -12,6 +12,8 @@ import { bsonToNumber, subdocumentOf } from './set-status.ts';
 const REFUSAL_WINDOW_MS = 15_000;
 /** The log is up to a megabyte, so it is read only after a counter grew, and no more often than this. */
 const LOG_EVERY_MS = 5_000;
+/** Applications cause user assertions all day, so these alone have the log read more rarely. */
+const LOG_AFTER_ASSERTS_MS = 30_000;
 /** Fewer are a typing error or a single conflict. */
 const MIN_REPEATS = 3;
 /** Transactions that meet a write conflict fail and are retried, so some write commands fail on a healthy server. */
@@ -38,6 +40,7 @@ export class ClientRefusalWatch {
   #logReadMs = 0;
   /** The sum of all failure counters when the log was last read. */
   #explained = 0;
+  #assertsAtLastRead: number | undefined;
 
   /** `run`: on the database `admin` of the member. */
   constructor(run: (command: Document) => Promise<Document>) {
@@ -47,17 +50,23 @@ export class ClientRefusalWatch {
   /** `status`: the member's serverStatus. The first reading has no counters to compare with, and relies on the log. */
   async read(status: Document, atMs: number): Promise<readonly MongoClientRejection[]> {
     const counts = countsIn(status);
+    const sinceMs = Number(status['localTime']) - REFUSAL_WINDOW_MS;
     this.#counters.take(atMs, String(counts.allWrites === null), counts);
     const { tried, done } = authenticationCounters(status);
     const failures = (tried ?? 0) - (done ?? 0) + (counts.writes ?? 0) + (counts.connections ?? 0);
     this.#explained = Math.min(this.#explained, failures); // a restart, or a sign-in that was still under way
-    if (failures > this.#explained && isCooldownOver(this.#logReadMs + LOG_EVERY_MS, LOG_EVERY_MS, atMs)) {
-      [this.#explained, this.#logReadMs] = [failures, atMs];
+    // A write that is refused for lack of privileges counts as no failed command, only as a user assertion.
+    const asserts = bsonToNumber(subdocumentOf(status, 'asserts')['user']) ?? 0;
+    this.#assertsAtLastRead = Math.min(this.#assertsAtLastRead ?? asserts, asserts);
+    const mayBeUnauthorized = !!tried && counts.writes !== null && asserts - this.#assertsAtLastRead >= MIN_REPEATS;
+    const wasRefusing = this.#logged.some(({ kind, atMs: loggedMs }) => kind === 'writes' && loggedMs > sinceMs);
+    const everyMs = failures > this.#explained || wasRefusing ? LOG_EVERY_MS : LOG_AFTER_ASSERTS_MS;
+    if ((failures > this.#explained || mayBeUnauthorized) && isCooldownOver(this.#logReadMs + everyMs, everyMs, atMs)) {
+      [this.#explained, this.#assertsAtLastRead, this.#logReadMs] = [failures, asserts, atMs];
       // Without the right to read the log, the counters still speak.
       const reply = await this.#run({ getLog: 'global' }).catch((): Document => ({}));
       this.#logged = parseLoggedRefusals(Array.isArray(reply['log']) ? reply['log'] : []);
     }
-    const sinceMs = Number(status['localTime']) - REFUSAL_WINDOW_MS;
     const logged = (kind: LoggedClientRefusal['kind']) =>
       this.#logged.filter((each) => each.kind === kind && each.atMs > sinceMs);
     const grown = (name: Counter): number => this.#counters.change(name) ?? 0;

@@ -115,7 +115,7 @@ export class ReplicaSetPoller {
     if (status === null) throw this.#noAnswer();
     this.#learnSeeds(status);
     this.#options.onMembers();
-    await this.#readSlowThings(status);
+    await this.#readSlowThings(status, startMs);
     await this.#adopt(status, leftMs());
     return buildMongoReading(
       {
@@ -123,8 +123,6 @@ export class ReplicaSetPoller {
         status,
         config: this.#slow.config,
         members: this.#observe(status, startMs),
-        oplogSizeBytes: this.#slow.oplogSizeBytes,
-        oplogFull: this.#slow.oplogFull,
         missing: this.#missing(),
         disagreement: {
           ...this.#comparison.disagreement([...this.#watches.values()]),
@@ -284,13 +282,14 @@ export class ReplicaSetPoller {
     return statusFromHello(hellos, this.#slow.config);
   }
 
-  async #readSlowThings(status: ReplicaSetStatus): Promise<void> {
+  async #readSlowThings(status: ReplicaSetStatus, startMs: number): Promise<void> {
     const source =
       this.#comparison.sides[0]?.[0] ??
       this.#watches.get(this.#asked ?? '') ??
       [...this.#watches.values()].find((watch) => watch.answer !== null);
     if (status.name === '' || source === undefined) return;
-    await this.#slow.refresh(status, source.client, this.#options.clock.now());
+    const live = [...this.#watches].filter(([, watch]) => watch.presence(startMs) === 'live');
+    await this.#slow.refresh(status, source.client, live, this.#options.clock);
   }
 
   /** Opens and closes clients as the set says. New members are asked at once. */
@@ -329,6 +328,7 @@ export class ReplicaSetPoller {
         presence: presence === 'late' && member.state === 'DOWN' ? 'down' : presence,
         lastSeenMs: watch?.answer == null ? (member.lastHeardMs ?? watch?.lastSeenMs ?? startMs) : watch.lastSeenMs,
         answer: watch?.answer ?? null,
+        oplog: this.#slow.oplogOf(key),
         trouble: presence === 'live' ? null : troubleOf(watch?.error, member),
         closesConnections,
         isRival: this.#comparison.isRival(watch?.host),

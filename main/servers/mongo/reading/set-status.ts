@@ -20,6 +20,7 @@ export interface MemberStatus {
   readonly syncSourceHost: string | null;
   readonly electedMs: number | null;
   readonly lastHeardMs: number | null;
+  readonly pingMs?: number;
   readonly message: string | null;
   /** The heartbeats to it fail authentication. */
   readonly isUnauthenticated?: true;
@@ -107,6 +108,7 @@ function memberStatus(row: Document): MemberStatus | undefined {
     syncSourceHost: textOf(row['syncSourceHost']),
     electedMs: dateOf(row['electionDate']),
     lastHeardMs: dateOf(row['lastHeartbeatRecv']) || null,
+    ...(row['pingMs'] !== undefined && { pingMs: bsonToNumber(row['pingMs']) ?? 0 }),
     message: textOf(row['lastHeartbeatMessage']) ?? textOf(row['infoMessage']),
     ...(row['authenticated'] === false && { isUnauthenticated: true }),
   };

@@ -1,6 +1,7 @@
 // Who is signed in at a member now, and who was, as far as its log still tells.
 
 import type { Document, MongoClient } from 'mongodb';
+import { isRefused } from '../errors.ts';
 import { parseServerJson } from '../values/extended-json.ts';
 
 export interface UserConnections {
@@ -8,33 +9,13 @@ export interface UserConnections {
   readonly applications: readonly string[];
 }
 
-/** By `<database>.<name>`. Consoles count like everybody else. */
-export async function readConnectionsByUser(
-  client: MongoClient,
-  options: Document = {},
-): Promise<ReadonlyMap<string, UserConnections>> {
-  const stages: Document[] = [
-    { $currentOp: { allUsers: true, idleConnections: true } },
-    { $match: { effectiveUsers: { $exists: true } } },
-    { $unwind: '$effectiveUsers' },
-    // One connection may have several operations.
-    {
-      $group: {
-        _id: { user: '$effectiveUsers', connection: '$connectionId' },
-        application: { $first: { $ifNull: ['$appName', '$clientMetadata.driver.name'] } },
-      },
-    },
-    { $group: { _id: '$_id.user', connections: { $sum: 1 }, applications: { $addToSet: '$application' } } },
-  ];
-  const rows = await client.db('admin').aggregate(stages, options).toArray();
-  return new Map(
-    rows
-      .filter(({ _id }) => String(_id['user']) !== '__system')
-      .map(({ _id, connections, applications }) => [
-        `${String(_id['db'])}.${String(_id['user'])}`,
-        { connections: Number(connections), applications: (applications as unknown[]).filter(Boolean).map(String) },
-      ]),
-  );
+export interface ClientLogins {
+  /** The keys are `<database>.<name>`. Consoles count like everybody else. */
+  readonly byUser: ReadonlyMap<string, UserConnections>;
+  /** The applications that work without a login, each with its machine. */
+  readonly unauthenticated: readonly string[];
+  /** The applications with connections of which neither the server nor its log tells the user. */
+  readonly unidentified: readonly string[];
 }
 
 /** The machine a connection comes from: `10.0.0.5`, `[2001:db8::1]`. */
@@ -49,36 +30,113 @@ export const CLIENT_HOST_EXPRESSION: Document = {
 export const DRIVER_MONITOR_CONNECTIONS = 2;
 export const AWAITABLE_HELLO_EXPRESSION: Document = { $gt: [{ $ifNull: ['$command.maxAwaitTimeMS', 0] }, 0] };
 
+/** MongoDB 8.0 names the user of an idle connection in $currentOp, and 8.3 does not. The releases between them were not tried. */
+const LAST_WIRE_VERSION_WITH_IDLE_USERS = 25;
+
+interface Connection {
+  readonly application: string;
+  readonly host: string;
+  readonly isApplication: boolean;
+  readonly isWatching: boolean;
+  /** It is empty for a connection without a login, and null where nothing tells. */
+  readonly users: readonly string[] | null;
+}
+
 /**
- * Applications that work here without signing in, with their machines. Told by their connections: there are more without a login than it takes to
- * watch. Drivers of before 2020, which watch otherwise, are named as well: too many are better than one too few. An application is told 10 s after it
- * has come, when its driver has both connections that watch.
+ * An application works without a login if it has more such connections than it takes to watch. Drivers of before 2020, which watch otherwise, are
+ * named as well: too many are better than one too few. An application shows 10 s after it has come, when its driver has both connections that watch.
  */
-export async function unauthenticatedClientsAt(
-  client: MongoClient,
-  options: Document = {},
-): Promise<readonly string[]> {
-  const isUnsigned = { $eq: [{ $size: { $ifNull: ['$effectiveUsers', []] } }, 0] };
+export async function readClientLogins(client: MongoClient, options: Document = {}): Promise<ClientLogins> {
+  const connections = await readConnections(client, options);
+  const logins = connections.flatMap(({ users, application }) => (users ?? []).map((user) => ({ user, application })));
+  const byUser = [...Map.groupBy(logins, ({ user }) => user)].filter(([user]) => !user.endsWith('.__system'));
+  const applications = [
+    ...Map.groupBy(
+      connections.filter(({ isApplication }) => isApplication),
+      ({ application, host }) => `${application} (${host})`,
+    ),
+  ].map(([name, own]) => {
+    const count = (holds: (each: Connection) => boolean): number => own.filter(holds).length;
+    const surplus =
+      count(({ users }) => users?.length === 0) - DRIVER_MONITOR_CONNECTIONS * count(({ isWatching }) => isWatching);
+    return { name, surplus, isUnidentified: own.some(({ users }) => users === null) };
+  });
+  return {
+    byUser: new Map(
+      byUser.map(([user, own]) => [
+        user,
+        {
+          connections: own.length,
+          applications: [...new Set(own.map(({ application }) => application))].filter(Boolean),
+        },
+      ]),
+    ),
+    unauthenticated: applications.filter(({ surplus }) => surplus > 0).map(({ name }) => name),
+    unidentified: applications.filter(({ isUnidentified }) => isUnidentified).map(({ name }) => name),
+  };
+}
+
+async function readConnections(client: MongoClient, options: Document): Promise<readonly Connection[]> {
+  const admin = client.db('admin');
   const stages: Document[] = [
     { $currentOp: { allUsers: true, idleConnections: true } },
+    { $match: { client: { $exists: true }, connectionId: { $exists: true } } },
     {
-      $match: {
-        client: { $exists: true },
-        appName: { $ne: 'marsad' }, // this console asks for its own user itself
-        'clientMetadata.driver.name': { $exists: true, $nin: [/^NetworkInterfaceTL/, /Internal/] },
+      $project: {
+        connectionId: 1,
+        active: 1,
+        appName: 1,
+        effectiveUsers: 1,
+        driver: '$clientMetadata.driver.name',
+        host: CLIENT_HOST_EXPRESSION,
+        isWatching: AWAITABLE_HELLO_EXPRESSION,
       },
     },
-    {
-      $group: {
-        _id: { application: { $ifNull: ['$appName', '$clientMetadata.driver.name'] }, host: CLIENT_HOST_EXPRESSION },
-        unsigned: { $sum: { $cond: [isUnsigned, 1, 0] } },
-        watching: { $sum: { $cond: [AWAITABLE_HELLO_EXPRESSION, 1, 0] } },
-      },
-    },
-    { $match: { $expr: { $gt: ['$unsigned', { $multiply: ['$watching', DRIVER_MONITOR_CONNECTIONS] }] } } },
   ];
-  const rows = await client.db('admin').aggregate(stages, options).toArray();
-  return rows.map(({ _id }) => `${String(_id['application'])} (${String(_id['host'])})`);
+  const [rows, { maxWireVersion }] = await Promise.all([
+    admin.aggregate(stages, options).toArray(),
+    admin.command({ hello: 1 }, options),
+  ]);
+  const hidesIdleUsers =
+    maxWireVersion > LAST_WIRE_VERSION_WITH_IDLE_USERS &&
+    !rows.some(({ active, effectiveUsers }) => !active && effectiveUsers);
+  const logged = hidesIdleUsers ? await readLoggedConnections(client, options) : null;
+  return rows.map(({ connectionId, active, appName, effectiveUsers, driver, host, isWatching }) => ({
+    application: appName ?? driver ?? '',
+    host,
+    // This console asks for its own user itself.
+    isApplication: appName !== 'marsad' && driver !== undefined && !/^NetworkInterfaceTL|Internal/.test(driver),
+    isWatching,
+    users:
+      logged && !active
+        ? (logged.get(`conn${connectionId}`) ?? null)
+        : ((effectiveUsers ?? []) as readonly Document[]).map(({ db, user }) => `${db}.${user}`),
+  }));
+}
+
+/** "client metadata" is the first line of a connection, so a log that has it also has the connection's login, if there was one. */
+const CLIENT_METADATA = 51_800;
+
+/** Returns the users of each connection that the log still tells of. */
+async function readLoggedConnections(
+  client: MongoClient,
+  options: Document,
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const reply = await client
+    .db('admin')
+    .command({ getLog: 'global' }, options)
+    .catch((error: unknown): Document => {
+      if (isRefused(error)) return {};
+      throw error;
+    });
+  const connections = new Map<string, readonly string[]>();
+  for (const line of (reply['log'] ?? []) as readonly string[]) {
+    const { id, ctx, attr } = entryOf(line) ?? {};
+    if (Number(id) === CLIENT_METADATA && !connections.has(ctx)) connections.set(ctx, []);
+    else if (attr && SIGN_IN.test(line)) connections.set(ctx, [`${attr.db}.${attr.user}`]);
+  }
+  // A server can be told not to log logins. Its log then says nothing about who has none.
+  return [...connections.values()].some((users) => users.length > 0) ? connections : new Map();
 }
 
 /** "Authentication succeeded", up to MongoDB 5 and from then on. */

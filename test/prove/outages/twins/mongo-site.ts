@@ -149,7 +149,7 @@ export async function loseMembers(...members: Member[]): Promise<void> {
 }
 
 /** Writes until the oplog has dropped all that it held. It is cut after a write, and only up to the last checkpoint. */
-export async function overrunOplog({ shop, ask }: Member): Promise<void> {
+export async function overrunOplog({ shop, ask }: Pick<Member, 'shop' | 'ask'>): Promise<void> {
   const oplog = async (): Promise<Document> => (await ask({ serverStatus: 1, oplog: 1 }))['oplog'];
   const { latestOptime } = await oplog();
   let round = 0;
