@@ -138,14 +138,16 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
         const { SshTunnel } = await import('./servers/connect/ssh-tunnel.ts');
         return (about) => new SshTunnel(about);
       },
-      async loadRedis() {
-        if (!servers.includes('redis')) return null;
+      async loadRedis(isNeeded) {
+        if (!isNeeded && !servers.includes('redis')) return null;
         const create =
           options.createRedisAccess ?? (await import('./servers/redis/create-redis-access.ts')).createRedisAccess;
         return (about) => create({ ...about, prometheus: () => prometheusOf() });
       },
-      loadMongo: async () =>
-        servers.includes('mongo') ? (await import('./servers/mongo/create-mongo-access.ts')).createMongoAccess : null,
+      loadMongo: async (isNeeded) =>
+        isNeeded || servers.includes('mongo')
+          ? (await import('./servers/mongo/create-mongo-access.ts')).createMongoAccess
+          : null,
       createBackupCatalogue: (about) =>
         createBackupCatalogue({
           ...about,

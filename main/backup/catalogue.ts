@@ -3,32 +3,23 @@
 
 import { hash } from 'node:crypto';
 import { isAbsolute, join, resolve } from 'node:path';
-import { flagShrunkenBackups } from '../../shared/backups/shrink.ts';
-import type { Clock } from '../../shared/clock.ts';
-import { AppError } from '../../shared/errors.ts';
-import { isError } from '../../shared/errors/kinds.ts';
+import type { AppError } from '../../shared/errors.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
-import {
-  type BackupSet,
-  type BackupsState,
-  type BackupStoreState,
-  isRescueBackup,
-  sortBackupsNewestFirst,
-  type UnfinishedBackupInfo,
-} from '../../shared/model/backup.ts';
-import type { Profile, S3AccessKeys, BackupStoreConfig } from '../../shared/model/profile.ts';
+import { type BackupSet, type BackupsState, sortBackupsNewestFirst } from '../../shared/model/backup.ts';
+import type { S3AccessKeys, BackupStoreConfig } from '../../shared/model/profile.ts';
 import { withTimeout } from '../kit/within-time.ts';
 import { type BackupKeys, createBackupKeys, type BackupKeyFinder } from './keys/backup-keys.ts';
-import { toBackupStoreError } from './set/errors.ts';
 import type { Manifest } from './set/manifest.ts';
-import { openStoredManifest, type OpenedBackup, openBackupSet, toBackupSet } from './set/open-set.ts';
-import type { DiskSpace } from './set/room.ts';
+import { openStoredManifest, type OpenedBackup, openBackupSet } from './set/open-set.ts';
+import type { DiskSpace } from './stores/room.ts';
 import type { BackupVerification } from './set/verification.ts';
-import type { BackupSetStore, StoredBackup, UnfinishedBackup } from './stores/set-store.ts';
-import { appError, errorWording } from '../kit/app-error.ts';
+import type { BackupSetStore } from './stores/set-store.ts';
+import { appError } from '../kit/app-error.ts';
 import { openCacheFile } from '../kit/files/code-cache.ts';
-import { joinWordings } from '../../shared/text.ts';
+import type { BackupDeployment, DeploymentOptions } from './ownership/deployment.ts';
+import { joinStoreReadings, listingOf, readStore, type StoreReading } from './stores/store-readings.ts';
 
+export type { DeploymentOptions } from './ownership/deployment.ts';
 // The keys that open encrypted sets.
 export { backupKeystoreEntryName, createBackupKeyRing, type BackupKeyRing } from './keys/key-ring.ts';
 export { addKeyToPasswordFile, findKeyInPasswordFile, passwordFileIn } from './keys/password-file.ts';
@@ -64,6 +55,8 @@ export interface BackupSetCatalogue {
   folderOf(setId: string): Promise<string>;
   /** Opens a set for reading. Throws `not_found`, `damaged`, `unsupported`, `denied` without its key. */
   open(setId: string, reading?: BackupReadOptions): Promise<OpenedBackup>;
+  /** Knows whose the backups are. Every listed backup and slice carries its decision. */
+  deployment(): Promise<BackupDeployment>;
   /** Encrypts new sets and opens encrypted ones. */
   readonly keys: BackupKeys;
   /** Where new sets of a store are made, and the free space there; without an id of the first store. Throws `not_found`, `unreachable`. */
@@ -79,8 +72,7 @@ export interface BackupCatalogue extends BackupSetCatalogue {
   readonly stream: BackupSetCatalogue;
 }
 
-export interface BackupCatalogueOptions {
-  readonly profile: Profile;
+export interface BackupCatalogueOptions extends DeploymentOptions {
   /** Relative folders of stores lie here, and the journals of unfinished sets in buckets. */
   readonly dataFolder: string;
   /** Holds the caches of listings. Earlier versions downloaded sets to here. */
@@ -94,7 +86,6 @@ export interface BackupCatalogueOptions {
   /** Recovery texts of backup keys that no keystore holds. */
   readonly backupKey?: string | undefined;
   readonly keyRing?: BackupKeyFinder;
-  readonly clock: Clock;
   readonly lifetime: Lifetime;
 }
 
@@ -105,12 +96,23 @@ export function createBackupCatalogue(options: BackupCatalogueOptions): BackupCa
   const { profile, passphrase, backupKey, keyRing } = options;
   const stalled = new Map<string, AppError>();
   const keys = createBackupKeys({ settings: profile.backup, passphrase, recoveryTexts: backupKey, ring: keyRing });
+  let opened: Promise<BackupDeployment> | undefined;
+  // Every command loads this file, and many open no store.
+  const deployment = (): Promise<BackupDeployment> =>
+    (opened ??= import('./ownership/deployment.ts').then(({ createBackupDeployment }) =>
+      createBackupDeployment(options, async () => listingOf(await readStores())),
+    ));
   const slicesIn = (part: string): BackupSetCatalogue => {
     const stores = profile.stores.map((store) => placeOfSlices(store, part));
-    return openCatalogue({ ...options, profile: { ...profile, stores }, part, stalled }, keys);
+    return openCatalogue({ ...options, profile: { ...profile, stores }, part, stalled, deployment }, keys).catalogue;
   };
+  const { catalogue, readStores } = openCatalogue({ ...options, part: '', stalled, deployment }, keys);
   return {
-    ...openCatalogue({ ...options, part: '', stalled }, keys),
+    ...catalogue,
+    expire(how) {
+      catalogue.expire(how);
+      opened?.then((each) => each.expire()).catch(() => undefined); // the next reading reports it
+    },
     oplog: slicesIn(OPLOG_STORE_FOLDER),
     stream: slicesIn(REDIS_STREAM_STORE_FOLDER),
   };
@@ -128,12 +130,13 @@ export function withDamagedSlices(backups: BackupCatalogue): BackupCatalogue {
 }
 
 /** `part`: keeps the folders on this machine apart that belong to one bucket. `stalled`: the stores that owe a probe its answer. */
-type PartOptions = BackupCatalogueOptions & { readonly part: string; readonly stalled: Map<string, AppError> };
+type PartOptions = BackupCatalogueOptions &
+  Pick<BackupSetCatalogue, 'deployment'> & { readonly part: string; readonly stalled: Map<string, AppError> };
 
 /** The client of a bucket tries for minutes, and the other stores would wait with it. */
 const PROBE_TIMEOUT_MS = 30_000;
 
-function openCatalogue(options: PartOptions, keys: BackupKeys): BackupSetCatalogue {
+function openCatalogue(options: PartOptions, keys: BackupKeys) {
   const { profile, stalled } = options;
   /** Stores on this machine come first, the others in the profile's order. */
   const targets = profile.stores.toSorted((a, b) => Number(a.kind !== 'local') - Number(b.kind !== 'local'));
@@ -158,45 +161,14 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): BackupSetCatalog
     );
   };
 
-  const read = async (): Promise<BackupsState> => {
-    const readings = await Promise.all(
-      targets.map(async (target) => readStore(await open(target), stalled.get(target.id))),
-    );
-    const sets: Record<string, BackupSet> = {};
-    const rescued: Record<string, BackupSet> = {};
-    for (const { state, sets: stored } of readings) {
-      for (const { header, verification } of stored) {
-        const { accepted, replayed, ...checks } = verification;
-        const listed = isRescueBackup(header) ? rescued : sets;
-        const set = listed[header.id] ?? { ...toBackupSet(header, state.id, verification), copies: [] };
-        const isLatest = accepted !== undefined && accepted.atMs > (set.accepted?.atMs ?? -1);
-        const copies = [...set.copies, { store: state.id, ...checks }];
-        listed[header.id] = {
-          ...set,
-          copies,
-          ...(isLatest && { accepted }),
-          ...(replayed && { replayed: { ...replayed, ...set.replayed } }),
-        };
-      }
-    }
-    for (const set of flagShrunkenBackups(Object.values(sets))) sets[set.id] = set;
-    const states = await Promise.all(readings.map(withWayOn));
-    const inOrder = profile.stores.flatMap(({ id }) => states.filter((state) => state.id === id));
-    return {
-      stores: Object.fromEntries(inOrder.map((state) => [state.id, state])),
-      sets,
-      ...(Object.keys(rescued).length > 0 && { rescued }),
-    };
-
-    async function withWayOn({ state, unfinished }: StoreRead): Promise<BackupStoreState> {
-      const store = await open(findTarget(state.id));
-      const reported = unfinished.map(async ({ isNoted, ...each }): Promise<UnfinishedBackupInfo> => {
-        const isWhole = sets[each.setId] !== undefined || (await store.folderOf(each.setId).catch(() => null)) !== null;
-        return { ...each, goesOnBy: isWhole ? 'backup.copy' : isNoted ? 'backup.resume' : null };
-      });
-      return { ...state, unfinished: await Promise.all(reported) };
-    }
-  };
+  const readStores = (): Promise<readonly StoreReading[]> =>
+    Promise.all(targets.map(async (target) => readStore(await open(target), stalled.get(target.id))));
+  const read = async (): Promise<BackupsState> =>
+    joinStoreReadings(await readStores(), {
+      profile,
+      isOfSlices: options.part !== '',
+      deployment: await options.deployment(),
+    });
 
   const holderOf = async (setId: string): Promise<BackupSetStore> => {
     let failure: unknown;
@@ -219,8 +191,9 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): BackupSetCatalog
     throw noSuchSet(setId);
   };
 
-  return {
+  const catalogue: BackupSetCatalogue = {
     read,
+    deployment: options.deployment,
     list: async () => sortBackupsNewestFirst(Object.values((await read()).sets)),
     async open(setId, { storeId, signal } = {}) {
       const store = await (storeId ? open(findTarget(storeId)) : holderOf(setId));
@@ -265,6 +238,7 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): BackupSetCatalog
     },
     removeUnfinished: async (storeId, name) => (await open(findTarget(storeId))).removeUnfinished(name),
   };
+  return { catalogue, readStores };
 }
 
 async function openStore(target: BackupStoreConfig, options: PartOptions): Promise<BackupSetStore> {
@@ -302,29 +276,6 @@ async function openStore(target: BackupStoreConfig, options: PartOptions): Promi
   });
   lifetime.add(store.close);
   return store;
-}
-
-interface StoreRead {
-  readonly state: Omit<BackupStoreState, 'unfinished'>;
-  readonly sets: readonly StoredBackup[];
-  readonly unfinished: readonly UnfinishedBackup[];
-}
-
-async function readStore(store: BackupSetStore, stall?: AppError): Promise<StoreRead> {
-  const base = { id: store.id, kind: store.kind, place: store.place } as const;
-  try {
-    if (stall) throw stall;
-    const { sets, troubles, freeBytes, unfinished } = await store.read();
-    return {
-      state: { ...base, freeBytes, trouble: troubles.length > 0 ? joinWordings(troubles) : null },
-      sets,
-      unfinished,
-    };
-  } catch (error) {
-    const trouble = errorWording(toBackupStoreError(error, store.place));
-    const failure = isError(error, 'backup.store-not-recognised') ? 'unrecognised' : 'unreadable';
-    return { state: { ...base, freeBytes: null, trouble, failure }, sets: [], unfinished: [] };
-  }
 }
 
 function noSuchSet(setId: string): AppError {

@@ -1,6 +1,7 @@
 // Works on sets that are already in a store: opens, verifies, copies, unpacks and expires them, and rotates their keys.
 
 export { acceptBackupSizeJob } from './jobs/sets/accept-size.ts';
+export { CLAIM_OWNERS, claimBackupsJob } from './jobs/sets/claim.ts';
 export { acceptStoreJob } from './jobs/sets/accept-store.ts';
 export { copyMissedBackupsJob } from './jobs/sets/copy-missed.ts';
 export { backupCopyJob } from './jobs/sets/copy.ts';

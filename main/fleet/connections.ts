@@ -3,7 +3,7 @@
 import type { Clock } from '../../shared/clock.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { MongoTarget, Profile, RedisTarget, Secrets, SshHost, S3AccessKeys } from '../../shared/model/profile.ts';
-import type { BackupCatalogue } from '../backup/catalogue.ts';
+import type { BackupCatalogue, DeploymentOptions } from '../backup/catalogue.ts';
 import type { PodOperatorLookup } from '../servers/kubernetes/pod-access.ts';
 import type { MongoAccess } from '../servers/mongo/mongo-access.ts';
 import type { RedisAccess } from '../servers/redis/redis-access.ts';
@@ -30,23 +30,23 @@ export type CreateRedisAccess = (
   options: DatabaseAccessOptions<RedisTarget> & { readonly sentinelPassword?: string },
 ) => RedisAccess;
 
-/** Each `load…` loads a driver. It is called only for a profile that needs that driver. Null: this console leaves such servers alone. */
+/** Each `load…` loads a driver. It is called only for a profile that needs that driver. Null: this console leaves such servers alone, unless it `isNeeded`. */
 export interface FleetFactories {
   /** Holds the sign-ins that the user has confirmed. Absent: none is. */
   readonly dataFolder?: string;
   loadTunnel(): Promise<CreateTunnel>;
-  loadRedis(): Promise<CreateRedisAccess | null>;
-  loadMongo(): Promise<((options: DatabaseAccessOptions<MongoTarget>) => MongoAccess) | null>;
-  createBackupCatalogue(options: {
-    readonly profile: Profile;
-    /** Of S3 stores, by id. */
-    readonly storeKeys: Readonly<Record<string, S3AccessKeys>>;
-    /** Of encrypted sets. */
-    readonly passphrase: string | undefined;
-    readonly backupKey: string | undefined;
-    readonly clock: Clock;
-    readonly lifetime: Lifetime;
-  }): BackupCatalogue;
+  loadRedis(isNeeded?: boolean): Promise<CreateRedisAccess | null>;
+  loadMongo(isNeeded?: boolean): Promise<((options: DatabaseAccessOptions<MongoTarget>) => MongoAccess) | null>;
+  createBackupCatalogue(
+    options: Omit<DeploymentOptions, 'dataFolder'> & {
+      /** Of S3 stores, by id. */
+      readonly storeKeys: Readonly<Record<string, S3AccessKeys>>;
+      /** Of encrypted sets. */
+      readonly passphrase: string | undefined;
+      readonly backupKey: string | undefined;
+      readonly lifetime: Lifetime;
+    },
+  ): BackupCatalogue;
 }
 
 export interface DatabaseAccesses {
@@ -68,11 +68,15 @@ export type OpenDatabaseAccesses = (
 ) => DatabaseAccesses;
 
 /** Loads the drivers that the profile needs, and the passwords that it takes from Kubernetes. */
-export async function loadDatabaseDrivers(factories: FleetFactories, profile: Profile): Promise<OpenDatabaseAccesses> {
+export async function loadDatabaseDrivers(
+  factories: FleetFactories,
+  profile: Profile,
+  isNeeded = false,
+): Promise<OpenDatabaseAccesses> {
   const { ssh, redis, mongo } = profile;
   const createTunnel = ssh && (await factories.loadTunnel());
-  const createRedis = redis && (await factories.loadRedis());
-  const createMongo = mongo && (await factories.loadMongo());
+  const createRedis = redis && (await factories.loadRedis(isNeeded));
+  const createMongo = mongo && (await factories.loadMongo(isNeeded));
   requireCompleteSignIn(profile);
   const redisSignIn = await loadSignIn(factories.dataFolder, profile, 'redis');
   const mongoSignIn = await loadSignIn(factories.dataFolder, profile, 'mongo');

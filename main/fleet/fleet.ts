@@ -156,9 +156,10 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     const own = lifetime.child(`session ${one.id}`);
     let members: MemberAddresses | undefined;
     try {
+      const accesses = openAccesses(known, own, clock, servers);
       const session = sessions.createSession({
-        ...basicsOf(one, known, own),
-        ...openAccesses(known, own, clock, servers),
+        ...basicsOf(one, known, own, accesses),
+        ...accesses,
         shards: servers.shards,
         memory,
         onTick(state) {

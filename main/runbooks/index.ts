@@ -2,6 +2,7 @@
 // its steps in order: what is checked, what is sent, what is verified. Where they are long, plan.ts says what would change, and checks.ts
 // what must hold before. Its words are in en.json and ar.json. A new one needs its line here.
 
+import { claimBackupsRunbook } from './backup/claim/claim.ts';
 import { acceptStoreRunbook } from './backup/accept-store/accept-store.ts';
 import { copyMissedBackupsRunbook } from './backup/copy-missed/copy-missed.ts';
 import type { Runbook } from './engine/runbook.ts';
@@ -153,6 +154,7 @@ export const coreRunbooks: readonly Runbook[] = [
   backupRetentionRunbook,
   acceptBackupSizeRunbook,
   acceptStoreRunbook,
+  claimBackupsRunbook,
   backupRotateKeyRunbook,
   mongoArchiveRunbook,
   mongoTryIndexRunbook,

@@ -1,35 +1,35 @@
-// Several deployments may share a store. The backups of staging say nothing about production.
+// Several deployments may share a store, and the backups of staging say nothing about production. The catalogue has marked each backup
+// (main/backup/ownership); these functions select by that mark.
 
-import { formatAddress } from '../address.ts';
-import type { BackupSet, BackupsState } from '../model/backup.ts';
-import type { FleetState } from '../model/fleet.ts';
-import type { Profile } from '../model/profile.ts';
+import { type BackupSet, type BackupsState, sortBackupsNewestFirst } from '../model/backup.ts';
 
-export type DeploymentServers = Pick<FleetState, 'profile' | 'mongoMembers' | 'redisNodes'>;
+type Marked = Pick<BackupSet, 'ownership'>;
 
-/** The sets of this connection, and those that another connection or console took of the same servers, as far as a set names them. */
-export function backupsOfDeployment({ sets }: BackupsState, state: DeploymentServers): readonly BackupSet[] {
-  return ownSets(Object.values(sets), state.profile.id, () =>
-    [...Object.values(state.mongoMembers), ...Object.values(state.redisNodes)].map(formatAddress),
-  );
+/** The backups from which this deployment would be restored, whichever connection took them. */
+export function backupsOfDeployment({ sets }: Pick<BackupsState, 'sets'>): readonly BackupSet[] {
+  return Object.values(sets).filter(isBackupOfDeployment);
 }
 
-/** The same without a reading of the servers: they are known from the seeds, and from this connection's own sets. */
-export function backupsOfConnection(
-  { sets }: BackupsState,
-  { id, redis, mongo }: Pick<Profile, 'id' | 'redis' | 'mongo'>,
-): readonly BackupSet[] {
-  const all = Object.values(sets);
-  return ownSets(all, id, () => [
-    ...(redis?.seeds ?? []),
-    ...(mongo?.seeds ?? []),
-    ...all.flatMap(({ profileId, sources = [] }) => (profileId === id ? sources : [])),
-  ]);
+export const isBackupOfDeployment = ({ ownership }: Marked): boolean => ownership === 'own' || ownership === 'presumed';
+
+/** True until somebody has run `backup.claim` for it. */
+export const isOwnerInDoubt = ({ ownership }: Marked): boolean => ownership === 'presumed' || ownership === 'unclear';
+
+/** One list for each deployment whose backups may be this one's, newest first. */
+export function backupsInDoubt(sets: readonly BackupSet[]): readonly (readonly BackupSet[])[] {
+  const doubted = sortBackupsNewestFirst(sets.filter(isOwnerInDoubt));
+  return [...new Set(doubted.map(({ owner }) => owner))].map((owner) => doubted.filter((set) => set.owner === owner));
 }
 
-function ownSets(all: readonly BackupSet[], id: string, addresses: () => readonly string[]): readonly BackupSet[] {
-  const isOwn = ({ profileId, sources }: BackupSet): boolean => profileId === id || !sources;
-  if (all.every(isOwn)) return all;
-  const servers = new Set(addresses());
-  return servers.size === 0 ? all : all.filter((set) => isOwn(set) || set.sources!.some((one) => servers.has(one)));
+/** The `profileId` under which the catalogue lists a deployment that shares its connection's name with another. */
+export const qualifiedSourceName = (profileId: string, owner: string): string => `${profileId}@${owner.slice(0, 6)}`;
+
+/** The `profileId` of the listed backups that `from=` means. A name alone is enough while only one deployment has it. */
+export function resolveSourceName(from: string, sets: readonly Pick<BackupSet, 'profileId' | 'owner'>[]): string {
+  const listed = [...new Set(sets.map(({ profileId }) => profileId))];
+  if (listed.includes(from)) return from;
+  const [only, ...more] = listed.filter((name) => name.startsWith(`${from}@`));
+  if (only !== undefined && more.length === 0) return only;
+  const named = sets.find(({ profileId, owner }) => qualifiedSourceName(profileId.split('@')[0]!, owner) === from);
+  return named?.profileId ?? from;
 }

@@ -56,6 +56,7 @@ function setOf(made: Made): BackupSet {
     store: stores[0]!,
     copies,
     profileId,
+    ownership: 'own',
     startedMs,
     finishedMs: startedMs + 1,
     sizeBytes: 1,

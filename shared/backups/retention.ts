@@ -23,11 +23,12 @@ export type RetentionReason = 'days' | 'count' | 'daily' | 'weekly' | 'monthly' 
  * one did. `verified`: the newest of the store that was read whole, one that was confirmed before others.
  * `proven`: the newest of all that a restore was compared equal of. `needed`: the moments of the store's days cannot all be restored without it.
  * `consistent`: the newest of the store that is of one point in time. `held`: a set of the same side shrank, and nobody has accepted that.
- * `accepted`: it carries the acceptance without which later sets would count as shrunk again.
+ * `accepted`: it carries the acceptance without which later sets would count as shrunk again. `presumed`: it is not known to be this
+ * deployment's.
  */
 export type RetentionGuard = (typeof GUARDS)[number];
 
-const GUARDS = ['newest', 'verified', 'proven', 'needed', 'consistent', 'held', 'accepted'] as const;
+const GUARDS = ['newest', 'verified', 'proven', 'needed', 'consistent', 'held', 'accepted', 'presumed'] as const;
 
 export interface BackupRetentionDecision {
   readonly set: BackupSet;
@@ -264,6 +265,10 @@ function keepersOf(
   );
   const going = held.filter(({ set }) => kept.get(set.id)?.length === 0);
   keep('accepted', neededAcceptances(going, known));
+  keep(
+    'presumed',
+    going.filter(({ set }) => set.ownership !== 'own'),
+  );
   return kept;
 }
 

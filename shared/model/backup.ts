@@ -14,6 +14,7 @@ import type { SlotRange } from '../slots.ts';
 import type { BackupLineage, OplogSliceHeader } from './coverage.ts';
 import type { BackupStoreConfig } from './profile.ts';
 import type { RdbReplicationPositions, ReplStreamSliceHeader } from './redis-coverage.ts';
+import type { BackupOwnership, DeploymentIdentity } from './deployment.ts';
 
 /** Two times by the clock of the machine that took the set. */
 export interface TimeSpan {
@@ -35,7 +36,13 @@ export interface BackupSet {
   readonly store: string;
   /** Every store that holds it, this one first. */
   readonly copies: readonly BackupCopyStatus[];
+  /** The connection that took it, as `from=` names it. Where several deployments share that name, the others' have `@` and an id after it. */
   readonly profileId: string;
+  /** Absent before format 6. */
+  readonly deployment?: DeploymentIdentity | undefined;
+  /** The id under which the catalogue groups the backups of one deployment, whatever their format. */
+  readonly owner: string;
+  readonly ownership: BackupOwnership;
   /** A few of the servers that it was taken of, as `host:port`. Absent in an encrypted set. */
   readonly sources?: readonly string[] | undefined;
   readonly startedMs: number;
@@ -237,8 +244,20 @@ export interface BackupStoreState {
   readonly unfinished: readonly UnfinishedBackupInfo[];
 }
 
-/** The worst comes first. `waiting`: the store has no fresh backup, and its first scheduled one is yet to come. */
-export const STORE_STATES = ['unreadable', 'empty', 'damaged', 'stale', 'unverified', 'waiting', 'fresh'] as const;
+/**
+ * The worst comes first. `unclear`: its fresh backup is not known to be of these servers. `waiting`: the store has no fresh backup, and its
+ * first scheduled one is yet to come.
+ */
+export const STORE_STATES = [
+  'unreadable',
+  'empty',
+  'damaged',
+  'stale',
+  'unclear',
+  'unverified',
+  'waiting',
+  'fresh',
+] as const;
 
 export interface StoreFreshness {
   readonly id: string;
@@ -277,6 +296,8 @@ export interface UnfinishedBackupInfo {
   } | null;
   /** The runbook that goes on with it: the whole set is elsewhere, or enough of it is here. Null: it can only be removed. */
   readonly goesOnBy: 'backup.copy' | 'backup.resume' | null;
+  /** False if another deployment may have begun it. It is then neither resumed, replaced nor expired. */
+  readonly isOwn: boolean;
 }
 
 export const BACKUPS_TABLES = ['stores', 'sets'] as const satisfies readonly (keyof BackupsState)[];

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { backupSet, backupsWith } from '../../test/fixtures/fleet-rows.ts';
 import { cells, factWords, words } from '../../test/fixtures/view-words.ts';
-import { backupsOfConnection } from '../backups/own-sets.ts';
+import { backupsOfDeployment } from '../backups/own-sets.ts';
 import type { BackupSet } from '../model/backup.ts';
 import {
   backupFacts,
@@ -38,19 +38,19 @@ function promise(sets: readonly BackupSet[], nowMs = FINISHED_MS + 2 * DAY_MS) {
 
 test('a backup of other servers in the same store is listed, and not promised', () => {
   const proven = { atMs: FINISHED_MS, by: 'x', tookMs: 1 };
-  const of = (id: string, profileId: string, source: string, days: number) =>
-    backupSet({ id, profileId, sources: [source], proven, finishedMs: FINISHED_MS + days * DAY_MS });
+  const of = (id: string, ownership: BackupSet['ownership'], days: number) =>
+    backupSet({ id, ownership, proven, finishedMs: FINISHED_MS + days * DAY_MS });
   const promised = (...sets: BackupSet[]) => {
     const state = backupsWith(sets);
-    const own = backupsOfConnection(state, { id: 'shop', mongo: { seeds: ['db1:27017'] } });
+    const own = backupsOfDeployment(state);
     const view = backupsView(state, FINISHED_MS, 7, own);
     assert.equal(view.sets.length, sets.length);
     return view.promise?.set;
   };
-  const staging = of('staging', 'staging', 'stage:27017', 3);
+  const staging = of('staging', 'other', 3);
   assert.equal(promised(staging), undefined);
-  assert.equal(promised(staging, of('colleague', 'prod', 'db1:27017', 1)), 'colleague');
-  assert.equal(promised(staging, of('own', 'shop', 'db2:27017', 1), of('later', 'prod', 'db2:27017', 2)), 'later');
+  assert.equal(promised(staging, of('rebuilt', 'presumed', 1)), 'rebuilt');
+  assert.equal(promised(staging, of('own', 'own', 1), of('later', 'unclear', 2)), 'own');
 });
 
 test('the newest set is promised as far as it was proven', () => {

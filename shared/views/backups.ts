@@ -37,6 +37,8 @@ import {
   type CellDisplayValue,
   type ViewTextKey,
 } from './view.ts';
+import { backupsOfDeployment } from '../backups/own-sets.ts';
+import { backupOwnershipLabels } from './backup-ownership.ts';
 
 /** All sets are listed. Only those in `own` are promised. */
 export function backupsView(state: BackupsState, nowMs: number, proofDays: number, own: readonly BackupSet[]) {
@@ -233,7 +235,7 @@ export function backupWarningLabels(set: BackupSet): readonly Text[] {
     ...(shrink ? [viewText(isEmpty ? 'mark.empty' : 'mark.shrunk')] : []),
     ...(set.inconsistent ? [viewText('mark.inconsistent')] : []),
     ...(set.isAdopted ? [viewText('mark.imported')] : []),
-    ...(isRescueBackup(set) ? [viewText('backup.rescue')] : []),
+    ...(isRescueBackup(set) ? [viewText('backup.rescue')] : backupOwnershipLabels(set)),
   ];
 }
 
@@ -273,7 +275,7 @@ export function rtoView({ state, objectiveMs, estimateMs, leastMs }: RtoStatus) 
 
 /** All of them in a few figures. */
 export function backupFacts(state: BackupsState, nowMs: number) {
-  const sets = sortBackupsNewestFirst(Object.values(state.sets));
+  const sets = sortBackupsNewestFirst(backupsOfDeployment(state));
   const stores = Object.values(state.stores);
   const { count, verified, proven, damaged } = countBackupsByTrust(sets);
   const age = (times: readonly number[]): number | null =>

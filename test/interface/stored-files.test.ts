@@ -79,7 +79,7 @@ const SPOILED = {
 
 /** Their errors show where they are used, or they are read only while a connection is open. */
 const NOT_LISTED =
-  /data.(?:runs|schedules|approvals|scorecard|history|known-servers|known-stores|board-memory|deliveries)\b|(?:approval-key|alert-episodes|schedule-origins)\.json$/;
+  /data.(?:runs|schedules|approvals|scorecard|history|known-servers|board-memory|deliveries)\b|(?:approval-key|alert-episodes|schedule-origins)\.json$/;
 
 /** Each would write one of the formats. */
 function saves(app: App): Readonly<Record<string, () => Promise<unknown>>> {
@@ -124,8 +124,9 @@ for (const [kind, spoil] of Object.entries(SPOILED)) {
   test(`files ${kind} are reported and stay as they are, whatever is read or saved`, async (context) => {
     const { files, nowMs, answers, open } = await copyOf(NEWEST, context);
     // Most files are reached through the connection, and most saves through the audit log. The next test spoils the log.
+    // A damaged record of a known store is written again.
     const spoiled = files.filter(
-      (file) => /\.(?:jsonl?|db)$/.test(file) && !/(?:profiles\.json|audit\.jsonl)$/.test(file),
+      (file) => /\.(?:jsonl?|db)$/.test(file) && !/(?:profiles\.json|audit\.jsonl)$|known-stores/.test(file),
     );
     for (const file of spoiled) spoil(file);
     const contents = contentsOf(spoiled);

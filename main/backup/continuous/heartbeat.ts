@@ -7,6 +7,7 @@ import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.
 import { REDIS_PITR_GAP_REASONS } from '../../../shared/model/redis-coverage.ts';
 import type { BackupSetCatalogue } from '../catalogue.ts';
 import { ReplicationBranchSchema } from '../redis/stream/slice-schema.ts';
+import { readOwnedFile, writeOwnedFile } from '../ownership/owned-files.ts';
 
 const Side = z.object({
   phase: z.enum(['starting', 'base', 'saving', 'retrying']),
@@ -37,29 +38,28 @@ const BackupHeartbeat = z.object({
 export type BackupHeartbeat = z.infer<typeof BackupHeartbeat>;
 export type HeartbeatByDatabase = BackupHeartbeat['sides'];
 
-const LARGEST_STATUS_BYTES = 64 * 1024;
+const KIND = 'continuous';
 
-const nameOf = (profileId: string): string => `continuous-${encodeURIComponent(profileId)}.json`;
-
-/** Null if there is none. A damaged one counts as none, because the next beat replaces it. */
+/** Null if there is none. A damaged one counts as none, because the next beat replaces it. `isExact`: as in {@link readOwnedFile}. */
 export async function readBackupHeartbeat(
   backups: BackupSetCatalogue,
   profileId: string,
+  how: { readonly isExact?: boolean } = {},
 ): Promise<BackupHeartbeat | null> {
-  const content = await (await backups.find()).objects.get(nameOf(profileId), LARGEST_STATUS_BYTES);
+  const found = await readOwnedFile(backups, { kind: KIND, source: profileId }, how);
   try {
-    return content === null ? null : BackupHeartbeat.parse(JSON.parse(content.toString()));
+    return found && BackupHeartbeat.parse(JSON.parse(found.content.toString()));
   } catch {
     return null;
   }
 }
 
-export async function writeBackupHeartbeat(
+export function writeBackupHeartbeat(
   backups: BackupSetCatalogue,
   profileId: string,
   heartbeat: BackupHeartbeat,
 ): Promise<void> {
-  await (await backups.find()).objects.put(nameOf(profileId), `${JSON.stringify(heartbeat)}\n`);
+  return writeOwnedFile(backups, { kind: KIND, source: profileId }, heartbeat);
 }
 
 /** The same, turned on. What was saved before it was turned off says nothing of the RPO. */

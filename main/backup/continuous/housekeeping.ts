@@ -40,10 +40,10 @@ export async function runSliceHousekeeping(work: SliceHousekeepingOptions): Prom
     await step().catch((error: unknown) => failures.push(error));
   };
   const target = { ...work, catalogue: kind.catalogueIn(backups) };
-  const { sets, slices } = await readStore(work, storeId);
+  const { sets, slices, isOwn } = await readStore(work, storeId);
   for (const run of kind.chainsOf(sets, slices).flatMap((chain) => sliceGroupsToMerge(chain, clock.now()))) {
     const ids = run.map(({ id }) => id);
-    await attempt(() => unlessRemoved(work, ids, () => kind.merge(target, ids)));
+    if (ids.every(isOwn)) await attempt(() => unlessRemoved(work, ids, () => kind.merge(target, ids)));
   }
   await attempt(() => removeSpare(work, storeId));
   for (const other of copyTo) await attempt(() => copyInto(work, other).then(() => removeSpare(work, other)));
@@ -66,13 +66,17 @@ async function unlessRemoved(
   }
 }
 
-/** The connection's full backups in all stores, and its slices in one. Throws if that store cannot be read. */
+/**
+ * The connection's full backups in all stores, and its slices in one. Chains lead through slices that are only presumed to be its own,
+ * which are left as they are. Throws if that store cannot be read.
+ */
 async function readStore({ backups, kind, profileId }: SliceHousekeepingOptions, storeId: string) {
   const catalogue = kind.catalogueIn(backups);
   const { unfinished } = await (await catalogue.find(storeId)).read();
   const own = (all: readonly BackupSet[]) => all.filter((set) => set.profileId === profileId);
   const slices = own(await catalogue.list()).filter((slice) => isIn(slice, storeId));
-  return { sets: own(await backups.list()), slices, unfinished };
+  const known = new Set(slices.flatMap(({ id, ownership }) => (ownership === 'own' ? id : [])));
+  return { sets: own(await backups.list()), slices, unfinished, isOwn: (id: string): boolean => known.has(id) };
 }
 
 function isIn({ copies }: BackupSet, storeId: string): boolean {
@@ -83,11 +87,11 @@ async function removeSpare(work: SliceHousekeepingOptions, storeId: string): Pro
   const { kind, backups, clock, signal, mayRemove } = work;
   const catalogue = kind.catalogueIn(backups);
   const store = await catalogue.find(storeId);
-  const { sets, slices, unfinished } = await readStore(work, storeId);
+  const { sets, slices, unfinished, isOwn } = await readStore(work, storeId);
   const finishedMs = new Map(slices.map((slice) => [slice.id, slice.finishedMs]));
   const due = kind
     .replacedIn(sets, slices)
-    .filter(({ by }) => clock.now() - finishedMs.get(by)! >= REPLACED_SLICE_RETENTION_MS);
+    .filter(({ id, by }) => isOwn(id) && isOwn(by) && clock.now() - finishedMs.get(by)! >= REPLACED_SLICE_RETENTION_MS);
   const removeParts = async (by: string, replaced: readonly ReplacedBackupSlice[]): Promise<void> => {
     if (!mayRemove() || (await store.incompleteness(by)) !== null) return;
     // Another store may keep its copy in an archive storage class. Its hashes were compared when it was copied.
@@ -130,7 +134,9 @@ async function* openEach(
 async function copyInto(work: SliceHousekeepingOptions, storeId: string): Promise<void> {
   const { backups, kind, side: database, clock, signal } = work;
   const [from, to] = [await readStore(work, work.storeId), await readStore(work, storeId)];
-  const base = from.sets.find((set) => set[database] !== null && !set.isAdopted && set.verified?.ok !== false);
+  const base = from.sets.find(
+    (set) => set.ownership === 'own' && set[database] !== null && !set.isAdopted && set.verified?.ok !== false,
+  );
   if (base === undefined) return;
   if (!isIn(base, storeId)) {
     const files = await (await backups.holderOf(base.id)).files(base.id, signal);
@@ -141,7 +147,7 @@ async function copyInto(work: SliceHousekeepingOptions, storeId: string): Promis
   const held = new Set(to.slices.map(({ id }) => id));
   const starts = kind.chainsOf(to.sets, to.slices).map((chain) => chain[0]!.toMs);
   const fromMs = Math.min(base.startedMs - SLICE_MERGE_DELAY_MS, ...starts);
-  const isDue = ({ id, toMs }: MergeableSlice): boolean => !held.has(id) && toMs >= fromMs;
+  const isDue = ({ id, toMs }: MergeableSlice): boolean => from.isOwn(id) && !held.has(id) && toMs >= fromMs;
   const catalogue = kind.catalogueIn(backups);
   const [source, target] = [await catalogue.find(work.storeId), await catalogue.find(storeId)];
   for (const chain of kind.chainsOf(from.sets, from.slices))

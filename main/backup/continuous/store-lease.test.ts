@@ -11,7 +11,8 @@ function consoles() {
   const notes = {
     objects: { get: async () => store.note, put: async (_: string, to: string) => void (store.note = to) },
   };
-  const backups = { find: async () => notes } as unknown as BackupSetCatalogue;
+  const deployment = { fileOwnerOf: async () => 'a', fileOwnersOf: () => ['a'] };
+  const backups = { find: async () => notes, deployment: async () => deployment } as unknown as BackupSetCatalogue;
   const clock = { now: () => store.nowMs, sleep: () => new Promise<void>((resolve) => setImmediate(resolve)) };
   const open = () => new ContinuousBackupLease({ backups, profileId: 'shop', sides: ['mongo'], clock, beatMs: 2000 });
   return { store, backups, a: open(), b: open() };

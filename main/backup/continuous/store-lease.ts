@@ -48,7 +48,7 @@ export class ContinuousBackupLease {
   /** Call it once a beat. Resolves with the status file if the lease is this console's now. */
   async tryToTake(signal: AbortSignal): Promise<BackupHeartbeat | null> {
     const { backups, profileId, clock, beatMs } = this.#options;
-    const found = await readBackupHeartbeat(backups, profileId);
+    const found = await readBackupHeartbeat(backups, profileId, { isExact: true });
     if (!this.#isFree(found)) return null;
     await this.#write(found, { holder: this.#holder });
     await clock.sleep(beatMs / 2, signal); // of two that wrote together, both now read the later one
@@ -70,7 +70,7 @@ export class ContinuousBackupLease {
   }
 
   async #writeIfOwn(databases: HeartbeatByDatabase, change: Partial<BackupHeartbeat>): Promise<boolean> {
-    const found = await readBackupHeartbeat(this.#options.backups, this.#options.profileId);
+    const found = await readBackupHeartbeat(this.#options.backups, this.#options.profileId, { isExact: true });
     if (found?.holder && found.holder.token !== this.#holder.token) return false;
     const own = this.#written;
     await this.#write(own && { ...own, sides: { ...own.sides, ...databases } }, change);

@@ -38,7 +38,8 @@ export async function writeBackupSlice(
     const intact = await files.intact(content.files, signal);
     const wrong = content.files.find(({ path }) => !intact.has(path));
     if (wrong) throw damaged('damage.copy-in-not-what-written', { path: wrong.path, storeFolder: store.place });
-    const about = { id, profileId, operator, parameters: {}, startedMs, finishedMs: clock.now() };
+    const deployment = await (await catalogue.deployment()).recentIdentity();
+    const about = { id, profileId, deployment, operator, parameters: {}, startedMs, finishedMs: clock.now() };
     return await finishBackupSet(store, { ...about, mongo: null, redis: null, ...content }, key, seal);
   } catch (error) {
     await store.discard(id).catch(() => undefined); // housekeeping removes it once the store answers again

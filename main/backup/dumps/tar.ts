@@ -10,7 +10,7 @@ import { appError } from '../../kit/app-error.ts';
 import { renamePath } from '../../kit/platform/files.ts';
 import { RdbReader } from '../redis/rdb/rdb-reader.ts';
 import { readFailureReason, toBackupStoreError } from '../set/errors.ts';
-import { requireDiskSpace } from '../set/room.ts';
+import { requireDiskSpace } from '../stores/room.ts';
 import { readDecompressed, type DumpReadOptions } from './decompress.ts';
 
 export interface TarArchiveInfo {

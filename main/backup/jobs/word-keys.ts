@@ -1,6 +1,7 @@
 // A job names its texts by key, and its runbook has the words. These types let the compiler check each key; nothing is loaded.
 
 export type AcceptSizeWords = typeof import('../../runbooks/backup/accept-size/en.json');
+export type ClaimWords = typeof import('../../runbooks/backup/claim/en.json');
 export type AcceptStoreWords = typeof import('../../runbooks/backup/accept-store/en.json');
 export type AdoptDumpWords = typeof import('../../runbooks/backup/adopt-dump/en.json');
 export type AdoptRdbWords = typeof import('../../runbooks/backup/adopt-rdb/en.json');

@@ -18,8 +18,10 @@ export async function readNewestBackups(
   context: ReplayContext,
   counts: (set: BackupSet) => boolean,
 ): Promise<NewestBackups> {
-  // Connections may share a store.
-  const all = (await context.backups.list()).filter(({ profileId }) => profileId === context.profile.id);
+  // A check that passes lets a runbook change the servers, so a backup that is only presumed to be theirs does not count.
+  const all = (await context.backups.list()).filter(
+    ({ profileId, ownership }) => profileId === context.profile.id && ownership === 'own',
+  );
   const counted = all.filter(counts);
   if (counted.length === 0) return { sets: [], lacking: 'all' };
   const [mongo, redis] = [counted.find((set) => set.mongo !== null), counted.find((set) => set.redis !== null)];

@@ -7,9 +7,8 @@ import type { Clock } from '../../../shared/clock.ts';
 import { appError } from '../../kit/app-error.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import type { BackupSetCatalogue } from '../catalogue.ts';
+import { readOwnedFile, writeOwnedFile, type OwnedFile } from '../ownership/owned-files.ts';
 
-export const RTO_FILE_PREFIX = 'rto-';
-const LARGEST_FILE_BYTES = 64 * 1024;
 /** The first store may be the one that is lost, while a restore reads another. */
 const WAIT_MS = 2000;
 
@@ -26,28 +25,23 @@ const Timings = z.object({
   ),
 });
 
-const nameOf = (kind: 'objective' | 'timings', profileId: string): string =>
-  `${RTO_FILE_PREFIX}${kind}-${encodeURIComponent(profileId)}.json`;
+const fileOf = (kind: 'objective' | 'timings', source: string): OwnedFile => ({ kind: `rto-${kind}`, source });
 
-async function read<Content>(backups: BackupSetCatalogue, name: string, schema: z.ZodType<Content>) {
-  const content = await (await backups.find()).objects.get(name, LARGEST_FILE_BYTES);
+/** `value` is undefined for a damaged file. */
+async function read<Content>(backups: BackupSetCatalogue, file: OwnedFile, schema: z.ZodType<Content>) {
+  const found = await readOwnedFile(backups, file);
   try {
-    return content && schema.parse(JSON.parse(content.toString()));
+    return found && { name: found.name, value: schema.parse(JSON.parse(found.content.toString())) };
   } catch {
-    return 'damaged';
+    return { name: found!.name, value: undefined };
   }
-}
-
-async function write(backups: BackupSetCatalogue, name: string, content: object): Promise<void> {
-  await (await backups.find()).objects.put(name, `${JSON.stringify(content)}\n`);
 }
 
 /** Throws `damaged`: an RTO must not lapse unnoticed. */
 export async function readRtoTarget(backups: BackupSetCatalogue, profileId: string): Promise<number | null> {
-  const name = nameOf('objective', profileId);
-  const found = await read(backups, name, Objective);
-  if (found === 'damaged') throw appError('damaged', 'continuous.rto-damaged', { name });
-  return found?.objectiveMs ?? null;
+  const found = await read(backups, fileOf('objective', profileId), Objective);
+  if (found && !found.value) throw appError('damaged', 'continuous.rto-damaged', { name: found.name });
+  return found?.value?.objectiveMs ?? null;
 }
 
 export function writeRtoTarget(
@@ -55,7 +49,7 @@ export function writeRtoTarget(
   profileId: string,
   objectiveMs: number | null,
 ): Promise<void> {
-  return write(backups, nameOf('objective', profileId), { objectiveMs });
+  return writeOwnedFile(backups, fileOf('objective', profileId), { objectiveMs });
 }
 
 /** A damaged file counts as none, because the next restore replaces it. */
@@ -63,8 +57,7 @@ export async function readRestoreTimings(
   backups: BackupSetCatalogue,
   profileId: string,
 ): Promise<readonly RestoreTiming[]> {
-  const found = await read(backups, nameOf('timings', profileId), Timings);
-  return found === 'damaged' ? [] : (found?.timings ?? []);
+  return (await read(backups, fileOf('timings', profileId), Timings))?.value?.timings ?? [];
 }
 
 export async function addRestoreTiming(
@@ -75,7 +68,7 @@ export async function addRestoreTiming(
   const timings = withRestoreTiming(await readRestoreTimings(backups, profileId), timing);
   // Writing would create the folder of a store whose disk is not mounted.
   if (timings.length === 1 && (await (await backups.find()).objects.folders()).length === 0) return;
-  await write(backups, nameOf('timings', profileId), { timings });
+  await writeOwnedFile(backups, fileOf('timings', profileId), { timings });
 }
 
 /** Null if the work fails or is late. Timings never fail a restore or its plan, and hold neither up for long. */

@@ -22,6 +22,7 @@ import { addRestoreTiming, nullOnErrorOrTimeout, readRestoreTimings } from '../r
 import { readPitrHistory, replaySizeBetween } from '../recovery/rto-forecast.ts';
 import { collectionsToRestore, type RestorePlanData } from './plan/choice.ts';
 import { journalKey } from '../../../shared/model/runs/journal-key.ts';
+import { ownershipOfManifest } from '../stores/planned-copy.ts';
 
 type Stores = Pick<RecoveryContext, 'backups' | 'clock'>;
 
@@ -38,12 +39,19 @@ export async function recordRedisReplayTiming(
   await nullOnErrorOrTimeout(noting, context.clock);
 }
 
-function note({ backups, clock }: Stores, { profileId }: Manifest, timing: Omit<RestoreTiming, 'atMs'>): Promise<void> {
-  return addRestoreTiming(backups, profileId, { ...timing, atMs: clock.now() });
+const sourceOf = async (backups: Stores['backups'], manifest: Manifest): Promise<string> =>
+  (await ownershipOfManifest(backups, manifest)).profileId;
+
+async function note(
+  { backups, clock }: Stores,
+  manifest: Manifest,
+  timing: Omit<RestoreTiming, 'atMs'>,
+): Promise<void> {
+  return addRestoreTiming(backups, await sourceOf(backups, manifest), { ...timing, atMs: clock.now() });
 }
 
 async function redisWorkAt({ backups }: Stores, base: Manifest, toMs: number): Promise<RestoreWorkload> {
-  const history = await readPitrHistory(backups, base.profileId, 'redis');
+  const history = await readPitrHistory(backups, await sourceOf(backups, base), 'redis');
   return redisRestoreWorkload(redisBackupSize(base), replaySizeBetween(history, base.startedMs, toMs));
 }
 
@@ -60,7 +68,7 @@ type Recorded = RunContext['recorded'];
 export function estimateRestoreDuration(context: RecoveryContext, data: RestorePlanData): Promise<number | null> {
   const estimate = async (): Promise<number | null> => {
     const manifest = await manifestOf(context, data);
-    const timings = await readRestoreTimings(context.backups, manifest.profileId);
+    const timings = await readRestoreTimings(context.backups, await sourceOf(context.backups, manifest));
     if (timings.length === 0) return null;
     const { work, bytes } = await workOf(context, data, manifest, () => undefined);
     const ms = estimateRestoreMs(timings, work);
@@ -110,7 +118,7 @@ async function workOf(
     const chosen = collectionsToRestore(manifest, mongo);
     const all = (figure: 'sizeBytes' | 'documents' | 'indexes'): number => sum(chosen.map((each) => each[figure]));
     const documents = recorded(REPLAYED_DOCS_JOURNAL_KEY) ?? all('documents');
-    const history = mongo.replay && (await readPitrHistory(backups, manifest.profileId, 'mongo'));
+    const history = mongo.replay && (await readPitrHistory(backups, await sourceOf(backups, manifest), 'mongo'));
     const replay = history ? replaySizeBetween(history, manifest.startedMs, endOf(mongo.replay!.upTo)) : null;
     bytes = all('sizeBytes');
     const size = { bytes, documents, collections: chosen.length, indexes: all('indexes') };

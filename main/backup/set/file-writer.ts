@@ -8,7 +8,7 @@ import type { WorkerPool } from '../workers/worker-pool.ts';
 import { caseSafeFilePath } from './case-twins.ts';
 import { BACKUP_CHUNK_BYTES, type Compression, compressedFileName } from './compression.ts';
 import type { ManifestFileEntry } from './manifest.ts';
-import type { DiskSpaceGuard } from './room.ts';
+import type { DiskSpaceGuard } from '../stores/room.ts';
 import { type FileEncryptionKey, SALT_BYTES, deriveFileEncryptionKey, type BackupDataKey } from './seal.ts';
 import type { BackupFiles } from './set-files.ts';
 import type { FileSink } from '../stores/object-store.ts';

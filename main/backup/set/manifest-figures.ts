@@ -8,13 +8,13 @@ import { countSlots } from '../../../shared/slots.ts';
 import { accountCollections } from '../../servers/mongo/collections/names.ts';
 import { backupAnnotationsOf, type BackupAnnotations } from '../verify/set-marks.ts';
 import {
-  manifestChecksum,
   type Manifest,
   type CollectionManifest,
   type MongoManifest,
   type RedisManifest,
   type StoredBackupFile,
 } from './manifest.ts';
+import { manifestChecksum } from './manifest-text.ts';
 
 /**
  * What can be known of a slice without its key. The next slice refers to it by `link`, a hash of everything that a new key leaves as it is.

@@ -3,13 +3,8 @@ import { test } from 'node:test';
 import { isBackupId } from '../../../shared/model/backup.ts';
 import { escapeCollectionName } from '../mongo/collections/file-names.ts';
 import { shortRestoreId, sideBySideDatabase } from '../mongo/in-place/restore-names.ts';
-import {
-  validateManifest,
-  Manifest,
-  serialiseManifest,
-  CURRENT_MANIFEST_FORMAT,
-  parseManifestJson,
-} from './manifest.ts';
+import { Manifest, CURRENT_MANIFEST_FORMAT } from './manifest.ts';
+import { validateManifest, serialiseManifest, parseManifestJson } from './manifest-text.ts';
 import { makeBackupId } from './set-folder.ts';
 
 const parseManifest = (text: string): Manifest => validateManifest(parseManifestJson(text), Manifest);

@@ -3,17 +3,12 @@
 
 import { z } from 'zod';
 import packageInfo from '../../../package.json' with { type: 'json' };
-import { createHash } from 'node:crypto';
-import { join } from 'node:path';
 import { isClusterTime } from '../../../shared/backups/moment.ts';
-import { damaged } from '../../kit/damage.ts';
-import { readRegularFile } from '../../kit/files/plain-file.ts';
 import { WriteActivitySchema } from '../activity/activity-schema.ts';
 import { RedisSliceHeaderSchema, SHARD_MODULE_FIELDS } from '../redis/stream/slice-schema.ts';
 import { BACKUP_CHUNK_BYTES, COMPRESSIONS } from './compression.ts';
-import { toBackupStoreError } from './errors.ts';
-import { appError } from '../../kit/app-error.ts';
 import { BackupLineageSchema, OplogLineageSchema, REPLAY_STOP_FIELDS } from '../mongo/oplog/lineage-schema.ts';
+import { DeploymentIdentitySchema } from '../ownership/identity.ts';
 
 /** Relative, with `/`, and never out of the folder. */
 const SetPath = z
@@ -33,9 +28,9 @@ export const MAX_MANIFEST_BYTES = 256 * 1024 * 1024;
 const FORMAT = 'marsad-set';
 /**
  * 1: files are hashed as a whole. 2: files are in chunks. 3: content hashes may be MurmurHash3. 4: a set may hold the oplog of its copy, and
- * collections in segments. 5: sets and slices name their place in history. All are read; new sets use 5.
+ * collections in segments. 5: sets and slices name their place in history. 6: they name their deployment. All are read; new sets use 6.
  */
-const FORMAT_VERSION = 5;
+const FORMAT_VERSION = 6;
 /** Data that does not compress grows a little, and a seal adds 16 bytes. */
 const LARGEST_CHUNK_BYTES = BACKUP_CHUNK_BYTES + 64 * 1024;
 
@@ -296,10 +291,11 @@ export const ManifestToolSchema = z.strictObject({ name: z.literal('marsad'), ve
 
 export const Manifest = z.strictObject({
   format: z.literal(FORMAT),
-  formatVersion: z.literal([1, 2, 3, 4, FORMAT_VERSION]),
+  formatVersion: z.literal([1, 2, 3, 4, 5, FORMAT_VERSION]),
   tool: ManifestToolSchema,
   id: z.string(),
   profileId: z.string(),
+  deployment: DeploymentIdentitySchema.optional(),
   operator: z.string(),
   parameters: z.record(z.string(), z.string()),
   startedMs: NonNegativeIntSchema,
@@ -318,82 +314,11 @@ export type Manifest = z.infer<typeof Manifest>;
 
 export const CURRENT_MANIFEST_FORMAT = { format: FORMAT, formatVersion: FORMAT_VERSION } as const;
 
-/** The text of a manifest, clear or sealed, with a checksum of everything else. */
-export function serialiseManifest(document: object): string {
-  return textOf({ ...document, checksum: manifestChecksum(document) });
-}
-
-function textOf(manifest: object): string {
-  return `${JSON.stringify(manifest, null, 1)}\n`;
-}
-
-/** Its checksum has been checked. Throws `not_found`, `damaged`, or `unsupported` for a newer format. */
-export async function readManifestJson(setFolder: string): Promise<Record<string, unknown>> {
-  return parseManifestJson(await readManifestText(setFolder));
-}
-
-/** The manifest as it lies in the folder. Throws `not_found`, `damaged`, `limited`. */
-export async function readManifestText(setFolder: string): Promise<string> {
-  try {
-    const bytes = await readRegularFile(join(setFolder, MANIFEST_FILE), { mostBytes: MAX_MANIFEST_BYTES });
-    return bytes.toString('utf8');
-  } catch (error) {
-    throw toBackupStoreError(error, MANIFEST_FILE);
-  }
-}
-
-export function parseManifestJson(content: string): Record<string, unknown> {
-  let raw: unknown;
-  try {
-    raw = JSON.parse(content);
-  } catch {
-    throw damaged('damage.not-json', { file: MANIFEST_FILE });
-  }
-  if (typeof raw !== 'object' || raw === null) throw damaged('damage.no-manifest', { file: MANIFEST_FILE });
-  const { checksum, ...rest } = raw as Record<string, unknown>;
-  if (
-    rest['format'] === FORMAT &&
-    typeof rest['formatVersion'] === 'number' &&
-    rest['formatVersion'] > FORMAT_VERSION
-  ) {
-    throw appError('unsupported', 'backup.set-written-format-version-reads', {
-      formatVersion: rest['formatVersion'],
-      formatVersion2: FORMAT_VERSION,
-    });
-  }
-  if (!isAsWritten(content, raw, rest, checksum))
-    throw damaged('damage.changed-after-written-checksum-does', { file: MANIFEST_FILE });
-  return rest;
-}
-
-function isAsWritten(content: string, raw: object, rest: object, checksum: unknown): boolean {
-  try {
-    return checksum === manifestChecksum(rest) && content === textOf(raw);
-  } catch {
-    return false; // nested deeper than can be written at all
-  }
-}
-
-export function validateManifest<Schema extends z.ZodType>(document: unknown, schema: Schema): z.output<Schema> {
-  const parsed = schema.safeParse(document);
-  if (!parsed.success)
-    throw damaged('damage.manifest-of-other-shape', {
-      file: MANIFEST_FILE,
-      faults: z.prettifyError(parsed.error).slice(0, 500),
-    });
-  return parsed.data;
-}
-
 /** With sizes that contradict each other a reader would look in the wrong place. */
 function hasWholeChunks({ sizeBytes, chunks }: { sizeBytes: number; chunks?: FileChunks | undefined }): boolean {
   if (chunks === undefined) return true;
   const whole = chunks.stored.reduce((sum, [bytes]) => sum + bytes, 0) === sizeBytes;
   return whole && chunks.stored.length === Math.max(1, Math.ceil(chunks.plainBytes / BACKUP_CHUNK_BYTES));
-}
-
-/** SHA-256 of its JSON text, in hex. */
-export function manifestChecksum(manifest: object): string {
-  return createHash('sha256').update(JSON.stringify(manifest)).digest('hex');
 }
 
 export const MANIFEST_TOOL_VERSION = packageInfo.version;

@@ -5,14 +5,8 @@ import type { BackupFileFault, BackupSet } from '../../../shared/model/backup.ts
 import { damaged } from '../../kit/damage.ts';
 import type { BackupKeys } from '../keys/backup-keys.ts';
 import { backupContentsOf, backupSizeBytes, type BackupContents } from './manifest-figures.ts';
-import {
-  validateManifest,
-  Manifest,
-  MANIFEST_FILE,
-  parseManifestJson,
-  readManifestJson,
-  type StoredBackupFile,
-} from './manifest.ts';
+import { Manifest, MANIFEST_FILE, type StoredBackupFile } from './manifest.ts';
+import { validateManifest, parseManifestJson, readManifestJson } from './manifest-text.ts';
 import type { BackupDataKey } from './seal.ts';
 import { encryptedBackupContents, decryptManifest, EncryptedManifest, type StoredManifest } from './sealed-manifest.ts';
 import type { BackupFiles } from './set-files.ts';
@@ -31,7 +25,7 @@ export interface OpenedBackup {
 
 /** What anybody can read of a set: enough to list it, to copy it, and to check the hash of every file. */
 export interface BackupHeader
-  extends BackupContents, Pick<BackupSet, 'id' | 'profileId' | 'sources' | 'startedMs' | 'finishedMs'> {
+  extends BackupContents, Pick<BackupSet, 'id' | 'profileId' | 'deployment' | 'sources' | 'startedMs' | 'finishedMs'> {
   readonly isEncrypted: boolean;
   readonly keyId: string | null;
   readonly files: readonly StoredBackupFile[];
@@ -77,11 +71,22 @@ function asSetDocument(document: Record<string, unknown>): StoredManifest {
 
 export function backupHeaderOf(document: StoredManifest): BackupHeader {
   const isEncrypted = 'sealed' in document;
-  const { id, profileId, startedMs, finishedMs, files } = isEncrypted ? document.sealed : document.manifest;
+  const { id, profileId, deployment, startedMs, finishedMs, files } = isEncrypted ? document.sealed : document.manifest;
   const holds = isEncrypted ? encryptedBackupContents(document.sealed) : backupContentsOf(document.manifest);
   const keyId = isEncrypted && document.sealed.key.by === 'key' ? document.sealed.key.keyId : null;
   const sources = isEncrypted ? {} : { sources: sourcesOf(document.manifest) };
-  return { id, profileId, ...sources, startedMs, finishedMs, files, isEncrypted, keyId, ...holds };
+  return {
+    id,
+    profileId,
+    ...(deployment && { deployment }),
+    ...sources,
+    startedMs,
+    finishedMs,
+    files,
+    isEncrypted,
+    keyId,
+    ...holds,
+  };
 }
 
 const MAX_SOURCES = 3;

@@ -5,7 +5,8 @@ import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import { createBackupKeys } from '../keys/backup-keys.ts';
 import type { WrappedKey } from '../keys/wrapped-key.ts';
-import { validateManifest, type Manifest, CURRENT_MANIFEST_FORMAT, serialiseManifest } from './manifest.ts';
+import { type Manifest, CURRENT_MANIFEST_FORMAT } from './manifest.ts';
+import { validateManifest, serialiseManifest } from './manifest-text.ts';
 import { newDataKey, decryptChunk, encryptChunk, deriveFileEncryptionKey } from './seal.ts';
 import { decryptManifest, EncryptedManifest, encryptManifest } from './sealed-manifest.ts';
 

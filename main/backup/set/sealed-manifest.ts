@@ -13,7 +13,6 @@ import { backupContentsOf, buildOplogSliceHeader, type BackupContents } from './
 import {
   TimeSpan,
   NonNegativeIntSchema,
-  serialiseManifest,
   Manifest,
   CURRENT_MANIFEST_FORMAT,
   OplogSliceManifest,
@@ -21,6 +20,7 @@ import {
   StoredBackupFile,
   ManifestToolSchema,
 } from './manifest.ts';
+import { serialiseManifest } from './manifest-text.ts';
 import { deriveKey, decryptText, encryptText, type BackupDataKey } from './seal.ts';
 import { appError } from '../../kit/app-error.ts';
 import {
@@ -29,6 +29,7 @@ import {
   CollectionSwapsSchema,
   UnreplayableCommandsSchema,
 } from '../mongo/oplog/lineage-schema.ts';
+import { DeploymentIdentitySchema } from '../ownership/identity.ts';
 
 const Marks = z.strictObject({
   inconsistent: z.array(z.enum(BACKUP_INCONSISTENCIES)).optional(),
@@ -43,10 +44,11 @@ const Marks = z.strictObject({
 
 const Header = z.strictObject({
   format: z.literal('marsad-set'),
-  formatVersion: z.literal([2, 3, 4, CURRENT_MANIFEST_FORMAT.formatVersion]),
+  formatVersion: z.literal([2, 3, 4, 5, CURRENT_MANIFEST_FORMAT.formatVersion]),
   tool: ManifestToolSchema,
   id: z.string(),
   profileId: z.string(),
+  deployment: DeploymentIdentitySchema.optional(),
   startedMs: NonNegativeIntSchema,
   finishedMs: NonNegativeIntSchema,
   holds: z.strictObject({
@@ -106,7 +108,7 @@ export const EncryptedManifest = Header.extend({
 export type EncryptedManifest = z.infer<typeof EncryptedManifest>;
 
 export function encryptManifest(manifest: Manifest, key: WrappedKey, seal: BackupDataKey): string {
-  const { format, tool, id, profileId, startedMs, finishedMs } = manifest;
+  const { format, tool, id, profileId, deployment, startedMs, finishedMs } = manifest;
   const { mongo, redis, checkpoint, stream, positions, lineage } = backupContentsOf(manifest);
   const oplog = manifest.oplog && sliceOf(manifest.oplog);
   const header: Header = {
@@ -115,6 +117,7 @@ export function encryptManifest(manifest: Manifest, key: WrappedKey, seal: Backu
     tool,
     id,
     profileId,
+    ...(deployment && { deployment: DeploymentIdentitySchema.parse(deployment) }),
     startedMs,
     finishedMs,
     holds: {

@@ -13,7 +13,8 @@ import { isValidFileName } from '../../kit/platform/file-names.ts';
 import { removePath } from '../../kit/platform/files.ts';
 import { toBackupStoreError } from './errors.ts';
 import { listRegularFilesOrThrow, sizeOnDisk, normalisePathSpelling, type LocalFile } from './files.ts';
-import { readManifestText, type ManifestFileEntry, type StoredBackupFile } from './manifest.ts';
+import { type ManifestFileEntry, type StoredBackupFile } from './manifest.ts';
+import { readManifestText } from './manifest-text.ts';
 import type { FileSink, ObjectStoreFolder } from '../stores/object-store.ts';
 
 export interface BackupFiles extends ObjectStoreFolder {

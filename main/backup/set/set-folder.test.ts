@@ -11,7 +11,8 @@ import { collectionDataPath } from '../mongo/collections/file-names.ts';
 import { WorkerPool } from '../workers/worker-pool.ts';
 import { toBackupStoreError } from './errors.ts';
 import { BackupFileWriter, writeBackupTextFile } from './file-writer.ts';
-import { type Manifest, serialiseManifest, CURRENT_MANIFEST_FORMAT, type ManifestFileEntry } from './manifest.ts';
+import { type Manifest, CURRENT_MANIFEST_FORMAT, type ManifestFileEntry } from './manifest.ts';
+import { serialiseManifest } from './manifest-text.ts';
 import { commitPartialBackup, openPartialBackup, removePartialBackup, makeBackupId } from './set-folder.ts';
 import { backupFilesInFolder } from './set-files.ts';
 

@@ -12,7 +12,8 @@ import { systemClock } from '../../kit/system-clock.ts';
 import type { RemoteSetStore } from './remote/remote-sets.ts';
 import { createS3Store } from './bucket/s3-store.ts';
 import { createLocalBackupStore } from './local-store.ts';
-import { serialiseManifest, CURRENT_MANIFEST_FORMAT } from '../set/manifest.ts';
+import { CURRENT_MANIFEST_FORMAT } from '../set/manifest.ts';
+import { serialiseManifest } from '../set/manifest-text.ts';
 
 const SET = '2026-11-20T14-00-00Z-aaaa';
 const XML = '<?xml version="1.0" encoding="UTF-8"?>';

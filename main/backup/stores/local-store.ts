@@ -16,7 +16,7 @@ import {
   removePartialBackup,
   requireAbandonedBackup,
 } from '../set/set-folder.ts';
-import { requireDiskSpace, readDiskSpace, createDiskSpaceGuard } from '../set/room.ts';
+import { requireDiskSpace, readDiskSpace, createDiskSpaceGuard } from './room.ts';
 import { describeUnfinishedBackup } from '../unfinished/journal.ts';
 import { sizeOnDisk, sumFileSizes } from '../set/files.ts';
 import {

@@ -5,6 +5,10 @@ import type { RecoveryContext, RunContext } from '../context.ts';
 import type { OpenedBackup } from '../set/open-set.ts';
 import { createRateLimiter } from '../workers/pace.ts';
 import type { BackupSetStore } from './set-store.ts';
+import type { AppError } from '../../../shared/errors.ts';
+import type { BackupSet } from '../../../shared/model/backup.ts';
+import type { OwnershipMark } from '../ownership/decide.ts';
+import type { Manifest } from '../set/manifest.ts';
 
 const NEWEST = 'newest';
 
@@ -14,9 +18,26 @@ export async function resolveBackupId(
   wanted: string,
 ): Promise<string> {
   if (wanted !== NEWEST) return wanted;
-  const set = (await backups.list()).find((each) => each.profileId === profile.id);
-  if (!set) throw appError('not_found', 'backup.profile-no-backup-set-yet');
+  const sets = await backups.list();
+  const set = sets.find((each) => each.profileId === profile.id);
+  if (!set) throw noOwnBackupError(sets);
   return set.id;
+}
+
+/** `sets`: all that the stores hold, newest first. */
+export function noOwnBackupError(sets: readonly Pick<BackupSet, 'id' | 'profileId' | 'ownership'>[]): AppError {
+  const unclear = sets.find(({ ownership }) => ownership === 'unclear');
+  if (unclear === undefined) return appError('not_found', 'backup.profile-no-backup-set-yet');
+  return appError('not_found', 'backup.owner-unclear', { set: unclear.id, from: unclear.profileId });
+}
+
+/** Whose a backup is, also one that no store lists. A manifest alone names only its connection. */
+export async function ownershipOfManifest(
+  backups: RecoveryContext['backups'],
+  manifest: Pick<Manifest, 'id' | 'profileId' | 'deployment'>,
+): Promise<OwnershipMark> {
+  const ownership = await (await backups.deployment()).recentDecision();
+  return ownership.sets.get(manifest.id) ?? ownership.markAll([manifest])[0]!;
 }
 
 /** With the store whose copy is used: the one that is asked for, else the first that holds it. Throws `not_found`. */

@@ -72,18 +72,19 @@ export async function readRetentionDecisions(
   backups.oplog.expire();
   backups.stream.expire();
   const stores = await Promise.all(storeIds.map((id) => backups.find(id)));
-  const readings = await Promise.all(stores.map((store) => store.read()));
+  await Promise.all(stores.map((store) => store.read()));
+  const listed = await backups.read();
   const nowMs = await earliestNowMs(context);
   const { oplog, stream } = withDamagedSlices(backups);
   const slices = await readOplogSlices(oplog, profile.id);
   const all = evaluateRetention(
     profile,
-    await backups.list(),
+    Object.values(listed.sets),
     slices,
     nowMs,
     await readRedisSlices(stream, profile.id),
   );
-  const decisions = stores.map(async (store, index): Promise<StoreRetentionDecision[]> => {
+  const decisions = stores.map(async (store): Promise<StoreRetentionDecision[]> => {
     const own = all.find((each) => each.store === store.id);
     if (own === undefined) return []; // its rule was taken away since the plan was made
     const over = own.fates.filter(isBackupExpired).reverse();
@@ -97,7 +98,9 @@ export async function readRetentionDecisions(
         rule: own.rule,
         held: own.fates.length,
         goes: over.filter((_, at) => !isLocked(at)),
-        guarded: own.fates.filter((fate) => isKeptPastRetention(fate) && !fate.keptBy.includes('held')),
+        guarded: own.fates.filter(
+          (fate) => isKeptPastRetention(fate) && !fate.keptBy.includes('held') && !fate.keptBy.includes('presumed'),
+        ),
         holds: own.holds,
         locked: over.flatMap(({ set }, at) => (isLocked(at) ? [{ set, untilMs: until[at]! }] : [])),
         slices: await free(
@@ -112,9 +115,9 @@ export async function readRetentionDecisions(
           expiredRedisSlices(own, await readRedisSlices(stream, profile.id, store.id), nowMs),
           nowMs,
         ),
-        undoLogs: await undoLogsBefore(store.objects, profile.id, undoFromMs),
-        unfinished: readings[index]!.unfinished.filter(
-          ({ lastWriteMs }) => lastWriteMs < nowMs - unfinishedDays * DAY_MS,
+        undoLogs: await undoLogsBefore(backups, store.objects, profile.id, undoFromMs),
+        unfinished: listed.stores[store.id]!.unfinished.filter(
+          ({ isOwn, lastWriteMs }) => isOwn && lastWriteMs < nowMs - unfinishedDays * DAY_MS,
         ),
       },
     ];
@@ -122,13 +125,16 @@ export async function readRetentionDecisions(
   return (await Promise.all(decisions)).flat();
 }
 
-/** Up to the first that an object lock keeps: those after it were written later, and are locked for longer. */
+/** Those that are known to be this deployment's, up to the first that an object lock keeps: later ones are locked for longer. */
 async function free<Each extends { readonly id: string }>(
   catalogue: BackupSetCatalogue,
   storeId: string,
-  slices: readonly Each[],
+  expired: readonly Each[],
   nowMs: number,
 ): Promise<readonly Each[]> {
+  if (expired.length === 0) return [];
+  const { sets: listed } = await catalogue.read();
+  const slices = expired.filter(({ id }) => listed[id]?.ownership === 'own');
   const store = await catalogue.find(storeId);
   for (const [index, { id }] of slices.entries())
     if (((await store.lockedUntilMs(id)) ?? 0) > nowMs) return slices.slice(0, index);

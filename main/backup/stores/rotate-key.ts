@@ -1,4 +1,5 @@
-// Finds the encrypted copies whose data key is not wrapped by the connection's current key.
+// Finds the encrypted copies whose data key is not wrapped by the connection's current key. Another deployment's keep theirs, or it could
+// no longer open them.
 
 import { withRescueBackups } from '../../../shared/model/backup.ts';
 import type { BackupCatalogue, BackupSetCatalogue } from '../catalogue.ts';
@@ -20,11 +21,12 @@ export async function copiesToRotate(
 ): Promise<readonly EncryptedCopy[]> {
   const all: EncryptedCopy[] = [];
   for (const kind of ['set', 'slice', 'stream'] as const)
-    for (const { id, copies, isEncrypted } of withRescueBackups(await catalogueOf(backups, kind).read()))
-      if (isEncrypted) all.push(...copies.map(({ store }) => ({ kind, store, id })));
+    for (const { id, copies, isEncrypted, ownership } of withRescueBackups(await catalogueOf(backups, kind).read()))
+      if (isEncrypted && ownership === 'own') all.push(...copies.map(({ store }) => ({ kind, store, id })));
   // A revert writes its log to the first store, and an undo looks only there.
   const first = await backups.find();
-  for (const id of await listUndoLogs(first.objects, profile.id)) all.push({ kind: 'undo', store: first.id, id });
+  for (const id of await listUndoLogs(backups, first.objects, profile.id))
+    all.push({ kind: 'undo', store: first.id, id });
   const copies: EncryptedCopy[] = [];
   for (const copy of all) {
     const sealed = await readWrappedKeyOfCopy(backups, copy);

@@ -4,7 +4,7 @@ import type { UnfinishedBackupInfo } from '../../../shared/model/backup.ts';
 import type { BackupStoreConfig } from '../../../shared/model/profile.ts';
 import type { Manifest } from '../set/manifest.ts';
 import type { ListedBackupHeader } from '../set/open-set.ts';
-import type { DiskSpace, DiskSpaceGuard } from '../set/room.ts';
+import type { DiskSpace, DiskSpaceGuard } from './room.ts';
 import type { BackupFiles } from '../set/set-files.ts';
 import type { BackupVerification } from '../set/verification.ts';
 import type { StoredManifest } from '../set/sealed-manifest.ts';
@@ -28,7 +28,7 @@ export interface BackupStoreListing {
 }
 
 /** What the store alone knows. `isNoted`: a journal says how to go on with it. */
-export type UnfinishedBackup = Omit<UnfinishedBackupInfo, 'goesOnBy'> & { readonly isNoted: boolean };
+export type UnfinishedBackup = Omit<UnfinishedBackupInfo, 'goesOnBy' | 'isOwn'> & { readonly isNoted: boolean };
 
 export interface BackupTransferOptions {
   readonly signal: AbortSignal;

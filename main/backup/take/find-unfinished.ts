@@ -30,7 +30,7 @@ export async function findUnfinishedBackup({ backups, profile }: RecoveryContext
     if (found.goesOnBy === null || lines === null) {
       throw appError('bad_request', 'backup.nothing-unfinished-set-can-gone', { setId });
     }
-    if (lines.begin.profileId === profile.id) return { storeId, lines };
+    if (found.isOwn && lines.begin.profileId === profile.id) return { storeId, lines };
     throw appError('conflict', 'backup.unfinished-set-another-connection', { setId }, { retryable: false });
   }
   throw appError('not_found', 'backup.no-unfinished-set-backup-could', { setId });

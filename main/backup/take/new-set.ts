@@ -10,7 +10,7 @@ import { writeRestoreGuide } from '../recovery/restore-guide.ts';
 import type { Compression } from '../set/compression.ts';
 import type { BackupWriteContext } from '../set/file-writer.ts';
 import type { Manifest, ManifestFileEntry } from '../set/manifest.ts';
-import type { DiskSpaceGuard } from '../set/room.ts';
+import type { DiskSpaceGuard } from '../stores/room.ts';
 import type { BackupDataKey } from '../set/seal.ts';
 import { makeBackupId } from '../set/set-folder.ts';
 import { finishBackupSet } from '../stores/finish-set.ts';
@@ -97,7 +97,8 @@ export async function finaliseBackup(
   content: Pick<Manifest, 'mongo' | 'redis' | 'oplog' | 'files'>,
 ): Promise<Manifest> {
   const set = backupInProgress(context)!;
-  const about = { id: set.id, profileId: context.profile.id, operator: context.operator, parameters };
+  const deployment = await (await catalogue.deployment()).identify();
+  const about = { id: set.id, profileId: context.profile.id, deployment, operator: context.operator, parameters };
   const times = { startedMs: set.startedMs, finishedMs: dated?.finishedMs ?? context.clock.now() };
   const seal = await backupEncryptionOf(catalogue, set);
   const target = await catalogue.find(store);

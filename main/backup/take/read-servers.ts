@@ -17,7 +17,7 @@ import { distributeRedisDump } from '../parts/redis-shards.ts';
 import { dumpRedis, type RedisDumpResult } from '../redis/copy/dump-redis.ts';
 import { chooseShardBackupSources, type ShardBackupSource } from '../redis/copy/shard-sources.ts';
 import type { MongoManifest } from '../set/manifest.ts';
-import type { DiskSpaceGuard } from '../set/room.ts';
+import type { DiskSpaceGuard } from '../stores/room.ts';
 import { canResumeDump, resumableDumpFiles, toDumpResumeState, appendDumpCheckpoint } from '../unfinished/kept-dump.ts';
 import { createRateLimiter } from '../workers/pace.ts';
 import { withMongoErrors } from '../../servers/mongo/errors.ts';

@@ -7,7 +7,7 @@ import type { RunContext } from '../context.ts';
 import type { RedisDumpResult } from '../redis/copy/dump-redis.ts';
 import type { BackupWriteContext } from '../set/file-writer.ts';
 import { type MongoManifest, type ManifestFileEntry, Manifest } from '../set/manifest.ts';
-import type { DiskSpaceGuard } from '../set/room.ts';
+import type { DiskSpaceGuard } from '../stores/room.ts';
 import { isWrittenByThisProcess, partialBackupPath, removeBackupOwnerFile } from '../set/set-folder.ts';
 import {
   describeUnfinishedBackup,
@@ -118,7 +118,8 @@ export async function earlierFailedBackups(
 ) {
   const { unfinished = [] } = (await backups.read()).stores[store] ?? {};
   return unfinished.filter(
-    ({ profileId, holds, stopped, goesOnBy }) =>
+    ({ isOwn, profileId, holds, stopped, goesOnBy }) =>
+      isOwn &&
       profileId === profile.id &&
       (mongo || !holds?.mongo) &&
       (redis || !holds?.redis) &&

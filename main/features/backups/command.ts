@@ -1,7 +1,7 @@
 // `marsad backups`: the sets of every store, newest first, and what an interrupted backup left behind.
 
 import type { Command } from 'commander';
-import { backupsOfConnection } from '../../../shared/backups/own-sets.ts';
+import { backupsInDoubt, backupsOfDeployment } from '../../../shared/backups/own-sets.ts';
 import type { BackupSet, BackupsState, BackupStoreState } from '../../../shared/model/backup.ts';
 import { wordingToText } from '../../../shared/text.ts';
 import { describeBackupOmissions } from '../../../shared/backups/mark-words.ts';
@@ -38,6 +38,8 @@ import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { registerConflicts, registerValueHistory } from './revert-commands.ts';
 import { FILL_IN, marsadCommand, runbookCommand } from '../../../shared/writers/marsad-command.ts';
+import { BACKUP_OWNERSHIPS } from '../../../shared/model/deployment.ts';
+import { describeOwnershipDoubt } from '../../../shared/views/backup-ownership.ts';
 
 const t = terminalWords(en, ar);
 
@@ -45,6 +47,7 @@ const t = terminalWords(en, ar);
 const FIRST_LISTING_MS = 60_000;
 
 const VERIFIED = { ...jsonOutputFields('atMs', 'ok', 'by'), faults: [jsonOutputFields('file', 'reason')] } as const;
+const SERVER_IDS = jsonOutputFields('processes', 'data');
 const PROVEN = jsonOutputFields('atMs', 'by', 'tookMs');
 const DRILL = {
   ...jsonOutputFields('startedMs', 'endedMs', 'ok', 'by', 'runId', 'restoredMs', 'differences', 'into'),
@@ -63,7 +66,7 @@ export function registerBackups(program: Command): void {
           failure: 'unreadable, unrecognised',
           unfinished: [
             {
-              ...jsonOutputFields('name', 'setId', 'profileId', 'startedMs', 'lastWriteMs', 'sizeBytes'),
+              ...jsonOutputFields('name', 'setId', 'profileId', 'startedMs', 'lastWriteMs', 'sizeBytes', 'isOwn'),
               goesOnBy: 'backup.copy, backup.resume',
               holds: {
                 redis: jsonOutputFields('shards', 'keys'),
@@ -78,7 +81,12 @@ export function registerBackups(program: Command): void {
         {
           ...jsonOutputFields('id', 'store'),
           copies: [{ store: '', verified: VERIFIED, proven: PROVEN, drill: DRILL }],
-          ...jsonOutputFields('profileId', 'startedMs', 'finishedMs'),
+          ...jsonOutputFields('profileId', 'owner', 'startedMs', 'finishedMs'),
+          ownership: BACKUP_OWNERSHIPS.join(', '),
+          deployment: {
+            ...jsonOutputFields('id', 'sinceMs', 'after'),
+            servers: { mongo: SERVER_IDS, redis: SERVER_IDS },
+          },
           checkpoint: jsonOutputFields('fromMs', 'toMs'),
           ...jsonOutputFields('sizeBytes', 'isEncrypted', 'keyId'),
           mongo: {
@@ -146,7 +154,7 @@ export function registerBackups(program: Command): void {
       const slices = spans.flatMap((span) => span.slices);
       const nowMs = Date.now();
       const retention = evaluateRetention(profile, Object.values(state.sets), slices, nowMs);
-      const own = backupsOfConnection(state, profile);
+      const own = backupsOfDeployment(state);
       return {
         ...backupsView(state, nowMs, settings.proofDays, own),
         restorable: describeRestorability(state, nowMs, settings.proofDays, own),
@@ -177,6 +185,13 @@ export function registerBackups(program: Command): void {
             draw.health('attention', viewText('store.held')) +
             draw.command(runbookCommand('plan', 'backup.accept-size', { set })),
         ),
+        ...backupsInDoubt(view.sets).flatMap((sets) => [
+          draw.health('attention', describeOwnershipDoubt(sets)),
+          ...(['this', 'other'] as const).map(
+            (owner) =>
+              `  ${draw.say(viewText(`owner.${owner}`))}${draw.command(runbookCommand('run', 'backup.claim', { set: sets[0]!.id, owner }))}`,
+          ),
+        ]),
         '',
         ...draw.section(
           'backup.sets',

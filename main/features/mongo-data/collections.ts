@@ -40,7 +40,8 @@ const ANSWER_MS = 3_000;
 async function backedUp({ backups }: Session, nowMs: number) {
   const read = async () => {
     const sets = (await backups.list()).filter(
-      ({ mongo, isEncrypted, startedMs }) => mongo !== null && !isEncrypted && nowMs - startedMs < MONTH_MS,
+      ({ mongo, isEncrypted, startedMs, ownership }) =>
+        ownership === 'own' && mongo !== null && !isEncrypted && nowMs - startedMs < MONTH_MS,
     );
     const [oldest] = sets.toSorted((a, b) => a.startedMs - b.startedMs);
     if (oldest === undefined) return null;

@@ -17,6 +17,7 @@ import en from './en.json' with { type: 'json' };
 import { gatherReport, type ReportData } from './gather.ts';
 import { renderReportMarkdown, reportTitle } from './write-report.ts';
 import type { Services } from '../feature.ts';
+import { backupsOfDeployment } from '../../../shared/backups/own-sets.ts';
 
 export type ReportsServices = Services<'host' | 'clock' | 'lifetime' | 'report' | 'language' | 'fleet' | 'notifier'>;
 
@@ -51,7 +52,7 @@ async function dataOf(engine: ReportsServices, profile: Profile, fromMs: number,
           () => null, // the report is of the past: it does not need the servers
         );
   const stores = profile.stores.length === 0 ? null : await fleet.storesOf(profile.id);
-  const sets = stores === null ? null : Object.values((await stores.backups.read()).sets);
+  const sets = stores === null ? null : backupsOfDeployment(await stores.backups.read());
   const file = openHistoryFile(join(host.paths.data, 'history', 'history.db'));
   try {
     const areas = (['redis', 'mongo'] as const).filter((area) => profile[area] !== undefined);

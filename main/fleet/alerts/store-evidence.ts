@@ -12,6 +12,7 @@ export function lacksStoreEvidence(problem: Problem, { backups }: FleetState): b
   const stores = backups?.stores ?? [];
   if (problem.area !== 'backup' || stores.length === 0) return false;
   if (problem.kind === 'backup.store') return false; // it stays on the board until its store is read
+  if (problem.kind === 'backup.owner') return stores.some(({ state }) => state === 'unreadable');
   if (problem.kind === 'backup.rpo')
     return (
       backups?.continuous?.some(({ side, rpoMs }) => side === problem.subject.id && isRpoLate(rpoMs ?? Infinity)) ??

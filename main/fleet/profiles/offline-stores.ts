@@ -1,5 +1,5 @@
 // Backup stores of profiles that are not connected, because a server's password is missing: backups can be looked at and checked
-// all the same. Nothing here connects to Redis or MongoDB.
+// all the same. It keeps no connection to Redis or MongoDB.
 
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Profile } from '../../../shared/model/profile.ts';

@@ -6,6 +6,9 @@ import type { FleetOptions } from '../fleet-options.ts';
 import { NO_RUN_TOPOLOGY_CHANGES } from '../run-work.ts';
 import type { SessionOptions } from '../session.ts';
 import { startsReadOnly } from './profile-rules.ts';
+import type { DeploymentOptions } from '../../backup/catalogue.ts';
+import { loadDatabaseDrivers, type DatabaseAccesses } from '../connections.ts';
+import { originOf } from './known-servers.ts';
 
 type Basics = Omit<SessionOptions, 'redis' | 'mongo' | 'onTick'>;
 
@@ -13,7 +16,7 @@ type Basics = Omit<SessionOptions, 'redis' | 'mongo' | 'onTick'>;
 export function commonSessionOptionsFactory(
   options: FleetOptions,
   find: (profileId: string) => Profile | undefined,
-): (one: Profile, known: Secrets, own: Lifetime) => Basics {
+): (one: Profile, known: Secrets, own: Lifetime, accesses?: DatabaseAccesses) => Basics {
   const {
     settings,
     clock,
@@ -24,13 +27,31 @@ export function commonSessionOptionsFactory(
     schedulesOf,
     workOf = () => NO_RUN_TOPOLOGY_CHANGES,
   } = options;
-  return (one, known, own) => ({
+
+  /** A command that only reads the stores has no connections. On a new machine it opens some once, to learn whose the backups are. */
+  const serversOf =
+    (one: Profile, known: Secrets, own: Lifetime, accesses?: DatabaseAccesses): DeploymentOptions['withServers'] =>
+    async (read, isFirst) => {
+      const lacksAny = (one.redis && !accesses?.redis) || (one.mongo && !accesses?.mongo);
+      if (!isFirst || !lacksAny) return read(accesses ?? { mongo: null, redis: null });
+      const brief = own.child('identity');
+      try {
+        return await read((await loadDatabaseDrivers(factories, one, true))(known, brief, clock));
+      } finally {
+        await brief.dispose();
+      }
+    };
+
+  return (one, known, own, accesses) => ({
     profile: one,
     backups: factories.createBackupCatalogue({
       profile: one,
       storeKeys: known.stores ?? {},
       passphrase: known.backupPassphrase,
       backupKey: known.backupKey,
+      addresses: originOf(one),
+      withServers: serversOf(one, known, own, accesses),
+      report,
       clock,
       lifetime: own,
     }),

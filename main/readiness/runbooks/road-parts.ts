@@ -38,6 +38,7 @@ const FRESH_MS = 86_400_000;
 export async function findRecentBackup(context: RunbookContext, of: 'redis' | 'mongo'): Promise<BackupSet | undefined> {
   return (await context.backups.list()).find(
     (set) =>
+      set.ownership === 'own' &&
       set[of] !== null &&
       hasCompleteMongoData(set) &&
       set.verified?.ok !== false &&

@@ -8,6 +8,7 @@ const NEVER = Number.MAX_SAFE_INTEGER;
 const setOf = (what: 'mongo' | 'redis', ageMs: number, ok = true) => ({
   id: `${what}-${ageMs}`,
   profileId: 'shop',
+  ownership: 'own',
   mongo: null,
   redis: null,
   [what]: {},

@@ -1,7 +1,7 @@
 // Says whether one could rely on the newest set, on top of the Backups screen, with the way to prove it anew and how long a proof counts.
 
-import { backupsOfConnection } from '../../../shared/backups/own-sets.ts';
-import { sortBackupsNewestFirst, type BackupSet, type BackupsState } from '../../../shared/model/backup.ts';
+import { backupsOfDeployment } from '../../../shared/backups/own-sets.ts';
+import { sortBackupsNewestFirst, type BackupsState } from '../../../shared/model/backup.ts';
 import { DEFAULT_SETTINGS } from '../../../shared/model/settings.ts';
 import { describeRestorability } from '../../../shared/views/backups.ts';
 import { ButtonLink } from '../../components/Button.tsx';
@@ -10,7 +10,6 @@ import { SelectField } from '../../components/Field.tsx';
 import { HealthLabel } from '../../components/Health.tsx';
 import { href } from '../../route.ts';
 import { useNow } from '../../stores/now-store.ts';
-import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import { saveSettings, useSettings } from '../shell/use-settings.ts';
@@ -22,7 +21,7 @@ const DAYS = [1, 3, 7, 14, 30, 90];
 export function BackupReliabilityPanel({ state }: { readonly state: BackupsState }) {
   const t = useWords(en);
   const { proofDays } = useSettings() ?? DEFAULT_SETTINGS;
-  const [newest] = sortBackupsNewestFirst(useConnectionBackups(state));
+  const [newest] = sortBackupsNewestFirst(backupsOfDeployment(state));
   const choices = DAYS.includes(proofDays) ? DAYS : [...DAYS, proofDays].sort((a, b) => a - b);
   return (
     <section className={styles.promise} aria-label={t('promise.title')}>
@@ -51,11 +50,6 @@ export function BackupReliabilityLine({ state }: { readonly state: BackupsState 
   const say = useViewWords();
   const nowMs = useNow();
   const { proofDays } = useSettings() ?? DEFAULT_SETTINGS;
-  const { health, words } = describeRestorability(state, nowMs, proofDays, useConnectionBackups(state));
+  const { health, words } = describeRestorability(state, nowMs, proofDays, backupsOfDeployment(state));
   return <HealthLabel health={health}>{words.map(say).join(' ')}</HealthLabel>;
-}
-
-export function useConnectionBackups(state: BackupsState): readonly BackupSet[] {
-  const row = useSelectedProfileRow();
-  return row === undefined ? [] : backupsOfConnection(state, row.profile);
 }

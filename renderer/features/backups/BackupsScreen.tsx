@@ -26,6 +26,8 @@ import styles from './BackupsScreen.module.css';
 import { OtherConnectionBackupsPanel } from './OtherConnectionBackupsPanel.tsx';
 import { EditConnectionButton, FirstStore } from '../profiles/first-store/FirstStore.tsx';
 import { BackupSchedules } from '../schedules/backups/BackupSchedules.tsx';
+import { isBackupOfDeployment } from '../../../shared/backups/own-sets.ts';
+import { OwnershipQuestions } from './OwnershipQuestions.tsx';
 
 export function BackupsScreen() {
   const t = useWords(en);
@@ -77,16 +79,22 @@ function Backups({ state }: { readonly state: BackupsState }) {
   const ownSets = sets.filter((set) => set.profileId === profileId);
   const hasOwn = ownSets.length > 0;
   const asked = parameters['set'];
-  const selected = asked === undefined ? sets[0] : (state.sets[asked] ?? state.rescued?.[asked]);
+  const selected = asked === undefined ? (ownSets[0] ?? sets[0]) : (state.sets[asked] ?? state.rescued?.[asked]);
   const isUnread = hasUnreadStore(state);
   const select = (id: string): void => goTo('backups', undefined, { set: id });
   return (
     <div className={styles.screen}>
+      <OwnershipQuestions sets={sets} />
       {!hasOwn && <OtherConnectionBackupsPanel sets={sets} />}
       <BackupReliabilityPanel state={state} />
       <BackupTimelinePanel sets={sets} ownSets={ownSets} />
       <div className={styles.top}>
-        <BackupSummaryPanel state={state} sets={sets} selectedId={selected?.id} onSelect={select} />
+        <BackupSummaryPanel
+          state={state}
+          sets={sets.filter(isBackupOfDeployment)}
+          selectedId={selected?.id}
+          onSelect={select}
+        />
         <BackupStoreList stores={Object.values(state.stores)} retention={retention} />
       </div>
       {sets.length === 0 ? (

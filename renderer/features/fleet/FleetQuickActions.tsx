@@ -2,7 +2,7 @@
 
 import { memo } from 'react';
 import { formatAddress } from '../../../shared/address.ts';
-import { backupsOfConnection } from '../../../shared/backups/own-sets.ts';
+import { backupsOfDeployment } from '../../../shared/backups/own-sets.ts';
 import { sortBackupsNewestFirst } from '../../../shared/model/backup.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { presentIn } from '../../../shared/model/health.ts';
@@ -93,7 +93,7 @@ const Restore = memo(function Restore() {
   const t = useWords(en);
   const profile = useSelectedProfileRow()?.profile;
   const state = useStream('backups.watch', { profileId: useShownProfileId() }, ({ data }) => data);
-  const sets = state && profile ? sortBackupsNewestFirst(backupsOfConnection(state, profile)) : [];
+  const sets = state ? sortBackupsNewestFirst(backupsOfDeployment(state)) : [];
   const newest = (['mongo', 'redis'] as const).flatMap((what) => {
     const set = profile?.[what] && sets.find((each) => each[what] !== null && each.verified?.ok !== false);
     return set

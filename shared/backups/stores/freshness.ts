@@ -10,6 +10,7 @@ import {
 } from '../../model/backup.ts';
 import type { DatabaseKind } from '../marks.ts';
 import { restorableFacts } from '../restorable.ts';
+import { isOwnerInDoubt } from '../own-sets.ts';
 
 /** What an enabled schedule puts into a store. */
 export interface ScheduledBackup {
@@ -27,7 +28,7 @@ export const STORE_CHECK_MINUTES = 15;
 export const BACKUP_GRACE_MS = 2 * 3_600_000;
 export const MAX_BACKUP_AGE_MS = 24 * 3_600_000 + BACKUP_GRACE_MS;
 
-/** `sets`: those of the connection's own servers. */
+/** Only a backup that is known to be this deployment's makes a store fresh. */
 export function checkStoreFreshness(
   stores: BackupsState['stores'],
   sets: readonly BackupSet[],
@@ -44,8 +45,16 @@ export function checkStoreFreshness(
     if (failure) return { ...store, state: 'unreadable', set: null, finishedMs: null };
     const held = usable.filter(({ copies }) => copies.some((copy) => copy.store === id));
     const judge = (candidates: readonly BackupSet[], dueMs: number | null): Verdict => {
-      const verdict = verdictOf(id, candidates, Math.min(nowMs - MAX_BACKUP_AGE_MS, dueMs ?? nowMs));
-      return dueMs === null && ['empty', 'stale'].includes(verdict.state) ? { ...verdict, state: 'waiting' } : verdict;
+      const sinceMs = Math.min(nowMs - MAX_BACKUP_AGE_MS, dueMs ?? nowMs);
+      const verdict = verdictOf(
+        id,
+        candidates.filter(({ ownership }) => ownership === 'own'),
+        sinceMs,
+      );
+      if (verdict.state !== 'empty' && verdict.state !== 'stale') return verdict;
+      const doubted = candidates.find((set) => isOwnerInDoubt(set) && set.finishedMs >= sinceMs);
+      if (doubted) return { state: 'unclear', set: doubted };
+      return dueMs === null ? { ...verdict, state: 'waiting' } : verdict;
     };
     // A backup of Redis alone says nothing of MongoDB.
     const verdicts = own.flatMap(({ databases, dueMs }) =>

@@ -162,7 +162,7 @@ test('an edited manifest is detected, and invalidates the backup', async () => {
 test('verification fails if a manifest has a valid checksum but does not match the data', async () => {
   await rm(folder, { recursive: true });
   await cp(unharmed, folder, { recursive: true });
-  const { serialiseManifest } = await import('../../../main/backup/set/manifest.ts');
+  const { serialiseManifest } = await import('../../../main/backup/set/manifest-text.ts');
   const { manifest } = await bench.catalogue.open(set);
   const [orders] = manifest.mongo!.collections;
   await writeFile(

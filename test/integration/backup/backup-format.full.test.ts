@@ -13,7 +13,7 @@ import {
   formatBackupKeyId,
 } from '../../../main/backup/keys/recovery-text.ts';
 import { COMPRESSIONS } from '../../../main/backup/set/compression.ts';
-import { serialiseManifest } from '../../../main/backup/set/manifest.ts';
+import { serialiseManifest } from '../../../main/backup/set/manifest-text.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { type BenchOptions, type Bench, assertDone, startBench } from '../../fixtures/bench/start-bench.ts';

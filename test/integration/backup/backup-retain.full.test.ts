@@ -13,7 +13,7 @@ import { systemClock } from '../../../main/kit/system-clock.ts';
 import { say } from '../../../shared/text.ts';
 import { backupRetentionRunbook } from '../../../main/runbooks/backup/retain/retain.ts';
 import type { Plan } from '../../../shared/model/run.ts';
-import { DAY_MS, emptySetId, makeEmptySet } from '../../fixtures/backup/empty-set.ts';
+import { claimEmptySets, DAY_MS, emptySetId, makeEmptySet } from '../../fixtures/backup/empty-set.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { httpGateway, refuseAsS3 } from '../../fixtures/network/http-gateway.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -27,6 +27,12 @@ const servers = await testServers();
 
 const makeSet = (storeFolder: string, daysAgo: number): Promise<string> => makeEmptySet(storeFolder, daysAgo, 'bench');
 
+async function startOwner(options: Parameters<typeof startBench>[0]): Promise<Bench> {
+  const bench = await startBench(options);
+  await claimEmptySets(bench.catalogue);
+  return bench;
+}
+
 const listed = async ({ catalogue }: Bench): Promise<string[]> => (await catalogue.list()).map(({ id }) => id);
 
 /** Everything the plan says, in English. */
@@ -37,7 +43,7 @@ function sentences({ title, changes, warnings }: Plan): string {
 
 test('retention removes expired and unfinished backups, and keeps the last proven one and any in progress', async () => {
   const dataFolder = await servers.newFolder('data');
-  const bench = await startBench({ dataFolder, lifetime: servers.lifetime, keep: { days: 7 } });
+  const bench = await startOwner({ dataFolder, lifetime: servers.lifetime, keep: { days: 7 } });
   const ids = new Map<number, string>();
   for (const daysAgo of [0, 5, 8, 20, 30]) ids.set(daysAgo, await makeSet(bench.storeFolder, daysAgo));
   await writeBackupVerification(join(bench.storeFolder, ids.get(20)!), { proven: PROVEN });
@@ -75,7 +81,7 @@ test('retention removes expired and unfinished backups, and keeps the last prove
 
 test('a store without a retention policy is reported and left unchanged', async () => {
   const dataFolder = await servers.newFolder('data');
-  const bench = await startBench({ dataFolder, lifetime: servers.lifetime });
+  const bench = await startOwner({ dataFolder, lifetime: servers.lifetime });
   await makeSet(bench.storeFolder, 900);
   for (const parameters of [{}, { store: 'here' }, { store: 'all' }])
     await assert.rejects(bench.engine.plan('bench', 'backup.retain', parameters), {
@@ -86,7 +92,7 @@ test('a store without a retention policy is reported and left unchanged', async 
 
 test('retention does not start if the backups have changed since the plan', async () => {
   const dataFolder = await servers.newFolder('data');
-  const bench = await startBench({ dataFolder, lifetime: servers.lifetime, keep: { count: 1 } });
+  const bench = await startOwner({ dataFolder, lifetime: servers.lifetime, keep: { count: 1 } });
   const [newest, older, oldest] = await Promise.all([1, 2, 3].map((daysAgo) => makeSet(bench.storeFolder, daysAgo)));
   const plan = await bench.engine.plan('bench', 'backup.retain', {});
   assert.equal(plan.changes.length, 2);
@@ -102,7 +108,7 @@ test('retention does not start if the backups have changed since the plan', asyn
 test('retention processes only the stores that have a policy', async () => {
   const dataFolder = await servers.newFolder('data');
   const archive = { kind: 'local' as const, id: 'archive', folder: join(dataFolder, 'archive') };
-  const bench = await startBench({ dataFolder, lifetime: servers.lifetime, keep: { days: 7 }, stores: [archive] });
+  const bench = await startOwner({ dataFolder, lifetime: servers.lifetime, keep: { days: 7 }, stores: [archive] });
   for (const daysAgo of [0, 30]) await makeSet(bench.storeFolder, daysAgo);
   await makeSet(archive.folder, 900);
   for (const store of ['all', 'here,archive']) {
@@ -140,7 +146,7 @@ test('each store follows its own retention policy, and a permission revoked midw
   const signal = new AbortController().signal;
   for (const id of ids.values()) await seed.put(id, backupFilesInFolder(join(made, id)), { signal }, null);
 
-  const bench = await startBench({
+  const bench = await startOwner({
     dataFolder,
     lifetime: servers.lifetime,
     keep: { days: 7 },
@@ -178,7 +184,7 @@ test('a backup under Object Lock is reported with its end date, and an unlocked 
   if ('unavailable' in server) return context.skip(server.unavailable);
   const target = { ...server.target, keep: { count: 1 }, objectLock: { mode: 'governance' as const, days: 1 } };
   const made = await servers.newFolder('made');
-  const bench = await startBench({
+  const bench = await startOwner({
     dataFolder: await servers.newFolder('data'),
     lifetime: servers.lifetime,
     withoutLocal: true,
@@ -216,7 +222,7 @@ test('a backup under Object Lock is reported with its end date, and an unlocked 
 
 test('oplog slices are removed when no retained restore point needs them, except the last one', async () => {
   const dataFolder = await servers.newFolder('data');
-  const bench = await startBench({ dataFolder, lifetime: servers.lifetime, keep: { days: 7 } });
+  const bench = await startOwner({ dataFolder, lifetime: servers.lifetime, keep: { days: 7 } });
   await makeSet(bench.storeFolder, 0);
   const oplog = join(bench.storeFolder, 'oplog');
   const momentOf = (daysAgo: number): string => `${Math.floor((Date.now() - daysAgo * DAY_MS) / 1000)}.1`;
@@ -267,7 +273,7 @@ test('an emptied server holds retention until its set is accepted; a machine wit
 });
 
 test('an undo log is removed when it is older than the retention period and every retained backup', async () => {
-  const bench = await startBench({
+  const bench = await startOwner({
     dataFolder: await servers.newFolder('data'),
     lifetime: servers.lifetime,
     keep: { days: 7 },

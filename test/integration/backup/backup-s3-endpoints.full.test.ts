@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { backupFilesInFolder } from '../../../main/backup/set/set-files.ts';
 import type { S3Store } from '../../../shared/model/profile.ts';
-import { makeSetOfKeys } from '../../fixtures/backup/empty-set.ts';
+import { claimEmptySets, makeSetOfKeys } from '../../fixtures/backup/empty-set.ts';
 import { s3Server, type S3Server } from '../../fixtures/backup/s3-server.ts';
 import {
   bucketStore,
@@ -186,6 +186,7 @@ scene(
       const id = await makeSetOfKeys(folder, daysAgo, 'bench', 100);
       await store.put(id, backupFilesInFolder(join(folder, id)), work(), null);
     };
+    await claimEmptySets(bench.catalogue);
     await addSet(1);
     for (const rule of [() => false, refusing(/^POST .*\?delete/, 501, 'NotImplemented')]) {
       gateway.rule = rule;

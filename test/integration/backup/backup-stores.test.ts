@@ -10,7 +10,7 @@ import {
 import assert from 'node:assert/strict';
 import { randomBytes, createHash } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
-import { serialiseManifest } from '../../../main/backup/set/manifest.ts';
+import { serialiseManifest } from '../../../main/backup/set/manifest-text.ts';
 import type { BackupSetStore } from '../../../main/backup/stores/set-store.ts';
 import type { S3Store } from '../../../shared/model/profile.ts';
 import { s3Server, type S3Server } from '../../fixtures/backup/s3-server.ts';

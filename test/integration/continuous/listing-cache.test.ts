@@ -5,7 +5,7 @@ import { readdir, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createBackupCatalogue } from '../../../main/backup/catalogue.ts';
-import { serialiseManifest } from '../../../main/backup/set/manifest.ts';
+import { serialiseManifest } from '../../../main/backup/set/manifest-text.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import type { BackupStoreConfig } from '../../../shared/model/profile.ts';
 import { countS3Requests } from '../../fixtures/backup/aged.ts';
@@ -81,16 +81,19 @@ test('listings of a folder and a bucket', async (t) => {
     const { stream } = await open(bucket);
     const [own, other] = [await stream.find(), await (await open(bucket)).stream.find()];
     const ids = async () => (await stream.list()).map(({ id }) => id).sort();
+    // The first slice also has the full backups listed, which say whose it is.
+    const listings = () =>
+      countS3Requests(gateway.requests.splice(0).filter(({ url }) => url!.includes('redis-stream'))).LIST;
     await ids();
     requests();
     for (const day of [0, 1]) await writeSet(own, FILES, idOf(day));
     assert.deepEqual(await ids(), [0, 1].map(idOf));
     await own.remove(idOf(0));
-    assert.deepEqual([await ids(), requests().LIST], [[idOf(1)], 0]);
+    assert.deepEqual([await ids(), listings()], [[idOf(1)], 0]);
     assert.deepEqual(await other.objects.folders(), [idOf(1)]);
     await other.remove(idOf(1));
     await writeSet(other, FILES, idOf(2));
     nowMs += 60_000;
-    assert.deepEqual([await ids(), requests().LIST], [[idOf(2)], 2]);
+    assert.deepEqual([await ids(), listings()], [[idOf(2)], 2]);
   });
 });

@@ -11,6 +11,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
+import { globSync } from 'node:fs';
 
 const servers = await testServers();
 const HOUR_MS = 3_600_000;
@@ -43,7 +44,7 @@ test('a restore gives the estimate, and continuous backup keeps the RTO or says 
   assert.equal((await rto()).state, 'not-set');
 
   // As if that replay had taken ten hours.
-  const file = join(store, `rto-timings-${profileId}.json`);
+  const file = globSync(join(store, 'rto-timings-*.json'))[0]!;
   const { timings } = JSON.parse(await readFile(file, 'utf8')) as { timings: RestoreTiming[] };
   const slow = timings.map((each) => (each.step === 'mongo-replay' ? { ...each, tookMs: 10 * HOUR_MS } : each));
   await writeFile(file, JSON.stringify({ timings: slow }));
@@ -75,7 +76,7 @@ test('a restore gives the estimate, and continuous backup keeps the RTO or says 
     intervalMs: 500,
   });
 
-  await writeFile(join(store, `rto-objective-${profileId}.json`), '{');
+  await writeFile(globSync(join(store, 'rto-objective-*.json'))[0]!, '{');
   await assert.rejects(rto(), { code: 'damaged' });
   assert.equal((await setRto(null)).state, 'not-set');
 });

@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test, after, mock } from 'node:test';
 import { Redis } from 'ioredis';
-import { serialiseManifest, readManifestJson } from '../../../main/backup/set/manifest.ts';
+import { serialiseManifest, readManifestJson } from '../../../main/backup/set/manifest-text.ts';
 import { readBackupVerification } from '../../../main/backup/set/verification.ts';
 import { createRunbookLibrary, type StepContext } from '../../../main/runbooks/engine/runbook.ts';
 import { backupDrillRunbook } from '../../../main/runbooks/backup/drill/drill.ts';

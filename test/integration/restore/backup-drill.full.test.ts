@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { before as beforeAll, test } from 'node:test';
 import type { Document } from 'mongodb';
 import { readLabRecord } from '../../../main/lab/lab-folder.ts';
-import { readManifestJson, serialiseManifest } from '../../../main/backup/set/manifest.ts';
+import { readManifestJson, serialiseManifest } from '../../../main/backup/set/manifest-text.ts';
 import { isProcessAlive, type ProcessIdentity } from '../../../main/kit/process/process-identity.ts';
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import type { IncidentState } from '../../../shared/model/alerting/incident.ts';

@@ -11,7 +11,7 @@ import type { MongoClient } from 'mongodb';
 import { OPLOG_SLICE_ADAPTER } from '../../../main/backup/mongo/oplog/oplog-slices.ts';
 import { readMongoPitrCoverage } from '../../../main/backup/recovery/read-coverage.ts';
 import { RESTORE_GUIDE_FILE } from '../../../main/backup/recovery/restore-guide.ts';
-import { serialiseManifest, parseManifestJson } from '../../../main/backup/set/manifest.ts';
+import { serialiseManifest, parseManifestJson } from '../../../main/backup/set/manifest-text.ts';
 import { createBackupTimelineReader } from '../../../main/backup/timeline/read-timeline.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { readSchedulePasswords } from '../../../main/features/schedules/timer/timer-passwords.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { makeEmptySet } from '../../fixtures/backup/empty-set.ts';
+import { claimEmptySets, makeEmptySet } from '../../fixtures/backup/empty-set.ts';
 import { runRunbook, startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 
@@ -29,6 +29,7 @@ test('retention follows an edit of profiles.json, also while another run keeps t
   const ids = await Promise.all([0, 10, 20].map((daysAgo) => makeEmptySet(store, daysAgo, marsad.profileId)));
   const left = async (): Promise<number> => (await readdir(store)).filter((name) => ids.includes(name)).length;
   const old = marsad.engine.fleet.session(marsad.profileId);
+  await claimEmptySets(old.backups);
   const endOtherRun = marsad.engine.fleet.renewals.keep(marsad.profileId);
 
   await editFile(marsad, keeping(90));

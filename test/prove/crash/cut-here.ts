@@ -26,6 +26,7 @@ const CUT_ELSEWHERE: ReadonlySet<string> = new Set([
   'maintenance.restart-members', // a person does the work
   'backup.copy-missed', // the step of backup.copy, once for each backup
   'backup.accept-store', // it writes two small files, and may do so twice
+  'backup.claim', // the same
   'backup.rescue', // it only reads, and begins an unfinished copy again
   'backup.prove-replay', // it needs two backups with slices between them, and only reads the stores until its one verdict
   'backup.revert', // it needs saved writes and a mistake: test/prove/revert kills its console

@@ -3,7 +3,8 @@
 
 import { copyFile, cp, open, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MANIFEST_FILE, type ManifestFileEntry, serialiseManifest } from '../../../main/backup/set/manifest.ts';
+import { MANIFEST_FILE, type ManifestFileEntry } from '../../../main/backup/set/manifest.ts';
+import { serialiseManifest } from '../../../main/backup/set/manifest-text.ts';
 import { oneOf } from '../proof.ts';
 
 /** A set as it was written. */

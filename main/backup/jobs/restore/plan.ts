@@ -27,6 +27,7 @@ import { errorPart } from '../../../kit/app-error.ts';
 import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 import type { RestoreWords } from '../word-keys.ts';
 import { generalWarning } from '../../../steps/make-steps.ts';
+import { ownershipOfManifest } from '../../stores/planned-copy.ts';
 
 const text = textsOf<RestoreWords>();
 
@@ -206,13 +207,15 @@ function redisLeft({ redis }: Manifest): Text {
 
 async function warnings(context: JobContext, manifest: Manifest, data: RestorePlanData): Promise<readonly Text[]> {
   const { profile, redis } = context;
-  const { profileId, mongo } = manifest;
+  const { mongo } = manifest;
+  const { profileId, ownership } = await ownershipOfManifest(context.backups, manifest);
   const signsIn = (profile.mongo?.username ?? profile.mongo?.signIn) !== undefined;
   const hasKeysWithTtl = manifest.redis?.shards.some(({ keysWithTtl }) => keysWithTtl > 0);
   // The checks report a Redis that cannot be read.
   const nodes = data.redis && redis ? await readPersistenceModes(redis).catch(() => []) : [];
   return [
     ...(profileId === profile.id ? [] : [text('warning.otherProfile', { profileId })]),
+    ...(ownership === 'presumed' ? [text('warning.presumed')] : []),
     ...(data.mongo && mongo?.unconfirmed ? [text('warning.unconfirmed')] : []),
     ...(data.mongo?.mode === 'in-place' ? [inPlaceWarning(data.mongo), generalWarning(text('warning.linkDrops'))] : []),
     ...(data.mongo?.younger ? [text('warning.younger', { names: data.mongo.younger.join(', ') })] : []),

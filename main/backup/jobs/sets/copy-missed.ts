@@ -83,7 +83,9 @@ async function missedBackups(
   storeId: string,
   justTaken?: string,
 ): Promise<readonly { readonly set: string; readonly from: string }[]> {
-  const own = (await backups.list()).filter(({ profileId }) => profileId === profile.id);
+  const own = (await backups.list()).filter(
+    ({ profileId, ownership }) => profileId === profile.id && ownership === 'own',
+  );
   const isThere = ({ copies }: BackupSet): boolean => copies.some(({ store }) => store === storeId);
   const newestMs = own.find((set) => set.id !== justTaken && isThere(set))?.finishedMs ?? 0;
   const sources = new Map<string, string>();

@@ -19,6 +19,7 @@ import {
 } from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { ImportWords } from '../word-keys.ts';
+import { ownershipOfManifest } from '../../stores/planned-copy.ts';
 
 const text = textsOf<ImportWords>();
 
@@ -34,7 +35,8 @@ export const backupImportJob = defineJob({
     const folder = resolve(typed);
     const to = await backups.find(wantedTo);
     const { manifest } = await openBackupSet(backupFilesInFolder(folder), backups.keys); // without its key nobody could verify it: said now
-    const { id, profileId, startedMs } = manifest;
+    const { id, startedMs } = manifest;
+    const { profileId } = await ownershipOfManifest(backups, manifest);
     if (backupHeaderOf(await readStoredManifest(folder)).oplog) {
       throw appError('unsupported', 'backup.slice-oplog-no-set', { id });
     }

@@ -3,36 +3,23 @@
 
 import { z } from 'zod';
 import { parseBackupStoreIds } from '../../../../shared/backups/stores/store-ids.ts';
-import type { RetentionPolicy } from '../../../../shared/model/profile.ts';
-import type { Plan } from '../../../../shared/model/run.ts';
-import { describeBackupShrink } from '../../../../shared/backups/mark-words.ts';
-import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
-import { formatClusterTimeUtc, formatUtcTime } from '../../../../shared/backups/moment.ts';
-import {
-  type RetentionGuard,
-  restorePointMs,
-  type BackupRetentionDecision,
-} from '../../../../shared/backups/retention.ts';
 import { findRetentionHolds } from '../../../../shared/backups/shrink.ts';
-import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
-import {
-  OPLOG_STORE_FOLDER,
-  REDIS_STREAM_STORE_FOLDER,
-  type BackupCatalogue,
-  type BackupSetCatalogue,
-} from '../../catalogue.ts';
+import { textsOf, type Text } from '../../../../shared/text.ts';
+import { type BackupCatalogue, type BackupSetCatalogue } from '../../catalogue.ts';
 import { backupIdFromFolderName } from '../../set/set-folder.ts';
 import type { BackupSetStore } from '../../stores/set-store.ts';
 import { readRetentionDecisions, type StoreRetentionDecision } from '../../stores/retention-decisions.ts';
 import { type SkippedStores, failingStoreWarnings, findFailingStores, skipStoreStep } from '../failing-store.ts';
 import { type ActStep, type CheckStep, type Step, type StepContext, type VerifyStep, defineJob } from '../job.ts';
 import type { JobContext } from '../../context.ts';
-import { checkStep } from '../../../steps/make-steps.ts';
+import { checkStep, journalledAct } from '../../../steps/make-steps.ts';
 import { errorPart, appError } from '../../../kit/app-error.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import { undoLogRemoval } from './undo-logs.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { RetainWords } from '../word-keys.ts';
+import { backupsInDoubt } from '../../../../shared/backups/own-sets.ts';
+import { retentionChanges, retentionWarnings } from './retain-plan.ts';
 
 const text = textsOf<RetainWords>();
 
@@ -56,9 +43,14 @@ export const backupRetentionJob = defineJob({
       ids.filter((id) => !failing.includes(id)),
       unfinishedDays,
     );
+    const doubted = backupsInDoubt(await context.backups.list()).map((sets) => ({
+      set: sets[0]!.id,
+      backups: sets.length,
+    }));
     const data: RetainData = {
       unfinishedDays,
       ...(failing.length > 0 && { failing }),
+      ...(doubted.length > 0 && { doubted }),
       stores: decisions.map(({ store, goes, unfinished, slices, redisSlices, undoLogs }) => ({
         ...(undoLogs.length > 0 && { undoLogs }),
         id: store.id,
@@ -79,8 +71,12 @@ export const backupRetentionJob = defineJob({
     const withoutSets = slices > 0 ? text('plan.slices', { slices }) : withoutSlices;
     return {
       title: sets + unfinished === 0 ? withoutSets : text(`plan.${whichOf(sets, unfinished)}`, { sets, unfinished }),
-      changes: decisions.flatMap(changesOf),
-      warnings: [...failingStoreWarnings(data), ...(await warningsOf(context, decisions))],
+      changes: decisions.flatMap(retentionChanges),
+      warnings: [
+        ...failingStoreWarnings(data),
+        ...doubted.map((each) => text('doubt', each)),
+        ...(await retentionWarnings(context, decisions)),
+      ],
       wayBack: text('wayBack'),
       data,
     };
@@ -102,6 +98,7 @@ export const backupRetentionJob = defineJob({
     ...data.stores.filter(({ redisSlices }) => redisSlices).map((store) => removal(data, store, redisSlicesOf(store))),
     ...data.stores.flatMap(({ id, undoLogs }) => (undoLogs ? [undoLogRemoval(id, undoLogs, data.unfinishedDays)] : [])),
     ...(data.failing ?? []).map(skipStoreStep),
+    ...(data.doubted ?? []).map(reportDoubt),
     leftAsPlanned(data),
   ],
 });
@@ -122,88 +119,10 @@ async function chooseRuledStores(
   throw appError('bad_request', 'backup.everything-no-rule-how-long', { which });
 }
 
-function changesOf({
-  store,
-  rule,
-  goes,
-  unfinished,
-  slices,
-  redisSlices,
-  undoLogs,
-}: StoreRetentionDecision): Plan['changes'] {
-  return [
-    ...undoLogs.map((folder) => ({
-      where: `${store.place}/${folder}`,
-      now: text('undoLog.now'),
-      after: text('undoLog.after'),
-    })),
-    ...goes.map((fate) => ({ where: `${store.place}/${fate.set.id}`, now: nowText(fate), after: goesText(rule) })),
-    ...unfinished.map(({ name, lastWriteMs }) => ({
-      where: `${store.place}/${name}`,
-      now: text('unfinished.now', { at: formatUtcTime(lastWriteMs) }),
-      after: text('unfinished.after'),
-    })),
-    ...slices.slice(-1).map(({ upTo }) => ({
-      where: `${store.place}/${OPLOG_STORE_FOLDER}`,
-      now: text('slices.now', { slices: slices.length, upTo: formatClusterTimeUtc(upTo) }),
-      after: text('slices.after'),
-    })),
-    ...redisSlices.slice(-1).map(({ upToMs }) => ({
-      where: `${store.place}/${REDIS_STREAM_STORE_FOLDER}`,
-      now: text('slices.now', { slices: redisSlices.length, upTo: formatUtcTime(upToMs) }),
-      after: text('slices.after'),
-    })),
-  ];
-}
-
-function nowText({ set, elsewhere }: BackupRetentionDecision): Text {
-  const about = { point: formatUtcTime(restorePointMs(set)), bytes: set.sizeBytes };
-  return elsewhere.length === 0
-    ? text('now.last', about)
-    : text('now.also', { ...about, stores: elsewhere.join(', ') });
-}
-
-/** The reason for a removal: lists the rules of the policy, none of which keeps the backup. */
-function goesText({ days, count, ...calendar }: RetentionPolicy): Text {
-  const hasCalendar = Object.values(calendar).some((part) => part !== undefined);
-  const key =
-    `goes${days === undefined ? '' : '.days'}${count === undefined ? '' : '.count'}${hasCalendar ? '.calendar' : ''}` as const;
-  // Without any rule, nothing is removed.
-  return text(key === 'goes' ? 'goes.days' : key, { days: days ?? 0, count: count ?? 0 });
-}
-
-async function warningsOf(
-  { backups, profile }: JobContext,
-  decisions: readonly StoreRetentionDecision[],
-): Promise<readonly Text[]> {
-  const all = await backups.list();
-  const own = all.filter(({ profileId }) => profileId === profile.id);
-  const others = [...new Set(all.map(({ profileId }) => profileId))].filter((id) => id !== profile.id);
-  const going = new Set(decisions.flatMap(({ store, goes }) => goes.map(({ set }) => `${store.id}/${set.id}`)));
-  const isLost = ({ id, copies }: (typeof own)[number]): boolean =>
-    copies.every(({ store }) => going.has(`${store}/${id}`));
-  const oldest = own.filter((set) => !isLost(set)).map(restorePointMs);
-  const lost = own.filter(isLost).length;
-  return [
-    ...(decisions[0]?.holds ?? []).map(({ side, set, shrink }) =>
-      text('warning.hold', { kind: DATABASE_KIND_LABELS[side], set: set.id, what: describeBackupShrink(shrink) }),
-    ),
-    ...(lost > 0 ? [text('warning.points', { lost, oldest: formatUtcTime(Math.min(...oldest)) })] : []),
-    ...decisions.flatMap(({ store, guarded, locked }) => [
-      ...guarded.map(({ set, keptBy }) =>
-        text(`warning.${keptBy.at(-1) as Exclude<RetentionGuard, 'held'>}`, { set: set.id, store: store.id }),
-      ),
-      ...locked.map(({ set, untilMs }) =>
-        text('warning.locked', { set: set.id, store: store.id, until: formatUtcTime(untilMs) }),
-      ),
-    ]),
-    ...(going.size > 0 && own.every(({ proven }) => proven === null) ? [text('warning.neverProven')] : []),
-    ...(others.length > 0 ? [text('warning.others', { connections: someOf(others) })] : []),
-  ];
-}
-
 interface RetainData extends SkippedStores {
   readonly unfinishedDays: number;
+  /** For each deployment whose backups may be this one's: the newest of them, and their number. Absent: there is none. */
+  readonly doubted?: readonly { readonly set: string; readonly backups: number }[];
   readonly stores: readonly PlannedStore[];
 }
 
@@ -236,6 +155,18 @@ const readableCheck = ({ id, sets }: PlannedStore): CheckStep =>
     // A scheduled run shows its steps and not its plan, so the hold is said here too.
     const [hold] = findRetentionHolds(await backups.list(), profile.id);
     return { ok: true, text: hold ? text('store.held', { ...figures, set: hold.set.id }) : text('store.ok', figures) };
+  });
+
+/** A scheduled run has nobody to ask. It keeps the backups, and ends as incomplete until somebody has answered. */
+const reportDoubt = (doubt: NonNullable<RetainData['doubted']>[number]): ActStep =>
+  journalledAct(`doubt-${doubt.set}`, {
+    id: `doubt-${doubt.set}`,
+    title: text('act.doubt'),
+    cancellable: true,
+    async act(context) {
+      await context.missing(`owner of ${doubt.set}`, text('doubt', doubt));
+      return text('doubt', doubt);
+    },
   });
 
 /** Items to remove from a store: backups, including unfinished ones, or oplog slices. */

@@ -9,7 +9,7 @@ import { shortRestoreId } from '../../mongo/in-place/restore-names.ts';
 import { toBackupStoreError } from '../../set/errors.ts';
 import type { Manifest } from '../../set/manifest.ts';
 import { type OpenedBackup, openStoredManifest } from '../../set/open-set.ts';
-import { requireDiskSpace } from '../../set/room.ts';
+import { requireDiskSpace } from '../../stores/room.ts';
 import { resolveBackupCopy, openPlannedBackup } from '../../stores/planned-copy.ts';
 import { filesToUnpack, firstMissingUnpackedFile, unpackBackupSet } from '../../stores/unpack-set.ts';
 import { verifyBackupSet, damagedBackupError } from '../../verify/verify-set.ts';

@@ -59,7 +59,11 @@ export const encryptionKeyCheck = ({ store: storeId }: Pick<NewBackupPlanData, '
     await backups.keys.open(CANARY, canary);
     const keyId = profile.backup?.keyId ?? null;
     const newest = (await backups.list()).find(
-      (set) => set.isEncrypted && set.keyId === keyId && set.copies.some(({ store }) => store === storeId),
+      (set) =>
+        set.ownership === 'own' &&
+        set.isEncrypted &&
+        set.keyId === keyId &&
+        set.copies.some(({ store }) => store === storeId),
     );
     if (newest) await backups.manifestOf(newest.id, storeId);
     const key = await backups.keys.keyName();

@@ -5,7 +5,7 @@ import { formatClusterTimeUtc, formatUtcTime } from '../../../../shared/backups/
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import { sumFileSizes } from '../../set/files.ts';
 import { backupDataTimeSpan, backupSizeBytes } from '../../set/manifest-figures.ts';
-import type { DiskSpaceGuard } from '../../set/room.ts';
+import type { DiskSpaceGuard } from '../../stores/room.ts';
 import { observeBackupFinished, type NewBackupPlanData, observeBackupPartWritten } from '../../take/new-set.ts';
 import type { TakeBackupPlanData } from '../../take/plan-data.ts';
 import { backUpRedis, backUpMongo } from '../../take/read-servers.ts';

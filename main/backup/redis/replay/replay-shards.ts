@@ -77,13 +77,14 @@ export function replayShards(histories: readonly ShardHistory[], options: Replay
       });
       written.push(copy.file);
     });
-    const { format: kind, formatVersion, tool, id, profileId, operator } = first;
+    const { format: kind, formatVersion, tool, id, profileId, deployment, operator } = first;
     const manifest: Manifest = {
       format: kind,
       formatVersion,
       tool,
       id,
       profileId,
+      ...(deployment && { deployment }),
       operator,
       parameters: {
         commands: String(commands),

@@ -9,6 +9,7 @@ import type { RecoveryContext } from '../../context.ts';
 import { planMongoPitr } from '../../recovery/planner.ts';
 import type { CollectionPatterns, RestorePlanData } from './choice.ts';
 import type { MongoTime } from './request.ts';
+import { ownershipOfManifest } from '../../stores/planned-copy.ts';
 
 export type PlannedOplogReplay = NonNullable<NonNullable<RestorePlanData['mongo']>['replay']>;
 
@@ -18,15 +19,17 @@ const BEFORE_ALL: ClusterTime = '0.0';
 /** Throws `bad_request` where the moment cannot be reached from that set, with the nearest that can. */
 export async function planOplogReplay(
   { backups, profile, clock, mongo: servers }: RecoveryContext,
-  { id, profileId, mongo }: Manifest,
+  manifest: Manifest,
   source: string,
   { moment, branch }: MongoTime,
   { databases, collections }: CollectionPatterns,
 ): Promise<PlannedOplogReplay> {
+  const { id, mongo } = manifest;
   const ofDump = mongo?.dump?.oplog;
   if (ofDump && collections !== undefined)
     throw appError('bad_request', 'backup.with-oplog-dump-whole-databases', {}, { details: { field: 'collections' } });
   if (ofDump) return replayOfDump(ofDump, moment, databases === undefined);
+  const { profileId } = await ownershipOfManifest(backups, manifest);
   if (profileId !== source)
     throw appError(
       'bad_request',

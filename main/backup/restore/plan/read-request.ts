@@ -11,12 +11,15 @@ import { CONTINUOUS_BACKUP_WAIT_MS, waitForContinuousBackup } from '../../recove
 import type { RestoreParameters } from './parameters.ts';
 import { resolveRestoreRequest, type RestoreRequest } from './request.ts';
 import { mongoClock } from '../../../servers/mongo/clock.ts';
+import { resolveSourceName } from '../../../../shared/backups/own-sets.ts';
 
 /** An idle primary writes a no-op to its oplog every 10 s, but skips the first one after a write. Only that entry covers the time before it. */
 const IDLE_OPLOG_MS = 20_000;
 
-export async function readRestoreRequest(context: RecoveryContext, typed: RestoreParameters): Promise<RestoreRequest> {
+export async function readRestoreRequest(context: RecoveryContext, asked: RestoreParameters): Promise<RestoreRequest> {
   const { backups, profile } = context;
+  const sets = withRescueBackups(await backups.read());
+  const typed = asked.from === undefined ? asked : { ...asked, from: resolveSourceName(asked.from, sets) };
   const source = typed.from ?? profile.id;
   const store = typed.store ? (await backups.find(typed.store)).id : undefined;
   const redisSavedMs = async (): Promise<number | undefined> =>
@@ -25,7 +28,7 @@ export async function readRestoreRequest(context: RecoveryContext, typed: Restor
     profileId: profile.id,
     databases: DATABASE_KINDS.filter((database) => context[database] !== null),
     redisDatabase: profile.redis?.database,
-    sets: withRescueBackups(await backups.read()),
+    sets,
     hasRedisStream: typed.set === undefined || typed.until === undefined || (await redisSavedMs()) !== undefined,
   });
   const [mongo, redis] = [request.mongo?.when, request.redis?.when];

@@ -10,6 +10,7 @@ import { appError, errorPart, type ErrorKey } from '../../../kit/app-error.ts';
 import type { RedisPitrTarget } from '../../redis/replay/history.ts';
 import type { CollectionPatterns, RedisRestoreOptions } from './choice.ts';
 import type { RestoreParameters } from './parameters.ts';
+import { noOwnBackupError } from '../../stores/planned-copy.ts';
 
 /** What the meaning of the parameters depends on. */
 export interface RestoreSetting {
@@ -19,7 +20,7 @@ export interface RestoreSetting {
   /** The connection's own database of Redis. */
   readonly redisDatabase?: number | undefined;
   /** The backups of all connections in the stores, newest first. */
-  readonly sets: readonly Pick<BackupSet, 'id' | 'profileId' | DatabaseKind>[];
+  readonly sets: readonly Pick<BackupSet, 'id' | 'profileId' | 'ownership' | DatabaseKind>[];
   /** False if no time of Redis can be restored. It counts only where a backup and a time are both named. */
   readonly hasRedisStream: boolean;
 }
@@ -190,7 +191,7 @@ function resolveSource(
   const own = sets.filter((each) => each.profileId === source);
   const others = { from: source, others: someOf([...new Set(sets.map((each) => each.profileId))]) || '–' };
   if (from !== undefined && own.length === 0) refuse('backup.no-such-source', 'from', others);
-  if (named === 'newest' && own.length === 0) throw appError('not_found', 'backup.profile-no-backup-set-yet');
+  if (named === 'newest' && own.length === 0) throw noOwnBackupError(sets);
   const newest = own.find((each) => asked.every((database) => each[database] !== null)) ?? own[0];
   const set = named === 'newest' ? newest!.id : named;
   if (from !== undefined && set !== undefined && !own.some(({ id }) => id === set))

@@ -15,12 +15,18 @@ import type { ChangeToRevert, RevertMergeResult, RevertMergeStrategy, RevertChan
 import { packEdits, packPage, withoutEdits } from './undo-page.ts';
 import { RevertWriteIndex, type IndexedWrite } from '../write-index.ts';
 import type { ObjectStore } from '../../stores/object-store.ts';
+import type { OwnershipMark } from '../../ownership/decide.ts';
 
 const FOLDER = 'reverts';
 const HEADER = 'header.json';
 const MAX_PAGE_BYTES = 500 * 1024 * 1024;
 const NEWEST_SUMMARIES = 20;
-const Header = z.object({ version: z.literal(1), profileId: z.string(), key: WrappedKey.nullable() });
+const Header = z.object({
+  version: z.literal(1),
+  profileId: z.string(),
+  deployment: z.object({ id: z.string() }).optional(),
+  key: WrappedKey.nullable(),
+});
 const Edits = z.array(z.tuple([z.string(), z.string(), z.string().nullable(), z.string().nullable()]));
 
 const Counts = z.record(z.enum(['reverted', 'conflict', 'deleted', 'refused', 'unchanged']), z.number());
@@ -54,7 +60,9 @@ export async function findUndoLog(
   const { objects } = await backups.find();
   const folder = `${FOLDER}/${runId}/${database}`;
   const header = await readHeader(objects, folder);
-  if (header?.profileId !== profileId) return null;
+  if (header === null) return null;
+  // The log of an earlier release has only its connection's name, and whoever undoes a revert names the run.
+  if ((header.deployment ? (await markOf(backups, header)).profileId : header.profileId) !== profileId) return null;
   return new UndoLog(
     objects,
     folder,
@@ -67,31 +75,42 @@ export async function beginUndoLog(backups: BackupCatalogue, name: UndoLogName):
   const { profileId, runId, database } = name;
   const begun = await findUndoLog(backups, name);
   if (begun) return begun;
-  const header: z.infer<typeof Header> = { version: 1, profileId, key: await backups.keys.create(runId) };
+  const deployment = { id: (await (await backups.deployment()).recentIdentity()).id };
+  const header: z.infer<typeof Header> = { version: 1, profileId, deployment, key: await backups.keys.create(runId) };
   await (await backups.find()).objects.put(`${FOLDER}/${runId}/${database}/${HEADER}`, JSON.stringify(header));
   return (await findUndoLog(backups, name))!;
 }
 
-/** The folders of a profile's logs in a store. */
-export async function listUndoLogs(objects: ObjectStore, profileId: string): Promise<readonly string[]> {
+async function markOf(backups: BackupCatalogue, header: z.infer<typeof Header>): Promise<OwnershipMark> {
+  return (await (await backups.deployment()).recentDecision()).markAll([header])[0]!;
+}
+
+/** The folders of the logs in a store that are known to be this connection's. */
+export async function listUndoLogs(
+  backups: BackupCatalogue,
+  objects: ObjectStore,
+  profileId: string,
+): Promise<readonly string[]> {
   const own: string[] = [];
   for (const runId of await objects.folders(FOLDER))
     for (const database of await objects.folders(`${FOLDER}/${runId}`)) {
       const folder = `${FOLDER}/${runId}/${database}`;
-      if ((await readHeader(objects, folder))?.profileId === profileId) own.push(folder);
+      const header = await readHeader(objects, folder);
+      if (header?.profileId === profileId && (await markOf(backups, header)).ownership === 'own') own.push(folder);
     }
   return own;
 }
 
 /** The folders of the logs whose run began before that time. The id of a run begins with its time. */
 export async function undoLogsBefore(
+  backups: BackupCatalogue,
   objects: ObjectStore,
   profileId: string,
   beforeMs: number,
 ): Promise<readonly string[]> {
   const beganMs = (folder: string): number =>
     Date.parse(folder.replace(/^[^/]*\/(.{10}T\d\d)-(\d\d)-(\d\d)Z.*/, '$1:$2:$3Z'));
-  return (await listUndoLogs(objects, profileId)).filter((folder) => beganMs(folder) < beforeMs).sort();
+  return (await listUndoLogs(backups, objects, profileId)).filter((folder) => beganMs(folder) < beforeMs).sort();
 }
 
 /** The first page goes first, so that an undo refuses a log that is half removed. The header goes last, so that the next try finds it. */

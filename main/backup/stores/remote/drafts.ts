@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { collectGarbageNow } from '../../../kit/garbage.ts';
 import { sumFileSizes } from '../../set/files.ts';
 import type { Manifest } from '../../set/manifest.ts';
-import { NO_DISK_SPACE_LIMIT } from '../../set/room.ts';
+import { NO_DISK_SPACE_LIMIT } from '../room.ts';
 import { backupFilesInFolder, fileSizesInFolder, type BackupFiles } from '../../set/set-files.ts';
 import {
   incompleteBackupError,

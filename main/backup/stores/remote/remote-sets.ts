@@ -8,7 +8,7 @@ import { mapConcurrently } from '../../../kit/at-once.ts';
 import { toBackupStoreError } from '../../set/errors.ts';
 import { sizeOnDisk, sumFileSizes } from '../../set/files.ts';
 import { MANIFEST_FILE } from '../../set/manifest.ts';
-import { readDiskSpace } from '../../set/room.ts';
+import { readDiskSpace } from '../room.ts';
 import { backupFilesInFolder, fileSizesInFolder } from '../../set/set-files.ts';
 import {
   listPartialBackups,

@@ -11,7 +11,7 @@ import type { FleetArea } from '../area.ts';
 import { createFleetEvent } from '../event.ts';
 import { backupContentProblems } from './mark-problems.ts';
 import { oplogBackupProblems } from './oplog-problems.ts';
-import { type DeploymentServers, backupsOfDeployment } from '../../../../shared/backups/own-sets.ts';
+import { backupsOfDeployment } from '../../../../shared/backups/own-sets.ts';
 import { rpoOf } from '../../../../shared/backups/rpo.ts';
 import { replayCheckProblems, rpoProblems, rtoProblems, redisPitrGapProblems } from './rpo-problems.ts';
 import { backupSetProblems } from './set-problems.ts';
@@ -19,14 +19,11 @@ import { backupSetProblems } from './set-problems.ts';
 export const BACKUPS_FLEET_AREA: FleetArea = {
   name: 'backup',
   part: 'backups',
-  join(state, { backups, mongo, redis, backupRunning: running, heartbeat, scheduledBackups, endedMs }) {
+  join(state, { backups, backupRunning: running, heartbeat, scheduledBackups, endedMs }) {
     const continuous = continuousSummaryOf(heartbeat, endedMs);
     const { backups: before, profile } = state;
-    const mongoMembers = mongo.kind === 'read' ? mongo.reading.members : state.mongoMembers;
-    const redisNodes = redis.kind === 'read' ? redis.reading.nodes : state.redisNodes;
     if (backups.kind === 'read') {
-      const servers = { profile, mongoMembers, redisNodes };
-      const summary = backupSummaryOf(backups.reading, servers, scheduledBackups?.() ?? [], endedMs);
+      const summary = backupSummaryOf(backups.reading, profile.id, scheduledBackups?.() ?? [], endedMs);
       return { backups: { ...summary, running, continuous } };
     }
     if (before === null) return {};
@@ -48,12 +45,11 @@ export const BACKUPS_FLEET_AREA: FleetArea = {
 /** Health comes later, with the problems. */
 export function backupSummaryOf(
   backups: BackupsState,
-  state: DeploymentServers,
+  profileId: string,
   scheduled: readonly ScheduledBackup[],
   nowMs: number,
 ): BackupSummary {
-  const profileId = state.profile.id;
-  const all = backupsOfDeployment(backups, state);
+  const all = backupsOfDeployment(backups);
   const verified = all.filter((set) => set.verified?.ok === true);
   const own = sortBackupsNewestFirst(all.filter((set) => set.profileId === profileId));
   return {
@@ -67,7 +63,7 @@ export function backupSummaryOf(
     inconsistent: DATABASE_KINDS.flatMap(
       (database) => findBackupInconsistency(own.find((set) => set[database] !== null) ?? {}, database) ?? [],
     ),
-    stores: checkStoreFreshness(backups.stores, all, scheduled, nowMs),
+    stores: checkStoreFreshness(backups.stores, Object.values(backups.sets), scheduled, nowMs),
     running: false,
   };
 }

@@ -1,6 +1,5 @@
 // Checks the stores of a connection without its servers, so that it works when they are down or their passwords are unknown.
 
-import { backupsOfConnection } from '../../../../shared/backups/own-sets.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { BackupsState, StoreFreshness } from '../../../../shared/model/backup.ts';
 import type { BackupSummary, FleetState } from '../../../../shared/model/fleet.ts';
@@ -30,8 +29,8 @@ export async function readStoreBoard(options: StoreCheckOptions): Promise<FleetS
     const all = await backups.read();
     const stores = { ...all.stores };
     for (const [id, trouble] of troubles) stores[id] = { ...stores[id]!, trouble, failure: 'unreadable' };
-    const own = { stores, sets: Object.fromEntries(backupsOfConnection(all, profile).map((set) => [set.id, set])) };
-    return [own, { ...backupSummaryOf(own, empty, scheduled, nowMs), running: options.isBackupRunning() }];
+    const found = { stores, sets: all.sets };
+    return [found, { ...backupSummaryOf(found, profile.id, scheduled, nowMs), running: options.isBackupRunning() }];
   };
   // One small request finds a store that hangs, so that the reading does not wait for it.
   await Promise.allSettled(profile.stores.map(({ id }) => backups.probe(id, (store) => store.objects.stat('probe'))));

@@ -127,8 +127,9 @@ test('a set that shrank is a problem, and one that is not consistent wherever th
 
 test('a backup of another deployment in the same store does not count, one of the same servers does', () => {
   const at = stateAfter(allRead());
-  const [{ host, port }] = Object.values(at.mongoMembers);
-  const takenOf = (source: string) => backupsWith([backupSet({ profileId: 'other', sources: [source] })]);
-  assert.deepEqual(problemsOf(at, takenOf('staging:27017')), ['backup.none']);
-  assert.deepEqual(problemsOf(at, takenOf(`${host}:${port}`)), []);
+  const problemsWith = (ownership: string) =>
+    problemsOf(at, backupsWith([backupSet({ profileId: 'other', ownership })]));
+  assert.deepEqual(problemsWith('other'), ['backup.none']);
+  assert.deepEqual(problemsWith('unclear').toSorted(), ['backup.none', 'backup.owner/owner']);
+  assert.deepEqual(problemsWith('own'), []);
 });

@@ -21,15 +21,26 @@ import {
   type ProblemRule,
   type ProblemRuleContext,
 } from '../finding.ts';
-import { backupsOfDeployment } from '../../../../shared/backups/own-sets.ts';
+import { backupsInDoubt, backupsOfDeployment } from '../../../../shared/backups/own-sets.ts';
 
 const DAY_MS = 24 * 3_600_000;
 const TAKE = { id: 'backup.take', parameters: {} };
 
 export const backupSetProblems: ProblemRule = (view) => {
   const overall = overallProblems(view);
-  return [...overall, ...storesBehind(view, overall)];
+  return [...overall, ...storesBehind(view, overall), ...ownershipProblems(view)];
 };
+
+const ownershipProblems: ProblemRule = ({ backups }) =>
+  backupsInDoubt(Object.values(backups?.sets ?? {})).map((sets) => {
+    const { id: set, owner, ownership } = sets[0]!;
+    return problemFinding('attention', 'backup.owner', {
+      subject: owner,
+      cause: ownership,
+      values: { backups: sets.length, set },
+      runbook: { id: 'backup.claim', parameters: { set } },
+    });
+  });
 
 /** The problem that says of all stores together what a state says of one. */
 const OVERALL_KINDS: Readonly<Partial<Record<StoreFreshness['state'], readonly ProblemKind[]>>> = {
@@ -70,7 +81,7 @@ const overallProblems: ProblemRule = (view) => {
     return state.profile.environment === 'production' ? [problemFinding('attention', 'backup.no-store')] : [];
   if (backups === null || state.backups === null) return [];
   const { running } = state.backups;
-  const sets = backupsOfDeployment(backups, state);
+  const sets = backupsOfDeployment(backups);
   const stores = Object.values(backups.stores);
   const [newest] = sortBackupsNewestFirst(sets);
   const problems = storeProblems(stores, running);

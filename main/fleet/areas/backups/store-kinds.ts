@@ -6,6 +6,7 @@ export const STORE_CHECK_KINDS: ReadonlySet<Problem['kind']> = new Set([
   'backup.store',
   'backup.store-behind',
   'backup.none',
+  'backup.owner',
   'backup.old',
   'backup.unverified',
   'backup.damaged',

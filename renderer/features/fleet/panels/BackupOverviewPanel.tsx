@@ -14,12 +14,13 @@ import { useViewWords } from '../../../views/view-words.ts';
 import { ViewCell, ViewMetricTile } from '../../../views/ViewTable.tsx';
 import { formatExactTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
-import { BackupReliabilityLine, useConnectionBackups } from '../../backups/BackupReliabilityPanel.tsx';
+import { BackupReliabilityLine } from '../../backups/BackupReliabilityPanel.tsx';
 import { RtoLine } from '../../backups/timeline/Rto.tsx';
 import { BackupTimelineChart } from '../../backups/timeline/BackupTimelineChart.tsx';
 import { useBackupTimeline } from '../../backups/timeline/use-timeline.ts';
 import { OverviewAreaPanel } from './OverviewAreaPanel.tsx';
 import en from '../en.json';
+import { backupsOfDeployment } from '../../../../shared/backups/own-sets.ts';
 
 export function BackupOverviewPanel({ fleet }: { readonly fleet: FleetState }) {
   const t = useWords(en);
@@ -49,11 +50,11 @@ export function BackupOverviewPanel({ fleet }: { readonly fleet: FleetState }) {
 const Recovery = memo(function Recovery({ state }: { readonly state: BackupsState }) {
   const t = useWords(en);
   const nowMs = useNow();
-  const sets = sortBackupsNewestFirst(useConnectionBackups(state));
+  const sets = sortBackupsNewestFirst(backupsOfDeployment(state));
   const startsMs = sets.map(({ startedMs }) => startedMs);
   const timeline = useBackupTimeline(fittedHistoryLengthMs(startsMs, nowMs));
   const [chosenMs, setChosenMs] = useState<number>();
-  const facts = backupFacts({ ...state, sets: Object.fromEntries(sets.map((set) => [set.id, set])) }, nowMs);
+  const facts = backupFacts(state, nowMs);
   return (
     <>
       {timeline !== undefined && timeline.lanes.length > 0 ? (

@@ -62,7 +62,9 @@ const ofBackups =
       return { ...pointMissing(w('no-store')), remedy: { place: '#/backups', says: w('add-store') }, effort: 'hour' };
     const { stores, sets: found } = await context.once(readStores);
     // Staging may write into the same store: its backups bring nothing back here.
-    const own = sortBackupsNewestFirst(Object.values(found)).filter(({ profileId }) => profileId === profile.id);
+    const own = sortBackupsNewestFirst(Object.values(found)).filter(
+      ({ profileId, ownership }) => profileId === profile.id && ownership === 'own',
+    );
     const { proofDays } = engine.settings.get();
     const verdicts = SCORECARD_DATABASE_KINDS.filter(({ id }) => session[id] !== null).map(
       async ({ id, name: kind }) => {

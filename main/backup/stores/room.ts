@@ -2,7 +2,7 @@
 // during it follow this one rule.
 
 import { statfs } from 'node:fs/promises';
-import { toBackupStoreError } from './errors.ts';
+import { toBackupStoreError } from '../set/errors.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
 

@@ -1,0 +1,67 @@
+// Asks the servers for the ids that they give themselves. It only reads, and needs no privilege beyond those of a backup.
+
+import type { ServerIds } from '../../../shared/model/deployment.ts';
+import { type MongoAccess, SYSTEM_DATABASES } from '../../servers/mongo/mongo-access.ts';
+import { parseInfo, totalKeyspaceCounts } from '../../servers/redis/reading/parse-info.ts';
+import type { RedisAccess } from '../../servers/redis/redis-access.ts';
+import { shortHash } from './identity.ts';
+
+/** Every slice records the ids, so those of a large cluster are a sample. */
+const MAX_PROCESSES = 4;
+const MAX_NODES = 8;
+const READING_LASTS_MS = 2000;
+const ANY_MEMBER = { readPreference: 'primaryPreferred' } as const;
+
+export interface DatabaseReading {
+  readonly ids: ServerIds;
+  readonly isEmpty: boolean;
+}
+
+const hashed = (ids: readonly unknown[]): readonly string[] => ids.flatMap((id) => (id ? shortHash(String(id)) : []));
+
+/** Only primaries count: a replica that is detached to become staging keeps its `run_id`. */
+export async function readRedisIds(redis: RedisAccess): Promise<DatabaseReading> {
+  const { nodes, summary } = await redis.read({ maxAgeMs: READING_LASTS_MS });
+  const all = Object.values(nodes).toSorted((a, b) => (a.id < b.id ? -1 : 1));
+  const primaries = all
+    .filter(({ role, presence }) => role === 'primary' && presence === 'live')
+    .slice(0, MAX_PROCESSES);
+  const infos = await Promise.all(
+    primaries.map(async ({ id }) => parseInfo(String(await redis.command(id, ['INFO'])))),
+  );
+  return {
+    ids: {
+      processes: hashed(infos.map((info) => info.get('run_id'))),
+      data: summary.mode === 'cluster' ? hashed(all.slice(0, MAX_NODES).map(({ id }) => id)) : [],
+    },
+    isEmpty: infos.length > 0 && infos.every((info) => totalKeyspaceCounts(info).keys === 0),
+  };
+}
+
+/** `known`: the ids of the last reading, which spare the server two commands while its process is the same. */
+export async function readMongoIds(
+  mongo: Pick<MongoAccess, 'client' | 'ready'>,
+  known?: ServerIds,
+): Promise<DatabaseReading> {
+  await mongo.ready;
+  const admin = mongo.client().db('admin');
+  const hello = await admin.command({ hello: 1 }, ANY_MEMBER);
+  const processes = hashed([hello['isWritablePrimary'] && hello['topologyVersion']?.processId]);
+  if (known && processes.some((id) => known.processes.includes(id))) return { ids: known, isEmpty: false };
+  // A standalone server has no replicaSetId. It gave this collection a UUID when it first started.
+  const readDataId = async (): Promise<unknown> =>
+    hello['setName'] === undefined
+      ? (await admin.listCollections({ name: 'system.version' }, { nameOnly: false }).next())?.info?.uuid?.toString(
+          'hex',
+        )
+      : (await admin.command({ replSetGetConfig: 1 }, ANY_MEMBER))['config']?.settings?.replicaSetId;
+  const [dataId, listed] = await Promise.all([
+    readDataId().catch(() => null), // the process id has to do for a user who may not read it
+    admin.command({ listDatabases: 1, nameOnly: true, authorizedDatabases: false }, ANY_MEMBER).catch(() => null),
+  ]);
+  const names: readonly { readonly name: string }[] | undefined = listed?.['databases'];
+  return {
+    ids: { processes, data: hashed([dataId]) },
+    isEmpty: names?.every(({ name }) => SYSTEM_DATABASES.has(name)) ?? false,
+  };
+}
