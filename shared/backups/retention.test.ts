@@ -10,12 +10,11 @@ import type { ReplStreamSlice } from '../model/redis-coverage.ts';
 import {
   isBackupExpired,
   isKeptPastRetention,
-  expiredRedisSlices,
   evaluateRetention,
-  expiredOplogSlices,
   type RetentionReason,
   type StoreRetention,
 } from './retention.ts';
+import { expiredRedisSlices, expiredOplogSlices } from './retention-of-slices.ts';
 import { sliceChain } from '../../test/fixtures/backup/slices.ts';
 
 const DAY_MS = 86_400_000;
@@ -294,4 +293,23 @@ test('a backup that was under way when the days began stays, if nothing else lea
       ['12 days'],
     );
   }
+});
+
+test('a backup that is not known to be this deployment’s stays', () => {
+  const sets = [setOf({ daysAgo: 0 }), { ...setOf({ daysAgo: 30 }), ownership: 'presumed' }];
+  const [{ fates }] = evaluateRetention({ id: 'orders', stores: [local('here', { days: 7 })] }, sets, [], NOW_MS);
+  assert.deepEqual(fates[1].keptBy, ['presumed']);
+});
+
+test('a backup is held for another store as far as that would keep it, and as there is room', () => {
+  const sets = [0, 3, 4, 12].map((daysAgo) => ({ ...setOf({ daysAgo }), sizeBytes: 100, awaitedBy: ['away'] }));
+  const stores = [local('here', { days: 2 }), local('away', { days: 10 })];
+  const withRoom = (here: number) => {
+    const [{ fates, isAwaited }] = evaluateRetention({ id: 'orders', stores }, sets, [], NOW_MS, [], { here });
+    return [isAwaited, ...fates.slice(1).map(({ keptBy, lostTo }) => `${keptBy}/${lostTo}`)];
+  };
+  assert.deepEqual(withRoom(200), [true, 'awaited/', 'awaited/', '/']);
+  // The oldest one makes room for the next backups. Slices are then no longer held.
+  assert.deepEqual(withRoom(100), [false, 'awaited/', 'awaited/', '/']);
+  assert.deepEqual(withRoom(99), [false, 'awaited/', '/away', '/']);
 });

@@ -13,8 +13,9 @@ import type { Profile, RetentionPolicy } from '../model/profile.ts';
 import { findBackupInconsistency, DATABASE_KINDS, type DatabaseKind } from './marks.ts';
 import { compareClusterTimes, msToClusterTime, nextClusterTime, type ClusterTime } from './moment.ts';
 import type { ReplStreamSlice } from '../model/redis-coverage.ts';
-import { redisBaseBackups, computeRedisPitrCoverage, unneededRedisSliceIds } from './redis-coverage.ts';
+import { redisBaseBackups, computeRedisPitrCoverage } from './redis-coverage.ts';
 import { findRetentionHolds, isBackupSizeAccepted, flagShrunkenBackups, type RetentionHold } from './shrink.ts';
+import { isAwaitedBy } from './stores/holes.ts';
 
 /** What a set stays for: a part of the store's rule, or because it must not be lost. */
 export type RetentionReason = 'days' | 'count' | 'daily' | 'weekly' | 'monthly' | 'yearly' | RetentionGuard;
@@ -24,11 +25,21 @@ export type RetentionReason = 'days' | 'count' | 'daily' | 'weekly' | 'monthly' 
  * `proven`: the newest of all that a restore was compared equal of. `needed`: the moments of the store's days cannot all be restored without it.
  * `consistent`: the newest of the store that is of one point in time. `held`: a set of the same side shrank, and nobody has accepted that.
  * `accepted`: it carries the acceptance without which later sets would count as shrunk again. `presumed`: it is not known to be this
- * deployment's.
+ * deployment's. `awaited`: another store has yet to get it.
  */
 export type RetentionGuard = (typeof GUARDS)[number];
 
-const GUARDS = ['newest', 'verified', 'proven', 'needed', 'consistent', 'held', 'accepted', 'presumed'] as const;
+const GUARDS = [
+  'newest',
+  'verified',
+  'proven',
+  'needed',
+  'consistent',
+  'held',
+  'accepted',
+  'presumed',
+  'awaited',
+] as const;
 
 export interface BackupRetentionDecision {
   readonly set: BackupSet;
@@ -36,6 +47,8 @@ export interface BackupRetentionDecision {
   readonly keptBy: readonly RetentionReason[];
   /** Stores that hold it unharmed, too, and keep it: its restore point remains there. */
   readonly elsewhere: readonly string[];
+  /** Stores that have yet to get it, and never will if it goes. */
+  readonly lostTo: readonly string[];
 }
 
 export interface StoreRetention {
@@ -44,19 +57,69 @@ export interface StoreRetention {
   /** Newest first; only sets of this profile. */
   readonly fates: readonly BackupRetentionDecision[];
   readonly holds: readonly RetentionHold[];
+  /** Another store has yet to get some of its backups, and so may lack any of its slices. False once the hold has reached a limit. */
+  readonly isAwaited: boolean;
 }
 
-const DAY_MS = 86_400_000;
+type RetainedProfile = Pick<Profile, 'id' | 'stores' | DatabaseKind>;
 
-/** Of every store that has a rule; the others keep everything. `sets`, `slices`, and Redis' slices in `stream`: of all stores. */
+const DAY_MS = 86_400_000;
+/** A store holds a backup for another one for so many days beyond its own. */
+export const AWAITED_COPY_DAYS = 30;
+/** It also keeps room for so many times the uncompressed size of its newest backup: the next backup matters more than a late copy. */
+const ROOM_FOR_BACKUPS = 2;
+
+/** Of every store that has a rule; the others keep everything. `sets`, `slices`, and Redis' slices in `stream`: of all stores.
+ * `roomBytes`: what each store can still take, where that is known. */
 export function evaluateRetention(
-  profile: Pick<Profile, 'id' | 'stores' | DatabaseKind>,
+  profile: RetainedProfile,
   sets: readonly BackupSet[],
   slices: readonly OplogSlice[],
   nowMs: number,
   stream: readonly ReplStreamSlice[] = [],
+  roomBytes: Readonly<Record<string, number>> = {},
 ): readonly StoreRetention[] {
-  const { id: profileId, stores } = profile;
+  const { stores } = profile;
+  const known = knownOf(profile, sets, slices, nowMs, stream);
+  const { own, holds } = known;
+  const keepers = new Map(stores.map(({ id, keep }) => [id, keep ? keepersOf(heldIn(id, own), keep, known) : null]));
+  const wanted = new Map(stores.map(({ id, keep }) => [id, wantedCopies(id, keep, known)]));
+  const awaitedBy = (set: BackupSet): readonly string[] =>
+    stores.flatMap(({ id }) => (wanted.get(id)!.includes(set) ? id : []));
+  for (const { id, keep } of stores) {
+    const kept = keepers.get(id);
+    const going = heldIn(id, own).filter((held) => kept?.get(held.set.id)?.length === 0);
+    const awaited = going.filter(({ set, copy }) => isSound(copy) && awaitedBy(set).length > 0).map(({ set }) => set);
+    const freedBytes = going.reduce((sum, { set }) => sum + set.sizeBytes, 0);
+    for (const set of withinHoldLimits(awaited, keep, (roomBytes[id] ?? Infinity) + freedBytes, known))
+      kept!.get(set.id)!.push('awaited');
+  }
+  const stays = (storeId: string, setId: string): boolean => keepers.get(storeId)?.get(setId)?.length !== 0;
+  return stores.flatMap(({ id, keep }) => {
+    if (keep === undefined) return [];
+    const fates = heldIn(id, own).map(({ set }) => {
+      const elsewhere = set.copies.flatMap((copy) =>
+        copy.store !== id && isSound(copy) && stays(copy.store, set.id) ? [copy.store] : [],
+      );
+      const keptBy = keepers.get(id)?.get(set.id) ?? [];
+      return { set, keptBy, elsewhere, lostTo: keptBy.length === 0 && elsewhere.length === 0 ? awaitedBy(set) : [] };
+    });
+    const isAwaited =
+      spareBytes(roomBytes[id] ?? Infinity, known) >= 0 &&
+      fates.some(({ set }) => awaitedBy(set).length > 0) &&
+      fates.every(({ lostTo }) => lostTo.length === 0);
+    return [{ store: id, rule: keep, fates, holds, isAwaited }];
+  });
+}
+
+function knownOf(
+  profile: RetainedProfile,
+  sets: readonly BackupSet[],
+  slices: readonly OplogSlice[],
+  nowMs: number,
+  stream: readonly ReplStreamSlice[],
+): Known {
+  const { id: profileId } = profile;
   const own = sets
     .filter((set) => set.profileId === profileId)
     .sort((a, b) => b.startedMs - a.startedMs || (a.id < b.id ? 1 : -1));
@@ -67,60 +130,48 @@ export function evaluateRetention(
     ...databases.map((database) => proofs.find((set) => set[database] !== null && !set.isAdopted)),
   ];
   const holds = findRetentionHolds(own, profileId);
-  const known = { own, proven, holds, slices, stream, nowMs, sides: databases };
-  const keepers = new Map(stores.map(({ id, keep }) => [id, keep ? keepersOf(heldIn(id, own), keep, known) : null]));
-  const stays = (storeId: string, setId: string): boolean => keepers.get(storeId)?.get(setId)?.length !== 0;
-  return stores.flatMap(({ id, keep }) => {
-    if (keep === undefined) return [];
-    const fates = heldIn(id, own).map(({ set }) => ({
-      set,
-      keptBy: keepers.get(id)?.get(set.id) ?? [],
-      elsewhere: set.copies.flatMap((copy) =>
-        copy.store !== id && isSound(copy) && stays(copy.store, set.id) ? [copy.store] : [],
-      ),
-    }));
-    return [{ store: id, rule: keep, fates, holds }];
-  });
+  return { own, proven, holds, slices, stream, nowMs, sides: databases };
 }
 
-/**
- * Slices of a store that no moment of its days is restored with: those that end before the sets that `setsNeededFor` names, or before
- * the days themselves where no set does. A rule without days keeps them from the oldest set that stays. The last slice always
- * stays: the next one goes on from it. None goes while a set of MongoDB is held. Oldest first.
- */
-export function expiredOplogSlices(
-  { rule, fates }: StoreRetention,
-  slices: readonly OplogSlice[],
+/** The backups that a store has yet to get, as far as its own rule would keep them. Newest first. */
+export function copiesAwaitedBy(
+  storeId: string,
+  profile: RetainedProfile,
+  sets: readonly BackupSet[],
   nowMs: number,
-): readonly OplogSlice[] {
-  if (fates.some(({ set, keptBy }) => set.mongo !== null && keptBy.includes('held'))) return [];
-  const inOrder = [...slices].sort((a, b) => compareClusterTimes(a.upTo, b.upTo));
-  const bases = fates.flatMap(({ set, keptBy }) => {
-    const base = toMongoBaseBackup(set);
-    return base === null ? [] : [{ moment: base.moment, keptBy }];
-  });
-  const ofDays = rule.days === undefined ? [] : [msToClusterTime(nowMs - rule.days * DAY_MS)];
-  const staying = bases.filter((base) => (ofDays.length > 0 ? base.keptBy.includes('needed') : !isBackupExpired(base)));
-  const [first] = [...ofDays, ...staying.map(({ moment }) => moment)].sort(compareClusterTimes);
-  return first === undefined ? [] : inOrder.slice(0, -1).filter(({ upTo }) => compareClusterTimes(upTo, first) < 0);
-}
-
-/** The same of Redis' replication stream. `slices`: oldest first. */
-export function expiredRedisSlices(
-  { rule, fates }: StoreRetention,
-  slices: readonly ReplStreamSlice[],
-  nowMs: number,
-): readonly ReplStreamSlice[] {
-  if (fates.some(({ set, keptBy }) => set.redis !== null && keptBy.includes('held'))) return [];
-  const fromMs = rule.days === undefined ? -Infinity : nowMs - rule.days * DAY_MS;
-  const staying = fates.filter(
-    (fate) =>
-      !isBackupExpired(fate) && fate.set.positions && (fate.set.startedMs > fromMs || fate.keptBy.includes('needed')),
+): readonly BackupSet[] {
+  return wantedCopies(
+    storeId,
+    profile.stores.find(({ id }) => id === storeId)?.keep,
+    knownOf(profile, sets, [], nowMs, []),
   );
-  const sets = staying.map(({ set }) => set);
-  const firstMs = sets.at(-1)?.startedMs ?? -Infinity;
-  const unneeded = new Set(unneededRedisSliceIds(redisBaseBackups(sets, sets[0]?.profileId ?? ''), slices));
-  return slices.filter(({ id, upToMs }) => unneeded.has(id) && upToMs < firstMs);
+}
+
+function wantedCopies(storeId: string, rule: RetentionPolicy | undefined, known: Known): readonly BackupSet[] {
+  const awaited = known.own.filter((set) => set.ownership === 'own' && isAwaitedBy(set, storeId));
+  if (rule === undefined || awaited.length === 0) return awaited;
+  const asIfCopied = known.own.flatMap((set) =>
+    awaited.includes(set) ? { set, copy: set.copies[0]! } : heldIn(storeId, [set]),
+  );
+  const kept = keepersOf(asIfCopied, rule, known);
+  return awaited.filter(({ id }) => kept.get(id)!.length > 0);
+}
+
+function spareBytes(roomBytes: number, { own: [newest] }: Known): number {
+  const { mongo = 0, redis = 0 } = newest?.sizes?.bytes ?? {};
+  return roomBytes - ROOM_FOR_BACKUPS * Math.max(mongo + redis, newest?.sizeBytes ?? 0);
+}
+
+/** The newest of `sets` that are young enough, and that fit into `roomBytes` beside the next backups. */
+function withinHoldLimits(
+  sets: readonly BackupSet[],
+  rule: RetentionPolicy | undefined,
+  roomBytes: number,
+  known: Known,
+): readonly BackupSet[] {
+  let leftBytes = spareBytes(roomBytes, known);
+  const fromMs = known.nowMs - ((rule?.days ?? 0) + AWAITED_COPY_DAYS) * DAY_MS;
+  return sets.filter(({ startedMs, sizeBytes }) => startedMs > fromMs && (leftBytes -= sizeBytes) >= 0);
 }
 
 export function isBackupExpired({ keptBy }: Pick<BackupRetentionDecision, 'keptBy'>): boolean {
@@ -203,11 +254,7 @@ interface Known {
 }
 
 /** `held`: newest first. */
-function keepersOf(
-  held: readonly Held[],
-  rule: RetentionPolicy,
-  known: Known,
-): ReadonlyMap<string, readonly RetentionReason[]> {
+function keepersOf(held: readonly Held[], rule: RetentionPolicy, known: Known): ReadonlyMap<string, RetentionReason[]> {
   const { proven, holds, slices, stream, sides: databases, nowMs } = known;
   const kept = new Map<string, RetentionReason[]>(held.map(({ set }) => [set.id, []]));
   const keep = (by: RetentionReason, found: readonly (Held | undefined)[]): void => {

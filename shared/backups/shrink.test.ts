@@ -7,7 +7,8 @@ import { backupSet } from '../../test/fixtures/fleet-rows.ts';
 import type { BackupSet } from '../model/backup.ts';
 import type { Profile, RetentionPolicy } from '../model/profile.ts';
 import { DATABASE_KINDS, type DatabaseKind } from './marks.ts';
-import { isBackupExpired, evaluateRetention, expiredOplogSlices } from './retention.ts';
+import { isBackupExpired, evaluateRetention } from './retention.ts';
+import { expiredOplogSlices } from './retention-of-slices.ts';
 import { findRetentionHolds, unacceptedBackupShrinks, flagShrunkenBackups } from './shrink.ts';
 
 const DAY_MS = 86_400_000;

@@ -101,6 +101,10 @@ export interface BackupSet {
   readonly shrinks?: readonly BackupShrink[];
   /** From whichever copy has one. */
   readonly accepted?: BackupSizeAcceptance | undefined;
+  /** The stores that it was meant for, and that have not been given their copy. Absent: none. */
+  readonly awaitedBy?: readonly string[] | undefined;
+  /** Earlier backups that retention deleted before another store got them. Absent: none. */
+  readonly holes?: readonly StoreHole[] | undefined;
   /** Last verification of this very content. Null: never verified. */
   readonly verified: {
     readonly atMs: number;
@@ -116,6 +120,12 @@ export interface BackupSet {
   readonly replayed?: Readonly<Partial<Record<DatabaseKind, ReplayVerdict | undefined>>> | undefined;
   /** Last restore drill that came to a verdict. */
   readonly drill: RestoreDrillVerdict | null;
+}
+
+export interface StoreHole {
+  readonly store: string;
+  /** The ids of the backups that it never got. */
+  readonly sets: readonly string[];
 }
 
 /** Of the writes between two full backups. It bears no name of anything in them: the run has those. */
@@ -267,6 +277,8 @@ export interface StoreFreshness {
   readonly set: string | null;
   readonly finishedMs: number | null;
   readonly isScheduled: boolean;
+  /** The ids of the backups that were deleted before it got them, oldest first. Absent: none. */
+  readonly lost?: readonly string[];
 }
 
 export interface UnfinishedBackupInfo {

@@ -9,3 +9,8 @@ export function describeStoreFreshness({ state }: StoreFreshness): { readonly he
   const health = state === 'fresh' ? 'healthy' : state === 'waiting' ? 'unknown' : 'attention';
   return { health, words: viewText(`store.state.${state}`) };
 }
+
+/** Null if the store got every backup that was meant for it, or still can. */
+export function describeStoreHole(lost: readonly string[] = []): Text | null {
+  return lost.length === 0 ? null : viewText('store.hole', { count: lost.length, first: lost[0]!, last: lost.at(-1)! });
+}

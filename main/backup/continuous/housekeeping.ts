@@ -16,6 +16,9 @@ import { startMsFromBackupId } from '../set/set-folder.ts';
 import type { ReplacedBackupSlice, BackupSliceAdapter } from './slice-kind.ts';
 import type { BackupSliceTarget } from './write-slice.ts';
 import { writeRestoreGuide } from '../recovery/restore-guide.ts';
+import { copiesAwaitedBy } from '../../../shared/backups/retention.ts';
+import type { Profile } from '../../../shared/model/profile.ts';
+import { noteAwaitedCopies, noteDeliveredCopy } from '../stores/missed-copies.ts';
 
 /** Replaced slices stay this long, for listings that are under way and plans that were just made. */
 const REPLACED_SLICE_RETENTION_MS = 5 * 60_000;
@@ -23,6 +26,7 @@ const ABANDONED_MS = 3_600_000;
 
 export interface SliceHousekeepingOptions extends Omit<BackupSliceTarget, 'catalogue'> {
   readonly backups: BackupCatalogue;
+  readonly profile: Pick<Profile, 'id' | 'stores' | 'mongo' | 'redis'>;
   readonly side: ContinuousBackupDatabase;
   readonly kind: BackupSliceAdapter;
   /** The connection's other stores. */
@@ -128,20 +132,26 @@ async function* openEach(
 }
 
 /**
- * Gives another store the newest full backup, and the slices from its own oldest on: what its retention policy removed is not brought
+ * Gives another store the newest full backup and those that it has missed, and the slices from its own oldest on: what its retention policy removed is not brought
  * back. Slices wait until they are merged, which saves most requests.
  */
 async function copyInto(work: SliceHousekeepingOptions, storeId: string): Promise<void> {
   const { backups, kind, side: database, clock, signal } = work;
-  const [from, to] = [await readStore(work, work.storeId), await readStore(work, storeId)];
-  const base = from.sets.find(
+  const from = await readStore(work, work.storeId);
+  const own = from.sets.filter(
     (set) => set.ownership === 'own' && set[database] !== null && !set.isAdopted && set.verified?.ok !== false,
   );
+  const [base] = own;
   if (base === undefined) return;
-  if (!isIn(base, storeId)) {
-    const files = await (await backups.holderOf(base.id)).files(base.id, signal);
-    const store = await backups.find(storeId);
-    await store.put(base.id, files, { signal }, base.proven);
+  if (!isIn(base, storeId)) await noteAwaitedCopies(await backups.find(base.store), base.id, [storeId]);
+  const [to, store] = [await readStore(work, storeId), await backups.find(storeId)];
+  const awaited = copiesAwaitedBy(storeId, work.profile, to.sets, clock.now());
+  for (const set of own
+    .filter((each) => (each === base && !isIn(each, storeId)) || awaited.some(({ id }) => id === each.id))
+    .toReversed()) {
+    const holder = await backups.find(set.store);
+    await store.put(set.id, await holder.files(set.id, signal), { signal }, set.proven);
+    await noteDeliveredCopy(holder, set.id, store);
     await writeRestoreGuide(store);
   }
   const held = new Set(to.slices.map(({ id }) => id));

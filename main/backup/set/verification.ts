@@ -60,6 +60,11 @@ const BackupVerification = z.object({
     .nullable()
     .default(null),
   replayed: z.object({ mongo: ReplayVerdict.optional(), redis: ReplayVerdict.optional() }).optional(),
+  awaitedBy: z.array(z.string()).readonly().optional(),
+  holes: z
+    .array(z.object({ store: z.string(), sets: z.array(z.string()).readonly() }))
+    .readonly()
+    .optional(),
   /** Without it a set that shrank holds retention. */
   accepted: z
     .object({ atMs: z.number(), by: z.string(), runId: z.string(), sides: z.array(z.enum(DATABASE_KINDS)).readonly() })

@@ -7,11 +7,10 @@ import type { RetentionPolicy } from '../../../shared/model/profile.ts';
 import {
   isBackupExpired,
   isKeptPastRetention,
-  expiredRedisSlices,
   evaluateRetention,
-  expiredOplogSlices,
   type BackupRetentionDecision,
 } from '../../../shared/backups/retention.ts';
+import { expiredRedisSlices, expiredOplogSlices } from '../../../shared/backups/retention-of-slices.ts';
 import type { RetentionHold } from '../../../shared/backups/shrink.ts';
 import type { ReplStreamSlice } from '../../../shared/model/redis-coverage.ts';
 import { withDamagedSlices, type BackupSetCatalogue } from '../catalogue.ts';
@@ -30,8 +29,8 @@ const UNDO_DAYS = 7;
 export interface StoreRetentionDecision {
   readonly store: BackupSetStore;
   readonly rule: RetentionPolicy;
-  /** Sets of this profile in the store. */
-  readonly held: number;
+  /** Of all sets of this profile in the store, newest first. */
+  readonly fates: readonly BackupRetentionDecision[];
   /** Oldest first. */
   readonly goes: readonly BackupRetentionDecision[];
   /** Their time is over by the rule, and they stay all the same. Those that a hold keeps are not listed one by one. */
@@ -83,6 +82,7 @@ export async function readRetentionDecisions(
     slices,
     nowMs,
     await readRedisSlices(stream, profile.id),
+    Object.fromEntries((await Promise.all(stores.map(roomOf))).flat()),
   );
   const decisions = stores.map(async (store): Promise<StoreRetentionDecision[]> => {
     const own = all.find((each) => each.store === store.id);
@@ -96,7 +96,7 @@ export async function readRetentionDecisions(
       {
         store,
         rule: own.rule,
-        held: own.fates.length,
+        fates: own.fates,
         goes: over.filter((_, at) => !isLocked(at)),
         guarded: own.fates.filter(
           (fate) => isKeptPastRetention(fate) && !fate.keptBy.includes('held') && !fate.keptBy.includes('presumed'),
@@ -123,6 +123,12 @@ export async function readRetentionDecisions(
     ];
   });
   return (await Promise.all(decisions)).flat();
+}
+
+/** A bucket has no limit that Marsad could know. */
+async function roomOf(store: BackupSetStore): Promise<readonly (readonly [string, number])[]> {
+  const disk = store.kind === 'local' ? await store.workFolder().catch(() => null) : null;
+  return disk && disk.reserveBytes > 0 ? [[store.id, disk.freeBytes - disk.reserveBytes]] : [];
 }
 
 /** Those that are known to be this deployment's, up to the first that an object lock keeps: later ones are locked for longer. */

@@ -18,6 +18,7 @@ import type { BackupDeployment, StoresListing } from '../ownership/deployment.ts
 import { toBackupStoreError } from '../set/errors.ts';
 import { toBackupSet, type ListedBackupHeader } from '../set/open-set.ts';
 import type { BackupSetStore, StoredBackup, UnfinishedBackup } from './set-store.ts';
+import { joinStoreHoles } from '../../../shared/backups/stores/holes.ts';
 
 export interface StoreReading {
   readonly store: BackupSetStore;
@@ -71,7 +72,7 @@ export async function joinStoreReadings(readings: readonly StoreReading[], joini
   const rescued: Record<string, BackupSet> = {};
   for (const { state, sets: stored } of readings) {
     for (const { header, verification } of stored) {
-      const { accepted, replayed, ...checks } = verification;
+      const { accepted, replayed, awaitedBy = [], holes, ...checks } = verification;
       const listed = isRescueBackup(header) ? rescued : sets;
       const set = listed[header.id] ?? {
         ...toBackupSet(header, state.id, verification),
@@ -83,6 +84,8 @@ export async function joinStoreReadings(readings: readonly StoreReading[], joini
         ...set,
         copies: [...set.copies, { store: state.id, ...checks }],
         ...(isLatest && { accepted }),
+        ...(awaitedBy.length > 0 && { awaitedBy: [...new Set([...(set.awaitedBy ?? []), ...awaitedBy])] }),
+        ...(holes && { holes: joinStoreHoles([...(set.holes ?? []), ...holes]) }),
         ...(replayed && { replayed: { ...replayed, ...set.replayed } }),
       };
     }

@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { STORE_STATES } from '../../../shared/model/backup.ts';
 import { translateEngineText } from '../../../shared/texts/say-server.ts';
-import { describeStoreFreshness } from '../../../shared/views/store-freshness.ts';
+import { describeStoreFreshness, describeStoreHole } from '../../../shared/views/store-freshness.ts';
 import { runbookCommand } from '../../../shared/writers/marsad-command.ts';
 import { appError } from '../../kit/app-error.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
@@ -28,7 +28,10 @@ export function registerCheck(backups: Command): void {
     json: {
       ok: '',
       stores: [
-        { ...jsonOutputFields('id', 'place', 'set', 'finishedMs', 'isScheduled'), state: STORE_STATES.join(', ') },
+        {
+          ...jsonOutputFields('id', 'place', 'set', 'finishedMs', 'isScheduled', 'lost'),
+          state: STORE_STATES.join(', '),
+        },
       ],
       problems: [jsonOutputFields('id', 'title', 'cause')],
     },
@@ -57,9 +60,13 @@ export function registerCheck(backups: Command): void {
     lines: ({ ok, stores, problems }, draw) => [
       t(ok ? 'check.ok' : 'check.failed'),
       '',
-      ...stores.map((store) => {
+      ...stores.flatMap((store) => {
+        const hole = describeStoreHole(store.lost);
         const { health, words } = describeStoreFreshness(store);
-        return `${styleTerminalText('bold', store.id)}  ${escapeForTerminal(store.place)}  ${draw.health(health, words)}  ${store.set ?? ''}`;
+        return [
+          `${styleTerminalText('bold', store.id)}  ${escapeForTerminal(store.place)}  ${draw.health(health, words)}  ${store.set ?? ''}`,
+          ...(hole ? [`  ${draw.health('attention', hole)}`] : []),
+        ];
       }),
       ...problems.flatMap(({ title, cause, runbook }) => [
         '',

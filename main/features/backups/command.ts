@@ -40,6 +40,8 @@ import { registerConflicts, registerValueHistory } from './revert-commands.ts';
 import { FILL_IN, marsadCommand, runbookCommand } from '../../../shared/writers/marsad-command.ts';
 import { BACKUP_OWNERSHIPS } from '../../../shared/model/deployment.ts';
 import { describeOwnershipDoubt } from '../../../shared/views/backup-ownership.ts';
+import { backupsLostTo } from '../../../shared/backups/stores/holes.ts';
+import { describeStoreHole } from '../../../shared/views/store-freshness.ts';
 
 const t = terminalWords(en, ar);
 
@@ -122,6 +124,8 @@ export function registerBackups(program: Command): void {
               ...jsonOutputFields('of', 'name', 'before', 'now', 'comparedWith', 'isAccepted'),
             },
           ],
+          awaitedBy: '',
+          holes: [jsonOutputFields('store', 'sets')],
           accepted: jsonOutputFields('atMs', 'by', 'runId', 'sides'),
           verified: VERIFIED,
           proven: { atMs: t('json.proven'), ...jsonOutputFields('by', 'tookMs') },
@@ -179,7 +183,7 @@ export function registerBackups(program: Command): void {
         words.map((sentence) => draw.health(health, sentence)).join(' ') +
           (view.promise?.state === 'proven' ? '' : draw.command(way)),
         '',
-        ...view.stores.flatMap((store) => storeLines(store, view.pastTime[store.id] ?? [], draw)),
+        ...view.stores.flatMap((store) => storeLines(store, view.pastTime[store.id] ?? [], view.sets, draw)),
         ...[...new Set(view.retentionHolds.map(({ set }) => set))].map(
           (set) =>
             draw.health('attention', viewText('store.held')) +
@@ -230,10 +234,17 @@ function overIn({ fates }: StoreRetention): readonly string[] {
   return fates.filter(isBackupExpired).map(({ set }) => set.id);
 }
 
-function storeLines(store: BackupStoreState, over: readonly string[], draw: TerminalRenderer): readonly string[] {
+function storeLines(
+  store: BackupStoreState,
+  over: readonly string[],
+  sets: readonly BackupSet[],
+  draw: TerminalRenderer,
+): readonly string[] {
+  const hole = describeStoreHole(backupsLostTo(store.id, sets));
   const health = store.trouble === null ? 'healthy' : 'critical';
   return [
     `${styleTerminalText('bold', escapeForTerminal(store.id))}  ${draw.cell({ value: store.place })}  ${draw.health(health, describeBackupStore(store))}`,
+    ...(hole ? [`  ${draw.health('attention', hole)}`] : []),
     ...(over.length > 0
       ? [
           `  ${draw.say(viewText('store.over', { count: over.length }))}${draw.command(runbookCommand('plan', 'backup.retain'))}`,

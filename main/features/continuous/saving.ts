@@ -135,9 +135,15 @@ async function keepTidy(
     const kind = await CONTINUOUS_BACKUP_ADAPTERS[database].slices();
     const pool = new WorkerPool('low');
     const target = { storeId, profileId: profile.id, operator: engine.operator(), clock, pool, signal };
-    await runSliceHousekeeping({ ...target, backups, side: database, kind, copyTo, mayRemove: isHeld }).finally(() =>
-      pool.close(),
-    );
+    await runSliceHousekeeping({
+      ...target,
+      backups,
+      profile,
+      side: database,
+      kind,
+      copyTo,
+      mayRemove: isHeld,
+    }).finally(() => pool.close());
   }
   const haveUsersChanged = watchUserChanges(engine, session, database);
   async function renewBase(): Promise<void> {

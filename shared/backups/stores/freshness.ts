@@ -11,6 +11,7 @@ import {
 import type { DatabaseKind } from '../marks.ts';
 import { restorableFacts } from '../restorable.ts';
 import { isOwnerInDoubt } from '../own-sets.ts';
+import { backupsLostTo } from './holes.ts';
 
 /** What an enabled schedule puts into a store. */
 export interface ScheduledBackup {
@@ -41,7 +42,8 @@ export function checkStoreFreshness(
   );
   return Object.values(stores).map(({ id, place, failure }) => {
     const own = scheduled.filter(({ store }) => store === id);
-    const store = { id, place, isScheduled: own.length > 0 };
+    const lost = backupsLostTo(id, sets);
+    const store = { id, place, isScheduled: own.length > 0, ...(lost.length > 0 && { lost }) };
     if (failure) return { ...store, state: 'unreadable', set: null, finishedMs: null };
     const held = usable.filter(({ copies }) => copies.some((copy) => copy.store === id));
     const judge = (candidates: readonly BackupSet[], dueMs: number | null): Verdict => {

@@ -64,6 +64,7 @@ function tidy({ catalogue: backups }: Bench, aheadMs: number, stores: readonly s
       backups,
       storeId,
       copyTo,
+      profile: { id: 'bench', stores: [] },
       side: 'mongo',
       kind: OPLOG_SLICE_ADAPTER,
       mayRemove: () => mayRemove,

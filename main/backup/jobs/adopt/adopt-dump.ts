@@ -28,6 +28,7 @@ import {
 } from './adoption.ts';
 import { createByteProgress } from '../stored-set.ts';
 import type { AdoptDumpWords, TakeWords } from '../word-keys.ts';
+import { failingStoreWarnings } from '../failing-store.ts';
 
 const text = textsOf<AdoptDumpWords & TakeWords>();
 
@@ -65,6 +66,7 @@ export const importMongodumpJob = defineJob({
         }),
       })),
       warnings: [
+        ...failingStoreWarnings(common),
         text('warning.dated', { taken: formatUtcTime(dated.startedMs) }),
         text(hasOplog ? 'warning.oplog' : 'warning.moments'),
         ...(dump.kind === 'folder' ? [text('warning.folder')] : []),

@@ -33,6 +33,7 @@ import {
 } from './adoption.ts';
 import { createByteProgress } from '../stored-set.ts';
 import type { AdoptRdbWords, BackupWords, TakeWords } from '../word-keys.ts';
+import { failingStoreWarnings } from '../failing-store.ts';
 
 const text = textsOf<AdoptRdbWords & BackupWords & TakeWords>();
 
@@ -83,6 +84,7 @@ export const importRdbJob = defineJob({
         after: text('change.after', { shards: shards.length, bytes: sumFileSizes(parts) }),
       })),
       warnings: [
+        ...failingStoreWarnings(common),
         ...(await flushWarnings(
           shards.filter((_, index) => looks[index]!.isAof),
           beforeFlush,

@@ -18,7 +18,7 @@ import type { JobContext } from '../../context.ts';
 import { failedCheckFromErrorKey, check } from '../../../steps/make-steps.ts';
 import { formatUtcTime } from '../../../../shared/backups/moment.ts';
 import {
-  copyNewBackupStep,
+  copyToOtherStoresSteps,
   encryptionKeyCheck,
   noConcurrentBackupCheck,
   storeFreeSpaceCheck,
@@ -29,10 +29,12 @@ import { copyTargetStoreCheck, createByteProgress } from '../stored-set.ts';
 import { finaliseBackupStep } from '../take/read-servers.ts';
 import type { BackupWords, TakeWords, AdoptRdbWords } from '../word-keys.ts';
 import { isError } from '../../../../shared/errors/kinds.ts';
+import { parseBackupStoreIds } from '../../../../shared/backups/stores/store-ids.ts';
+import { failingStoreWarnings, findFailingStores, type SkippedStores } from '../failing-store.ts';
 
 const text = textsOf<BackupWords & TakeWords & AdoptRdbWords>();
 
-export interface DumpImportPlanData extends NewBackupPlanData {
+export interface DumpImportPlanData extends NewBackupPlanData, SkippedStores {
   /** The maximum space needed in the store. */
   readonly needsBytes: number;
   readonly copies: readonly string[];
@@ -53,7 +55,9 @@ type Given = z.infer<typeof DumpImportParameters> & { readonly database?: string
 
 /** Where the backup goes. */
 export async function planDumpImport(context: JobContext, { path, store, compression, taken, database }: Given) {
-  const { made, copies } = await chooseBackupStores(context, store);
+  const ids = parseBackupStoreIds(context.profile, store);
+  const failing = await findFailingStores(ids, (id) => context.backups.probe(id, (each) => each.test()));
+  const { made, copies } = await chooseBackupStores(context, store, failing);
   const stores = [...new Set([made, ...copies])];
   const parameters = {
     path,
@@ -65,6 +69,7 @@ export async function planDumpImport(context: JobContext, { path, store, compres
   const common = {
     store: made.id,
     copies: copies.map(({ id }) => id),
+    ...(failing.length > 0 && { failing }),
     compression,
     encrypts: encryptsBackups(context.profile),
     parameters,
@@ -98,6 +103,7 @@ export async function planTarImport(context: JobContext, tar: TarArchiveInfo, gi
       after: text('tar.after', { bytes }),
     })),
     warnings: [
+      ...failingStoreWarnings(data),
       text('warning.dated', { taken: formatUtcTime(dated.startedMs) }),
       text('tar.warning'),
       ...warnings,
@@ -145,13 +151,13 @@ export function dumpImportSteps(data: DumpImportPlanData, source: CheckStep, ado
   return [
     source,
     backupStoreCheck(data),
-    ...data.copies.map(copyTargetStoreCheck),
+    ...data.copies.filter((id) => !data.failing?.includes(id)).map(copyTargetStoreCheck),
     noConcurrentBackupCheck(data),
     ...(data.encrypts ? [encryptionKeyCheck(data)] : []),
     storeFreeSpaceCheck(data, () => Promise.resolve(data.needsBytes)),
     adopt,
     finaliseBackupStep(data),
-    ...data.copies.map((store) => copyNewBackupStep(data, store)),
+    ...copyToOtherStoresSteps(data),
     verifyBackupListedStep(data),
   ];
 }

@@ -15,6 +15,7 @@ import { type ActStep, type Step, defineJob } from '../job.ts';
 import { copyTargetStoreCheck } from '../stored-set.ts';
 import type { BackupWords, CopyMissedWords } from '../word-keys.ts';
 import { copyStoredBackup } from './copy.ts';
+import { isAwaitedBy } from '../../../../shared/backups/stores/holes.ts';
 
 const text = textsOf<BackupWords & CopyMissedWords>();
 
@@ -75,8 +76,9 @@ export const copyMissedBackupsStep = (data: SkippedStores, to: string): ActStep 
   );
 
 /**
- * Oldest first, so that a copy which breaks off leaves no gap. A backup that is older than the store's newest was deleted on purpose, and
- * one that its retention would not keep is not worth the traffic. `justTaken` does not count as the newest.
+ * Oldest first, so that a copy which breaks off leaves no gap. A backup is missed if it is noted as awaited. Without a note, as from an
+ * earlier release, it is missed only if it is newer than the store's newest, which `justTaken` is not: an older one was deleted on purpose.
+ * One that the store's retention would not keep is not worth the traffic.
  */
 async function missedBackups(
   { backups, profile, clock }: JobContext,
@@ -89,9 +91,15 @@ async function missedBackups(
   const isThere = ({ copies }: BackupSet): boolean => copies.some(({ store }) => store === storeId);
   const newestMs = own.find((set) => set.id !== justTaken && isThere(set))?.finishedMs ?? 0;
   const sources = new Map<string, string>();
-  for (const set of own.filter((each) => each.finishedMs > newestMs && !isThere(each)).toReversed()) {
+  for (const set of own
+    .filter((each) => isAwaitedBy(each, storeId) || (each.finishedMs > newestMs && !isThere(each)))
+    .toReversed()) {
     const from = set.copies.find(({ verified }) => verified?.ok !== false)?.store;
     if (from === undefined) continue;
+    if (isAwaitedBy(set, storeId)) {
+      sources.set(set.id, from);
+      continue;
+    }
     // A backup of an earlier passphrase does not say for which stores it was taken.
     const manifest = await backups.manifestOf(set.id, from).catch((error: unknown) => {
       if (error instanceof AppError && error.code === 'denied' && set.isEncrypted) return undefined;

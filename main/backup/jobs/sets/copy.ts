@@ -20,6 +20,7 @@ import {
 } from '../stored-set.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import type { CopyWords } from '../word-keys.ts';
+import { noteDeliveredCopy } from '../../stores/missed-copies.ts';
 
 const text = textsOf<CopyWords>();
 
@@ -107,6 +108,7 @@ export async function copyStoredBackup(
   if (isDamaged) await target.recordVerification(set, { verified }); // else it would take the place of a sound one
   const { accepted } = (await backups.list()).find(({ id }) => id === set) ?? {};
   if (accepted) await target.recordVerification(set, { accepted });
+  if (source) await noteDeliveredCopy(source, set, target);
   return done;
 }
 

@@ -6,6 +6,7 @@ import { describeBackupShrink } from '../../../../shared/backups/mark-words.ts';
 import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import { formatClusterTimeUtc, formatUtcTime } from '../../../../shared/backups/moment.ts';
 import {
+  AWAITED_COPY_DAYS,
   type RetentionGuard,
   restorePointMs,
   type BackupRetentionDecision,
@@ -88,7 +89,10 @@ export async function retentionWarnings(
       text('warning.hold', { kind: DATABASE_KIND_LABELS[side], set: set.id, what: describeBackupShrink(shrink) }),
     ),
     ...(lost > 0 ? [text('warning.points', { lost, oldest: formatUtcTime(Math.min(...oldest)) })] : []),
-    ...decisions.flatMap(({ store, guarded, locked }) => [
+    ...decisions.flatMap(({ store, goes, guarded, locked }) => [
+      ...goes.flatMap(({ set, lostTo }) =>
+        lostTo.length > 0 ? text('warning.lost', { set: set.id, stores: someOf(lostTo), days: AWAITED_COPY_DAYS }) : [],
+      ),
       ...guarded.map(({ set, keptBy }) =>
         text(`warning.${keptBy.at(-1) as Exclude<RetentionGuard, 'held' | 'presumed'>}`, {
           set: set.id,

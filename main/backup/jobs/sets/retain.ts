@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { parseBackupStoreIds } from '../../../../shared/backups/stores/store-ids.ts';
 import { findRetentionHolds } from '../../../../shared/backups/shrink.ts';
-import { textsOf, type Text } from '../../../../shared/text.ts';
+import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
 import { type BackupCatalogue, type BackupSetCatalogue } from '../../catalogue.ts';
 import { backupIdFromFolderName } from '../../set/set-folder.ts';
 import type { BackupSetStore } from '../../stores/set-store.ts';
@@ -20,6 +20,8 @@ import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { RetainWords } from '../word-keys.ts';
 import { backupsInDoubt } from '../../../../shared/backups/own-sets.ts';
 import { retentionChanges, retentionWarnings } from './retain-plan.ts';
+import { AWAITED_COPY_DAYS } from '../../../../shared/backups/retention.ts';
+import { noteHoles } from '../../stores/missed-copies.ts';
 
 const text = textsOf<RetainWords>();
 
@@ -254,6 +256,7 @@ function removal(data: RetainData, { id: storeId }: PlannedStore, planned: Going
       ];
       await context.record(sparedKey(journalName), spared);
       const going = names.filter((name) => !spared.includes(name));
+      if (now) await reportHoles(context, now, going);
       let keptVersions = false;
       for (const [index, name] of going.entries()) {
         context.signal.throwIfAborted();
@@ -265,6 +268,21 @@ function removal(data: RetainData, { id: storeId }: PlannedStore, planned: Going
       return done(going.length, spared.length);
     },
   };
+}
+
+/** The run ends as incomplete if it deletes a backup that another store has yet to get. */
+async function reportHoles(
+  context: StepContext,
+  { store, fates }: StoreRetentionDecision,
+  going: readonly string[],
+): Promise<void> {
+  for (const { set, lostTo } of fates.filter((fate) => going.includes(fate.set.id) && fate.lostTo.length > 0))
+    await context.missing(
+      `copy of ${set.id}`,
+      text('warning.lost', { set: set.id, stores: someOf(lostTo), days: AWAITED_COPY_DAYS }),
+    );
+  // A disk that is too full for the note must still be freed.
+  await noteHoles(context.backups, { store: store.id, fates }, going).catch(() => undefined);
 }
 
 async function removeRest(store: BackupSetStore, name: string): Promise<void> {

@@ -12,7 +12,7 @@ import type { BackupSetStore } from '../../stores/set-store.ts';
 import { damagedBackupError } from '../../verify/verify-set.ts';
 import { backupThreadPriority } from '../../workers/thread-priority.ts';
 import { type NewBackupPlanData, backupInProgress, observeBackupCopied } from '../../take/new-set.ts';
-import { isStoreSkipped } from '../failing-store.ts';
+import { isStoreSkipped, type SkippedStores, unlessStoreFails } from '../failing-store.ts';
 import type { ActStep, CheckStep, StepContext, VerifyStep } from '../job.ts';
 import type { JobContext } from '../../context.ts';
 import { check } from '../../../steps/make-steps.ts';
@@ -21,6 +21,7 @@ import { errorPart } from '../../../kit/app-error.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { BackupWords, TakeWords } from '../word-keys.ts';
 import { isError } from '../../../../shared/errors/kinds.ts';
+import { noteAwaitedCopies, noteDeliveredCopy } from '../../stores/missed-copies.ts';
 
 const text = textsOf<BackupWords & TakeWords>();
 
@@ -88,7 +89,7 @@ export const storeFreeSpaceCheck = (
     return { ok, text: text(ok ? 'space.ok' : 'space.short', { free, need, reserve }) };
   });
 
-export const copyNewBackupStep = (data: Pick<NewBackupPlanData, 'store'>, storeId: string): ActStep => ({
+const copyNewBackupStep = (data: Pick<NewBackupPlanData, 'store'>, storeId: string): ActStep => ({
   kind: 'act',
   id: `copy-${storeId}`,
   title: text('act.copy', { store: storeId }),
@@ -98,10 +99,28 @@ export const copyNewBackupStep = (data: Pick<NewBackupPlanData, 'store'>, storeI
     const { id } = backupInProgress(context)!;
     const source = await (await context.backups.find(data.store)).files(id, context.signal);
     const done = await copyBackupToStore(context, storeId, source, { proven: null });
-    await learnVerified(context, await context.backups.find(storeId), id);
+    const target = await context.backups.find(storeId);
+    await learnVerified(context, target, id);
+    await noteDeliveredCopy(await context.backups.find(data.store), id, target);
     return done;
   },
 });
+
+/** A store that fails gets its copy later: the backup is noted as awaited first, and retention holds it meanwhile. */
+export const copyToOtherStoresSteps = (
+  data: Pick<NewBackupPlanData, 'store'> & SkippedStores & { readonly copies?: readonly string[] },
+): readonly ActStep[] =>
+  (data.copies ?? []).map((storeId, index, all) => {
+    const step = unlessStoreFails(data, storeId, copyNewBackupStep(data, storeId));
+    return {
+      ...step,
+      async act(context) {
+        const [source, { id }] = [await context.backups.find(data.store), backupInProgress(context)!];
+        if (await source.has(id)) await noteAwaitedCopies(source, id, all.slice(index));
+        return step.act(context);
+      },
+    };
+  });
 
 const VERIFIED = journalKey<BackupVerification['verified']>('verified');
 

@@ -88,7 +88,7 @@ export async function prepareBackupPlan(
     redis,
     store: (await context.backups.store(made.id)).id,
     copies: copies.map(({ id }) => id),
-    ...(ids.length > 1 && { failing: failing.filter((id) => id !== made.id) }),
+    ...(context.profile.stores.length > 1 && { failing: failing.filter((id) => id !== made.id) }),
     redisFrom,
     redisBy: parameters.redisBy,
     compression,

@@ -5,12 +5,12 @@ import { textsOf, someOf, type Text } from '../../../../shared/text.ts';
 import { estimateMongoBackupBytes, estimateRedisBackupBytes } from '../../take/estimate-size.ts';
 import type { TakeBackupPlanData } from '../../take/plan-data.ts';
 import { earlierFailedBackups, MONGO_PART, REDIS_PART } from '../../take/resumable-part.ts';
-import { failingStoreWarnings, unlessStoreFails } from '../failing-store.ts';
+import { failingStoreWarnings } from '../failing-store.ts';
 import { type Step, defineJob } from '../job.ts';
 import type { JobContext } from '../../context.ts';
 import { copyMissedBackupsStep } from '../sets/copy-missed.ts';
 import {
-  copyNewBackupStep,
+  copyToOtherStoresSteps,
   encryptionKeyCheck,
   noConcurrentBackupCheck,
   readBackNewBackupStep,
@@ -142,7 +142,7 @@ export const takeBackupSteps = (data: TakeBackupPlanData): readonly Step[] => [
   ...(data.mongo ? [backUpMongoStep(data)] : []),
   finaliseBackupStep(data),
   ...(data.verifies ? [readBackNewBackupStep(data, data.isGentle)] : []),
-  ...(data.copies ?? []).map((store) => unlessStoreFails(data, store, copyNewBackupStep(data, store))),
+  ...copyToOtherStoresSteps(data),
   ...(data.failing ? [...new Set([data.store, ...(data.copies ?? [])])] : []).map((store) =>
     copyMissedBackupsStep(data, store),
   ),

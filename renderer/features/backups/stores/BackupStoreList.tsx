@@ -6,7 +6,7 @@ import { HelpLink } from '../../../components/HelpLink.tsx';
 import type { BackupStoreState } from '../../../../shared/model/backup.ts';
 import { isBackupExpired, type StoreRetention } from '../../../../shared/backups/retention.ts';
 import { describeBackupStore } from '../../../../shared/views/backups.ts';
-import { describeStoreFreshness } from '../../../../shared/views/store-freshness.ts';
+import { describeStoreFreshness, describeStoreHole } from '../../../../shared/views/store-freshness.ts';
 import { viewText, formatCellValue } from '../../../../shared/views/view.ts';
 import { Code } from '../../../components/Code.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
@@ -62,6 +62,7 @@ function Store({ store, fates, onRemove }: StoreProps) {
     data?.backups?.stores?.find(({ id }) => id === store.id),
   );
   const freshness = checked && !store.failure && describeStoreFreshness(checked);
+  const hole = describeStoreHole(checked?.lost);
   return (
     <div className={styles.store}>
       <div className={styles.head}>
@@ -72,6 +73,7 @@ function Store({ store, fates, onRemove }: StoreProps) {
       </div>
       <Code className={styles.place!}>{store.place}</Code>
       {freshness && <HealthLabel health={freshness.health}>{say(freshness.words)}</HealthLabel>}
+      {hole && <HealthLabel health="attention">{say(hole)}</HealthLabel>}
       {store.failure === 'unrecognised' && (
         <div>
           <ButtonLink href={href('runbooks', 'backup.accept-store', { store: store.id })}>
