@@ -18,6 +18,7 @@ import { assertDone, startBench } from '../../fixtures/bench/start-bench.ts';
 import { offeredRestore, proveDrawn, tidy, type Scene } from '../histories/drawn-events.ts';
 import { oneOf } from '../proof.ts';
 import { vocabularyOf } from './vocabulary.ts';
+import { claimEveryBackup } from '../../fixtures/backup/machines.ts';
 
 const DATABASES = [0, 1];
 const SHORT_TTL_MS = 1000;
@@ -86,9 +87,10 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
   }
   type Node = Awaited<ReturnType<typeof start>>;
 
+  const dataFolder = await servers.newFolder('data');
   async function follow(node: Node) {
     const bench = await startBench({
-      dataFolder: await servers.newFolder('data'),
+      dataFolder,
       lifetime,
       storeFolder,
       redisSeeds: [`127.0.0.1:${node.port}`],
@@ -193,7 +195,11 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
       const first = live;
       await note();
       await pointAt(await start());
-      if (random() < 0.5) await note().then(() => pointAt(first));
+      if (random() >= 0.5) return;
+      await note();
+      await pointAt(first);
+      // The first server has gone on, so only a person can say that the detour belongs to its history.
+      await claimEveryBackup(live.bench);
     },
     async 'upgrade by failover'() {
       version = newest;
@@ -235,6 +241,7 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
 
   const judge: Scene['judge'] = async (retain) => {
     await live.stop();
+    if (seed % 2 === 1) await claimEveryBackup(live.bench);
     if (random() < 0.5) await tidy(live.bench, 'redis', REDIS_SLICE_ADAPTER);
     await waitFor(() => Date.now() > ttlsEndMs);
     const { client, port } = await start();
