@@ -8,6 +8,7 @@ import { oneOf, seededRandom, verdictOf } from '../proof.ts';
 import { EVENTS, QUIET, STORES } from './events.ts';
 import { DAY_MS, install } from '../../fixtures/backup/unattended/installation.ts';
 import { backupIdsIn, holdsCurrentOrders, timeOfBackup } from '../../fixtures/backup/unattended/stores.ts';
+import { startNeighbour } from './neighbour.ts';
 
 /** `only` is matched against `<console or timer>/<event>`. */
 export async function prove(nights, { seed = 1, only = '' } = {}) {
@@ -25,11 +26,12 @@ export async function prove(nights, { seed = 1, only = '' } = {}) {
         seededRandom(seed),
       );
       const application = startApplication(site, lifetime);
+      const playNeighbour = await startNeighbour(site);
       const memory = { kept: { local: [], s3: [] }, openAlerts: new Set() };
       for (const [index, event] of events.entries()) {
         const night = await playNight(site, event, index + 1, memory);
         const row = [mode, String(index + 1), event.name, night.backedUp.join(', ') || 'none', String(night.messages)];
-        const found = [...night.faults, ...new Set(application.errors.splice(0))].map(
+        const found = [...night.faults, ...(await playNeighbour()), ...new Set(application.errors.splice(0))].map(
           (fault) => `${row.slice(0, 3).join(' ')}: ${fault}`,
         );
         console.error([row.join(' | '), ...found].join('\n'));
@@ -37,7 +39,7 @@ export async function prove(nights, { seed = 1, only = '' } = {}) {
         faults.push(...found);
       }
       const { sets } = JSON.parse(await site.marsad('backups', '--json'));
-      if (nights > 14 && !sets.some(({ proven }) => proven))
+      if (nights > 14 && !sets.some(({ id, proven }) => proven && !site.neighbourIds.includes(id)))
         faults.push(`${mode}: no weekly drill has proven a backup`);
       for (const store of STORES) await site.marsad('run', 'backup.drill', 'set=newest', `store=${store}`);
     } finally {
