@@ -2,7 +2,14 @@
 // classified by its code, because its text quotes names and values, and differs between services.
 // Never passes on a URI, a command or a document: only words of this file, the server's error name, and its short message.
 
-import { BSON, MongoError, MongoErrorLabel, MongoServerError, MongoServerSelectionError } from 'mongodb';
+import {
+  BSON,
+  MongoError,
+  MongoErrorLabel,
+  MongoServerError,
+  MongoServerSelectionError,
+  MongoWriteConcernError,
+} from 'mongodb';
 import { AppError, isCancelled } from '../../../shared/errors.ts';
 import {
   serverError,
@@ -38,6 +45,8 @@ const PEER_LOST: Meaning = { kind: 'interrupted', key: 'mongo.answered', code: '
 const WITHHELD: Meaning = { kind: 'withheld', key: 'mongo.withheld', code: 'unsupported' };
 const SERVER_WIDE: Meaning = { kind: 'server-wide' };
 const UNAUTHORIZED = 13;
+const MAX_TIME_EXPIRED = 50;
+const WRITE_CONCERN_TIMEOUT = 64;
 export const NOT_IN_CONFIGURATION = 93;
 const ATLAS_ERROR = 8000;
 
@@ -52,9 +61,9 @@ const SERVER_CODES: Readonly<Record<number, Meaning>> = {
   27: { key: 'mongo.noIndex', code: 'not_found' },
   43: INTERRUPTED, // CursorNotFound
   48: { key: 'mongo.nameTaken', code: 'conflict' },
-  50: { kind: 'server-wide', key: 'mongo.tooSlow', code: 'timeout' },
+  [MAX_TIME_EXPIRED]: { kind: 'server-wide', key: 'mongo.tooSlow', code: 'timeout' },
   59: { kind: 'withheld', key: 'mongo.unknownCommand', code: 'unsupported' },
-  64: NO_MAJORITY,
+  [WRITE_CONCERN_TIMEOUT]: NO_MAJORITY,
   76: { key: 'mongo.noSet', code: 'unsupported' },
   79: SERVER_WIDE, // UnknownReplWriteConcern
   89: PEER_LOST, // NetworkTimeout
@@ -208,6 +217,8 @@ function isOfHandshake(error: unknown): boolean {
 
 function serverCodeOf(error: unknown): number | undefined {
   if (typeof error !== 'object' || error === null) return undefined;
+  // The write was made, and its maxTimeMS ran out before its wtimeout while it waited for the other members.
+  if (error instanceof MongoWriteConcernError && error.code === MAX_TIME_EXPIRED) return WRITE_CONCERN_TIMEOUT;
   // A reply that was read with its BSON types has its code in one, too.
   if ('code' in error && (typeof error.code === 'number' || error.code instanceof BSON.Int32))
     return Number(error.code);

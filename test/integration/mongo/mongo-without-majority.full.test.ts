@@ -10,7 +10,11 @@ import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertEveryStepDone, readingOf, startBench } from '../../fixtures/bench/start-bench.ts';
 
 const servers = await testServers();
-const set = await servers.mongoSet({ ...STEADY_SET, members: [{}, {}, { arbiterOnly: true }] });
+const set = await servers.mongoSet({
+  ...STEADY_SET,
+  args: ['--setParameter', 'enableTestCommands=1'],
+  members: [{}, {}, { arbiterOnly: true }],
+});
 const target = { seeds: [...set.seeds], replicaSet: set.name };
 const dataFolder = await servers.newFolder('data');
 const bench = await startBench({
@@ -73,6 +77,11 @@ test('the member that is down can be taken out, and then a majority acknowledges
     (await Promise.all(plans)).map(({ blocked }) => blocked),
     [false, false],
   );
+  // On a slow primary, the lease's maxTimeMS runs out before its wtimeout does.
+  const primary = await set.members[0]!.connect();
+  const data = { failCommands: ['findAndModify'], blockConnection: true, blockTimeMS: 2000 };
+  await primary.db('admin').command({ configureFailPoint: 'failCommand', mode: { times: 1 }, data });
+  await primary.close();
   assertEveryStepDone(await bench.run('mongo.change-member', { member, votes: 'no' }));
   await orders.insertOne({ _id: 5 }, { writeConcern: { w: 'majority', wtimeoutMS: 10_000 } });
   assert.equal(await leaseHolder(), null, 'the lease that the primary kept alone is given back');
