@@ -187,6 +187,8 @@ export interface CollectionInBackup {
 export interface RedisSettingsInBackup {
   readonly set: string;
   readonly atMs: number;
+  /** The deployment that the backup was taken of. It is absent for this connection's own. */
+  readonly from?: string;
   /** The users that differ on the servers now. It is null if the nodes that were copied cannot be asked. */
   readonly changedUsers: readonly string[] | null;
   /** `host:port` */

@@ -81,9 +81,16 @@ export function backupsHandlers(engine: BackupsServices): Handlers<typeof backup
       const { backups } = await fleet.storesOf(profileId);
       const set = await backups.open(setId === 'newest' ? await newestRedisBackupId(backups, profileId) : setId);
       const { id, startedMs: atMs } = set.manifest;
+      const from = (await backups.list()).find((each) => each.id === id && each.profileId !== profileId)?.profileId;
       const compare = await prepareRedisUserComparison(set);
       const changedUsers = await compare({ mongo: null, redis: fleet.sessionOf(profileId)?.redis ?? null });
-      return (await readBackedUpRedisSettings(set)).map((node) => ({ ...node, set: id, atMs, changedUsers }));
+      return (await readBackedUpRedisSettings(set)).map((node) => ({
+        ...node,
+        set: id,
+        atMs,
+        ...(from && { from }),
+        changedUsers,
+      }));
     },
   };
 }

@@ -17,7 +17,7 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 const settingsJson = (): string => `
-JSON (--json): ${t('json.list')} {set, atMs, changedUsers[] | null, node, ranges, settings: null | {users[] | null, configuration | null, leftOut[]}}`;
+JSON (--json): ${t('json.list')} {set, atMs, from, changedUsers[] | null, node, ranges, settings: null | {users[] | null, configuration | null, leftOut[]}}`;
 
 interface SettingsOptions extends CommonCliOptions {
   readonly node?: string;

@@ -51,7 +51,8 @@ export function describeBackedUpUsers(
 }
 
 /** Whoever loads these settings must know whether their passwords are still the ones that applications use. */
-export function describeRedisSettingsAge({ set, atMs: at, changedUsers }: RedisSettingsInBackup): Wording {
+export function describeRedisSettingsAge({ set, atMs: at, from, changedUsers }: RedisSettingsInBackup): Wording {
+  if (from !== undefined) return w('settings.foreign', { set, at, from });
   if (changedUsers === null) return w('settings.unknown', { set, at });
   return w(changedUsers.length === 0 ? 'settings.same' : 'settings.changed', { set, at, names: someOf(changedUsers) });
 }

@@ -159,6 +159,7 @@ test('after a total loss, the application signs in with the passwords that it ha
   await rescue.follow(printed, /backup\.restore/, '--yes');
   const acl = await rescue.follow(printed, /backups settings/, '--file', 'acl');
   assert.equal(await rescue.marsad('backups', 'settings', 'newest', '--file', 'acl'), acl);
+  assert.equal((await rescue.json('backups', 'settings', 'newest'))[0].from, 'shop');
   await writeFile(rescue.aclFile, acl);
   await rescue.redis.call('ACL', 'LOAD');
 
