@@ -46,6 +46,8 @@ export interface OutageCase {
   readonly stays?: true;
   readonly needsBackup?: true;
   readonly isSplit?: true;
+  /** It cannot be brought about on these versions of Redis. */
+  readonly notOn?: { readonly versions: RegExp; readonly because: string };
 }
 
 const restartNamed = ({ restart, named }: Hands): Promise<void> => restart(named);
@@ -93,7 +95,12 @@ export const OUTAGE_CASES: readonly OutageCase[] = [
       isPermanent: true,
       losesData: true,
     },
-    { fault: 'half-forgotten', says: /Only some nodes have forgotten/, runs: ['redis.remove-node'] },
+    {
+      fault: 'half-forgotten',
+      says: /Only some nodes have forgotten/,
+      runs: ['redis.remove-node'],
+      notOn: { versions: /^(?!6\.|7\.0\.)/, because: 'from Redis 7.2, CLUSTER FORGET spreads by gossip' },
+    },
     {
       fault: 'lost-primaries',
       says: /There is no majority/,
@@ -112,7 +119,13 @@ export const OUTAGE_CASES: readonly OutageCase[] = [
     },
   ]),
   ...on('sentinel', [
-    { fault: 'older-replica', says: /too old to sync/, runs: [], byHand: restartNamed },
+    {
+      fault: 'older-replica',
+      notOn: { versions: /^6\./, because: 'no older Redis is supported' },
+      says: /too old to sync/,
+      runs: [],
+      byHand: restartNamed,
+    },
     {
       fault: 'damaged-aof',
       says: /is down/,

@@ -41,8 +41,11 @@ export const prove: Prove = (count, options) =>
   );
 
 const proveLabOutages: Prove = async (count, { only = '' } = {}) => {
-  const chosen = OUTAGE_CASES.filter(({ fault, shape }) => new RegExp(only).test(`${shape} ${fault}`)).slice(0, count);
-  if (chosen.length === 0) return { rows: [], closing: '', holds: null };
+  const { version } = await findProgram('redis-server');
+  const named = OUTAGE_CASES.filter(({ fault, shape }) => new RegExp(only).test(`${shape} ${fault}`)).slice(0, count);
+  const chosen = named.filter(({ notOn }) => !notOn?.versions.test(version));
+  const notRun = named.flatMap((each) => (chosen.includes(each) ? [] : `${each.fault}: ${each.notOn!.because}`));
+  if (chosen.length === 0) return { rows: [], closing: '', holds: null, notRun };
   process.env['MARSAD_OLDER_REDIS_SERVER'] = (await findTestServer('redis-6.2')).path;
   process.env['MARSAD_OLDER_MONGOD'] = (await findTestServer('mongo-6.0')).path;
 
@@ -64,7 +67,7 @@ const proveLabOutages: Prove = async (count, { only = '' } = {}) => {
       ...chosen.map((each) => [each.fault, each.logSays ? 'fleet --log' : 'first problem', results.get(each)!]),
     ],
     closing: `${passed.length} of ${chosen.length} outages were named and cured. ${passed.filter(({ logSays }) => logSays).length} needed the server's log, and ${passed.filter(({ byHand }) => byHand).length} a person on the machine.`,
-    ...verdictOf(chosen.length, chosen.length - passed.length, []),
+    ...verdictOf(chosen.length, chosen.length - passed.length, notRun),
   };
 };
 

@@ -62,12 +62,9 @@ export const forgottenNodes = onEachNode('redis.node-forgotten', 'attention', (v
     view.map.some(({ id, isMyself }) => !isMyself && id === ownLineOf(peer)?.id),
   );
   if (peers.length === 0 || peers.some(({ map }) => map.some(({ id }) => id === self.id))) return null;
-  const meet = `CLUSTER MEET ${self.host || hostOf(view.address)} ${self.port} ${self.busPort}`;
-  const step = sendCommandStep('rejoin', peers[0]!.address, meet);
-  const values = { server: view.address, command: meet, node: peers[0]!.address };
   // A replica that rejoins copies its primary, or the successor of that one.
   const primary = peers.find((peer) => ownLineOf(peer)!.id === self.primary);
-  const rejoin = [{ ...step, text: text('cure.rejoin', values) }];
+  const rejoin = [byRunbook('rejoin', 'redis.meet-nodes', { servers: view.address })];
   const isCopying = view.info['master_link_status'] === 'up' || primary === undefined;
   return {
     subject: view.address,

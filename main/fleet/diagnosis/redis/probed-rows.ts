@@ -126,7 +126,7 @@ export const PROBED_ROWS = {
     alert: notify(5),
     find: forgottenNodes,
     anywhere: ['redis.no-healthy-replica'],
-    runbooks: ['redis.command', 'backup.rescue'],
+    runbooks: ['redis.meet-nodes', 'backup.rescue'],
   },
   'redis.restarted-empty': {
     rank: 1,

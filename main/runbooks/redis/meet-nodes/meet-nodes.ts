@@ -1,5 +1,5 @@
-// Reconnects a cluster whose nodes came back at new addresses. It only introduces servers whose node ids the cluster has already, so it can
-// neither add a node nor merge two clusters.
+// Reconnects a cluster whose nodes came back at new addresses. It only introduces servers whose node ids the cluster has already, and
+// forgotten nodes without slots that still list its members. So it can neither add a stranger nor merge two clusters.
 
 import { z } from 'zod';
 import { formatAddress, parseAddress } from '../../../../shared/address.ts';
@@ -29,6 +29,7 @@ import {
   rescueSteps,
   type RescuePlan,
 } from '../../copies/rescue.ts';
+import { readNodeTimeoutMs } from '../large-keys/node-timeout.ts';
 import { copiesLostByMeeting } from './losing-copies.ts';
 import type en from './en.json';
 
@@ -40,8 +41,10 @@ interface MeetData {
   readonly movedIds: readonly string[];
   /** False if some nodes were found nowhere. The cluster may then stay down. */
   readonly isComplete: boolean;
-  /** Journals of older versions lack it. */
+  /** Journals of older versions lack these two. */
   readonly rescue?: RescuePlan | null;
+  /** The connections must hold so long before they count. */
+  readonly holdMs?: number;
 }
 
 interface Pair {
@@ -84,10 +87,10 @@ const meetAct = (data: MeetData): ActStep => ({
   title: text('act.meet'),
   commands: ringOf(data).map(({ from, to }) => ({ where: from.label, command: meetCommand(to).join(' ') })),
   cancellable: true,
-  observe: (context) => stepCompletionVerdict(async () => (await unconnectedPairs(context, data)).length === 0),
+  observe: (context) => stepCompletionVerdict(async () => (await unsteadyPairs(context, data)).length === 0),
   async act(context) {
-    const deadlineMs = performance.now() + GOSSIP_TIMEOUT_MS;
-    for (let pairs = ringOf(data); pairs.length > 0; pairs = await unconnectedPairs(context, data)) {
+    const deadlineMs = performance.now() + GOSSIP_TIMEOUT_MS + (data.holdMs ?? 0);
+    for (let pairs = ringOf(data); pairs.length > 0; pairs = await unsteadyPairs(context, data)) {
       if (performance.now() > deadlineMs) {
         const names = pairs.map(({ from, to }) => `${from.label} → ${to.label}`);
         throw appError('timeout', 'redis.not-reconnected', { pairs: someOf(names) });
@@ -141,8 +144,20 @@ async function plan(
   if (reading.summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
   const addresses = servers.split(/[\s,]+/).flatMap((word) => (word === '' ? [] : [formatAddress(parseAddress(word))]));
   const named = await Promise.all(addresses.map((address) => identifyNodeAtAddress(context, address)));
-  const foreign = named.find(({ nodeId }) => reading.nodes[nodeId] === undefined);
-  if (foreign) throw appError('bad_request', 'redis.not-of-this-cluster', { server: foreign.label });
+  const forgotten: string[] = [];
+  for (const node of named) {
+    const view = await readClusterNodesFrom(context, node);
+    const peers = view.flatMap(({ id, isMyself }) => (!isMyself && reading.views[id] ? [reading.views[id]] : []));
+    // A node that claims slots would lose their keys to their owner, or take them from it.
+    const hasSlots = view.some(({ isMyself, ranges }) => isMyself && ranges.length > 0);
+    if (!hasSlots && peers.length > 0 && !peers.flat().some(({ id }) => id === node.nodeId))
+      forgotten.push(node.nodeId);
+    else if (reading.nodes[node.nodeId] === undefined)
+      throw appError('bad_request', 'redis.not-of-this-cluster', { server: node.label });
+  }
+  // Every node pings every other within half of the node timeout.
+  const holdMs =
+    forgotten.length === 0 ? 0 : ((await readNodeTimeoutMs(context, named[0]!.id)) ?? 15_000) / 2 + HANDSHAKE_MS;
   const moved = [...(await nodesAtNewAddresses(context, reading)), ...named];
   if (moved.length === 0) throw appError('not_found', 'redis.no-moved-node');
   const byId = new Map([...nodesAtKnownAddresses(reading), ...moved].map((node) => [node.nodeId, node]));
@@ -153,7 +168,7 @@ async function plan(
   const losing = await copiesLostByMeeting(context, nodes);
   const { rescue, warnings } = planRescue(context, losing, 'redis.meet-nodes', { losingCopy });
   return {
-    title: text('plan.title', { count: movedIds.length }),
+    title: text(forgotten.length === movedIds.length ? 'plan.rejoin' : 'plan.title', { count: movedIds.length }),
     changes: movedIds.map((id) => ({
       where: byId.get(id)!.label,
       now: text('change.now', { id: id.slice(0, 8) }),
@@ -161,11 +176,12 @@ async function plan(
     })),
     warnings: [
       ...warnings,
-      text('warning.failover'),
+      ...(forgotten.length > 0 ? [text('warning.ban')] : []),
+      ...(forgotten.length < movedIds.length ? [text('warning.failover')] : []),
       ...(lost.length === 0 ? [] : [text('warning.lost', { nodes: someOf(lost.map(formatAddress).toSorted()) })]),
     ],
-    wayBack: text('wayBack'),
-    data: { nodes, movedIds, isComplete: lost.length === 0, rescue },
+    wayBack: text(forgotten.length > 0 ? 'wayBack.rejoin' : 'wayBack'),
+    data: { nodes, movedIds, isComplete: lost.length === 0, rescue, holdMs },
   };
 }
 
@@ -176,6 +192,14 @@ function meetCommand({ place }: LocatedClusterNode): string[] {
 /** Each moved node is met by the node before it. It has to be the receiver: a node corrects its own IP address only when it gets a MEET. */
 function ringOf({ nodes, movedIds }: MeetData): Pair[] {
   return nodes.flatMap((to, index) => (movedIds.includes(to.nodeId) ? [{ from: nodes.at(index - 1)!, to }] : []));
+}
+
+/** From Redis 7.2, the nodes tell each other for a minute to forget a node, so it may be dropped again with the next ping. */
+async function unsteadyPairs(context: RunbookContext, data: MeetData): Promise<Pair[]> {
+  const pairs = await unconnectedPairs(context, data);
+  if (pairs.length > 0 || !data.holdMs) return pairs;
+  await context.clock.sleep(data.holdMs, context.signal);
+  return unconnectedPairs(context, data);
 }
 
 async function unconnectedPairs(context: RunbookContext, { nodes, movedIds }: MeetData): Promise<Pair[]> {

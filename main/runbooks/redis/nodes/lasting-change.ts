@@ -4,6 +4,7 @@
 import { stat } from 'node:fs/promises';
 import { machineNowMs } from '../../../../shared/clock.ts';
 import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import { withTimeout } from '../../../kit/within-time.ts';
 import { parseInfo, replyFields, type RedisInfo } from '../../../servers/redis/reading/parse-info.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import type { RunbookContext, StepContext } from '../../engine/runbook.ts';
@@ -19,6 +20,8 @@ import type { ServerName } from './meeting.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
+
+const MACHINES_MS = 8000;
 
 /**
  * - `file`: the start command is known, and leaves the parameter to the file.
@@ -81,7 +84,8 @@ async function startCommandsOf(context: RunbookContext, servers: readonly Server
       commands.push(await machines.startCommandOf(service));
     return commands;
   };
-  return (await read().catch(nullOnServerError)) ?? [];
+  // The machine of a lost server may be silent, and a promotion must not wait for it.
+  return (await withTimeout(read(), { clock: context.clock, timeoutMs: MACHINES_MS }).catch(nullOnServerError)) ?? [];
 }
 
 async function originOn(

@@ -100,11 +100,7 @@ export async function checkNodeCanJoin(
   const known = others.find((id) => cluster?.ids.includes(id));
   if (known !== undefined && cluster!.ids.includes(server.id)) return refuse('server.member');
   if (known !== undefined) {
-    const { host, port, busPort } = server.place;
-    const meet = runbookOffer('rejoin', 'redis.command', {
-      command: `CLUSTER MEET ${host} ${port} ${busPort}`,
-      node: known,
-    });
+    const meet = runbookOffer('rejoin', 'redis.meet-nodes', { servers: address });
     // A node that claims slots may lose its keys when it meets their owner.
     return { ...refuse('server.forgotten'), offers: slots === 0 ? [meet] : [] };
   }

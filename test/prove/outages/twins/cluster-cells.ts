@@ -201,7 +201,7 @@ export const CLUSTER_CELLS: readonly Cell[] = [
       async 'a migration that left keys on both nodes'(site) {
         const it = await halfMigrated(site);
         await it.nodes[0].send(`CLUSTER SETSLOT 3300 MIGRATING ${it.ids[1]}`);
-        return { ...it, problem: /slots-open/, runs: /repair-slots:0/ };
+        return { ...it, problem: /slots-open/, runs: /^redis\.repair-slots:0$/ };
       },
     },
   ),
