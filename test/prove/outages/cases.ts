@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { LabServerLocation } from '../../../main/school/class-lab/platform.ts';
 import type { LabTopologyName } from '../../../shared/model/school/class-lab.ts';
 import type { LabFaultName } from '../../../shared/model/school/faults.ts';
+import { NO_LOADED_COUNT } from './twins/cell.ts';
 
 /** What a person can do on the machines. */
 export interface Hands {
@@ -46,8 +47,6 @@ export interface OutageCase {
   readonly stays?: true;
   readonly needsBackup?: true;
   readonly isSplit?: true;
-  /** It cannot be brought about on these versions of Redis. */
-  readonly notOn?: { readonly versions: RegExp; readonly because: string };
 }
 
 const restartNamed = ({ restart, named }: Hands): Promise<void> => restart(named);
@@ -99,7 +98,6 @@ export const OUTAGE_CASES: readonly OutageCase[] = [
       fault: 'half-forgotten',
       says: /Only some nodes have forgotten/,
       runs: ['redis.remove-node'],
-      notOn: { versions: /^(?!6\.|7\.0\.)/, because: 'from Redis 7.2, CLUSTER FORGET spreads by gossip' },
     },
     {
       fault: 'lost-primaries',
@@ -121,7 +119,6 @@ export const OUTAGE_CASES: readonly OutageCase[] = [
   ...on('sentinel', [
     {
       fault: 'older-replica',
-      notOn: { versions: /^6\./, because: 'no older Redis is supported' },
       says: /too old to sync/,
       runs: [],
       byHand: restartNamed,
@@ -241,3 +238,15 @@ export const OUTAGE_CASES: readonly OutageCase[] = [
     { fault: 'other-keyfile', says: /keyfile/, runs: [], byHand: restartNamed },
   ]),
 ];
+
+/** Says why an outage cannot be played on this version of Redis. */
+export function obstacleOn(version: string, { fault, shape }: OutageCase): string | undefined {
+  if (!version.startsWith('6.'))
+    return fault === 'half-forgotten' && !version.startsWith('7.0.')
+      ? 'from Redis 7.2, CLUSTER FORGET spreads by gossip'
+      : undefined;
+  if (fault === 'empty-restart') return NO_LOADED_COUNT;
+  const needsRedis7 =
+    shape === 'cluster' || ['older-replica', 'damaged-aof', 'tiny-sync-buffer', 'wrong-auth-pass'].includes(fault);
+  return needsRedis7 ? 'the class lab brings it about only from Redis 7' : undefined;
+}

@@ -26,7 +26,7 @@ import { findTestServer } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { onDrawnVersions } from './drawn-versions.ts';
 import { joined, unlessUnavailable, verdictOf, type Prove } from '../proof.ts';
-import { OUTAGE_CASES, type Hands, type OutageCase } from './cases.ts';
+import { obstacleOn, OUTAGE_CASES, type Hands, type OutageCase } from './cases.ts';
 import { firstProblemOn, followSteps, type Marsad } from './follow-board.ts';
 import { plainClient } from './plain-client.ts';
 import { saveRecording } from './recordings.ts';
@@ -43,8 +43,8 @@ export const prove: Prove = (count, options) =>
 const proveLabOutages: Prove = async (count, { only = '' } = {}) => {
   const { version } = await findProgram('redis-server');
   const named = OUTAGE_CASES.filter(({ fault, shape }) => new RegExp(only).test(`${shape} ${fault}`)).slice(0, count);
-  const chosen = named.filter(({ notOn }) => !notOn?.versions.test(version));
-  const notRun = named.flatMap((each) => (chosen.includes(each) ? [] : `${each.fault}: ${each.notOn!.because}`));
+  const chosen = named.filter((each) => obstacleOn(version, each) === undefined);
+  const notRun = named.flatMap((each) => (chosen.includes(each) ? [] : `${each.fault}: ${obstacleOn(version, each)}`));
   if (chosen.length === 0) return { rows: [], closing: '', holds: null, notRun };
   process.env['MARSAD_OLDER_REDIS_SERVER'] = (await findTestServer('redis-6.2')).path;
   process.env['MARSAD_OLDER_MONGOD'] = (await findTestServer('mongo-6.0')).path;

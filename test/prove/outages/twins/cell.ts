@@ -44,6 +44,9 @@ export interface Cell {
   readonly setUp: (site: Site) => Promise<Scene>;
 }
 
+/** Why a console that starts afterwards cannot name an empty restart, or offer its cure. */
+export const NO_LOADED_COUNT = 'Redis 6.2 does not report how many keys it has loaded';
+
 export const OWN_STATE = 'own state';
 
 export function cellsOf(cure: string, own: Cell['setUp'], lookAlikes: Readonly<Record<string, Cell['setUp']>>): Cell[] {

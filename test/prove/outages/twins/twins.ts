@@ -6,10 +6,11 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { mapConcurrently } from '../../../../main/kit/at-once.ts';
+import { findProgram } from '../../../../main/lab/programs/programs.ts';
 import { ensurePackagesUnpacked } from '../../../../main/lab/programs/unpacked.ts';
 import { Unavailable } from '../../../runner/unavailable.ts';
 import { seededRandom, verdictOf, type Prove } from '../../proof.ts';
-import { harmOf, type Cell, type SideResult } from './cell.ts';
+import { harmOf, NO_LOADED_COUNT, type Cell, type SideResult } from './cell.ts';
 import { CELLS } from './cells.ts';
 
 const NAMESPACE = ['--map-root-user', '--net'];
@@ -20,13 +21,16 @@ const SIDE_MS = 600_000;
 /** The seed chooses the cells where `count` is fewer than all. */
 export const proveTwins: Prove = async (count, { only = '', seed = 1 } = {}) => {
   const random = seededRandom(seed);
-  const named = CELLS.filter(({ cure, state }) => new RegExp(only).test(`twin ${cure}: ${state}`));
+  const wanted = CELLS.filter(({ cure, state }) => new RegExp(only).test(`twin ${cure}: ${state}`));
+  const { version } = await findProgram('redis-server');
+  const named = wanted.filter(({ cure }) => cure !== 'restore' || !version.startsWith('6.'));
+  const notRun = named.length < wanted.length ? [`twin restore: ${NO_LOADED_COUNT}`] : [];
   const drawn = named
     .map((cell) => [random(), cell] as const)
     .toSorted(([a], [b]) => a - b)
     .slice(0, count);
   const chosen = named.filter((cell) => drawn.some(([, each]) => each === cell));
-  if (chosen.length === 0) return { rows: [], closing: '', holds: null };
+  if (chosen.length === 0) return { rows: [], closing: '', holds: null, notRun };
   const env = await namespaceEnvironment();
   const rows = await mapConcurrently(chosen, AT_ONCE, async (cell) => {
     const row = [cell.cure, cell.state, ...(await playCell(cell, env))];
@@ -37,7 +41,7 @@ export const proveTwins: Prove = async (count, { only = '', seed = 1 } = {}) => 
   return {
     rows: [['cure', 'state', 'ran (exit code)', 'writes served, twin', 'missing, twin', 'harm'], ...rows],
     closing: `${rows.length - failed} of ${rows.length} cells left the application no worse off than their twins.`,
-    ...verdictOf(rows.length, failed, []),
+    ...verdictOf(rows.length, failed, notRun),
   };
 };
 
