@@ -29,6 +29,8 @@ trouble:
     ar: تحتاج إعادة تطبيق كتابات Redis إلى Redis أو Valkey على هذا الجهاز، بإصدار ليس أقدم من المفقود. يجلبه مرصد إذا كان micromamba أو conda مثبتًا.
   - en: Keys that exist in the new servers are kept. To overwrite them, add `redisConflict=replace`.
     ar: تبقى المفاتيح الموجودة في الخوادم الجديدة كما هي. لاستبدالها أضف `redisConflict=replace`.
+  - en: Marsad asks once whether the old backups are this deployment’s, and deletes none of them until then. Answer on the Backups screen. For staging, the answer is **Another deployment’s**.
+    ar: يسأل مرصد مرة واحدة هل النسخ القديمة لهذه المنظومة، ولا يحذف منها شيئًا قبل ذلك. أجب في شاشة النسخ الاحتياطية. الجواب في staging هو **لمنظومة أخرى**.
 next: [continuous-backup, restore-to-a-moment]
-keywords: [new machine, lost console, bare metal, refresh staging]
+keywords: [new machine, lost console, bare metal, refresh staging, whose backup, claim]
 more: [docs/restore.md#recover-from-a-store]

@@ -3,7 +3,7 @@
 import { DATABASE_KINDS } from '../../../shared/backups/marks.ts';
 import { qualifiedSourceName } from '../../../shared/backups/own-sets.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
-import type { BackupOwnership, DeploymentServerIds } from '../../../shared/model/deployment.ts';
+import type { BackupOwnership, DeploymentIdentity, DeploymentServerIds } from '../../../shared/model/deployment.ts';
 import { groupOlderBackups, logsOf, serverIdsOf, type OlderHeader } from './earlier-releases.ts';
 import { areOtherServers, matchServers, shortHash, type KnownDeployment } from './identity.ts';
 
@@ -12,7 +12,7 @@ export type ListedBackup = OlderHeader & Pick<BackupSet, 'id' | 'profileId' | 'd
 /** A slice, or anything else in a store that names its deployment. */
 export type ListedItem = OlderHeader & {
   readonly profileId: string;
-  readonly deployment?: { readonly id: string } | undefined;
+  readonly deployment?: (Pick<DeploymentIdentity, 'id'> & Partial<DeploymentIdentity>) | undefined;
 };
 export type OwnershipMark = Pick<BackupSet, 'profileId' | 'owner' | 'ownership'>;
 
@@ -98,6 +98,18 @@ export function decideOwnership(evidence: OwnershipEvidence): Ownership {
     return marks.set(key, mark).get(key)!;
   }
 
+  /** Servers that were moved may have slices before their first full backup. Those continue the history of the servers before them. */
+  function markOfSuccessor(
+    name: string,
+    { id, after = [], sinceMs = 0 }: NonNullable<ListedItem['deployment']>,
+  ): OwnershipMark | undefined {
+    if (byOwner.has(id) || own.has(id) || former.has(id)) return undefined;
+    const before = family.formerOf({ after, sinceMs }).find((owner) => byOwner.has(owner));
+    if (before === undefined || before === ownId) return undefined;
+    const mark = markOf(name, before);
+    return mark.ownership === 'own' ? { ...mark, ownership: 'presumed' } : mark;
+  }
+
   const ofSets = new Map(sets.map((set) => [set.id, markOf(set.profileId, owners.get(set.id)!)]));
   const older = sets.filter((set) => !set.deployment);
   const claimants = [...claims].flatMap(([id, all]) =>
@@ -126,7 +138,7 @@ export function decideOwnership(evidence: OwnershipEvidence): Ownership {
       const sole = new Map<string, string>();
       return items.map((item) => {
         const { profileId: name, deployment } = item;
-        if (deployment) return markOf(name, deployment.id);
+        if (deployment) return markOfSuccessor(name, deployment) ?? markOf(name, deployment.id);
         if (!sole.has(name)) sole.set(name, soleOlderOwner(name));
         const linked = logsOf(item).flatMap((log) => byLog.get(`${name} ${log}`) ?? []);
         const owner = sole.get(name) === shortHash(name) ? (linked[0] ?? shortHash(name)) : sole.get(name)!;

@@ -12,13 +12,7 @@ import type { MongoAccess } from '../../servers/mongo/mongo-access.ts';
 import type { RedisAccess } from '../../servers/redis/redis-access.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
 import { decideOwnership, type Claims, type ListedBackup, type Ownership } from './decide.ts';
-import {
-  deploymentAfterReading,
-  hasServerIds,
-  joinDeploymentInStores,
-  shortHash,
-  type ServersReading,
-} from './identity.ts';
+import { deploymentAfterReading, joinDeploymentInStores, shortHash, type ServersReading } from './identity.ts';
 import type { DatabaseReading } from './read-servers.ts';
 import {
   backupsWrittenHere,
@@ -36,6 +30,8 @@ const SERVERS_TIMEOUT_MS = 5000;
 const DECISION_LASTS_MS = 10_000;
 /** Servers are asked, and claims are read, at most this often for a listing. */
 const EVIDENCE_LASTS_MS = 60_000;
+/** Where no full backup is in doubt, claims only concern old slices, and a bucket is spared the request. */
+const CLAIMS_LAST_MS = 3_600_000;
 
 export interface DeploymentServers {
   readonly mongo: Pick<MongoAccess, 'client' | 'ready'> | null;
@@ -96,6 +92,8 @@ export function createBackupDeployment(
   let decided: { readonly atMs: number; readonly ownership: Promise<Ownership> } | undefined;
   let identified: { readonly atMs: number; readonly identity: Promise<DeploymentIdentity> } | undefined;
   const storedClaims = new Map<string, { readonly atMs: number; readonly claims: Promise<Claims> }>();
+  /** Backups of earlier releases whose place in the servers' logs shows that they are theirs. */
+  const ofTheseServers = new Set<string>();
   const writtenHere = new Map<string, boolean>();
   const isRecent = (last: { readonly atMs: number } | undefined, forMs: number): boolean =>
     Math.abs(clock.now() - (last?.atMs ?? Infinity)) < forMs;
@@ -122,21 +120,27 @@ export function createBackupDeployment(
   };
   const NO_ANSWER: ServersReading = { servers: {}, empty: [] };
 
-  async function meetServers(): Promise<void> {
+  async function meetServers(sets: readonly ListedBackup[] = []): Promise<void> {
     if (!withServers) return;
+    const older = sets.filter(({ deployment }) => !deployment);
     const { known } = await recall();
     const { readMongoIds, readRedisIds } = await import('./read-servers.ts');
     const inTime = (work: Promise<DatabaseReading> | null) =>
       work && withTimeout(work, { clock, timeoutMs: SERVERS_TIMEOUT_MS }).catch(() => null);
     const read = ({ mongo, redis }: DeploymentServers) =>
       Promise.all([
-        inTime(mongo && readMongoIds(mongo, known?.identity.servers.mongo)),
+        inTime(mongo && readMongoIds(mongo, known?.identity.servers.mongo, older)),
         inTime(redis && readRedisIds(redis)),
       ]);
-    const isFirst = known?.machine !== (await viewpoint).machine || !hasServerIds(known.identity.servers);
+    const isFirst =
+      known?.machine !== (await viewpoint).machine || databases.some((database) => !known.identity.servers[database]);
     const [mongo, redis] = await withServers(read, isFirst).catch(() => [null, null]);
     if (!mongo && !redis) return;
     const found: Record<DatabaseKind, DatabaseReading | null | undefined> = { mongo, redis };
+    for (const set of older) {
+      const held = DATABASE_KINDS.filter((database) => set[database]);
+      if (held.length > 0 && held.every((database) => found[database]?.hasTaken(set))) ofTheseServers.add(set.id);
+    }
     const servers = { ...(mongo && { mongo: mongo.ids }), ...(redis && { redis: redis.ids }) };
     await remember(
       await withReading({ servers, empty: DATABASE_KINDS.filter((database) => found[database]?.isEmpty) }),
@@ -149,17 +153,18 @@ export function createBackupDeployment(
     const isMoved = known?.machine !== machine || known.addresses !== addresses;
     const about = sets.find(({ deployment }) => isMoved || deployment?.id !== known.identity.id)?.id;
     if (about === undefined) return;
-    if (asked?.about !== about) asked = { atMs: clock.now(), about, done: meetServers() };
+    if (asked?.about !== about) asked = { atMs: clock.now(), about, done: meetServers(sets) };
     else if (!isRecent(asked, EVIDENCE_LASTS_MS)) {
       asked = { ...asked, atMs: clock.now() };
-      meetServers().catch(report);
+      meetServers(sets).catch(report);
     }
     await asked.done;
   }
 
-  function claimsIn({ stores }: StoresListing, id: string): Promise<Claims> {
+  function claimsIn({ stores, sets }: StoresListing, id: string): Promise<Claims> {
     const key = `${id} ${[...stores.keys()].join()}`;
-    if (!isRecent(storedClaims.get(key), EVIDENCE_LASTS_MS)) {
+    const isAlone = sets.every(({ deployment }) => deployment?.id === id);
+    if (!isRecent(storedClaims.get(key), isAlone ? CLAIMS_LAST_MS : EVIDENCE_LASTS_MS)) {
       // Without a claim, its backups are only in doubt.
       const all = Promise.all(
         [...stores.values()].map((objects) => readStoredClaims(objects, id).catch(() => undefined)),
@@ -171,7 +176,6 @@ export function createBackupDeployment(
 
   async function readClaims(listing: StoresListing, { known, claims }: DeploymentMemory): Promise<Map<string, Claims>> {
     const all = new Map(Object.entries(claims));
-    if (listing.sets.every(({ deployment }) => deployment && deployment.id === known?.identity.id)) return all;
     const ids = new Set([
       ...(known ? [known.identity.id] : []),
       ...listing.sets.flatMap(({ deployment }) => deployment?.id ?? []),
@@ -195,20 +199,21 @@ export function createBackupDeployment(
     return ids.filter((id) => writtenHere.get(id));
   }
 
-  /** The journals speak for the deployment that this machine had when it was upgraded, and for none that came after it. */
-  async function olderBackupsWrittenHere(
+  async function olderBackupsToClaim(
     { sets }: StoresListing,
-    memory: DeploymentMemory,
+    { known, claims: own }: DeploymentMemory,
     claims: ReadonlyMap<string, Claims>,
   ) {
-    const isUsed = (id: string): boolean => id in memory.claims || sets.some(({ deployment }) => deployment?.id === id);
-    if (memory.known?.identity.after.some(isUsed)) return [];
-    const isUnclaimed = ({ id, profileId, deployment }: ListedBackup): boolean =>
-      !deployment &&
-      profileId === profile.id &&
-      [...claims.values()].every((each) => !each[id]?.isOwn) &&
-      !claims.get(memory.known?.identity.id ?? '')?.[id];
-    return findWrittenHere(sets.filter(isUnclaimed).map(({ id }) => id));
+    const isAnswered = (id: string): boolean =>
+      [...claims].some(([by, each]) => each[id] && (each[id].isOwn || by === known?.identity.id));
+    const unclaimed = sets.filter(({ id, deployment }) => !deployment && !isAnswered(id));
+    const isUsed = (id: string): boolean => id in own || sets.some(({ deployment }) => deployment?.id === id);
+    // The journals speak for the deployment that this machine had when it was upgraded, and for none that came after it.
+    const named = known?.identity.after.some(isUsed)
+      ? []
+      : unclaimed.filter(({ profileId }) => profileId === profile.id);
+    const written = await findWrittenHere(named.map(({ id }) => id));
+    return unclaimed.flatMap(({ id }) => (written.includes(id) || ofTheseServers.has(id) ? id : []));
   }
 
   async function weigh(
@@ -229,7 +234,7 @@ export function createBackupDeployment(
     // What a copied machine remembers is not its own, but it gets an identity only when it writes or meets its servers.
     if (memory.known) memory = unanswered(memory);
     let claims = await readClaims(listing, memory);
-    const written = await olderBackupsWrittenHere(listing, memory, claims);
+    const written = await olderBackupsToClaim(listing, memory, claims);
     if (written.length > 0) {
       memory = await remember((before) => withClaims(unanswered(before), written, true));
       claims = await readClaims(listing, memory);

@@ -94,8 +94,7 @@ export function deploymentAfterReading(
   return { ...viewpoint, identity, wasEmpty: empty };
 }
 
-export const hasServerIds = (servers: DeploymentServerIds): boolean =>
-  DATABASE_KINDS.some((database) => servers[database]);
+const hasServerIds = (servers: DeploymentServerIds): boolean => DATABASE_KINDS.some((database) => servers[database]);
 
 function continues(known: KnownDeployment, servers: DeploymentServerIds, { addresses, machine }: Viewpoint): boolean {
   const matches = matchesOf(known.identity.servers, servers);

@@ -6,9 +6,10 @@ import type { OpenedBackup } from '../set/open-set.ts';
 import { createRateLimiter } from '../workers/pace.ts';
 import type { BackupSetStore } from './set-store.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import type { BackupSet } from '../../../shared/model/backup.ts';
+import { isRescueBackup, type BackupSet } from '../../../shared/model/backup.ts';
 import type { OwnershipMark } from '../ownership/decide.ts';
 import type { Manifest } from '../set/manifest.ts';
+import { someOf } from '../../../shared/text.ts';
 
 const NEWEST = 'newest';
 
@@ -27,8 +28,10 @@ export async function resolveBackupId(
 /** `sets`: all that the stores hold, newest first. */
 export function noOwnBackupError(sets: readonly Pick<BackupSet, 'id' | 'profileId' | 'ownership'>[]): AppError {
   const unclear = sets.find(({ ownership }) => ownership === 'unclear');
-  if (unclear === undefined) return appError('not_found', 'backup.profile-no-backup-set-yet');
-  return appError('not_found', 'backup.owner-unclear', { set: unclear.id, from: unclear.profileId });
+  if (unclear) return appError('not_found', 'backup.owner-unclear', { set: unclear.id, from: unclear.profileId });
+  const others = [...new Set(sets.flatMap((set) => (isRescueBackup(set) ? [] : set.profileId)))];
+  const advice = others.length > 0 ? ({ advice: 'backup.others-have-backups.hint' } as const) : {};
+  return appError('not_found', 'backup.profile-no-backup-set-yet', { others: someOf(others) }, advice);
 }
 
 /** Whose a backup is, also one that no store lists. A manifest alone names only its connection. */

@@ -89,7 +89,7 @@ export function createBaseBackups(engine: ContinuousServices, session: Session, 
   };
 }
 
-/** True if the newest full backup is over a day old, or if replaying what was saved since would take longer than loading it. */
+/** True if the newest full backup is over a day old or of earlier servers, or if replaying what was saved since would take longer than loading it. */
 export async function isBaseBackupDue(
   { backups, profile }: Pick<Session, 'backups' | 'profile'>,
   database: ContinuousBackupDatabase,
@@ -105,5 +105,5 @@ export async function isBaseBackupDue(
   const bytes = since.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   // The first of them may have begun long before the backup, so this is not asked again soon after one.
   const isLong = bytes > Math.max(LEAST_REPLAY_BYTES, base.sizeBytes) && nowMs - base.finishedMs > LONGEST_PAUSE_MS;
-  return isLong || nowMs - base.startedMs > OLDEST_BASE_MS;
+  return isLong || base.ownership !== 'own' || nowMs - base.startedMs > OLDEST_BASE_MS;
 }

@@ -78,7 +78,12 @@ test('one encrypted backup goes to a folder and a bucket; either copy verifies, 
   // A console that encrypts by a key gives it to the set in the bucket, and to the undo log of a revert.
   const key = randomBytes(32);
   const keyId = computeBackupKeyId(key);
-  const inBucket = { withoutLocal: true, stores: [target], storeKeys: { offsite: server.keys } };
+  const inBucket = {
+    redisSeeds: [`127.0.0.1:${node.options.port}`],
+    withoutLocal: true,
+    stores: [target],
+    storeKeys: { offsite: server.keys },
+  };
   const byKey = { ...inBucket, key: { keyId, recoveryText: formatKeyRecoveryText(key) } };
   const revert = { profileId: 'bench', runId: 'run-1', database: 'redis' };
   const reverting = await redisBench({ ...inBucket, passphrase: PASSPHRASE });

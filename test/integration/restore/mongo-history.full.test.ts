@@ -27,6 +27,7 @@ import {
 import { compareClusterTimes } from '../../../shared/backups/moment.ts';
 import { tidy } from '../../prove/histories/drawn-events.ts';
 import { MAIN } from '../../fixtures/processes/engine-file.ts';
+import { claimEveryBackup } from '../../fixtures/backup/machines.ts';
 
 const servers = await testServers();
 const { lifetime } = servers;
@@ -119,6 +120,7 @@ test('where two deployments were live under one connection, the plan asks for th
   await write('two', 1);
   await take(here);
   await write('two', 2, other.client);
+  await claimEveryBackup(there);
   await take(there);
   const secondOf = async (to: MongoClient): Promise<number> => Number.parseInt(await write('tick', 0, to));
   const begun = await secondOf(client);
@@ -127,6 +129,7 @@ test('where two deployments were live under one connection, the plan asks for th
   await slice(there);
   await waitFor(async () => (await secondOf(client)) > Number.parseInt(until));
   await slice(here);
+  await claimEveryBackup(here);
   await assert.rejects(here.engine.plan('bench', 'backup.restore', { until }), { details: { field: 'branch' } });
   const { branch } = (await readMongoPitrCoverage(here.catalogue, 'bench')).forks![0]!;
   assert.deepEqual(await restored(here, 'two', { until, branch }), [2, 3]);

@@ -159,7 +159,7 @@ test('a restore never puts the keys of a database that the target lacks into dat
   const taker = await consoleOn({ seeds: [`127.0.0.1:${source.port}`] });
   await runRunbook(taker, 'backup.take', { what: 'redis' });
   const seeds = [`127.0.0.1:${target.port}`];
-  const parameters = { set: 'newest', what: 'redis', redisConflict: 'replace' };
+  const parameters = { set: 'newest', from: taker.profileId, what: 'redis', redisConflict: 'replace' };
   const { app, profileId } = await consoleOn({ seeds }, taker);
   const { steps } = await app.call('runbooks.plan', { profileId, runbookId: 'backup.restore', parameters });
   assert.equal(steps.find(({ id }) => id === 'check-redisLargest')?.reading?.ok, false);

@@ -39,13 +39,13 @@ export const claimBackupsJob = defineJob({
     const period = { from: formatUtcTime(sets.at(-1)!.startedMs), to: formatUtcTime(sets[0]!.startedMs) };
     return {
       title: text(`plan.${owner}`, { backups: sets.length }),
+      outcome: { sentence: text(`outcome.${owner}`, period), figures: [] },
       changes: sets.map(({ id, ownership }) => ({
         where: id,
         now: text(`now.${ownership}`),
-        after: text(`after.${owner}`),
+        after: text(isOwn ? 'now.own' : 'now.other'),
       })),
       warnings: [
-        text('warning.taken', period),
         ...(servers.length > 0 ? [text('warning.servers', { servers: someOf(servers) })] : []),
         ...(isOwn && named.ownership === 'other' ? [text('warning.other')] : []),
         ...(isOwn ? expiryWarnings(context, all, sets) : []),

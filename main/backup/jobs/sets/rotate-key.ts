@@ -16,6 +16,7 @@ import type { JobContext } from '../../context.ts';
 import { check } from '../../../steps/make-steps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RotateKeyWords } from '../word-keys.ts';
+import { isOwnerInDoubt } from '../../../../shared/backups/own-sets.ts';
 
 const text = textsOf<RotateKeyWords>();
 
@@ -28,6 +29,7 @@ export const backupRotateKeyJob = defineJob({
   async plan({ backups, profile }) {
     if (!encryptsBackups(profile)) throw notEncrypting();
     const copies = await copiesToRotate(backups, profile);
+    const doubted = (await backups.list()).filter((set) => set.isEncrypted && isOwnerInDoubt(set)).length;
     const key = await backups.keys.keyName();
     const after = key === null ? text('change.passphrase') : text('change.key', { key });
     return {
@@ -37,7 +39,11 @@ export const backupRotateKeyJob = defineJob({
         now: text('change.now', { copies: copies.filter(({ store }) => store === id).length }),
         after,
       })),
-      warnings: [text('warning.old'), ...(hasBucket(profile.stores) ? [text('warning.versions')] : [])],
+      warnings: [
+        ...(doubted > 0 ? [text('warning.doubted', { doubted })] : []),
+        text('warning.old'),
+        ...(hasBucket(profile.stores) ? [text('warning.versions')] : []),
+      ],
       wayBack: text('wayBack'),
       data: { copies },
     };

@@ -38,7 +38,7 @@ const ownershipProblems: ProblemRule = ({ backups }) =>
       subject: owner,
       cause: ownership,
       values: { backups: sets.length, set },
-      runbook: { id: 'backup.claim', parameters: { set } },
+      ...(ownership === 'presumed' && { runbook: { id: 'backup.claim', parameters: { set, owner: 'this' } } }),
     });
   });
 

@@ -230,6 +230,24 @@ test('of an earlier release’s backups, each machine owns those that its journa
   assert.deepEqual(idsInFolder(store), [own[1], last, own[2]]);
 });
 
+test('a desk knows an earlier release’s backups by the logs of their running servers, and their slices go with them', async () => {
+  const { store, machineFor } = await sharedStore();
+  const live = { ...(await mongoWith('real')), redis: (await redisWith('real')).redis };
+  const timer = await machineFor(live);
+  await timer.take();
+  for (const value of ['later', 'last']) {
+    await live.orders.insertOne({ value }, { writeConcern: { w: 'majority' } });
+    await timer.marsad('run', 'backup.oplog-slice');
+  }
+  asEarlierRelease(store, timer);
+  const desk = await machineFor(live);
+  assert.deepEqual(await desk.check(), [0, 'fresh']);
+  await live.orders.insertOne({ value: 'new' }, { writeConcern: { w: 'majority' } });
+  const last = await desk.take();
+  assert.equal((await (await machineFor(live)).run('backup.retain')).code, 0);
+  assert.deepEqual([idsInFolder(store), idsInFolder(store, 'oplog').length], [[last], 1]);
+});
+
 test('two deployments of one name each save their writes, and each has its own RPO', async (context) => {
   const { store, machineFor } = await sharedStore();
   const sites = [];
