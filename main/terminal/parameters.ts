@@ -10,7 +10,7 @@ import { FILL_IN, runbookCommand, type MarsadCommand } from '../../shared/writer
 import { CURES_PARAMETER, takesCuresParameter } from '../../shared/views/cures.ts';
 import { terminalCommand } from './words.ts';
 
-/** Throws `bad_request` for a word that is no assignment, a name given twice, or one the runbook does not know. */
+/** Throws `bad_request` for a word that is no assignment, a name given two values, or one the runbook does not know. */
 export function parseKeyValueArguments(words: readonly string[], runbook: RunbookInfo): Record<string, string> {
   const { id, fields } = runbook;
   const pairs = words.map((word): [string, string] => {
@@ -19,14 +19,15 @@ export function parseKeyValueArguments(words: readonly string[], runbook: Runboo
       throw appError('bad_request', 'terminal.not-parameter', { word, usageOf: runbookUsageLine(id, fields) });
     return [word.slice(0, at), word.slice(at + 1)];
   });
-  const names = new Set<string>();
-  for (const [name] of pairs) {
+  const given = new Map<string, string>();
+  for (const [name, value] of pairs) {
     if (!fields.some((field) => field.name === name) && !(name === CURES_PARAMETER && takesCuresParameter(runbook))) {
       throw appError('bad_request', 'terminal.no-parameter', { id, name }, { hint: runbookUsageLine(id, fields) });
     }
-    if (names.has(name))
+    // A printed command may already have what the guide in an older store says to add.
+    if ((given.get(name) ?? value) !== value)
       throw appError('bad_request', 'terminal.given-twice', { name }, { hint: runbookUsageLine(id, fields) });
-    names.add(name);
+    given.set(name, value);
   }
   return Object.fromEntries(pairs);
 }

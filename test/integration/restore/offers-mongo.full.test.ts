@@ -65,7 +65,7 @@ test('the restore of a drop names that collection alone, and none that was creat
   assert.deepEqual(await Promise.all(counts), [1, 1, 2]);
 });
 
-test('after a wipe, recover offers the state before it, says how much each choice holds, and names the users that it leaves out', async () => {
+test('after a wipe, recover offers the state before it, says how much each choice holds, and brings the users into empty servers', async () => {
   const [old, fresh] = await Promise.all([deployment(), deployment()]);
   const fill = (database: string, documents: number) =>
     old.client
@@ -86,7 +86,11 @@ test('after a wipe, recover offers the state before it, says how much each choic
   await save();
   await bench.take({ verify: 'false' });
   const printed = await operator.read('backups', 'recover');
-  assert.match(printed, /about 350 documents.*dropped[^]*accounts=true[^]*as last saved.*about 1 document\b.*deleted/i);
+  assert.match(
+    printed,
+    /about 350 documents.*dropped[^]*accounts=true[^]*app@shop[^]*as last saved.*about 1 document\b.*deleted/i,
+  );
+  // The guide in the stores of earlier releases says to add it.
   assertExit(await operator.follow(printed.replace(' --profile', ' accounts=true --profile'), /backup\.restore/));
   const counts = ['shop', 'crm', 'ransom'].map((name) => fresh.client.db(name).collection('orders').countDocuments());
   assert.deepEqual(await Promise.all(counts), [300, 50, 0]);
