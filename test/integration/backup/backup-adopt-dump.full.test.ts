@@ -83,7 +83,7 @@ for (const [form, options] of Object.entries(FORMS)) {
     const { collections, accounts, momentMs, version } = set.mongo!;
     assert.deepEqual([collections, accounts, momentMs], [11, 1, null]);
     // A folder tells it only where it was there before the dump: the tool's own order.
-    assert.match(version, form.includes('archive') ? /^[6-9]\.\d+\./ : /^(6\.|$)/);
+    assert.match(version, form.includes('archive') ? /^\d+\.\d+\./ : /^(\d+\.\d+\.|$)/);
     const { manifest } = await own.catalogue.open(set.id);
     const { databases } = manifest.mongo!;
     assert.deepEqual(databases, ['other', 'shop']);

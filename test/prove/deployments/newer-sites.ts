@@ -28,7 +28,8 @@ const setOf = (line: '6.0' | '7.0' | '8.0' | '8.3'): Site => ({
     {
       name: `MongoDB ${line} with its own roles for backups, and a time series without the index it was given`,
       user: { roles: ['backup', 'restore', 'clusterMonitor', 'readWriteAnyDatabase'] },
-      steps: [['weather', { dropIndexes: 'sanaa', index: 'place_1_at_1' }]],
+      // MongoDB 6.0 gives a time series no index.
+      steps: line === '6.0' ? [] : [['weather', { dropIndexes: 'sanaa', index: 'place_1_at_1' }]],
       board: 'healthy',
       backup: 'whole',
     },
