@@ -40,6 +40,8 @@ test('the first steps lead a newcomer from no connection to a proven backup on a
     await dialog.getByLabel('Time', { exact: true }).fill('03:15');
     await dialog.getByLabel('Days to keep backups').fill('14');
     await dialog.getByLabel('Type Shop to let it').fill('Shop');
+    await dialog.getByText('Encrypt the backups').click();
+    await expect(dialog.getByText('leave out the passwords of Redis users')).toBeVisible();
     await dialog.getByRole('button', { name: 'Save schedule' }).click();
     await expect(dialog).toBeHidden();
     await expect(page.getByText('Backups are kept for 14 days.')).toBeVisible();
