@@ -1,6 +1,7 @@
 // Everything that can be wrong with a slot, made on real servers as it comes about, and what its repair has to bring back. The table is in
 // docs/redis.md.
 
+import assert from 'node:assert/strict';
 import type { Cluster } from 'ioredis';
 import type { RedisClusterHandle } from '../../../main/lab/servers/redis-cluster.ts';
 import { AppError } from '../../../shared/errors.ts';
@@ -206,7 +207,7 @@ export const ROWS: Readonly<Record<string, Row>> = {
   },
   'two primaries own it after a takeover in a split network': {
     says: 'now.dispute',
-    warns: 'rescue.planned',
+    warns: 'warning.choose',
     async make(patient) {
       const { source, target, slot, keys } = patient;
       await leaveAtTarget(patient, { [keys[0]!]: 'of the other side' });
@@ -219,6 +220,11 @@ export const ROWS: Readonly<Record<string, Row>> = {
     parameters: ({ source }) => ({ owner: source.id }),
     async after(patient) {
       const { source, target, bench, cluster } = patient;
+      const saved = Object.values((await bench.catalogue.read()).rescued ?? {});
+      assert.ok(
+        saved.some(({ redis }) => redis!.slotsCovered < 16_384),
+        'the rival is saved',
+      );
       const { port, busPort } = cluster.byId.get(target.id)!;
       await tell(patient, source, 'MEET', target.host, String(port), String(busPort));
       await waitFor(async () => (await bench.context.redis!.viewOf(target.id)).some(({ id }) => id === source.id));
