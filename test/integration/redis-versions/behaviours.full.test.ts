@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
-import type { RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
+import type { RedisProcess } from '../../../main/lab/servers/redis-process.ts';
 import { parseInfo } from '../../../main/servers/redis/reading/parse-info.ts';
 import { slotOfKey } from '../../../shared/slots.ts';
 import { STEADY_CLUSTER, testServers } from '../../fixtures/servers.ts';
@@ -12,7 +12,7 @@ import { BEHAVIOURS, VERSIONS, type Scene, type Server } from './behaviours.ts';
 
 const servers = await testServers();
 
-function serverOf(handle: RedisNodeHandle): Server {
+function serverOf(handle: RedisProcess): Server {
   async function send(command: string, ...more: string[]): Promise<string> {
     const [client, [name, ...words]] = [handle.connect(), command.split(' ')];
     const reply = await client.call(name!, ...words, ...more).catch(({ message }) => `-${message}`);
@@ -40,6 +40,10 @@ function sceneOn(name: (typeof VERSIONS)[number]): Scene {
       const replica = await node({ settings: { replicaof: `127.0.0.1 ${primary.handle.port}` } });
       await waitFor(async () => (await replica.info()).get('master_link_status') === 'up');
       return [primary, replica];
+    },
+    async sentinel() {
+      const { sentinels, nodes } = await servers.redisSentinel({ ...version, sentinels: 1, replicas: 0 });
+      return [serverOf(sentinels[0]!), serverOf(nodes[0]!)];
     },
     async strandedKey() {
       cluster ??= servers.redisCluster({ ...STEADY_CLUSTER, ...version, replicasPerPrimary: 0 });

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Redis } from 'ioredis';
 import { processCommandLine } from '../../../main/kit/platform/process-table.ts';
-import type { RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
+import type { RedisProcess } from '../../../main/lab/servers/redis-process.ts';
 import { countHiddenKeys } from '../../../main/servers/redis/keys/hidden-keys.ts';
 import { isHistoryWithin } from '../../../main/servers/redis/health/history.ts';
 import { hasPausedClient, maxmemoryUsageBytes } from '../../../main/servers/redis/health/server-state.ts';
@@ -16,7 +16,7 @@ export const VERSIONS = ['redis-6.2', 'redis-7.0', 'redis-8.8', 'valkey-9.1'] as
 type Version = (typeof VERSIONS)[number];
 
 export interface Server {
-  readonly handle: RedisNodeHandle;
+  readonly handle: RedisProcess;
   connect(): Redis;
   /** An error is a reply that begins with `-`. */
   send(command: string, ...more: string[]): Promise<string>;
@@ -26,6 +26,8 @@ export interface Server {
 export interface Scene {
   node(options?: TestNodeOptions): Promise<Server>;
   pair(): Promise<readonly [primary: Server, replica: Server]>;
+  /** One Sentinel, which monitors the primary as `lab`. */
+  sentinel(): Promise<readonly [sentinel: Server, primary: Server]>;
   /** A slot that no other row uses, in a cluster that the rows share. `key` lies in it, and `holder` has a stray copy of it. */
   strandedKey(): Promise<{
     owner: Server;
@@ -210,6 +212,25 @@ export const BEHAVIOURS: readonly Behaviour[] = [
       const reply = await server.send('SCRIPT KILL');
       await server.handle.kill();
       return reply.startsWith('-UNKILLABLE');
+    },
+  },
+
+  // Sentinels.
+  {
+    says: 'a Sentinel connects again when its auth-pass changes',
+    usedBy: ['runbooks/redis/sentinel-login/sentinel-login.ts'],
+    except: { on: ['redis-6.2'], instead: 'The Sentinel is reset as well.' },
+    async holds({ sentinel }) {
+      const [watcher, primary] = await sentinel();
+      const connection = async () =>
+        /^id=(\d+) .* name=sentinel-\w+-cmd /m.exec(await primary.send('CLIENT LIST'))?.[1];
+      const before = await waitFor(connection);
+      await watcher.send('SENTINEL SET lab auth-pass new');
+      // A Sentinel pings once a second, so it has used its connection after three more pings.
+      const pings = async () => Number(/calls=(\d+)/.exec((await primary.info()).get('cmdstat_ping') ?? '')?.[1] ?? 0);
+      const enough = (await pings()) + 3;
+      await waitFor(async () => (await pings()) >= enough);
+      return (await connection()) !== before;
     },
   },
 

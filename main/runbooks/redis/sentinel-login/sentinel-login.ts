@@ -1,7 +1,7 @@
 // Gives the Sentinels the credentials of the connection, for a primary that rejects theirs. It needs no quorum.
 
 import { z } from 'zod';
-import { textsOf } from '../../../../shared/text.ts';
+import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { unjoinedNodeId } from '../../../servers/redis/redis-access.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
@@ -20,6 +20,8 @@ interface LoginData {
   readonly master: string;
   readonly primary: string;
   readonly sentinels: readonly ServerName[];
+  /** A Sentinel of Redis 6 signs in only when it connects, and keeps a connection that is refused. Journals of older versions lack it. */
+  readonly resets?: readonly ServerName[];
 }
 
 export const redisSentinelLoginRunbook = defineRunbook({
@@ -35,18 +37,21 @@ export const redisSentinelLoginRunbook = defineRunbook({
     const group = await sentinelGroup(context);
     const { username: user = 'default', signIn } = context.profile.redis!;
     if (signIn !== undefined) throw appError('unsupported', 'sign-in.not-for-sentinels');
-    const sentinels = reachableSentinels(group)
-      .filter(({ opinion }) => opinion !== null)
-      .map(sentinelServerName);
+    const monitoring = reachableSentinels(group).filter(({ opinion }) => opinion !== null);
+    const sentinels = monitoring.map(sentinelServerName);
+    const resets = monitoring.filter(({ version }) => version.startsWith('6.')).map(sentinelServerName);
     return {
       title: text('plan.title', { master: group.master }),
       changes: sentinels.map(({ label }) => ({ where: label, now: text('now'), after: text('after', { user }) })),
-      warnings: [text('warning.file', { user })],
+      warnings: [
+        text('warning.file', { user }),
+        ...(resets.length > 0 ? [text('warning.reset', { servers: someOf(resets.map(({ label }) => label)) })] : []),
+      ],
       wayBack: text('wayBack'),
-      data: { master: group.master, primary: requireAgreedPrimary(group), sentinels } satisfies LoginData,
+      data: { master: group.master, primary: requireAgreedPrimary(group), sentinels, resets } satisfies LoginData,
     };
   },
-  steps: ({ master, primary, sentinels }: LoginData): readonly Step[] => [
+  steps: ({ master, primary, sentinels, resets = [] }: LoginData): readonly Step[] => [
     check('accepted', async (context) => {
       await redisOf(context).command(unjoinedNodeId(primary), ['PING']);
       return { ok: true, text: text('accepted.ok', { primary }) };
@@ -63,6 +68,20 @@ export const redisSentinelLoginRunbook = defineRunbook({
         const { username, password } = loginForSentinels(context, primary);
         const command = ['SENTINEL', 'SET', master, 'auth-user', username ?? '', 'auth-pass', password ?? ''];
         await Promise.all(sentinels.map(({ id }) => redisOf(context).command(id, command)));
+        return undefined;
+      },
+    }),
+    journalledAct('reset', {
+      id: 'reset',
+      title: text('act.reset'),
+      commands: resets.map(({ label }) => ({
+        where: label,
+        command: formatRedisCliCommand(label, 'SENTINEL', 'RESET', master),
+      })),
+      isLeftOut: resets.length === 0,
+      cancellable: false,
+      async act(context) {
+        for (const { id } of resets) await redisOf(context).command(id, ['SENTINEL', 'RESET', master]);
         return undefined;
       },
     }),

@@ -63,6 +63,8 @@ async function syncLoop(site, limit) {
 async function sentinelsShutOut(site) {
   const it = await watched(site, [PASSWORD, PASSWORD], ['auth-pass main old']);
   await tellSentinels(it, 'SET main auth-pass wrong');
+  // A Sentinel of Redis 6.2.6 keeps the connections on which it has signed in.
+  for (const node of it.nodes) await node.send('CLIENT KILL TYPE normal');
   for (const sentinel of it.sentinels) await sentinel.until('SENTINEL MASTER main', /s_down/);
   return { ...it, problem: /shut-out/ };
 }
