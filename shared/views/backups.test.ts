@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { backupSet, backupsWith } from '../../test/fixtures/fleet-rows.ts';
 import { cells, factWords, words } from '../../test/fixtures/view-words.ts';
-import { backupsOfDeployment } from '../backups/own-sets.ts';
+import { backupsOfDeployment } from '../backups/stores/own-sets.ts';
 import type { BackupSet } from '../model/backup.ts';
 import {
   backupFacts,

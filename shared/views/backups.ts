@@ -37,7 +37,7 @@ import {
   type CellDisplayValue,
   type ViewTextKey,
 } from './view.ts';
-import { backupsOfDeployment } from '../backups/own-sets.ts';
+import { backupsOfDeployment } from '../backups/stores/own-sets.ts';
 import { backupOwnershipLabels } from './backup-ownership.ts';
 
 /** All sets are listed. Only those in `own` are promised. */

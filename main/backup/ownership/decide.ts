@@ -1,7 +1,7 @@
 // Decides whose each backup and slice is. Retention, `newest`, the check of the stores, the RPO and drills all follow from this. Pure.
 
 import { DATABASE_KINDS } from '../../../shared/backups/marks.ts';
-import { qualifiedSourceName } from '../../../shared/backups/own-sets.ts';
+import { qualifiedSourceName } from '../../../shared/backups/stores/own-sets.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { BackupOwnership, DeploymentIdentity, DeploymentServerIds } from '../../../shared/model/deployment.ts';
 import { groupOlderBackups, logsOf, serverIdsOf, type OlderHeader } from './earlier-releases.ts';

@@ -1,7 +1,7 @@
 // `marsad backups`: the sets of every store, newest first, and what an interrupted backup left behind.
 
 import type { Command } from 'commander';
-import { backupsInDoubt, backupsOfDeployment } from '../../../shared/backups/own-sets.ts';
+import { backupsInDoubt, backupsOfDeployment } from '../../../shared/backups/stores/own-sets.ts';
 import type { BackupSet, BackupsState, BackupStoreState } from '../../../shared/model/backup.ts';
 import { wordingToText } from '../../../shared/text.ts';
 import { describeBackupOmissions } from '../../../shared/backups/mark-words.ts';

@@ -17,7 +17,7 @@ import en from './en.json' with { type: 'json' };
 import { gatherReport, type ReportData } from './gather.ts';
 import { renderReportMarkdown, reportTitle } from './write-report.ts';
 import type { Services } from '../feature.ts';
-import { backupsOfDeployment } from '../../../shared/backups/own-sets.ts';
+import { backupsOfDeployment } from '../../../shared/backups/stores/own-sets.ts';
 
 export type ReportsServices = Services<'host' | 'clock' | 'lifetime' | 'report' | 'language' | 'fleet' | 'notifier'>;
 

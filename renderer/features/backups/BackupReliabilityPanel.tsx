@@ -1,6 +1,6 @@
 // Says whether one could rely on the newest set, on top of the Backups screen, with the way to prove it anew and how long a proof counts.
 
-import { backupsOfDeployment } from '../../../shared/backups/own-sets.ts';
+import { backupsOfDeployment } from '../../../shared/backups/stores/own-sets.ts';
 import { sortBackupsNewestFirst, type BackupsState } from '../../../shared/model/backup.ts';
 import { DEFAULT_SETTINGS } from '../../../shared/model/settings.ts';
 import { describeRestorability } from '../../../shared/views/backups.ts';

@@ -26,7 +26,7 @@ import styles from './BackupsScreen.module.css';
 import { OtherConnectionBackupsPanel } from './OtherConnectionBackupsPanel.tsx';
 import { EditConnectionButton, FirstStore } from '../profiles/first-store/FirstStore.tsx';
 import { BackupSchedules } from '../schedules/backups/BackupSchedules.tsx';
-import { isBackupOfDeployment } from '../../../shared/backups/own-sets.ts';
+import { isBackupOfDeployment } from '../../../shared/backups/stores/own-sets.ts';
 import { OwnershipQuestions } from './OwnershipQuestions.tsx';
 
 export function BackupsScreen() {

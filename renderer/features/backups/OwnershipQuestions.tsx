@@ -1,6 +1,6 @@
 // Asks whose some backups are, where the evidence does not tell. Shown only until somebody has answered.
 
-import { backupsInDoubt } from '../../../shared/backups/own-sets.ts';
+import { backupsInDoubt } from '../../../shared/backups/stores/own-sets.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import { describeOwnershipDoubt } from '../../../shared/views/backup-ownership.ts';
 import { ButtonLink } from '../../components/Button.tsx';

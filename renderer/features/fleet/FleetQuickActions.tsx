@@ -2,7 +2,7 @@
 
 import { memo } from 'react';
 import { formatAddress } from '../../../shared/address.ts';
-import { backupsOfDeployment } from '../../../shared/backups/own-sets.ts';
+import { backupsOfDeployment } from '../../../shared/backups/stores/own-sets.ts';
 import { sortBackupsNewestFirst } from '../../../shared/model/backup.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { presentIn } from '../../../shared/model/health.ts';

@@ -10,7 +10,7 @@ import {
 } from '../../model/backup.ts';
 import type { DatabaseKind } from '../marks.ts';
 import { restorableFacts } from '../restorable.ts';
-import { isOwnerInDoubt } from '../own-sets.ts';
+import { isOwnerInDoubt } from './own-sets.ts';
 import { backupsLostTo } from './holes.ts';
 
 /** What an enabled schedule puts into a store. */

@@ -16,7 +16,7 @@ import { OPLOG_STORE_FOLDER, REDIS_STREAM_STORE_FOLDER } from '../../catalogue.t
 import { type StoreRetentionDecision } from '../../stores/retention-decisions.ts';
 import type { JobContext } from '../../context.ts';
 import type { RetainWords } from '../word-keys.ts';
-import { isOwnerInDoubt } from '../../../../shared/backups/own-sets.ts';
+import { isOwnerInDoubt } from '../../../../shared/backups/stores/own-sets.ts';
 
 const text = textsOf<RetainWords>();
 

@@ -18,7 +18,7 @@ import { numberParameterSchema } from '../../../../shared/input/number-parameter
 import { undoLogRemoval } from './undo-logs.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { RetainWords } from '../word-keys.ts';
-import { backupsInDoubt } from '../../../../shared/backups/own-sets.ts';
+import { backupsInDoubt } from '../../../../shared/backups/stores/own-sets.ts';
 import { retentionChanges, retentionWarnings } from './retain-plan.ts';
 import { AWAITED_COPY_DAYS } from '../../../../shared/backups/retention.ts';
 import { noteHoles } from '../../stores/missed-copies.ts';

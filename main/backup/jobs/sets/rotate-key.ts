@@ -16,7 +16,7 @@ import type { JobContext } from '../../context.ts';
 import { check } from '../../../steps/make-steps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RotateKeyWords } from '../word-keys.ts';
-import { isOwnerInDoubt } from '../../../../shared/backups/own-sets.ts';
+import { isOwnerInDoubt } from '../../../../shared/backups/stores/own-sets.ts';
 
 const text = textsOf<RotateKeyWords>();
 

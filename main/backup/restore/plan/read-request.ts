@@ -11,7 +11,7 @@ import { CONTINUOUS_BACKUP_WAIT_MS, waitForContinuousBackup } from '../../recove
 import type { RestoreParameters } from './parameters.ts';
 import { resolveRestoreRequest, type RestoreRequest } from './request.ts';
 import { mongoClock } from '../../../servers/mongo/clock.ts';
-import { resolveSourceName } from '../../../../shared/backups/own-sets.ts';
+import { resolveSourceName } from '../../../../shared/backups/stores/own-sets.ts';
 
 /** An idle primary writes a no-op to its oplog every 10 s, but skips the first one after a write. Only that entry covers the time before it. */
 const IDLE_OPLOG_MS = 20_000;

@@ -11,7 +11,7 @@ import type { FleetArea } from '../area.ts';
 import { createFleetEvent } from '../event.ts';
 import { backupContentProblems } from './mark-problems.ts';
 import { oplogBackupProblems } from './oplog-problems.ts';
-import { backupsOfDeployment } from '../../../../shared/backups/own-sets.ts';
+import { backupsOfDeployment } from '../../../../shared/backups/stores/own-sets.ts';
 import { rpoOf } from '../../../../shared/backups/rpo.ts';
 import { replayCheckProblems, rpoProblems, rtoProblems, redisPitrGapProblems } from './rpo-problems.ts';
 import { backupSetProblems } from './set-problems.ts';

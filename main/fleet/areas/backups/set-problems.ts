@@ -21,7 +21,7 @@ import {
   type ProblemRule,
   type ProblemRuleContext,
 } from '../finding.ts';
-import { backupsInDoubt, backupsOfDeployment } from '../../../../shared/backups/own-sets.ts';
+import { backupsInDoubt, backupsOfDeployment } from '../../../../shared/backups/stores/own-sets.ts';
 
 const DAY_MS = 24 * 3_600_000;
 const TAKE = { id: 'backup.take', parameters: {} };

@@ -20,7 +20,7 @@ import { BackupTimelineChart } from '../../backups/timeline/BackupTimelineChart.
 import { useBackupTimeline } from '../../backups/timeline/use-timeline.ts';
 import { OverviewAreaPanel } from './OverviewAreaPanel.tsx';
 import en from '../en.json';
-import { backupsOfDeployment } from '../../../../shared/backups/own-sets.ts';
+import { backupsOfDeployment } from '../../../../shared/backups/stores/own-sets.ts';
 
 export function BackupOverviewPanel({ fleet }: { readonly fleet: FleetState }) {
   const t = useWords(en);

@@ -1,7 +1,7 @@
 // Several deployments may share a store, and the backups of staging say nothing about production. The catalogue has marked each backup
 // (main/backup/ownership); these functions select by that mark.
 
-import { type BackupSet, type BackupsState, sortBackupsNewestFirst } from '../model/backup.ts';
+import { type BackupSet, type BackupsState, sortBackupsNewestFirst } from '../../model/backup.ts';
 
 type Marked = Pick<BackupSet, 'ownership'>;
 
