@@ -21,6 +21,7 @@ const FLOORS = [
   'main/servers/kubernetes',
   'main/servers/redis main/servers/mongo main/servers/machines',
   'main/steps',
+  'main/inventory',
   'main/backup',
   'main/fleet',
   'main/fleet/notifications',

@@ -48,6 +48,7 @@ import { createProfileStore } from './kit/settings/profile-store.ts';
 import { createSettingsStore } from './kit/settings/settings-store.ts';
 import { topologyChangesByRuns } from './fleet/run-work.ts';
 import { loadBuiltInRunbooks } from './extensions.ts';
+import { createDataMarks } from './inventory/marks.ts';
 
 export interface EngineOptions {
   readonly host: Host;
@@ -189,6 +190,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const library = options.library ?? ownLibrary;
   const scratch = createScratchTargets({ cacheFolder: paths.cache, clock });
   void scratch.sweep().catch(report);
+  const dataMarks = createDataMarks({ folder: paths.settings, lifetime, report: reportFile });
   const contextOf = async (profileId: string, signal: AbortSignal): Promise<RunbookContext> => {
     const { get: runbook } = await library.load();
     const session = await fleet.currentSession(profileId);
@@ -210,6 +212,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       proofDays: settings.get().proofDays,
       recollection: session.recollection,
       alertRules: () => alertRules.of(profileId),
+      dataMarks: () => dataMarks.of(profileId),
       partRunner: async () =>
         (await import('./runbooks/remote/kubernetes/parts-file.ts')).openPartRunner(paths.settings),
       slotSizes: scannedSlots.get(session)?.sizes,
@@ -327,6 +330,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     audit,
     approvals,
     keyRing,
+    dataMarks,
     lab,
     fleet,
     library,

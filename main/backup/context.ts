@@ -10,6 +10,7 @@ import type { BackupCatalogue } from './catalogue.ts';
 import type { OtherConnections, ScratchTargets } from './scratch/scratch-servers.ts';
 import type { StepJournal } from '../../shared/model/runs/journal-key.ts';
 import type { BackupPartRunner } from './parts/exchange.ts';
+import type { ServerContext } from '../steps/step.ts';
 
 // The caller also supplies scratch servers, and the processes that copy parts of a backup.
 export type { BackupPartRunner } from './parts/exchange.ts';
@@ -35,7 +36,7 @@ export interface RecoveryContext {
 }
 
 /** Enough to replay: also scratch servers, or a spare server in their place. */
-export interface ReplayContext extends RecoveryContext {
+export interface ReplayContext extends RecoveryContext, Pick<ServerContext, 'dataMarks'> {
   readonly mongo: MongoAccess | null;
   readonly scratch: ScratchTargets;
   /** Absent in an engine that knows only one connection. */

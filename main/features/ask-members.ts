@@ -9,7 +9,7 @@ import type { Session } from '../fleet/session.ts';
 import { appError } from '../kit/app-error.ts';
 import { toMongoError } from '../servers/mongo/errors.ts';
 import type { MongoAccess } from '../servers/mongo/mongo-access.ts';
-import { queryEachServer, type ServerFanOutResult } from './server-lists.ts';
+import { queryEachServer, type ServerFanOutResult } from '../kit/few-at-a-time.ts';
 
 /**
  * The driver's choice of a secondary ignores replication lag, so these read from the primary, or from the member of a direct connection. The

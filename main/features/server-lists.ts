@@ -1,16 +1,10 @@
 // Lists that every server is asked for at once: what hurts most comes first, and whoever did not answer is named.
 
 import { terminalWords } from '../terminal/words.ts';
-import { formatAddress, type Address } from '../../shared/address.ts';
 import type { RpcCallName, RpcOutputOf, RpcRequestOf } from '../../shared/contract/index.ts';
-import type { MultiServerList, NodeReadFailure } from '../../shared/contract/redis/insight.ts';
-import { AppError } from '../../shared/errors.ts';
+import type { MultiServerList } from '../../shared/contract/redis/insight.ts';
 import { incompleteListNotes, NODE_READ_FAILURE_COLUMNS } from '../../shared/views/redis/load.ts';
 import type { NamedColumn, ViewTextKey } from '../../shared/views/view.ts';
-import { errorWording } from '../kit/app-error.ts';
-import { systemClock } from '../kit/system-clock.ts';
-import { sendStaggeredRequests } from '../kit/few-at-a-time.ts';
-import { withTimeout } from '../kit/within-time.ts';
 import { connectProfile } from '../terminal/choose-profile.ts';
 import type { TerminalRenderer } from '../terminal/draw.ts';
 import { jsonOutputFields, type JsonOutputShape } from '../terminal/json-shape.ts';
@@ -19,38 +13,6 @@ import ar from '../terminal/ar.json' with { type: 'json' };
 import en from '../terminal/en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
-
-export interface ServerFanOutResult<Server, Answer> {
-  readonly answered: readonly { readonly of: Server; readonly server: string; readonly answer: Answer }[];
-  readonly unread: readonly NodeReadFailure[];
-  readonly nodes: number;
-}
-
-/** Long enough for a busy server. One that accepts the question and stays silent is named like one that is down. */
-const ANSWER_MS = 10_000;
-
-/** Asks all servers at once. One that is down, late or refuses is named, and holds up nobody. */
-export async function queryEachServer<Server extends Address, Answer>(
-  servers: readonly Server[],
-  ask: (server: Server) => Promise<Answer>,
-  { signal, timeoutMs = ANSWER_MS }: { readonly signal: AbortSignal; readonly timeoutMs?: number },
-): Promise<ServerFanOutResult<Server, Answer>> {
-  const answered: ServerFanOutResult<Server, Answer>['answered'][number][] = [];
-  const unread: NodeReadFailure[] = [];
-  await Promise.all(
-    await sendStaggeredRequests(servers, async (of) => {
-      const server = formatAddress(of);
-      try {
-        answered.push({ of, server, answer: await withTimeout(ask(of), { clock: systemClock, timeoutMs, signal }) });
-      } catch (error) {
-        if (!(error instanceof AppError) || error.code === 'internal' || signal.aborted) throw error;
-        unread.push({ server, error: error.toData(), why: errorWording(error) });
-      }
-    }),
-  );
-  const byServer = (a: { server: string }, b: { server: string }): number => (a.server < b.server ? -1 : 1);
-  return { answered: answered.toSorted(byServer), unread: unread.toSorted(byServer), nodes: servers.length };
-}
 
 /** `most`: no more rows than a screen can use. */
 export function buildRankedList<Row>(

@@ -24,6 +24,7 @@ import type { DeclaredSideEffect } from './intents.ts';
 import type { ReportedProgress } from './progress.ts';
 import type { StepJournal } from '../../shared/model/runs/journal-key.ts';
 import type { DeclaredNeeds } from './needs.ts';
+import type { DataMark } from '../../shared/model/apps/inventory.ts';
 
 /** The servers of one connection. `redis` and `mongo` are null when the profile has no such servers. */
 export interface ServerContext {
@@ -32,6 +33,8 @@ export interface ServerContext {
   readonly mongo: MongoAccess | null;
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  /** What people have said about this connection's data. Absent in an engine without settings. */
+  readonly dataMarks?: () => Promise<readonly DataMark[]>;
 }
 
 /** What a step gets from its run, in addition to the context of planning. */

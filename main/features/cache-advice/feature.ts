@@ -2,25 +2,26 @@
 
 import { cacheAdviceContract } from '../../../shared/contract/redis/cache-advice.ts';
 import type { Feature, Services } from '../feature.ts';
-import { createMarkedCaches } from './marked-caches.ts';
 
-export const feature: Feature<
-  typeof cacheAdviceContract,
-  Services<'clock' | 'fleet' | 'host' | 'lifetime' | 'reportFile' | 'contextOf'>
-> = {
+export const feature: Feature<typeof cacheAdviceContract, Services<'clock' | 'fleet' | 'dataMarks' | 'contextOf'>> = {
   contract: cacheAdviceContract,
-  start: async ({ fleet, clock, host, lifetime, reportFile, contextOf }) => {
+  start: async ({ fleet, clock, dataMarks, contextOf }) => {
     const { readCacheReport } = await import('./read-report.ts');
-    const marked = createMarkedCaches({ folder: host.paths.settings, lifetime, report: reportFile });
     return {
       async 'redis.cacheCandidates'({ profileId, ...replaced }, { signal }) {
         if (fleet.profile(profileId).redis === undefined) return { families: [], isWhole: true };
         const { findCacheCandidates } = await import('./cache-candidates.ts');
         await fleet.connect(profileId, {});
-        return findCacheCandidates(await contextOf(profileId, signal), replaced, await marked.of(profileId));
+        const marked = (await dataMarks.of(profileId))
+          .filter(({ system, purpose }) => system === 'redis' && purpose === 'cache')
+          .flatMap(({ database, members }) => members.map((pattern) => ({ database, pattern })));
+        return findCacheCandidates(await contextOf(profileId, signal), replaced, marked);
       },
-      'redis.markCache': ({ onProfile, family, isCache }) =>
-        marked.mark(fleet.profile(onProfile).id, family, isCache).then(() => null),
+      'redis.markCache': async ({ onProfile, family: { database, pattern }, isCache }) => {
+        const family = { system: 'redis', database, members: [pattern] } as const;
+        await dataMarks.set(fleet.profile(onProfile).id, family, isCache ? 'cache' : null);
+        return null;
+      },
       'redis.cacheReport': ({ profileId, ...wanted }, { signal }) =>
         readCacheReport(fleet.session(profileId), clock, signal, wanted),
     };

@@ -3,8 +3,9 @@
 import type { MultiServerList, RedisClientListRow } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { printableBytes } from '../../servers/redis/keys/key-name.ts';
-import { queryEachRedisNode, type NodeReply } from './each-node.ts';
+import { queryEachRedisNode } from './each-node.ts';
 import { buildRankedList } from '../server-lists.ts';
+import { clientField, clientListLines } from '../../servers/redis/traffic/client-list.ts';
 
 const MAX_ROWS = 1000;
 
@@ -22,7 +23,7 @@ export async function readRedisClients(
     signal,
   );
   const rows = asked.answered.flatMap(({ node, server, replies: [list, own] }) =>
-    linesOf(list).map((line) => ({ nodeId: node.id, server, ...parseClientListEntry(line, String(own)) })),
+    clientListLines(list).map((line) => ({ nodeId: node.id, server, ...parseClientListEntry(line, String(own)) })),
   );
   return buildRankedList(asked, rows, weightOf, { atMs, most: MAX_ROWS });
 }
@@ -36,30 +37,25 @@ export type ClientListEntry = Omit<RedisClientListRow, 'nodeId' | 'server'>;
 
 /** One line of CLIENT LIST: `id=3 addr=127.0.0.1:52555 name= age=8 …`. */
 export function parseClientListEntry(line: string, ownId = ''): ClientListEntry {
-  const fields = new Map(
-    line.split(' ').map((field): [string, string] => {
-      const at = field.indexOf('=');
-      return [field.slice(0, at), field.slice(at + 1)];
-    }),
-  );
+  const field = (name: string): string => clientField(line, name);
   const number = (name: string): number | null => {
-    const value = fields.get(name);
-    return value === undefined || value === '' || Number.isNaN(Number(value)) ? null : Number(value);
+    const value = field(name);
+    return value === '' || Number.isNaN(Number(value)) ? null : Number(value);
   };
-  const id = fields.get('id') ?? '';
-  const name = printableBytes(Buffer.from(fields.get('name') ?? ''), 200);
+  const id = field('id');
+  const name = printableBytes(Buffer.from(field('name')), 200);
   return {
     id,
-    address: fields.get('addr') ?? '',
+    address: field('addr'),
     name,
-    user: fields.get('user') ?? '',
-    kind: kindOf(fields.get('flags') ?? '', id === ownId || name.startsWith('marsad')),
-    command: (fields.get('cmd') ?? '').replace('|', ' ').replace('NULL', ''),
+    user: field('user'),
+    kind: kindOf(field('flags'), id === ownId || name.startsWith('marsad')),
+    command: field('cmd').replace('|', ' ').replace('NULL', ''),
     ageMs: (number('age') ?? 0) * 1000,
     idleMs: (number('idle') ?? 0) * 1000,
     bytes: number('tot-mem'),
     waitingBytes: number('omem') ?? 0,
-    isBlocked: (fields.get('flags') ?? '').includes('b'),
+    isBlocked: field('flags').includes('b'),
   };
 }
 
@@ -69,13 +65,4 @@ function kindOf(flags: string, isOwn: boolean): RedisClientListRow['kind'] {
   if (flags.includes('S')) return 'replica';
   if (isOwn) return 'marsad';
   return flags.includes('P') ? 'subscriber' : 'client';
-}
-
-function linesOf(list: NodeReply | undefined): readonly string[] {
-  return Buffer.isBuffer(list)
-    ? list
-        .toString()
-        .split('\n')
-        .filter((line) => line.startsWith('id='))
-    : [];
 }

@@ -5,7 +5,7 @@ import { presentIn } from '../../../shared/model/health.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
 import { requireRedisWithState, type Session } from '../../fleet/session.ts';
 import type { RedisBufferReply, RedisCommand } from '../../servers/redis/redis-access.ts';
-import { queryEachServer, type ServerFanOutResult } from '../server-lists.ts';
+import { queryEachServer, type ServerFanOutResult } from '../../kit/few-at-a-time.ts';
 
 /** `error`: the server refused this one; the others count all the same. */
 export type NodeReply = RedisBufferReply | AppError;

@@ -52,6 +52,7 @@ import {
 import { appError } from '../../kit/app-error.ts';
 import { redisTallies, RedisTraffic } from './traffic/redis-traffic.ts';
 import { rowsOfTable } from '../../../shared/wire/table.ts';
+import { sampleMonitor } from './wire/monitor.ts';
 
 export interface RedisAccessOptions {
   readonly target: RedisTarget;
@@ -356,6 +357,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
       openKeyPipe: async (nodeId, role, options) => openKeyScanPipe(placeOf(nodeId), role, owner, options),
       openKeyEvents: async (nodeId, onEvent) =>
         subscribeKeyspaceEvents(endpoint(nodeId), { ...login(), ...name, clock, safety }, onEvent, owner),
+      monitor: async (nodeId, options) => sampleMonitor(placeOf(nodeId), owner, options),
       async openPipe(nodeId, options) {
         await pipeline(nodeId, []); // fences the pipe that this one replaces
         return openRedisCommandPipe(socketOptions(nodeId), guardOf(nodeId), owner, options);

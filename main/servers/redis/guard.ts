@@ -58,6 +58,7 @@ const READING: ReadonlyMap<string, readonly string[] | null> = new Map([
       ...['SLAVES', 'PENDING-SCRIPTS'],
     ],
   ],
+  ['PUBSUB', ['CHANNELS']],
   ['SLOWLOG', ['GET', 'LEN']],
 ]);
 

@@ -126,6 +126,22 @@ export interface KeyspaceSubscription {
   close(): void;
 }
 
+/** One line of MONITOR. `client` is the address, also for a command that a script of that client runs. */
+export interface MonitoredCommand {
+  readonly database: number;
+  readonly client: string;
+  /** In lower case. */
+  readonly name: string;
+  readonly args: readonly Buffer[];
+}
+
+export interface MonitorOptions {
+  readonly durationMs: number;
+  readonly maxBytes: number;
+  readonly signal: AbortSignal;
+  onCommand(command: MonitoredCommand): void;
+}
+
 export interface RedisCommandOptions {
   readonly signal?: AbortSignal;
   /** Default 5000. */
@@ -208,6 +224,8 @@ export interface RedisAccess {
   openKeyPipe(nodeId: string, role: RedisNode['role'], options?: RedisPipeOptions): Promise<KeyScanPipe>;
   /** Keyspace notifications of all databases, as far as `notify-keyspace-events` enables them. */
   openKeyEvents(nodeId: string, onEvent: OnKeyspaceEvent): Promise<KeyspaceSubscription>;
+  /** Resolves when the time is over, or that many bytes were read. The server is slower meanwhile. */
+  monitor(nodeId: string, options: MonitorOptions): Promise<void>;
   /** Only for runs: a raw socket passes no guard. Throws `denied` otherwise. */
   socketOptions(nodeId: string): RedisSocketOptions;
   /** Only for runs: a connection of its own for very many commands. Throws `denied` otherwise. */

@@ -33,8 +33,11 @@ export const AWAITABLE_HELLO_EXPRESSION: Document = { $gt: [{ $ifNull: ['$comman
 /** MongoDB 8.0 names the user of an idle connection in $currentOp, and 8.3 does not. The releases between them were not tried. */
 const LAST_WIRE_VERSION_WITH_IDLE_USERS = 25;
 
-interface Connection {
+export interface Connection {
   readonly application: string;
+  /** Empty until the client has said hello. */
+  readonly driver: string;
+  readonly address: string;
   readonly host: string;
   readonly isApplication: boolean;
   readonly isWatching: boolean;
@@ -76,7 +79,7 @@ export async function readClientLogins(client: MongoClient, options: Document = 
   };
 }
 
-async function readConnections(client: MongoClient, options: Document): Promise<readonly Connection[]> {
+export async function readConnections(client: MongoClient, options: Document): Promise<readonly Connection[]> {
   const admin = client.db('admin');
   const stages: Document[] = [
     { $currentOp: { allUsers: true, idleConnections: true } },
@@ -84,6 +87,7 @@ async function readConnections(client: MongoClient, options: Document): Promise<
     {
       $project: {
         connectionId: 1,
+        client: 1,
         active: 1,
         appName: 1,
         effectiveUsers: 1,
@@ -101,8 +105,10 @@ async function readConnections(client: MongoClient, options: Document): Promise<
     maxWireVersion > LAST_WIRE_VERSION_WITH_IDLE_USERS &&
     !rows.some(({ active, effectiveUsers }) => !active && effectiveUsers);
   const logged = hidesIdleUsers ? await readLoggedConnections(client, options) : null;
-  return rows.map(({ connectionId, active, appName, effectiveUsers, driver, host, isWatching }) => ({
+  return rows.map(({ connectionId, client: address, active, appName, effectiveUsers, driver, host, isWatching }) => ({
     application: appName ?? driver ?? '',
+    driver: driver ?? '',
+    address,
     host,
     // This console asks for its own user itself.
     isApplication: appName !== 'marsad' && driver !== undefined && !/^NetworkInterfaceTL|Internal/.test(driver),

@@ -30,7 +30,7 @@ const GROUPS = {
       'psync',
       'sync',
     ],
-    ...['readonly', 'asking', 'memory|stats', 'memory|doctor'],
+    ...['readonly', 'asking', 'monitor', 'pubsub', 'memory|stats', 'memory|doctor'],
   ],
   mark: [OWN_TRAFFIC_MARKER_COMMAND],
   /** Only tools send these four groups. */

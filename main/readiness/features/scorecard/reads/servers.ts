@@ -20,7 +20,7 @@ import {
 } from '../../../../servers/redis/reading/parse-info.ts';
 import { MONGO_INSPECT_READ_OPTIONS } from '../../../../features/ask-members.ts';
 import { queryEachRedisNode } from '../../../../features/redis-insight/each-node.ts';
-import { queryEachServer } from '../../../../features/server-lists.ts';
+import { queryEachServer } from '../../../../kit/few-at-a-time.ts';
 import { combineVerdicts, pointUnknown, type ScorecardContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };

@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { groupCollections } from './collection-groups.ts';
+import { groupKeys, groupsMatching, keyGroupFinder } from './key-groups.ts';
+
+const ID = '0b1f6c1e-8f0a-4c55-9d53-0c6a1a7e2b11';
+
+/** `name type`, with a `!` behind a key that a worker was seen to consume. */
+function groupsOf(keys: string, marks = []) {
+  const sampled = keys.split(/,\s*/).map((each) => {
+    const [name, type, seen] = each.trim().split(' ');
+    return { name: Buffer.from(name), type, weight: 1, consumedBy: seen && 'consumed' };
+  });
+  const groups = groupKeys(0, sampled, marks);
+  return { groups, of: (name: string) => keyGroupFinder(groups)(0, Buffer.from(name)) };
+}
+
+const QUEUES = {
+  'jobs under the name of their queue': `bq:mail:waiting list, bq:mail:jobs hash, bq:mail:id string, bq:mail:stalling set`,
+  'a hash tag': `asynq:{default}:pending list, asynq:{default}:t:${ID} hash, asynq:{default}:processed string`,
+  'jobs beside their queues': `rq:queue:default list, rq:job:${ID} hash, rq:queues set, rq:finished:default zset, rq:results:${ID} stream`,
+  'a sorted set that is polled': `arq:queue zset, arq:job:0b1f6c1e8f0a4c55 string, arq:in-progress:0b1f6c1e8f0a4c55 string`,
+  'names that say nothing': `dq:default list !, dq:default.msgs hash, dq:default.DQ list, dq:__heartbeats__ zset`,
+  'a known library with an empty queue': `_kombu.binding.celery set, unacked hash, unacked_index zset, celery-task-meta-${ID} string`,
+  'a known library with one job': `bull:{mail}:meta hash, bull:{mail}:7 hash, bull:{mail}:7:lock string, bull:{mail}:events stream`,
+};
+
+for (const [layout, keys] of Object.entries(QUEUES)) {
+  test(`all keys of a queue are one group, and the data beside it is not: ${layout}`, () => {
+    const { of } = groupsOf(`${keys}, user:7 hash, cache:page:1 string`);
+    const own = new Set(keys.split(/,\s*/).map((each) => of(each.split(' ')[0])));
+    assert.deepEqual(
+      [...own].map((group) => group?.purpose),
+      ['queue'],
+    );
+    assert.deepEqual([of('user:7').purpose, of('cache:page:1').purpose], ['unknown', 'cache']);
+  });
+}
+
+test('a queue under the prefix of a whole application does not take the rest of it', () => {
+  const { of } = groupsOf(
+    'shop:emails list !, shop:emails:processing list, shop:job:4 hash, shop:cart:9 hash, shop:config hash, shop:sess:12 string',
+  );
+  assert.equal(of('shop:job:4'), of('shop:emails'));
+  assert.equal(of('shop:emails:processing'), of('shop:emails'));
+  assert.deepEqual(
+    ['shop:cart:9', 'shop:config', 'shop:sess:12'].map((name) => of(name).purpose),
+    ['unknown', 'unknown', 'sessions'],
+  );
+});
+
+test('data that only sounds like a queue stays unknown', () => {
+  const { groups } = groupsOf('user:7:tasks list, users:active zset, job:12 hash, leaderboard zset, feed:9 list');
+  assert.deepEqual([...new Set(groups.map(({ purpose }) => purpose))], ['unknown']);
+});
+
+test('sessions and locks that are stored through a cache are no cache, nor is a queue under its prefix', () => {
+  const { of, groups } = groupsOf(
+    'cache:sessions:41 string, cache:lock:7 string, cache:page:1 string, cache:warm list !',
+  );
+  assert.deepEqual(
+    ['cache:sessions:41', 'cache:lock:7', 'cache:page:1', 'cache:warm'].map((name) => of(name).purpose),
+    ['sessions', 'locks', 'cache', 'queue'],
+  );
+  const purposes = (pattern) => groupsMatching(groups, 0, pattern).map(({ purpose }) => purpose);
+  assert.deepEqual(purposes('cache:page:*'), ['cache']);
+  assert.deepEqual(purposes('cache:*').sort(), ['cache', 'locks', 'queue', 'sessions']);
+});
+
+test('a mark comes before what Marsad proposes', () => {
+  const mark = { system: 'redis', database: 0, members: ['orders:pending', 'order:*'], purpose: 'unknown' };
+  const { of } = groupsOf('orders:pending list, order:1 hash', [mark]);
+  assert.equal(of('orders:pending'), of('order:1'));
+  assert.deepEqual([of('order:1').purpose, of('order:1').items], ['unknown', 2]);
+});
+
+test('a collection is a queue on two signs, and a file bucket is one group even without one of its collections', () => {
+  const collections = Object.entries({
+    'app.jobs': 'title salary',
+    'app.users': 'email lockedUntil loginAttempts',
+    'app.mail': 'payload visible ack tries',
+    'app.tasks': 'name lockedAt',
+    'app.sessions': 'expires session',
+    'app.fs.chunks': 'files_id n data',
+    'app.user.files': 'owner path',
+  }).map(([namespace, fields]) => ({ namespace, documents: 1, fields: fields.split(' ') }));
+  assert.deepEqual(
+    groupCollections(collections, []).map(({ members, purpose }) => `${members.join('+')} ${purpose}`),
+    [
+      'app.jobs unknown',
+      'app.users unknown',
+      'app.mail queue',
+      'app.tasks queue',
+      'app.sessions sessions',
+      'app.fs.files+app.fs.chunks unknown',
+      'app.user.files unknown',
+    ],
+  );
+});

@@ -1,0 +1,188 @@
+// Which Redis keys belong together, and what they are for. It reads nothing, so it also serves for the keys of a backup.
+
+import type { DataGroup, DataMark, PurposeEvidence } from '../../shared/model/apps/inventory.ts';
+import { keyFamilyPattern } from '../servers/redis/keys/key-family.ts';
+import { compileKeyPattern, exactKeyPattern } from '../servers/redis/keys/key-pattern.ts';
+import { REDIS_QUEUE_LIBRARIES } from './libraries.ts';
+import { purposeByName, queuePartWord, waitingWord } from './names.ts';
+
+export interface SampledKey {
+  readonly name: Buffer;
+  /** As TYPE says it. */
+  readonly type: string;
+  /** How many keys it stands for. It is 0 for a key that a client asked for, and that may not exist. */
+  readonly weight: number;
+  /** A client was seen to take entries out of it, or it has a consumer group. */
+  readonly consumedBy?: 'consumed' | 'consumer-group' | undefined;
+}
+
+export interface KeyGroup extends DataGroup {
+  /** What the workers of a known library call their connections. */
+  readonly workerNames?: readonly string[];
+}
+
+type Queue = Pick<KeyGroup, 'members' | 'evidence' | 'workerNames'>;
+
+/** Keys of further families belong to no group, and so count as unknown. */
+const MAX_FAMILIES = 500;
+const MAX_QUEUES = 500;
+const MAX_EVIDENCE = 4;
+
+/** In the order of precedence: marks, queues, and then the other families from the narrowest pattern to the widest. */
+export function groupKeys(
+  database: number,
+  keys: readonly SampledKey[],
+  marks: readonly DataMark[],
+): readonly KeyGroup[] {
+  const place = { system: 'redis', database, items: 0, usedBy: [] } as const;
+  const marked = marks
+    .filter((mark) => mark.system === 'redis' && mark.database === database)
+    .map((mark): KeyGroup => ({ ...place, ...mark, evidence: [{ kind: 'marked', detail: '' }] }));
+  const markOf = keyGroupFinder(marked);
+  const queues = findQueues(keys.filter(({ name }) => !markOf(database, name)));
+  const groups = [...marked, ...queues.map((queue): KeyGroup => ({ ...place, ...queue, purpose: 'queue' }))];
+
+  const groupOf = keyGroupFinder(groups);
+  const items = new Map<KeyGroup, number>();
+  const families = new Map<string, KeyGroup>();
+  for (const { name, weight } of keys) {
+    let group = groupOf(database, name);
+    if (group === undefined) {
+      const pattern = keyFamilyPattern(name);
+      if (!families.has(pattern) && families.size < MAX_FAMILIES && weight > 0)
+        families.set(pattern, { ...place, members: [pattern], ...purposeByName(pattern) });
+      group = families.get(pattern);
+    }
+    if (group) items.set(group, (items.get(group) ?? 0) + weight);
+  }
+  const narrowestFirst = [...families].toSorted(([a], [b]) => b.length - a.length).map(([, group]) => group);
+  return [...groups, ...narrowestFirst].map((group) => ({ ...group, items: Math.round(items.get(group) ?? 0) }));
+}
+
+export function keyGroupFinder<Group extends DataMark>(
+  groups: readonly Group[],
+): (database: number, key: Buffer) => Group | undefined {
+  const compiled = groups
+    .filter(({ system }) => system === 'redis')
+    .map((group) => ({ group, patterns: group.members.map(compileKeyPattern) }));
+  return (database, key) =>
+    compiled.find(({ group, patterns }) => group.database === database && patterns.some((fits) => fits(key)))?.group;
+}
+
+/** The groups that have keys which `pattern` may match. */
+export function groupsMatching<Group extends DataMark>(
+  groups: readonly Group[],
+  database: number,
+  pattern: string,
+): readonly Group[] {
+  return groups.filter(
+    (group) =>
+      group.system === 'redis' &&
+      group.database === database &&
+      group.members.some((member) => patternsOverlap(member, pattern)),
+  );
+}
+
+/** Two patterns with wildcards are compared by their fixed beginnings and ends, so this errs towards true. */
+function patternsOverlap(a: string, b: string): boolean {
+  const [partsA, partsB] = [a.split(WILDCARD), b.split(WILDCARD)];
+  if (partsA.length === 1 || partsB.length === 1) {
+    const [key, pattern] = partsA.length === 1 ? [a, b] : [b, a];
+    return a === b || compileKeyPattern(pattern)(Buffer.from(key.replaceAll(/\\(.)/g, '$1')));
+  }
+  const [startA = '', endA = '', startB = '', endB = ''] = [partsA[0], partsA.at(-1), partsB[0], partsB.at(-1)];
+  return (startA.startsWith(startB) || startB.startsWith(startA)) && (endA.endsWith(endB) || endB.endsWith(endA));
+}
+
+const WILDCARD = /(?<!\\)(?:[*?]|\[.*?\])/;
+
+function findQueues(keys: readonly SampledKey[]): readonly Queue[] {
+  const named = keys.map((key) => ({ ...key, text: key.name.toString() }));
+  let queues: readonly Queue[] = [];
+  let queueOf = (_key: Buffer): boolean => false;
+  function add(found: Queue): void {
+    const overlaps = ({ members }: Queue): boolean =>
+      members.some((a) => found.members.some((b) => patternsOverlap(a, b)));
+    const same = [...queues.filter(overlaps), found];
+    queues = [...queues.filter((queue) => !overlaps(queue)), joinQueues(same)].slice(0, MAX_QUEUES);
+    const patterns = queues.flatMap(({ members }) => members.map(compileKeyPattern));
+    queueOf = (key) => patterns.some((fits) => fits(key));
+  }
+
+  const signs = new Set<string>();
+  for (const { text, type } of named) {
+    for (const library of REDIS_QUEUE_LIBRARIES) {
+      const found = type === library.type ? library.sign.exec(text) : null;
+      const members = found && library.members(found);
+      if (!members || signs.has(members.join())) continue;
+      signs.add(members.join());
+      const workerNames = library.workerName ? [library.workerName(found)] : [];
+      add({ members, workerNames, evidence: [{ kind: 'library', detail: library.name }] });
+    }
+  }
+  const byPrefix = Map.groupBy(
+    named.map(({ text }) => text),
+    (text) => partsOf(text)[0],
+  );
+  // What was seen comes before what a name suggests.
+  for (const key of named.toSorted((a, b) => Number(!a.consumedBy) - Number(!b.consumedBy))) {
+    const evidence = queueEvidence(key);
+    if (evidence === null || queueOf(key.name)) continue;
+    add({ members: membersAround(key, byPrefix.get(partsOf(key.text)[0])!), evidence: [evidence] });
+  }
+  return queues;
+}
+
+function joinQueues(queues: readonly Queue[]): Queue {
+  const members = [...new Set(queues.flatMap((queue) => queue.members))];
+  const isCovered = (member: string): boolean =>
+    members.some((other) => other !== member && other.endsWith('*') && member.startsWith(other.slice(0, -1)));
+  const evidence = new Map(queues.flatMap((queue) => queue.evidence).map((each) => [each.kind + each.detail, each]));
+  return {
+    members: members.filter((member) => !isCovered(member)),
+    evidence: [...evidence.values()].slice(0, MAX_EVIDENCE),
+    workerNames: queues.flatMap(({ workerNames = [] }) => workerNames),
+  };
+}
+
+function queueEvidence({ text, type, consumedBy }: SampledKey & { readonly text: string }): PurposeEvidence | null {
+  if (consumedBy) return { kind: consumedBy, detail: text };
+  const word = waitingWord(text);
+  if (word === undefined || !['list', 'zset', 'stream', 'set'].includes(type)) return null;
+  // `user:7:tasks` is one user's list, and a set has no order. Only the word "queue" outweighs that.
+  return word === 'queue' || (type !== 'set' && !/\d/.test(text)) ? { kind: 'name', detail: text } : null;
+}
+
+/** `rq:job:7` has the parts `rq:`, `job:` and `7`. A hash tag is not split. */
+function partsOf(name: string): readonly string[] {
+  return name.match(/(?:\{[^}]*\}|[^:./])*(?:[:./]|$)/g)!.filter((part) => part !== '');
+}
+
+const exactly = (name: string): string => exactKeyPattern(Buffer.from(name));
+
+/**
+ * The keys that belong to the queue of which `key` is a part. `neighbours` are all names with the same first part. That part is often the
+ * prefix of a whole application, so it is taken for the queue's only if every name under it speaks of a queue.
+ */
+function membersAround(
+  { name, text }: SampledKey & { readonly text: string },
+  neighbours: readonly string[],
+): string[] {
+  const parts = partsOf(text);
+  const parent = parts.slice(0, -1).join('');
+  const isQueueNamedByParent = parts.length > 2 || parent.includes('{');
+  if (isQueueNamedByParent && queuePartWord(parts.at(-1)!)) return [`${exactly(parent)}*`];
+
+  const family = keyFamilyPattern(name);
+  const own = /\d/.test(text) && family.split('*')[0] !== '' ? [family] : [exactKeyPattern(name)];
+  const below = (separator: string): boolean => neighbours.some((other) => other.startsWith(text + separator));
+  if (parts.length === 1) return [...own, `${exactly(text)}:*`];
+  const isPart = (other: string): boolean => other.startsWith(text) || queuePartWord(other) !== undefined;
+  if (neighbours.some((other) => !other.startsWith(text)) && neighbours.every(isPart))
+    return [`${exactly(parts[0]!)}*`];
+  const beside = neighbours.map(partsOf).flatMap(([prefix = '', second = '', ...rest]) => {
+    const isJobs = queuePartWord(second) !== undefined && !/\d/.test(second);
+    return isJobs ? [exactly(prefix + second) + (rest.length > 0 ? '*' : '')] : [];
+  });
+  return [...own, `${exactly(text)}:*`, ...(below('.') ? [`${exactly(text)}.*`] : []), ...beside];
+}

@@ -1,0 +1,46 @@
+// Well-known libraries. This table adds to the general evidence, and no other code names a library.
+
+import { exactKeyPattern } from '../servers/redis/keys/key-pattern.ts';
+
+interface RedisQueueLibrary {
+  readonly name: string;
+  /** A key that only this library writes, and that exists while the queue is empty too. */
+  readonly sign: RegExp;
+  readonly type: string;
+  /** The patterns of all keys of that queue. */
+  members(found: RegExpExecArray): readonly string[];
+  /** What its workers call their connections. */
+  workerName?(found: RegExpExecArray): string;
+}
+
+const exactly = (name = ''): string => exactKeyPattern(Buffer.from(name));
+
+export const REDIS_QUEUE_LIBRARIES: readonly RedisQueueLibrary[] = [
+  {
+    name: 'BullMQ',
+    sign: /^(\{?bull[^:]*):([^:]+):(?:meta|\d+)$/,
+    type: 'hash',
+    members: ([, prefix, queue]) => [`${exactly(`${prefix}:${queue}:`)}*`],
+    workerName: ([, prefix, queue = '']) => `${prefix}:${Buffer.from(queue).toString('base64')}`,
+  },
+  {
+    name: 'Celery',
+    sign: /^(.*)_kombu\.binding\.(.+)$/,
+    type: 'set',
+    members: ([, prefix, queue]) =>
+      ['_kombu.binding.*', exactly(queue), `${exactly(queue)}\\x06\\x16*`, 'unacked', 'unacked_*', 'celery-task*'].map(
+        (pattern) => (prefix ? exactly(prefix) : '') + pattern,
+      ),
+  },
+  {
+    name: 'Sidekiq',
+    sign: /^(?:queues|processes)$/,
+    type: 'set',
+    members: () => ['queue:*', 'queues', 'schedule', 'retry', 'dead', 'processes', 'stat:*'],
+  },
+];
+
+/** By the fields that all their jobs have. */
+export const MONGO_QUEUE_LIBRARIES: readonly { readonly name: string; readonly fields: readonly string[] }[] = [
+  { name: 'Agenda', fields: ['nextRunAt', 'lastModifiedBy'] },
+];

@@ -1,0 +1,43 @@
+// What the words in the name of a key, a collection or a field say about its purpose. No library is named here: see libraries.ts.
+
+import type { DataGroup } from '../../shared/model/apps/inventory.ts';
+
+/** `orderItems` and `order_item` both give `order` and `item`. */
+export function wordsOf(name: string): readonly string[] {
+  const spaced = name.replaceAll(/(\p{Ll})(\p{Lu})/gu, '$1 $2').toLowerCase();
+  return (spaced.match(/\p{L}+/gu) ?? []).map((word) => word.replace(/ies$/, 'y').replace(/(?<=[^s])s$/, ''));
+}
+
+const vocabulary = (words: string): ((name: string) => string | undefined) => {
+  const known = new Set(words.split(' '));
+  return (name) => wordsOf(name).find((word) => known.has(word));
+};
+
+const WAITING = 'queue job task wait waiting pending processing delayed schedule scheduled retry unacked outbox dlq';
+/** Each returns the word that it has found. This one is enough to take a list or a sorted set for a queue. */
+export const waitingWord = vocabulary(WAITING);
+/** These also occur in other data, such as `users:active`, so they count only beside a queue. */
+export const queuePartWord = vocabulary(
+  `${WAITING} active started wip reserved paused deferred completed finished succeeded failed dead canceled cancelled archived ` +
+    'result worker heartbeat ack registry scheduler execution progress stat',
+);
+
+/** The safer purpose comes first: sessions and locks are often stored through a cache, and then have both words in their name. */
+const NAMED_PURPOSES = [
+  ['locks', vocabulary('lock mutex lease semaphore')],
+  ['sessions', vocabulary('session sess')],
+  ['cache', vocabulary('cache cached')],
+] as const;
+
+export function purposeByName(name: string): Pick<DataGroup, 'purpose' | 'evidence'> {
+  for (const [purpose, wordIn] of NAMED_PURPOSES) {
+    const detail = wordIn(name);
+    if (detail !== undefined) return { purpose, evidence: [{ kind: 'name', detail }] };
+  }
+  return { purpose: 'unknown', evidence: [] };
+}
+
+/** A worker writes such a field to take a document for itself. */
+export const claimWord = vocabulary('lock locked lease leased claimed reserved worker visible ack heartbeat fetched');
+/** Such a field says when, or how often, a document is to be run. */
+export const runWord = vocabulary('run attempt try retry retried repeat enqueued queue backoff');

@@ -1,0 +1,55 @@
+// What the readers of both systems share: what is asked for, and a list of what the servers would not tell.
+
+import { AppError } from '../../shared/errors.ts';
+import type { NodeReadFailure } from '../../shared/contract/redis/insight.ts';
+import type { DataMark, Inventory, InventoryGap } from '../../shared/model/apps/inventory.ts';
+
+export interface InventoryRequest {
+  /** `applications` reads only who is connected and what they hold. `data` adds the groups, and `usage` watches who uses them. */
+  readonly depth: 'applications' | 'data' | 'usage';
+  readonly marks: readonly DataMark[];
+  readonly watchMs: number;
+  readonly signal: AbortSignal;
+}
+
+export type SystemInventory = Omit<Inventory, 'atMs'>;
+
+export class Gaps {
+  readonly #gaps = new Map<string, InventoryGap>();
+  readonly #unread = new Map<string, NodeReadFailure>();
+  readonly #system: InventoryGap['system'];
+  readonly #isRefusal: (error: unknown) => boolean;
+
+  constructor(system: InventoryGap['system'], isRefusal: (error: unknown) => boolean) {
+    this.#system = system;
+    this.#isRefusal = isRefusal;
+  }
+
+  /** Null if the server refuses the command, which is then named. Other errors pass. */
+  async unlessRefused<Reply>(
+    command: string,
+    part: InventoryGap['part'],
+    asking: Promise<Reply>,
+  ): Promise<Reply | null> {
+    try {
+      return await asking;
+    } catch (error) {
+      if (!this.#isRefusal(error) && !(error instanceof AppError && error.code === 'denied')) throw error;
+      this.#gaps.set(command, { system: this.#system, command, part });
+      return null;
+    }
+  }
+
+  /** Returns the answers, and names the servers that gave none. */
+  answersOf<Answer>(asked: {
+    readonly answered: readonly { readonly answer: Answer }[];
+    readonly unread: readonly NodeReadFailure[];
+  }): readonly Answer[] {
+    for (const failure of asked.unread) this.#unread.set(failure.server, failure);
+    return asked.answered.map(({ answer }) => answer);
+  }
+
+  get found(): Pick<Inventory, 'gaps' | 'unread'> {
+    return { gaps: [...this.#gaps.values()], unread: [...this.#unread.values()] };
+  }
+}

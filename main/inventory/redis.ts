@@ -1,0 +1,111 @@
+// The inventory of a Redis deployment: its clients, its keys, and which of the former use which of the latter.
+
+import type { Clock } from '../../shared/clock.ts';
+import type { DataGroup } from '../../shared/model/apps/inventory.ts';
+import { isDataBearingPrimary, type RedisNode } from '../../shared/model/redis.ts';
+import { queryEachServer } from '../kit/few-at-a-time.ts';
+import { isRedisError } from '../servers/redis/errors.ts';
+import { databasesInUse } from '../servers/redis/keys/databases.ts';
+import type { RedisAccess } from '../servers/redis/redis-access.ts';
+import { applicationId, joinApplications, joinHolds, joinUses, type ConnectionUse } from './applications.ts';
+import { groupKeys, keyGroupFinder, type KeyGroup, type SampledKey } from './key-groups.ts';
+import { Gaps, type InventoryRequest, type SystemInventory } from './reading.ts';
+import { CONSUMING_COMMAND, readRedisConnections, type RedisConnection } from './redis-clients.ts';
+import { sampleKeys, sampleTraffic, type KeyAccess } from './redis-keys.ts';
+
+/** MONITOR slows a server down, so it is started only for an application that waits, or has sent something within this time. */
+const ACTIVE_SECONDS = 30;
+/** Some queues poll a sorted set for entries that are due, and take them with another command. */
+const POLLING_COMMAND = /^(?:zrangebyscore|xread)$/;
+const SLOWEST_NODE_MS = 15_000;
+
+/** `only`: the one database that the connection is limited to. */
+export async function readRedisInventory(
+  redis: RedisAccess,
+  clock: Clock,
+  only: number | undefined,
+  { depth, marks, watchMs, signal }: InventoryRequest,
+): Promise<SystemInventory> {
+  const gaps = new Gaps('redis', (error) => isRedisError(error, 'NOPERM', 'withheld'));
+  const { nodes: byId, summary } = await redis.read({ signal, mayShare: true, allowsSplit: true });
+  const nodes = Object.values(byId);
+  const share = 1 / Math.max(1, nodes.filter(isDataBearingPrimary).length);
+
+  async function readNode(node: RedisNode) {
+    const clients = await readRedisConnections(redis, node, gaps, signal);
+    if (depth === 'applications' || !isDataBearingPrimary(node)) return { ...clients, accesses: [], samples: [] };
+    const sampling = { redis, node, clock, signal, gaps, share };
+    const isUsed = clients.connections.some(
+      ({ role, idleSeconds, held }) =>
+        role === 'application' && (idleSeconds < ACTIVE_SECONDS || held.includes('blocking-read')),
+    );
+    // The scan comes second, so that its commands do not fill the sample of the traffic.
+    const accesses = depth === 'usage' && isUsed ? await sampleTraffic(sampling, clients.connections, watchMs) : [];
+    const databases = only === undefined ? await databasesInUse(redis, [node], { signal }) : [{ database: only }];
+    const ofDatabase = { ...sampling, share: share / Math.max(1, databases.length) };
+    const samples = await Promise.all(
+      databases.map(({ database }) => sampleKeys(ofDatabase, database, summary.mode === 'cluster')),
+    );
+    return { ...clients, accesses, samples };
+  }
+
+  const read = gaps.answersOf(await queryEachServer(nodes, readNode, { signal, timeoutMs: SLOWEST_NODE_MS + watchMs }));
+  const connections = read.flatMap((each) => each.connections);
+  const accesses = read.flatMap((each) => each.accesses).filter(({ database }) => (only ?? database) === database);
+  const samples = read.flatMap((each) => each.samples);
+  const databases = new Set(
+    [...samples, ...accesses, ...marks.filter(({ system }) => system === 'redis')].map(({ database }) => database),
+  );
+  const groups = [...(depth === 'applications' ? [] : databases)]
+    .toSorted((a, b) => a - b)
+    .flatMap((database) => {
+      const isHere = (each: { readonly database: number }): boolean => each.database === database;
+      const keys = [...samples.filter(isHere).flatMap((each) => each.keys), ...consumedKeys(accesses.filter(isHere))];
+      return groupKeys(database, keys, marks);
+    });
+  return {
+    applications: joinApplications('redis', connections),
+    holds: joinHolds([...read, ...samples].flatMap(({ holds }) => holds)),
+    groups: withUses(groups, connections, accesses),
+    isWhole: gaps.found.unread.length === 0 && samples.every(({ isWhole }) => isWhole),
+    ...gaps.found,
+  };
+}
+
+/** An empty queue is no key, so only its consumer shows it. */
+function consumedKeys(accesses: readonly KeyAccess[]): readonly SampledKey[] {
+  const consumed = accesses.filter(({ command }) => CONSUMING_COMMAND.test(command));
+  const names = new Map(consumed.map(({ key }) => [key.toString('latin1'), key]));
+  return [...names.values()].map((name) => ({ name, type: 'none', weight: 0, consumedBy: 'consumed' }));
+}
+
+function withUses(
+  groups: readonly KeyGroup[],
+  connections: readonly RedisConnection[],
+  accesses: readonly KeyAccess[],
+): readonly DataGroup[] {
+  const groupOf = keyGroupFinder(groups);
+  const uses = new Map(groups.map((group): [KeyGroup, ConnectionUse[]] => [group, []]));
+  const placed = new Set<RedisConnection>();
+  function add(group: KeyGroup, connection: RedisConnection, as: ConnectionUse['as'], isSeen: boolean): void {
+    if (as === 'consumer' && isSeen) placed.add(connection);
+    const id = `${connection.server} ${connection.address}`;
+    uses.get(group)!.push({ application: applicationId('redis', connection), connection: id, as, isSeen });
+  }
+
+  for (const { connection, database, command, key } of accesses) {
+    const group = groupOf(database, key);
+    const consumes = group?.purpose === 'queue' && (CONSUMING_COMMAND.test(command) || POLLING_COMMAND.test(command));
+    if (group) add(group, connection, consumes ? 'consumer' : 'client', true);
+  }
+  for (const connection of connections.filter(({ role }) => role === 'application')) {
+    const queues = groups.filter(({ purpose, database }) => purpose === 'queue' && database === connection.database);
+    const named = queues.find(({ workerNames }) =>
+      workerNames?.some((name) => `${connection.name}:`.startsWith(`${name}:`)),
+    );
+    if (named) add(named, connection, 'consumer', true);
+    if (!placed.has(connection) && connection.held.includes('blocking-read'))
+      for (const queue of queues) add(queue, connection, 'consumer', false);
+  }
+  return [...uses].map(([{ workerNames: _names, ...group }, own]) => ({ ...group, usedBy: joinUses(own) }));
+}

@@ -1,0 +1,100 @@
+// Who uses the servers of a connection, and for what. All of it is read from the servers, except for the marks that people have made.
+
+import { z } from 'zod';
+import type { NodeReadFailure } from '../../contract/redis/insight.ts';
+
+export type InventorySystem = 'redis' | 'mongo';
+
+/** The connections that have the same name, driver and user. */
+export interface Application {
+  readonly id: string;
+  readonly system: InventorySystem;
+  readonly role: 'application' | 'replica' | 'sentinel' | 'marsad';
+  /** From `CLIENT SETNAME` or `appName`, with `*` where its connections differ by a number. Empty if it gives none. */
+  readonly name: string;
+  /** Empty where the server does not tell: Redis does since 7.2. */
+  readonly driver: string;
+  /** `<database>.<name>` in MongoDB. Empty without a login, and where the server does not tell. */
+  readonly user: string;
+  readonly hosts: readonly string[];
+  /** In MongoDB each client has a pool of its own. In Redis it is the most connections that one server has. */
+  readonly clients: number;
+  readonly connections: number;
+}
+
+/** What a client keeps open on a server, and loses or misses when the data under it is replaced. */
+export interface Hold {
+  readonly system: InventorySystem;
+  readonly kind: 'blocking-read' | 'consumer-group' | 'subscription' | 'change-stream' | 'transaction';
+  /** Null where the server does not tell whose it is. */
+  readonly application: string | null;
+  /** A stream, a family of channels, a namespace or a database. `*` is the whole deployment. Null where the server does not tell. */
+  readonly on: string | null;
+  readonly count: number;
+}
+
+export const DATA_PURPOSES = ['cache', 'sessions', 'queue', 'locks', 'unknown'] as const;
+/** Only a cache can be made again. Everything else, `unknown` too, is treated as the only copy. */
+export type DataPurpose = (typeof DATA_PURPOSES)[number];
+
+/** Why a group has its purpose or its members. `detail` is the key, the words, the fields or the library. */
+export interface PurposeEvidence {
+  readonly kind: 'marked' | 'library' | 'consumed' | 'consumer-group' | 'name' | 'fields' | 'file-bucket';
+  readonly detail: string;
+}
+
+export interface DataUse {
+  readonly application: string;
+  /** A consumer takes work out of a queue. */
+  readonly as: 'consumer' | 'client';
+  readonly connections: number;
+  /** False: it waits in that Redis database, or its user may reach that collection, but no command of it was seen there. */
+  readonly isSeen: boolean;
+}
+
+export const DataMark = z.strictObject({
+  system: z.enum(['redis', 'mongo']),
+  /** The number of the Redis database; 0 for MongoDB. */
+  database: z.int().min(0),
+  /** Key patterns, or namespaces. */
+  members: z.array(z.string().min(1).max(1000)).min(1).max(100),
+  purpose: z.enum(DATA_PURPOSES),
+});
+/** A person has said that these keys or collections belong together, and what they are for. */
+export type DataMark = Readonly<Omit<z.infer<typeof DataMark>, 'members'>> & { readonly members: readonly string[] };
+
+/** Keys or collections that belong together. */
+export interface DataGroup extends DataMark {
+  readonly evidence: readonly PurposeEvidence[];
+  /** Keys or documents. It is an estimate where the inventory is not whole. */
+  readonly items: number;
+  readonly usedBy: readonly DataUse[];
+}
+
+/** A command that the servers refused or withhold, so that a part of the inventory is missing. */
+export interface InventoryGap {
+  readonly system: InventorySystem;
+  readonly command: string;
+  readonly part: 'applications' | 'holds' | 'data' | 'usage';
+}
+
+export interface Inventory {
+  readonly atMs: number;
+  readonly applications: readonly Application[];
+  readonly holds: readonly Hold[];
+  /** Where the patterns of two groups match one key, it belongs to the earlier group. */
+  readonly groups: readonly DataGroup[];
+  /** False: the groups come from a sample of the keys or collections. */
+  readonly isWhole: boolean;
+  readonly gaps: readonly InventoryGap[];
+  readonly unread: readonly NodeReadFailure[];
+}
+
+/** The groups that a plan must keep whole. */
+export function belongsTogether({ purpose, members, evidence }: DataGroup): boolean {
+  return purpose === 'queue' || (members.length > 1 && evidence.length > 0);
+}
+
+export function applicationLabel({ name, driver, user, hosts }: Application): string {
+  return name || [driver, user === 'default' ? '' : user].filter(Boolean).join(', ') || hosts.slice(0, 3).join(', ');
+}
