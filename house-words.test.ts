@@ -31,6 +31,7 @@ const IN_ENGLISH: Readonly<Record<string, string>> = {
   'main/school/exercises/format.ts': 'the JSON Schema of exercise files, which has one language',
   'main/api/browser/guard.ts': 'reasons for the log; the browser gets a page in both languages',
   'shared/views/redis/client-settings.ts': 'code for applications, with its comments',
+  'main/inventory/names.ts': 'the words to look for in the names of keys and fields',
   'shared/runbook-templates.ts': 'files that begin in both languages',
 };
 

@@ -9,6 +9,7 @@ import type { RpcDispatcherOptions, RpcService } from './api/rpc/dispatcher.ts';
 
 const FEATURES = {
   alerts: () => import('./features/alerts/feature.ts'),
+  applications: () => import('./features/applications/feature.ts'),
   approvals: () => import('./features/approvals/feature.ts'),
   audit: () => import('./features/audit/feature.ts'),
   timeline: () => import('./features/timeline/feature.ts'),

@@ -28,6 +28,7 @@ export const SCREENS = [
   'school',
   'start',
   'connections',
+  'applications',
 ] as const;
 export type Screen = (typeof SCREENS)[number];
 
@@ -58,8 +59,12 @@ export function updateRouteParams(changes: Readonly<Record<string, string | unde
   window.location[isReplacing ? 'replace' : 'assign'](href(screen, id, Object.fromEntries(kept)));
 }
 
+/** Addresses of earlier releases, and where they lead now. */
+const MOVED: Readonly<Record<string, string>> = { 'redis?tab=clients': 'applications?list=redis' };
+
 export function parseRoute(hash: string): Route {
-  const [path = '', query = ''] = hash.replace(/^#\/?/, '').split('?', 2);
+  const address = hash.replace(/^#\/?/, '');
+  const [path = '', query = ''] = (Object.hasOwn(MOVED, address) ? MOVED[address]! : address).split('?', 2);
   const [name, id] = path.split('/', 2);
   const screen = SCREENS.find((each) => each === name) ?? 'fleet';
   return {

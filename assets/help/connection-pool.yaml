@@ -8,8 +8,8 @@ when:
   en: An application opens too many connections, or waits for one. Marsad writes the settings for its MongoDB driver and its Redis client.
   ar: يفتح تطبيق اتصالات أكثر من اللازم، أو ينتظر اتصالًا. يكتب مرصد الإعدادات لمشغّل MongoDB ولعميل Redis فيه.
 steps:
-  - en: Open **MongoDB**, then **Operations**. It lists the connections of each application, and the settings for its driver.
-    ar: افتح **MongoDB** ثم **العمليات**. تجد اتصالات كل تطبيق، والإعدادات المناسبة لمشغّله.
+  - en: Open **MongoDB**, then **Operations**. It writes the settings for an application’s driver.
+    ar: افتح **MongoDB** ثم **العمليات**. تجد الإعدادات المناسبة لمشغّل التطبيق.
     go: '#/mongo?tab=operations'
   - en: For ioredis and node-redis, open **Redis**, then **Settings**.
     ar: لإعدادات ioredis وnode-redis افتح **Redis** ثم **الإعدادات**.

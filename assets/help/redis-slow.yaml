@@ -1,6 +1,6 @@
 chapter: redis
 order: 7
-screens: [redis?tab=slowlog, redis?tab=clients, redis?tab=commands]
+screens: [redis?tab=slowlog, redis?tab=commands]
 title:
   en: Find out why Redis is slow
   ar: معرفة سبب بطء Redis
@@ -11,9 +11,9 @@ steps:
   - en: Open **Redis**, then **Slow log**. The slowest commands of all nodes come first.
     ar: افتح **Redis** ثم **الأوامر البطيئة**. تظهر أسوأ الأوامر في كل العقد أولًا.
     go: '#/redis?tab=slowlog'
-  - en: In **Clients**, find out which client sends them.
-    ar: ابحث في **العملاء** عمّن يرسلها.
-    go: '#/redis?tab=clients'
+  - en: In **Applications**, press **List the connections** to find out which client sends them.
+    ar: في **التطبيقات** اضغط **سرد الاتصالات** لتعرف من يرسلها.
+    go: '#/applications?list=redis'
   - en: Have the application fixed. Until then, you can press **Disconnect…**
     ar: اطلب تعديل التطبيق. وحتى ذلك الحين يمكنك الضغط على **قطع الاتصال…**
 commands:

@@ -3,15 +3,16 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { KeyFamilyNames } from '../../shared/contract/redis/cache-advice.ts';
-import { DataMark } from '../../shared/model/apps/inventory.ts';
+import type { DataMark } from '../../shared/model/apps/inventory.ts';
 import type { SettingsStoreOptions } from '../kit/settings/settings-store.ts';
 import { createJsonFileStore } from '../kit/settings/stored-file.ts';
+import { DataMarkSchema } from '../../shared/contract/applications.ts';
 
 /** `connections` has the key families that are caches, which is all that 0.3.0 reads. `marks` has the rest, and is absent without any. */
 const MarksFile = z.strictObject({
   version: z.literal(1),
   connections: z.record(z.string(), KeyFamilyNames),
-  marks: z.record(z.string(), z.array(DataMark)).optional(),
+  marks: z.record(z.string(), z.array(DataMarkSchema)).optional(),
 });
 type MarksFile = z.infer<typeof MarksFile>;
 

@@ -25,6 +25,7 @@ export interface MultiServerListPanelProps<Row> extends Pick<
   readonly none: ReactNode;
   /** False: it ends where its rows end, beside other lists. */
   readonly fill?: boolean;
+  readonly aside?: ReactNode;
 }
 
 export function MultiServerListPanel<Row>({
@@ -33,6 +34,7 @@ export function MultiServerListPanel<Row>({
   columns,
   none,
   fill = true,
+  aside,
   ...table
 }: MultiServerListPanelProps<Row>) {
   const t = useWords(en);
@@ -59,13 +61,12 @@ export function MultiServerListPanel<Row>({
         fill={fill}
         title={say(title)}
         aside={
-          data && (
-            <span className="row gap-10">
-              {data.more > 0 && say(incompleteListNotes({ ...data, unread: [] })[0]!)}
-              <RelativeTime atMs={data.atMs} />
-              {again}
-            </span>
-          )
+          <span className="row gap-10">
+            {data && data.more > 0 && say(incompleteListNotes({ ...data, unread: [] })[0]!)}
+            {data && <RelativeTime atMs={data.atMs} />}
+            {data && again}
+            {aside}
+          </span>
         }
       >
         {error ? (

@@ -37,6 +37,7 @@ import { schedulesContract } from './schedules.ts';
 import { securityContract } from './readiness/security.ts';
 import { shopContract } from './school/shop.ts';
 import { classLabContract } from './school/class-lab.ts';
+import { applicationsContract } from './applications.ts';
 
 export const contract = {
   ...alertsContract,
@@ -47,6 +48,7 @@ export const contract = {
   ...backupsContract,
   ...timelineContract,
   ...cacheAdviceContract,
+  ...applicationsContract,
   ...cdnContract,
   ...vitalsContract,
   ...classLabContract,

@@ -7,7 +7,7 @@ import { formatRow, type Bench, showProgress } from './bench.ts';
 
 const BENCHES: Readonly<Record<string, () => Promise<{ readonly bench: Bench }>>> = {
   desk: () => import('./desk/bench.ts'),
-  'slot-map': () => import('./slot-map.ts'),
+  'slot-map': () => import('./slot-map/slot-map.ts'),
   screens: () => import('./screens.ts'),
   'wire-bytes': () => import('./wire-bytes.ts'),
   'large-fleet': () => import('./large-fleet/bench.ts'),
@@ -15,6 +15,7 @@ const BENCHES: Readonly<Record<string, () => Promise<{ readonly bench: Bench }>>
   'board-cost': () => import('./board-cost.ts'),
   failover: () => import('./failover.ts'),
   slots: () => import('./slots.ts'),
+  applications: () => import('./applications.ts'),
   keys: () => import('./keys.ts'),
   audit: () => import('./audit.ts'),
   'redis-backup': () => import('./backup/redis-backup.ts'),

@@ -27,6 +27,8 @@ const TICKS_PER_SECOND = 100;
 export interface BenchEngine {
   /** Has continuous backup run from now on. Its RPO, and what the engine has used. */
   saving(): Promise<{ readonly rpoMs: number | null } & Partial<Look>>;
+  /** Makes these calls of the contract, one after the other. */
+  ask(...calls: readonly string[]): Promise<Measured & { readonly answers: readonly unknown[] }>;
   run(
     runbookId: string,
     parameters?: Readonly<Record<string, string>>,
@@ -52,6 +54,12 @@ export async function openEngine(lifetime: Lifetime, options: TestProfileOptions
       const { enabled, sides } = await app.call('continuous.status', { profileId });
       if (!enabled) await app.call('continuous.set', { profileId, enabled: true });
       return { rpoMs: sides[0]!.rpoMs, ...(await look(pid)) };
+    },
+    async ask(...calls) {
+      const measure = await beginMeasuring(pid);
+      const answers = [];
+      for (const name of calls) answers.push(await app.call(name, { profileId }));
+      return { ...(await measure()), answers };
     },
     async run(runbookId, parameters = {}) {
       const measure = await beginMeasuring(pid);

@@ -1,6 +1,6 @@
-// What clients keep the members busy with now, and who is connected.
+// What clients keep the members busy with now.
 
-import { CURRENT_OP_COLUMNS, CONNECTION_POOL_COLUMNS } from '../../../shared/views/mongo/insight.ts';
+import { CURRENT_OP_COLUMNS } from '../../../shared/views/mongo/insight.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
 import { EmptyState } from '../../components/States.tsx';
@@ -19,7 +19,6 @@ export function MongoCurrentOpsTab() {
   const say = useViewWords();
   const profileId = useShownProfileId();
   const operations = useAnswer(profileId, (signal) => call('mongo.operations', { profileId }, { signal }));
-  const pools = useAnswer(profileId, (signal) => call('mongo.pools', { profileId }, { signal }));
   return (
     <>
       <MultiServerListPanel
@@ -39,15 +38,6 @@ export function MongoCurrentOpsTab() {
           ),
         }}
       />
-      <MultiServerListPanel
-        fill={false}
-        answer={pools}
-        title="mongo.pools"
-        columns={CONNECTION_POOL_COLUMNS}
-        rowKey={({ id }) => id}
-        none={<EmptyState title={t('noPools')} />}
-      />
-      <p className="small">{say('mongo.poolsUntold')}</p>
       <DriverPoolSettings />
     </>
   );

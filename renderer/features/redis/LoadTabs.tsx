@@ -1,7 +1,6 @@
-// Slow commands, clients and command statistics of all nodes: each one list, with what hurts most at its top.
+// Slow commands and command statistics of all nodes: each one list, with what hurts most at its top.
 
 import {
-  CLIENT_COLUMNS,
   COMMAND_STATS_COLUMNS,
   SLOWLOG_COLUMNS,
   ERROR_AND_LATENCY_COLUMNS,
@@ -48,31 +47,6 @@ export function SlowLogTab() {
         },
       }}
       none={<EmptyState title={t('noSlowTitle')} text={t('noSlowText')} />}
-    />
-  );
-}
-
-export function RedisClientsTab() {
-  const t = useWords(en);
-  const profileId = useShownProfileId();
-  const answer = useAnswer(profileId, (signal) => call('redis.clients', { profileId }, { signal }));
-  return (
-    <MultiServerListPanel
-      answer={answer}
-      title="load.clients"
-      columns={CLIENT_COLUMNS}
-      rowKey={({ id, nodeId }) => `${nodeId} ${id}`}
-      none={<EmptyState title={t('noClients')} />}
-      actions={{
-        title: t('actions'),
-        // Nobody is helped by cutting off a node from its primary.
-        of: ({ id, nodeId, kind }) =>
-          !['replica', 'primary', 'marsad'].includes(kind) && (
-            <ButtonLink kind="quiet" href={href('runbooks', 'redis.disconnect-client', { node: nodeId, client: id })}>
-              {t('disconnect')}
-            </ButtonLink>
-          ),
-      }}
     />
   );
 }

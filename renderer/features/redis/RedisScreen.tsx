@@ -14,12 +14,11 @@ import { RedisTabs, useRedisTabs } from './RedisTabs.tsx';
 import { SlotsScreen } from '../slots/SlotsScreen.tsx';
 import { SentinelTab } from './SentinelTab.tsx';
 import { RedisConfigTab } from './RedisConfigTab.tsx';
-import { RedisClientsTab, RedisCommandStatsTab, SlowLogTab } from './LoadTabs.tsx';
+import { RedisCommandStatsTab, SlowLogTab } from './LoadTabs.tsx';
 
 const ROOMS = {
   keys: KeysTab,
   slowlog: SlowLogTab,
-  clients: RedisClientsTab,
   commands: RedisCommandStatsTab,
   settings: RedisConfigTab,
   ask: RedisCommandLineTab,

@@ -6,7 +6,7 @@ import { useFleet, useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 
-const TABS = ['slots', 'cache', 'keys', 'slowlog', 'clients', 'commands', 'settings', 'ask', 'sentinel'] as const;
+const TABS = ['slots', 'cache', 'keys', 'slowlog', 'commands', 'settings', 'ask', 'sentinel'] as const;
 export type RedisTab = (typeof TABS)[number];
 
 export function RedisTabs({ here }: { readonly here: RedisTab }) {

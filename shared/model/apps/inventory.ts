@@ -1,6 +1,5 @@
 // Who uses the servers of a connection, and for what. All of it is read from the servers, except for the marks that people have made.
 
-import { z } from 'zod';
 import type { NodeReadFailure } from '../../contract/redis/insight.ts';
 
 export type InventorySystem = 'redis' | 'mongo';
@@ -52,16 +51,15 @@ export interface DataUse {
   readonly isSeen: boolean;
 }
 
-export const DataMark = z.strictObject({
-  system: z.enum(['redis', 'mongo']),
-  /** The number of the Redis database; 0 for MongoDB. */
-  database: z.int().min(0),
-  /** Key patterns, or namespaces. */
-  members: z.array(z.string().min(1).max(1000)).min(1).max(100),
-  purpose: z.enum(DATA_PURPOSES),
-});
 /** A person has said that these keys or collections belong together, and what they are for. */
-export type DataMark = Readonly<Omit<z.infer<typeof DataMark>, 'members'>> & { readonly members: readonly string[] };
+export interface DataMark {
+  readonly system: InventorySystem;
+  /** The number of the Redis database; 0 for MongoDB. */
+  readonly database: number;
+  /** Key patterns, or namespaces. */
+  readonly members: readonly string[];
+  readonly purpose: DataPurpose;
+}
 
 /** Keys or collections that belong together. */
 export interface DataGroup extends DataMark {

@@ -45,11 +45,10 @@ test('the pages of a value are gone through with the keyboard alone', async ({ d
   await demo.redis(owner.port, 'DEL', 'story:pages');
 });
 
-test('slow log, clients and commands of all nodes', async ({ open }) => {
+test('slow log and commands of all nodes', async ({ open }) => {
   const page = await open('#/redis?tab=keys');
   for (const [tab, title] of [
     ['Slow log', 'Slow log'],
-    ['Clients', 'Clients'],
     ['Commands', 'Commands'],
   ] as const) {
     await page.getByRole('link', { name: tab, exact: true }).click();

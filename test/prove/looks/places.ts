@@ -46,6 +46,7 @@ export const PLACES: Readonly<Record<string, Place>> = {
   cache: { address: '#/cache' },
   'redis-keys': { address: '#/redis?tab=keys' },
   'redis-slowlog': { address: '#/redis?tab=slowlog' },
+  applications: { address: '#/applications' },
   'redis-clients': { address: '#/redis?tab=clients' },
   'redis-commands': { address: '#/redis?tab=commands' },
   'redis-settings': { address: '#/redis?tab=settings' },

@@ -2,8 +2,8 @@
 // each time. The peer is the straightforward way, one fillRect a cell, in the same page.
 
 import { build, type Rolldown } from 'vite';
-import { launchChromium } from '../fixtures/page/chromium.ts';
-import { quantile, type BenchRow } from './bench.ts';
+import { launchChromium } from '../../fixtures/page/chromium.ts';
+import { quantile, type BenchRow } from '../bench.ts';
 
 const RUNS = 300;
 
@@ -40,7 +40,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
 }
 
 async function bundlePage(): Promise<string> {
-  const entry = new URL('slot-map-page.ts', import.meta.url).pathname;
+  const entry = new URL('page.ts', import.meta.url).pathname;
   const built = await build({
     configFile: false,
     logLevel: 'silent',

@@ -5,9 +5,9 @@ import {
   slotOwnersFromShards,
   paintSlots,
   hexColourToPixel,
-} from '../../renderer/charts/slot-raster.ts';
-import type { RedisNode, Shard } from '../../shared/model/redis.ts';
-import { SLOT_COUNT } from '../../shared/slots.ts';
+} from '../../../renderer/charts/slot-raster.ts';
+import type { RedisNode, Shard } from '../../../shared/model/redis.ts';
+import { SLOT_COUNT } from '../../../shared/slots.ts';
 
 const COLOURS = ['#4f9cf0', '#b48cf2', '#43c6ac'];
 

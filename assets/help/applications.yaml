@@ -1,0 +1,28 @@
+chapter: watch
+order: 2
+screens: [applications]
+title:
+  en: See which applications use the servers
+  ar: معرفة التطبيقات التي تستخدم الخوادم
+when:
+  en: You want to know who depends on some data before you change it, or Marsad takes a cache for the only copy.
+  ar: تريد أن تعرف من يعتمد على بيانات قبل أن تغيّرها، أو يحسب مرصد بيانات cache نسخة وحيدة.
+steps:
+  - en: Open **Overview**, then **Applications**. The lines lead from each application to its data.
+    ar: افتح **نظرة عامة** ثم **التطبيقات**. تصل الخطوط كل تطبيق ببياناته.
+    go: '#/applications'
+  - en: To correct what some data is for, press it, choose its **Purpose**, and press **Save**.
+    ar: لتصحيح الغرض من بيانات اضغط عليها، واختر **الغرض**، ثم اضغط **حفظ**.
+commands:
+  - run: marsad applications
+    en: Lists the applications and their data.
+    ar: يسرد التطبيقات وبياناتها.
+  - run: marsad applications --mark cache --keys 'product:*'
+    en: Remembers that these keys are a cache.
+    ar: يحفظ أن هذه المفاتيح cache.
+trouble:
+  - en: Several applications appear as one. Give each its own name, with `CLIENT SETNAME` or `appName`.
+    ar: تظهر عدة تطبيقات كأنها واحد. أعطِ كل تطبيق اسمًا خاصًا به، بـ `CLIENT SETNAME` أو `appName`.
+next: [connection-pool]
+more: [docs/applications.md]
+keywords: [clients, workers, queue, change stream, who is connected, inventory]

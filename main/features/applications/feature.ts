@@ -1,0 +1,22 @@
+// Who uses the servers, and for what.
+
+import { applicationsContract } from '../../../shared/contract/applications.ts';
+import { readInventory } from '../../inventory/inventory.ts';
+import { appError } from '../../kit/app-error.ts';
+import type { Feature, Services } from '../feature.ts';
+
+export const feature: Feature<typeof applicationsContract, Services<'fleet' | 'dataMarks' | 'contextOf'>> = {
+  contract: applicationsContract,
+  start: ({ fleet, dataMarks, contextOf }) => ({
+    'applications.read': async ({ profileId, isWatched }, { signal }) => {
+      await fleet.connect(profileId, {});
+      return readInventory(await contextOf(profileId, signal), { depth: isWatched ? 'usage' : 'data' });
+    },
+    async 'applications.mark'({ onProfile, purpose, ...mark }) {
+      const name = mark.members.find((member) => mark.system === 'mongo' && !/^[^.\s*]+\.[^*]+$/.test(member));
+      if (name !== undefined) throw appError('bad_request', 'mongo.mark-needs-namespace', { name });
+      await dataMarks.set(fleet.profile(onProfile).id, mark, purpose);
+      return null;
+    },
+  }),
+};

@@ -1,0 +1,165 @@
+// The applications of one system on one side, its data on the other, and a line for each use.
+
+import { CircleHelp, KeyRound, Layers, ListOrdered, Lock } from 'lucide-react';
+import { useState } from 'react';
+import { Button as AriaButton } from 'react-aria-components';
+import type { Application, DataGroup } from '../../../shared/model/apps/inventory.ts';
+import { someOf } from '../../../shared/text.ts';
+import {
+  evidenceTexts,
+  groupLabel,
+  groupSizeText,
+  holdsOf,
+  otherClientsText,
+  unattributedHoldsText,
+  type SystemInventory,
+} from '../../../shared/views/applications/inventory.ts';
+import { countWithNounText } from '../../../shared/views/view.ts';
+import { Button } from '../../components/Button.tsx';
+import { Tag } from '../../components/Health.tsx';
+import { useViewWords } from '../../views/view-words.ts';
+import { useWords } from '../../words/words.ts';
+import en from './en.json';
+
+/** Rows have fixed heights in pixels, so that the lines need no measuring. */
+const APPLICATION_ROW = 76;
+const GROUP_ROW = 56;
+const FIRST_APPLICATIONS = 5;
+const FIRST_GROUPS = 6;
+
+const ICONS = { queue: ListOrdered, sessions: KeyRound, locks: Lock, cache: Layers, unknown: CircleHelp };
+const CARD = 'size-full px-10 border border-line rounded-small bg-raised text-start text-text';
+
+interface UsageMapProps {
+  readonly inventory: SystemInventory;
+  onCorrect(group: DataGroup): void;
+}
+
+export function UsageMap({ inventory, onCorrect }: UsageMapProps) {
+  const t = useWords(en);
+  const say = useViewWords();
+  const [showsAll, setShowsAll] = useState(false);
+  const [pointed, setPointed] = useState<Application | DataGroup>();
+  const applications = inventory.applications.slice(0, showsAll ? undefined : FIRST_APPLICATIONS);
+  const groups = inventory.groups.slice(0, showsAll ? undefined : FIRST_GROUPS);
+  const hidden = inventory.applications.length + inventory.groups.length - applications.length - groups.length;
+  const height = Math.max(applications.length * APPLICATION_ROW, groups.length * GROUP_ROW, GROUP_ROW);
+  const lines = groups.flatMap((group, to) =>
+    group.usedBy.flatMap((use) => {
+      const from = applications.findIndex(({ id }) => id === use.application);
+      const isDimmed = pointed !== undefined && pointed !== group && pointed !== applications[from];
+      return from < 0 ? [] : [{ ...use, isDimmed, from: (from + 0.5) * APPLICATION_ROW, to: (to + 0.5) * GROUP_ROW }];
+    }),
+  );
+  const pointing = (at: Application | DataGroup) => ({
+    onPointerEnter: () => setPointed(at),
+    onPointerLeave: () => setPointed(undefined),
+  });
+  return (
+    <>
+      <div className="grid grid-cols-[minmax(0,5fr)_minmax(48px,2fr)_minmax(0,6fr)]">
+        <ul aria-label={t('screen')}>
+          {applications.length === 0 && <li className="py-16 text-muted">{t('noApplications')}</li>}
+          {applications.map((application) => (
+            <li key={application.id} className="py-3" style={{ height: APPLICATION_ROW }} {...pointing(application)}>
+              <ApplicationCard inventory={inventory} application={application} />
+            </li>
+          ))}
+        </ul>
+        <svg
+          aria-hidden
+          className="w-full rtl:-scale-x-100"
+          height={height}
+          viewBox={`0 0 100 ${height}`}
+          preserveAspectRatio="none"
+          fill="none"
+        >
+          {lines.map(({ from, to, as, isSeen, isDimmed }) => (
+            <path
+              key={`${from} ${to}`}
+              d={`M0 ${from} C50 ${from} 50 ${to} 100 ${to}`}
+              vectorEffect="non-scaling-stroke"
+              stroke={isSeen ? 'var(--information)' : 'var(--muted)'}
+              strokeWidth={as === 'consumer' ? 3 : 1.25}
+              strokeDasharray={isSeen ? undefined : '4 4'}
+              opacity={isDimmed ? 0.1 : isSeen ? 0.9 : 0.5}
+            />
+          ))}
+        </svg>
+        <ul aria-label={t('data')}>
+          {groups.length === 0 && <li className="py-16 text-muted">{t('noData')}</li>}
+          {groups.map((group) => (
+            <li
+              key={`${group.database} ${group.members.join()}`}
+              className="py-3"
+              style={{ height: GROUP_ROW }}
+              {...pointing(group)}
+            >
+              <GroupCard group={group} onPress={() => onCorrect(group)} />
+            </li>
+          ))}
+        </ul>
+      </div>
+      <div className="row justify-between gap-16 mt-6">
+        <span className="small">
+          {[...unattributedHoldsText(inventory), ...otherClientsText(inventory)].map(say).join(' ')}
+        </span>
+        {hidden > 0 && (
+          <Button kind="quiet" onPress={() => setShowsAll(true)}>
+            {t('showMore', { count: hidden })}
+          </Button>
+        )}
+      </div>
+    </>
+  );
+}
+
+function ApplicationCard({
+  inventory,
+  application,
+}: Pick<UsageMapProps, 'inventory'> & { readonly application: Application }) {
+  const say = useViewWords();
+  const { name, driver, user, hosts, clients } = application;
+  const facts = [driver, user, someOf(hosts, 2)].filter(Boolean).join(' · ');
+  const holds = holdsOf(inventory, application).map(say).join(' · ');
+  return (
+    <div className={`${CARD} stack justify-center gap-1`}>
+      <div className="row justify-between gap-8">
+        <bdi className="truncate font-semibold">{name || say('inventory.unnamed')}</bdi>
+        <span className="small flex-none">{say(countWithNounText('clients', clients))}</span>
+      </div>
+      <span className="small truncate" title={facts}>
+        <bdi>{facts}</bdi>
+      </span>
+      {holds && (
+        <span className="small truncate text-information" title={holds}>
+          {holds}
+        </span>
+      )}
+    </div>
+  );
+}
+
+function GroupCard({ group, onPress }: { readonly group: DataGroup; onPress(): void }) {
+  const say = useViewWords();
+  const Icon = ICONS[group.purpose];
+  const isKnown = group.purpose !== 'unknown';
+  return (
+    <AriaButton
+      aria-haspopup="dialog"
+      onPress={onPress}
+      className={`${CARD} row gap-10 cursor-pointer data-hovered:bg-hover`}
+    >
+      <Icon size={16} aria-hidden className={`flex-none ${isKnown ? 'text-information' : 'text-muted'}`} />
+      <span className="stack min-w-0 grow">
+        <span className="truncate">
+          <bdi dir="ltr" className="font-code text-[12.5px]">
+            {groupLabel(group)}
+          </bdi>
+        </span>
+        <span className="small truncate">{[groupSizeText(group), ...evidenceTexts(group)].map(say).join(' · ')}</span>
+      </span>
+      <Tag tone={isKnown ? 'information' : 'plain'}>{say(`inventory.purpose.${group.purpose}`)}</Tag>
+    </AriaButton>
+  );
+}
