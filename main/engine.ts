@@ -1,5 +1,7 @@
 // Creates what the features stand on, in the order in which one needs the other. No decision of the product is made here.
 
+import type { DataMark } from '../shared/model/apps/inventory.ts';
+import { withSampleCaches } from './lab/sample/sample-caches.ts';
 import { join } from 'node:path';
 import type { Clock } from '../shared/clock.ts';
 import type { AppError } from '../shared/errors.ts';
@@ -119,6 +121,11 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const labs = mergeLabProfileSources(lab, managedLab);
 
   const isOfLab = (profileId: string): boolean => labs.profiles().some(({ id }) => id === profileId);
+  const dataMarks = createDataMarks(inSettings);
+  const dataMarksOf = async (profileId: string): Promise<readonly DataMark[]> => {
+    const own = await dataMarks.of(profileId);
+    return lab.profiles()[0]?.id === profileId ? withSampleCaches(own) : own;
+  };
   let started: RunbookEngine | undefined; // the runs come after the fleet they act on
   const runs = (): RunsState => started?.runs.get().state ?? { runs: {} };
   let recall: ChartHistoryLoader = () => []; // so does the recorder
@@ -176,6 +183,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     scheduledBackupsOf,
     alertsOnDataLoss: () => alertsOnDataLoss(),
     rulesOf: alertRules.of,
+    dataMarksOf,
     outlookOf: (profileId) => outlooks.get(profileId) ?? [],
     recall: (...asked) => recall(...asked),
     lingerMs: 300_000, // the shortest chart
@@ -190,7 +198,6 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const library = options.library ?? ownLibrary;
   const scratch = createScratchTargets({ cacheFolder: paths.cache, clock });
   void scratch.sweep().catch(report);
-  const dataMarks = createDataMarks({ folder: paths.settings, lifetime, report: reportFile });
   const contextOf = async (profileId: string, signal: AbortSignal): Promise<RunbookContext> => {
     const { get: runbook } = await library.load();
     const session = await fleet.currentSession(profileId);
@@ -212,7 +219,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       proofDays: settings.get().proofDays,
       recollection: session.recollection,
       alertRules: () => alertRules.of(profileId),
-      dataMarks: () => dataMarks.of(profileId),
+      dataMarks: () => dataMarksOf(profileId),
       partRunner: async () =>
         (await import('./runbooks/remote/kubernetes/parts-file.ts')).openPartRunner(paths.settings),
       slotSizes: scannedSlots.get(session)?.sizes,

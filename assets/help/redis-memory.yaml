@@ -14,13 +14,13 @@ steps:
   - en: Open **Cache**, then **Advice**. It shows the effect that a TTL would have on each family.
     ar: افتح **الـ cache** ثم **نصائح**. تجد فيها أثر وقت الانتهاء في كل عائلة.
     go: '#/cache?tab=advice'
-  - en: Press **Set TTL…** beside a family, and read the preview before you start.
-    ar: اضغط **ضبط الانتهاء…** بجانب العائلة، واقرأ المعاينة قبل أن تبدأ.
+  - en: Press **Set TTL…** beside a cache, and read the preview before you start. Other keys may be the only copy, so Marsad offers them none.
+    ar: اضغط **ضبط الانتهاء…** بجانب الـ cache، واقرأ المعاينة قبل أن تبدأ. قد تكون المفاتيح الأخرى النسخة الوحيدة، فلا يقترح مرصد لها ذلك.
 commands:
   - run: marsad keys
     en: Lists the families and the largest keys.
     ar: يسرد العائلات وأكبر المفاتيح.
-  - run: marsad run redis.expire-keys pattern='cart:*' after='6 h'
+  - run: marsad run redis.expire-keys pattern='cache:page:*' after='6 h'
     en: Sets a TTL on the keys that have none.
     ar: يعطي وقت انتهاء للمفاتيح التي ليس لها وقت.
 trouble:

@@ -14,7 +14,7 @@ steps:
   - en: Press **Apply to all nodes…** beside the right value. It changes on all nodes or on none.
     ar: اضغط **تطبيقه على كل العقد…** بجانب القيمة الصحيحة. يتغير الإعداد على كل العقد أو لا يتغير على أي منها.
 commands:
-  - run: marsad run redis.configure setting=maxmemory-policy value=volatile-lru
+  - run: marsad run redis.configure setting=maxmemory value=4gb
     en: Sets the parameter on every node, and saves it in their configuration files.
     ar: يضبطه في كل العقد ويحفظه في ملفاتها.
 trouble:

@@ -81,7 +81,6 @@ weeks:
               en: Give cached keys a TTL
               ar: إعطاء مفاتيح الـ cache قيمة TTL
             evidence: [{ point: caching.expiry }]
-            runbook: redis.expire-keys
           - id: cache-warming
             title:
               en: Warm the cache after a start

@@ -122,12 +122,12 @@ steps:
           en: |
             - Find the process that grew. If it leaks, restart it, one instance at a time.
             - MongoDB uses about half of the memory for its cache. On a shared host, set `wiredTigerCacheSizeGB`.
-            - Without `maxmemory`, Redis grows until the system kills it: set a limit and an eviction policy.
+            - Without `maxmemory`, Redis grows until the system kills it: set a limit. Keep `noeviction` unless every key is a cache.
             - A database that swaps is worse than running fewer services: move something off the machine.
           ar: |
             - حدد البرنامج الذي زاد استهلاكه. إذا كان يسرّب الذاكرة فأعد تشغيله، خادمًا بعد آخر.
             - يستخدم MongoDB نحو نصف الذاكرة للـ cache. على جهاز مشترك اضبط `wiredTigerCacheSizeGB`.
-            - من دون `maxmemory` تزيد ذاكرة Redis حتى يوقفه النظام: اضبط حدًا وسياسة.
+            - من دون `maxmemory` تزيد ذاكرة Redis حتى يوقفه النظام: اضبط حدًا. وأبقِ `noeviction` ما لم تكن كل المفاتيح cache.
             - قاعدة بيانات تستخدم swap أسوأ من خدمات أقل: انقل برنامجًا إلى جهاز آخر.
         commands:
           - { where: slow server, command: 'ps -eo pid,user,rss,args --sort=-rss | head -10' }
@@ -192,13 +192,13 @@ steps:
         how:
           en: |
             - Low hit rate after a restart or deployment: the cache refills by itself; warm the most requested keys.
-            - Evictions: more memory, shorter TTLs, or another shard.
+            - Evictions: more memory, or another shard.
             - One slow command blocks a node: `SLOWLOG GET 10` shows it. `KEYS *`, huge sets and Lua scripts are the usual causes.
             - Many keys expire in the same second: add jitter to their TTLs.
             - Frequently requested data is not cached: cache it.
           ar: |
             - hit rate منخفض بعد إعادة تشغيل أو نشر: يمتلئ الـ cache تلقائيًا؛ حمّل أولًا المفاتيح الأكثر طلبًا.
-            - مفاتيح evicted كثيرة: زد الذاكرة، أو قصّر TTL، أو أضف shard.
+            - مفاتيح evicted كثيرة: زد الذاكرة، أو أضف shard.
             - أمر بطيء يعطّل عقدة: يذكره `SLOWLOG GET 10`. الأسباب المعتادة `KEYS *` والـ sets الضخمة وLua scripts.
             - مفاتيح كثيرة تنتهي صلاحيتها في اللحظة نفسها: اجعل قيم TTL مختلفة.
             - بيانات تُطلب كثيرًا وليست في الـ cache: أضفها إليه.

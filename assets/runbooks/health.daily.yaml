@@ -55,8 +55,8 @@ steps:
           en: Above 90 % memory, a node evicts keys or rejects writes at the next peak. Below an 85 % hit rate, the database does the cache's work.
           ar: فوق 90 % من الذاكرة تصبح مفاتيح evicted أو تُرفض الكتابة عند الضغط التالي. إذا كان hit rate دون 85 % فقاعدة البيانات تعمل بدل الـ cache.
         otherwise:
-          en: Check each node on the cache screen. Try shorter TTLs, more memory or another shard, in that order.
-          ar: راجع كل عقدة في شاشة «الـ cache». يفيد تقصير TTL، ثم زيادة الذاكرة، ثم إضافة shard، بهذا الترتيب.
+          en: Check each node on the cache screen. Add memory or a shard. Shorten a TTL only for the keys of a cache.
+          ar: راجع كل عقدة في شاشة «الـ cache». زد الذاكرة أو أضف shard. ولا تقصّر TTL إلا لمفاتيح الـ cache.
         check:
           - { reading: redis.memory.share, below: 90 % }
           - { reading: redis.hit-rate, at-least: 85 % }

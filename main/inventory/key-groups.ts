@@ -10,6 +10,7 @@ export interface SampledKey {
   readonly name: Buffer;
   /** As TYPE says it. */
   readonly type: string;
+  readonly hasTtl?: boolean;
   /** How many keys it stands for. It is 0 for a key that a client asked for, and that may not exist. */
   readonly weight: number;
   /** A client was seen to take entries out of it, or it has a consumer group. */
@@ -24,7 +25,7 @@ export interface KeyGroup extends DataGroup {
 type Queue = Pick<KeyGroup, 'members' | 'evidence' | 'workerNames'>;
 
 /** Keys of further families belong to no group, and so count as unknown. */
-const MAX_FAMILIES = 500;
+export const MAX_FAMILIES = 500;
 const MAX_QUEUES = 500;
 const MAX_EVIDENCE = 4;
 
@@ -38,14 +39,18 @@ export function groupKeys(
   const marked = marks
     .filter((mark) => mark.system === 'redis' && mark.database === database)
     .map((mark): KeyGroup => ({ ...place, ...mark, evidence: [{ kind: 'marked', detail: '' }] }));
-  const markOf = keyGroupFinder(marked);
-  const queues = findQueues(keys.filter(({ name }) => !markOf(database, name)));
-  const groups = [...marked, ...queues.map((queue): KeyGroup => ({ ...place, ...queue, purpose: 'queue' }))];
+  const ofFamily = cacheFamilies(marked, keys);
+  const wide = marked.filter(({ members }) => !ofFamily.has(members.join()));
+  const markOf = keyGroupFinder(wide);
+  const queues = findQueues(keys.filter(({ name }) => !markOf(database, name))).filter(
+    ({ members }) => !members.some((member) => ofFamily.has(member)),
+  );
+  const groups = [...wide, ...queues.map((queue): KeyGroup => ({ ...place, ...queue, purpose: 'queue' }))];
 
   const groupOf = keyGroupFinder(groups);
-  const items = new Map<KeyGroup, number>();
-  const families = new Map<string, KeyGroup>();
-  for (const { name, weight } of keys) {
+  const counts = new Map<KeyGroup, readonly [items: number, withTtl: number]>();
+  const families = new Map(ofFamily);
+  for (const { name, weight, hasTtl } of keys) {
     let group = groupOf(database, name);
     if (group === undefined) {
       const pattern = keyFamilyPattern(name);
@@ -53,10 +58,21 @@ export function groupKeys(
         families.set(pattern, { ...place, members: [pattern], ...purposeByName(pattern) });
       group = families.get(pattern);
     }
-    if (group) items.set(group, (items.get(group) ?? 0) + weight);
+    const [items, withTtl] = (group && counts.get(group)) ?? [0, 0];
+    if (group) counts.set(group, [items + weight, withTtl + (hasTtl ? weight : 0)]);
   }
   const narrowestFirst = [...families].toSorted(([a], [b]) => b.length - a.length).map(([, group]) => group);
-  return [...groups, ...narrowestFirst].map((group) => ({ ...group, items: Math.round(items.get(group) ?? 0) }));
+  return [...groups, ...narrowestFirst].map((group) => {
+    const [items, withTtl] = counts.get(group) ?? [0, 0];
+    return { ...group, items: Math.round(items), itemsWithTtl: Math.round(withTtl) };
+  });
+}
+
+/** The marks of caches that name a key family. Whoever marks `user:*` has said nothing about `user:*:cart`. */
+function cacheFamilies(marked: readonly KeyGroup[], keys: readonly SampledKey[]): ReadonlyMap<string, KeyGroup> {
+  const caches = marked.filter(({ purpose, members }) => purpose === 'cache' && members.length === 1);
+  const seen = new Set(caches.length === 0 ? [] : keys.map(({ name }) => keyFamilyPattern(name)));
+  return new Map(caches.flatMap((group) => (seen.has(group.members[0]!) ? [[group.members[0]!, group]] : [])));
 }
 
 export function keyGroupFinder<Group extends DataMark>(

@@ -36,7 +36,7 @@ export async function sampleKeys(sampling: NodeSampling, database: number, isClu
   const { node, clock, signal, gaps, share } = sampling;
   const redis = sampling.redis.inDatabase(database);
   const endMs = performance.now() + LONGEST_SCAN_MS;
-  const found: { readonly name: Buffer; readonly type: string }[] = [];
+  const found: Omit<SampledKey, 'weight'>[] = [];
   let total = 0;
   const scanning = scanNodeKeys({
     redis,
@@ -51,7 +51,8 @@ export async function sampleKeys(sampling: NodeSampling, database: number, isClu
     onTotals: (totals) => (total = totals.reduce((sum, count) => sum + count, 0)),
     onGroup(_stratum, { names }, facts) {
       for (const [index, each] of facts.entries())
-        if (each?.type) found.push({ name: Buffer.from(names.at(index)), type: each.type });
+        if (each?.type)
+          found.push({ name: Buffer.from(names.at(index)), type: each.type, hasTtl: each.ttlMs !== null });
     },
   });
   const isWhole = (await gaps.unlessRefused('SCAN', 'data', scanning)) ?? false;

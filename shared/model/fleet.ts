@@ -60,6 +60,9 @@ export interface FleetPollTick {
   readonly tookMs: number;
 }
 
+/** Whose most lookups are. `cache`: they may be a cache's. Only then does a low hit rate ask for attention. */
+export type LookupOwner = 'cache' | 'other' | 'unknown';
+
 export interface FleetState {
   readonly profile: FleetProfile;
   readonly clock: FleetPollTick;
@@ -92,6 +95,8 @@ export interface FleetState {
   readonly tallyEvents?: readonly TallyEvent[];
   /** What a console that has run for longer sees. */
   readonly sharedSymptoms?: readonly TrafficSymptom[];
+  /** It is looked into only while the hit rate is low, and is `unknown` until then. */
+  readonly lookupOwner?: LookupOwner;
   /** A probe or a measurement is under way, which may find a problem or its cause. */
   readonly isDiagnosing?: boolean;
   /** The newest 200, by id. */

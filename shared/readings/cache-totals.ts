@@ -2,7 +2,7 @@
 // added. Every total tells of how many nodes it is: a sum without one of them is no smaller cluster, only a smaller reading.
 
 import { presentIn } from '../model/health.ts';
-import type { FleetState } from '../model/fleet.ts';
+import type { FleetState, LookupOwner } from '../model/fleet.ts';
 import {
   redisFigureColumnIndex,
   isDataBearingPrimary,
@@ -15,7 +15,7 @@ import { rowsOfTable } from '../wire/table.ts';
 import { ratioOrNull } from './reading.ts';
 import type { RedisFigure } from './redis.ts';
 
-type View = Pick<FleetState, 'redisNodes' | 'redisFigures'>;
+type View = Pick<FleetState, 'redisNodes' | 'redisFigures' | 'lookupOwner'>;
 
 export interface CacheTotals {
   /** Nodes that gave their figures, of all that hold data. */
@@ -25,6 +25,7 @@ export interface CacheTotals {
   readonly hitRatio: number | null;
   /** False while there are too few lookups for the ratio to say anything. */
   readonly isHitRatioTelling: boolean;
+  readonly lookupOwner: LookupOwner;
   /** So much of the last minute is not in the ratio, because Marsad itself looked up keys: the longest time of any server. */
   readonly leftOutMs: number;
   readonly opsPerSecond: number | null;
@@ -47,6 +48,7 @@ export function cacheTotals(view: View): CacheTotals {
     all: holders.length,
     hitRatio: hitRatioOf(view),
     isHitRatioTelling: hasEnoughCacheLookups(view),
+    lookupOwner: view.lookupOwner ?? 'cache',
     leftOutMs: lookupsIn(view.redisFigures).leftOutMs,
     opsPerSecond: sum('opsPerSecond'),
     usedMemoryBytes: sum('usedMemoryBytes'),

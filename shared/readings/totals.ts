@@ -15,12 +15,15 @@ export const REDIS_CLUSTER_READINGS = {
       below: 0.84,
       goal: 0.85,
       problem: 'redis.hit-ratio',
-      counts: hasEnoughCacheLookups,
+      counts: (state) => hasEnoughCacheLookups(state) && (state.lookupOwner ?? 'cache') === 'cache',
     },
   },
 } as const satisfies Readonly<Record<string, ServerMetricDefinition<FleetState, FleetState>>>;
 
 export const HIT_RATIO_GOAL = REDIS_CLUSTER_READINGS.hitRatio.limit.goal;
+
+export const isHitRatioLow = (state: FleetState): boolean =>
+  hasEnoughCacheLookups(state) && (clusterHitRatioIfComplete(state) ?? 1) < HIT_RATIO_GOAL;
 
 export const REPLICA_SET_READINGS = {
   /** A young set has a short window because little was written yet: only an oplog that drops entries is too short. */

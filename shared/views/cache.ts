@@ -36,11 +36,14 @@ export const CACHE_COLUMNS = pickColumns(
   'maxMemoryPolicy',
 );
 
+const LOW_HIT_RATE = { cache: 'cache.low', other: 'cache.ofOthers', unknown: 'cache.ofUnknown' } as const;
+
 /** In one sentence; then of how many nodes it is, where some cannot be read. */
-export function cacheSummary({ hitRatio, isHitRatioTelling, leftOutMs, read, all }: CacheTotals): readonly Text[] {
+export function cacheSummary(totals: CacheTotals): readonly Text[] {
+  const { hitRatio, isHitRatioTelling, lookupOwner, leftOutMs, read, all } = totals;
   // Rounded up it could read like the goal it has missed.
   const values = { rate: Math.floor((hitRatio ?? 0) * 1000) / 1000, goal: HIT_RATIO_GOAL };
-  const verdict = values.rate >= HIT_RATIO_GOAL ? 'cache.good' : 'cache.low';
+  const verdict = values.rate >= HIT_RATIO_GOAL ? 'cache.good' : LOW_HIT_RATE[lookupOwner];
   const withoutRatio = leftOutMs > 0 ? 'cache.notKnown' : 'cache.quiet';
   return [
     hitRatio === null ? viewText(withoutRatio) : viewText(isHitRatioTelling ? verdict : 'cache.few', values),
@@ -52,13 +55,14 @@ export function cacheSummary({ hitRatio, isHitRatioTelling, leftOutMs, read, all
 /** The figures a decision hangs on. */
 export function cacheFacts(totals: CacheTotals): readonly LabelledValue[] {
   const { read, hitRatio, isHitRatioTelling, leftOutMs, usedMemoryBytes, maxMemoryBytes } = totals;
+  const isJudged = isHitRatioTelling && totals.lookupOwner === 'cache';
   const share = REDIS_RATIO_READINGS.usedMemory.of(totals);
   return [
     {
       title: viewText('cache.hitRate', { goal: HIT_RATIO_GOAL }),
       value: hitRatio,
       as: 'percent',
-      tone: hitRatio !== null && isHitRatioTelling && hitRatio < HIT_RATIO_GOAL ? 'attention' : undefined,
+      tone: hitRatio !== null && isJudged && hitRatio < HIT_RATIO_GOAL ? 'attention' : undefined,
       missing: viewText(read === 0 ? 'cache.notRead' : leftOutMs > 0 ? 'cache.ownLookups' : 'cache.noLookups'),
     },
     readingToLabelledValue(REDIS_READINGS.opsPerSecond, totals.opsPerSecond),

@@ -2,13 +2,15 @@
 
 import { Option, type Command } from 'commander';
 import { TTL_BUCKET_NAMES, TTL_BUCKETS_MS, type TtlBucketName } from '../../../shared/readings/expiry-outlook.ts';
+import { markCacheWords } from '../../../shared/advice/mark-cache.ts';
+import { wordingToText } from '../../../shared/text.ts';
+import { cacheRecommendations } from '../../../shared/views/redis/cache-advice.ts';
 import {
-  cacheAdviceForDatabase,
   CACHE_SERVER_COLUMNS,
   keyFamilyTtlForecasts,
   TTL_FORECAST_COLUMNS,
   keySampleSummary,
-} from '../../../shared/views/redis/cache-advice.ts';
+} from '../../../shared/views/redis/cache-sample.ts';
 import { redisDatabaseNotes } from '../../../shared/views/redis/databases.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { NODE_READ_FAILURE_COLUMNS } from '../../../shared/views/redis/load.ts';
@@ -42,7 +44,11 @@ export function registerCacheAdvice(program: Command): void {
     json: {
       atMs: '',
       advice: [
-        { ...jsonOutputFields('id', 'tone', 'says', 'reading'), runbooks: [jsonOutputFields('id', 'parameters')] },
+        {
+          ...jsonOutputFields('id', 'tone', 'says', 'reading', 'doubt'),
+          runbooks: [jsonOutputFields('id', 'parameters')],
+          marks: [jsonOutputFields('database', 'pattern')],
+        },
       ],
       servers: [
         {
@@ -64,7 +70,16 @@ export function registerCacheAdvice(program: Command): void {
       ...jsonOutputFields('database', 'seen', 'total', 'expiryMs', 'afterMs'),
       families: [
         {
-          ...jsonOutputFields('pattern', 'seen', 'bytesNow', 'bytesAsIs', 'bytesThen', 'keysGone'),
+          ...jsonOutputFields(
+            'pattern',
+            'purpose',
+            'standing',
+            'seen',
+            'bytesNow',
+            'bytesAsIs',
+            'bytesThen',
+            'keysGone',
+          ),
           keys: estimateShape(),
           withoutExpiry: estimateShape(),
           inUse: estimateShape(),
@@ -75,30 +90,36 @@ export function registerCacheAdvice(program: Command): void {
       const database = parseDatabaseOption(options);
       const { profile } = await connectProfile(session);
       const { app, signal } = session;
-      const report = await app.call('redis.cacheReport', { profileId: profile.id, database }, { signal });
+      const { resolveRedisDatabase } = await import('../../../shared/model/profile.ts');
       for (const pattern of [...mark, ...unmark]) {
         const isCache = !unmark.includes(pattern);
         await app.call('redis.markCache', {
           onProfile: profile.id,
-          family: { database: report.database, pattern },
+          family: { database: resolveRedisDatabase(profile, database), pattern },
           isCache,
         });
         session.printer.note(t(isCache ? 'marked' : 'unmarked', { pattern }));
       }
+      const report = await app.call('redis.cacheReport', { profileId: profile.id, database }, { signal });
       const question = { expiryMs: TTL_BUCKETS_MS[expiry], afterMs: TTL_BUCKETS_MS[after] };
       return {
         ...report,
         ...question,
-        advice: cacheAdviceForDatabase(report),
+        advice: cacheRecommendations(report).map((each) => ({
+          ...each,
+          doubt: each.doubt ? wordingToText(each.doubt) : null,
+        })),
         families: keyFamilyTtlForecasts(report, question),
       };
     },
     lines: (view, draw) => [
       ...(view.advice.length === 0 && view.unread.length === 0 ? [draw.say('advice.none'), ''] : []),
-      ...view.advice.flatMap(({ says, reading, tone, runbooks }) => [
+      ...view.advice.flatMap(({ says, reading, doubt, tone, runbooks, marks }) => [
         draw.cell({ value: says, tone }),
         `  ${draw.say(reading)}`,
+        ...(doubt ? [`  ${draw.say(doubt)}`] : []),
         ...runbooks.map(({ id, parameters }) => draw.command(runbookCommand('run', id, parameters))),
+        ...marks.map((family) => `  ${draw.say(wordingToText(markCacheWords(family)))}`),
         '',
       ]),
       ...draw.section('load.unread', draw.table(NODE_READ_FAILURE_COLUMNS, view.unread)),

@@ -1,5 +1,6 @@
 // Finds the key families that may hold copies of replaced MongoDB data, with the evidence for each. It only reads, and decides nothing.
 
+import { readKeyUses, useOfKeyFamily } from '../../inventory/key-uses.ts';
 import { ObjectId, type Document } from 'mongodb';
 import { ledgersOfRequest, type RevertRequest } from '../../backup/revert.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
@@ -35,7 +36,8 @@ export async function findCacheCandidates(
   if (context.redis === null) return { families: [], isWhole: true };
   const { scanned, isWhole } = await scanFamilies(context, context.redis, marked);
   if (scanned.length === 0) return { families: [], isWhole };
-  const [writes, known] = await Promise.all([
+  const [uses, writes, known] = await Promise.all([
+    readKeyUses(context),
     countWrites(context, replaced),
     findIds(
       context,
@@ -47,6 +49,7 @@ export async function findCacheCandidates(
     replaced.collections.filter((name) => ids.some((id) => known.get(name)?.has(id)));
   const families = scanned.map(({ ids, ...family }): CacheCandidate => ({
     ...family,
+    ...useOfKeyFamily(uses, family.database, family.pattern),
     namedAfter: replaced.collections.filter((name) =>
       singularWords(family.pattern).includes(singularWords(name.slice(name.indexOf('.') + 1))),
     ),

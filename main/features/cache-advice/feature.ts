@@ -22,8 +22,8 @@ export const feature: Feature<typeof cacheAdviceContract, Services<'clock' | 'fl
         await dataMarks.set(fleet.profile(onProfile).id, family, isCache ? 'cache' : null);
         return null;
       },
-      'redis.cacheReport': ({ profileId, ...wanted }, { signal }) =>
-        readCacheReport(fleet.session(profileId), clock, signal, wanted),
+      'redis.cacheReport': async ({ profileId, ...wanted }, { signal }) =>
+        readCacheReport(fleet.session(profileId), { ...(await contextOf(profileId, signal)), clock }, wanted),
     };
   },
 };

@@ -1,6 +1,10 @@
 // What the servers of a cache say of themselves, and a sample of their keys with size, expiry and last use. Only primaries are asked about
 // keys: nobody else knows of reads.
 
+import { lowHitRateOf } from '../../../shared/views/redis/cache-advice.ts';
+import { readKeyUses, useOfKeyFamily } from '../../inventory/key-uses.ts';
+import { readLookupOwner } from '../../inventory/lookups.ts';
+import type { ServerContext } from '../../steps/step.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import type { CacheReport, CacheServerStats, KeyFamilyUsage } from '../../../shared/contract/redis/cache-advice.ts';
 import { ttlBucketIndex, type IdleTtlHistogramCell } from '../../../shared/readings/expiry-outlook.ts';
@@ -40,10 +44,10 @@ const MAX_DOUBTFUL_SHARE = 0.05;
 
 export async function readCacheReport(
   session: Session,
-  clock: Clock,
-  signal: AbortSignal,
+  context: ServerContext,
   { database: wanted, isBrief }: { readonly database?: number | undefined; readonly isBrief: boolean },
 ): Promise<CacheReport> {
+  const { clock, signal } = context;
   const asked = await queryEachRedisNode(
     session,
     [
@@ -79,6 +83,8 @@ export async function readCacheReport(
   const watchedMs = reporting
     .filter(({ node }) => node.role === 'primary')
     .map(({ replies: [info, replicas] }) => usesSeenMs(parseInfo(String(info)), replicas));
+  const isMissing = lowHitRateOf(infos) !== null;
+  const uses = await readKeyUses(context);
   return {
     atMs: clock.now(),
     database,
@@ -87,11 +93,26 @@ export async function readCacheReport(
     unread: [...asked.unread, ...silent, ...unread],
     seen: tallies.reduce((sum, { groups }) => sum + groups.seen, 0),
     total: tallies.reduce((sum, { total, groups }) => sum + Math.max(total, groups.seen), 0),
-    families: families.map((family): KeyFamilyUsage => ({ ...family, cells: cells.get(family.pattern) ?? [] })),
+    families: families.map((family): KeyFamilyUsage => ({
+      ...family,
+      ...useOfKeyFamily(uses, database, family.pattern),
+      cells: cells.get(family.pattern) ?? [],
+    })),
     moreFamilies: more,
+    uses,
+    lookupOwner: isMissing ? await readLookupOwner(context, uses) : 'unknown',
+    newestBackup: isMissing ? await newestRedisBackup(session) : null,
     largestKey: largest === undefined ? null : { pattern: keyFamilyPattern(largest.key), bytes: largest.bytes },
     idleKnownMs: isCounting || watchedMs.length === 0 ? null : Math.min(...watchedMs),
   };
+}
+
+async function newestRedisBackup({ backups, profile }: Session): Promise<string | null> {
+  if (profile.stores.length === 0) return null;
+  const own = Object.values((await backups.read()).sets).filter(
+    (set) => set.redis !== null && set.profileId === profile.id,
+  );
+  return own.toSorted((a, b) => b.finishedMs - a.finishedMs)[0]?.id ?? null;
 }
 
 function serverOf({ role }: RedisNode, server: string, reply: string): CacheServerStats {
@@ -108,6 +129,7 @@ function serverOf({ role }: RedisNode, server: string, reply: string): CacheServ
     policy: info.get('maxmemory_policy') ?? '',
     maxMemoryBytes: figure('maxmemory'),
     usedBytes: Math.max(0, figure('used_memory') - figure('mem_not_counted_for_evict')),
+    machineBytes: figure('total_system_memory'),
     keys,
     keysWithExpiry: keysWithTtl,
     hits,

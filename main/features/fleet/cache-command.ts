@@ -34,7 +34,7 @@ export function registerCache(program: Command): void {
         read: t('json.read'),
         all: t('json.all'),
         ...FIGURES,
-        ...jsonOutputFields('isHitRatioTelling', 'leftOutMs'),
+        ...jsonOutputFields('isHitRatioTelling', 'lookupOwner', 'leftOutMs'),
       },
       nodes: [
         {

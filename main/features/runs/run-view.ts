@@ -32,7 +32,7 @@ export const runJsonHelp = (): string => `
   result: ${t('json.result')}
   changes: null or {done[], begun[], notDone[]}
   outcome (or null)
-  caches: null or {isWhole, error, families[]: database, pattern, keys, keysWithTtl, namedAfter[], idsOf[], numbersOf[], writes, isCache, command, markCommand}
+  caches: null or {isWhole, again, error, families[]: database, pattern, purpose, standing, keys, keysWithTtl, namedAfter[], idsOf[], numbersOf[], writes, isCache, command, markCommand}
   next[]: label, command
   notes[]: atMs, by, stepId (or null), kind ("note" | "handover"), text
   error: null or {code, message, hint, retryable, details}`;

@@ -1,5 +1,7 @@
 // After a repair of MongoDB: the key families that may hold the replaced data, each with the command that expires it.
 
+import { isKnownCache } from '../../../shared/advice/key-uses.ts';
+import { markCacheCommand } from '../../../shared/advice/mark-cache.ts';
 import { errorLines, spokenLanguage } from '../../terminal/words.ts';
 import type { CacheCandidates, CacheCandidate } from '../../../shared/contract/redis/cache-advice.ts';
 import { type ErrorData, AppError } from '../../../shared/errors.ts';
@@ -16,6 +18,8 @@ import { someOf } from '../../../shared/text.ts';
 
 export interface CacheAdvice extends CacheCandidates {
   readonly families: readonly (CacheCandidate & { readonly command: string; readonly markCommand: string })[];
+  /** Shows this advice again, once a family has been marked. */
+  readonly again: string;
   /** Redis could not be examined. The run's own result stands. */
   readonly error: ErrorData | null;
 }
@@ -27,6 +31,7 @@ export async function readCacheAdvice(
   if (!conclusion?.replaced) return null;
   const { profileId, startedMs: untilMs } = run;
   const { collections, sinceMs } = conclusion.replaced;
+  const again = marsadCommand('runs show', [run.id], { profile: profileId });
   try {
     const { families, isWhole } = await app.call(
       'redis.cacheCandidates',
@@ -36,19 +41,17 @@ export async function readCacheAdvice(
     return {
       families: families.map((each) => ({
         ...each,
-        command: offeredCommand(invalidationOffers([each])[0]!, profileId),
-        markCommand: marsadCommand('cache-advice', [], {
-          mark: each.pattern,
-          database: String(each.database),
-          profile: profileId,
-        }),
+        // A command that is ready to paste must not delete what may be the only copy.
+        command: isKnownCache(each) ? offeredCommand(invalidationOffers([each])[0]!, profileId) : '',
+        markCommand: markCacheCommand(each, profileId),
       })),
       isWhole,
+      again,
       error: null,
     };
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
-    return { families: [], isWhole: false, error: error.toData() };
+    return { families: [], isWhole: false, again, error: error.toData() };
   }
 }
 
@@ -59,10 +62,10 @@ export function formatCacheAdvice(advice: CacheAdvice | null): readonly string[]
     `${escapeForTerminal(each.pattern)}: ${cacheEvidence(each)
       .map((evidence) => say(evidence))
       .join(' · ')}`,
-    // A command that is ready to paste must not delete what may be the only copy.
-    ...(each.isCache || each.keysWithTtl > 0 ? [`  ${each.command}`] : []),
-    ...(each.isCache ? [] : [`  ${say(viewText('stale.remember', { command: each.markCommand }))}`]),
+    `  ${each.command || say(viewText('stale.remember', { command: each.markCommand }))}`,
   ]);
+  if (advice.families.some((each) => isLikelyStale(each) && !isKnownCache(each)))
+    lines.push(say(viewText('stale.again', { command: advice.again })));
   const others = advice.families
     .filter((each) => !isLikelyStale(each))
     .map(({ pattern }) => escapeForTerminal(pattern));

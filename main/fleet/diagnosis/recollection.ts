@@ -1,9 +1,11 @@
 // Adds to a poll what no server reports any more: the servers that have left the topology, the data that was deleted or overwritten,
-// and the symptoms that another console has had the time to see.
+// the symptoms that another console has had the time to see, and whose lookups a low hit rate counts.
 
 import type { Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import type { FleetState } from '../../../shared/model/fleet.ts';
+import type { FleetState, LookupOwner } from '../../../shared/model/fleet.ts';
+import { isHitRatioLow } from '../../../shared/readings/totals.ts';
+import type { ServerContext } from '../../steps/step.ts';
 import { isRevertibleLoss, type TallyEvent, type TrafficSymptom } from '../../../shared/model/health.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { TimelineMark } from '../../../shared/model/timeline.ts';
@@ -19,7 +21,7 @@ import type { MongoAccess } from '../../servers/mongo/mongo-access.ts';
 import type { PollTick } from '../areas/area.ts';
 import { TallyWatch } from './symptoms/tally-watch.ts';
 
-export interface RecollectionSources {
+export interface RecollectionSources extends Pick<ServerContext, 'redis' | 'dataMarks'> {
   readonly profile: Profile;
   readonly backups: BackupCatalogue;
   readonly mongo: MongoAccess | null;
@@ -36,6 +38,7 @@ export interface RecollectionSources {
 
 /** Each reading lists the slices, which costs money in a bucket. */
 const LOSSES_EVERY_MS = { watched: 3000, forAlerts: 30_000 } as const;
+const LOOKUPS_EVERY_MS = 300_000;
 const EVENT_SHOWN_MS = 1_800_000;
 /** A poll is dated by its end, so its counters may be this much older. */
 const POLL_MS = 2500;
@@ -45,16 +48,19 @@ const SHARES_FROM_TICK = 6;
 
 export class Recollection {
   readonly #sources: RecollectionSources;
+  readonly #ended = new AbortController();
   #timeline: BackupTimelineReader | undefined;
   #losses: readonly TimelineMark[] | undefined;
   #reading: Promise<void> | undefined;
   #readMs = -Infinity;
   readonly #tallies: Partial<Record<TallyEvent['area'], TallyWatch>> = {};
   #openQuestions = 0;
+  #lookups: { readonly owner: LookupOwner; readonly askedMs: number } = { owner: 'unknown', askedMs: -Infinity };
   #sharedMs: number | undefined;
 
   constructor(sources: RecollectionSources) {
     this.#sources = sources;
+    sources.lifetime.add(() => this.#ended.abort());
     sources.lifetime.add(() => void (this.#sharedMs !== undefined && sources.memory?.share(undefined)));
   }
 
@@ -78,12 +84,28 @@ export class Recollection {
       if (asking) this.#openQuestions += 1;
       void asking?.catch((error: unknown) => lifetime.ended || report(error)).finally(() => (this.#openQuestions -= 1));
     }
+    if (isHitRatioLow(state) && Math.abs(atMs - this.#lookups.askedMs) >= LOOKUPS_EVERY_MS)
+      void this.#readLookups(atMs);
     const symptoms = [state.redis, state.mongo].flatMap((summary) => summary?.symptoms ?? []);
     const isDue =
       symptoms.length > 0 ? Math.abs(atMs - (this.#sharedMs ?? 0)) >= SHARED_MS.every : this.#sharedMs !== undefined;
     if (!isDue || state.clock.tick < SHARES_FROM_TICK) return;
     memory.share({ atMs, symptoms });
     this.#sharedMs = symptoms.length > 0 ? atMs : undefined;
+  }
+
+  async #readLookups(askedMs: number): Promise<void> {
+    const { lifetime, report } = this.#sources;
+    this.#lookups = { ...this.#lookups, askedMs };
+    this.#openQuestions += 1;
+    try {
+      const { readLookupOwner } = await import('../../inventory/lookups.ts');
+      this.#lookups = { owner: await readLookupOwner({ ...this.#sources, signal: this.#ended.signal }), askedMs };
+    } catch (error) {
+      if (!lifetime.ended) report(error);
+    } finally {
+      this.#openQuestions -= 1;
+    }
   }
 
   #sharedSymptoms(nowMs: number): readonly TrafficSymptom[] {
@@ -144,6 +166,7 @@ export class Recollection {
       ...state,
       outsiders,
       tallyEvents,
+      lookupOwner: this.#lookups.owner,
       sharedSymptoms: this.#sharedSymptoms(nowMs),
       dismissedMs: memory.dismissed(),
       ...(losses && { losses }),

@@ -65,6 +65,7 @@ export function commonSessionOptionsFactory(
     work: () => workOf(one.id),
     schedules: () => schedulesOf(find(one.id) ?? one),
     scheduledBackups: () => options.scheduledBackupsOf?.(one) ?? [],
+    dataMarks: async () => (await options.dataMarksOf?.(one.id)) ?? [],
     rules: () => options.rulesOf?.(one.id) ?? [],
     outlook: () => options.outlookOf?.(one.id) ?? [],
     lingerMs,

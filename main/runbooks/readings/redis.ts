@@ -1,5 +1,7 @@
 // Readings of Redis: the cluster as a whole, its worst node, or one node by its address.
 
+import { HIT_RATIO_GOAL } from '../../../shared/readings/totals.ts';
+import { readLookupOwner } from '../../inventory/lookups.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { redisFiguresByName, type RedisNode } from '../../../shared/model/redis.ts';
 import { sumIgnoringNulls } from '../../../shared/readings/cache-totals.ts';
@@ -89,7 +91,10 @@ async function hitRate(context: RunbookContext): Promise<ReadingValue> {
     hits += lookups.hits;
     misses += lookups.misses;
   }
-  return hits + misses > 0 ? { value: hits / (hits + misses) } : { value: null, why: readingWords('noLookups') };
+  if (hits + misses === 0) return { value: null, why: readingWords('noLookups') };
+  const value = hits / (hits + misses);
+  const isOfCache = value >= HIT_RATIO_GOAL || (await readLookupOwner(context)) === 'cache';
+  return isOfCache ? { value } : { value: null, why: readingWords('otherLookups') };
 }
 
 async function evictedKeys(context: RunbookContext): Promise<ReadingValue> {

@@ -4,15 +4,20 @@
 import { useState } from 'react';
 import type { CacheReport } from '../../../shared/contract/redis/cache-advice.ts';
 import { TTL_BUCKET_NAMES, TTL_BUCKETS_MS, type TtlBucketName } from '../../../shared/readings/expiry-outlook.ts';
+import { isKnownCache } from '../../../shared/advice/key-uses.ts';
 import {
-  cacheAdviceForDatabase,
+  cacheRecommendations,
+  expiryOffers,
+  keysOfCache,
+  type CacheRecommendation,
+  type AdvisedRunbook,
+} from '../../../shared/views/redis/cache-advice.ts';
+import {
   CACHE_SERVER_COLUMNS,
   keyFamilyTtlForecasts,
   TTL_FORECAST_COLUMNS,
   keySampleSummary,
-  type CacheRecommendation,
-  type AdvisedRunbook,
-} from '../../../shared/views/redis/cache-advice.ts';
+} from '../../../shared/views/redis/cache-sample.ts';
 import { NODE_READ_FAILURE_COLUMNS } from '../../../shared/views/redis/load.ts';
 import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
@@ -25,9 +30,10 @@ import { useShownProfileId } from '../../stores/profile-store.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { ViewTable } from '../../views/ViewTable.tsx';
 import { formatLocalisedDuration } from '../../words/format.ts';
-import { useWords } from '../../words/words.ts';
+import { sayWording, useWords } from '../../words/words.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useSelectedRedisDatabase } from '../redis/RedisDatabasePicker.tsx';
+import { MarkCacheButton } from './MarkCacheButton.tsx';
 import en from './en.json';
 
 export function CacheAdvice() {
@@ -55,7 +61,7 @@ export function CacheAdvice() {
       </Panel>
     );
   }
-  const advice = cacheAdviceForDatabase(data);
+  const advice = cacheRecommendations(data);
   return (
     <>
       <Panel
@@ -75,7 +81,7 @@ export function CacheAdvice() {
         ) : (
           <ul className="stack gap-16">
             {advice.map((each) => (
-              <AdviceRow key={each.id} advice={each} />
+              <AdviceRow key={each.id} advice={each} onMarked={ask} />
             ))}
           </ul>
         )}
@@ -90,7 +96,7 @@ export function CacheAdvice() {
           />
         </Notice>
       )}
-      <ExpiryPanel report={data} />
+      <ExpiryPanel report={data} onMarked={ask} />
       <Panel title={say('advice.servers')}>
         <ViewTable
           title="advice.servers"
@@ -110,7 +116,8 @@ const BUTTONS = {
   'backup.restore': 'warm',
 } as const satisfies Record<AdvisedRunbook['id'], string>;
 
-function AdviceRow({ advice: { says, reading, tone, runbooks } }: { readonly advice: CacheRecommendation }) {
+function AdviceRow({ advice, onMarked }: { readonly advice: CacheRecommendation; readonly onMarked: () => void }) {
+  const { says, reading, doubt, tone, runbooks, marks } = advice;
   const t = useWords(en);
   const say = useViewWords();
   return (
@@ -118,25 +125,28 @@ function AdviceRow({ advice: { says, reading, tone, runbooks } }: { readonly adv
       <div className="min-w-0 flex-1">
         <p className={tone === 'critical' ? 'font-semibold text-critical' : 'font-semibold'}>{say(says)}</p>
         <p className="text-muted">{say(reading)}</p>
+        {doubt && <p>{sayWording(doubt)}</p>}
       </div>
-      <span className="row gap-10">
+      <span className="row flex-wrap gap-10">
         {runbooks.map(({ id, parameters }) => (
           <ButtonLink key={id} href={href('runbooks', id, parameters)}>
             {t(BUTTONS[id])}
           </ButtonLink>
+        ))}
+        {marks.map((family) => (
+          <MarkCacheButton key={`${family.database} ${family.pattern}`} family={family} onMarked={onMarked} />
         ))}
       </span>
     </li>
   );
 }
 
-function ExpiryPanel({ report }: { readonly report: CacheReport }) {
+function ExpiryPanel({ report, onMarked }: { readonly report: CacheReport; readonly onMarked: () => void }) {
   const t = useWords(en);
   const say = useViewWords();
   const [expiry, setExpiry] = useState<TtlBucketName>('1 d');
   const [after, setAfter] = useState<TtlBucketName>('1 d');
   const choices = TTL_BUCKET_NAMES.map((value) => ({ value, label: formatLocalisedDuration(TTL_BUCKETS_MS[value]) }));
-  const database = String(report.database);
   const outlooks = keyFamilyTtlForecasts(report, { expiryMs: TTL_BUCKETS_MS[expiry], afterMs: TTL_BUCKETS_MS[after] });
   return (
     <Panel title={t('outlook')}>
@@ -164,21 +174,30 @@ function ExpiryPanel({ report }: { readonly report: CacheReport }) {
           rowKey={({ pattern }) => pattern}
           actions={{
             title: t('actions'),
-            of: ({ pattern, withoutExpiry }) => (
-              <span className="row justify-end gap-4">
-                {withoutExpiry.value > 0 && (
-                  <ButtonLink
-                    kind="quiet"
-                    href={href('runbooks', 'redis.expire-keys', { pattern, after: expiry, database })}
-                  >
-                    {t('expire')}
-                  </ButtonLink>
-                )}
-                <ButtonLink kind="quiet" href={href('runbooks', 'redis.invalidate-keys', { pattern, database })}>
-                  {t('invalidate')}
-                </ButtonLink>
-              </span>
-            ),
+            of: (family) => {
+              const { runbooks, marks } = expiryOffers(family, report.database, expiry);
+              return (
+                <span className="row justify-end gap-4">
+                  {family.withoutExpiry.value > 0 &&
+                    runbooks.map(({ id, parameters }) => (
+                      <ButtonLink key={id} kind="quiet" href={href('runbooks', id, parameters)}>
+                        {t('expire')}
+                      </ButtonLink>
+                    ))}
+                  {isKnownCache(family) && (
+                    <ButtonLink
+                      kind="quiet"
+                      href={href('runbooks', 'redis.invalidate-keys', keysOfCache(family, report.database))}
+                    >
+                      {t('invalidate')}
+                    </ButtonLink>
+                  )}
+                  {marks.map((each) => (
+                    <MarkCacheButton key={each.pattern} family={each} onMarked={onMarked} isInRow />
+                  ))}
+                </span>
+              );
+            },
           }}
         />
       )}

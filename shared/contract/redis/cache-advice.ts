@@ -1,5 +1,7 @@
 // How the memory of a cache is used: what each server says of itself, and what a sample of the keys tells. All of it only reads.
 
+import type { KeyFamilyUse, KeyUses } from '../../advice/key-uses.ts';
+import type { LookupOwner } from '../../model/fleet.ts';
 import { z } from 'zod';
 import type { IdleTtlHistogramCell } from '../../readings/expiry-outlook.ts';
 import { defineRpcCall, ProfileIdInput } from '../define.ts';
@@ -15,6 +17,8 @@ export interface CacheServerStats {
   readonly maxMemoryBytes: number;
   /** As it counts against maxmemory: without what replicas wait for. */
   readonly usedBytes: number;
+  /** The memory of its machine. 0: the server does not tell. */
+  readonly machineBytes: number;
   /** Null if the server does not report it. */
   readonly keys: number | null;
   readonly keysWithExpiry: number | null;
@@ -26,7 +30,7 @@ export interface CacheServerStats {
   readonly expired: number;
 }
 
-export interface KeyFamilyUsage extends KeyFamily {
+export interface KeyFamilyUsage extends KeyFamily, KeyFamilyUse {
   /** Reckoned up to all of its keys. */
   readonly cells: readonly IdleTtlHistogramCell[];
 }
@@ -41,6 +45,11 @@ export interface CacheReport extends RedisDatabaseScope {
   /** Those that take most memory first. */
   readonly families: readonly KeyFamilyUsage[];
   readonly moreFamilies: number;
+  readonly uses: KeyUses;
+  /** The id of this connection's newest backup that holds Redis. It is looked for only where the hit rate is low. */
+  readonly newestBackup: string | null;
+  /** It is looked into only where the hit rate is low, and is `unknown` otherwise. */
+  readonly lookupOwner: LookupOwner;
   /** Of those that were looked at, by its family. Null: none was. */
   readonly largestKey: { readonly pattern: string; readonly bytes: number } | null;
   /** No server can have known for longer when a key was used. Null: they count how often instead, as an LFU policy does. */
@@ -52,7 +61,7 @@ export const KeyFamilyNames = z.array(KeyFamilyName).max(10_000);
 export type KeyFamilyName = z.infer<typeof KeyFamilyName>;
 
 /** A key family that may hold copies of replaced documents. Only a person can tell whether it is a cache. */
-export interface CacheCandidate extends KeyFamilyName {
+export interface CacheCandidate extends KeyFamilyName, KeyFamilyUse {
   readonly keys: number;
   readonly keysWithTtl: number;
   /** The collections whose name is part of the family's. */

@@ -66,6 +66,8 @@ export interface DataGroup extends DataMark {
   readonly evidence: readonly PurposeEvidence[];
   /** Keys or documents. It is an estimate where the inventory is not whole. */
   readonly items: number;
+  /** Of Redis keys. A volatile policy evicts only these. */
+  readonly itemsWithTtl?: number;
   readonly usedBy: readonly DataUse[];
 }
 

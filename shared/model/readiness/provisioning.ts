@@ -22,7 +22,7 @@ export const DEFAULT_PROVISIONING_INPUTS = {
   redisCpus: '0.5',
   redisMemoryMb: '1024',
   maxMemoryMb: '',
-  eviction: 'allkeys-lru',
+  eviction: 'noeviction',
   appendOnly: 'yes',
   redisImage: 'redis:8.2',
 

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CacheReport, CacheServerStats, KeyFamilyUsage } from '../../contract/redis/cache-advice.ts';
+import type { DataGroup, DataPurpose } from '../../model/apps/inventory.ts';
 import { TTL_BUCKETS_MS, ttlBucketIndex } from '../../readings/expiry-outlook.ts';
-import { cacheRecommendations, keyFamilyTtlForecasts } from './cache-advice.ts';
+import { cacheRecommendations } from './cache-advice.ts';
+import { keyFamilyTtlForecasts } from './cache-sample.ts';
 
 const SERVER: CacheServerStats = {
   server: 'redis-1:6379',
@@ -11,6 +13,7 @@ const SERVER: CacheServerStats = {
   policy: 'allkeys-lru',
   maxMemoryBytes: 1000,
   usedBytes: 500,
+  machineBytes: 2 ** 33,
   keys: 100,
   keysWithExpiry: 100,
   hits: 95,
@@ -20,6 +23,17 @@ const SERVER: CacheServerStats = {
   expired: 0,
 };
 
+const group = (pattern: string, purpose: DataPurpose, itemsWithTtl = 0): DataGroup => ({
+  system: 'redis',
+  database: 0,
+  members: [pattern],
+  purpose,
+  evidence: [],
+  items: 100,
+  itemsWithTtl,
+  usedBy: [],
+});
+
 function report(servers: readonly Partial<CacheServerStats>[], families: readonly KeyFamilyUsage[] = []): CacheReport {
   return {
     atMs: 0,
@@ -28,6 +42,9 @@ function report(servers: readonly Partial<CacheServerStats>[], families: readonl
     total: 100,
     families,
     moreFamilies: 0,
+    uses: { groups: [group('page:*', 'cache')], isWhole: true },
+    lookupOwner: 'cache',
+    newestBackup: null,
     servers: servers.map((server) => ({ ...SERVER, ...server })),
     database: 0,
     databases: [],
@@ -58,6 +75,28 @@ test('what a policy means for these keys, and how near it is', () => {
   assert.deepEqual(advice!.runbooks[0]!.parameters, { setting: 'maxmemory-policy', value: 'allkeys-lru' });
 });
 
+test('an eviction policy is offered only where it can evict nothing but known caches', () => {
+  const offered = (server: Partial<CacheServerStats>, other: DataGroup | null, isWhole = true) => {
+    const uses = { groups: [group('page:*', 'cache'), ...(other ? [other] : [])], isWhole };
+    return cacheRecommendations({ ...report([server]), uses }).flatMap(({ runbooks, marks }) => [
+      ...runbooks.map(({ parameters }) => parameters['value']),
+      ...marks.map(({ pattern }) => `mark ${pattern}`),
+    ]);
+  };
+  const full = { policy: 'noeviction', usedBytes: 900 };
+  assert.deepEqual(offered(full, null), ['allkeys-lru']);
+  assert.deepEqual(offered(full, null, false), ['1mb', 'mark *']);
+  assert.deepEqual(offered(full, group('cart:*', 'unknown')), ['1mb', 'mark cart:*']);
+  for (const purpose of ['queue', 'sessions', 'locks'] as const)
+    assert.deepEqual(offered(full, group('other:*', purpose)), ['1mb']);
+  assert.deepEqual(offered({ policy: 'volatile-random' }, group('cart:*', 'unknown')), ['volatile-lru']);
+  assert.deepEqual(offered({ policy: 'volatile-random' }, group('sess:*', 'sessions', 100)), ['1mb']);
+  assert.deepEqual(offered({ maxMemoryBytes: 0 }, group('sess:*', 'sessions')), ['noeviction']);
+  assert.deepEqual(offered({}, group('jobs:*', 'queue')), ['noeviction']);
+  assert.deepEqual(offered({ usedBytes: 990 }, group('jobs:*', 'queue')), ['1mb']);
+  assert.deepEqual(offered({ policy: 'volatile-lru' }, group('jobs:*', 'queue')), []);
+});
+
 test('a replica with another policy is told, for it may be the next primary', () => {
   assert.deepEqual(adviceFor({}, { role: 'replica', policy: 'noeviction' }), ['differs.maxmemory-policy attention']);
 });
@@ -70,6 +109,8 @@ test('a low hit rate is blamed on the memory only where keys were evicted', () =
 const DAY = ttlBucketIndex(TTL_BUCKETS_MS['3 d']);
 const FAMILY: KeyFamilyUsage = {
   pattern: 'page:*',
+  purpose: 'cache',
+  standing: 'cache',
   seen: 100,
   keys: { value: 1000, margin: 10 },
   bytes: { value: 300, margin: 10 },
@@ -85,7 +126,9 @@ const FAMILY: KeyFamilyUsage = {
 test('memory that nobody uses leads to an expiry, unless the server is too young to know', () => {
   const old = report([{}], [FAMILY]);
   const [advice] = cacheRecommendations(old);
-  assert.deepEqual(advice!.runbooks, [{ id: 'redis.expire-keys', parameters: { pattern: 'page:*', after: '1 d' } }]);
+  assert.deepEqual(advice!.runbooks, [
+    { id: 'redis.expire-keys', parameters: { pattern: 'page:*', database: '0', after: '1 d' } },
+  ]);
   assert.equal(advice!.reading.values!['unused'], 270);
   assert.deepEqual(cacheRecommendations({ ...old, idleKnownMs: TTL_BUCKETS_MS['1 h'] }), []);
   assert.deepEqual(cacheRecommendations({ ...old, idleKnownMs: null }), []);

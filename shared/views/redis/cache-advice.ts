@@ -1,19 +1,23 @@
-// What could be better in a cache: each advice with the reading behind it, and the runbook that follows it. And what an expiry would do to each
-// family of keys.
+// What could be better in a cache: each advice with the reading behind it, and the runbook that follows it. Only a known cache is offered a
+// TTL or an eviction policy.
 
-import type { CacheReport, CacheServerStats, KeyFamilyUsage } from '../../contract/redis/cache-advice.ts';
-import type { SampledEstimate } from '../../contract/redis/insight.ts';
 import {
-  samplingMarginOfError,
-  forecastTtlEffect,
-  TTL_BUCKETS_MS,
-  idleKeyBytes,
-  type TtlForecast,
-  type TtlForecastInput,
-} from '../../readings/expiry-outlook.ts';
+  describeKeyGroups,
+  evictableData,
+  evictsOnlyCaches,
+  isEvicting,
+  isKnownCache,
+  mayBeCache,
+  type KeyFamilyUse,
+} from '../../advice/key-uses.ts';
+import { adviceWords } from '../../advice/words.ts';
+import { suggestedMaxmemory } from '../../advice/memory.ts';
+import type { CacheReport, CacheServerStats, KeyFamilyName } from '../../contract/redis/cache-advice.ts';
+import { TTL_BUCKETS_MS, idleKeyBytes } from '../../readings/expiry-outlook.ts';
 import { HIT_RATIO_GOAL } from '../../readings/totals.ts';
-import type { Text } from '../../text.ts';
-import { viewText, type NamedColumn, type CellDisplayValue, type CellColourTone } from '../view.ts';
+import type { Text, Wording } from '../../text.ts';
+import { viewText, type CellColourTone } from '../view.ts';
+import { listKeyFamilies } from './stale-caches.ts';
 
 export interface CacheRecommendation {
   readonly id: string;
@@ -21,8 +25,12 @@ export interface CacheRecommendation {
   readonly says: Text;
   /** What was read, and nothing else. */
   readonly reading: Text;
+  /** Why the usual remedy is not offered. */
+  readonly doubt?: Wording;
   /** What follows it, the most likely first. */
   readonly runbooks: readonly AdvisedRunbook[];
+  /** More would be offered if a person said that these are caches. */
+  readonly marks: readonly KeyFamilyName[];
 }
 
 export interface AdvisedRunbook {
@@ -46,29 +54,13 @@ export function cacheRecommendations(report: CacheReport): readonly CacheRecomme
   if (fullest === undefined) return [];
   const advice = [
     ...aboutDifferences(report.servers),
-    ...aboutPolicy(primaries, fullest),
-    ...aboutHits(primaries),
+    ...aboutQueues(report),
+    ...aboutPolicy(report, primaries, fullest),
+    ...aboutHits(report, primaries),
     ...aboutUnused(report),
   ];
   return advice.sort((a, b) => Number(b.tone === 'critical') - Number(a.tone === 'critical'));
 }
-
-/** The advice, with its runbooks about keys aimed at the database that was sampled: that may not be the connection's. */
-export function cacheAdviceForDatabase(report: CacheReport): readonly CacheRecommendation[] {
-  const aimed = ({ id, parameters }: AdvisedRunbook): AdvisedRunbook =>
-    id === 'redis.expire-keys' || id === 'redis.watch-misses'
-      ? { id, parameters: { ...parameters, database: String(report.database) } }
-      : { id, parameters };
-  return cacheRecommendations(report).map((advice) => ({ ...advice, runbooks: advice.runbooks.map(aimed) }));
-}
-
-/** Only what is missing, and with the time it had left: an old backup would be expired otherwise. */
-const WARMING: AdvisedRunbook = {
-  id: 'backup.restore',
-  parameters: { what: 'redis', redisConflict: 'skip', redisTimes: 'shift' },
-};
-
-const WATCHING: AdvisedRunbook = { id: 'redis.watch-misses', parameters: {} };
 
 function configure(setting: string, value = ''): AdvisedRunbook {
   return { id: 'redis.configure', parameters: value === '' ? { setting } : { setting, value } };
@@ -89,102 +81,176 @@ function aboutDifferences(servers: readonly CacheServerStats[]): readonly CacheR
         says: viewText('advice.differs', { setting }),
         reading: viewText('advice.differs.reading', { setting, values: values.sort().join(', ') }),
         runbooks: [configure(setting)],
+        marks: [],
       },
     ];
   });
 }
 
+type Offers = Pick<CacheRecommendation, 'runbooks' | 'marks' | 'doubt'>;
+
+const MAX_MARKS = 3;
+const NO_EVICTION = configure('maxmemory-policy', 'noeviction');
+
+/** Nothing where the machines have no room for it. */
+function moreMemory({ servers }: CacheReport): readonly AdvisedRunbook[] {
+  const value = suggestedMaxmemory(servers, 0);
+  const isMore = servers.some(({ maxMemoryBytes }) => maxMemoryBytes < Number.parseInt(value ?? '', 10) * 2 ** 20);
+  return isMore
+    ? [{ id: 'redis.configure', parameters: { setting: 'maxmemory', value: value!, only: 'tighter' } }]
+    : [];
+}
+
+/** None where the policy would evict a queue, sessions or locks anyway. */
+function marksFor({ uses, database }: CacheReport, policy: string): readonly KeyFamilyName[] {
+  const others = evictableData(uses, policy);
+  if (!others.every(mayBeCache)) return [];
+  if (others.length === 0) return uses.isWhole ? [] : [{ database, pattern: '*' }];
+  return others.slice(0, MAX_MARKS).map((group) => ({ database: group.database, pattern: group.members[0]! }));
+}
+
+/** Offers the policy where it evicts only known caches, and otherwise says why not. */
+function policyOffers(report: CacheReport, policy: string): Offers {
+  if (evictsOnlyCaches(report.uses, policy)) return { runbooks: [configure('maxmemory-policy', policy)], marks: [] };
+  const others = evictableData(report.uses, policy);
+  return {
+    doubt: adviceWords(others.length === 0 ? 'noPolicy.unseen' : 'noPolicy', {
+      policy,
+      data: describeKeyGroups(others),
+    }),
+    runbooks: moreMemory(report),
+    marks: marksFor(report, policy),
+  };
+}
+
+/** Null unless the policy in effect can evict a queue. `kept` has the sessions and locks that it can evict, too. */
+export function evictableQueues({ servers, uses }: CacheReport) {
+  const evicting = servers.filter(
+    ({ role, policy, maxMemoryBytes }) => role === 'primary' && isEvicting(policy) && maxMemoryBytes > 0,
+  );
+  const { policy } = evicting.find((each) => each.policy.startsWith('allkeys')) ?? evicting[0] ?? { policy: '' };
+  const kept = evictableData(uses, policy).filter((group) => !mayBeCache(group));
+  return kept[0]?.purpose === 'queue' ? { evicting, policy, kept } : null;
+}
+
+function aboutQueues(report: CacheReport): readonly CacheRecommendation[] {
+  const found = evictableQueues(report);
+  if (found === null) return [];
+  const { evicting, policy, kept } = found;
+  // Without eviction, a server that is full would reject every write at once.
+  const isFull = evicting.some((server) => shareUsed(server) >= NEARLY_FULL);
+  return [
+    {
+      id: 'evictsQueue',
+      tone: isFull && policy.startsWith('allkeys') ? 'critical' : 'attention',
+      says: viewText(isFull ? 'advice.evictsQueue.full' : 'advice.evictsQueue', { policy }),
+      reading: viewText('advice.evictsQueue.reading', { data: describeKeyGroups(kept) }),
+      runbooks: isFull ? moreMemory(report) : [NO_EVICTION],
+      marks: [],
+    },
+  ];
+}
+
+function aboutLimit(report: CacheReport, { server, usedBytes: used }: CacheServerStats): CacheRecommendation {
+  const advice = { id: 'noLimit', tone: 'attention', says: viewText('advice.noLimit') } as const;
+  const reading = viewText('advice.noLimit.reading', { used, server });
+  // A limit would put this policy into effect.
+  const { policy } =
+    report.servers.find((each) => isEvicting(each.policy) && !evictsOnlyCaches(report.uses, each.policy)) ?? {};
+  if (policy !== undefined) return { ...advice, reading, ...policyOffers(report, policy), runbooks: [NO_EVICTION] };
+  const value = suggestedMaxmemory(report.servers);
+  return { ...advice, reading, runbooks: value === null ? [] : [configure('maxmemory', value)], marks: [] };
+}
+
 function aboutPolicy(
+  report: CacheReport,
   primaries: readonly CacheServerStats[],
   fullest: CacheServerStats,
 ): readonly CacheRecommendation[] {
-  const { policy, maxMemoryBytes: limit, usedBytes: used, server } = fullest;
-  if (limit === 0) {
-    const reading = viewText('advice.noLimit.reading', { used, server });
-    return [
-      {
-        id: 'noLimit',
-        tone: 'attention',
-        says: viewText('advice.noLimit'),
-        reading,
-        runbooks: [configure('maxmemory')],
-      },
-    ];
-  }
+  const { policy, maxMemoryBytes: limit, server } = fullest;
+  if (limit === 0) return [aboutLimit(report, fullest)];
   const share = shareUsed(fullest);
   if (policy === 'noeviction') {
     if (share < NEARLY_FULL) return [];
-    return [
-      {
-        id: 'refuses',
-        tone: share > FULL ? 'critical' : 'attention',
-        says: viewText('advice.refuses'),
-        reading: viewText('advice.refuses.reading', { share, limit, server }),
-        runbooks: [configure('maxmemory-policy', 'allkeys-lru')],
-      },
-    ];
+    const reading = viewText('advice.refuses.reading', { share, limit, server });
+    const tone = share > FULL ? 'critical' : 'attention';
+    return [{ id: 'refuses', tone, says: viewText('advice.refuses'), reading, ...policyOffers(report, 'allkeys-lru') }];
   }
   const keys = total(primaries, 'keys');
   const withExpiry = keys === 0 ? 1 : total(primaries, 'keysWithExpiry') / keys;
   const kind = policy.slice(policy.indexOf('-') + 1);
-  return [
-    ...(policy.startsWith('volatile-') && withExpiry < FEW_WITH_EXPIRY
-      ? [
-          {
-            id: 'fewToEvict',
-            tone: withExpiry === 0 && share > NEARLY_FULL ? ('critical' as const) : ('attention' as const),
-            says: viewText('advice.fewToEvict', { policy }),
-            reading: viewText('advice.fewToEvict.reading', { policy, withExpiry, share }),
-            runbooks: [configure('maxmemory-policy', `allkeys-${kind === 'ttl' ? 'lru' : kind}`)],
-          },
-        ]
-      : []),
-    ...(kind === 'random' && total(primaries, 'evicted') > 0
-      ? [
-          {
-            id: 'random',
-            tone: 'attention' as const,
-            says: viewText('advice.random'),
-            reading: viewText('advice.random.reading', { policy, evicted: total(primaries, 'evicted') }),
-            runbooks: [configure('maxmemory-policy', policy.replace('random', 'lru'))],
-          },
-        ]
-      : []),
-  ];
+  const evicted = total(primaries, 'evicted');
+  const advice: CacheRecommendation[] = [];
+  if (policy.startsWith('volatile-') && withExpiry < FEW_WITH_EXPIRY) {
+    const reading = viewText('advice.fewToEvict.reading', { policy, withExpiry, share });
+    advice.push({
+      id: 'fewToEvict',
+      tone: withExpiry === 0 && share > NEARLY_FULL ? 'critical' : 'attention',
+      says: viewText('advice.fewToEvict', { policy }),
+      reading,
+      ...policyOffers(report, `allkeys-${kind === 'ttl' ? 'lru' : kind}`),
+    });
+  }
+  if (kind === 'random') {
+    const reading = viewText('advice.random.reading', { policy, evicted });
+    const offers = policyOffers(report, policy.replace('random', 'lru'));
+    advice.push({ id: 'random', tone: 'attention', says: viewText('advice.random'), reading, ...offers });
+  }
+  return advice;
 }
 
 /** Of fewer lookups, a handful would decide. */
 const MIN_LOOKUPS = 100;
 
-function aboutHits(primaries: readonly CacheServerStats[]): readonly CacheRecommendation[] {
+/** Null where the goal is met. */
+export function lowHitRateOf(servers: readonly CacheServerStats[]): number | null {
+  const primaries = servers.filter(({ role }) => role === 'primary');
   const [hits, misses] = [total(primaries, 'hits'), total(primaries, 'misses')];
-  const rate = hits + misses < MIN_LOOKUPS ? 1 : hits / (hits + misses);
-  if (rate >= HIT_RATIO_GOAL) return [];
+  return hits + misses >= MIN_LOOKUPS && hits / (hits + misses) < HIT_RATIO_GOAL ? hits / (hits + misses) : null;
+}
+
+function aboutHits(report: CacheReport, primaries: readonly CacheServerStats[]): readonly CacheRecommendation[] {
+  const rate = lowHitRateOf(primaries);
+  if (rate === null || report.lookupOwner !== 'cache') return [];
   const [evicted, expired] = [total(primaries, 'evicted'), total(primaries, 'expired')];
   const reading = viewText('advice.hits.reading', { rate: Math.floor(rate * 1000) / 1000, evicted, expired });
   // Whether an evicted key was the one that was missed, no server tells.
-  return evicted > 0
-    ? [
-        {
-          id: 'tooSmall',
-          tone: 'attention',
-          says: viewText('advice.tooSmall'),
-          reading,
-          runbooks: [WATCHING, configure('maxmemory')],
-        },
-      ]
-    : [
-        {
-          id: 'notEvicted',
-          tone: 'attention',
-          says: viewText('advice.notEvicted'),
-          reading,
-          runbooks: [WATCHING, WARMING],
-        },
-      ];
+  const id = evicted > 0 ? 'tooSmall' : 'notEvicted';
+  const watching: AdvisedRunbook = { id: 'redis.watch-misses', parameters: { database: String(report.database) } };
+  const runbooks = [watching, ...(evicted > 0 ? moreMemory(report) : warming(report))];
+  return [{ id, tone: 'attention', says: viewText(`advice.${id}`), reading, runbooks, marks: [] }];
 }
 
-function aboutUnused({ families, servers, idleKnownMs }: CacheReport): readonly CacheRecommendation[] {
+/** Only the missing keys of a cache, with the time that they had left. Of other data it would bring back finished jobs and ended sessions. */
+function warming({ families, newestBackup: set, database }: CacheReport): readonly AdvisedRunbook[] {
+  const family = families.find(({ standing }) => standing === 'cache');
+  if (set === null || family === undefined) return [];
+  const keys = { redisKeys: family.pattern, redisDatabase: String(database) };
+  const parameters = { set, what: 'redis', ...keys, redisConflict: 'skip', redisTimes: 'shift' };
+  return [{ id: 'backup.restore', parameters }];
+}
+
+type NamedFamily = KeyFamilyUse & { readonly pattern: string };
+
+/** The parameters with which a runbook changes the keys of this cache, and no others. */
+export function keysOfCache({ pattern, standing }: NamedFamily, database: number) {
+  const keys = standing === 'cache' ? { pattern } : { pattern: listKeyFamilies([pattern]), families: 'true' as const };
+  return { ...keys, database: String(database) };
+}
+
+/** Gives a TTL to the keys of a known cache that have none. */
+export function expiryOffers(family: NamedFamily, database: number, after = '1 d'): Offers {
+  const { pattern, standing } = family;
+  // The runbook refuses a pattern that matches every key.
+  if (standing === 'kept' || pattern === '*') return { runbooks: [], marks: [] };
+  if (!isKnownCache(family)) return { runbooks: [], marks: [{ database, pattern }] };
+  return {
+    runbooks: [{ id: 'redis.expire-keys', parameters: { ...keysOfCache(family, database), after } }],
+    marks: [],
+  };
+}
+
+function aboutUnused({ families, servers, idleKnownMs, database }: CacheReport): readonly CacheRecommendation[] {
   if (idleKnownMs === null || idleKnownMs < DAY_MS) return [];
   const used = total(
     servers.filter(({ role }) => role === 'primary'),
@@ -195,15 +261,15 @@ function aboutUnused({ families, servers, idleKnownMs }: CacheReport): readonly 
       family.cells.filter(({ expiry }) => expiry === null),
       DAY_MS,
     );
-    if (unused === null || unused < used * WORTH_FREEING) return [];
+    if (unused === null || unused < used * WORTH_FREEING || family.standing === 'kept') return [];
     const { pattern } = family;
     return [
       {
         id: `unused.${pattern}`,
         tone: 'attention',
-        says: viewText('advice.unused', { pattern }),
+        says: viewText(isKnownCache(family) ? 'advice.unused' : 'advice.unused.unknown', { pattern }),
         reading: viewText('advice.unused.reading', { unused, share: unused / used, seen: family.seen }),
-        runbooks: [{ id: 'redis.expire-keys', parameters: { pattern, after: '1 d' } }],
+        ...expiryOffers(family, database),
       },
     ];
   });
@@ -220,89 +286,3 @@ function total(
 ): number {
   return servers.reduce((sum, server) => sum + (server[figure] ?? 0), 0);
 }
-
-/** Says how many keys were looked at. */
-export function keySampleSummary({ seen, total: all, unread }: Pick<CacheReport, 'seen' | 'total' | 'unread'>): Text {
-  if (seen === 0 && unread.length > 0) return viewText('advice.sample.none');
-  const share = all === 0 ? 1 : Math.floor((seen / all) * 1000) / 1000;
-  if (share < 1) return viewText('advice.sample.part', { seen, all, share });
-  return viewText(unread.length === 0 ? 'advice.sample.all' : 'advice.sample.answering', { seen });
-}
-
-export interface KeyFamilyTtlForecast extends TtlForecast {
-  readonly pattern: string;
-  readonly seen: number;
-  readonly keys: SampledEstimate;
-  readonly withoutExpiry: SampledEstimate;
-  readonly inUse: SampledEstimate | null;
-}
-
-/** What it would do to each family. A last use beyond `idleKnownMs` cannot be known. */
-export function keyFamilyTtlForecasts(
-  { families, idleKnownMs }: Pick<CacheReport, 'families' | 'idleKnownMs'>,
-  question: TtlForecastInput,
-): readonly KeyFamilyTtlForecast[] {
-  return families.map((family) => outlookOfFamily(family, question, idleKnownMs));
-}
-
-function outlookOfFamily(
-  family: KeyFamilyUsage,
-  question: TtlForecastInput,
-  idleKnownMs: number | null,
-): KeyFamilyTtlForecast {
-  const { pattern, seen, keys, withoutExpiry, cells } = family;
-  const outlook = forecastTtlEffect(cells, question);
-  const isKnown = outlook.keysGone === 0 || (idleKnownMs !== null && idleKnownMs >= question.expiryMs);
-  const value = isKnown ? outlook.keysInUse : null;
-  return {
-    pattern,
-    seen,
-    keys,
-    withoutExpiry,
-    ...outlook,
-    inUse:
-      value === null
-        ? null
-        : {
-            value: Math.round(value),
-            margin: outlook.keysGone === 0 ? 0 : samplingMarginOfError(value, keys.value, seen),
-          },
-  };
-}
-
-function aboutNumber({ value, margin }: SampledEstimate): CellDisplayValue {
-  return margin === 0 || margin === null ? value : viewText('within.number', { value, margin });
-}
-
-export const CACHE_SERVER_COLUMNS: readonly NamedColumn<CacheServerStats>[] = [
-  { id: 'server', title: 'server' },
-  { id: 'role', title: 'role', as: 'tag' },
-  { id: 'hitRatio', title: 'hitRate', as: 'percent' },
-  { id: 'evicted', title: 'advice.evicted', as: 'number' },
-  { id: 'expired', title: 'advice.expired', as: 'number' },
-  { id: 'usedBytes', title: 'memory', as: 'bytes' },
-  {
-    id: 'maxMemoryBytes',
-    title: 'advice.limit',
-    as: 'bytes',
-    value: ({ maxMemoryBytes }) => (maxMemoryBytes === 0 ? viewText('advice.unlimited') : maxMemoryBytes),
-  },
-  { id: 'policy', title: 'policy' },
-  { id: 'upMs', title: 'advice.since', as: 'ms' },
-];
-
-export const TTL_FORECAST_COLUMNS: readonly NamedColumn<KeyFamilyTtlForecast>[] = [
-  { id: 'pattern', title: 'keys.family' },
-  { id: 'seen', title: 'advice.seen', as: 'number' },
-  { id: 'bytesNow', title: 'memory', as: 'bytes' },
-  { id: 'bytesAsIs', title: 'advice.asIs', as: 'bytes' },
-  { id: 'bytesThen', title: 'advice.then', as: 'bytes' },
-  { id: 'keysGone', title: 'advice.gone', as: 'number', value: ({ keysGone }) => Math.round(keysGone) },
-  {
-    id: 'inUse',
-    title: 'advice.inUse',
-    as: 'number',
-    value: ({ inUse }) => (inUse === null ? viewText('advice.unknown') : aboutNumber(inUse)),
-    tone: ({ inUse }) => (inUse !== null && inUse.value > 0 ? 'attention' : undefined),
-  },
-];

@@ -9,8 +9,8 @@ import type { SuggestedRunbook } from '../../model/run.ts';
 const EXPIRE_WITHIN = '10s';
 
 /** The others have only a TTL, writes or a matching number to show, as sessions and locks do. */
-export const isLikelyStale = ({ isCache, namedAfter, idsOf }: CacheCandidate): boolean =>
-  isCache || namedAfter.length + idsOf.length > 0;
+export const isLikelyStale = ({ isCache, standing, namedAfter, idsOf }: CacheCandidate): boolean =>
+  isCache || (standing !== 'kept' && namedAfter.length + idsOf.length > 0);
 
 export function cacheEvidence({
   keys,
@@ -20,9 +20,12 @@ export function cacheEvidence({
   numbersOf,
   writes,
   isCache,
+  purpose,
+  standing,
 }: CacheCandidate): readonly ReturnType<typeof viewText>[] {
   return [
     isCache && viewText('stale.marked'),
+    standing === 'kept' && viewText(`advice.use.${purpose}`),
     keysWithTtl === 0 ? viewText('stale.noTtl', { keys }) : viewText('stale.ttl', { keys, keysWithTtl }),
     idsOf.length > 0
       ? viewText('stale.ids', { names: someOf(idsOf, 3) })
@@ -39,15 +42,16 @@ export function invalidationOffers(families: readonly KeyFamilyName[]): readonly
   return [...new Set(families.map(({ database }) => database))].map((database) => ({
     runbookId: 'redis.invalidate-keys',
     parameters: {
-      pattern: families
-        .filter((each) => each.database === database)
-        .map(({ pattern }) => pattern.replaceAll(',', '\\,'))
-        .join(','),
+      pattern: listKeyFamilies(families.filter((each) => each.database === database).map(({ pattern }) => pattern)),
       families: 'true',
       within: EXPIRE_WITHIN,
       database: String(database),
     },
   }));
+}
+
+export function listKeyFamilies(patterns: readonly string[]): string {
+  return patterns.map((pattern) => pattern.replaceAll(',', '\\,')).join(',');
 }
 
 export function splitKeyFamilies(list: string): readonly string[] {

@@ -3,11 +3,14 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { Queue, Worker } from 'bullmq';
 import { Cluster } from 'ioredis';
 import { TTL_BUCKETS_MS } from '../../../shared/readings/expiry-outlook.ts';
-import { cacheRecommendations, keyFamilyTtlForecasts } from '../../../shared/views/redis/cache-advice.ts';
+import { cacheRecommendations, expiryOffers } from '../../../shared/views/redis/cache-advice.ts';
+import { keyFamilyTtlForecasts } from '../../../shared/views/redis/cache-sample.ts';
 import { promoteReplica } from '../../fixtures/faults.ts';
-import { startConsole } from '../../fixtures/console.ts';
+import { runRunbook, startConsole } from '../../fixtures/console.ts';
+import { evidenceOf, judgePoint } from '../../fixtures/point-trials.ts';
 import { STEADY_CLUSTER, testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
 import { onServer, type ServerVersion } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -118,4 +121,90 @@ test('evictions are read from the servers, and one that is down is named', async
   assert.equal(part.servers.length, 2);
   assert.equal(part.unread.length, 1);
   assert.ok(part.seen > 0);
+});
+
+async function oneRedis(settings: Record<string, string> = {}) {
+  const node = await servers.redisNode({ settings: { maxmemory: '100mb', ...settings } });
+  const redis = node.connect();
+  servers.lifetime.add(() => redis.disconnect());
+  const folder = await servers.newFolder('console');
+  const on = await startConsole({ lifetime: servers.lifetime, folder, redisSeeds: [`127.0.0.1:${node.port}`] });
+  const { app, profileId } = on;
+  const fill = (name: (index: number) => string, count: number, ...more: string[]) =>
+    redis.pipeline(Array.from({ length: count }, (_, index) => ['set', name(index), 'x', ...more])).exec();
+  const report = () => app.call('redis.cacheReport', { profileId });
+  const mark = (pattern: string) =>
+    app.call('redis.markCache', { onProfile: profileId, family: { database: 0, pattern }, isCache: true });
+  const standings = async () =>
+    Object.fromEntries((await report()).families.map(({ pattern, standing }) => [pattern, standing]));
+  return { on, redis, fill, report, mark, standings, connection: { host: '127.0.0.1', port: node.port } };
+}
+
+test('only a known cache is offered a TTL, and it reaches no other key', async () => {
+  const { on, redis, fill, report, mark, standings } = await oneRedis();
+  for (const name of ['cache:page:N', 'cache:user:N', 'cache:user:N:lock', 'user:N', 'user:N:cart', 'sess:N', 'shop:N'])
+    await fill((index) => name.replace('N', String(index)), 20);
+  await redis.rpush('shop:queue', 'job');
+  await Promise.all([mark('user:*'), mark('shop:*')]);
+  assert.deepEqual(await standings(), {
+    'cache:page:*': 'cache',
+    'cache:user:*': 'unknown',
+    'cache:user:*:lock': 'kept',
+    'user:*': 'cache-family',
+    'user:*:cart': 'unknown',
+    'sess:*': 'kept',
+    'shop:*': 'kept',
+  });
+  for (const family of (await report()).families)
+    for (const { id, parameters } of expiryOffers(family, 0).runbooks) await runRunbook(on, id, parameters);
+  const keys = await redis.keys('*');
+  const ttls = await Promise.all(keys.map((key) => redis.ttl(key)));
+  const expiring = new Set(keys.filter((_, at) => ttls[at]! > 0).map((key) => key.replace(/\d+/, 'N')));
+  assert.deepEqual([...expiring].toSorted(), ['cache:page:N', 'user:N']);
+});
+
+test('a sample proves no cache, and neither does a server whose queue is empty', async () => {
+  const { redis, fill, report, mark, standings } = await oneRedis();
+  await fill((index) => `cache:${index}`, 100);
+  assert.equal((await report()).uses.isWhole, true);
+  await redis.rpop('mail');
+  assert.equal((await report()).uses.isWhole, false);
+  await redis.config('RESETSTAT');
+  await fill((index) => `cache:${index}`, 40_000);
+  assert.deepEqual([(await report()).uses.isWhole, await standings()], [false, { 'cache:*': 'unknown' }]);
+  await mark('*');
+  assert.deepEqual([(await report()).uses.isWhole, await standings()], [true, { 'cache:*': 'cache' }]);
+});
+
+test('a plan names what its policy could evict, and the scorecard says so afterwards', async () => {
+  const { on, redis, fill } = await oneRedis();
+  await redis.rpush('mail:queue', 'job');
+  await fill((index) => `sess:${index}`, 5, 'EX', '600');
+  await fill((index) => `cart:${index}`, 5);
+  const planned = async (value: string) => {
+    const request = { runbookId: 'redis.configure', parameters: { setting: 'maxmemory-policy', value } };
+    const { warnings, changes } = await on.app.call('runbooks.plan', { profileId: on.profileId, ...request });
+    return [...new Set(JSON.stringify([warnings, changes]).match(/(?:mail|sess|cart):/g))];
+  };
+  assert.deepEqual(await planned('allkeys-lfu'), ['mail:', 'sess:', 'cart:']);
+  assert.deepEqual(await planned('volatile-lru'), ['sess:']);
+  assert.deepEqual(await planned('noeviction'), []);
+  await redis.config('SET', 'maxmemory-policy', 'allkeys-lru');
+  const point = await judgePoint(on, 'caching.eviction');
+  assert.match(evidenceOf(point), /allkeys-lru can evict mail:queue/);
+  assert.match(JSON.stringify(point.remedy), /noeviction/);
+});
+
+test('the misses of a queue ask for no attention, and those of a cache do', async () => {
+  const { on, redis, connection } = await oneRedis();
+  const [queue, worker] = [new Queue('mail', { connection }), new Worker('mail', async () => {}, { connection })];
+  const adding = setInterval(() => void queue.add('job', {}).catch(() => {}), 20);
+  servers.lifetime.add(() => clearInterval(adding));
+  const stop = async () => (clearInterval(adding), await Promise.all([worker.close(), queue.close()]));
+  await waitFor(async () => Number(/keyspace_misses:(\d+)/.exec(await redis.info('stats'))![1]) > 1500);
+  const ofQueue = await judgePoint(on, 'caching.hit-rate').finally(stop);
+  assert.equal(ofQueue.state, 'not-used', evidenceOf(ofQueue));
+  const missing = setInterval(() => void redis.get('product:1').catch(() => {}), 20);
+  servers.lifetime.add(() => clearInterval(missing));
+  assert.equal((await judgePoint(on, 'caching.hit-rate')).state, 'missing');
 });

@@ -22,6 +22,7 @@ import {
 } from './settings.ts';
 import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
 import { isNumericSetting } from './config-file.ts';
+import { evictableDataLines } from './evictable.ts';
 import { configSetClientImpact } from './impact.ts';
 import { readStartOrigins, startCommandWarnings, type StartOrigins } from '../nodes/lasting-change.ts';
 import type en from './en.json';
@@ -105,6 +106,9 @@ export async function planRedisConfigure(
   const drift = findConfigDrift(settings).filter((name) => name !== setting);
   const old = [...new Set(nodes.map(({ before }) => before))];
   const origins = await readStartOrigins(context, nodes, setting);
+  // A server without a limit evicts nothing, whatever its policy.
+  const dormant = limit ? settings.find((own) => own.get('maxmemory') === '0')?.get('maxmemory-policy') : undefined;
+  const evictable = await evictableDataLines(context, setting === 'maxmemory-policy' ? value.toLowerCase() : dormant);
   const data: RedisConfigurePlanData = { setting, value, nodes, impact, origins };
   return {
     title: text(chosen.size > 0 ? 'plan.title.named' : looser.length > 0 ? 'plan.title.tighter' : 'plan.title', {
@@ -112,12 +116,16 @@ export async function planRedisConfigure(
       setting,
       value: formatSettingValue(value),
     }),
-    changes: nodes.map(({ label, before }) => ({
-      where: label,
-      now: text('setting.is', { setting, value: formatSettingValue(before) }),
-      after: text('setting.is', { setting, value: formatSettingValue(value) }),
-    })),
+    changes: [
+      ...nodes.map(({ label, before }) => ({
+        where: label,
+        now: text('setting.is', { setting, value: formatSettingValue(before) }),
+        after: text('setting.is', { setting, value: formatSettingValue(value) }),
+      })),
+      ...evictable.changes,
+    ],
     warnings: [
+      ...evictable.warnings,
       ...(fuller.length > 0 ? [text('warning.evicts', { nodes: someOf(fuller.map(({ label }) => label)) })] : []),
       ...(await configSetClientImpact.warnings(context, data)),
       ...(old.length > 1 ? [text('warning.differs', { setting, values: someOf(old.map(formatSettingValue), 5) })] : []),

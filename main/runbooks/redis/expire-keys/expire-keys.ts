@@ -11,6 +11,7 @@ import { concludeWith, choiceField, field, wordsIn, DurationParameter } from '..
 import { journalledAct } from '../../../steps/make-steps.ts';
 import { changeMatchingKeys, type KeyBatchContext } from '../matching-keys/change-matching.ts';
 import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
+import { KeyFamiliesParameter, keyFamiliesField, selectionOf } from '../matching-keys/families.ts';
 import {
   plannedBulkKeyCommands,
   supportsExpireOptions,
@@ -32,6 +33,8 @@ type Change = (typeof CHANGES)[number];
 
 interface ExpireData extends WithRedisDatabase {
   readonly pattern: string;
+  /** `pattern` lists key families. */
+  readonly isOfFamilies?: boolean;
   readonly change?: Change;
   readonly afterMs: number;
   /** Up to so much later, so that not all of them expire in one moment. */
@@ -58,21 +61,25 @@ export const redisExpireKeysRunbook = defineRunbook({
     choiceField('change', 'missing', CHANGES, { hasHelp: false }),
     field('after', 'text'),
     redisDatabaseField,
+    keyFamiliesField,
   ],
   parameters: z.strictObject({
     pattern: KeyPatternParameter,
     change: z.enum(CHANGES).default('missing'),
     after: DurationParameter.optional(),
     database: RedisDatabaseParameter,
+    families: KeyFamiliesParameter,
   }),
-  async plan(context, { pattern, change, after: wanted, database: chosen }) {
+  async plan(context, { pattern, change, after: wanted, database: chosen, families }) {
     if (wanted === undefined && change !== 'remove') throw appError('bad_request', 'redis.expiry-unsaid');
     const after = change === 'remove' ? 0 : wanted!;
     const database = resolveRedisDatabase(context.profile, chosen);
-    const preview = await previewMatchingKeys(context, { database, pattern });
+    const isOfFamilies = families === 'true';
+    const preview = await previewMatchingKeys(context, ...selectionOf(database, pattern, isOfFamilies));
     const data: ExpireData = {
       database,
       pattern,
+      ...(isOfFamilies && { isOfFamilies }),
       change,
       afterMs: after,
       spreadMs: Math.round(after * SPREAD),
@@ -91,7 +98,10 @@ export const redisExpireKeysRunbook = defineRunbook({
         after: isRemoved ? text('change.stay') : text('change.after', { after, latest }),
         seen: describeShardKeyCount(concerned(shard, change), shard.isWhole),
       })),
-      warnings: [isRemoved ? text('warning.stay') : text('warning.gone', { after }), text('warning.pattern')],
+      warnings: [
+        isRemoved ? text('warning.stay') : text('warning.gone', { after }),
+        ...(isOfFamilies ? [] : [text('warning.pattern')]),
+      ],
       wayBack: text(change === 'missing' ? 'wayBack' : 'wayBack.forgotten'),
       data,
     };
@@ -99,23 +109,24 @@ export const redisExpireKeysRunbook = defineRunbook({
   about: ({ pattern, database = 0 }: ExpireData) => ({ pattern, database }),
   steps: (data: ExpireData): readonly Step[] => {
     const { database = 0, pattern, change = 'missing', afterMs, spreadMs, expected, nodes } = data;
+    const [selection, isChosen] = selectionOf(database, pattern, data.isOfFamilies ?? false);
     const expire = `PEXPIRE <key> ${afterMs}…${afterMs + spreadMs}`;
     const command = { missing: `${expire} NX`, all: expire, remove: 'PERSIST <key>' }[change];
     const isRemoved = change === 'remove';
     return [
       keyOwnersReachableCheck(),
-      matchingKeysCheck({ database, pattern }, (preview) => concerned(preview, change)),
+      matchingKeysCheck(selection, (preview) => concerned(preview, change), isChosen),
       journalledAct('expiring', {
         id: 'expire',
         title: text(isRemoved ? 'act.remove' : 'act.expire', { pattern }),
-        commands: plannedBulkKeyCommands({ database, pattern }, nodes, command),
+        commands: plannedBulkKeyCommands(selection, nodes, command),
         cancellable: true,
         async act(context) {
+          const changePage = pageChange(context, data);
           const count = await changeMatchingKeys(context, {
-            database,
-            pattern,
+            ...selection,
             expected,
-            change: pageChange(context, data),
+            change: (page, place) => changePage(page.filter(isChosen), place),
           });
           return text(isRemoved ? 'act.removed' : 'act.done', { count });
         },

@@ -19,12 +19,10 @@ import {
   keyPatternField,
   keyHashFraction,
 } from '../matching-keys/parts.ts';
-import { previewMatchingKeys, describeShardKeyCount, type KeySelection } from '../matching-keys/preview.ts';
+import { previewMatchingKeys, describeShardKeyCount } from '../matching-keys/preview.ts';
 import type en from './en.json';
 import type matchingKeysEn from '../matching-keys/en.json';
-import { type KeyPattern, compileKeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
-import { splitKeyFamilies } from '../../../../shared/views/redis/stale-caches.ts';
-import { keyFamilyPattern } from '../../../servers/redis/keys/key-family.ts';
+import { KeyFamiliesParameter, keyFamiliesField, selectionOf } from '../matching-keys/families.ts';
 
 const text = textsOf<typeof en & typeof matchingKeysEn>();
 
@@ -45,17 +43,12 @@ export const redisInvalidateKeysRunbook = defineRunbook({
   database: ({ database = 0 }: WithRedisDatabase) => database,
   intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [
-    keyPatternField,
-    { ...field('within', 'text'), required: true },
-    redisDatabaseField,
-    { ...field('families', 'boolean'), initial: 'false', rare: true },
-  ],
+  fields: [keyPatternField, { ...field('within', 'text'), required: true }, redisDatabaseField, keyFamiliesField],
   parameters: z.strictObject({
     pattern: KeyPatternParameter,
     within: DurationParameter,
     database: RedisDatabaseParameter,
-    families: z.enum(['true', 'false']).default('false'),
+    families: KeyFamiliesParameter,
   }),
   async plan(context, { pattern, within, database: wanted, families }) {
     const database = resolveRedisDatabase(context.profile, wanted);
@@ -112,13 +105,6 @@ export const redisInvalidateKeysRunbook = defineRunbook({
   },
   conclude: concludeWith('keys', { figure: 'count' }),
 });
-
-/** The pattern of a family may match other families too: `product:*` matches `product:7:stock`. Those keys must stay. */
-function selectionOf(database: number, pattern: string, isOfFamilies: boolean): [KeySelection, KeyPattern] {
-  if (!isOfFamilies) return [{ database, pattern }, compileKeyPattern(pattern)];
-  const families = new Set(splitKeyFamilies(pattern));
-  return [{ database, pattern: '*' }, (key) => families.has(keyFamilyPattern(key))];
-}
 
 /**
  * A key that goes sooner by itself is left alone. Its name decides when it goes: looked at once more, after a failover or when the run is

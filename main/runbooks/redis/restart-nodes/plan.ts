@@ -15,6 +15,7 @@ import type { RunbookContext } from '../../engine/runbook.ts';
 import { RestartMethod, planAutomatedRestarts } from '../../restarts/own-restart.ts';
 import { readRedisProcessInfo, nullOnServerError } from '../../restarts/server-facts.ts';
 import { readNodeSetting, formatSettingValue } from '../configure/plan.ts';
+import { evictableDataLines } from '../configure/evictable.ts';
 import { normaliseSettingValue, canonicalSettingName, classifyRedisSetting } from '../configure/settings.ts';
 import { findNode, planRedisFailover } from '../failover/plan.ts';
 import { planSentinelFailover } from '../sentinel-failover/plan.ts';
@@ -78,18 +79,23 @@ export async function planRestartNodes(
   const losing = copies.flatMap((copy) => (copy?.count ? copy : []));
   const { rescue, warnings: ofRescue } = planRescue(context, losing, 'redis.restart-nodes', parameters);
   const data: RollingRestartPlanData = { restarts, setting, version, impact: parameters.impact, rescue };
+  const evictable = await evictableDataLines(context, setting?.name === 'maxmemory-policy' ? setting.value : '');
   const hasFailover = restarts.some(({ failover, sentinelFailover }) => failover ?? sentinelFailover);
   return {
     title: text('plan.title', { nodes: restarts.length }),
-    changes: chosen.map((node, index) => {
-      const { failover, sentinelFailover } = restarts[index]!;
-      const role = node.role === 'primary' ? text('now.primary') : text('now.replica');
-      const after: Text = failover
-        ? text('after.swapped', { primary: failover.replica.label })
-        : text(sentinelFailover ? 'after.replaced' : 'after.same');
-      return { where: formatAddress(node), now: role, after };
-    }),
+    changes: [
+      ...chosen.map((node, index) => {
+        const { failover, sentinelFailover } = restarts[index]!;
+        const role = node.role === 'primary' ? text('now.primary') : text('now.replica');
+        const after: Text = failover
+          ? text('after.swapped', { primary: failover.replica.label })
+          : text(sentinelFailover ? 'after.replaced' : 'after.same');
+        return { where: formatAddress(node), now: role, after };
+      }),
+      ...evictable.changes,
+    ],
     warnings: [
+      ...evictable.warnings,
       ...warnings,
       ...ofRescue,
       ...(hasFailover ? [text('warning.roles')] : []),

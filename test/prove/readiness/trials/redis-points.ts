@@ -51,12 +51,14 @@ export const trials: readonly Trial[] = [
       await followRemedy(on, await expect(on, 'setup.redis-memory', 'missing', /maxmemory is not set/));
       await expect(on, 'setup.redis-memory', 'earned');
       await redis.config('SET', 'maxmemory-policy', 'allkeys-random');
+      await each(redis, 1200, (number) => ['set', `cart:${number}`, 'x']);
+      await expect(on, 'caching.eviction', 'missing', /allkeys-lru is not offered.*cart:\*/);
+      await expect(on, 'caching.expiry', 'unknown', /1,200 of 1,200 keys.*only copy.*--mark 'cart:\*'/);
+      const family = { database: 0, pattern: 'cart:*' };
+      await on.app.call('redis.markCache', { onProfile: on.profileId, family, isCache: true });
       await followRemedy(on, await expect(on, 'caching.eviction', 'missing', /allkeys-random/));
       await expect(on, 'caching.eviction', 'earned', /allkeys-lru/);
-
-      await each(redis, 1200, (number) => ['set', `cart:${number}`, 'x']);
-      const { remedy } = await expect(on, 'caching.expiry', 'missing', /1,200 of 1,200 keys.*cart:\*/);
-      if ('runbookId' in remedy) await runRunbook(on, remedy.runbookId, { ...remedy.parameters, after: '1 d' });
+      await followRemedy(on, await expect(on, 'caching.expiry', 'missing', /1,200 of 1,200 keys.*cart:\*/));
       await expect(on, 'caching.expiry', 'earned');
       await expect(on, 'schema.key-names', 'earned');
       await expect(on, 'caching.large-keys', 'earned', /every key/);

@@ -1,5 +1,7 @@
 // The kit's Redis and Sentinel files beside what the servers say: CONFIG GET, ACL LIST and SENTINEL MASTER.
 
+import { evictsOnlyCaches, isEvicting } from '../../../../../shared/advice/key-uses.ts';
+import { readKeyUses } from '../../../../inventory/key-uses.ts';
 import { formatAddress } from '../../../../../shared/address.ts';
 import { presentIn } from '../../../../../shared/model/health.ts';
 import type {
@@ -54,9 +56,12 @@ export async function compareRedisConfig(
   }
   const nodes = presentIn(reading.nodes).toSorted((a, b) => formatAddress(a).localeCompare(formatAddress(b)));
   const layout = layoutOfRunningServers(layouts, 'redis', nodes.map(announcedAddressOf));
+  const { eviction } = layout.answers;
+  const startsEvicting = isEvicting(eviction) && nodes.some(({ maxMemoryPolicy }) => maxMemoryPolicy !== eviction);
+  const mayEvict = !startsEvicting || evictsOnlyCaches(await readKeyUses(context), eviction);
   return [
     { kind: 'redis', server: '', file: 'answers.yaml', lines: shapeLines(layout, reading, nodes) },
-    ...(await Promise.all(nodes.map((node) => compareNode(context, layout, node, nodes)))),
+    ...(await Promise.all(nodes.map((node) => compareNode(context, layout, node, nodes, mayEvict)))),
     ...compareSentinels(layout, reading),
   ];
 }
@@ -126,6 +131,7 @@ async function compareNode(
   layout: DeploymentLayout,
   node: RedisNode,
   nodes: readonly RedisNode[],
+  mayEvict: boolean,
 ): Promise<ServerConfigComparison> {
   const { server, file, holds } = matchServerToConfig(layout, 'redis', announcedAddressOf(node));
   const ask = (...command: string[]) => redisOf(context).command(node.id, command, { signal: context.signal });
@@ -142,6 +148,7 @@ async function compareNode(
       return manualRemedy(provisioningWording('hand.file'));
     if (name === 'min-replicas-to-write' && nodes.filter(isReplicaLinkUp).length < 2)
       return manualRemedy(provisioningWording('hand.replicas'));
+    if (name === 'maxmemory-policy' && !mayEvict) return manualRemedy(provisioningWording('hand.eviction'));
     const warning = name === 'protected-mode' && users === 'nopass' ? provisioningWording('hand.passwordFirst') : null;
     return remedyByRunbook('redis.configure', { setting: name, value }, warning);
   };

@@ -17,6 +17,7 @@ export function provisioningWarnings(answers: ProvisioningAnswers): readonly Wor
     [!tls, 'warning.tls'],
     [fewNodes || (redis === 'sentinel' && sentinels.length < 3), 'warning.redis'],
     [redis !== 'none' && !answers.appendOnly, 'warning.aof'],
+    [redis !== 'none' && answers.eviction !== 'noeviction', 'warning.eviction'],
     [mongo !== 'none' && mongoServers.length + arbiter.length < 3, 'warning.mongo'],
     [arbiter.length > 0, 'warning.arbiter'],
     [isLocal && platform !== 'compose', 'warning.loopback'],

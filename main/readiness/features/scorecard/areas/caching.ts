@@ -1,24 +1,30 @@
 // Caching: whether Redis saves the database work, and stays within its memory.
 
+import { cacheRecommendations, evictableQueues, expiryOffers } from '../../../../../shared/views/redis/cache-advice.ts';
+import { describeKeyGroups, isKnownCache, mayBeCache } from '../../../../../shared/advice/key-uses.ts';
 import { formatAddress } from '../../../../../shared/address.ts';
-import type { ScorecardRemedy, ScorecardVerdict } from '../../../../../shared/model/readiness/scorecard.ts';
+import type { ScorecardVerdict } from '../../../../../shared/model/readiness/scorecard.ts';
 import { isDataBearingPrimary } from '../../../../../shared/model/redis.ts';
 import type { RunSummary } from '../../../../../shared/model/run.ts';
 import { CLUSTER_METRIC_SUBJECT } from '../../../../../shared/readings/recorded-figures.ts';
 import { HIT_RATIO_GOAL } from '../../../../../shared/readings/totals.ts';
-import { wordingsOf } from '../../../../../shared/text.ts';
+import type { CacheReport, KeyFamilyUsage } from '../../../../../shared/contract/redis/cache-advice.ts';
+import type { DataGroup } from '../../../../../shared/model/apps/inventory.ts';
+import { wordingsOf, type Wording } from '../../../../../shared/text.ts';
 import { otherRedisDatabases } from '../../../../../shared/views/redis/databases.ts';
+import { readLookupOwner } from '../../../../inventory/lookups.ts';
 import { hitsAndMissesSinceStart } from '../../../../servers/redis/traffic/own-traffic.ts';
 import { totalKeyspaceCounts, numericInfoField, type RedisInfo } from '../../../../servers/redis/reading/parse-info.ts';
 import {
   DAY_MS,
   pointEarned,
   pointMissing,
+  pointNotApplicable,
   pointUnknown,
   type ScorecardPoint,
   type ScorecardContext,
 } from '../point.ts';
-import { keySample } from '../reads/keys.ts';
+import { CACHE_ADVICE_TAB, keySample, withCacheOffers } from '../reads/keys.ts';
 import {
   isTimeClearOfRuns,
   hasEnoughHistory,
@@ -77,7 +83,11 @@ const hitRate: ScorecardPoint = {
       week === null
         ? w('hit-rate.counted', { ...values, lookups, spanMs: counted.spanMs })
         : w('hit-rate.recorded', { ...values, watchedMs: week.watchedMs });
-    return rate >= HIT_RATIO_GOAL ? pointEarned(line) : pointMissing(line);
+    if (rate >= HIT_RATIO_GOAL) return pointEarned(line);
+    const servers = await context.engine.contextOf(context.profileId, context.signal);
+    const owner = await readLookupOwner(servers, (await context.once(keySample)).report.uses);
+    if (owner === 'other') return pointNotApplicable(line, w('hit-rate.others'));
+    return owner === 'cache' ? pointMissing(line) : pointUnknown(line, w('hit-rate.whose'));
   },
 };
 
@@ -98,6 +108,8 @@ const NEARLY_FULL = 0.8;
 /** With fewer keys to choose from, a server that evicts only those with an expiry soon has none. */
 const FEW_WITH_EXPIRY = 0.3;
 
+const OF_EVICTION = new Set(['evictsQueue', 'noLimit', 'refuses', 'fewToEvict', 'random']);
+
 const eviction: ScorecardPoint = {
   ...COMMON,
   id: 'caching.eviction',
@@ -105,35 +117,34 @@ const eviction: ScorecardPoint = {
   title: w('eviction'),
   risk: w('eviction.risk'),
   effort: 'minutes',
-  remedy: { runbookId: 'redis.configure', parameters: { setting: 'maxmemory-policy', value: '' } },
+  remedy: CACHE_ADVICE_TAB,
   async read(context) {
     const { answered, gaps } = await context.once(readRedisNodeInfos);
-    return combineServerVerdicts(
+    const verdict = combineServerVerdicts(
       answered.filter(({ of }) => isDataBearingPrimary(of)).map(({ server, answer }) => evictionOf(server, answer)),
       gaps,
     );
+    if (verdict.state === 'unknown') return verdict;
+    const { report } = await context.once(keySample);
+    const advice = cacheRecommendations(report).find(({ id }) => OF_EVICTION.has(id));
+    if (advice?.id === 'evictsQueue') {
+      const { policy, kept } = evictableQueues(report)!;
+      return withCacheOffers(pointMissing(w('eviction.queue', { policy, data: describeKeyGroups(kept) })), advice);
+    }
+    return advice && verdict.state === 'missing' ? withCacheOffers(verdict, advice) : verdict;
   },
 };
 
 function evictionOf(server: string, info: RedisInfo): ScorecardVerdict {
   const [limit, policy] = [numericInfoField(info, 'maxmemory'), info.get('maxmemory_policy')];
   if (limit === null || policy === undefined) return pointUnknown(w('eviction.untold', { server }));
-  const configure = (setting: string, value?: string): ScorecardRemedy => ({
-    runbookId: 'redis.configure',
-    parameters: { setting, ...(value && { value }) },
-  });
-  if (limit === 0) return { ...pointMissing(w('eviction.no-limit', { server })), remedy: configure('maxmemory') };
+  if (limit === 0) return pointMissing(w('eviction.no-limit', { server }));
   const share = (numericInfoField(info, 'used_memory') ?? 0) / limit;
-  // Where nothing may be evicted, the keys may be the only copy: more memory is safe, another policy is for a person to choose.
   if (policy === 'noeviction')
     return share < NEARLY_FULL
       ? pointEarned(w('eviction.room', { server, share }))
-      : { ...pointMissing(w('eviction.refuses', { server, share })), remedy: configure('maxmemory') };
-  if (policy.endsWith('random'))
-    return {
-      ...pointMissing(w('eviction.random', { server, policy })),
-      remedy: configure('maxmemory-policy', policy.replace('random', 'lru')),
-    };
+      : pointMissing(w('eviction.refuses', { server, share }));
+  if (policy.endsWith('random')) return pointMissing(w('eviction.random', { server, policy }));
   const { keys, keysWithTtl } = totalKeyspaceCounts(info);
   if (policy.startsWith('volatile-') && keys === null) return pointUnknown(w('keys-untold', { server }));
   if (policy.startsWith('volatile-') && keys !== null && keysWithTtl < keys * FEW_WITH_EXPIRY)
@@ -153,7 +164,7 @@ const expiry: ScorecardPoint = {
   title: w('expiry'),
   risk: w('expiry.risk'),
   effort: 'hour',
-  remedy: { runbookId: 'redis.expire-keys' },
+  remedy: CACHE_ADVICE_TAB,
   async read(context) {
     const { answered, gaps } = await context.once(readRedisNodeInfos);
     const primaries = answered.filter(({ of }) => isDataBearingPrimary(of));
@@ -172,21 +183,42 @@ const expiry: ScorecardPoint = {
     if (keys === 0) return pointUnknown(w('expiry.no-keys'));
     const lasting = keys - sum(spaces.map(({ keysWithTtl }) => keysWithTtl));
     const line = w('expiry.share', { lasting, keys, share: lasting / keys, most: MAX_LASTING });
-    if (lasting <= keys * MAX_LASTING) return pointEarned(line);
-    const { report } = await context.once(keySample);
-    const family = highestBy(
-      report.families.filter(({ pattern, withoutExpiry }) => pattern !== '*' && withoutExpiry.value > 0),
-      ({ withoutExpiry }) => withoutExpiry.value,
-    );
-    if (family === undefined) return pointMissing(line);
-    // How long they may live is for the operator to say.
-    const remedy = { runbookId: 'redis.expire-keys', parameters: { pattern: family.pattern, change: 'missing' } };
-    return {
-      ...pointMissing(line, w('expiry.family', { pattern: family.pattern, lasting: family.withoutExpiry.value })),
-      remedy,
-    };
+    return lasting <= keys * MAX_LASTING
+      ? pointEarned(line)
+      : expiryOfCaches((await context.once(keySample)).report, line);
   },
 };
+
+/** Queues, sessions and locks need no TTL from Marsad. Unknown keys may be the only copy, so only a person can decide about them. */
+function expiryOfCaches({ uses, families, database }: CacheReport, ofAll: Wording): ScorecardVerdict {
+  const caches = uses.groups.filter(({ purpose }) => purpose === 'cache');
+  const unknown = uses.groups.filter(mayBeCache);
+  const countOf = (groups: readonly DataGroup[]) => {
+    const keys = sum(groups.map(({ items }) => items));
+    const lasting = keys - sum(groups.map(({ itemsWithTtl = 0 }) => itemsWithTtl));
+    return { keys, lasting, share: keys === 0 ? 0 : lasting / keys, most: MAX_LASTING };
+  };
+  const offersFor = (isWanted: (family: KeyFamilyUsage) => boolean) => {
+    const lasting = families.filter((family) => isWanted(family) && family.withoutExpiry.value > 0);
+    const family = highestBy(lasting, ({ withoutExpiry }) => withoutExpiry.value);
+    const lines = family ? [w('expiry.family', { pattern: family.pattern, lasting: family.withoutExpiry.value })] : [];
+    return { lines, offers: family ? expiryOffers(family, database) : { runbooks: [], marks: [] } };
+  };
+  if (countOf(caches).share > MAX_LASTING) {
+    const known = offersFor(isKnownCache);
+    const { lines, offers } = known.lines.length > 0 ? known : offersFor(({ purpose }) => purpose === 'cache');
+    return withCacheOffers(pointMissing(w('expiry.caches', countOf(caches)), ...lines), offers);
+  }
+  if (uses.groups.length === 0 || countOf([...caches, ...unknown]).share > MAX_LASTING) {
+    const { lines, offers } = offersFor(({ standing }) => standing === 'unknown');
+    return withCacheOffers(pointUnknown(ofAll, w('expiry.unknown'), ...lines), offers);
+  }
+  const kept = w('expiry.kept', {
+    data: describeKeyGroups(uses.groups.filter((group) => group.purpose !== 'cache' && !mayBeCache(group))),
+  });
+  const rest = countOf([...caches, ...unknown]);
+  return rest.keys === 0 ? pointNotApplicable(kept) : pointEarned(w('expiry.share', rest), kept);
+}
 
 /** Reading, deleting or moving such a key holds up every other client. */
 const LARGE_KEY_BYTES = 5_000_000;

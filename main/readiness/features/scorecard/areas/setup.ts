@@ -1,5 +1,8 @@
 // Setup: whether the servers fit their machines, and each other.
 
+import { suggestedMaxmemory } from '../../../../../shared/advice/memory.ts';
+import { cacheRecommendations } from '../../../../../shared/views/redis/cache-advice.ts';
+import { keySample, withCacheOffers } from '../reads/keys.ts';
 import type { Document } from 'mongodb';
 import { presentIn } from '../../../../../shared/model/health.ts';
 import type { ScorecardVerdict } from '../../../../../shared/model/readiness/scorecard.ts';
@@ -146,9 +149,8 @@ const redisMemory: ScorecardPoint = {
       whole: figureIn(answer, 'total_system_memory') ?? 0,
     }));
     const machines = [...Map.groupBy(nodes, ({ machine }) => machine).values()];
-    const value = suggestedLimit(
-      nodes.map(({ used }) => used),
-      machines.map((same) => same[0]!.whole / same.length),
+    const value = suggestedMaxmemory(
+      nodes.map(({ machine, used, whole }) => ({ server: `${machine}:0`, usedBytes: used, machineBytes: whole })),
     );
     const remedy = { runbookId: 'redis.configure', parameters: { setting: 'maxmemory', ...(value && { value }) } };
     const verdicts = machines.map((same): ScorecardVerdict => {
@@ -170,16 +172,13 @@ const redisMemory: ScorecardPoint = {
       });
       return limit > whole * MAX_OF_REDIS ? { ...pointMissing(line), remedy } : pointEarned(line);
     });
-    return combineServerVerdicts(verdicts, gaps);
+    const verdict = combineServerVerdicts(verdicts, gaps);
+    if (verdict.state !== 'missing') return verdict;
+    // A first limit puts the eviction policy into effect.
+    const advice = cacheRecommendations((await context.once(keySample)).report).find(({ id }) => id === 'noLimit');
+    return advice?.doubt ? withCacheOffers(verdict, advice) : verdict;
   },
 };
-
-/** Twice what the fullest node holds, within half of its machine. Null where that leaves no room: Redis would evict, or refuse writes. */
-function suggestedLimit(used: readonly number[], room: readonly number[]): string | null {
-  const fullest = Math.max(...used);
-  const bytes = Math.min(Math.max(2 * fullest, 256 * MIB), Math.min(...room) / 2);
-  return bytes < fullest * 1.25 ? null : `${Math.floor(bytes / MIB)}mb`;
-}
 
 const versions: ScorecardPoint = {
   id: 'setup.versions',

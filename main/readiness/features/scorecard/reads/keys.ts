@@ -1,7 +1,9 @@
 // The sample of keys that the advice for a cache takes, as points need it.
 
+import { markCacheWords } from '../../../../../shared/advice/mark-cache.ts';
+import type { CacheRecommendation } from '../../../../../shared/views/redis/cache-advice.ts';
 import type { CacheReport } from '../../../../../shared/contract/redis/cache-advice.ts';
-import type { ScorecardVerdict } from '../../../../../shared/model/readiness/scorecard.ts';
+import type { ScorecardRemedy, ScorecardVerdict } from '../../../../../shared/model/readiness/scorecard.ts';
 import { someOf, wordingsOf, type Wording } from '../../../../../shared/text.ts';
 import { otherRedisDatabases } from '../../../../../shared/views/redis/databases.ts';
 import { pointUnknown, type ScorecardContext } from '../point.ts';
@@ -32,5 +34,19 @@ export async function keySample({ call, profileId }: ScorecardContext): Promise<
     extent: seen >= total ? w('keys.all', { seen }) : w('keys.part', { seen, total }),
     gaps,
     keyGaps: seen === 0 && gaps.length + others.length === 0 ? [pointUnknown(w('keys.none'))] : [...gaps, ...others],
+  };
+}
+
+export const CACHE_ADVICE_TAB: ScorecardRemedy = { place: '#/cache?tab=advice', says: w('keys.advice') };
+
+/** The scorecard offers what the advice for a cache offers, and nothing else. */
+export function withCacheOffers(
+  verdict: ScorecardVerdict,
+  { runbooks: [first], marks, doubt }: Pick<CacheRecommendation, 'runbooks' | 'marks' | 'doubt'>,
+): ScorecardVerdict {
+  return {
+    ...verdict,
+    evidence: [...verdict.evidence, ...(doubt ? [doubt] : []), ...marks.map(markCacheWords)],
+    remedy: first ? { runbookId: first.id, parameters: first.parameters } : CACHE_ADVICE_TAB,
   };
 }

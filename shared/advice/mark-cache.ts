@@ -1,0 +1,15 @@
+// The command with which a person says that a key family is a cache.
+
+import type { KeyFamilyName } from '../contract/redis/cache-advice.ts';
+import type { Wording } from '../text.ts';
+import { marsadCommand, type MarsadCommand } from '../writers/marsad-command.ts';
+import { adviceWords } from './words.ts';
+
+export function markCacheCommand({ database, pattern }: KeyFamilyName, profile?: string): MarsadCommand {
+  return marsadCommand('cache-advice', [], { mark: pattern, database: String(database), profile });
+}
+
+/** The condition comes first, because only the reader knows whether it holds. */
+export function markCacheWords(family: KeyFamilyName): Wording {
+  return adviceWords(family.pattern === '*' ? 'mark.all' : 'mark', { ...family, command: markCacheCommand(family) });
+}
