@@ -20,6 +20,7 @@ import type { BackupDeployment, DeploymentOptions } from './ownership/deployment
 import { joinStoreReadings, listingOf, readStore, type StoreReading } from './stores/store-readings.ts';
 
 export type { DeploymentOptions } from './ownership/deployment.ts';
+export { noteBackupsInUse } from './stores/backups-in-use.ts';
 // The keys that open encrypted sets.
 export { backupKeystoreEntryName, createBackupKeyRing, type BackupKeyRing } from './keys/key-ring.ts';
 export { addKeyToPasswordFile, findKeyInPasswordFile, passwordFileIn } from './keys/password-file.ts';

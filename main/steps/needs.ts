@@ -20,6 +20,8 @@ export interface LeaseNeeds {
   readonly healsRedis?: boolean;
   /** It continues while too few members acknowledge writes, because it removes a member or waits for one. The primary alone may keep the lease. */
   readonly needsNoMajority?: boolean;
+  /** It changes no server, and must not run beside a restore or a revert of these databases. One that cannot be asked does not stop it. */
+  readonly noRestoreOn?: readonly ('redis' | 'mongo')[];
   /** The databases on which a runbook file also makes changes that are no repair. They keep the full lease wherever it can be had. */
   readonly alsoChanges?: readonly ('redis' | 'mongo')[];
 }

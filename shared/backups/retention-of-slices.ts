@@ -49,4 +49,4 @@ export function expiredRedisSlices(
 }
 
 const isBaseOfSlices = ({ keptBy }: Pick<BackupRetentionDecision, 'keptBy'>): boolean =>
-  keptBy.includes('needed') || keptBy.includes('awaited');
+  keptBy.some((reason) => ['needed', 'awaited', 'reading'].includes(reason));

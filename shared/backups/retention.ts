@@ -25,7 +25,7 @@ export type RetentionReason = 'days' | 'count' | 'daily' | 'weekly' | 'monthly' 
  * `proven`: the newest of all that a restore was compared equal of. `needed`: the moments of the store's days cannot all be restored without it.
  * `consistent`: the newest of the store that is of one point in time. `held`: a set of the same side shrank, and nobody has accepted that.
  * `accepted`: it carries the acceptance without which later sets would count as shrunk again. `presumed`: it is not known to be this
- * deployment's. `awaited`: another store has yet to get it.
+ * deployment's. `awaited`: another store has yet to get it. `reading`: a restore, drill or revert is reading it.
  */
 export type RetentionGuard = (typeof GUARDS)[number];
 
@@ -39,6 +39,7 @@ const GUARDS = [
   'accepted',
   'presumed',
   'awaited',
+  'reading',
 ] as const;
 
 export interface BackupRetentionDecision {
@@ -70,7 +71,7 @@ export const AWAITED_COPY_DAYS = 30;
 const ROOM_FOR_BACKUPS = 2;
 
 /** Of every store that has a rule; the others keep everything. `sets`, `slices`, and Redis' slices in `stream`: of all stores.
- * `roomBytes`: what each store can still take, where that is known. */
+ * `roomBytes`: what each store can still take, where that is known. `inUse`: the ids of the backups that runs are reading. */
 export function evaluateRetention(
   profile: RetainedProfile,
   sets: readonly BackupSet[],
@@ -78,6 +79,7 @@ export function evaluateRetention(
   nowMs: number,
   stream: readonly ReplStreamSlice[] = [],
   roomBytes: Readonly<Record<string, number>> = {},
+  inUse: readonly string[] = [],
 ): readonly StoreRetention[] {
   const { stores } = profile;
   const known = knownOf(profile, sets, slices, nowMs, stream);
@@ -88,6 +90,7 @@ export function evaluateRetention(
     stores.flatMap(({ id }) => (wanted.get(id)!.includes(set) ? id : []));
   for (const { id, keep } of stores) {
     const kept = keepers.get(id);
+    for (const setId of inUse) kept?.get(setId)?.push('reading');
     const going = heldIn(id, own).filter((held) => kept?.get(held.set.id)?.length === 0);
     const awaited = going.filter(({ set, copy }) => isSound(copy) && awaitedBy(set).length > 0).map(({ set }) => set);
     const freedBytes = going.reduce((sum, { set }) => sum + set.sizeBytes, 0);

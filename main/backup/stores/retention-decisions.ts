@@ -16,6 +16,7 @@ import type { ReplStreamSlice } from '../../../shared/model/redis-coverage.ts';
 import { withDamagedSlices, type BackupSetCatalogue } from '../catalogue.ts';
 import { readRedisSlices } from '../redis/stream/read-stream.ts';
 import { readOplogSlices } from '../recovery/read-coverage.ts';
+import { readBackupsInUse } from './backups-in-use.ts';
 import type { BackupSetStore } from './set-store.ts';
 import type { RecoveryContext } from '../context.ts';
 import { undoLogsBefore } from '../revert/undo/undo-log.ts';
@@ -76,6 +77,10 @@ export async function readRetentionDecisions(
   const nowMs = await earliestNowMs(context);
   const { oplog, stream } = withDamagedSlices(backups);
   const slices = await readOplogSlices(oplog, profile.id);
+  const inUse = Object.values(listed.stores).map(async ({ id, failure }) =>
+    failure ? [] : readBackupsInUse((await backups.find(id)).objects, nowMs),
+  );
+  const readIds = (await Promise.all(inUse)).flat();
   const all = evaluateRetention(
     profile,
     Object.values(listed.sets),
@@ -83,6 +88,7 @@ export async function readRetentionDecisions(
     nowMs,
     await readRedisSlices(stream, profile.id),
     Object.fromEntries((await Promise.all(stores.map(roomOf))).flat()),
+    readIds,
   );
   const decisions = stores.map(async (store): Promise<StoreRetentionDecision[]> => {
     const own = all.find((each) => each.store === store.id);

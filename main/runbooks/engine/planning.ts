@@ -16,6 +16,7 @@ import { cureGoalSteps } from './goal/cure-goal.ts';
 import { hashPlan } from './records/plan-hash.ts';
 import { checkPlanCommands, requireRunbookAvailable } from './harm/service-limits.ts';
 import { evaluateCheckStep } from './steps.ts';
+import { needsOf } from '../../steps/needs.ts';
 import { runbookTargetAreas } from './target-locks.ts';
 import { schemaIssueWording } from '../../kit/issue-wording.ts';
 import { FILL_IN } from '../../../shared/writers/marsad-command.ts';
@@ -222,7 +223,7 @@ function interruptedRunWarnings(
   data: unknown,
 ): readonly Text[] {
   if (runbook.effect === 'read') return [];
-  const areas = runbookTargetAreas(runbook, data);
+  const areas = [...runbookTargetAreas(runbook, data), ...(needsOf(runbook, data).noRestoreOn ?? [])];
   return Object.values(runs.get().state.runs)
     .filter((run) => run.status === 'interrupted' && run.profileId === profileId && !run.dryRun)
     .filter((run) => {

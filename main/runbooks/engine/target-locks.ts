@@ -15,6 +15,7 @@ import { appError } from '../../kit/app-error.ts';
 import { escapeFileName } from '../../kit/platform/file-names.ts';
 import { loadRun } from './records/load-run.ts';
 import { isRunFinished } from '../../../shared/model/run.ts';
+import { noteBackupsInUse } from '../../backup/catalogue.ts';
 import { needsOf } from '../../steps/needs.ts';
 
 type TargetArea = LeaseName['area'];
@@ -55,15 +56,14 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
     async hold({ runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun }) {
       const controller = new AbortController();
       const onLost = (error: AppError): void => controller.abort(error);
-      const { profile } = await contextOf(profileId, controller.signal);
-      const areas = runbookTargetAreas(runbook, data).filter((area) => profile[area] !== undefined);
-      const names = dryRun ? [] : leaseNamesOf(runbook, areas);
+      const { profile, backups, clock } = await contextOf(profileId, controller.signal);
+      const names = dryRun ? [] : leaseNamesOf(runbook, data).filter(({ area }) => profile[area] !== undefined);
       const targets = names.map(({ area, scope }) => `${profileId}.${area}.${scope}`);
       const needs = needsOf(runbook, data);
       const own = dryRun ? [] : (needs.locks ?? []);
       const unlock = await lock([...targets, ...own, ...(isKnownRun ? [`run.${runId}`] : [])], runId, onLost);
       try {
-        const opened = await openRun({
+        const leased = await openRun({
           profileId,
           names,
           ...needs,
@@ -74,8 +74,15 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
           signal: controller.signal,
           onLost,
         });
+        const inUse = dryRun ? undefined : noteBackupsInUse(backups, clock);
+        const opened = {
+          ...leased,
+          get context() {
+            return { ...leased.context, ...(inUse && { backups: inUse.backups }) };
+          },
+        };
         const release = async (): Promise<void> => {
-          await opened.close();
+          await Promise.all([leased.close(), inUse?.release()]);
           await unlock();
         };
         return { opened, controller, release };
@@ -121,13 +128,17 @@ export function runbookTargetAreas(
  * (`destroy`) and runbooks that copy it exclude each other: a backup taken during a restore or a reindex would lack collections
  * and indexes, and still be listed as complete.
  */
-function leaseNamesOf(runbook: Runbook, areas: readonly TargetArea[]): LeaseName[] {
-  const writes = runbook.effect !== 'read';
+function leaseNamesOf(runbook: Runbook, data: unknown): LeaseName[] {
+  const [areas, writes] = [runbookTargetAreas(runbook, data), runbook.effect !== 'read'];
+  const watched = (needsOf(runbook, data).noRestoreOn ?? []).filter((area) => !areas.includes(area));
   const needsContent = runbook.effect === 'destroy' || runbook.copiesContent === true;
-  return areas.flatMap((area) => [
-    ...(writes ? [{ area, scope: 'change' as const, writes }] : []),
-    ...(needsContent ? [{ area, scope: 'content' as const, writes }] : []),
-  ]);
+  return [
+    ...areas.flatMap((area) => [
+      ...(writes ? [{ area, scope: 'change' as const, writes }] : []),
+      ...(needsContent ? [{ area, scope: 'content' as const, writes }] : []),
+    ]),
+    ...watched.map((area) => ({ area, scope: 'content' as const, writes: false })),
+  ];
 }
 
 /** Takes all locks or none. Throws `conflict` and names the run that holds one. `onLost`: another process took one from us. */

@@ -201,7 +201,9 @@ async function take(part: Part, { redis, mongo }: LeaseTarget, options: TakeLeas
       return { ...none, lease: UNKEPT, remarks: [errorPart('lease.withheld')] };
     // A run that only copies may go on while the other kind of server is down, and as a user who may not see leases.
     const isPassable =
-      error instanceof AppError && ['unreachable', 'timeout', 'denied', 'unsupported'].includes(error.code);
+      error instanceof AppError &&
+      (['unreachable', 'timeout', 'denied', 'unsupported'].includes(error.code) ||
+        (options.noRestoreOn?.includes(part.area) === true && isUnavailable(error)));
     const isHealing = part.area === 'redis' && options.healsRedis === true && isUnavailable(error);
     if (!isHealing && (part.writes || !isPassable)) throw error;
     return {

@@ -21,6 +21,7 @@ import type { RetainWords } from '../word-keys.ts';
 import { backupsInDoubt } from '../../../../shared/backups/stores/own-sets.ts';
 import { retentionChanges, retentionWarnings } from './retain-plan.ts';
 import { AWAITED_COPY_DAYS } from '../../../../shared/backups/retention.ts';
+import { DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
 import { noteHoles } from '../../stores/missed-copies.ts';
 
 const text = textsOf<RetainWords>();
@@ -83,6 +84,8 @@ export const backupRetentionJob = defineJob({
       data,
     };
   },
+  holds: () => [],
+  needs: { noRestoreOn: DATABASE_KINDS },
   about: ({ stores }: RetainData) =>
     Object.fromEntries(
       stores.map(({ id, sets, slices, redisSlices = [], unfinished }) => [
