@@ -2,7 +2,7 @@
 
 import type { DataMark } from '../shared/model/apps/inventory.ts';
 import { withSampleCaches } from './lab/sample/sample-caches.ts';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { Clock } from '../shared/clock.ts';
 import type { AppError } from '../shared/errors.ts';
 import type { Lifetime } from '../shared/lifetime.ts';
@@ -307,8 +307,15 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     runbooks,
     library,
     rules: alertRules,
-    episodes: createAlertEpisodeStore(inSettings),
-    isOfLab,
+    episodes: createAlertEpisodeStore({ ...inSettings, clock, log, isOfLab }),
+    failingScheduleIds: async (profileId) => (await schedules?.failingIdsOf(profileId)) ?? [],
+    // A console lists a damaged file until it restarts. One that has been corrected no longer reads as empty.
+    damagedSettings: () =>
+      Object.values(damagedFiles.state.get().state.files).find(
+        ({ keptAs }) =>
+          (basename(keptAs) === 'profiles.json' && Object.keys(profiles.state.get().state.profiles).length === 0) ||
+          (basename(keptAs) === 'schedules.json' && !schedules?.hasAny()),
+      ),
     isScheduleEnabled: (id) => schedules?.isEnabled(id) ?? false,
   });
 

@@ -167,6 +167,7 @@ function openCatalogue(options: PartOptions, keys: BackupKeys) {
   const read = async (): Promise<BackupsState> =>
     joinStoreReadings(await readStores(), {
       profile,
+      nowMs: options.clock.now(),
       isOfSlices: options.part !== '',
       deployment: await options.deployment(),
     });

@@ -80,6 +80,9 @@ export interface Engine {
     troublesOf(profile: Profile): readonly FailingSchedule[];
     backupsOf(profile: Profile): readonly ScheduledBackup[];
     isEnabled(scheduleId: string): boolean;
+    hasAny(): boolean;
+    /** Reads the outcomes anew. */
+    failingIdsOf(profileId: string): Promise<readonly string[]>;
   }): void;
   scheduledBackupsOf(profile: Profile): readonly ScheduledBackup[];
   /** Charts of a session begin with what was recorded before it. */

@@ -188,6 +188,10 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     if (status !== connection.status) setConnection(profileId, { ...connection, status });
   }
 
+  /** Without what opens encrypted sets, everything else can be seen and done. */
+  const missingPasswordsOf = async (one: Profile) =>
+    (await secrets.missing(one)).filter((name) => !BACKUP_SECRET_NAMES.includes(name));
+
   async function connect(profileId: string, given: Secrets): Promise<Session> {
     if (find(profileId) === undefined) await store.reload();
     await followFiles(profileId);
@@ -201,8 +205,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
       await disconnect(profileId);
     }
     await secrets.hold(one, known);
-    // Without what opens encrypted sets, everything else can be seen and done.
-    const missing = (await secrets.missing(one)).filter((name) => !BACKUP_SECRET_NAMES.includes(name));
+    const missing = await missingPasswordsOf(one);
     if (missing.length > 0) throw missingSecretsError(one, missing);
     const loaded = await loadFor(one);
     if (lifetime.ended) throw callCancelledError('profiles.connect');
@@ -358,7 +361,8 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
       await followFiles(profileId);
       const [one, { readStoreBoard }] = [profile(profileId), await import('./areas/backups/read-stores.ts')];
       const [known, own] = [await secrets.of(one), lifetime.child(`check ${profileId}`)];
-      return readStoreBoard(basicsOf(one, known, own)).finally(() => own.dispose());
+      const lacksPasswords = (await missingPasswordsOf(one)).length > 0;
+      return readStoreBoard(basicsOf(one, known, own), lacksPasswords).finally(() => own.dispose());
     },
     followPasswordFile(read) {
       passwordFile = read;

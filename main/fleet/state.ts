@@ -10,20 +10,22 @@ import {
 } from '../../shared/model/fleet.ts';
 import { worseHealth, type FleetEvent, type Health, type Problem, presentIn } from '../../shared/model/health.ts';
 import type { Profile } from '../../shared/model/profile.ts';
-import { roundedAge, text, type Wording, someOf } from '../../shared/text.ts';
+import { roundedAge, text, someOf } from '../../shared/text.ts';
 import { rowsOfTable } from '../../shared/wire/table.ts';
-import { appError, localiseError, type ErrorMessageAndHint } from '../kit/app-error.ts';
+import { appError } from '../kit/app-error.ts';
 import type { FleetArea, PollTick } from './areas/area.ts';
 import { appServerProblems, isAppProblemUnanswered } from './areas/apps/problems.ts';
 import { BACKUPS_FLEET_AREA } from './areas/backups/backups.ts';
 import { createFleetEvent } from './areas/event.ts';
 import {
+  errorValuesInSentence,
   problemFinding,
   type BackupProblemContext,
   type ProblemFinding,
   type ProblemRule,
   type ProblemRuleContext,
 } from './areas/finding.ts';
+import { scheduleProblems } from './areas/schedule-problems.ts';
 import { customAlertRuleProblems } from './areas/own-rules.ts';
 import { MONGO_FLEET_AREA } from './areas/mongo/mongo.ts';
 import { replSetNotInitiatedProblem } from './areas/mongo/service-problems.ts';
@@ -184,16 +186,6 @@ function isUnanswered({ kind, area, subject }: Problem, { redisNodes, mongoMembe
 /** Codes that have an advice of their own in the texts, for errors that bring none. */
 const ADVISED: readonly string[] = ['unreachable', 'timeout', 'denied'] satisfies readonly ErrorCode[];
 
-/** Message and hint of an error, for a sentence that goes on after it. */
-function saidInside(error: ErrorMessageAndHint): { readonly message: Wording; readonly hint: Wording } {
-  const [en, ar] = (['en', 'ar'] as const).map((language) => localiseError(error, language));
-  const unended = (message: string): string => message.replace(/\.$/, '');
-  return {
-    message: { en: unended(en!.message), ar: unended(ar!.message) },
-    hint: { en: en!.hint ?? '', ar: ar!.hint ?? '' },
-  };
-}
-
 const isOfSignIn = (error: FleetReadError): boolean =>
   isErrorOf(error, 'sign-in') ||
   isError(
@@ -217,7 +209,7 @@ const unreachableProblems: ProblemRule = ({ state }) =>
     if (notInitiated !== null) return [notInitiated];
     const { code, hint } = trouble;
     const cause = hint !== null ? 'hinted' : ADVISED.includes(code) ? code : 'other';
-    const values = saidInside(trouble);
+    const values = errorValuesInSentence(trouble);
     if (isError(trouble, 'redis.script'))
       return [
         problemFinding('critical', 'redis.unreachable', {
@@ -241,17 +233,6 @@ const unreachableProblems: ProblemRule = ({ state }) =>
     return [{ ...found, title: text(`problem.${name}.unreachable.title.expired`), ...(runbook && { runbook }) }];
   });
 
-/** Schedules that somebody relies on and that do not do their work: they cannot run at all, or the last run failed. */
-const scheduleProblems: ProblemRule = ({ schedules = [] }) =>
-  schedules.map(({ id: subject, name, refusal, error }) => {
-    if (refusal !== null)
-      return problemFinding('attention', 'schedule.refused', { subject, cause: refusal, values: { name } });
-    if (error === null)
-      return problemFinding('attention', 'schedule.failed', { subject, cause: 'unsaid', values: { name } });
-    const values = { name, ...saidInside(error) };
-    return problemFinding('attention', 'schedule.failed', { subject, cause: 'said', values });
-  });
-
 /** What happened between two consecutive states. Nothing is news before there was something to compare with. */
 export function fleetEventsBetween(before: FleetState, after: FleetState, agreed = before): FleetEvent[] {
   const unreachable = FLEET_AREAS.flatMap(({ name }) => {
@@ -259,7 +240,7 @@ export function fleetEventsBetween(before: FleetState, after: FleetState, agreed
     if (trouble === null || before.trouble[name] !== null || before.clock.tick === 0) return [];
     return [
       createFleetEvent(after.clock.atMs, 'critical', `${name}.unreachable`, 'all', {
-        message: saidInside(trouble).message,
+        message: errorValuesInSentence(trouble).message,
       }),
     ];
   });

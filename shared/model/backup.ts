@@ -252,6 +252,10 @@ export interface BackupStoreState {
   readonly trouble: Wording | null;
   /** Set if the trouble is with the whole store. `unrecognised`: its folder is not the one that this machine knows. */
   readonly failure?: 'unreadable' | 'unrecognised';
+  /** It cannot be read because no keys for it are known. */
+  readonly lacksKeys?: true;
+  /** The number of backups that wait for it in other stores, and that its retention would keep. Absent: none. */
+  readonly awaits?: number;
   /** What is no complete set: a backup or copy that did not come to its end. It can be removed, never restored. */
   readonly unfinished: readonly UnfinishedBackupInfo[];
 }
@@ -281,6 +285,8 @@ export interface StoreFreshness {
   readonly isScheduled: boolean;
   /** The ids of the backups that were deleted before it got them, oldest first. Absent: none. */
   readonly lost?: readonly string[];
+  /** As in {@link BackupStoreState}. */
+  readonly awaits?: number;
 }
 
 export interface UnfinishedBackupInfo {

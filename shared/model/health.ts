@@ -169,6 +169,10 @@ export interface ProblemFacts {
   readonly state?: string;
   /** The metric of a user's alert rule. */
   readonly metric?: string;
+  /** When a failed schedule is tried again. */
+  readonly retry?: 'soon';
+  /** A failed schedule of backups has taken none. */
+  readonly backup?: 'missed';
 }
 
 /** Something that is wrong now: a sentence, its cause, and the runbook that helps. */
@@ -193,6 +197,8 @@ export interface Problem {
   readonly cure?: readonly CureStep[];
   /** The id of the problem that this one follows from. */
   readonly causedBy?: string;
+  /** Problems of backups and schedules that name the same causes share one alert. See `FAILURE_CAUSES`. */
+  readonly causes?: readonly string[];
   /** What the servers say about it, where no known cause fits. */
   readonly clues?: readonly Text[];
   /** Only a person can tell that it was meant, or is over. `fleet.dismiss` removes it. */

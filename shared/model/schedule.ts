@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import type { ErrorData } from '../errors.ts';
 import type { Language } from '../text.ts';
+import type { ProblemFacts } from './health.ts';
 import type { RunStatus } from './run.ts';
 
 export const NOTIFICATION_CHANNELS = ['desktop', 'webhook', 'email'] as const;
@@ -61,6 +62,24 @@ export interface ScheduleOutcome {
   /** Which retry of a failed run this is, from 1. */
   readonly retry?: number;
   readonly error: ErrorData | null;
+  /** Why it failed or is incomplete. */
+  readonly causes?: readonly string[];
+}
+
+/** What keeps schedules and backups from working. A database that is down is `redis` or `mongo`. */
+export const FAILURE_CAUSES = {
+  store: (storeId: string): string => `store:${storeId}`,
+  passwords: 'passwords',
+  connection: 'connection',
+  /** Nobody has said whose some backups are. */
+  owner: 'owner',
+  /** No console runs continuous backup. */
+  console: 'console',
+} as const;
+
+/** These change no server, so they are safe to start again without a person. A schedule that skips missed times runs at no other time. */
+export function isRetriedSchedule({ runbookId, missed }: Pick<Schedule, 'runbookId' | 'missed'>): boolean {
+  return missed !== 'skip' && ['backup.take', 'backup.copy', 'backup.drill', 'backup.retain'].includes(runbookId);
 }
 
 export interface ScheduleRow {
@@ -100,6 +119,8 @@ export interface FailingSchedule {
   readonly refusal: UnschedulableReason | 'unknown' | null;
   /** Of the last run, where it has one. */
   readonly error: ErrorData | null;
+  readonly causes?: readonly string[] | undefined;
+  readonly facts?: Pick<ProblemFacts, 'retry' | 'backup'>;
 }
 
 /** True for what somebody should look at. */

@@ -18,7 +18,7 @@ import type { BackupDeployment, StoresListing } from '../ownership/deployment.ts
 import { toBackupStoreError } from '../set/errors.ts';
 import { toBackupSet, type ListedBackupHeader } from '../set/open-set.ts';
 import type { BackupSetStore, StoredBackup, UnfinishedBackup } from './set-store.ts';
-import { joinStoreHoles } from '../../../shared/backups/stores/holes.ts';
+import { isAwaitedBy, joinStoreHoles } from '../../../shared/backups/stores/holes.ts';
 
 export interface StoreReading {
   readonly store: BackupSetStore;
@@ -38,7 +38,8 @@ export async function readStore(store: BackupSetStore, stall?: AppError): Promis
   } catch (error) {
     const trouble = errorWording(toBackupStoreError(error, store.place));
     const failure = isError(error, 'backup.store-not-recognised') ? 'unrecognised' : 'unreadable';
-    return { store, state: { ...base, freeBytes: null, trouble, failure }, sets: [], unfinished: [] };
+    const keys = isError(error, 's3.no-credentials', 'backup.keys-not-known-here') && ({ lacksKeys: true } as const);
+    return { store, state: { ...base, freeBytes: null, trouble, failure, ...keys }, sets: [], unfinished: [] };
   }
 }
 
@@ -60,7 +61,8 @@ export function listingOf(readings: readonly StoreReading[]): StoresListing {
 }
 
 interface Joining {
-  readonly profile: Pick<Profile, 'stores'>;
+  readonly profile: Profile;
+  readonly nowMs: number;
   readonly deployment: BackupDeployment;
   /** Slices follow the decision about the full backups. */
   readonly isOfSlices: boolean;
@@ -94,6 +96,7 @@ export async function joinStoreReadings(readings: readonly StoreReading[], joini
   const states = await Promise.all(
     readings.map(async (reading) => ({
       ...reading.state,
+      ...(await countAwaited(reading.state.id, Object.values(sets), joining)),
       unfinished: await describeUnfinished(reading, sets, joining),
     })),
   );
@@ -103,6 +106,14 @@ export async function joinStoreReadings(readings: readonly StoreReading[], joini
     sets,
     ...(Object.keys(rescued).length > 0 && { rescued }),
   };
+}
+
+async function countAwaited(storeId: string, sets: readonly BackupSet[], { profile, nowMs }: Joining) {
+  if (!sets.some((set) => isAwaitedBy(set, storeId))) return {};
+  // Every command loads this file, and few need the rules of retention.
+  const { copiesAwaitedBy } = await import('../../../shared/backups/retention.ts');
+  const awaits = copiesAwaitedBy(storeId, profile, sets, nowMs).length;
+  return awaits > 0 ? { awaits } : {};
 }
 
 async function markHeaders(

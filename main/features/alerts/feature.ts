@@ -8,8 +8,8 @@ export const feature: Feature<typeof alertsContract, Services<'alerts'>> = {
   start: ({ alerts }) => ({
     'alerts.builtIn': async () => (await import('../../fleet/diagnosis/links.ts')).builtInAlerts(),
     'alerts.watch': () => ({ live: alerts.state }),
-    'alerts.answer': ({ profileId, alertId }) => {
-      alerts.answer(profileId, alertId);
+    'alerts.answer': async ({ profileId, alertId }) => {
+      await alerts.answer(profileId, alertId);
       return null;
     },
     'alerts.saveRule': async ({ rule }) => {

@@ -29,7 +29,7 @@ export function registerCheck(backups: Command): void {
       ok: '',
       stores: [
         {
-          ...jsonOutputFields('id', 'place', 'set', 'finishedMs', 'isScheduled', 'lost'),
+          ...jsonOutputFields('id', 'place', 'set', 'finishedMs', 'isScheduled', 'lost', 'awaits'),
           state: STORE_STATES.join(', '),
         },
       ],

@@ -58,7 +58,7 @@ export function fleetHandlers({
           return fleet.saveProfile(profile, secrets, keepSecrets, before);
         },
       );
-      if (before !== null && !hasSameSeeds(before, saved)) await alerts.forget(profile.id);
+      if (before !== null && !hasSameSeeds(before, saved)) await alerts.forget(profile.id, 'servers');
       return saved;
     },
     'profiles.remove': async ({ id, consent }) => {
@@ -74,7 +74,7 @@ export function fleetHandlers({
         await use();
         await fleet.removeProfile(id, before ?? undefined);
       });
-      await alerts.forget(id);
+      await alerts.forget(id, 'all');
       return null;
     },
     'profiles.readAddress': async ({ address }) =>

@@ -33,7 +33,7 @@ export function recorderHandlers(engine: RecorderServices): Handlers<typeof reco
     'recorder.watch': () => ({ live: recorder.state }),
     'recorder.checkStores': ({ onProfile }, { signal }) => checkStoresForTimer(engine, onProfile, signal),
     async 'recorder.checkStoresOf'({ onProfile }) {
-      await alertUnlessConsoleDoes(engine, [await engine.fleet.checkStores(onProfile)]);
+      await alertUnlessConsoleDoes(engine, [await engine.fleet.checkStores(onProfile)], () => true);
       return null;
     },
     'recorder.lines': async (asked) => {

@@ -8,7 +8,6 @@ export type RecorderServices = Services<
   | 'report'
   | 'reportFile'
   | 'audit'
-  | 'damagedFiles'
   | 'fleet'
   | 'notifier'
   | 'alerts'

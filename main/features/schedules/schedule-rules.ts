@@ -3,12 +3,15 @@
 import { AppError } from '../../../shared/errors.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
-import type {
-  MissingPrerequisite,
-  ScheduleOutcome,
-  SchedulesState,
-  FailingSchedule,
-  UnschedulableReason,
+import {
+  FAILURE_CAUSES,
+  isRetriedSchedule,
+  type MissingPrerequisite,
+  type Schedule,
+  type ScheduleOutcome,
+  type SchedulesState,
+  type FailingSchedule,
+  type UnschedulableReason,
 } from '../../../shared/model/schedule.ts';
 import { needsApproval } from '../../../shared/weakened-rules.ts';
 import { findRunbook } from '../../../shared/runbook-id.ts';
@@ -51,7 +54,21 @@ export function unschedulableError(refusal: UnschedulableReason, runbookId: stri
 }
 
 /** What somebody cancelled or stopped is known to them. */
-const FAILED: ReadonlySet<ScheduleOutcome['result']> = new Set(['incomplete', 'blocked', 'failed', 'interrupted']);
+export const hasScheduleFailed = ({ result }: Pick<ScheduleOutcome, 'result'>): boolean =>
+  ['incomplete', 'blocked', 'failed', 'interrupted'].includes(result);
+
+/** Null if the run did its work. The question whose some backups are is a problem of its own. */
+export function failureOfSchedule(schedule: Schedule, outcome: ScheduleOutcome): FailingSchedule | null {
+  const causes = outcome.causes?.filter((cause) => cause !== FAILURE_CAUSES.owner);
+  if (!hasScheduleFailed(outcome) || causes?.length === 0) return null;
+  const isBackup = ['backup.take', 'backup.copy'].includes(schedule.runbookId);
+  const isLeftOut = outcome.result !== 'incomplete' || outcome.error !== null || schedule.runbookId === 'backup.retain';
+  const facts = {
+    ...(isRetriedSchedule(schedule) && isLeftOut && ({ retry: 'soon' } as const)),
+    ...(isBackup && outcome.result !== 'incomplete' && ({ backup: 'missed' } as const)),
+  };
+  return { id: schedule.id, name: schedule.name, refusal: null, error: outcome.error, causes, facts };
+}
 
 /** A problem of the fleet: whoever relies on a schedule may never open its screen. */
 export function scheduleTroubles(
@@ -60,17 +77,16 @@ export function scheduleTroubles(
   /** Asked only where there is a schedule: to list them reads every runbook file. */
   runbooks: () => readonly RunbookInfo[],
 ): FailingSchedule[] {
-  return Object.values(schedules).flatMap(({ id, schedule, last: newest }) => {
+  return Object.values(schedules).flatMap(({ id, schedule, last: newest }): FailingSchedule | FailingSchedule[] => {
     if (schedule.profileId !== profile.id || !schedule.enabled) return [];
     const runbook = findRunbook(runbooks(), schedule.runbookId);
     const refusal = runbook === undefined ? 'unknown' : unschedulableReason(runbook, profile);
     // A due time that was skipped or cancelled does not show that a failure is over.
     const last =
       [...(newest ? [newest] : []), ...Object.values(outcomes).filter(({ scheduleId }) => scheduleId === id)].find(
-        ({ result }) => result === 'done' || FAILED.has(result),
+        (outcome) => outcome.result === 'done' || hasScheduleFailed(outcome),
       ) ?? null;
-    const hasFailed = last !== null && FAILED.has(last.result);
-    if (refusal === null && !hasFailed) return [];
-    return [{ id, name: schedule.name, refusal, error: refusal === null ? last!.error : null }];
+    if (refusal !== null) return [{ id, name: schedule.name, refusal, error: null }];
+    return (last && failureOfSchedule(schedule, last)) ?? [];
   });
 }

@@ -14,5 +14,6 @@ export type SchedulesServices = Services<
   | 'runbooks'
   | 'scratch'
   | 'notifier'
+  | 'alerts'
   | 'watchSchedules'
 >;

@@ -1,11 +1,15 @@
 // Starts what runs schedules: the store, the scheduler, and the notifications about outcomes.
 
-import type { Schedule, ScheduleOutcome } from '../../../shared/model/schedule.ts';
+import type { Problem } from '../../../shared/model/health.ts';
+import { FAILURE_CAUSES, type Schedule, type ScheduleOutcome } from '../../../shared/model/schedule.ts';
 import { text } from '../../../shared/text.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { runAudited } from '../../kit/audit/audited.ts';
 import { toClientSafeError } from '../../kit/handlers.ts';
 import type { ScheduleResult } from '../../fleet/notifications/message.ts';
+import { failingScheduleProblem } from '../../fleet/areas/schedule-problems.ts';
+import { causesOnBoard, unknownCauseOf } from './due/failure-causes.ts';
+import { failureOfSchedule } from './schedule-rules.ts';
 import { createScheduleClaims } from './due/claims.ts';
 import { scheduledBackupsOf } from './policy/scheduled-backups.ts';
 import { createScheduleOrigins } from './schedule-origins.ts';
@@ -16,7 +20,7 @@ import type { SchedulesServices } from './services.ts';
 
 /** Consoles with a window or a page run what is due while they are there; the command line only when told to. */
 export async function startSchedules(engine: SchedulesServices): Promise<ScheduleService> {
-  const { host, fleet, runbooks, notifier, clock, lifetime, log, operator } = engine;
+  const { host, fleet, runbooks, clock, lifetime, log, operator } = engine;
   const report = (error: unknown): void => log.error('schedules.trouble', { error });
   const inSettings = { folder: host.paths.settings, lifetime, report: engine.reportFile };
   const store = createScheduleStore(inSettings);
@@ -41,18 +45,47 @@ export async function startSchedules(engine: SchedulesServices): Promise<Schedul
         fleet.setReadOnly(profileId, readOnly, fleet.profile(profileId).name),
       );
     },
-    onOutcome: (schedule, outcome, isRepeat) =>
-      notifier.tell(schedule.notify, { ...resultOf(schedule, outcome, engine), isRepeat }),
+    isOutageOver(profileId, causes) {
+      const board = fleet.sessionOf(profileId)?.fleet.get().state;
+      const isBack = (cause: string): boolean =>
+        ['redis', 'mongo'].includes(cause) && !causesOnBoard(board!).includes(cause);
+      return host.face !== 'command-line' && Boolean(board?.clock.tick) && causes.length > 0 && causes.every(isBack);
+    },
+    onOutcome: async (schedule, outcome) =>
+      engine.alerts.hearResult(
+        schedule.notify,
+        resultOf(schedule, outcome, engine),
+        await problemsOf(schedule, outcome, engine),
+      ),
   });
   const schedules = createScheduleService({ store, origins, claims, scheduler, fleet, runbooks, clock, operator });
   engine.watchSchedules({
     troublesOf: schedules.troublesOf,
     backupsOf: (profile) => scheduledBackupsOf(scheduler.state.get().state, profile, clock.now()),
     isEnabled: (id) => scheduler.state.get().state.schedules[id]?.schedule.enabled ?? false,
+    hasAny: () => Object.keys(scheduler.state.get().state.schedules).length > 0,
+    async failingIdsOf(profileId) {
+      await scheduler.look().catch(report);
+      return schedules.troublesOf(fleet.profile(profileId)).map(({ id }) => id);
+    },
   });
   if (host.face !== 'command-line') scheduler.start();
   else await scheduler.look().catch(report); // what it shows of a fleet names schedules that fail
   return schedules;
+}
+
+async function problemsOf(
+  schedule: Schedule,
+  outcome: ScheduleOutcome,
+  { fleet, clock }: SchedulesServices,
+): Promise<readonly Problem[]> {
+  const failure = failureOfSchedule(schedule, { causes: [unknownCauseOf(schedule, outcome)], ...outcome });
+  const isAsking = outcome.causes?.includes(FAILURE_CAUSES.owner);
+  const board = isAsking ? await fleet.checkStores(schedule.profileId).catch(() => null) : null;
+  return [
+    ...(failure ? [{ ...failingScheduleProblem(failure), sinceMs: outcome.endedMs ?? clock.now() }] : []),
+    ...Object.values(board?.problems ?? {}).filter(({ kind }) => kind === 'backup.owner'),
+  ];
 }
 
 function resultOf(
@@ -71,5 +104,6 @@ function resultOf(
     profileName: fleet.profiles.get().state.profiles[profileId]?.profile.name ?? profileId,
     timeZone,
     outcome,
+    missing: run?.status === 'incomplete' ? Object.values(runbooks.run(run.id).get().state.missing) : [],
   };
 }

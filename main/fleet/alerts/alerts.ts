@@ -9,86 +9,89 @@ import {
 import type { AlertSettings } from '../../../shared/model/alerting/notification.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { type FleetEvent, isDataLoss, type Problem } from '../../../shared/model/health.ts';
-import { isCooldownOver, type Clock } from '../../../shared/clock.ts';
+import { failureChannels, remoteChannels } from '../../../shared/model/alerting/recipients.ts';
+import { FAILURE_CAUSES, type NotificationChannel, type NotifyRule } from '../../../shared/model/schedule.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
 import { isJsonEqual } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
-import type { Host } from '../../kit/host.ts';
 import type { Log } from '../../kit/log.ts';
-import { isLostServerUnlisted, shardIdOf, diagnosisRowOf } from '../diagnosis/links.ts';
-import { sendHeartbeat } from './heartbeat.ts';
+import { isLostServerUnlisted, shardIdOf } from '../diagnosis/links.ts';
+import { keepSendingHeartbeats } from './heartbeat.ts';
 import { createAlertSilences } from './silences.ts';
-import type { Notifier } from '../notifications/notifier.ts';
+import type { ScheduleResult } from '../notifications/message.ts';
+import type { AlertRecipients } from '../notifications/notifier.ts';
 import type { AlertRules } from './alert-rules.ts';
 import {
   initialAlertState,
   advanceAlertEpisodes,
   type AlertEpisodeMessage,
   type AlertEpisode,
+  type AlertObservation,
+  type AlertStep,
   type AlertTrackingState,
   unresolvedNotifiedProblem,
 } from './episode.ts';
 import { alertsSuppressedByRuns, isAlertSuppressed, alertSilenceScope, type AlertSuppression } from './held.ts';
-import { buildAlertNotification, buildEventNotification, type AlertNotification } from './notice.ts';
+import { alertDocumentOf, buildAlertNotification, buildEventNotification, type AlertNotification } from './notice.ts';
 import type { AlertEpisodeStore } from './open-episodes.ts';
 import type { KnownRunbooks, KnownRuns } from './known-runs.ts';
 import { boardStepsFor } from '../../../shared/views/cures.ts';
-import { eventFactsOf, eventKindOf } from '../../../shared/texts/stored-events.ts';
-import { STORE_CHECK_KINDS } from '../areas/backups/store-kinds.ts';
-import { isStoreRemoved, lacksStoreEvidence } from './store-evidence.ts';
+import { causesOfProblem } from './causes.ts';
+import { takeUpFailedRun, withoutServerProblems, type ResultDelivery } from './failed-runs.ts';
+import { createLogAlertFilter } from './log-alerts.ts';
+import { isPage } from './headline.ts';
+import { alertOnDamagedSettings, type SettingsAlertOptions } from './settings-alert.ts';
+import { advanceByStoreCheck, isStoreRemoved, lacksStoreEvidence, storesOfProblem } from './store-evidence.ts';
 
 export interface Alerts {
   readonly state: Live<AlertsState>;
   /** Called with every reading, of every connection that is watched. */
   hear(profileId: string, reading: FleetState): void;
   /** Takes a check of the stores alone. It does nothing for a connection that is watched, whose board has the same problems. */
-  hearStores(reading: FleetState): Promise<void>;
+  hearStores(reading: FleetState, mayOpen: boolean): Promise<void>;
+  /** Sends the result of a scheduled run, unless an alert has reported its `problems` already. Otherwise it opens one for them. */
+  hearResult(rule: NotifyRule, result: ScheduleResult, problems: readonly Problem[]): Promise<void>;
+  /** Reports a damaged file of connections or schedules, and its repair. */
+  hearSettings(): Promise<unknown>;
   /** What the servers wrote down themselves and nobody heard of yet. */
   hearLog(profileId: string, events: readonly FleetEvent[]): void;
   /** The connection is gone, or leads to other servers now: what people were told of it says nothing of those. */
-  forget(profileId: string): Promise<void>;
+  forget(profileId: string, what: 'servers' | 'all'): Promise<void>;
   /** Acknowledges one alert, or all of the connection. Throws `not_found` if none is open. */
-  answer(profileId: string, alertId?: string): void;
+  answer(profileId: string, alertId?: string): Promise<void>;
   saveRule(rule: AlertRule): Promise<void>;
   removeRule(id: string): Promise<void>;
 }
 
-export interface AlertsOptions {
-  readonly host: Host;
-  readonly clock: Clock;
+export interface AlertsOptions extends SettingsAlertOptions {
   readonly lifetime: Lifetime;
   readonly log: Log;
-  report(error: unknown): void;
   operator(): string;
-  readonly notifier: Notifier;
   readonly runbooks: KnownRuns;
   readonly library: KnownRunbooks;
   readonly rules: AlertRules;
   readonly episodes: AlertEpisodeStore;
-  /** Its servers end with the lab, and the next lab has others. */
-  readonly isOfLab: (profileId: string) => boolean;
+  /** Reads them anew, because another process may have run them. */
+  failingScheduleIds(profileId: string): Promise<readonly string[]>;
   readonly isScheduleEnabled: (scheduleId: string) => boolean;
 }
 
-const LOOK_EVERY_MS = 10_000;
-const DAY_MS = 86_400_000;
-/** A server that goes on failing writes the same line again and again. Each rollback is one of its own: it took other writes. */
-const SAME_LINE_MS = 3_600_000;
+/** Other processes open and close alerts, too. */
+const READ_EVERY_MS = 10_000;
 /** Longer than the slowest interval of reading. */
 const HEARD_MS = 120_000;
 
 export function createAlerts(options: AlertsOptions): Alerts {
   const { notifier, library, runbooks, clock, rules, episodes, operator, log } = options;
-  const beganMs = clock.now();
+  const logAlertsOf = createLogAlertFilter(clock.now());
   const heardMs = new Map<string, number>();
   const names = new Map<string, string>();
-  const boards = new Map<string, FleetState['problems']>();
+  const boards = new Map<string, FleetState>();
   const watches = new Map<string, AlertTrackingState>();
-  const beginning = new Set<string>();
-  const toldEvents = new Set<string>();
-  const toldLines = new Map<string, number>();
+  const advancing = new Set<string>();
+  const readMs = new Map<string, number>();
   const held = new Map<string, readonly AlertSuppression[]>();
   const silences = createAlertSilences({
     clock,
@@ -99,42 +102,59 @@ export function createAlerts(options: AlertsOptions): Alerts {
   const settings = (): AlertSettings => notifier.state.get().state.settings.alerts;
   const watched = (): number => [...heardMs.values()].filter((atMs) => clock.now() - atMs < HEARD_MS).length;
   const nameOf = (profileId: string): string => names.get(profileId) ?? profileId;
-  const tell = ({ notice, document }: AlertNotification, whom: 'chosen' | 'everybody'): void => {
+  const tell = ({ notice, document }: AlertNotification, whom: AlertRecipients): void => {
     log.info('alert.raised', { id: notice.id, title: notice.title.en, channels: whom });
     notifier.alert(notice, document, whom);
   };
   const contactsOf = ({ isEscalated }: AlertEpisode): readonly string[] => (isEscalated && settings().contacts) || [];
 
-  const readEpisodes = (profileId: string): Promise<readonly AlertEpisode[]> =>
-    episodes.of(profileId).catch((error: unknown) => {
-      log.warn('alerts.episodes-unread', { error });
-      return [];
+  /** Applies a step to the alerts as they are stored, and sends its notifications. */
+  async function advance(reading: FleetState, step: (open: readonly AlertEpisode[]) => AlertStep): Promise<void> {
+    const [after, messages] = await episodes.change(reading.profile.id, (open) => {
+      const next = step(open);
+      return [next[0].episodes, next];
     });
-
-  /** Undefined while it is being read what people know already. */
-  function watchOf(profileId: string): AlertTrackingState | undefined {
-    const watch = watches.get(profileId);
-    if (watch !== undefined || beginning.has(profileId)) return watch;
-    beginning.add(profileId);
-    void readEpisodes(profileId).then((open) => {
-      beginning.delete(profileId);
-      watches.set(profileId, initialAlertState(clock.now(), open));
-    });
-    return undefined;
+    if (heardMs.has(reading.profile.id)) watches.set(reading.profile.id, after);
+    show(reading.profile.id, after.episodes);
+    for (const message of messages) send(message, after.episodes, reading);
   }
 
-  async function keep(
+  async function change<Result>(
     profileId: string,
-    after: AlertTrackingState,
-    before = watches.get(profileId)?.episodes ?? [],
-  ): Promise<void> {
-    watches.set(profileId, after);
-    show(profileId, after.episodes);
-    if (options.isOfLab(profileId) || isJsonEqual(before, after.episodes)) return;
-    await episodes
-      .keep(profileId, after.episodes, clock.now())
-      .catch((error: unknown) => log.warn('alerts.episodes-unkept', { error }));
+    next: (open: readonly AlertEpisode[]) => readonly [readonly AlertEpisode[], Result],
+  ): Promise<Result> {
+    const [open, result] = await episodes.change(profileId, (before) => {
+      const changed = next(before);
+      return [changed[0], changed];
+    });
+    const watch = watches.get(profileId);
+    if (watch) watches.set(profileId, { ...watch, episodes: open });
+    show(profileId, open);
+    return result;
   }
+
+  function observationOf(reading: FleetState): AlertObservation {
+    const [{ problems }, nowMs] = [reading, reading.clock.atMs];
+    const { unansweredMinutes, dataLoss } = settings();
+    const holds = held.get(reading.profile.id) ?? [];
+    return {
+      problems: dataLoss ? problems : byId(Object.values(problems).filter((problem) => !isDataLoss(problem))),
+      nowMs,
+      shardOf: (nodeId) => shardIdOf(reading, nodeId),
+      isUnlisted: (problem) => isLostServerUnlisted(problem, reading),
+      lacksEvidence: (problem) => lacksStoreEvidence(problem, reading),
+      isExpected: (problem) => isAlertSuppressed(holds, problem),
+      mayTell: (level) => level === 'page' || !isQuiet(settings(), nowMs),
+      answerMs: unansweredMinutes === null ? null : unansweredMinutes * 60_000,
+    };
+  }
+
+  /** The system's timer has no desktop. */
+  const reachable = (channels: readonly NotificationChannel[]): readonly NotificationChannel[] =>
+    options.host.face === 'command-line' ? remoteChannels(channels, notifier.state.get().state.settings) : channels;
+  /** An alert that reached nobody would keep the next console from showing it on the desktop. */
+  const isHeard = (channels: readonly NotificationChannel[]): boolean =>
+    options.host.face !== 'command-line' || reachable(channels).length > 0;
 
   function show(profileId: string, open: readonly AlertEpisode[]): void {
     const own = open.map((episode): OpenAlert => {
@@ -185,8 +205,15 @@ export function createAlerts(options: AlertsOptions): Alerts {
       isRemoved: isStoreRemoved(message.cause, reading) || isScheduleRemoved(message.cause),
       rules: rules.of(profile.id),
       contacts: contactsOf(episode),
+      stores: [
+        ...new Set(
+          [episode.cause, ...episode.told.map(({ problem }) => problem)].flatMap((each) =>
+            storesOfProblem(each, reading.backups?.stores ?? []),
+          ),
+        ),
+      ],
     };
-    tell(buildAlertNotification(about, library), episode.isEscalated ? 'everybody' : 'chosen');
+    tell(buildAlertNotification(about, library), episode.isEscalated ? 'everybody' : (episode.channels ?? 'chosen'));
   }
 
   /** Another console may have changed them. */
@@ -196,7 +223,10 @@ export function createAlerts(options: AlertsOptions): Alerts {
   };
 
   /** Of connections that nobody watches any more, nothing is known. What people were told of is kept until somebody does. */
-  function look(): void {
+  async function dropUnwatched(): Promise<void> {
+    await Promise.all([rules.reload(), notifier.reload()]).catch((error: unknown) =>
+      log.warn('alerts.rules-unread', { error }),
+    );
     showRules();
     for (const [profileId, atMs] of heardMs) {
       if (clock.now() - atMs < HEARD_MS) continue;
@@ -207,102 +237,98 @@ export function createAlerts(options: AlertsOptions): Alerts {
     }
   }
 
-  if (options.host.face !== 'command-line') void beat(options, watched, look).catch(options.report);
+  if (options.host.face !== 'command-line')
+    void keepSendingHeartbeats(options, watched, dropUnwatched).catch(options.report);
 
   return {
     state,
     hear(profileId, reading) {
-      const { profile, problems, clock: read } = reading;
+      const { profile, clock: read } = reading;
       const nowMs = read.atMs;
       const lastMs = heardMs.get(profileId) ?? nowMs;
-      if (!heardMs.has(profileId)) watches.delete(profileId); // it is of a check of the stores, and may be old
       const watch = watches.get(profileId);
       // The machine slept, or its clock was set: how long a problem has lasted is not known any more.
       if (watch !== undefined && Math.abs(nowMs - lastMs) >= HEARD_MS)
         watches.set(profileId, initialAlertState(nowMs, watch.episodes));
       heardMs.set(profileId, nowMs);
       names.set(profileId, profile.name);
-      boards.set(profileId, problems);
+      boards.set(profileId, reading);
       const holds = alertsSuppressedByRuns(runbooks, reading, profileId);
       held.set(profileId, holds);
       silences.keep(
         profileId,
         holds.length === 0 ? null : { connection: profile.name, ...alertSilenceScope(holds, reading) },
       );
-      const before = watchOf(profileId);
-      if (before === undefined) return;
-      const { unansweredMinutes, dataLoss } = settings();
-      const [after, messages] = advanceAlertEpisodes(before, {
-        problems: dataLoss ? problems : byId(Object.values(problems).filter((problem) => !isDataLoss(problem))),
-        nowMs,
-        shardOf: (nodeId) => shardIdOf(reading, nodeId),
-        isUnlisted: (problem) => isLostServerUnlisted(problem, reading),
-        lacksEvidence: (problem) => lacksStoreEvidence(problem, reading),
-        isExpected: (problem) => isAlertSuppressed(holds, problem),
-        mayTell: (level) => level === 'page' || !isQuiet(settings(), nowMs),
-        answerMs: unansweredMinutes === null ? null : unansweredMinutes * 60_000,
-      });
-      void keep(profileId, after);
-      for (const message of messages) send(message, after.episodes, reading);
+      if (advancing.has(profileId)) return;
+      const [before, seen] = [watches.get(profileId) ?? initialAlertState(nowMs, []), observationOf(reading)];
+      const [after] = advanceAlertEpisodes(before, seen);
+      const isRecent = watches.has(profileId) && Math.abs(nowMs - (readMs.get(profileId) ?? 0)) < READ_EVERY_MS;
+      if (isRecent && isJsonEqual(before.episodes, after.episodes)) return void watches.set(profileId, after);
+      advancing.add(profileId);
+      readMs.set(profileId, nowMs);
+      advance(reading, (open) => advanceAlertEpisodes({ ...before, episodes: open }, seen))
+        .catch(options.report)
+        .finally(() => advancing.delete(profileId));
     },
-    async hearStores(reading) {
-      const [{ profile, problems }, nowMs] = [reading, reading.clock.atMs];
-      const open = await readEpisodes(profile.id);
-      if (heardMs.has(profile.id)) return;
-      names.set(profile.id, profile.name);
-      const { own = [], others = [] } = Object.groupBy(open, ({ told }) =>
-        told.some(({ problem }) => STORE_CHECK_KINDS.has(problem.kind)) ? 'own' : 'others',
-      );
-      const [after, messages] = advanceAlertEpisodes(initialAlertState(nowMs, own), {
-        problems,
-        nowMs,
-        isSingleReading: true,
-        shardOf: () => null,
-        isUnlisted: () => false,
-        isExpected: () => false,
-        lacksEvidence: (problem) => !STORE_CHECK_KINDS.has(problem.kind) || lacksStoreEvidence(problem, reading),
-        mayTell: () => !isQuiet(settings(), nowMs),
-        answerMs: null,
+    async hearStores(reading, mayOpen) {
+      const { id: profileId, name } = reading.profile;
+      const failing = await options.failingScheduleIds(profileId);
+      if (heardMs.has(profileId)) return;
+      names.set(profileId, name);
+      const check = {
+        failing,
+        isQuiet: isQuiet(settings(), reading.clock.atMs),
+        mayOpen: mayOpen && isHeard(settings().channels),
+        isHeard: (episode: AlertEpisode) => isHeard([...settings().channels, ...(episode.channels ?? [])]),
+      };
+      await advance(reading, (open) => advanceByStoreCheck(open, reading, check));
+    },
+    hearSettings: async () => isHeard(settings().channels) && alertOnDamagedSettings(options),
+    async hearResult(rule, result, problems) {
+      const { profileId, outcome } = result;
+      const channels = reachable(failureChannels(rule, notifier.state.get().state.settings));
+      const causes = problems.flatMap(causesOfProblem);
+      const [reading, watch] = [boards.get(profileId), watches.get(profileId)];
+      if (channels.length === 0) return notifier.tell(rule, result);
+      // An outage is urgent, so its own alert goes first, and the result adds nothing to it.
+      const isProven = (each: Problem) => isPage(each) && causesOfProblem(each).some((cause) => causes.includes(cause));
+      if (reading && watch && Object.values(reading.problems).some(isProven)) {
+        const seen = { ...observationOf(reading), isProven };
+        await advance(reading, (open) => advanceAlertEpisodes({ ...watch, episodes: open }, seen));
+      }
+      const alertChannels = settings().channels;
+      const isOfSettings = causes.includes(FAILURE_CAUSES.connection) && (await alertOnDamagedSettings(options, true));
+      const isOwn = ({ kind, subject }: Problem) => kind === 'schedule.failed' && subject.id === outcome.scheduleId;
+      if (!names.has(profileId)) names.set(profileId, result.profileName);
+      const delivery = await change(profileId, (open): readonly [readonly AlertEpisode[], ResultDelivery | null] => {
+        if (problems.length > 0)
+          return takeUpFailedRun(open, { problems, channels, alertChannels, nowMs: clock.now() });
+        // The end of the alert reports a run that succeeds, once the stores show it too.
+        const isCovered =
+          outcome.result === 'done' && open.some(({ told }) => told.some(({ problem }) => isOwn(problem)));
+        return [open, isCovered ? { channels: [] } : null];
       });
-      const all = [...others, ...after.episodes];
-      await keep(profile.id, initialAlertState(nowMs, all), open);
-      for (const message of messages)
-        send(message.news === 'over' && others.length > 0 ? { ...message, news: 'ended' } : message, all, reading);
+      const alert = delivery?.episode && alertDocumentOf(delivery.episode, true, contactsOf(delivery.episode));
+      const unaware = delivery?.channels.filter((channel) => !isOfSettings || !alertChannels.includes(channel));
+      notifier.tell(rule, { ...result, alert }, unaware);
     },
     hearLog(profileId, events) {
-      for (const event of events) {
-        // What servers wrote while nobody watched is news, too. Where it cannot be recorded, it is read again and again.
-        if (event.health !== 'critical' || event.atMs < beganMs - DAY_MS || toldEvents.has(event.id)) continue;
-        toldEvents.add(event.id);
-        const [kind, { server }] = [eventKindOf(event), eventFactsOf(event)];
-        // People are called for what is known to harm, never for any line that a server calls an error.
-        if (kind === 'log.line') continue;
-        // A run may let a member copy all data, and waits for it.
-        if (kind === 'log.copy-failed' && held.get(profileId)?.some(({ area }) => area === 'mongo')) continue;
-        const line = `${profileId} ${kind} ${server}`;
-        const lastMs = toldLines.get(line);
-        const isAgain = lastMs !== undefined && Math.abs(event.atMs - lastMs) < SAME_LINE_MS;
-        if (isAgain && kind !== 'log.rollback') continue;
-        toldLines.set(line, event.atMs);
-        const board = boards.get(profileId) ?? {};
-        const problem = sortProblemsBySeverity(board).find(
-          (each) => each.subject.server === server && diagnosisRowOf(each).find,
-        );
-        const steps = problem ? boardStepsFor(problem, board) : [];
+      const isMongoHeld = held.get(profileId)?.some(({ area }) => area === 'mongo') ?? false;
+      const board = boards.get(profileId)?.problems ?? {};
+      for (const { event, steps } of logAlertsOf(profileId, events, board, isMongoHeld))
         tell(buildEventNotification(event, { id: profileId, name: nameOf(profileId) }, steps, library), 'chosen');
-      }
     },
-    async forget(profileId) {
+    async forget(profileId, what) {
       watches.delete(profileId);
-      show(profileId, []);
-      await episodes.keep(profileId, [], clock.now());
+      await change(profileId, (open) => [what === 'servers' ? withoutServerProblems(open) : [], null]);
     },
-    answer(profileId, alertId) {
-      const before = watches.get(profileId);
+    async answer(profileId, alertId) {
       const isMeant = ({ id }: AlertEpisode): boolean => alertId === undefined || id === alertId;
-      if (!before?.episodes.some(isMeant)) throw appError('not_found', 'alerts.over');
-      const answered = before.episodes.map((each) => (isMeant(each) ? { ...each, answeredBy: operator() } : each));
-      void keep(profileId, { ...before, episodes: answered });
+      const isOpen = await change(profileId, (open) => [
+        open.map((each) => (isMeant(each) ? { ...each, answeredBy: operator() } : each)),
+        open.some(isMeant),
+      ]);
+      if (!isOpen) throw appError('not_found', 'alerts.over');
     },
     async saveRule(rule) {
       await rules.save(rule);
@@ -327,35 +353,4 @@ function isQuiet({ quiet }: AlertSettings, nowMs: number): boolean {
   const now = new Date(nowMs).toTimeString().slice(0, 5);
   const { from, until } = quiet;
   return from <= until ? now >= from && now < until : now >= from || now < until;
-}
-
-async function beat(
-  { clock, lifetime, notifier, log, rules }: AlertsOptions,
-  watched: () => number,
-  look: () => void,
-): Promise<void> {
-  const over = new AbortController();
-  lifetime.add(() => over.abort());
-  let lastMs = 0;
-  while (!over.signal.aborted) {
-    const { heartbeat } = notifier.state.get().state.settings.alerts;
-    const nowMs = clock.now();
-    if (
-      heartbeat !== null &&
-      watched() > 0 &&
-      isCooldownOver(lastMs + heartbeat.minutes * 60_000, heartbeat.minutes * 60_000, nowMs)
-    ) {
-      lastMs = nowMs;
-      await sendHeartbeat(
-        heartbeat.url,
-        { connections: watched(), from: 'console' },
-        { clock, log, signal: over.signal },
-      );
-    }
-    await Promise.all([rules.reload(), notifier.reload()]).catch((error: unknown) =>
-      log.warn('alerts.rules-unread', { error }),
-    );
-    look();
-    await clock.sleep(LOOK_EVERY_MS, over.signal).catch(() => undefined);
-  }
 }

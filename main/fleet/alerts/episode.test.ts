@@ -6,11 +6,11 @@ import type { ProblemKind } from '../../../shared/texts/texts.ts';
 import {
   initialAlertState,
   advanceAlertEpisodes,
-  splitByCause,
   type AlertEpisode,
   type AlertEpisodeEvent,
   type AlertObservation,
 } from './episode.ts';
+import { splitByCause } from './open-episodes.ts';
 import { diagnosisRowOf } from '../diagnosis/links.ts';
 
 const MINUTE_MS = 60_000;

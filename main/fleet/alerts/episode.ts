@@ -3,15 +3,11 @@
 
 import type { Problem, AlertLevel } from '../../../shared/model/health.ts';
 import { isNonClusterNodeId } from '../../../shared/model/redis.ts';
+import type { NotificationChannel } from '../../../shared/model/schedule.ts';
 import { sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
-import {
-  canCause,
-  isServerLoss,
-  linkedProblems,
-  type ShardOfNode,
-  alertPolicyForProblem,
-  diagnosisRowOf,
-} from '../diagnosis/links.ts';
+import { canCause, isServerLoss, type ShardOfNode, alertPolicyForProblem, diagnosisRowOf } from '../diagnosis/links.ts';
+import { groupOf, headlineOf, isPage, levelOf } from './headline.ts';
+import { isAftermath, isExplainedBy } from './causes.ts';
 
 /** A problem that belongs to an alert. */
 export interface NotifiedProblem {
@@ -37,6 +33,8 @@ export interface AlertEpisode {
   /** The alert has gone to every channel, and so does all further news of it. */
   readonly isEscalated: boolean;
   readonly told: readonly NotifiedProblem[];
+  /** The channels of the schedules that have failed in it. They hear of it beside those of the alerts. */
+  readonly channels?: readonly NotificationChannel[] | undefined;
 }
 
 /** Since when a problem has had its present level. */
@@ -64,6 +62,8 @@ export interface AlertObservation {
   readonly lacksEvidence?: (problem: Problem) => boolean;
   /** True if no other reading follows soon, so that nothing has to last. */
   readonly isSingleReading?: boolean;
+  /** True for a problem that has made a scheduled run fail, and so does not have to last. */
+  readonly isProven?: (problem: Problem) => boolean;
   /** False in quiet hours. */
   readonly mayTell: (level: AlertLevel) => boolean;
   /** An urgent alert escalates if it is not acknowledged within this time. Null: never. */
@@ -95,10 +95,6 @@ const REMIND_MS: Readonly<Record<AlertLevel, number>> = { page: 240 * MINUTE_MS,
 const EXPLAINS_MS = 60 * MINUTE_MS;
 /** Some problems are found in the servers' counters, which are compared over this time. */
 const COUNTED_MS = 10 * MINUTE_MS;
-/** Problems that begin together may be found a few readings apart. */
-const SAME_TIME_MS = 5000;
-/** The same problem on so many servers at once has a common cause that Marsad does not see, such as their host. */
-const MANY_ALIKE = 4;
 
 /** `episodes`: the alerts that are open already, perhaps from another console. */
 export function initialAlertState(nowMs: number, episodes: readonly AlertEpisode[]): AlertTrackingState {
@@ -114,10 +110,9 @@ interface Candidates {
   readonly due: readonly Problem[];
 }
 
-export function advanceAlertEpisodes(
-  before: AlertTrackingState,
-  seen: AlertObservation,
-): [AlertTrackingState, readonly AlertEpisodeMessage[]] {
+export type AlertStep = readonly [AlertTrackingState, readonly AlertEpisodeMessage[]];
+
+export function advanceAlertEpisodes(before: AlertTrackingState, seen: AlertObservation): AlertStep {
   const standing = Object.fromEntries(
     Object.values(seen.problems).map((problem) => [problem.id, standingOf(problem, before, seen)]),
   );
@@ -146,13 +141,14 @@ export function advanceAlertEpisodes(
 
 function candidatesOf(
   { beganMs, standing }: AlertTrackingState,
-  { problems, nowMs, mayTell, isExpected, isSingleReading }: AlertObservation,
+  { problems, nowMs, mayTell, isExpected, isSingleReading, isProven }: AlertObservation,
 ): Candidates {
   const hasLasted = (problem: Problem, part: number): boolean => {
     const { level, sinceMs } = standing[problem.id]!;
     const { lastsMs } = alertPolicyForProblem(problem)!;
     const isOld = level === 'notify' && sinceMs < beganMs + SETTLES_MS;
-    return isSingleReading || nowMs - sinceMs >= (isOld ? Math.max(lastsMs, OLD_PROBLEM_MS) : lastsMs) * part;
+    if (isSingleReading || isProven?.(problem)) return true;
+    return nowMs - sinceMs >= (isOld ? Math.max(lastsMs, OLD_PROBLEM_MS) : lastsMs) * part;
   };
   const all = sortProblemsBySeverity(problems).filter(
     (problem) => alertPolicyForProblem(problem) !== null && !isExpected(problem) && hasLasted(problem, 0),
@@ -212,9 +208,6 @@ function withGone(
 type Next = readonly [AlertEpisode | null, AlertEpisodeMessage | null];
 type Open = readonly [AlertEpisode, AlertEpisodeMessage | null];
 
-const isPage = (problem: Problem): boolean => alertPolicyForProblem(problem)?.level === 'page';
-const levelOf = (problem: Problem): AlertLevel => (isPage(problem) ? 'page' : 'notify');
-
 /** Gives a problem that is due an alert: the open one that explains it, or a new one. */
 function takeUp(problem: Problem, open: readonly AlertEpisode[], candidates: Candidates, seen: AlertObservation): Open {
   const { nowMs, shardOf } = seen;
@@ -222,6 +215,10 @@ function takeUp(problem: Problem, open: readonly AlertEpisode[], candidates: Can
   const fresh = candidates.all.filter(({ id }) => !known.has(id));
   const group = groupOf(problem, fresh, candidates.serious, shardOf);
   const cause = headlineOf(problem, group, candidates.serious, shardOf);
+  const reporting = open.find((episode) => isExplainedBy(problem, openProblemsOf(episode)));
+  if (reporting && !isPage(problem))
+    return [{ ...reporting, told: withOthers(reporting.told, [problem], nowMs) }, null];
+  if (reporting?.level === 'notify') return worsen(reporting, cause, group, nowMs);
   const explains = (episode: AlertEpisode, effect: Problem): boolean =>
     episode.told.some((each) => nowMs - each.atMs < EXPLAINS_MS && canCause(each.problem, effect, shardOf));
   const explaining = open.find((episode) => explains(episode, cause));
@@ -235,34 +232,6 @@ function takeUp(problem: Problem, open: readonly AlertEpisode[], candidates: Can
   return explaining ? begin(problem, [problem], open, nowMs) : begin(cause, group, open, nowMs);
 }
 
-/** The problems that make one alert with this one, the worst first. */
-function groupOf(
-  problem: Problem,
-  fresh: readonly Problem[],
-  serious: readonly Problem[],
-  shardOf: ShardOfNode,
-): readonly Problem[] {
-  const alike = fresh.filter((each) => each.kind === problem.kind && serious.includes(each));
-  return linkedProblems(alike.length >= MANY_ALIKE && problem.tell === undefined ? alike : [problem], fresh, shardOf);
-}
-
-/** Among the most urgent problems of a group, the worst that none of the others has caused. */
-function headlineOf(
-  due: Problem,
-  group: readonly Problem[],
-  serious: readonly Problem[],
-  shardOf: ShardOfNode,
-): Problem {
-  // A cause that is as old as its effect has lasted long enough, although it would wait longer by itself.
-  const lasting = group.filter(
-    (each) => serious.includes(each) || (each.sinceMs <= due.sinceMs + SAME_TIME_MS && canCause(each, due, shardOf)),
-  );
-  const urgent = lasting.some(isPage) ? lasting.filter(isPage) : lasting;
-  const isEffect = (each: Problem): boolean =>
-    urgent.some((other) => canCause(other, each, shardOf) && !canCause(each, other, shardOf));
-  return urgent.find((each) => !isEffect(each)) ?? urgent[0]!;
-}
-
 /** An effect is worth a notification if it is urgent and the alert is not, or harms more than all that the alert has. */
 function isWorse(problem: Problem, { level, told }: AlertEpisode): boolean {
   if (levelOf(problem) !== level) return isPage(problem);
@@ -270,8 +239,13 @@ function isWorse(problem: Problem, { level, told }: AlertEpisode): boolean {
 }
 
 function begin(cause: Problem, group: readonly Problem[], open: readonly AlertEpisode[], nowMs: number): Open {
+  const episode = beginEpisode(cause, group, nowMs);
+  return [episode, { news: open.length === 0 ? 'began' : 'also', cause, episode }];
+}
+
+export function beginEpisode(cause: Problem, group: readonly Problem[], nowMs: number): AlertEpisode {
   const isEscalated = cause.tell?.escalates === true;
-  const episode: AlertEpisode = {
+  return {
     id: `${nowMs}-${cause.id}`,
     sinceMs: cause.sinceMs,
     cause,
@@ -282,7 +256,6 @@ function begin(cause: Problem, group: readonly Problem[], open: readonly AlertEp
     isEscalated,
     told: withHeadline([], cause, group, nowMs),
   };
-  return [episode, { news: open.length === 0 ? 'began' : 'also', cause, episode }];
 }
 
 function worsen(before: AlertEpisode, cause: Problem, group: readonly Problem[], nowMs: number): Open {
@@ -336,7 +309,13 @@ export function unresolvedNotifiedProblem(notified: readonly NotifiedProblem[]):
   return (here.findLast(({ named }) => named) ?? here[0])?.problem;
 }
 
-/** Every headline gets its end. An effect that outlasts it becomes the headline. Null if nothing is ending. */
+const openProblemsOf = ({ told }: AlertEpisode): readonly Problem[] =>
+  told.flatMap(({ problem, goneMs }) => (goneMs === null ? problem : []));
+
+/**
+ * Every headline gets its end. An effect that outlasts it becomes the headline, but the end of a bad night waits until its backups are made
+ * up for. Null if nothing is ending.
+ */
 function end(before: AlertEpisode, isLast: boolean, { nowMs, mayTell }: AlertObservation): Next | null {
   const { told: notified } = before;
   const here = notified.filter(({ goneMs }) => goneMs === null);
@@ -350,34 +329,25 @@ function end(before: AlertEpisode, isLast: boolean, { nowMs, mayTell }: AlertObs
   const level = here.some(({ problem }) => isPage(problem)) ? 'page' : 'notify';
   const left = notified.filter(({ problem }) => problem !== ended);
   const named = left.map((each) => (each.problem === cause ? { ...each, named: true } : each));
+  if (here.every(({ problem }) => isAftermath(problem))) return [{ ...before, level, told: named }, null];
   const episode: AlertEpisode = { ...before, cause, level, told: named };
   return [episode, { news: 'ended', cause: ended, episode }];
 }
 
+export const isReminderDue = ({ cause, toldMs, level }: AlertEpisode, nowMs: number): boolean =>
+  !diagnosisRowOf(cause).isAskedOnce && nowMs - toldMs >= REMIND_MS[level];
+
 function remind(before: AlertEpisode, { problems, nowMs, answerMs, mayTell }: AlertObservation): Next {
-  const { toldMs, askedMs, answeredBy, level } = before;
+  const { askedMs, answeredBy, level } = before;
   if (answeredBy !== null || !mayTell(level)) return [before, null];
   const isUnanswered = level === 'page' && answerMs !== null && askedMs !== null && nowMs - askedMs >= answerMs;
-  if (!isUnanswered && nowMs - toldMs < REMIND_MS[level]) return [before, null];
+  // An outage that has just ended is no reason for an urgent reminder of its effects.
+  const urgency = openProblemsOf(before).every(isAftermath) ? 'notify' : level;
+  if (!isUnanswered && !isReminderDue({ ...before, level: urgency }, nowMs)) return [before, null];
   const episode: AlertEpisode = { ...before, toldMs: nowMs, ...(isUnanswered && { askedMs: null, isEscalated: true }) };
   // A reminder gives the value of now.
-  const cause = problems[before.cause.id] ?? before.cause;
+  const standing =
+    openProblemsOf(before).find(({ id }) => id === before.cause.id) ?? unresolvedNotifiedProblem(before.told)!;
+  const cause = problems[standing.id] ?? standing;
   return [episode, { news: isUnanswered ? 'unanswered' : 'still', cause, episode }];
-}
-
-/** Earlier releases kept all problems of a connection in one episode. Each cause among them still needs its own end. */
-export function splitByCause(episode: AlertEpisode): readonly AlertEpisode[] {
-  const episodes: AlertEpisode[] = [];
-  for (let left = episode.told; left.length > 0;) {
-    const problems = left.map(({ problem }) => problem);
-    const cause = problems.find(({ id }) => id === episode.cause.id) ?? problems[0]!;
-    const linked = linkedProblems([cause], problems, () => null);
-    const told = left.flatMap((each) =>
-      linked.includes(each.problem) ? { ...each, named: each.named || each.problem === cause } : [],
-    );
-    const own = { id: `${episode.id}-${episodes.length}`, sinceMs: cause.sinceMs, cause, level: levelOf(cause) };
-    episodes.push({ ...episode, ...(episodes.length > 0 && own), told });
-    left = left.filter(({ problem }) => !linked.includes(problem));
-  }
-  return episodes;
 }

@@ -1,6 +1,7 @@
 // Words the notification of an alert: a headline with its cause, a text with the value and what helps, and the JSON of the webhook.
 
 import { breachesAlertThreshold, type AlertRule } from '../../../shared/model/alerting/alert.ts';
+import type { StoreFreshness } from '../../../shared/model/backup.ts';
 import type { AlertNotice } from '../../../shared/model/alerting/notification.ts';
 import { type FleetEvent, type Problem, isDataLoss, type CureStep } from '../../../shared/model/health.ts';
 import { say, type Language, type Wording, inBothLanguages } from '../../../shared/text.ts';
@@ -9,7 +10,7 @@ import { ENGLISH_ENGINE_TEXTS, type EngineTextKey } from '../../../shared/texts/
 import { findRunbook, shippedRunbookId } from '../../../shared/runbook-id.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import type { AlertEpisodeMessage } from './episode.ts';
+import type { AlertEpisode, AlertEpisodeMessage } from './episode.ts';
 import type { KnownRunbooks } from './known-runs.ts';
 
 /** The connection that it is about. */
@@ -33,6 +34,8 @@ export interface AlertToNotify extends AlertEpisodeMessage {
   readonly rules: readonly AlertRule[];
   /** Whom to call. Empty unless the alert has escalated. */
   readonly contacts: readonly string[];
+  /** The stores that the alert is about, as they are now. */
+  readonly stores?: readonly StoreFreshness[];
   readonly nowMs: number;
   readonly profile: Connection;
 }
@@ -73,6 +76,7 @@ export function buildAlertNotification(about: AlertToNotify, library: KnownRunbo
   });
   const text = inBothLanguages((language) =>
     [
+      ...(about.stores ?? []).flatMap((store) => (isOver || news === 'still' ? storeLines(store, language) : [])),
       ...(news === 'over' ? [line('none-left', {})(language)] : []),
       ...(isOver
         ? []
@@ -88,6 +92,13 @@ export function buildAlertNotification(about: AlertToNotify, library: KnownRunbo
   const id = `${episode.id} ${nowMs} ${news}`; // a second reminder must not take the place of the first
   const notice = { id, atMs: nowMs, health: isOver ? 'healthy' : cause.health, title, text } as const;
   return { notice, document: documentOf(about, notice) };
+}
+
+function storeLines({ id: store, lost = [], awaits }: StoreFreshness, language: Language): readonly string[] {
+  return [
+    ...(lost.length > 0 ? [line('hole', { store, count: lost.length, first: lost[0]!, last: lost.at(-1)! })] : []),
+    ...(awaits ? [line('awaits', { store, count: awaits })] : []),
+  ].map((words) => words(language));
 }
 
 /** The rule that raised the problem is gone, or allows its value now. So the end of the alert says nothing about that value. */
@@ -106,7 +117,7 @@ function limitLines({ cause, measured }: Problem, language: Language): readonly 
 }
 
 function documentOf(
-  { news, cause, episode, problems, contacts, isOpen, profile, steps = [] }: AlertToNotify,
+  { news, cause, episode, problems, contacts, isOpen, profile, steps = [], stores = [] }: AlertToNotify,
   { title, text }: AlertNotice,
 ): object {
   const notified = ({ id, health, title: words, sinceMs }: Problem) => ({
@@ -115,19 +126,13 @@ function documentOf(
     title: engineTextToWording(words).en,
     since: new Date(sinceMs).toISOString(),
   });
+  const holes = stores.flatMap(({ id: store, lost }) => (lost ? { store, lost } : []));
   return {
     event: `alert.${news}`,
     text: title.en,
     more: text.en,
     profile,
-    alert: {
-      id: episode.id,
-      level: episode.level,
-      since: new Date(episode.sinceMs).toISOString(),
-      status: isOpen ? 'firing' : 'resolved',
-      escalated: episode.isEscalated,
-      contacts,
-    },
+    alert: alertDocumentOf(episode, isOpen, contacts),
     cause: {
       ...notified(cause),
       runbook: suggestedRunbookOf(steps) ?? null,
@@ -135,6 +140,18 @@ function documentOf(
       limit: cause.measured?.limit ?? null,
     },
     problems: problems.map(notified),
+    ...(holes.length > 0 && { holes }),
+  };
+}
+
+export function alertDocumentOf(episode: AlertEpisode, isOpen: boolean, contacts: readonly string[]): object {
+  return {
+    id: episode.id,
+    level: episode.level,
+    since: new Date(episode.sinceMs).toISOString(),
+    status: isOpen ? 'firing' : 'resolved',
+    escalated: episode.isEscalated,
+    contacts,
   };
 }
 

@@ -1,17 +1,36 @@
-// Keeps the open alerts in alert-episodes.json, so that a console that restarts or takes over sends none twice, and misses no end.
+// Keeps the open alerts in alert-episodes.json, so that consoles and the system's timer send none twice, and miss no end.
 
 import { join } from 'node:path';
 import { z } from 'zod';
+import type { Clock } from '../../../shared/clock.ts';
 import type { Problem } from '../../../shared/model/health.ts';
+import { NOTIFICATION_CHANNELS } from '../../../shared/model/schedule.ts';
+import { isJsonEqual } from '../../../shared/wire/same.ts';
 import type { SettingsStoreOptions } from '../../kit/settings/settings-store.ts';
 import { createJsonFileStore } from '../../kit/settings/stored-file.ts';
-import { splitByCause, type AlertEpisode } from './episode.ts';
+import { withTimeout } from '../../kit/within-time.ts';
+import type { Log } from '../../kit/log.ts';
+import { linkedProblems } from '../diagnosis/links.ts';
+import type { AlertEpisode } from './episode.ts';
+import { levelOf } from './headline.ts';
+
+/** It must be pure, because it may be called twice. */
+type EpisodesChange<Result> = (open: readonly AlertEpisode[]) => readonly [readonly AlertEpisode[], Result];
 
 export interface AlertEpisodeStore {
-  of(profileId: string): Promise<readonly AlertEpisode[]>;
-  keep(profileId: string, episodes: readonly AlertEpisode[], nowMs: number): Promise<void>;
+  /** Changes the alerts of a connection as they are now, whichever process of this machine changed them last. */
+  change<Result>(profileId: string, change: EpisodesChange<Result>): Promise<Result>;
 }
 
+export interface AlertEpisodeStoreOptions extends SettingsStoreOptions {
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Its servers end with the lab, and the next lab has others. */
+  readonly isOfLab: (profileId: string) => boolean;
+}
+
+/** A disk that hangs must not hold back a notification. */
+const FILE_TIMEOUT_MS = 3000;
 /** An episode is forgotten after this time when nobody watches its connection any more. */
 const FORGOTTEN_MS = 90 * 86_400_000;
 
@@ -35,6 +54,7 @@ const Kept = z.object({
   askedMs: z.number().nullable(),
   answeredBy: z.string().nullable(),
   isEscalated: z.boolean().default(false),
+  channels: z.array(z.enum(NOTIFICATION_CHANNELS)).readonly().optional(),
   told: z.array(
     z.object({ problem: StoredProblem, atMs: z.number(), named: z.boolean(), goneMs: z.number().nullable() }),
   ),
@@ -46,31 +66,84 @@ const EpisodesFile = z.object({
 });
 type EpisodesFile = z.infer<typeof EpisodesFile>;
 
-export function createAlertEpisodeStore({ folder, lifetime, report }: SettingsStoreOptions): AlertEpisodeStore {
+export function createAlertEpisodeStore(options: AlertEpisodeStoreOptions): AlertEpisodeStore {
+  const { folder, lifetime, report, clock, log, isOfLab } = options;
   const file = createJsonFileStore<EpisodesFile>({
     path: join(folder, 'alert-episodes.json'),
     schema: EpisodesFile,
     initial: { version: 1, episodes: {} },
     report,
   });
-  lifetime.add(file.idle);
+  /** Stands in for the file while that cannot be written, and for a lab. */
+  const unsaved = new Map<string, readonly AlertEpisode[]>();
+  let last: Promise<unknown> = Promise.resolve();
+  lifetime.add(() => last.then(file.idle));
+  const inTime = <Result>(work: Promise<Result>) => withTimeout(work, { clock, timeoutMs: FILE_TIMEOUT_MS });
+
+  async function changeNow<Result>(profileId: string, change: EpisodesChange<Result>): Promise<Result> {
+    const own = unsaved.get(profileId) ?? (isOfLab(profileId) ? [] : undefined);
+    const read = () => inTime(file.peek()).then((stored) => episodesIn(stored, profileId));
+    const before = own ?? (await read().catch((error: unknown) => (log.warn('alerts.episodes-unread', { error }), [])));
+    let [after, result] = change(before);
+    if (isJsonEqual(before, after)) return result;
+    unsaved.set(profileId, after);
+    if (isOfLab(profileId)) return result;
+    // Another process may have changed the file since, so the change is made again under the lock.
+    const saving = file.change((stored) => {
+      if (own === undefined) [after, result] = change(episodesIn(stored, profileId));
+      return withEpisodes(stored, profileId, after, clock.now());
+    });
+    await inTime(saving).then(
+      () => unsaved.delete(profileId),
+      (error: unknown) => log.warn('alerts.episodes-unkept', { error }),
+    );
+    return result;
+  }
+
   return {
-    async of(profileId) {
-      const stored = (await file.read()).episodes[profileId];
-      if (stored === undefined) return [];
-      const { others, ...first } = stored;
-      return others ? [first, ...others] : splitByCause({ ...first, isEscalated: first.askedMs === null });
-    },
-    async keep(profileId, [first, ...rest], nowMs) {
-      const episode = first && { ...first, others: rest };
-      await file.change(({ episodes }) => {
-        const others = Object.entries(episodes).filter(
-          ([id, { toldMs }]) => id !== profileId && nowMs - toldMs < FORGOTTEN_MS,
-        );
-        return { version: 1, episodes: Object.fromEntries([...others, ...(episode ? [[profileId, episode]] : [])]) };
-      });
+    change(profileId, change) {
+      const next = last.then(() => changeNow(profileId, change));
+      last = next.catch(() => undefined); // the caller gets the error
+      return next;
     },
   };
+}
+
+function episodesIn({ episodes }: EpisodesFile, profileId: string): readonly AlertEpisode[] {
+  const stored = episodes[profileId];
+  if (stored === undefined) return [];
+  const { others, ...first } = stored;
+  return others ? [first, ...others] : splitByCause({ ...first, isEscalated: first.askedMs === null });
+}
+
+function withEpisodes(
+  stored: EpisodesFile,
+  profileId: string,
+  [first, ...rest]: readonly AlertEpisode[],
+  nowMs: number,
+) {
+  const others = Object.entries(stored.episodes).filter(
+    ([id, { toldMs }]) => id !== profileId && nowMs - toldMs < FORGOTTEN_MS,
+  );
+  const own = first ? [[profileId, { ...first, others: rest }]] : [];
+  return { version: 1, episodes: Object.fromEntries([...others, ...own]) } satisfies EpisodesFile;
+}
+
+/** Earlier releases kept all problems of a connection in one episode. Each cause among them still needs its own end. */
+export function splitByCause(episode: AlertEpisode): readonly AlertEpisode[] {
+  const episodes: AlertEpisode[] = [];
+  for (let left = episode.told; left.length > 0;) {
+    const problems = left.map(({ problem }) => problem);
+    const cause = problems.find(({ id }) => id === episode.cause.id) ?? problems[0]!;
+    const linked = linkedProblems([cause], problems, () => null);
+    const told = left.flatMap((each) =>
+      linked.includes(each.problem) ? { ...each, named: each.named || each.problem === cause } : [],
+    );
+    const own = { id: `${episode.id}-${episodes.length}`, sinceMs: cause.sinceMs, cause, level: levelOf(cause) };
+    episodes.push({ ...episode, ...(episodes.length > 0 && own), told });
+    left = left.filter(({ problem }) => !linked.includes(problem));
+  }
+  return episodes;
 }
 
 /** Earlier releases stored a problem with only its id and its sentences. */

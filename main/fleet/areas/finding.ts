@@ -4,12 +4,13 @@
 import type { AlertRule, CapacityForecast } from '../../../shared/model/alerting/alert.ts';
 import type { BackupsState } from '../../../shared/model/backup.ts';
 import type { BackupHeartbeat, OplogBackupStatus } from '../../backup/status.ts';
+import { localiseError, type ErrorMessageAndHint } from '../../kit/app-error.ts';
 import type { RunSlotMigration, RunTopologyChanges } from '../run-work.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Problem, ProblemFacts } from '../../../shared/model/health.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { FailingSchedule } from '../../../shared/model/schedule.ts';
-import { text, type TextPlaceholderValue } from '../../../shared/text.ts';
+import { text, type TextPlaceholderValue, type Wording } from '../../../shared/text.ts';
 import type { ProblemKind } from '../../../shared/texts/texts.ts';
 
 /** A problem before it is known since when. `beganMs`: where the evidence itself tells. */
@@ -29,6 +30,8 @@ export interface BackupProblemContext {
   readonly proofDays: number;
   /** True for a lab that begins without a backup: having none is no problem there. */
   readonly mayLackBackups?: boolean;
+  /** The connection cannot be opened, because its passwords are not known. */
+  readonly lacksPasswords?: boolean;
   /** Absent: nobody asked. */
   readonly schedules?: readonly FailingSchedule[];
   /** What will be full soon, as the recorder reckons. */
@@ -56,6 +59,7 @@ export interface ProblemFindingDetails {
   /** The variant, where one kind has several causes. Its text is `problem.<kind>.cause.<variant>`. */
   readonly cause?: string;
   readonly facts?: ProblemFacts;
+  readonly causes?: Problem['causes'] | undefined;
   /** What the texts quote beside the facts. `server` is the address of the subject. */
   readonly values?: Readonly<Record<string, TextPlaceholderValue>>;
   readonly runbook?: Problem['runbook'] | undefined;
@@ -68,7 +72,7 @@ export interface ProblemFindingDetails {
 export function problemFinding(
   health: ProblemFinding['health'],
   kind: ProblemKind,
-  { subject, cause, facts, values: quoted, runbook, cure, runId, grave }: ProblemFindingDetails = {},
+  { subject, cause, facts, causes, values: quoted, runbook, cure, runId, grave }: ProblemFindingDetails = {},
 ): ProblemFinding {
   const values = facts ? { ...facts, ...quoted } : quoted;
   const server = quoted?.['server'];
@@ -84,8 +88,22 @@ export function problemFinding(
     cause: text(cause === undefined ? `problem.${kind}.cause` : `problem.${kind}.cause.${cause}`, values),
     ...(runbook === undefined ? {} : { runbook }),
     ...(cure && { cure }),
+    ...(causes && { causes }),
     ...(runId === undefined ? {} : { runId }),
     ...(grave && { grave }),
+  };
+}
+
+/** The message and the hint of an error, for a sentence that continues after it. */
+export function errorValuesInSentence(error: ErrorMessageAndHint): {
+  readonly message: Wording;
+  readonly hint: Wording;
+} {
+  const [en, ar] = (['en', 'ar'] as const).map((language) => localiseError(error, language));
+  const unended = (message: string): string => message.replace(/\.$/, '');
+  return {
+    message: { en: unended(en!.message), ar: unended(ar!.message) },
+    hint: { en: en!.hint ?? '', ar: ar!.hint ?? '' },
   };
 }
 

@@ -46,6 +46,8 @@ export interface DiagnosisRow {
   readonly alert: AlertPolicy | null;
   /** Past its second limit. */
   readonly graveAlert?: AlertPolicy;
+  /** It asks a question, and nothing gets worse while that is open. Its alert has no reminder. */
+  readonly isAskedOnce?: true;
   /** It starts a probe, although it has no alert or no cure. */
   readonly needsProbe?: true;
   readonly isServerLoss?: true;

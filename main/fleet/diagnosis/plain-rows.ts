@@ -49,7 +49,7 @@ export const PLAIN_ROWS = {
   'backup.oplog-adrift': { rank: 4.4, alert: notify(5) },
   'backup.not-consistent': { rank: 4.4, alert: notify(5) },
   'backup.store-behind': { rank: 4.6, alert: notify(5) },
-  'backup.owner': { rank: 4.4, alert: notify(5) },
+  'backup.owner': { rank: 4.4, alert: notify(5), isAskedOnce: true },
   'backup.old': { rank: 4.5, alert: notify(5) },
   'backup.stream-gap': { rank: 4.4, alert: notify(5) },
   'backup.rto': { rank: 4.5, alert: notify(5) },

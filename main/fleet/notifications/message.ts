@@ -19,8 +19,10 @@ export interface ScheduleResult {
   readonly profileName: string;
   readonly timeZone: string;
   readonly outcome: ScheduleOutcome;
-  /** An earlier try of the same due time ended in the same way. */
-  readonly isRepeat?: boolean;
+  /** What an incomplete run has left out, in its runbook's texts. */
+  readonly missing?: readonly Text[];
+  /** The JSON of the alert that the result belongs to. */
+  readonly alert?: object | undefined;
 }
 
 const TEST = 'test';
@@ -61,6 +63,7 @@ export interface NotificationMessage {
 }
 
 const MAX_LETTERS = 600;
+const MAX_MISSING_PARTS = 5;
 
 export function scheduleResultMessage(result: ScheduleResult, language: Language): NotificationMessage {
   const words = WORDS[language];
@@ -77,7 +80,9 @@ export function scheduleResultMessage(result: ScheduleResult, language: Language
     ...tookLine(outcome, words.took, language),
     ...(outcome.retry ? [[words.retry, String(outcome.retry)] as const] : []),
     ...(outcome.missedBefore > 0 ? [[words.missed, String(outcome.missedBefore)] as const] : []),
-    ...(error === null ? [] : [[words.error, cut(error.message)] as const]),
+    ...(error
+      ? [[words.error, cut(error.message)] as const]
+      : missingParts(result, language).map((part) => [words.missing, part] as const)),
     ...(error?.hint === undefined ? [] : [[words.hint, cut(error.hint)] as const]),
     ...(outcome.runId === null ? [] : [[words.run, outcome.runId] as const]),
   ];
@@ -107,7 +112,13 @@ export function scheduleWebhookPayload(result: ScheduleResult): Readonly<Record<
     tookMs: outcome.endedMs === null ? null : Math.max(0, outcome.endedMs - outcome.claimedMs),
     runId: outcome.runId,
     error: outcome.error === null ? null : boundedError(outcome.error),
+    ...(outcome.result === 'incomplete' && { missing: missingParts(result, 'en') }),
+    ...(result.alert && { alert: result.alert }),
   };
+}
+
+function missingParts({ missing = [], texts }: ScheduleResult, language: Language): readonly string[] {
+  return missing.slice(0, MAX_MISSING_PARTS).map((part) => cut(say(texts[language] ?? texts.en ?? {}, part, language)));
 }
 
 function boundedError({ code, message, hint }: ErrorData): Readonly<Record<string, string | null>> {

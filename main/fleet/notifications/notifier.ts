@@ -51,13 +51,19 @@ export interface NotifierOptions {
   readonly onFailure: (channel: NotificationChannel, error: AppError) => void;
 }
 
+/** A list adds channels to the chosen ones. */
+export type AlertRecipients = 'chosen' | 'everybody' | readonly NotificationChannel[];
+
 export interface Notifier {
   readonly state: Live<NotificationsState>;
-  /** Sends where the rule says so. Returns at once; failures are told by `state`. */
-  tell(rule: NotifyRule, result: ScheduleResult): void;
+  /**
+   * Sends a result where the rule says. `unaware`: an alert covers the result, so beside the channels of `always` only these get it. It
+   * returns at once, and `state` shows the channels that fail.
+   */
+  tell(rule: NotifyRule, result: ScheduleResult, unaware?: readonly NotificationChannel[]): void;
   /** The same for trouble of servers, on the channels that the settings name for it, or on all there are. */
   /** `mail`: what is mailed where that is more than the text of the notice. */
-  alert(alert: AlertNotice, document: object, who: 'chosen' | 'everybody', mail?: Omit<Mail, 'subject'>): void;
+  alert(alert: AlertNotice, document: object, who: AlertRecipients, mail?: Omit<Mail, 'subject'>): void;
   /** Another console or an editor may have changed the settings. */
   reload(): Promise<void>;
   /** Tries once to send what a receiver could not take before. */
@@ -267,20 +273,24 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
 
   return {
     state,
-    tell(rule, result) {
-      const { retry = 0 } = result.outcome;
-      const isBad = isBadScheduleOutcome(result.outcome);
-      // Whoever has heard of a failure hears of the retry that succeeds, and of none that fails in the same way.
-      const isNews = isBad ? !result.isRepeat : retry > 0;
-      const others = rule.on === 'always' ? rule.channels : [];
-      sendOn(isNews ? failureChannels(rule, state.get().state.settings) : others, letterOf(result), FOR_RESULTS);
+    tell(rule, result, unaware) {
+      const { outcome } = result;
+      // Whoever has heard of a failure hears of the retry that succeeds.
+      const isNews = isBadScheduleOutcome(outcome) || outcome.retry !== undefined;
+      const channels = unaware ?? (isNews ? failureChannels(rule, state.get().state.settings) : []);
+      sendOn(
+        [...new Set([...channels, ...(rule.on === 'always' ? rule.channels : [])])],
+        letterOf(result),
+        FOR_RESULTS,
+      );
     },
     alert(alert, document, who, mail) {
       const { settings, channels } = state.get().state;
       const all = NOTIFICATION_CHANNELS.filter((channel) => channels[channel]?.ready === true);
       // The system's timer starts no run while this process waits, and its next call sends the outbox.
       const pauses = host.face === 'command-line' ? FOR_RESULTS : FOR_ALERTS;
-      sendOn(who === 'everybody' ? all : settings.alerts.channels, alertLetter(alert, document, mail), pauses);
+      const chosen = [...new Set([...settings.alerts.channels, ...(typeof who === 'string' ? [] : who)])];
+      sendOn(who === 'everybody' ? all : chosen, alertLetter(alert, document, mail), pauses);
     },
     reload: showChannels,
     sendOutbox: () => sendOn(['webhook', 'email'], null, { webhook: [], email: [] }),

@@ -40,10 +40,16 @@ export function checkStoreFreshness(
   const usable = sortBackupsNewestFirst(
     sets.filter((set) => hasCompleteMongoData(set) && set.finishedMs < nowMs + MAX_BACKUP_AGE_MS),
   );
-  return Object.values(stores).map(({ id, place, failure }) => {
+  return Object.values(stores).map(({ id, place, failure, awaits }) => {
     const own = scheduled.filter(({ store }) => store === id);
     const lost = backupsLostTo(id, sets);
-    const store = { id, place, isScheduled: own.length > 0, ...(lost.length > 0 && { lost }) };
+    const store = {
+      id,
+      place,
+      isScheduled: own.length > 0,
+      ...(lost.length > 0 && { lost }),
+      ...(awaits && { awaits }),
+    };
     if (failure) return { ...store, state: 'unreadable', set: null, finishedMs: null };
     const held = usable.filter(({ copies }) => copies.some((copy) => copy.store === id));
     const judge = (candidates: readonly BackupSet[], dueMs: number | null): Verdict => {

@@ -15,6 +15,9 @@ export function parseBackupStoreIds({ stores }: Pick<Profile, 'stores'>, wanted 
 /** The entry in a run's `missing` for a store that failed. */
 export const skippedStoreName = (storeId: string): string => `skipped-store:${storeId}`;
 
+/** The entry in a run's `missing` for backups whose owner is not known. */
+export const doubtedOwnerName = (setId: string): string => `owner of ${setId}`;
+
 /** True for a run that did all its work, except in stores that failed. */
 export function lacksOnlyStores({ run, missing }: RunState): boolean {
   return run.status === 'incomplete' && Object.keys(missing).every((name) => name.startsWith(skippedStoreName('')));

@@ -1,5 +1,6 @@
 // What happens to an installation in a year. `begin` comes in the evening, and returns what a person does about it the next day.
 // `spared`: the stores that must have the night's backup all the same. `isSilent`: nobody needs to hear of it.
+// `moreNights`: the person comes so many nights later. `isOutage`: the application fails too.
 
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync, watch, writeFileSync } from 'node:fs';
@@ -69,6 +70,26 @@ export const EVENTS = [
     async begin({ s3 }) {
       await s3.kill();
       return () => s3.restart();
+    },
+  },
+  {
+    name: 'bucket away for longer than the folder keeps',
+    spared: ['local'],
+    moreNights: 3,
+    async begin({ s3, keep, marsad }) {
+      keep.local = 2;
+      await marsad('connections', 'edit', '--keep', 'local=2', ...SURE);
+      await s3.kill();
+      return () => s3.restart();
+    },
+  },
+  {
+    name: 'database down',
+    spared: [],
+    isOutage: true,
+    async begin({ mongod }) {
+      await mongod.kill();
+      return () => mongod.restart();
     },
   },
   {

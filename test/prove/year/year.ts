@@ -27,11 +27,12 @@ export async function prove(nights, { seed = 1, only = '' } = {}) {
       );
       const application = startApplication(site, lifetime);
       const playNeighbour = await startNeighbour(site);
-      const memory = { kept: { local: [], s3: [] }, openAlerts: new Set() };
+      const memory = { kept: { local: [], s3: [] } };
       for (const [index, event] of events.entries()) {
         const night = await playNight(site, event, index + 1, memory);
-        const row = [mode, String(index + 1), event.name, night.backedUp.join(', ') || 'none', String(night.messages)];
-        const found = [...night.faults, ...(await playNeighbour()), ...new Set(application.errors.splice(0))].map(
+        const row = [mode, String(index + 1), event.name, night.backedUp.join(', ') || 'none', night.messages];
+        const errors = new Set(application.errors.splice(0));
+        const found = [...night.faults, ...(await playNeighbour()), ...(event.isOutage ? [] : errors)].map(
           (fault) => `${row.slice(0, 3).join(' ')}: ${fault}`,
         );
         console.error([row.join(' | '), ...found].join('\n'));
@@ -48,7 +49,7 @@ export async function prove(nights, { seed = 1, only = '' } = {}) {
   }
   return {
     rows: [
-      ['run by', 'night', 'event', 'backed up by morning', 'messages'],
+      ['run by', 'night', 'event', 'backed up by morning', 'messages: first + reminders + last'],
       ...rows,
       ...faults.map((fault) => [fault]),
     ],
@@ -90,7 +91,9 @@ function startApplication({ mongo, redis }, lifetime) {
 
 const isGoodNews = ({ alert, result }) => alert?.status === 'resolved' || result === 'done';
 
-async function playNight(site, event, number, { kept, openAlerts }) {
+const textsOf = (messages) => messages.map(({ event, text }) => `${event} “${text}”`).join(', ');
+
+async function playNight(site, event, number, { kept }) {
   const { machine, webhook, mongo, redis, clock } = site;
   const faults = [];
   const storesWithOrders = async () =>
@@ -102,33 +105,46 @@ async function playNight(site, event, number, { kept, openAlerts }) {
     .insertOne({ _id: number, at: new Date(clock.now()) });
   await redis.rpush('orders', number);
   const repair = await event.begin(site);
+  const takenBefore = kept.local.at(-1) ?? '';
   for (const time of ['02:00', ...(repair ? ['02:11'] : []), '05:30']) await machine.at(time);
   await machine.watchFor(8);
 
-  const backedUp = await storesWithOrders();
+  const backedUp = event.isOutage ? [] : await storesWithOrders();
   const hasHeard = () => webhook.messages.some((message) => !isGoodNews(message));
   if (backedUp.length < STORES.length)
     await waitFor(hasHeard).catch(() => faults.push('a store has no backup, and nobody has heard'));
   const messages = takeMessages();
   for (const store of event.spared) if (!backedUp.includes(store)) faults.push(`${store} has no backup of this night`);
-  for (const message of messages) {
-    // The end of yesterday's alert may come late.
-    if (isGoodNews(message) && openAlerts.has(message.alert?.id)) continue;
-    if (event.isSilent) faults.push(`a quiet night sent: ${message.text}`);
-    else if (isGoodNews(message) && backedUp.length < STORES.length) faults.push(`sent too early: ${message.text}`);
+  const reminders = [];
+  for (let night = 0; night < (event.moreNights ?? 0); night += 1) {
+    for (const time of ['02:00', '05:30']) await machine.at(time);
+    await machine.watchFor(8);
+    reminders.push(takeMessages());
   }
+  if (event.moreNights && (reminders.some((day) => day.length > 1) || reminders.flat().length < event.moreNights - 1))
+    faults.push(`the reminders were not daily: ${reminders.map(textsOf).join(' / ')}`);
+  for (const message of [...messages, ...reminders.flat()])
+    if (isGoodNews(message) && backedUp.length < STORES.length) faults.push(`sent too early: ${message.text}`);
   if (event.isSilent && webhook.heartbeats.length === 0)
     await waitFor(() => webhook.heartbeats.length > 0, { what: 'a heartbeat' });
   webhook.heartbeats.length = 0;
 
   if (repair) {
+    const missed = event.moreNights ? (await backupIdsIn(site, 'local')).filter((id) => id > takenBefore) : [];
     await repair();
     for (const time of ['12:11', '12:26']) await machine.at(time);
     await machine.watchFor(5);
     if ((await storesWithOrders()).length < STORES.length)
       faults.push('the night was not made up for after the repair');
+    const inBucket = await backupIdsIn(site, 's3');
+    if (event.moreNights && missed.filter((id) => inBucket.includes(id)).length <= event.moreNights)
+      faults.push('the bucket did not get every night that it had missed');
+    const hasEnded = () => [...messages, ...webhook.messages].some(isGoodNews);
+    await waitFor(hasEnded).catch(() => undefined); // the count below reports it
   }
-  for (const { alert } of [...messages, ...takeMessages()]) if (alert) openAlerts.add(alert.id);
+  messages.push(...takeMessages());
+  const news = messages.map((message) => (isGoodNews(message) ? 'over' : 'bad')).join();
+  if (news !== (event.isSilent ? '' : 'bad,over')) faults.push(`the messages were: ${textsOf(messages) || 'none'}`);
 
   for (const store of STORES) {
     const ids = await backupIdsIn(site, store);
@@ -140,5 +156,6 @@ async function playNight(site, event, number, { kept, openAlerts }) {
       faults.push(`retention has left old backups in ${store}`);
     kept[store] = ids;
   }
-  return { faults, backedUp, messages: messages.length };
+  const closing = messages.filter(isGoodNews).length;
+  return { faults, backedUp, messages: [messages.length - closing, reminders.flat().length, closing].join(' + ') };
 }

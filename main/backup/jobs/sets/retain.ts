@@ -2,7 +2,7 @@
 // before removal. Only backups in the confirmed plan are removed.
 
 import { z } from 'zod';
-import { parseBackupStoreIds } from '../../../../shared/backups/stores/store-ids.ts';
+import { doubtedOwnerName, parseBackupStoreIds } from '../../../../shared/backups/stores/store-ids.ts';
 import { findRetentionHolds } from '../../../../shared/backups/shrink.ts';
 import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
 import { type BackupCatalogue, type BackupSetCatalogue } from '../../catalogue.ts';
@@ -169,7 +169,7 @@ const reportDoubt = (doubt: NonNullable<RetainData['doubted']>[number]): ActStep
     title: text('act.doubt'),
     cancellable: true,
     async act(context) {
-      await context.missing(`owner of ${doubt.set}`, text('doubt', doubt));
+      await context.missing(doubtedOwnerName(doubt.set), text('doubt', doubt));
       return text('doubt', doubt);
     },
   });

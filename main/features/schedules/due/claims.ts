@@ -51,6 +51,7 @@ const StoredClaim = z.object({
   retry: z.number().optional(),
   isShutDown: z.boolean().optional(),
   isBackupTaken: z.boolean().optional(),
+  causes: z.array(z.string()).optional(),
   error: z.unknown(),
   process: ProcessIdentity,
 });

@@ -1,6 +1,6 @@
 // Decides what to do about a schedule now. It is pure: the same schedule, claims and time give the same answer in every console.
 
-import type { Schedule } from '../../../../shared/model/schedule.ts';
+import { FAILURE_CAUSES, isRetriedSchedule, type Schedule } from '../../../../shared/model/schedule.ts';
 import { countCronTimes, latestCronTime } from '../times/due-times.ts';
 import type { ScheduleClaim } from './claims.ts';
 
@@ -18,18 +18,21 @@ export interface ScheduleHistory {
   readonly claims: readonly ScheduleClaim[];
   /** A run of this schedule is going on somewhere. */
   readonly isRunning: boolean;
+  /** True if these causes are databases that are back. The retry then takes the shortest pause, because the alert's end waits for it. */
+  readonly isOutageOver?: (causes: readonly string[]) => boolean;
 }
 
 /** Null: nothing is due, or it is taken. Of several that were missed only the latest counts; the others are only told. */
 export function decideScheduleDue(
   schedule: Schedule,
-  { claims, isRunning }: ScheduleHistory,
+  history: ScheduleHistory,
   nowMs: number,
 ): ScheduleDueDecision | null {
+  const { claims, isRunning } = history;
   if (!schedule.enabled) return null;
   const sinceMs = lookBackTo(schedule, claims, nowMs);
   const dueMs = latestCronTime(schedule, sinceMs, nowMs);
-  if (dueMs === null) return isRunning ? null : retryOf(schedule, claims, nowMs);
+  if (dueMs === null) return isRunning ? null : retryOf(schedule, history, nowMs);
   const due = { dueMs, missedBefore: countCronTimes(schedule, sinceMs, dueMs) };
   if (nowMs - dueMs <= ON_TIME_MS)
     return isRunning ? { ...due, does: 'skip', why: 'still-running' } : { ...due, does: 'run', kind: 'due' };
@@ -37,36 +40,27 @@ export function decideScheduleDue(
   return isRunning ? { ...due, does: 'skip', why: 'still-running' } : { ...due, does: 'run', kind: 'catch-up' };
 }
 
-/** These change no server, so they are safe to start again without a person. */
-const RETRIED_RUNBOOKS = ['backup.take', 'backup.copy', 'backup.drill'];
 /** Each pause counts from the start of the try before it. Together they last most of a day. */
 const RETRY_PAUSES_MINUTES = [10, 25, 55, 115, 115, 115, 115, 235, 235, 235];
 
-/** A schedule that skips missed times is meant to run at no other time of day. */
 function retryOf(
-  { runbookId, missed, sinceMs }: Schedule,
-  claims: ScheduleHistory['claims'],
+  schedule: Schedule,
+  { claims, isOutageOver }: ScheduleHistory,
   nowMs: number,
 ): ScheduleDueDecision | null {
   const last = claims.find(({ dueMs }) => dueMs <= nowMs);
-  if (!RETRIED_RUNBOOKS.includes(runbookId) || missed === 'skip' || !last || last.dueMs <= sinceMs) return null;
-  const { result, retry = 0, isBackupTaken = false, claimedMs } = last;
+  if (!isRetriedSchedule(schedule) || !last || last.dueMs <= schedule.sinceMs) return null;
+  const { result, retry = 0, isBackupTaken = false, claimedMs, causes = [] } = last;
+  // Retention does not get the answer to its question by asking again.
+  const isLeftOut = schedule.runbookId === 'backup.retain' && causes.some((cause) => cause !== FAILURE_CAUSES.owner);
   const hasFailed =
     last.isShutDown ||
     ['failed', 'blocked', 'interrupted'].includes(result) ||
-    (result === 'incomplete' && isBackupTaken);
-  const dueMs = claimedMs + (RETRY_PAUSES_MINUTES[retry] ?? Infinity) * 60_000;
+    (result === 'incomplete' && (isBackupTaken || isLeftOut));
+  const pause = retry < RETRY_PAUSES_MINUTES.length && isOutageOver?.(causes) ? 0 : retry;
+  const dueMs = claimedMs + (RETRY_PAUSES_MINUTES[pause] ?? Infinity) * 60_000;
   if (!hasFailed || dueMs > nowMs) return null;
   return { does: 'run', kind: 'catch-up', dueMs, missedBefore: 0, retry: retry + 1, isBackupTaken };
-}
-
-/** True if a retry has ended as an earlier try of the same due time did. */
-export function repeatsEarlierTry(
-  { dueMs, retry = 0, result, error }: ScheduleClaim,
-  claims: ScheduleHistory['claims'],
-): boolean {
-  const tries = claims.filter((each) => each.dueMs < dueMs).slice(0, retry);
-  return tries.some((each) => each.result === result && each.error?.code === error?.code);
 }
 
 /**

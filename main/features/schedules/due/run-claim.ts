@@ -13,7 +13,13 @@ import type { Fleet } from '../../../fleet/fleet.ts';
 import type { RunbookEngine } from '../../../runbooks/engine/runbook-engine.ts';
 import type { ScheduleClaim } from './claims.ts';
 import type { ScheduleOrigins } from '../schedule-origins.ts';
-import { scheduleNeedsConfirmation, unschedulableError, unschedulableReason } from '../schedule-rules.ts';
+import { findFailureCauses, type EndedRun } from './failure-causes.ts';
+import {
+  hasScheduleFailed,
+  scheduleNeedsConfirmation,
+  unschedulableError,
+  unschedulableReason,
+} from '../schedule-rules.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 export interface RunClaimedScheduleOptions {
@@ -41,12 +47,14 @@ export async function runClaimedSchedule(
 ): Promise<ScheduleClaim> {
   let now = claim;
   let lockAgain = async (): Promise<void> => {};
+  let found: Omit<EndedRun, 'schedule' | 'outcome'> | undefined;
   try {
     const runbook = await runbookOf(schedule);
     const profile = (await fleet.newestProfile(schedule.profileId)) ?? fleet.profile(schedule.profileId);
     const refusal = unschedulableReason(runbook, profile);
     if (refusal !== null) throw unschedulableError(refusal, schedule.runbookId);
     const session = await fleet.connect(schedule.profileId, {});
+    found = { runbook, session, missing: {} };
     const begun = await whilePatient(clock, signal, async () => {
       // Each time: somebody may have allowed changes before, and that ends by itself.
       if (runbook.effect !== 'read') lockAgain = (await allowChanges(schedule, session, setReadOnly)) ?? lockAgain;
@@ -59,7 +67,9 @@ export async function runClaimedSchedule(
     });
     now = { ...now, runId: begun, result: 'running' };
     await tell(now);
-    now = endedAs(now, await runbooks.settled(begun), runbook, clock.now());
+    const state = await runbooks.settled(begun);
+    found = { ...found, missing: state.missing };
+    now = endedAs(now, state, runbook, clock.now());
   } catch (thrown) {
     const error = toError(thrown);
     now = { ...now, result: resultOf(error), endedMs: clock.now(), error: error.toData() };
@@ -68,6 +78,8 @@ export async function runClaimedSchedule(
   }
   // A console that shuts down cancels its runs. Nobody has decided against them, so they may be tried again.
   if (signal.aborted && now.result === 'cancelled') now = { ...now, isShutDown: true };
+  if (hasScheduleFailed(now))
+    now = { ...now, causes: await findFailureCauses({ ...found, schedule, outcome: now }, clock) };
   await tell(now);
   return now;
 }

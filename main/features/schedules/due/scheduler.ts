@@ -12,7 +12,7 @@ import {
 import { createLiveState, type Live } from '../../../kit/live.ts';
 import type { RunbookEngine } from '../../../runbooks/engine/runbook-engine.ts';
 import type { ScheduleClaim, ScheduleClaims } from './claims.ts';
-import { decideScheduleDue, repeatsEarlierTry } from './decide.ts';
+import { decideScheduleDue } from './decide.ts';
 import { createScheduleDeferral } from './leave-to-others.ts';
 import { runClaimedSchedule, type RunClaimedScheduleOptions } from './run-claim.ts';
 import type { ScheduleStore } from '../schedule-store.ts';
@@ -34,8 +34,9 @@ export interface SchedulerOptions {
   readonly lifetime: Lifetime;
   readonly toError: RunClaimedScheduleOptions['toError'];
   readonly report: (error: unknown) => void;
-  /** An outcome is final. Must not throw. */
-  readonly onOutcome: (schedule: Schedule, outcome: ScheduleOutcome, isRepeat: boolean) => void;
+  readonly isOutageOver: (profileId: string, causes: readonly string[]) => boolean;
+  /** An outcome is final. */
+  readonly onOutcome: (schedule: Schedule, outcome: ScheduleOutcome) => Promise<void>;
 }
 
 export interface Scheduler {
@@ -68,7 +69,12 @@ export function createScheduler(options: SchedulerOptions): Scheduler {
   let shows = 0;
 
   const isLeftToOthers = createScheduleDeferral(clock, options.hasPasswords);
-  const take = { claims, clock, runs: () => Object.values(runbooks.runs.get().state.runs) };
+  const take = {
+    claims,
+    clock,
+    isOutageOver: options.isOutageOver,
+    runs: () => Object.values(runbooks.runs.get().state.runs),
+  };
 
   lifetime.add(
     runbooks.runs.subscribe(() => {
@@ -99,9 +105,7 @@ export function createScheduler(options: SchedulerOptions): Scheduler {
   }
 
   async function announce(schedule: Schedule, ended: ScheduleClaim): Promise<ScheduleClaim> {
-    // If the earlier tries cannot be read, a repeated message is better than none.
-    const earlier = ended.retry ? await claims.of(schedule.id).catch(() => []) : [];
-    options.onOutcome(schedule, scheduleOutcomeOfClaim(ended, {}), repeatsEarlierTry(ended, earlier));
+    await options.onOutcome(schedule, scheduleOutcomeOfClaim(ended, {})).catch(report);
     return ended;
   }
 

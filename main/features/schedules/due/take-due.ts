@@ -14,6 +14,7 @@ export interface ScheduleClaimOptions {
   readonly clock: Clock;
   /** The runs every console of this machine knows of. */
   readonly runs: () => readonly RunSummary[];
+  readonly isOutageOver?: (profileId: string, causes: readonly string[]) => boolean;
 }
 
 export interface ScheduleClaimResult {
@@ -27,7 +28,8 @@ export function claimDueSchedule(schedule: Schedule, options: ScheduleClaimOptio
   const { claims, clock } = options;
   return claims.exclusively(schedule.id, async () => {
     const { over, known, isRunning } = await closeLeft(schedule, options);
-    const decision = decideScheduleDue(schedule, { claims: known, isRunning }, clock.now());
+    const isOutageOver = (causes: readonly string[]) => options.isOutageOver?.(schedule.profileId, causes) ?? false;
+    const decision = decideScheduleDue(schedule, { claims: known, isRunning, isOutageOver }, clock.now());
     if (decision === null) return { toRun: null, over };
     const nowMs = clock.now();
     const { dueMs, missedBefore, retry, isBackupTaken = false } = decision;

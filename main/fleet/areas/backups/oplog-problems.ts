@@ -8,6 +8,7 @@ import {
   formatClusterTimeUtc,
   clusterTimeToMs,
 } from '../../../../shared/backups/moment.ts';
+import { FAILURE_CAUSES } from '../../../../shared/model/schedule.ts';
 import { BACKUP_READINGS } from '../../../../shared/readings/totals.ts';
 import type { OplogBackupStatus, SavedOplogSlice } from '../../../backup/status.ts';
 import {
@@ -42,9 +43,10 @@ export const oplogBackupProblems: ProblemRule = (view) => {
 function troubleProblems({ backups }: ProblemRuleContext, { troubled }: OplogBackupStatus): ProblemFinding[] {
   return troubled
     .filter(({ id }) => backups?.stores[id]?.trouble === null)
-    .map(({ id, place, trouble }) =>
+    .map(({ id, place, trouble, failure }) =>
       problemFinding('critical', 'backup.store', {
         subject: `${id}/oplog`,
+        causes: failure && [FAILURE_CAUSES.store(id)],
         values: { place, trouble: trouble ?? '?' },
       }),
     );

@@ -20,7 +20,7 @@ type StoreCheckOptions = Pick<
 >;
 
 /** The board of a connection whose servers were not asked. It has only problems of {@link STORE_CHECK_KINDS}. */
-export async function readStoreBoard(options: StoreCheckOptions): Promise<FleetState> {
+export async function readStoreBoard(options: StoreCheckOptions, lacksPasswords: boolean): Promise<FleetState> {
   const { profile, backups } = options;
   const [scheduled, nowMs] = [options.scheduledBackups?.() ?? [], options.clock.now()];
   const empty = initialFleetState(profile, true, 0);
@@ -63,6 +63,7 @@ export async function readStoreBoard(options: StoreCheckOptions): Promise<FleetS
     oplog: null,
     hasStore: profile.stores.length > 0,
     proofDays: options.proofDays(),
+    lacksPasswords,
     mayLackBackups: summary.stores?.some((store) => store.state === 'waiting') ?? false,
     wasProblem: () => false,
   };

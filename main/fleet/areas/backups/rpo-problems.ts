@@ -6,6 +6,7 @@ import { DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
 import { problemFinding, floorToStepMs, type ProblemFinding, type ProblemRule } from '../finding.ts';
 import { PITR_GAP_REPORT_WINDOW_MS } from './oplog-problems.ts';
 import { sortBackupsNewestFirst } from '../../../../shared/model/backup.ts';
+import { FAILURE_CAUSES } from '../../../../shared/model/schedule.ts';
 import type { RedisHistoryFork } from '../../../../shared/model/redis-coverage.ts';
 
 export const rpoProblems: ProblemRule = ({ heartbeat, nowMs }) => {
@@ -29,9 +30,8 @@ export const rpoProblems: ProblemRule = ({ heartbeat, nowMs }) => {
     const cause = !isAttended ? 'nobody' : problem ? 'error' : phase === 'base' ? 'base' : 'slow';
     const rpoMs = floorToStepMs(behindMs, behindMs > RPO_CRITICAL_MS ? 60_000 : RPO_WARNING_MS);
     const values = { database, rpoMs, ...(cause === 'error' && { problem: problem! }) };
-    return [
-      problemFinding(behindMs > RPO_CRITICAL_MS ? 'critical' : 'attention', 'backup.rpo', { subject, cause, values }),
-    ];
+    const details = { subject, cause, values, causes: isAttended ? undefined : [FAILURE_CAUSES.console] };
+    return [problemFinding(behindMs > RPO_CRITICAL_MS ? 'critical' : 'attention', 'backup.rpo', details)];
   });
 };
 

@@ -8,6 +8,7 @@ import {
   type StoreFreshness,
 } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
+import { FAILURE_CAUSES } from '../../../../shared/model/schedule.ts';
 import { restorability, restorableFacts } from '../../../../shared/backups/restorable.ts';
 import { ALL_BACKUP_STORES } from '../../../../shared/backups/stores/store-ids.ts';
 import { BACKUP_READINGS } from '../../../../shared/readings/totals.ts';
@@ -84,7 +85,7 @@ const overallProblems: ProblemRule = (view) => {
   const sets = backupsOfDeployment(backups);
   const stores = Object.values(backups.stores);
   const [newest] = sortBackupsNewestFirst(sets);
-  const problems = storeProblems(stores, running);
+  const problems = storeProblems(stores, running, view.lacksPasswords);
   // A store that cannot be read may hold what the others lack.
   const mayMiss = !view.mayLackBackups && stores.every(({ trouble }) => trouble === null);
   if (newest === undefined)
@@ -131,16 +132,22 @@ function leftOutProblem({ what, sets }: Part, view: ProblemRuleContext): Problem
   return ageProblem(sets, view).flatMap(({ cause }) => reported('old', cause.values));
 }
 
-function storeProblems(stores: readonly BackupStoreState[], isRunning: boolean): ProblemFinding[] {
-  const troubled = stores.flatMap(({ id: subject, place, trouble, failure }) =>
-    trouble === null
-      ? []
-      : problemFinding('critical', 'backup.store', {
-          subject,
-          values: { place, trouble },
-          ...(failure === 'unrecognised' && { cause: failure }),
-        }),
-  );
+function storeProblems(
+  stores: readonly BackupStoreState[],
+  isRunning: boolean,
+  lacksPasswords = false,
+): ProblemFinding[] {
+  const troubled = stores.flatMap(({ id: subject, place, trouble, failure, lacksKeys }) => {
+    if (trouble === null) return [];
+    const isLocked = lacksKeys && lacksPasswords;
+    return problemFinding('critical', 'backup.store', {
+      subject,
+      values: { place, trouble },
+      causes: failure && [isLocked ? FAILURE_CAUSES.passwords : FAILURE_CAUSES.store(subject)],
+      ...(failure === 'unrecognised' && { cause: failure }),
+      ...(isLocked && { cause: 'passwords' }),
+    });
+  });
   if (isRunning) return troubled; // while a backup is being written its folder is unfinished, and should be
   const unfinished = stores.flatMap((store) =>
     store.unfinished.map(({ name: folder }) => {

@@ -24,7 +24,10 @@ const connection = {
   stores: [{ kind: 'local', id: 'disk', folder: store, keep: { count: 1 } }],
 };
 const [timer, desk] = [await newMachine(servers, connection), await newMachine(servers, connection)];
-const programs = { MARSAD_MONGOD: await defaultMongod(), MARSAD_REDIS_SERVER: (await findProgram('redis-server')).path };
+const programs = {
+  MARSAD_MONGOD: await defaultMongod(),
+  MARSAD_REDIS_SERVER: (await findProgram('redis-server')).path,
+};
 for (const { env } of [timer, desk]) Object.assign(env, programs);
 
 async function retain(): Promise<void> {
