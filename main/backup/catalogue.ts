@@ -7,7 +7,6 @@ import type { AppError } from '../../shared/errors.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import { type BackupSet, type BackupsState, sortBackupsNewestFirst } from '../../shared/model/backup.ts';
 import type { S3AccessKeys, BackupStoreConfig } from '../../shared/model/profile.ts';
-import { withTimeout } from '../kit/within-time.ts';
 import { type BackupKeys, createBackupKeys, type BackupKeyFinder } from './keys/backup-keys.ts';
 import type { Manifest } from './set/manifest.ts';
 import { openStoredManifest, type OpenedBackup, openBackupSet } from './set/open-set.ts';
@@ -17,6 +16,7 @@ import type { BackupSetStore } from './stores/set-store.ts';
 import { appError } from '../kit/app-error.ts';
 import { openCacheFile } from '../kit/files/code-cache.ts';
 import type { BackupDeployment, DeploymentOptions } from './ownership/deployment.ts';
+import { StoreAnswers } from './stores/store-answers.ts';
 import { joinStoreReadings, listingOf, readStore, type StoreReading } from './stores/store-readings.ts';
 
 export type { DeploymentOptions } from './ownership/deployment.ts';
@@ -45,6 +45,10 @@ export interface BackupSetCatalogue {
   find(storeId?: string): Promise<BackupSetStore>;
   /** Gives a store a short time for `work`. Until one that missed it has answered, probes and readings do not wait for that store. */
   probe<Result>(storeId: string, work: (store: BackupSetStore) => Promise<Result>): Promise<Result>;
+  /** Waits for `work` as long as the store answers a small request. The only store of a connection is always waited for. */
+  reach<Result>(storeId: string, work: (store: BackupSetStore) => Promise<Result>): Promise<Result>;
+  /** In the order of the connection. */
+  readonly storeIds: readonly string[];
   /** The store a set is read from; one on this machine comes first. Throws `not_found`. */
   holderOf(setId: string): Promise<BackupSetStore>;
   /** `storeId`: default is the store that holds the set. Throws `not_found`, `damaged`, `unsupported`, `denied` without its key. */
@@ -95,7 +99,7 @@ export const storeIdentitiesFolder = (dataFolder: string, profileId: string): st
 
 export function createBackupCatalogue(options: BackupCatalogueOptions): BackupCatalogue {
   const { profile, passphrase, backupKey, keyRing } = options;
-  const stalled = new Map<string, AppError>();
+  const answers = new StoreAnswers(options.clock);
   const keys = createBackupKeys({ settings: profile.backup, passphrase, recoveryTexts: backupKey, ring: keyRing });
   let opened: Promise<BackupDeployment> | undefined;
   // Every command loads this file, and many open no store.
@@ -105,9 +109,9 @@ export function createBackupCatalogue(options: BackupCatalogueOptions): BackupCa
     ));
   const slicesIn = (part: string): BackupSetCatalogue => {
     const stores = profile.stores.map((store) => placeOfSlices(store, part));
-    return openCatalogue({ ...options, profile: { ...profile, stores }, part, stalled, deployment }, keys).catalogue;
+    return openCatalogue({ ...options, profile: { ...profile, stores }, part, answers, deployment }, keys).catalogue;
   };
-  const { catalogue, readStores } = openCatalogue({ ...options, part: '', stalled, deployment }, keys);
+  const { catalogue, readStores } = openCatalogue({ ...options, part: '', answers, deployment }, keys);
   return {
     ...catalogue,
     expire(how) {
@@ -130,15 +134,12 @@ export function withDamagedSlices(backups: BackupCatalogue): BackupCatalogue {
   return { ...backups, oplog: all(backups.oplog), stream: all(backups.stream) };
 }
 
-/** `part`: keeps the folders on this machine apart that belong to one bucket. `stalled`: the stores that owe a probe its answer. */
+/** `part`: keeps the folders on this machine apart that belong to one bucket. */
 type PartOptions = BackupCatalogueOptions &
-  Pick<BackupSetCatalogue, 'deployment'> & { readonly part: string; readonly stalled: Map<string, AppError> };
-
-/** The client of a bucket tries for minutes, and the other stores would wait with it. */
-const PROBE_TIMEOUT_MS = 30_000;
+  Pick<BackupSetCatalogue, 'deployment'> & { readonly part: string; readonly answers: StoreAnswers };
 
 function openCatalogue(options: PartOptions, keys: BackupKeys) {
-  const { profile, stalled } = options;
+  const { profile, answers } = options;
   /** Stores on this machine come first, the others in the profile's order. */
   const targets = profile.stores.toSorted((a, b) => Number(a.kind !== 'local') - Number(b.kind !== 'local'));
   const opened = new Map<string, Promise<BackupSetStore>>();
@@ -162,8 +163,21 @@ function openCatalogue(options: PartOptions, keys: BackupKeys) {
     );
   };
 
+  const reach: BackupSetCatalogue['reach'] = async (storeId, work) => {
+    const store = await open(findTarget(storeId));
+    if (targets.length > 1) return answers.whileAnswering(store, work);
+    answers.requireNotStalled(store);
+    return work(store);
+  };
+
   const readStores = (): Promise<readonly StoreReading[]> =>
-    Promise.all(targets.map(async (target) => readStore(await open(target), stalled.get(target.id))));
+    Promise.all(
+      targets.map(async (target) => {
+        const reading = await readStore(await open(target), () => reach(target.id, (store) => store.read()));
+        answers.failing[reading.state.failure ? 'add' : 'delete'](target.id);
+        return reading;
+      }),
+    );
   const read = async (): Promise<BackupsState> =>
     joinStoreReadings(await readStores(), {
       profile,
@@ -174,10 +188,10 @@ function openCatalogue(options: PartOptions, keys: BackupKeys) {
 
   const holderOf = async (setId: string): Promise<BackupSetStore> => {
     let failure: unknown;
-    for (const target of targets) {
-      const store = await open(target);
+    const isFailing = ({ id }: BackupStoreConfig): number => Number(answers.failing.has(id));
+    for (const target of targets.toSorted((a, b) => isFailing(a) - isFailing(b))) {
       try {
-        if (await store.has(setId)) return store;
+        if (await reach(target.id, (store) => store.has(setId))) return await open(target);
       } catch (error) {
         failure ??= error; // another store may hold it
       }
@@ -214,18 +228,9 @@ function openCatalogue(options: PartOptions, keys: BackupKeys) {
         store.then((each) => each.expire(how)).catch(() => undefined); // told when it is read
     },
     find: (storeId) => open(findTarget(storeId)),
-    async probe(storeId, work) {
-      const store = await open(findTarget(storeId));
-      if (stalled.has(storeId)) throw stalled.get(storeId);
-      const answer = work(store);
-      const late = (): AppError => {
-        const error = appError('timeout', 'backup.store-stalled', { place: store.place, limitMs: PROBE_TIMEOUT_MS });
-        stalled.set(storeId, error);
-        void Promise.allSettled([answer]).then(() => stalled.delete(storeId));
-        return error;
-      };
-      return withTimeout(answer, { clock: options.clock, timeoutMs: PROBE_TIMEOUT_MS, late });
-    },
+    probe: async (storeId, work) => answers.probe(await open(findTarget(storeId)), work),
+    reach,
+    storeIds: profile.stores.map(({ id }) => id),
     holderOf,
     manifestOf: async (setId, storeId) => {
       const store = storeId === undefined ? await holderOf(setId) : await open(findTarget(storeId));

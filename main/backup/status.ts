@@ -6,9 +6,10 @@ export {
   type HeartbeatByDatabase,
   createBackupHeartbeatReader,
   enabledBackupHeartbeat,
-  readBackupHeartbeat,
+  readNewestBackupHeartbeat,
   writeBackupHeartbeat,
 } from './continuous/heartbeat.ts';
+export { inFirstWorkingStore } from './stores/store-answers.ts';
 export { type NewestBackups, readNewestBackups } from './recovery/newest-backups.ts';
 export { type OplogBackupStatus, type SavedOplogSlice, readOplogBackupStatus } from './recovery/read-coverage.ts';
-export { readRtoTarget, writeRtoTarget } from './recovery/rto-files.ts';
+export { copyRtoTarget, readRtoTarget, writeRtoTarget } from './recovery/rto-files.ts';

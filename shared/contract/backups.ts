@@ -43,7 +43,7 @@ export const continuousContract = {
   'continuous.set': defineRpcCall<ContinuousBackupStatus>()('write', ProfileIdInput.extend({ enabled: z.boolean() })),
   /** How long a restore to the newest second would take, beside the RTO. */
   'continuous.rto': defineRpcCall<RtoStatus>()('read', ProfileIdInput),
-  /** Sets the RTO for every console that uses the connection's first store. Null removes it. */
+  /** Sets the RTO for every console that uses the connection's stores. Null removes it. */
   'continuous.setRto': defineRpcCall<RtoStatus>()(
     'write',
     ProfileIdInput.extend({ objectiveMs: z.int().min(RTO_LIMITS.leastMs).max(RTO_LIMITS.mostMs).nullable() }),

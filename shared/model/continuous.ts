@@ -28,6 +28,8 @@ export interface ContinuousBackupDbStatus {
 
 export interface ContinuousBackupStatus {
   readonly enabled: boolean;
+  /** The store that the writes go to while the first one fails. Otherwise null. */
+  readonly fallbackStore: string | null;
   /** One for each database of the connection that can be followed. */
   readonly sides: readonly ContinuousBackupDbStatus[];
   /** The others: a MongoDB without an oplog, or a Redis without PSYNC. */

@@ -9,14 +9,29 @@ import type { BackupCatalogue } from '../catalogue.ts';
 /** A slice is closed this often, which leaves the rest of the promised 10 s for writing it. */
 export const BACKUP_SLICE_INTERVAL_MS = 4000;
 
+export interface FollowedStore {
+  readonly id: string;
+  /** It aborts when saving moves to another store. */
+  readonly left: AbortSignal;
+}
+
+const NEVER_LEFT = new AbortController().signal;
+
+export const followedStoreOf = ({ storeId, currentStore }: BackupFollowerContext<unknown>): FollowedStore =>
+  currentStore?.() ?? { id: storeId, left: NEVER_LEFT };
+
 export interface BackupFollowerContext<Access> {
   /** It only reads. */
   readonly access: Access;
   readonly profile: Profile;
   /** Full backups, slices and keys. */
   readonly backups: BackupCatalogue;
-  /** The store that slices are written to. */
+  /** The store that slices are written to at first. */
   readonly storeId: string;
+  /** Absent if that never changes. */
+  readonly currentStore?: () => FollowedStore;
+  /** Up to when this or another console has said that it saved, in whichever store. */
+  readonly reportedUpToMs?: number | null;
   readonly operator: string;
   readonly clock: Clock;
   readonly sliceEveryMs: number;

@@ -1,4 +1,4 @@
-// The status file of a connection's continuous backup, in its first store: which console saves, and up to when. Consoles take turns by it,
+// The status file of a connection's continuous backup, in the store that it saves into: which console saves, and up to when. Consoles take turns by it,
 // and every console reads the RPO from it. No restore needs it.
 
 import { z } from 'zod';
@@ -7,12 +7,15 @@ import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.
 import { REDIS_PITR_GAP_REASONS } from '../../../shared/model/redis-coverage.ts';
 import type { BackupSetCatalogue } from '../catalogue.ts';
 import { ReplicationBranchSchema } from '../redis/stream/slice-schema.ts';
+import { nullIfUnmounted } from '../set/errors.ts';
 import { readOwnedFile, writeOwnedFile } from '../ownership/owned-files.ts';
 
 const Side = z.object({
   phase: z.enum(['starting', 'base', 'saving', 'retrying']),
   savedUpToMs: z.number().nullable(),
   problem: z.object({ en: z.string(), ar: z.string() }).nullable(),
+  /** The stores that housekeeping could not copy into, if that is the `problem`. */
+  failingStores: z.array(z.string()).readonly().optional(),
   /** Why the console that saves could not restore. Absent: it could, or has not looked yet. */
   unrestorable: z.object({ en: z.string(), ar: z.string() }).optional(),
   /** No full backup can keep the connection's RTO. Every side says the same. */
@@ -33,6 +36,10 @@ const BackupHeartbeat = z.object({
   holder: z.object({ token: z.string(), host: z.string(), pid: z.int().positive(), started: z.string() }).nullable(),
   /** Raised by the holder as long as it is alive. */
   beat: z.number(),
+  /** Set while it saves into a later store: that store, the earlier ones, and why the first of them was left. */
+  fallback: z.object({ store: z.string(), left: z.array(z.string()), problem: Side.shape.problem }).optional(),
+  /** Saving has returned to an earlier store, so this file says nothing. */
+  isRetired: z.boolean().optional(),
   sides: z.object({ mongo: Side.optional(), redis: Side.optional() }),
 });
 export type BackupHeartbeat = z.infer<typeof BackupHeartbeat>;
@@ -40,13 +47,25 @@ export type HeartbeatByDatabase = BackupHeartbeat['sides'];
 
 const KIND = 'continuous';
 
-/** Null if there is none. A damaged one counts as none, because the next beat replaces it. `isExact`: as in {@link readOwnedFile}. */
+export const BACKUP_HEARTBEAT_INTERVAL_MS = 2000;
+/** No other console can have taken over within so many beats of the last one. */
+export const CERTAIN_BEATS = 4;
+
+interface HeartbeatPlace {
+  /** Default: the first store. */
+  readonly storeId?: string | undefined;
+  /** As in {@link readOwnedFile}. */
+  readonly isExact?: boolean;
+}
+
+/** Reads the file of one store. Null if there is none. A damaged one counts as none, because the next beat replaces it. */
 export async function readBackupHeartbeat(
   backups: BackupSetCatalogue,
   profileId: string,
-  how: { readonly isExact?: boolean } = {},
+  { storeId, isExact = false }: HeartbeatPlace = {},
 ): Promise<BackupHeartbeat | null> {
-  const found = await readOwnedFile(backups, { kind: KIND, source: profileId }, how);
+  await (await backups.find(storeId)).identity?.verify(); // the empty folder of an unmounted disk has no file either
+  const found = await readOwnedFile(backups, { kind: KIND, source: profileId, storeId }, { isExact });
   try {
     return found && BackupHeartbeat.parse(JSON.parse(found.content.toString()));
   } catch {
@@ -58,11 +77,42 @@ export function writeBackupHeartbeat(
   backups: BackupSetCatalogue,
   profileId: string,
   heartbeat: BackupHeartbeat,
+  storeId?: string,
 ): Promise<void> {
-  return writeOwnedFile(backups, { kind: KIND, source: profileId }, heartbeat);
+  return writeOwnedFile(backups, { kind: KIND, source: profileId, storeId }, heartbeat);
 }
 
-/** The same, turned on. What was saved before it was turned off says nothing of the RPO. */
+export function newestBackupHeartbeat(all: readonly (BackupHeartbeat | null)[]): BackupHeartbeat | null {
+  return all.flatMap((each) => (each && !each.isRetired ? each : [])).toSorted((a, b) => b.atMs - a.atMs)[0] ?? null;
+}
+
+/**
+ * Reads the file that counts. The other stores are asked only if no console is beating in the first. It throws if the first store fails and
+ * no other has a file, because nothing is known then.
+ */
+export async function readNewestBackupHeartbeat(
+  backups: BackupSetCatalogue,
+  profileId: string,
+  clock: Clock,
+  read = (storeId: string) => backups.reach(storeId, () => readBackupHeartbeat(backups, profileId, { storeId })),
+): Promise<BackupHeartbeat | null> {
+  const [firstId = '', ...others] = backups.storeIds;
+  const reading = read(firstId);
+  const first = await reading.catch(() => null);
+  if (first?.holder && Math.abs(clock.now() - first.atMs) < CERTAIN_BEATS * BACKUP_HEARTBEAT_INTERVAL_MS) return first;
+  const ofOthers = await Promise.all(others.map((storeId) => read(storeId).catch(() => null)));
+  return newestBackupHeartbeat([first, ...ofOthers]) ?? reading.catch(nullIfUnmounted);
+}
+
+/** False also if that is unknown: the status file must not stop a restore or a revert. */
+export async function isContinuousBackupOn(
+  { backups, clock }: { readonly backups: BackupSetCatalogue; readonly clock: Clock },
+  profileId: string,
+): Promise<boolean> {
+  return (await readNewestBackupHeartbeat(backups, profileId, clock).catch(() => null))?.on === true;
+}
+
+/** The file, turned on. What was saved before it was turned off says nothing of the RPO. */
 export function enabledBackupHeartbeat(
   heartbeat: BackupHeartbeat | null,
   databases: readonly ContinuousBackupDatabase[],
@@ -83,16 +133,22 @@ const OFF_LASTS_MS = 60_000;
 
 /** For the board. Requests cost money, so a bucket is asked only once a minute while continuous backup is off. */
 export function createBackupHeartbeatReader(backups: BackupSetCatalogue, profileId: string, clock: Clock) {
-  let last: BackupHeartbeat | null = null;
-  let dueMs = Number.NEGATIVE_INFINITY;
+  const remote = new Map<string, { readonly dueMs: number; readonly found: Promise<BackupHeartbeat | null> }>();
+  let isOn = false;
+  async function readIn(storeId: string): Promise<BackupHeartbeat | null> {
+    const known = remote.get(storeId);
+    if (known && !isOn && !isCooldownOver(known.dueMs, OFF_LASTS_MS, clock.now())) return known.found;
+    const { isRemote } = (await backups.find(storeId)).objects;
+    const found = backups.reach(storeId, () => readBackupHeartbeat(backups, profileId, { storeId }));
+    if (isRemote) remote.set(storeId, { dueMs: clock.now() + OFF_LASTS_MS, found });
+    return found;
+  }
   return {
     async read(): Promise<BackupHeartbeat | null> {
-      if (!isCooldownOver(dueMs, OFF_LASTS_MS, clock.now())) return last;
-      if (!last?.on && (await backups.find()).objects.isRemote) dueMs = clock.now() + OFF_LASTS_MS;
-      last = await readBackupHeartbeat(backups, profileId);
-      if (last?.on) dueMs = Number.NEGATIVE_INFINITY;
-      return last;
+      const found = await readNewestBackupHeartbeat(backups, profileId, clock, readIn);
+      isOn = found?.on ?? false;
+      return found;
     },
-    expire: (): void => void (dueMs = Number.NEGATIVE_INFINITY),
+    expire: (): void => remote.clear(),
   };
 }

@@ -2,12 +2,7 @@
 // Every step only adds a whole slice or removes a spare one, so it may be cut off anywhere. Headers only say which slices may be
 // spare: one is removed after the merged slice was read, and found to hold the same bytes.
 
-import {
-  sliceGroupsToMerge,
-  slicesPastMergeDelay,
-  SLICE_MERGE_DELAY_MS,
-  type MergeableSlice,
-} from '../../../shared/backups/merging.ts';
+import { sliceGroupsToMerge, slicesPastMergeDelay, SLICE_MERGE_DELAY_MS } from '../../../shared/backups/merging.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.ts';
@@ -33,6 +28,8 @@ export interface SliceHousekeepingOptions extends Omit<BackupSliceTarget, 'catal
   readonly copyTo: readonly string[];
   /** Asked before every removal. */
   mayRemove(): boolean;
+  /** Hears of a store that could not be given what it lacks. Without it, that is a failure like any other. */
+  onCopyFailed?(storeId: string, error: unknown): void;
 }
 
 /** A step that fails does not keep the others from being done. Throws the first failure at the end. */
@@ -44,13 +41,21 @@ export async function runSliceHousekeeping(work: SliceHousekeepingOptions): Prom
     await step().catch((error: unknown) => failures.push(error));
   };
   const target = { ...work, catalogue: kind.catalogueIn(backups) };
+  const fill = (id: string): Promise<void> =>
+    attempt(() =>
+      fillStore(work, id).catch((error: unknown) => {
+        if (!work.onCopyFailed) throw error;
+        work.onCopyFailed(id, error);
+      }),
+    );
+  if (copyTo.length > 0) await fill(storeId);
   const { sets, slices, isOwn } = await readStore(work, storeId);
   for (const run of kind.chainsOf(sets, slices).flatMap((chain) => sliceGroupsToMerge(chain, clock.now()))) {
     const ids = run.map(({ id }) => id);
     if (ids.every(isOwn)) await attempt(() => unlessRemoved(work, ids, () => kind.merge(target, ids)));
   }
   await attempt(() => removeSpare(work, storeId));
-  for (const other of copyTo) await attempt(() => copyInto(work, other).then(() => removeSpare(work, other)));
+  for (const other of copyTo) await fill(other);
   if (failures.length > 0) throw failures[0];
 }
 
@@ -71,16 +76,18 @@ async function unlessRemoved(
 }
 
 /**
- * The connection's full backups in all stores, and its slices in one. Chains lead through slices that are only presumed to be its own,
+ * The connection's full backups in all stores, and its slices in one and `everywhere`. Chains lead through slices that are only presumed to be its own,
  * which are left as they are. Throws if that store cannot be read.
  */
 async function readStore({ backups, kind, profileId }: SliceHousekeepingOptions, storeId: string) {
   const catalogue = kind.catalogueIn(backups);
   const { unfinished } = await (await catalogue.find(storeId)).read();
   const own = (all: readonly BackupSet[]) => all.filter((set) => set.profileId === profileId);
-  const slices = own(await catalogue.list()).filter((slice) => isIn(slice, storeId));
-  const known = new Set(slices.flatMap(({ id, ownership }) => (ownership === 'own' ? id : [])));
-  return { sets: own(await backups.list()), slices, unfinished, isOwn: (id: string): boolean => known.has(id) };
+  const everywhere = own(await catalogue.list());
+  const slices = everywhere.filter((slice) => isIn(slice, storeId));
+  const known = new Set(everywhere.flatMap(({ id, ownership }) => (ownership === 'own' ? id : [])));
+  const isOwn = (id: string): boolean => known.has(id);
+  return { sets: own(await backups.list()), slices, everywhere, unfinished, isOwn };
 }
 
 function isIn({ copies }: BackupSet, storeId: string): boolean {
@@ -131,38 +138,81 @@ async function* openEach(
   }
 }
 
-/**
- * Gives another store the newest full backup and those that it has missed, and the slices from its own oldest on: what its retention policy removed is not brought
- * back. Slices wait until they are merged, which saves most requests.
- */
-async function copyInto(work: SliceHousekeepingOptions, storeId: string): Promise<void> {
-  const { backups, kind, side: database, clock, signal } = work;
-  const from = await readStore(work, work.storeId);
-  const own = from.sets.filter(
-    (set) => set.ownership === 'own' && set[database] !== null && !set.isAdopted && set.verified?.ok !== false,
+/** The full backups of this database that may be copied, newest first. */
+function ownBackups({ side }: SliceHousekeepingOptions, sets: readonly BackupSet[]): readonly BackupSet[] {
+  return sets.filter(
+    (set) => set.ownership === 'own' && set[side] !== null && !set.isAdopted && set.verified?.ok !== false,
   );
-  const [base] = own;
+}
+
+/** The first store gets the newest full backup only in place of another, because a schedule may have meant it for one store alone. */
+const getsNewestBackup = ({ backups, storeId: active }: SliceHousekeepingOptions, storeId: string): boolean =>
+  storeId !== active || storeId !== backups.storeIds[0];
+
+/** Notes the newest full backup as awaited before the store is asked, so that retention holds it while the store is away. */
+async function fillStore(work: SliceHousekeepingOptions, storeId: string): Promise<void> {
+  const { backups, profileId } = work;
+  const [base] = ownBackups(
+    work,
+    (await backups.list()).filter((set) => set.profileId === profileId),
+  );
   if (base === undefined) return;
-  if (!isIn(base, storeId)) await noteAwaitedCopies(await backups.find(base.store), base.id, [storeId]);
-  const [to, store] = [await readStore(work, storeId), await backups.find(storeId)];
-  const awaited = copiesAwaitedBy(storeId, work.profile, to.sets, clock.now());
-  for (const set of own
-    .filter((each) => (each === base && !isIn(each, storeId)) || awaited.some(({ id }) => id === each.id))
-    .toReversed()) {
+  if (getsNewestBackup(work, storeId) && !isIn(base, storeId))
+    await noteAwaitedCopies(await backups.find(base.store), base.id, [storeId]).catch(() => undefined); // its store may be full
+  const givenUp = new AbortController();
+  const own = { ...work, signal: AbortSignal.any([work.signal, givenUp.signal]) };
+  await backups
+    .reach(storeId, async () => {
+      await copyInto(own, storeId, base);
+      if (storeId !== work.storeId) await removeSpare(own, storeId);
+    })
+    .finally(() => givenUp.abort());
+}
+
+/**
+ * Gives a store the full backups that it has missed, and the slices from its own oldest on, from whichever store has them. What its
+ * retention policy removed is not brought back. A later store gets slices only once they are merged, which saves most requests.
+ */
+async function copyInto(work: SliceHousekeepingOptions, storeId: string, base: BackupSet): Promise<void> {
+  const { backups, kind, clock, signal } = work;
+  const store = await backups.find(storeId);
+  await store.read();
+  const { sets, slices, everywhere, isOwn } = await readStore(work, storeId);
+  const awaited = [
+    ...copiesAwaitedBy(storeId, work.profile, sets, clock.now()),
+    ...(getsNewestBackup(work, storeId) ? [base] : []),
+  ];
+  const isMissed = (set: BackupSet): boolean => !isIn(set, storeId) && awaited.some(({ id }) => id === set.id);
+  const own = ownBackups(work, sets);
+  for (const set of own.filter(isMissed).toReversed()) {
     const holder = await backups.find(set.store);
     await store.put(set.id, await holder.files(set.id, signal), { signal }, set.proven);
-    await noteDeliveredCopy(holder, set.id, store);
+    await noteDeliveredCopy(holder, set.id, store).catch(() => undefined); // a copy that exists is not awaited
     await writeRestoreGuide(store);
   }
-  const held = new Set(to.slices.map(({ id }) => id));
-  const starts = kind.chainsOf(to.sets, to.slices).map((chain) => chain[0]!.toMs);
-  const fromMs = Math.min(base.startedMs - SLICE_MERGE_DELAY_MS, ...starts);
-  const isDue = ({ id, toMs }: MergeableSlice): boolean => from.isOwn(id) && !held.has(id) && toMs >= fromMs;
+  const isLater = backups.storeIds.indexOf(storeId) > backups.storeIds.indexOf(work.storeId);
+  const starts = kind
+    .chainsOf(
+      sets,
+      slices.filter(({ id }) => isOwn(id)),
+    )
+    .map((chain) => chain[0]!.toMs);
+  const first = (starts.length === 0 && !isLater && own.findLast((set) => isIn(set, storeId) || isMissed(set))) || base;
+  const fromMs = Math.min(first.startedMs - SLICE_MERGE_DELAY_MS, ...starts);
+  const sound = everywhere.filter(({ verified }) => verified?.ok !== false);
+  const sources = new Map(
+    sound.flatMap((slice) => (isIn(slice, storeId) || !isOwn(slice.id) ? [] : [[slice.id, slice.store]])),
+  );
   const catalogue = kind.catalogueIn(backups);
-  const [source, target] = [await catalogue.find(work.storeId), await catalogue.find(storeId)];
-  for (const chain of kind.chainsOf(from.sets, from.slices))
-    for (const { id } of slicesPastMergeDelay(chain, clock.now()).filter(isDue))
-      await unlessRemoved(work, [id], async () => target.put(id, await source.files(id, signal), { signal }, null));
+  const target = await catalogue.find(storeId);
+  for (const chain of kind.chainsOf(sets, sound))
+    for (const { id, toMs } of isLater ? slicesPastMergeDelay(chain, clock.now()) : chain) {
+      const from = sources.get(id);
+      if (from === undefined || toMs < fromMs) continue;
+      const copy = async () => target.put(id, await (await catalogue.find(from)).files(id, signal), { signal }, null);
+      await unlessRemoved(work, [id], copy, from);
+      sources.delete(id);
+    }
 }
 
 function unless(...codes: readonly AppError['code'][]) {

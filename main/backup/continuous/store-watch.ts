@@ -25,7 +25,8 @@ export function watchForRemovals(
       if (Math.abs(clock.now() - listedMs) < LIST_EVERY_MS) return false;
       listedMs = clock.now();
       const expected = [...known];
-      const list = async (catalogue: BackupSetCatalogue) => (await (await catalogue.find(storeId)).read()).sets;
+      const list = async (catalogue: BackupSetCatalogue) =>
+        (await catalogue.reach(storeId, (store) => store.read())).sets;
       // A store that cannot be read fails the next slice, which says why.
       const listings = await Promise.all(catalogues.map(list)).catch(() => null);
       if (listings === null) return false;

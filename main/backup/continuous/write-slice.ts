@@ -40,6 +40,7 @@ export async function writeBackupSlice(
     if (wrong) throw damaged('damage.copy-in-not-what-written', { path: wrong.path, storeFolder: store.place });
     const deployment = await (await catalogue.deployment()).recentIdentity();
     const about = { id, profileId, deployment, operator, parameters: {}, startedMs, finishedMs: clock.now() };
+    signal.throwIfAborted(); // a caller that has stopped waiting may have freed the bytes
     return await finishBackupSet(store, { ...about, mongo: null, redis: null, ...content }, key, seal);
   } catch (error) {
     await store.discard(id).catch(() => undefined); // housekeeping removes it once the store answers again

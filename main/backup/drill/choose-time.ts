@@ -3,7 +3,7 @@
 import { randomInt } from 'node:crypto';
 import { appError } from '../../kit/app-error.ts';
 import type { RecoveryContext } from '../context.ts';
-import { readBackupHeartbeat } from '../continuous/heartbeat.ts';
+import { isContinuousBackupOn } from '../continuous/heartbeat.ts';
 import { readRestorableTimeRanges, type RestorableTimeRanges, type SecondRanges } from '../recovery/planner.ts';
 import { parseTypedTime } from '../restore/plan/request.ts';
 import type { RestoreDrillPlanData } from './plan-data.ts';
@@ -26,9 +26,7 @@ export async function planPointInTimeDrill(
 /** Slices of the oplog alone may also come from a schedule. */
 async function isContinuous(context: RecoveryContext): Promise<boolean> {
   const { redis, mongo } = (await readDrillTimeRanges(context)).kinds;
-  return (
-    redis || (mongo && (await readBackupHeartbeat(context.backups, context.profile.id).catch(() => null))?.on === true)
-  );
+  return redis || (mongo && (await isContinuousBackupOn(context, context.profile.id)));
 }
 
 export function readDrillTimeRanges({

@@ -5,7 +5,7 @@ import { clusterTimeToMs, compareClusterTimes, minClusterTime } from '../../../s
 import type { RedisPitrCoverage } from '../../../shared/model/redis-coverage.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { retryReadAfterElection } from '../../servers/mongo/transient-errors.ts';
-import { readBackupHeartbeat } from '../continuous/heartbeat.ts';
+import { isContinuousBackupOn } from '../continuous/heartbeat.ts';
 import { canReadOplog, oldestOplogEntry } from '../mongo/oplog/find-entry.ts';
 import { openOplogSlice, type PlannedOplogSlice } from '../mongo/oplog/open-slice.ts';
 import { readPartialMongoCoverage, withOplogRolloverCheck } from './read-coverage.ts';
@@ -52,7 +52,7 @@ export async function planMongoRevertHistory(
   // What continuous backup is about to save is read from the server, so that nobody has to wait for it.
   const isBeingSaved =
     clusterTimeToMs(window.upTo) <= (await mongoTimeMs(client, clock)) &&
-    (await readBackupHeartbeat(backups, profile.id))?.on === true;
+    (await isContinuousBackupOn({ backups, clock }, profile.id));
   const spans = mongoSpansForRevert(
     coverage,
     window,

@@ -1,4 +1,4 @@
-// A connection's RTO and the timings of its restores. They lie in its first store, so that they hold for whichever console saves or restores.
+// A connection's RTO and the timings of its restores. They lie in its stores, so that they hold for whichever console saves or restores.
 // They name no data, and no restore needs them.
 
 import { z } from 'zod';
@@ -8,6 +8,9 @@ import { appError } from '../../kit/app-error.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import type { BackupSetCatalogue } from '../catalogue.ts';
 import { readOwnedFile, writeOwnedFile, type OwnedFile } from '../ownership/owned-files.ts';
+import { nullIfUnmounted } from '../set/errors.ts';
+import type { BackupSetStore } from '../stores/set-store.ts';
+import { inFirstWorkingStore } from '../stores/store-answers.ts';
 
 /** The first store may be the one that is lost, while a restore reads another. */
 const WAIT_MS = 2000;
@@ -27,9 +30,11 @@ const Timings = z.object({
 
 const fileOf = (kind: 'objective' | 'timings', source: string): OwnedFile => ({ kind: `rto-${kind}`, source });
 
-/** `value` is undefined for a damaged file. */
+/** Reads the first store that answers. `value` is undefined for a damaged file. */
 async function read<Content>(backups: BackupSetCatalogue, file: OwnedFile, schema: z.ZodType<Content>) {
-  const found = await readOwnedFile(backups, file);
+  const found = await inFirstWorkingStore(backups, ({ id: storeId }) =>
+    readOwnedFile(backups, { ...file, storeId }),
+  ).catch(nullIfUnmounted);
   try {
     return found && { name: found.name, value: schema.parse(JSON.parse(found.content.toString())) };
   } catch {
@@ -44,12 +49,29 @@ export async function readRtoTarget(backups: BackupSetCatalogue, profileId: stri
   return found?.value?.objectiveMs ?? null;
 }
 
-export function writeRtoTarget(
+/** The first store must take it, because its file counts whenever it can be read. */
+export async function writeRtoTarget(
   backups: BackupSetCatalogue,
   profileId: string,
   objectiveMs: number | null,
 ): Promise<void> {
-  return writeOwnedFile(backups, fileOf('objective', profileId), { objectiveMs });
+  await backups.reach(backups.storeIds[0]!, () =>
+    writeOwnedFile(backups, fileOf('objective', profileId), { objectiveMs }),
+  );
+  await copyRtoTarget(backups, profileId, objectiveMs);
+}
+
+/** Gives it to the other stores. False if one of them has failed. */
+export async function copyRtoTarget(
+  backups: BackupSetCatalogue,
+  profileId: string,
+  objectiveMs: number | null,
+): Promise<boolean> {
+  const write = (storeId: string) =>
+    backups.reach(storeId, () =>
+      writeOwnedFile(backups, { ...fileOf('objective', profileId), storeId }, { objectiveMs }),
+    );
+  return (await Promise.allSettled(backups.storeIds.slice(1).map(write))).every(({ status }) => status === 'fulfilled');
 }
 
 /** A damaged file counts as none, because the next restore replaces it. */
@@ -66,9 +88,12 @@ export async function addRestoreTiming(
   timing: RestoreTiming,
 ): Promise<void> {
   const timings = withRestoreTiming(await readRestoreTimings(backups, profileId), timing);
-  // Writing would create the folder of a store whose disk is not mounted.
-  if (timings.length === 1 && (await (await backups.find()).objects.folders()).length === 0) return;
-  await writeOwnedFile(backups, fileOf('timings', profileId), { timings });
+  const write = async ({ id: storeId, objects }: BackupSetStore): Promise<void> => {
+    // Writing would create the folder of a store whose disk is not mounted.
+    if (objects.isRemote || (await objects.folders()).length > 0)
+      await writeOwnedFile(backups, { ...fileOf('timings', profileId), storeId }, { timings });
+  };
+  await Promise.allSettled(backups.storeIds.map((storeId) => backups.reach(storeId, write)));
 }
 
 /** Null if the work fails or is late. Timings never fail a restore or its plan, and hold neither up for long. */

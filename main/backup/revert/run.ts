@@ -1,5 +1,6 @@
 // Runs the revert of one database: it opens the session, makes dropped collections again, and writes the merged values.
 
+import { DATABASE_KINDS } from '../../../shared/backups/marks.ts';
 import type { UnrevertedSchemaChange, RevertCounts, RevertLedger } from '../../../shared/model/revert.ts';
 import type { TimelineDatabaseKind } from '../../../shared/model/timeline.ts';
 import { retryReadAfterElection } from '../../servers/mongo/transient-errors.ts';
@@ -75,8 +76,9 @@ async function apply<Value>(
   const { backups, profile, runId, signal } = context;
   const { mistake, live, definitions, lost = { definitions: [], unread: [] } } = open;
   const { rate, conflict, undo: undoes } = asked;
+  const mayHaveLog = DATABASE_KINDS.some((each) => context.recorded(sizeKey(each)) !== undefined);
   await context.record(sizeKey(database), mistake.size);
-  const log = await beginUndoLog(backups, { profileId: profile.id, runId, database });
+  const log = await beginUndoLog(backups, { profileId: profile.id, runId, database }, mayHaveLog);
   await observer.onLogBegun();
   const named = new Set<UnrevertedSchemaChange>();
   const skip = async (skipped: readonly UnrevertedSchemaChange[]): Promise<void> => {

@@ -3,7 +3,7 @@
 import { AppError } from '../../../shared/errors.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { appError, errorPart, errorWording } from '../../kit/app-error.ts';
-import { isErrorOf } from '../../../shared/errors/kinds.ts';
+import { isError, isErrorOf } from '../../../shared/errors/kinds.ts';
 
 /** Maps an error of the file system about `path`. Errors that are already mapped pass through. */
 export function toBackupStoreError(error: unknown, path: string): AppError {
@@ -30,6 +30,30 @@ export function toBackupStoreError(error: unknown, path: string): AppError {
 /** The bucket did not answer, or refused. That says nothing about what is stored in it. */
 export function isBucketFailure(error: unknown): boolean {
   return isErrorOf(error, 's3');
+}
+
+const FOLDER_FAILURES = [
+  'backup.store-full',
+  'backup.disk-no-room-free-which',
+  'backup.store-refuses-user',
+  'backup.store-may-not-written',
+  'backup.something-store-missing',
+  'backup.something-name-already',
+  'backup.store-cannot-used',
+  'backup.store-not-recognised',
+  'backup.store-stalled',
+  'damage.copy-in-not-what-written',
+] as const;
+
+/** True if a store has failed, and no server. */
+export function isStoreFailure(error: unknown): boolean {
+  return isBucketFailure(error) || isError(error, 'backup.keys-not-known-here', ...FOLDER_FAILURES);
+}
+
+/** For `catch`, where a status is shown without the file. The board reports such a folder as a problem of its own. */
+export function nullIfUnmounted(error: unknown): null {
+  if (isError(error, 'backup.store-not-recognised')) return null;
+  throw error;
 }
 
 /** Why something could not be read, as evidence of damage. */

@@ -23,10 +23,10 @@ export async function copiesToRotate(
   for (const kind of ['set', 'slice', 'stream'] as const)
     for (const { id, copies, isEncrypted, ownership } of withRescueBackups(await catalogueOf(backups, kind).read()))
       if (isEncrypted && ownership === 'own') all.push(...copies.map(({ store }) => ({ kind, store, id })));
-  // A revert writes its log to the first store, and an undo looks only there.
-  const first = await backups.find();
-  for (const id of await listUndoLogs(backups, first.objects, profile.id))
-    all.push({ kind: 'undo', store: first.id, id });
+  const readable = Object.values((await backups.read()).stores).filter(({ failure }, index) => !failure || index === 0);
+  for (const { id: store } of readable)
+    for (const id of await listUndoLogs(backups, (await backups.find(store)).objects, profile.id))
+      all.push({ kind: 'undo', store, id });
   const copies: EncryptedCopy[] = [];
   for (const copy of all) {
     const sealed = await readWrappedKeyOfCopy(backups, copy);

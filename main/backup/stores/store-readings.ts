@@ -1,7 +1,6 @@
 // Joins what each store of a connection holds into one list, in which every backup has its copies and its owner.
 
 import { flagShrunkenBackups } from '../../../shared/backups/shrink.ts';
-import type { AppError } from '../../../shared/errors.ts';
 import { isError } from '../../../shared/errors/kinds.ts';
 import {
   type BackupSet,
@@ -27,12 +26,11 @@ export interface StoreReading {
   readonly unfinished: readonly UnfinishedBackup[];
 }
 
-/** Never throws: a store that cannot be read has a `failure`. `stall`: it owes an earlier request its answer, and is not asked. */
-export async function readStore(store: BackupSetStore, stall?: AppError): Promise<StoreReading> {
+/** Never throws: a store that cannot be read has a `failure`. */
+export async function readStore(store: BackupSetStore, list: BackupSetStore['read']): Promise<StoreReading> {
   const base = { id: store.id, kind: store.kind, place: store.place } as const;
   try {
-    if (stall) throw stall;
-    const { sets, troubles, freeBytes, unfinished } = await store.read();
+    const { sets, troubles, freeBytes, unfinished } = await list();
     const trouble = troubles.length > 0 ? joinWordings(troubles) : null;
     return { store, state: { ...base, freeBytes, trouble }, sets, unfinished };
   } catch (error) {

@@ -41,7 +41,7 @@ export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventRe
     { backups, profileId }: Pick<SavedLogs, 'backups' | 'profileId'>,
   ): Promise<SavedLogs['reverts']> {
     const store = await backups.find();
-    const listing = store.objects.isRemote ? await store.read().catch(() => ({})) : {};
+    const listing = store.objects.isRemote ? await backups.reach(store.id, store.read).catch(() => ({})) : {};
     const [key, before] = [JSON.stringify([profileId, marks]), revertsByListing.get(listing)];
     if (before?.key === key) return before.reverts;
     const { readRevertSummaries } = await import('../revert/undo/undo-log.ts');

@@ -1,8 +1,9 @@
 // Takes the full backups that slices are replayed on: one at a time, and ever more rarely if one after the other is needed or fails, so
 // that a fault never turns into a stream of full backups.
 
+import { AppError } from '../../../shared/errors.ts';
 import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.ts';
-import type { BackupSliceAdapter } from '../../backup/continuous.ts';
+import { isStoreFailure, type ActiveBackupStore, type BackupSliceAdapter } from '../../backup/continuous.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { runUnattended } from './run-unattended.ts';
@@ -30,10 +31,17 @@ export interface BaseBackups {
   take(database: ContinuousBackupDatabase, priority: Priority, onBegin?: () => void): Promise<string>;
 }
 
-export function createBaseBackups(engine: ContinuousServices, session: Session, signal: AbortSignal): BaseBackups {
+export function createBaseBackups(
+  engine: ContinuousServices,
+  session: Session,
+  signal: AbortSignal,
+  store?: ActiveBackupStore,
+): BaseBackups {
   const { clock } = engine;
   const last: Partial<Record<ContinuousBackupDatabase, { endedMs: number; pauseMs: number; failure: unknown }>> = {};
   const refused = new Map<ContinuousBackupDatabase, { readonly atMs: number; readonly failure: unknown }>();
+  /** Aborts when the store in which the last backup failed is left. */
+  const failedIn = new Map<ContinuousBackupDatabase, AbortSignal>();
   const started = new Set<ContinuousBackupDatabase>();
   const underWay = new Map<ContinuousBackupDatabase, Promise<string>>();
   let gathering: { readonly sides: Wanted; readonly taken: Promise<string> } | undefined;
@@ -45,9 +53,19 @@ export function createBaseBackups(engine: ContinuousServices, session: Session, 
     const { profile, backups } = session;
     const priority = [...databases.values()].includes('normal') ? 'normal' : 'low';
     const what = databases.size > 1 ? 'all' : [...databases.keys()][0]!;
-    const parameters = { what, priority, ...(savesAdminUsers(engine, session) && { mongoAccounts: 'all' }) };
+    const target = store?.current;
+    const place = store?.earlier.length ? { store: target!.id } : {};
+    const parameters = { what, priority, ...place, ...(savesAdminUsers(engine, session) && { mongoAccounts: 'all' }) };
     const onStarted = (): void => databases.forEach((_, database) => started.add(database));
-    const state = await runUnattended(engine, { profile, runbookId: 'backup.take', parameters, signal, onStarted });
+    const run = { profile, runbookId: 'backup.take', parameters, signal, onStarted, cancelledBy: target?.left };
+    const state = await runUnattended(engine, run).catch((error: unknown) => {
+      // A store that has no room for a full backup is left at once, although it may still take slices.
+      const isRefused = error instanceof AppError && ['store', 'space'].includes(String(error.details?.['step']));
+      if (!target?.left.aborted && (isRefused || isStoreFailure(error)))
+        store?.noteFailure('full-backup', error, -Infinity);
+      throw error;
+    });
+    store?.noteSuccess('full-backup');
     backups.expire();
     return state!.outputs['set']!;
   }
@@ -64,6 +82,11 @@ export function createBaseBackups(engine: ContinuousServices, session: Session, 
 
   return {
     async take(database, priority, onBegin) {
+      // A backup that has failed in another store is no reason to wait in this one.
+      if (failedIn.get(database)?.aborted) {
+        for (const known of [refused, failedIn]) known.delete(database);
+        if (last[database]?.failure) last[database] = { ...last[database], pauseMs: FIRST_PAUSE_MS, failure: null };
+      }
       const before = last[database];
       const sinceMs = Math.abs(clock.now() - (before?.endedMs ?? 0));
       if (before && sinceMs < before.pauseMs) throw before.failure ?? appError('limited', 'continuous.base-too-soon');
@@ -74,11 +97,13 @@ export function createBaseBackups(engine: ContinuousServices, session: Session, 
       if (known) return known;
       const isAgain = before !== undefined && sinceMs < 2 * LONGEST_PAUSE_MS;
       const pauseMs = isAgain ? Math.min(LONGEST_PAUSE_MS, 2 * before.pauseMs) : FIRST_PAUSE_MS;
+      const left = store?.current.left;
       const ended = (failure: unknown): void => {
         const isRoutine = priority === 'low' && failure === null;
         if (started.delete(database))
           last[database] = { endedMs: clock.now(), pauseMs: isRoutine ? FIRST_PAUSE_MS : pauseMs, failure };
         else refused.set(database, { atMs: clock.now(), failure });
+        if (failure !== null && left) failedIn.set(database, left);
         underWay.delete(database);
       };
       const taken = join(database, priority);

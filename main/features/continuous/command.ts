@@ -29,6 +29,7 @@ const t = terminalWords(en, ar);
 
 const STATUS: JsonOutputShape<ContinuousBackupStatus> = {
   enabled: '',
+  fallbackStore: '',
   sides: [
     {
       side: 'mongo, redis',
@@ -158,10 +159,11 @@ function isWell({ rpoMs, error }: ContinuousBackupDbStatus): boolean {
   return rpoMs !== null && !isRpoLate(rpoMs) && error === null;
 }
 
-function statusLines({ enabled, sides: databases, leftOut }: ContinuousBackupStatus): readonly string[] {
+function statusLines({ enabled, fallbackStore, sides: databases, leftOut }: ContinuousBackupStatus): readonly string[] {
   const followed = databases.filter(({ phase }) => phase !== 'off').map(sideLine);
   const state = enabled ? 'isOn' : followed.length > 0 ? 'isOnElsewhere' : 'isOff';
-  return [t(state), ...followed, ...leftOut.map((side) => t(`leftOut.${side}`))];
+  const fallback = fallbackStore === null ? [] : [t('fallback', { store: escapeForTerminal(fallbackStore) })];
+  return [t(state), ...fallback, ...followed, ...leftOut.map((side) => t(`leftOut.${side}`))];
 }
 
 function sideLine({ side, waitsFor, rpoMs, error }: ContinuousBackupDbStatus): string {

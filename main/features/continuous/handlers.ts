@@ -12,7 +12,8 @@ import type {
 } from '../../../shared/model/continuous.ts';
 import { runAudited } from '../../kit/audit/audited.ts';
 import {
-  readBackupHeartbeat,
+  inFirstWorkingStore,
+  readNewestBackupHeartbeat,
   enabledBackupHeartbeat,
   writeBackupHeartbeat,
   type BackupHeartbeat,
@@ -49,10 +50,12 @@ export function continuousBackupHandlers(engine: ContinuousServices): Handlers<t
   async function announce(profileId: string, enabled: boolean): Promise<void> {
     const databases = enabled ? await databasesToSave(profileId) : profileDatabaseKinds(fleet.profile(profileId));
     const { backups } = await fleet.storesOf(profileId);
-    const heartbeat = await readBackupHeartbeat(backups, profileId);
-    if ((heartbeat?.on ?? false) === enabled) return;
-    const next = enabledBackupHeartbeat(heartbeat, databases, clock.now());
-    await writeBackupHeartbeat(backups, profileId, { ...next, on: enabled });
+    const heartbeat = await readNewestBackupHeartbeat(backups, profileId, clock).catch(() => undefined);
+    if (heartbeat !== undefined && (heartbeat?.on ?? false) === enabled) return;
+    const next = enabledBackupHeartbeat(heartbeat ?? null, databases, clock.now());
+    await inFirstWorkingStore(backups, ({ id }) =>
+      writeBackupHeartbeat(backups, profileId, { ...next, on: enabled }, id),
+    );
     fleet.sessionOf(profileId)?.backupsChanged();
   }
 
@@ -92,7 +95,7 @@ export function continuousBackupHandlers(engine: ContinuousServices): Handlers<t
         throw appError('bad_request', 'continuous.needs-store', { name: profile.name });
       const action = enabled ? 'continuous.enable' : 'continuous.disable';
       await runAudited(engine, { action, profileId, subject: profile.name }, async () => {
-        if (enabled) await announce(profileId, true); // a store that cannot be written refuses the switch
+        if (enabled) await announce(profileId, true); // the switch is refused if no store can be written
         await switches.set(profileId, enabled);
         await service.look();
         if (!enabled) await announce(profileId, false).catch(engine.report);
@@ -111,7 +114,9 @@ async function statusOf(
   const profile = fleet.profile(profileId);
   const work = service.workOf(profileId);
   const read = async (): Promise<BackupHeartbeat | null> =>
-    profile.stores.length === 0 ? null : readBackupHeartbeat((await fleet.storesOf(profileId)).backups, profileId);
+    profile.stores.length === 0
+      ? null
+      : readNewestBackupHeartbeat((await fleet.storesOf(profileId)).backups, profileId, clock);
   // While the store is away, the console that works knows why.
   const heartbeat = await (work === undefined ? read() : read().catch(() => null));
   const reported = heartbeat?.on ? heartbeat.sides : {};
@@ -127,6 +132,7 @@ async function statusOf(
   };
   return {
     enabled,
+    fallbackStore: (heartbeat?.on && heartbeat.fallback?.store) || null,
     leftOut: profileDatabaseKinds(profile).filter((database) => !databases.includes(database)),
     sides: await Promise.all(
       databases.map(async (database) => {

@@ -15,6 +15,8 @@ export interface UnattendedRun {
   readonly parameters: Readonly<Record<string, string>>;
   /** Ends the waiting only. */
   readonly signal: AbortSignal;
+  /** Cancels the run, and ends the waiting. */
+  readonly cancelledBy?: AbortSignal | undefined;
   /** Without it every plan is run. */
   readonly isWorthIt?: (plan: Plan) => boolean;
   /** Not called if the plan fails, or the run is refused. */
@@ -23,7 +25,8 @@ export interface UnattendedRun {
 
 /** Throws unless the run is done. Null if it was not worth running. */
 export async function runUnattended({ runbooks }: ContinuousServices, wanted: UnattendedRun): Promise<RunState | null> {
-  const { profile, runbookId, parameters, signal, isWorthIt } = wanted;
+  const { profile, runbookId, parameters, cancelledBy, isWorthIt } = wanted;
+  const signal = AbortSignal.any([wanted.signal, ...(cancelledBy ? [cancelledBy] : [])]);
   const plan = await unlessAborted(signal, runbooks.plan(profile.id, runbookId, parameters));
   if (isWorthIt?.(plan) === false) return null;
   const runId = await runbooks.start({
@@ -36,7 +39,10 @@ export async function runUnattended({ runbooks }: ContinuousServices, wanted: Un
     production: profile.environment === 'production',
   });
   wanted.onStarted?.();
-  const state = await unlessAborted(signal, runbooks.settled(runId));
+  const state = await unlessAborted(signal, runbooks.settled(runId)).catch((error: unknown) => {
+    if (cancelledBy?.aborted) runbooks.cancel(runId).catch(() => undefined); // it may have just ended
+    throw error;
+  });
   if (state.run.status === 'done') return state;
   throw state.run.error ? AppError.from(state.run.error) : appError('cancelled', 'continuous.run-stopped', { runId });
 }

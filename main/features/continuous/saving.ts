@@ -5,6 +5,8 @@ import type { AppError } from '../../../shared/errors.ts';
 import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.ts';
 import type { RedisPitrGap, RedisHistoryFork } from '../../../shared/model/redis-coverage.ts';
 import {
+  type ActiveBackupStore,
+  isStoreFailure,
   BACKUP_SLICE_INTERVAL_MS,
   type BackupFollowerContext,
   runSliceHousekeeping,
@@ -12,9 +14,10 @@ import {
   CONTINUOUS_BACKUP_ADAPTERS,
 } from '../../backup/continuous.ts';
 import { readRtoForecast, restorableUpToMs } from '../../backup/coverage.ts';
-import { readRtoTarget } from '../../backup/status.ts';
+import { copyRtoTarget, readRtoTarget } from '../../backup/status.ts';
 import type { Session } from '../../fleet/session.ts';
 import { toClientSafeError } from '../../kit/handlers.ts';
+import { unlessAborted } from '../../kit/within-time.ts';
 import { createBaseBackups, isBaseBackupDue, type BaseBackups } from './bases.ts';
 import { watchUserChanges } from './user-changes.ts';
 import { applyRetention } from './retention.ts';
@@ -34,6 +37,8 @@ export interface DatabaseBackupState {
   savedUpToMs: number | null;
   /** While `saving`, it is the error of housekeeping. */
   error: AppError | null;
+  /** The stores that housekeeping could not copy into, if that is the error. */
+  failingStores?: readonly string[] | undefined;
   gap?: RedisPitrGap | undefined;
   forks?: readonly RedisHistoryFork[];
   /** What a restore on this machine would fail of, though the writes are saved. */
@@ -51,12 +56,12 @@ export interface ContinuousBackupContext {
   /** Has an entry for each database to follow, and is kept up to date. */
   readonly states: DatabaseBackupStates;
   readonly signal: AbortSignal;
-  isHeld(): boolean;
+  readonly store: ActiveBackupStore;
 }
 
 /** Resolves after `signal` has aborted and what was pending is saved. Never rejects. */
 export async function runBackupFollowers(saving: ContinuousBackupContext): Promise<void> {
-  const bases = createBaseBackups(saving.engine, saving.session, saving.signal);
+  const bases = createBaseBackups(saving.engine, saving.session, saving.signal, saving.store);
   const databases = Object.keys(saving.states) as ContinuousBackupDatabase[];
   await Promise.all([
     ...databases.flatMap((database) => [
@@ -68,13 +73,13 @@ export async function runBackupFollowers(saving: ContinuousBackupContext): Promi
       RETAIN_EVERY_MS,
       saving,
       () => applyRetention(saving.engine, saving.session, saving.signal).catch(saving.engine.report),
-      TIDY_EVERY_MS,
+      { firstMs: TIDY_EVERY_MS },
     ),
   ]);
 }
 
 async function keepFollowing(
-  { engine, session, states, signal }: ContinuousBackupContext,
+  { engine, session, states, signal, store }: ContinuousBackupContext,
   database: ContinuousBackupDatabase,
   bases: BaseBackups,
 ) {
@@ -86,16 +91,20 @@ async function keepFollowing(
     const error = toClientSafeError(thrown, 'continuous', log);
     if (error.message !== state.error?.message) log.warn('continuous.retrying', { side: database, error });
     [state.phase, state.error] = ['retrying', error];
+    if (isStoreFailure(error)) store.noteFailure(database, error);
   };
   const following = (): Omit<BackupFollowerContext<never>, 'access'> => ({
     profile: session.profile,
     backups: session.backups,
-    storeId: session.profile.stores[0]?.id ?? '',
+    storeId: store.current.id,
+    currentStore: () => store.current,
+    reportedUpToMs: state.savedUpToMs && state.savedUpToMs + (dating.aheadMs?.() ?? 0),
     operator: engine.operator(),
     clock: dating,
     sliceEveryMs: BACKUP_SLICE_INTERVAL_MS,
     signal,
     onSaved(atMs) {
+      store.noteSuccess(database);
       if (state.phase !== 'saving') state.error = null;
       // The RPO is measured by this machine's clock, also while no server answers.
       [state.phase, state.savedUpToMs, failures] = ['saving', atMs - (dating.aheadMs?.() ?? 0), 0];
@@ -110,13 +119,15 @@ async function keepFollowing(
     },
   });
   while (!signal.aborted) {
+    const { left } = store.current;
     try {
       await CONTINUOUS_BACKUP_ADAPTERS[database].follow(session, following());
     } catch (thrown) {
       if (signal.aborted) return;
-      onTrouble(thrown);
+      if (!left.aborted) onTrouble(thrown);
     }
-    await clock.sleep(Math.min(LONGEST_PAUSE_MS, 500 * 2 ** failures++), signal).catch(() => undefined);
+    const pauseMs = Math.min(LONGEST_PAUSE_MS, 500 * 2 ** failures++);
+    await clock.sleep(pauseMs, AbortSignal.any([signal, left])).catch(() => undefined);
   }
 }
 
@@ -126,24 +137,42 @@ async function keepTidy(
   database: ContinuousBackupDatabase,
   bases: BaseBackups,
 ): Promise<void> {
-  const { engine, session, states, signal, isHeld } = saving;
+  const { engine, session, states, signal, store } = saving;
   const { clock, log } = engine;
   const state = states[database]!;
+  let failingStores: readonly string[] = [];
   async function tidy(): Promise<void> {
     const { profile, backups } = session;
-    const [storeId = '', ...copyTo] = profile.stores.map(({ id }) => id);
+    const [{ id: storeId, left }, { earlier }] = [store.current, store];
     const kind = await CONTINUOUS_BACKUP_ADAPTERS[database].slices();
     const pool = new WorkerPool('low');
-    const target = { storeId, profileId: profile.id, operator: engine.operator(), clock, pool, signal };
-    await runSliceHousekeeping({
+    const failed = new Map<string, unknown>();
+    failingStores = [];
+    const target = { storeId, profileId: profile.id, operator: engine.operator(), clock, pool };
+    const housekeeping = runSliceHousekeeping({
       ...target,
+      signal: AbortSignal.any([signal, left]),
       backups,
       profile,
       side: database,
       kind,
-      copyTo,
-      mayRemove: isHeld,
+      copyTo: backups.storeIds.filter((id) => id !== storeId),
+      mayRemove: () => store.isHeld,
+      onCopyFailed: (id, error) => void failed.set(id, error),
     }).finally(() => pool.close());
+    try {
+      await unlessAborted(left, housekeeping);
+    } catch (error) {
+      if (!left.aborted) throw error;
+    }
+    if (left.aborted) return;
+    store.noteCaughtUp(
+      database,
+      earlier.filter((id) => !failed.has(id)),
+    );
+    // The board reports a store that was left as a problem of its own.
+    failingStores = [...failed.keys()].filter((id) => !earlier.includes(id));
+    if (failingStores.length > 0) throw failed.get(failingStores[0]!);
   }
   const haveUsersChanged = watchUserChanges(engine, session, database);
   async function renewBase(): Promise<void> {
@@ -152,9 +181,13 @@ async function keepTidy(
     if ((await isBaseBackupDue(session, database, kind, clock.now())) || (await haveUsersChanged()))
       await bases.take(database, 'low');
   }
+  let copiedMs: number | null = null;
   async function keepRto(): Promise<void> {
     const { backups, profile } = session;
-    const isSet = (await readRtoTarget(backups, profile.id)) !== null;
+    const targetMs = await readRtoTarget(backups, profile.id);
+    // Another store may have been away, or added, since the RTO was set.
+    if (targetMs !== copiedMs && (await copyRtoTarget(backups, profile.id, targetMs))) copiedMs = targetMs;
+    const isSet = targetMs !== null;
     const forecast = isSet ? await readRtoForecast(backups, profile) : { objectiveMs: null, sides: null };
     const { state: verdict, objectiveMs, leastMs } = rtoStatus(forecast);
     state.unreachableRto = verdict === 'unreachable' ? { objectiveMs: objectiveMs!, leastMs: leastMs! } : undefined;
@@ -170,13 +203,20 @@ async function keepTidy(
     [prove, PROVE_EVERY_MS],
   ] as const;
   const chores = periods.map(([chore, everyMs], index) =>
-    every(everyMs, saving, async () => {
-      errors[index] = await chore().then(
-        () => null,
-        (thrown: unknown) => (signal.aborted ? null : toClientSafeError(thrown, 'continuous', log)),
-      );
-      if (state.phase === 'saving') state.error = errors.find((error) => error) ?? null;
-    }),
+    every(
+      everyMs,
+      saving,
+      async () => {
+        errors[index] = await chore().then(
+          () => null,
+          (thrown: unknown) => (signal.aborted ? null : toClientSafeError(thrown, 'continuous', log)),
+        );
+        if (state.phase === 'saving') state.error = errors.find((error) => error) ?? null;
+        state.failingStores =
+          errors[0] && failingStores.length > 0 && errors.filter(Boolean).length === 1 ? failingStores : undefined;
+      },
+      { followsStore: chore === tidy },
+    ),
   );
   await Promise.all(chores);
 }
@@ -213,16 +253,19 @@ function keepChecking(saving: ContinuousBackupContext, database: ContinuousBacku
   });
 }
 
+/** `followsStore`: the work is also done as soon as saving has moved to another store. */
 async function every(
   everyMs: number,
   saving: ContinuousBackupContext,
   work: () => Promise<void>,
-  firstMs = everyMs,
+  { firstMs = everyMs, followsStore = false } = {},
 ): Promise<void> {
-  const { engine, signal, isHeld } = saving;
+  const { engine, signal, store } = saving;
+  let { left } = store.current;
   for (let waitMs = firstMs; ; waitMs = everyMs) {
-    await engine.clock.sleep(waitMs, signal).catch(() => undefined);
+    await engine.clock.sleep(waitMs, followsStore ? AbortSignal.any([signal, left]) : signal).catch(() => undefined);
     if (signal.aborted) return;
-    if (isHeld()) await work();
+    ({ left } = store.current);
+    if (store.isHeld) await work();
   }
 }

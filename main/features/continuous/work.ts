@@ -3,8 +3,9 @@
 import { profileDatabaseKinds } from '../../../shared/backups/rpo.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { ContinuousBackupDatabase } from '../../../shared/model/continuous.ts';
-import { encryptsBackups } from '../../../shared/model/profile.ts';
-import { BACKUP_HEARTBEAT_INTERVAL_MS, ContinuousBackupLease } from '../../backup/continuous.ts';
+import { encryptsBackups, isArchiveStorageClass } from '../../../shared/model/profile.ts';
+import type { Wording } from '../../../shared/text.ts';
+import { ActiveBackupStore, BACKUP_HEARTBEAT_INTERVAL_MS } from '../../backup/continuous.ts';
 import type { HeartbeatByDatabase } from '../../backup/status.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError, errorWordingWithHint } from '../../kit/app-error.ts';
@@ -38,7 +39,14 @@ export function startBackupLoop(engine: ContinuousServices, profileId: string): 
   async function inSession(session: Session): Promise<void> {
     const signal = AbortSignal.any([stopping.signal, session.ended]);
     const databases = await unlessAborted(signal, followedSides(session));
-    const lease = new ContinuousBackupLease({
+    const { stores } = session.profile;
+    const lease = new ActiveBackupStore({
+      // Slices are read back and merged, which an archive storage class does not allow.
+      storeIds: stores.flatMap((store, index) =>
+        index > 0 && store.kind === 's3' && isArchiveStorageClass(store.storageClass) ? [] : store.id,
+      ),
+      describe: (error) => problemOf(toClientSafeError(error, 'continuous', log), session),
+      onChange: (storeId, error) => log.warn('continuous.store-changed', { profileId, storeId, error }),
       backups: session.backups,
       profileId,
       sides: databases,
@@ -55,7 +63,7 @@ export function startBackupLoop(engine: ContinuousServices, profileId: string): 
 
   async function hold(
     session: Session,
-    lease: ContinuousBackupLease,
+    lease: ActiveBackupStore,
     before: HeartbeatByDatabase,
     outer: AbortSignal,
   ): Promise<void> {
@@ -75,11 +83,11 @@ export function startBackupLoop(engine: ContinuousServices, profileId: string): 
     );
     work.sides = states;
     log.info('continuous.turn-taken', { profileId });
-    const saving = runBackupFollowers({ engine, session, states, signal, isHeld: () => lease.isHeld });
+    const saving = runBackupFollowers({ engine, session, states, signal, store: lease });
     let beating = Promise.resolve();
     while (!signal.aborted) {
-      // A store that does not answer deposes nobody: no other console can write there either.
-      beating = lease.beat(reportOf(states, session)).then((isOwn) => {
+      // Stores that do not answer depose nobody: no other console can write there either.
+      beating = lease.beat(reportOf(states, session), signal).then((isOwn) => {
         work.error = null;
         if (!isOwn) deposed.abort(appError('cancelled', 'kit.call-cancelled'));
       }, noteError);
@@ -123,10 +131,14 @@ async function followedSides(session: Session): Promise<readonly ContinuousBacku
 }
 
 /** The status file is not encrypted, so beside encrypted backups it gets no error text, which may name data. */
-function reportOf(states: DatabaseBackupStates, { profile }: Session): HeartbeatByDatabase {
+function problemOf(error: AppError | null, { profile }: Session): Wording | null {
+  return error && !encryptsBackups(profile) ? errorWordingWithHint(error) : null;
+}
+
+function reportOf(states: DatabaseBackupStates, session: Session): HeartbeatByDatabase {
   return Object.fromEntries(
     Object.entries(states).map(
-      ([database, { phase, savedUpToMs, error, gap, forks, unrestorable, unreachableRto }]) => [
+      ([database, { phase, savedUpToMs, error, gap, forks, unrestorable, unreachableRto, failingStores }]) => [
         database,
         {
           phase,
@@ -134,7 +146,8 @@ function reportOf(states: DatabaseBackupStates, { profile }: Session): Heartbeat
           gap,
           forks,
           unreachableRto,
-          problem: error && !encryptsBackups(profile) ? errorWordingWithHint(error) : null,
+          problem: problemOf(error, session),
+          failingStores,
           // It is about programs, room and keys, and names no data.
           ...(unrestorable && { unrestorable: errorWordingWithHint(unrestorable) }),
         },

@@ -4,7 +4,7 @@ import { machineNowMs } from '../../../shared/clock.ts';
 import { inBothLanguages } from '../../../shared/text.ts';
 import { sortProblemsByCause } from '../../../shared/texts/problem-order.ts';
 import { type Problem, isDataLoss, type TrafficReport } from '../../../shared/model/health.ts';
-import { readBackupHeartbeat, readOplogBackupStatus } from '../../backup/status.ts';
+import { readNewestBackupHeartbeat, readOplogBackupStatus } from '../../backup/status.ts';
 import { hintsIn, probeServers } from '../../fleet/diagnosis/probe.ts';
 import { toRunError } from '../engine/step-context.ts';
 import { initialFleetState, applyPollToFleetState, withFleetProblems } from '../../fleet/state.ts';
@@ -43,7 +43,7 @@ async function findNow(
     outcome(hasStore ? () => context.backups.read() : null),
     outcome(hasStore && context.mongo !== null ? () => readOplogBackupStatus(context.backups, profile.id) : null),
     outcome(profile.apps === undefined ? null : async () => ({ servers: await appsReading(context) })),
-    outcome(hasStore ? () => readBackupHeartbeat(context.backups, profile.id) : null),
+    outcome(hasStore ? () => readNewestBackupHeartbeat(context.backups, profile.id, context.clock) : null),
   ]);
   const polled = applyPollToFleetState(initialFleetState(profile, true, 1000), {
     startedMs,

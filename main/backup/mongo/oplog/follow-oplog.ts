@@ -7,7 +7,12 @@ import { appError, errorPart } from '../../../kit/app-error.ts';
 import { toMongoError } from '../../../servers/mongo/errors.ts';
 import type { MongoAccess } from '../../../servers/mongo/mongo-access.ts';
 import { MongoWriteActivityRecorder } from '../../activity/mongo-activity.ts';
-import type { ContinuousBackupFollower, BackupFollowerContext } from '../../continuous/follower.ts';
+import { unlessAborted } from '../../../kit/within-time.ts';
+import {
+  followedStoreOf,
+  type ContinuousBackupFollower,
+  type BackupFollowerContext,
+} from '../../continuous/follower.ts';
 import { watchForRemovals } from '../../continuous/store-watch.ts';
 import { writeBackupSlice } from '../../continuous/write-slice.ts';
 import { pitrBaseBackups, readOplogSlices } from '../../recovery/read-coverage.ts';
@@ -30,7 +35,7 @@ const NEEDS_BASE: readonly ErrorId[] = ['backup.oplog-outrun', 'backup.oplog-rol
 
 export const followOplog: ContinuousBackupFollower<MongoAccess> = async (following) => {
   const { access, signal } = following;
-  const hardStop = new AbortController();
+  const [hardStop, { left }] = [new AbortController(), followedStoreOf(following)];
   let timer: NodeJS.Timeout | undefined;
   const onAbort = (): void => void (timer = setTimeout(() => hardStop.abort(signal.reason), LAST_SLICE_MS));
   signal.addEventListener('abort', onAbort, { once: true });
@@ -38,8 +43,13 @@ export const followOplog: ContinuousBackupFollower<MongoAccess> = async (followi
     await access.ready;
     await access.client().db('admin').command({ ping: 1 }); // during an outage, each new try would list the store
     // A thread would hold 20 MB for as long as the console runs, to save milliseconds for each slice.
-    await withWorkerPool((pool) => follow(following, pool, hardStop.signal), 0);
+    const stop = AbortSignal.any([hardStop.signal, left]);
+    await unlessAborted(
+      left,
+      withWorkerPool((pool) => follow(following, pool, stop), 0),
+    );
   } catch (error) {
+    if (left.aborted) return; // it is started again, and reads from the oplog what the next store lacks
     if (error instanceof OplogGap) throw appError('conflict', 'backup.oplog-changed-while-read-does');
     throw toMongoError(error, errorPart('server.primary'));
   } finally {
@@ -64,6 +74,7 @@ async function follow(
     const range = saved.isCutOff
       ? null
       : await findNextOplogSliceRange(access.client(), saved, hardStop).catch(unlessBaseIsNeeded);
+    hardStop.throwIfAborted();
     if (range === null) {
       if (isLast) return;
       await following.takeBase();
@@ -75,6 +86,7 @@ async function follow(
       watch.add(slice.id);
       saved = (slice.swaps ?? slice.unreplayable) ? await readSaved(following) : { ...saved, slices: [slice] };
     }
+    hardStop.throwIfAborted();
     if (!saved.isCutOff) following.onSaved(askedMs);
     if (isLast) return;
     if ((await watch.hasLost()) || Math.abs(clock.now() - listedMs) > LISTING_LASTS_MS)
@@ -94,7 +106,10 @@ interface Followed extends SavedOplogHistory {
   readonly isCutOff: boolean;
 }
 
-/** Goes on only from slices that lead back to a full backup. Where one in the middle is gone, the oplog may still fill the gap. */
+/**
+ * Continues only from slices that lead back to a full backup, in any store that can be read. Where one in the middle is gone, the oplog may
+ * still fill the gap.
+ */
 async function readSaved({ backups, profile, storeId }: BackupFollowerContext<MongoAccess>): Promise<Followed> {
   // A store that cannot be read must not be taken for an empty one.
   for (const catalogue of [backups, backups.oplog]) {
@@ -103,7 +118,7 @@ async function readSaved({ backups, profile, storeId }: BackupFollowerContext<Mo
     await store.read();
   }
   const sets = pitrBaseBackups(await backups.list(), profile.id);
-  const { spans } = computeOplogCoverage(sets, await readOplogSlices(backups.oplog, profile.id, storeId));
+  const { spans } = computeOplogCoverage(sets, await readOplogSlices(backups.oplog, profile.id));
   const slices = [...new Set(spans.flatMap((span) => span.slices))];
   const end = slices.map(({ upTo }) => upTo).reduce(maxClusterTime, '0.0');
   const isCutOff = slices.length > 0 && spans.every(({ to }) => compareClusterTimes(to, end) < 0);

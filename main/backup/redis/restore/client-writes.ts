@@ -8,7 +8,7 @@ import { printableKeyName } from './keys.ts';
 import { readRedisSlices } from '../stream/read-stream.ts';
 import type { RecoveryContext } from '../../context.ts';
 import { CONTINUOUS_BACKUP_WAIT_MS, waitForContinuousBackup } from '../../recovery/until-saved.ts';
-import { readBackupHeartbeat } from '../../continuous/heartbeat.ts';
+import { isContinuousBackupOn } from '../../continuous/heartbeat.ts';
 
 /** The database is unknown until the stream selects one. */
 const ANY_DATABASE = -1;
@@ -49,7 +49,7 @@ async function readWritten(
   const { backups, profile, clock, signal } = context;
   const slices = () => readRedisSlices(backups.stream, profile.id);
   backups.stream.expire();
-  const isOn = (await readBackupHeartbeat(backups, profile.id))?.on;
+  const isOn = await isContinuousBackupOn(context, profile.id);
   // The restore's own writes may keep the saving busy.
   await waitForContinuousBackup(context, clock.now(), 5 * CONTINUOUS_BACKUP_WAIT_MS, async () => {
     const savedMs = (await slices()).reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0);

@@ -5,22 +5,22 @@ import { hash } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { redisBaseBackups, computeRedisPitrCoverage } from '../../../../shared/backups/redis-coverage.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
-import type { ReplStreamSegment } from '../../../../shared/model/redis-coverage.ts';
 import { readOnlySessionError } from '../../../servers/connect/server-error.ts';
 import { unlessAborted } from '../../../kit/within-time.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { awaitedWritesUpToMs } from '../../continuous/awaited.ts';
-import type { ContinuousBackupFollower, BackupFollowerContext } from '../../continuous/follower.ts';
+import {
+  followedStoreOf,
+  type ContinuousBackupFollower,
+  type BackupFollowerContext,
+} from '../../continuous/follower.ts';
 import { watchForRemovals, type RemovalWatch } from '../../continuous/store-watch.ts';
-import { writeBackupSlice, type BackupSliceContent } from '../../continuous/write-slice.ts';
-import { BackupFileWriter, type BackupWriteContext } from '../../set/file-writer.ts';
-import type { ManifestFileEntry } from '../../set/manifest.ts';
 import { WorkerPool } from '../../workers/worker-pool.ts';
-import { ShardFollowerPool, type UnsavedReplicationSlice } from './followed-shards.ts';
+import { ShardFollowerPool } from './followed-shards.ts';
 import { readRedisSlices } from './read-stream.ts';
 import { ServerCommands } from './server-commands.ts';
 import type { UnsavedStreamPiece } from './shard-record.ts';
-import { mergeWriteActivity, type DestructiveWriteMark } from '../../../../shared/timeline/activity.ts';
+import { RedisSliceWriter } from './slice-writer.ts';
 import { limits } from '../../../../shared/limits.ts';
 import { readReplicationTails, type SavedReplicationTails } from './saved-tails.ts';
 import { SERIES_INCREMENTS } from '../replay/own-scripts.ts';
@@ -41,14 +41,13 @@ const CHECK_BASE_EVERY_MS = 60_000;
 const LAST_SLICE_MS = 10_000;
 
 export const followRedisReplication: ContinuousBackupFollower<RedisAccess> = async (following) => {
-  const { access, backups, profile, storeId, signal } = following;
+  const { access, backups, storeId, signal } = following;
   // Slices are dated by the servers' clock, which is unknown until they have been read once.
   await access.read();
   await backups.store(storeId); // makes the folder of a store that was never used
   backups.stream.expire();
-  await (await backups.stream.find(storeId)).read(); // throws where a list would be empty, and the streams would begin anew
-  const slices = await readRedisSlices(backups.stream, profile.id, storeId);
-  const saved = await readReplicationTails(backups.stream, slices, { storeId });
+  await backups.stream.reach(storeId, (store) => store.read()); // throws where a list would be empty, and the streams would begin anew
+  const saved = await readTailsToContinue(following);
   if (signal.aborted) return;
   const lifetime = new Lifetime('redis stream');
   const permit = (): never => {
@@ -62,13 +61,29 @@ export const followRedisReplication: ContinuousBackupFollower<RedisAccess> = asy
   }
 };
 
+/**
+ * A stream that is read again from the backlog has lost the times of its writes. It must not take the place of newer slices in a store that
+ * is away, so the streams then begin anew.
+ */
+async function readTailsToContinue(following: BackupFollowerContext<RedisAccess>): Promise<SavedReplicationTails> {
+  const { backups, profile, storeId, reportedUpToMs, sliceEveryMs } = following;
+  const saved = await readReplicationTails(backups.stream, await readRedisSlices(backups.stream, profile.id), {});
+  const earlier = backups.storeIds.slice(0, backups.storeIds.indexOf(storeId));
+  if (earlier.length === 0 || (saved.savedMs ?? 0) >= (reportedUpToMs ?? Infinity) - sliceEveryMs) return saved;
+  const { stores } = await backups.read();
+  return earlier.some((id) => stores[id]!.failure) ? { ...saved, savedMs: null, tails: [] } : saved;
+}
+
 class Capture {
   readonly #following: BackupFollowerContext<RedisAccess>;
   readonly #shards: ShardFollowerPool;
   readonly #commands: ServerCommands;
-  readonly #removals: RemovalWatch;
+  #removals: RemovalWatch;
+  /** The store of the last slice. */
+  #storeId: string;
   /** A worker would hold 30 MB for good. This thread packs a chunk in about the time in which it has read it. */
   readonly #pool = new WorkerPool('normal', 0);
+  readonly #writer: RedisSliceWriter;
   readonly #stop = new AbortController();
   readonly #signal: AbortSignal;
   readonly #events = new EventEmitter().setMaxListeners(0);
@@ -87,6 +102,8 @@ class Capture {
   constructor(following: BackupFollowerContext<RedisAccess>, redis: RedisAccess, saved: SavedReplicationTails) {
     this.#following = following;
     this.#removals = watchForRemovals([following.backups, following.backups.stream], following);
+    this.#storeId = following.storeId;
+    this.#writer = new RedisSliceWriter(following, this.#pool);
     this.#commands = new ServerCommands(redis);
     this.#signal = AbortSignal.any([following.signal, this.#stop.signal]);
     const { seeds, sentinel } = following.profile.redis!;
@@ -190,7 +207,7 @@ class Capture {
   }
 
   async #save(signal: AbortSignal): Promise<void> {
-    const { backups, storeId, profile, operator, clock, sliceEveryMs, onSaved, onTrouble } = this.#following;
+    const { backups, clock, sliceEveryMs, onSaved, onTrouble } = this.#following;
     this.#writingBytes = this.#shards.unsavedBytes;
     const taken = this.#shards.take(this.#signal.aborted);
     if (taken.pieces.length === 0) return;
@@ -204,26 +221,25 @@ class Capture {
     const slice = { ...taken, pieces: taken.pieces.map((each) => withStops(each, this.#commands)) };
     const stops = slice.pieces.flatMap(({ piece }) => [...(piece.migrations ?? []), ...(piece.unreplayable ?? [])]);
     if (stops.length > 0) [breaks, this.#breaks.all] = [breaks + 1, this.#breaks.all + 1];
-    const target = {
-      catalogue: backups.stream,
-      storeId,
-      profileId: profile.id,
-      operator,
-      clock,
-      pool: this.#pool,
-      signal,
-    };
     // It stays attached while the store fails, for as long as memory lasts. Beginning again would need the backlog, and lose the writes' times.
     for (let tries = 1; ; tries += 1) {
+      const store = followedStoreOf(this.#following);
       try {
         using _priority = prioritiseSlice();
-        this.#removals.add((await writeBackupSlice(target, (format) => writePieces(format, slice, renamed))).id);
+        const id = await this.#writer.write(slice, renamed, store, signal);
+        if (store.id !== this.#storeId) {
+          // Whether a full backup leads here has to be found out again.
+          [this.#storeId, breaks, this.#breaks.all] = [store.id, breaks + 1, this.#breaks.all + 1];
+          this.#removals = watchForRemovals([backups, backups.stream], { storeId: store.id, clock });
+        }
+        this.#removals.add(id);
         break;
       } catch (error) {
+        if (store.left.aborted) continue;
         if (this.#signal.aborted) throw error;
         this.#storeFailure = { error };
         if (tries > 1) onTrouble?.(error);
-        await this.#rest((Math.min(tries, 4) * sliceEveryMs) / 4);
+        await unlessAborted(store.left, this.#rest((Math.min(tries, 4) * sliceEveryMs) / 4)).catch(() => undefined);
       }
     }
     this.#storeFailure = null;
@@ -251,7 +267,9 @@ class Capture {
       const [breaks, savedMs] = [this.#breaks.saved, this.#savedMs];
       const isKnown = breaks === this.#breaks.based && Math.abs(clock.now() - checkedMs) < CHECK_BASE_EVERY_MS;
       if (isKnown || breaks !== this.#breaks.all || savedMs <= this.#checkAfterMs || this.#signal.aborted) continue;
-      const coverage = await readCoverageUpTo(this.#following, savedMs).catch((error: unknown) => onTrouble?.(error));
+      const coverage = await readCoverageUpTo({ ...this.#following, storeId: this.#storeId }, savedMs).catch(
+        (error: unknown) => onTrouble?.(error),
+      );
       if (!coverage) continue;
       const { bases, gaps, forks, isReached } = coverage;
       checkedMs = clock.now();
@@ -289,7 +307,7 @@ async function readCoverageUpTo({ backups, profile, storeId }: BackupFollowerCon
   // No full backup is taken on the evidence of a bucket's earlier listing.
   for (const catalogue of [backups, backups.stream]) {
     catalogue.expire();
-    await (await catalogue.find(storeId)).read();
+    await catalogue.reach(storeId, (store) => store.read());
   }
   return read();
 }
@@ -304,38 +322,4 @@ function withStops(unsaved: UnsavedStreamPiece, known: ServerCommands): UnsavedS
   const fromMs = unsaved.commands.find(({ name }) => SERIES_INCREMENTS.includes(name))?.atMs;
   const increments = fromMs && { increments: { fromMs, toMs: Math.max(fromMs, unsaved.piece.toMs) } };
   return { ...unsaved, piece: { ...unsaved.piece, ...stops, ...increments, ...(modules.length > 0 && { modules }) } };
-}
-
-async function writePieces(
-  format: BackupWriteContext,
-  { pieces: unsaved, ...header }: UnsavedReplicationSlice,
-  renamedCommands: Readonly<Record<string, string>>,
-): Promise<BackupSliceContent> {
-  const files: ManifestFileEntry[] = [];
-  const pieces: ReplStreamSegment[] = [];
-  for (const [index, { piece, frames }] of unsaved.entries()) {
-    if (piece.from === piece.to) {
-      pieces.push({ ...piece, file: null });
-      continue;
-    }
-    const writer = await BackupFileWriter.create({ ...format, fileBytes: frames.sizeBytes }, `redis/${index}.stream`);
-    try {
-      for (const block of frames.blocks()) await writer.write(block);
-      files.push(await writer.finish());
-    } catch (error) {
-      await writer.abandon();
-      throw error;
-    }
-    pieces.push({ ...piece, file: files.at(-1)!.path });
-  }
-  if (Object.keys(renamedCommands).length === 0) return { files, stream: { ...header, pieces } };
-  // Hardening guides advise renaming just the commands that the timeline is there to undo.
-  const marks = unsaved
-    .flatMap(({ commands }) => commands)
-    .flatMap(({ name, atMs }): DestructiveWriteMark[] => {
-      const kind = renamedCommands[name]?.toLowerCase();
-      return kind === 'flushall' || kind === 'flushdb' ? [{ kind, atMs, toMs: atMs, count: 1 }] : [];
-    });
-  const activity = mergeWriteActivity([header.activity, { stepMs: 1000, counts: [], marks }]);
-  return { files, stream: { ...header, pieces, activity }, renamedCommands };
 }

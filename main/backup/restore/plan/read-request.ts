@@ -3,7 +3,7 @@
 import { withRescueBackups } from '../../../../shared/model/backup.ts';
 import { clusterTimeToMs, compareClusterTimes } from '../../../../shared/backups/moment.ts';
 import { DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
-import { readBackupHeartbeat } from '../../continuous/heartbeat.ts';
+import { isContinuousBackupOn } from '../../continuous/heartbeat.ts';
 import { readMongoPitrCoverage } from '../../recovery/read-coverage.ts';
 import { readRedisPitrCoverage } from '../../redis/stream/read-stream.ts';
 import type { RecoveryContext } from '../../context.ts';
@@ -35,7 +35,7 @@ export async function readRestoreRequest(context: RecoveryContext, asked: Restor
   if (redis?.kind === 'time')
     await waitForContinuousBackup(context, redis.time.atMs, CONTINUOUS_BACKUP_WAIT_MS, redisSavedMs);
   // The plan says it if the store cannot be read.
-  if (mongo?.kind === 'time' && (await readBackupHeartbeat(backups, source).catch(() => null))?.on) {
+  if (mongo?.kind === 'time' && (await isContinuousBackupOn(context, source))) {
     const savedMs = async (): Promise<number | undefined> => {
       const last = (await readMongoPitrCoverage(backups, source)).spans.at(-1);
       return last && compareClusterTimes(last.to, mongo.moment) < 0 ? clusterTimeToMs(last.to) - 1 : undefined;

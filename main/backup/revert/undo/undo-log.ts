@@ -4,6 +4,7 @@
 import { randomBytes } from 'node:crypto';
 import { zstdDecompressSync } from 'node:zlib';
 import { z } from 'zod';
+import { DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
 import type { RevertRow } from '../../../../shared/model/revert.ts';
 import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -15,6 +16,9 @@ import type { ChangeToRevert, RevertMergeResult, RevertMergeStrategy, RevertChan
 import { packEdits, packPage, withoutEdits } from './undo-page.ts';
 import { RevertWriteIndex, type IndexedWrite } from '../write-index.ts';
 import type { ObjectStore } from '../../stores/object-store.ts';
+import { requireDiskSpace } from '../../stores/room.ts';
+import type { BackupSetStore } from '../../stores/set-store.ts';
+import { inFirstWorkingStore, inRecognisedStore } from '../../stores/store-answers.ts';
 import type { OwnershipMark } from '../../ownership/decide.ts';
 
 const FOLDER = 'reverts';
@@ -52,12 +56,33 @@ export interface UndoLogName {
   readonly database: TimelineDatabaseKind;
 }
 
+/** All logs of a run lie in one store. Null if no store has any. Throws if one that cannot be read may have them. */
+async function storeOfRun(backups: BackupCatalogue, runId: string): Promise<ObjectStore | null> {
+  const errors: unknown[] = [];
+  for (const storeId of backups.storeIds) {
+    const found = await inRecognisedStore(backups, storeId, async ({ objects }) => {
+      const headers = await Promise.all(
+        DATABASE_KINDS.map((each) => objects.stat(`${FOLDER}/${runId}/${each}/${HEADER}`)),
+      );
+      return headers.some(Boolean) && objects;
+    }).catch((error: unknown) => void errors.push(error));
+    if (found) return found;
+  }
+  if (errors.length > 0) throw errors[0];
+  return null;
+}
+
 /** Null if that run reverted nothing in this database. Throws `denied` without the key. */
-export async function findUndoLog(
+export async function findUndoLog(backups: BackupCatalogue, name: UndoLogName): Promise<UndoLog | null> {
+  const objects = await storeOfRun(backups, name.runId);
+  return objects && openUndoLog(backups, objects, name);
+}
+
+async function openUndoLog(
   backups: BackupCatalogue,
+  objects: ObjectStore,
   { profileId, runId, database }: UndoLogName,
 ): Promise<UndoLog | null> {
-  const { objects } = await backups.find();
   const folder = `${FOLDER}/${runId}/${database}`;
   const header = await readHeader(objects, folder);
   if (header === null) return null;
@@ -70,15 +95,27 @@ export async function findUndoLog(
   );
 }
 
-/** A resumed run goes on in the log that it began. */
-export async function beginUndoLog(backups: BackupCatalogue, name: UndoLogName): Promise<UndoLog> {
+/**
+ * A new log goes to the first store that works, and to a folder that is short of room only if no other does. `mayExist`: the run may have
+ * begun a log, and then continues in that store.
+ */
+export async function beginUndoLog(backups: BackupCatalogue, name: UndoLogName, mayExist = true): Promise<UndoLog> {
   const { profileId, runId, database } = name;
-  const begun = await findUndoLog(backups, name);
+  const used = mayExist ? await storeOfRun(backups, runId) : null;
+  const begun = used && (await openUndoLog(backups, used, name));
   if (begun) return begun;
   const deployment = { id: (await (await backups.deployment()).recentIdentity()).id };
   const header: z.infer<typeof Header> = { version: 1, profileId, deployment, key: await backups.keys.create(runId) };
-  await (await backups.find()).objects.put(`${FOLDER}/${runId}/${database}/${HEADER}`, JSON.stringify(header));
-  return (await findUndoLog(backups, name))!;
+  const beginIn = (objects: ObjectStore): Promise<ObjectStore> =>
+    objects.put(`${FOLDER}/${runId}/${database}/${HEADER}`, JSON.stringify(header)).then(() => objects);
+  const beginInFirst = (needsRoom: boolean): Promise<ObjectStore> =>
+    inFirstWorkingStore(backups, async (store) => {
+      if (needsRoom && store.kind === 'local') await requireDiskSpace((await store.workFolder()).folder, 0);
+      store.expire();
+      return beginIn(store.objects);
+    });
+  const objects = await (used ? beginIn(used) : beginInFirst(true).catch(() => beginInFirst(false)));
+  return (await openUndoLog(backups, objects, name))!;
 }
 
 async function markOf(backups: BackupCatalogue, header: z.infer<typeof Header>): Promise<OwnershipMark> {
@@ -126,7 +163,17 @@ export async function removeUndoLog(objects: ObjectStore, folder: string): Promi
 /** The timeline asks every few seconds, and the summary of a finished revert never changes. */
 const finished = new WeakMap<BackupCatalogue, Map<string, z.infer<typeof Summary>>>();
 
-/** A revert of an earlier release has no summary. */
+/** A later bucket seldom has a log, so it is asked again only when its backups have been listed again. */
+const runIdsByListing = new WeakMap<object, readonly string[]>();
+
+async function listRuns({ storeIds }: BackupCatalogue, store: BackupSetStore) {
+  const { objects } = store;
+  const listing = objects.isRemote && store.id !== storeIds[0] ? await store.read() : {};
+  if (!runIdsByListing.has(listing)) runIdsByListing.set(listing, await objects.folders(FOLDER));
+  return runIdsByListing.get(listing)!.map((runId) => ({ runId, objects }));
+}
+
+/** A revert of an earlier release has no summary, and one in a store that fails is left out. */
 export async function readRevertSummaries(
   backups: BackupCatalogue,
   profileId: string,
@@ -134,9 +181,14 @@ export async function readRevertSummaries(
 ): Promise<readonly RevertSummary[]> {
   const summaries: RevertSummary[] = [];
   const known = finished.get(backups) ?? finished.set(backups, new Map()).get(backups)!;
-  for (const runId of (await (await backups.find()).objects.folders(FOLDER)).toSorted().slice(-NEWEST_SUMMARIES)) {
+  const listed = await Promise.allSettled(
+    backups.storeIds.map((id) => inRecognisedStore(backups, id, (store) => listRuns(backups, store))),
+  );
+  const runs = listed.flatMap((each) => (each.status === 'fulfilled' ? each.value : []));
+  if (listed[0]?.status === 'rejected' && listed.every(({ status }) => status === 'rejected')) throw listed[0].reason;
+  for (const { runId, objects } of runs.sort((a, b) => (a.runId < b.runId ? -1 : 1)).slice(-NEWEST_SUMMARIES)) {
     const name = `${profileId} ${runId} ${database}`;
-    const read = async () => (await findUndoLog(backups, { profileId, runId, database }))?.summary();
+    const read = async () => (await openUndoLog(backups, objects, { profileId, runId, database }))?.summary();
     // A log that is damaged or has another key must not prevent the next revert. Its writes then count as a client's.
     const summary = known.get(name) ?? (await read().catch(() => null));
     if (summary?.taken) known.set(name, summary);

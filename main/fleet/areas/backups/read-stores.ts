@@ -4,7 +4,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { BackupsState, StoreFreshness } from '../../../../shared/model/backup.ts';
 import type { BackupSummary, FleetState } from '../../../../shared/model/fleet.ts';
 import type { Wording } from '../../../../shared/text.ts';
-import { readBackupHeartbeat } from '../../../backup/status.ts';
+import { readNewestBackupHeartbeat } from '../../../backup/status.ts';
 import { errorWording } from '../../../kit/app-error.ts';
 import { STORE_CHECK_KINDS } from './store-kinds.ts';
 import type { SessionOptions } from '../../session.ts';
@@ -50,8 +50,12 @@ export async function readStoreBoard(options: StoreCheckOptions, lacksPasswords:
   while ((await Promise.all((summary.stores ?? []).map(isChangedBy))).includes(true)) [stored, summary] = await read();
 
   // Without the status file, the summary says nothing of continuous backup.
-  const isFirstRead = stored.stores[profile.stores[0]?.id ?? '']?.trouble === null;
-  const heartbeat = isFirstRead ? await readBackupHeartbeat(backups, profile.id).catch(() => undefined) : undefined;
+  const failures = Object.values(stored.stores).map(({ failure }) => failure);
+  const reading = failures.includes(undefined)
+    ? readNewestBackupHeartbeat(backups, profile.id, options.clock)
+    : undefined;
+  const newest = await reading?.catch(() => undefined);
+  const heartbeat = newest === null && failures[0] ? undefined : newest;
   if (heartbeat !== undefined) summary = { ...summary, continuous: continuousSummaryOf(heartbeat, nowMs) };
 
   const state = { ...empty, clock: { ...empty.clock, atMs: nowMs }, backups: summary };

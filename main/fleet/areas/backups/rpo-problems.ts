@@ -24,7 +24,8 @@ export const rpoProblems: ProblemRule = ({ heartbeat, nowMs }) => {
           problemFinding('attention', 'backup.unrestorable', { subject, values: { database, problem: unrestorable } }),
         ];
       if (phase !== 'saving' || problem === null) return [];
-      return [problemFinding('attention', 'backup.housekeeping', { subject, values: { database, problem } })];
+      const causes = side.failingStores?.map(FAILURE_CAUSES.store);
+      return [problemFinding('attention', 'backup.housekeeping', { subject, causes, values: { database, problem } })];
     }
     if (isAttended && phase === 'base' && savedUpToMs === null) return []; // the first full backup takes its time
     const cause = !isAttended ? 'nobody' : problem ? 'error' : phase === 'base' ? 'base' : 'slow';

@@ -29,8 +29,25 @@ const TAKE = { id: 'backup.take', parameters: {} };
 
 export const backupSetProblems: ProblemRule = (view) => {
   const overall = overallProblems(view);
-  return [...overall, ...storesBehind(view, overall), ...ownershipProblems(view)];
+  return [...overall, ...leftStores(view, overall), ...storesBehind(view, overall), ...ownershipProblems(view)];
 };
+
+/** A store that is full or read-only can still be listed, so only continuous backup knows that it fails. */
+function leftStores({ heartbeat, backups }: ProblemRuleContext, overall: readonly ProblemFinding[]): ProblemFinding[] {
+  const fallback = heartbeat?.on && heartbeat.holder && heartbeat.fallback;
+  if (!fallback) return [];
+  return fallback.left.flatMap((subject, index) => {
+    const place = backups?.stores[subject]?.place;
+    if (place === undefined || overall.some(({ id }) => id === `backup.store/${subject}`)) return [];
+    const values = { place, store: fallback.store, trouble: (index === 0 && fallback.problem) || '' };
+    return problemFinding('critical', 'backup.store', {
+      subject,
+      cause: 'left',
+      causes: [FAILURE_CAUSES.store(subject)],
+      values,
+    });
+  });
+}
 
 const ownershipProblems: ProblemRule = ({ backups }) =>
   backupsInDoubt(Object.values(backups?.sets ?? {})).map((sets) => {
@@ -98,7 +115,8 @@ const overallProblems: ProblemRule = (view) => {
     ...old,
     ...(mayMiss && old.length === 0 ? parts.flatMap((part) => leftOutProblem(part, view)) : []),
     ...[...newestOfEach].flatMap((set) => newestProblems(set, running)),
-    ...proofProblem(sets, newest, nowMs, proofDays * DAY_MS),
+    // A proof is noted in the store whose copy was restored, so one that cannot be read may hold a newer one.
+    ...(stores.some(({ failure }) => failure) ? [] : proofProblem(sets, newest, nowMs, proofDays * DAY_MS)),
   ];
 };
 

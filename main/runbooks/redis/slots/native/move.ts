@@ -3,7 +3,7 @@
 
 import { hasSlot, toSlotRanges } from '../../../../../shared/slots.ts';
 import { AppError } from '../../../../../shared/errors.ts';
-import { readBackupHeartbeat } from '../../../../backup/status.ts';
+import { readNewestBackupHeartbeat } from '../../../../backup/status.ts';
 import { appError } from '../../../../kit/app-error.ts';
 import { withTimeout } from '../../../../kit/within-time.ts';
 import { totalKeyspaceCounts, parseInfo } from '../../../../servers/redis/reading/parse-info.ts';
@@ -151,7 +151,7 @@ type Servers = Pick<SlotMigrationRoute, 'redis' | 'from' | 'to'>;
 /** Continuous backup can replay MIGRATE, but not an atomic slot migration. A store that does not answer must not hold up a resharding. */
 export async function isContinuousBackupActive({ backups, profile, clock }: RunbookContext): Promise<boolean> {
   if (profile.stores.length === 0) return false;
-  const heartbeat = await withTimeout(readBackupHeartbeat(backups, profile.id), {
+  const heartbeat = await withTimeout(readNewestBackupHeartbeat(backups, profile.id, clock), {
     clock,
     timeoutMs: STORE_WITHIN_MS,
   }).catch(() => null);
