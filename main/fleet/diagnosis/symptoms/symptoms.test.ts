@@ -178,6 +178,25 @@ test('a client that is dropped every ten seconds is a problem from the third tim
   assert.match(states.map((state) => problemsOf(state).length).join(''), /^0{30}1{30}0+$/);
 });
 
+test('a subscriber that returns after each burst is a problem, and one that comes and goes by design is not', () => {
+  const problemsWith = (bytesOfBurst: number, returns: boolean): string =>
+    statesOf((second) => {
+      const bursts = Math.floor(second / 10);
+      return [
+        stat('publish', bursts * 4),
+        stat('subscribe', 1 + (returns ? bursts : 0)),
+        `total_connections_received:${2 + bursts}`,
+        `total_net_input_bytes:${bursts * bytesOfBurst}`,
+        'pubsub_channels:1',
+      ];
+    }, 40)
+      .slice(30)
+      .map(problemsOf)
+      .join();
+  assert.match(problemsWith(60e6, true), /^(?:redis.dropped-clients,?){10}$/);
+  assert.doesNotMatch(problemsWith(60e6, false) + problemsWith(1e6, true), /redis/);
+});
+
 test('a queue is a problem once its workers are gone, but not while they work or wait, or if it never had any', () => {
   const problemsWith = (lines: (second: number) => string[], command = 'LPUSH'): number => {
     const state = statesOf((second) => [stat('lpush', 500 + second * 20), ...lines(second)])[8]!;

@@ -7,7 +7,7 @@ import { engineText } from '../../../../shared/texts/texts.ts';
 import { marsadCommand } from '../../../../shared/writers/marsad-command.ts';
 import { notify, page } from '../alert-policy.ts';
 import { longRunningOperation, repeatedSlowQuery } from '../mongo/work-causes.ts';
-import { growingQueue, runningMonitor } from '../redis/client-causes.ts';
+import { droppedSubscribers, growingQueue, runningMonitor } from '../redis/client-causes.ts';
 
 const heaviestSlots: FindCure = ({ variant }, { state }) => [
   {
@@ -71,6 +71,12 @@ export const SYMPTOM_ROWS = {
   },
   'redis.redirects': { rank: 4.3, alert: null, isSymptom: true, follows: ['redis.slots-open', 'redis.bus-blocked'] },
   'redis.repeated-flushes': { rank: 4.3, alert: notify(5), isSymptom: true },
+  'redis.dropped-subscribers': {
+    rank: 4.3,
+    alert: notify(5),
+    find: droppedSubscribers,
+    anywhere: ['redis.dropped-clients', 'redis.slow-subscribers', 'redis.no-subscribers', 'redis.large-replies'],
+  },
   'redis.dropped-clients': {
     rank: 4.3,
     alert: notify(5),

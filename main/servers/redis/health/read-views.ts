@@ -123,6 +123,7 @@ async function readDetails(address: string, info: RedisInfo, ask: Ask): Promise<
       map,
       listensAt: / laddr=(\S+) .* name=marsad.* cmd=client/.exec(String(list))?.[1],
       ...summariseClients(clients),
+      ...summariseSubscribers(clients),
       slowCommands: slowCommandsIn(slow, Number(info.get('server_time_usec')) / 1000, clients),
       ...(Array.isArray(commands) && { missingCommands: PROMOTION_COMMANDS.filter((_, place) => !commands[place]) }),
       senders: sendersAmong(clients),
@@ -148,7 +149,9 @@ async function countStrayKeys(ask: Ask, slots: readonly number[]): Promise<numbe
   return counts.reduce<number>((sum, count) => sum + Number(count), 0);
 }
 
-type Client = Readonly<Record<'id' | 'addr' | 'name' | 'flags' | 'cmd' | 'idle' | 'tot-mem', string>>;
+type Client = Readonly<
+  Record<'id' | 'addr' | 'name' | 'flags' | 'cmd' | 'idle' | 'age' | 'tot-mem' | 'sub' | 'psub' | 'ssub', string>
+>;
 
 function applicationClients(list: string): readonly Client[] {
   return list
@@ -156,6 +159,15 @@ function applicationClients(list: string): readonly Client[] {
     .filter((line) => line.startsWith('id='))
     .map((line) => Object.fromEntries(line.split(' ').map((pair) => pair.split('=', 2))) as Client)
     .filter(({ flags, name }) => !/[MS]/.test(flags) && !/^(?:marsad|sentinel-)/.test(name));
+}
+
+function summariseSubscribers(clients: readonly Client[]): Pick<RedisServerView, 'subscribers'> {
+  const heldBy = ({ sub, psub, ssub = '0' }: Client): number => Number(sub) + Number(psub) + Number(ssub);
+  const [last] = clients.filter((client) => heldBy(client) > 0).toSorted((a, b) => Number(a.age) - Number(b.age));
+  if (last === undefined) return {};
+  const newest = last.addr.replace(/:\d+$/, '') + (last.name && ` (${last.name})`);
+  const held = clients.reduce((sum, client) => sum + heldBy(client), 0);
+  return { subscribers: { held, newest, ageSeconds: Number(last.age) } };
 }
 
 function summariseClients(clients: readonly Client[]): Pick<RedisServerView, 'largestClient' | 'idleClients'> {

@@ -52,6 +52,8 @@ export interface NodeServingStatus {
   readonly deniedWork: number | null;
   /** The setting `timeout`. Absent until connections have closed. */
   readonly idleTimeoutSeconds?: number;
+  /** The setting `client-output-buffer-limit`, likewise. */
+  readonly outputLimits?: string;
 }
 
 /** The server counts and logs every refusal, so a question that it has refused is not repeated for a long time. */
@@ -78,7 +80,7 @@ export class NodeServingCheck {
   #blockedByChoice = 0;
   #pausedSinceMs: number | null = null;
   #closed: number | undefined;
-  #idleTimeout = { asOf: '', seconds: 0 };
+  #closing: { readonly asOf: string; readonly settings: NodeSettings } = { asOf: '', settings: new Map() };
 
   constructor(connection: NodeConnection, clock: Clock) {
     this.#connection = connection;
@@ -91,12 +93,16 @@ export class NodeServingCheck {
     const hasWritten = changes !== this.#changes;
     this.#changes = changes;
     const errors = parseErrorStats(info);
-    const [settings, sample, isPaused, idleTimeoutSeconds] = await Promise.all([
+    const [settings, sample, isPaused, closing] = await Promise.all([
       this.#settings(healthCheckConfigNames(info, clusterState !== null)),
       this.#counter.needsSample(errors) ? this.#sample() : null,
       isFailingOver(info) || this.#isPaused(info, hasWritten),
-      this.#idleTimeoutSeconds(info),
+      this.#closingSettings(info),
     ]);
+    const [idleTimeoutSeconds, outputLimits] = [
+      Number(closing.get('timeout')),
+      closing.get('client-output-buffer-limit'),
+    ];
     this.#counter.take(atMs, sample, hasWritten);
     this.#pausedSinceMs = isPaused ? (this.#pausedSinceMs ?? atMs) : null;
     const isLongPause = atMs - (this.#pausedSinceMs ?? atMs) >= MIN_PAUSE_MS;
@@ -113,6 +119,7 @@ export class NodeServingCheck {
       isPastValidity: isReplicaValidityExpired(info, settings),
       deniedWork: this.#counter.deniedWork,
       ...(idleTimeoutSeconds > 0 && { idleTimeoutSeconds }),
+      ...(outputLimits && { outputLimits }),
       isSavingOff: settings.get('save') === '',
     };
   }
@@ -128,15 +135,15 @@ export class NodeServingCheck {
     return Array.isArray(list) ? parseAclList(list.map(String)) : null;
   }
 
-  /** It is read once connections close, and again only after a restart or CONFIG SET. */
-  async #idleTimeoutSeconds(info: RedisInfo): Promise<number> {
+  /** The settings by which Redis closes connections. They are read once some close, and again only after a restart or CONFIG SET. */
+  async #closingSettings(info: RedisInfo): Promise<NodeSettings> {
     const closed = closedConnectionsIn(info);
     this.#closed = Math.min(this.#closed ?? closed, closed);
-    if (closed - this.#closed <= OWN_CONNECTIONS) return 0;
+    if (closed - this.#closed <= OWN_CONNECTIONS) return new Map();
     const asOf = `${info.get('run_id')} ${info.get('cmdstat_config|set')}`;
-    if (asOf !== this.#idleTimeout.asOf)
-      this.#idleTimeout = { asOf, seconds: Number((await this.#settings(['timeout'])).get('timeout')) || 0 };
-    return this.#idleTimeout.seconds;
+    if (asOf !== this.#closing.asOf)
+      this.#closing = { asOf, settings: await this.#settings(['timeout', 'client-output-buffer-limit']) };
+    return this.#closing.settings;
   }
 
   /** Redis 6.2 takes one name in each CONFIG GET. */

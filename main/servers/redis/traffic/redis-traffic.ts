@@ -8,6 +8,7 @@ import { StallWatch } from '../../connect/traffic/stall-watch.ts';
 import { hintsOf, joinTrafficReports, TrafficWatch, type Hint } from '../../connect/traffic/traffic-watch.ts';
 import type { NodePollResult } from '../reading/node-watch.ts';
 import { numericInfoField, totalKeyspaceCounts, type RedisInfo } from '../reading/parse-info.ts';
+import { DroppedSubscriberCounter, subscriberLimit } from './dropped-subscribers.ts';
 import { countersIn, flushesIn, subscriptionsIn } from './traffic-counters.ts';
 import { hotShard, NODE_RULES } from './traffic-symptoms.ts';
 
@@ -23,7 +24,12 @@ export class RedisTraffic {
   /** By the id of the node. */
   readonly #nodes = new Map<
     string,
-    { readonly server: string; readonly counters: TrafficWatch; readonly stalls: StallWatch }
+    {
+      readonly server: string;
+      readonly counters: TrafficWatch;
+      readonly stalls: StallWatch;
+      readonly drops: DroppedSubscriberCounter;
+    }
   >();
   readonly #shards = new TrafficWatch({ symptoms: [hotShard] });
   #turn = 0;
@@ -45,6 +51,7 @@ export class RedisTraffic {
             server,
             counters: new TrafficWatch(NODE_RULES),
             stalls: new StallWatch('redis.stalls', connectingMs),
+            drops: new DroppedSubscriberCounter(),
           });
         const { info, atMs, tookMs } = answer;
         const [life, serverMs] = [`${info.get('run_id')} ${node.role}`, Number(info.get('server_time_usec')) / 1000];
@@ -52,7 +59,11 @@ export class RedisTraffic {
         const context = { source, idleTimeoutSeconds: answer.service?.idleTimeoutSeconds };
         return { node, info, server, atMs, tookMs, serverMs, life, counters: () => countersIn(info, context) };
       });
-    for (const poll of polls) this.#nodes.get(poll.node.id)!.counters.take(poll);
+    for (const poll of polls) {
+      const { counters, drops } = this.#nodes.get(poll.node.id)!;
+      const limit = subscriberLimit(answerOf(poll.node.id)?.service?.outputLimits);
+      counters.take({ ...poll, counters: () => drops.take(poll.counters(), poll.atMs, limit) });
+    }
     const { symptoms = [], ...rest } = joinTrafficReports(
       answering.flatMap(({ id }) => this.#nodes.get(id)?.counters.report ?? []),
     );

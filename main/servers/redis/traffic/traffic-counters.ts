@@ -80,6 +80,7 @@ export function countersIn(info: RedisInfo, { source, idleTimeoutSeconds = 0 }: 
     add(`calls:${command}`, calls + rejected);
     add(`failures:${command}`, rejected + failed);
     add(`micros:${command}`, micros);
+    add('micros', micros);
   }
   for (const [code, count] of parseErrorStats(info)) add(`code:${code}`, count);
   if (info.get('role') === 'master') add('flushes', flushesIn(info));
@@ -119,6 +120,10 @@ export function countersIn(info: RedisInfo, { source, idleTimeoutSeconds = 0 }: 
   add('clients', figure('connected_clients'));
   add('dropped', figure('evicted_clients'));
   for (const buffer of ['output', 'query']) add('dropped', figure(`client_${buffer}_buffer_limit_disconnections`));
+  add('countsDrops', Number(info.has('client_output_buffer_limit_disconnections')));
+  add('outputDrops', figure('client_output_buffer_limit_disconnections'));
+  add('inputBytes', figure('total_net_input_bytes'));
+  add('peakAboveUse', figure('used_memory_peak') - figure('used_memory'));
   if (info.has('total_net_repl_output_bytes'))
     add('bytes', figure('total_net_output_bytes') - figure('total_net_repl_output_bytes'));
   return counters;

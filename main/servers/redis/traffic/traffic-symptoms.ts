@@ -12,6 +12,7 @@ import {
   type TrafficRule,
 } from '../../connect/traffic/traffic-watch.ts';
 import { isCustomError, isRequestError } from '../health/refusal-counter.ts';
+import { secondsBetweenDrops, standingSubscriptions } from './dropped-subscribers.ts';
 import { CERTAIN_WRITES, QUEUES } from './traffic-counters.ts';
 import { classifyCommandSender } from './own-traffic.ts';
 import { LONG_QUEUE, REPEATED_SLOW_MS } from '../health/server-view.ts';
@@ -159,13 +160,10 @@ const fruitlessSets: TrafficRule = ({ of, total, seconds }) => {
     : null;
 };
 
-/** Pub/Sub keeps no message, and Redis 7.0 does not count the subscribers that it drops. */
+/** Pub/Sub keeps no message. */
 const lostMessages: TrafficRule = ({ of, total, seconds }) => {
   const perSecond = callsOf(of, ['publish', 'spublish']) / seconds;
-  const stayed =
-    callsOf(total, ['subscribe', 'psubscribe', 'ssubscribe']) -
-    callsOf(total, ['unsubscribe', 'punsubscribe', 'sunsubscribe']);
-  if (perSecond < FREQUENT_PER_SECOND || stayed <= 0) return null;
+  if (perSecond < FREQUENT_PER_SECOND || standingSubscriptions(total) <= 0) return null;
   if (total('unreadBytes') >= UNREAD_BYTES && of('own') === 0)
     return {
       kind: 'redis.slow-subscribers',
@@ -267,6 +265,8 @@ export const NODE_RULES: TrafficRules = {
   suspicions: (growth) => ({
     backlog: growth.total('isPrimary') > 0 && mayHaveBacklog(growth),
     slow: mayHaveSlowCalls(growth),
+    // The probe knows the real limit, and the subscribers.
+    drops: secondsBetweenDrops(growth.total, growth.total('subscriptions'), UNREAD_BYTES) !== null,
   }),
 };
 
