@@ -29,6 +29,7 @@ export const PRINTED_COMMANDS = {
   manual: [],
   operations: ['profile'],
   plan: ['profile'],
+  'pool-settings': ['pool-size'],
   'provision check': ['answers'],
   'provision compare': ['answers'],
   'provision write': ['answers'],

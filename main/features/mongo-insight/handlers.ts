@@ -2,7 +2,8 @@ import type { mongoInsightContract } from '../../../shared/contract/mongo/insigh
 import type { Handlers } from '../../kit/handlers.ts';
 import { explainQuery } from './explain.ts';
 import { readIndexes } from './indexes.ts';
-import { readRunningOperations, readConnectionPools } from './operations.ts';
+import { readRunningOperations } from './operations.ts';
+import { readConnectionPools } from './pools.ts';
 import { testReadPreferences } from './read-test.ts';
 import { readReplicaSetEvents } from './set-events.ts';
 import { readSlowQueries } from './slow-queries.ts';

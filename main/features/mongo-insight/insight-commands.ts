@@ -1,5 +1,7 @@
 // `marsad queries`, `operations`, `pools`, `indexes` and `elections`: what keeps MongoDB busy, and what it tells of itself.
 
+import { fittingPoolSize } from '../../../shared/views/mongo/pool-settings.ts';
+import { marsadCommand } from '../../../shared/writers/marsad-command.ts';
 import type { Command } from 'commander';
 import {
   INDEX_COLUMNS,
@@ -116,12 +118,23 @@ export function registerPools(program: Command): void {
     description: t('help.pools'),
     json: {
       ...rankedListJsonShape(),
-      rows: [jsonOutputFields('application', 'driver', 'server', 'hosts', 'connections', 'pooled', 'active')],
+      rows: [
+        {
+          ...jsonOutputFields('application', 'driver', 'server', 'hosts', 'connections', 'pooled', 'active'),
+          ...jsonOutputFields('clients', 'busy', 'closed', 'keepsClient', 'poolRoom'),
+        },
+      ],
     },
     read: (session) => fetchRankedList(session, 'mongo.pools'),
     lines: (list, draw) => [
       ...formatRankedList(list, { title: 'mongo.pools', columns: CONNECTION_POOL_COLUMNS }, draw),
       draw.say(viewText('mongo.poolsUntold')),
+      ...[fittingPoolSize(list.rows, 'usual') ?? []]
+        .flat()
+        .flatMap((room) => [
+          draw.say(viewText('mongo.pool.fitting', { room })),
+          draw.command(marsadCommand('pool-settings', [], { 'pool-size': String(room) })),
+        ]),
     ],
   });
 }

@@ -1,23 +1,22 @@
-// What clients keep the members busy with now, and who is connected.
+// What clients keep the members busy with now.
 
 import type { Document, MongoClient } from 'mongodb';
 import type { MultiServerList } from '../../../shared/contract/redis/insight.ts';
-import type { ConnectionPoolRow, RunningOperationRow } from '../../../shared/contract/mongo/insight.ts';
+import type { RunningOperationRow } from '../../../shared/contract/mongo/insight.ts';
 import type { Session } from '../../fleet/session.ts';
-import {
-  CLIENT_HOST_EXPRESSION,
-  AWAITABLE_HELLO_EXPRESSION,
-  DRIVER_MONITOR_CONNECTIONS,
-} from '../../servers/mongo/reading/sign-ins.ts';
 import { queryShapeOf } from '../../servers/mongo/queries/query-shape.ts';
 import { isNonSystemNamespace, type RunningQueryEntry } from '../../servers/mongo/queries/slow-log.ts';
 import { queryEachMongoMember, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 import { buildRankedList } from '../server-lists.ts';
 
-const MAX_ROWS = 500;
+export const MAX_ROWS = 500;
 
 /** Lists operations of all users, and no more than a screen can use. */
-function operationsOn(client: MongoClient, idleConnections: boolean, stages: readonly Document[]): Promise<Document[]> {
+export function operationsOn(
+  client: MongoClient,
+  idleConnections: boolean,
+  stages: readonly Document[],
+): Promise<Document[]> {
   const pipeline = [{ $currentOp: { allUsers: true, idleConnections } }, ...stages, { $limit: MAX_ROWS }];
   return client.db('admin').aggregate(pipeline, MONGO_INSPECT_READ_OPTIONS).toArray();
 }
@@ -111,54 +110,4 @@ function reasonToEnd(found: Document, all: readonly Document[]): RunningOperatio
   if (!waits(found) && all.some((other) => waits(other) && isBefore(other))) return 'blocks';
   if (found['planSummary'] === 'COLLSCAN' && runningMs(found) >= SCANS_MS) return 'scans';
   return runningMs(found) >= LONG_MS ? 'long' : null;
-}
-
-export async function readConnectionPools(
-  session: Session,
-  atMs: number,
-  signal: AbortSignal,
-): Promise<MultiServerList<ConnectionPoolRow>> {
-  const asked = await queryEachMongoMember(
-    session,
-    (client) =>
-      operationsOn(client, true, [
-        {
-          $match: {
-            client: { $exists: true },
-            'clientMetadata.driver.name': { $nin: [/^NetworkInterfaceTL/, /Internal/] },
-          },
-        },
-        {
-          $group: {
-            _id: {
-              application: '$appName',
-              driver: '$clientMetadata.driver.name',
-              version: '$clientMetadata.driver.version',
-            },
-            connections: { $sum: 1 },
-            active: { $sum: { $cond: [{ $and: ['$active', { $not: [AWAITABLE_HELLO_EXPRESSION] }] }, 1, 0] } },
-            watchers: { $sum: { $cond: [AWAITABLE_HELLO_EXPRESSION, 1, 0] } },
-            hosts: { $addToSet: CLIENT_HOST_EXPRESSION },
-          },
-        },
-      ]),
-    { signal },
-  );
-  const rows = asked.answered.flatMap(({ server, answer }) =>
-    answer.map(({ _id, connections, active, watchers, hosts }): ConnectionPoolRow => {
-      const { application, driver, version } = _id as Document;
-      const name = [driver, version].filter(Boolean).join(' ');
-      return {
-        id: `${server} ${String(application)} ${name}`,
-        application: String(application ?? ''),
-        driver: name,
-        hosts: (hosts as readonly unknown[]).length,
-        connections: Number(connections),
-        pooled: Math.max(Number(active), Number(connections) - DRIVER_MONITOR_CONNECTIONS * Number(watchers)),
-        active: Number(active),
-        server,
-      };
-    }),
-  );
-  return buildRankedList(asked, rows, ({ connections }) => connections, { atMs, most: MAX_ROWS });
 }

@@ -20,6 +20,7 @@ import {
 } from '../../../shared/views/redis/client-settings.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { parseIntegerOption } from '../../terminal/parameters.ts';
 import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -53,6 +54,7 @@ export function registerExplain(program: Command): void {
 interface PoolOptions extends ViewCommandOptions {
   readonly driver: MongoDriverName | RedisClientName;
   readonly load: PoolSizePreset;
+  readonly poolSize?: string;
   readonly mode: RedisClientMode;
 }
 
@@ -61,9 +63,14 @@ export function registerPoolSettings(program: Command): void {
     name: 'pool-settings',
     description: t('help.poolSettings'),
     json: { settings: '' },
-    read: async (_session, { driver, load, mode }) => ({
-      settings: isRedisClientName(driver) ? redisClientSnippet(driver, mode) : poolSettingsSnippet(driver, load),
-    }),
+    read: async (_session, { driver, load, mode, poolSize }) => {
+      const most = poolSize === undefined ? undefined : parseIntegerOption('--pool-size', poolSize, [1, 10_000]);
+      return {
+        settings: isRedisClientName(driver)
+          ? redisClientSnippet(driver, mode)
+          : poolSettingsSnippet(driver, load, most),
+      };
+    },
     lines: ({ settings }) => settings.split('\n'),
   })
     .addOption(
@@ -72,5 +79,6 @@ export function registerPoolSettings(program: Command): void {
         .default('node'),
     )
     .addOption(new Option('--load <load>', t('help.poolSettings.load')).choices(POOL_SIZE_PRESETS).default('usual'))
+    .option('--pool-size <connections>', t('help.poolSettings.size'))
     .addOption(new Option('--mode <mode>', t('help.poolSettings.mode')).choices(REDIS_CLIENT_MODES).default('cluster'));
 }

@@ -1,7 +1,9 @@
 // Settings for the connections of an application, written for its driver.
 
 import { useState } from 'react';
+import { viewText } from '../../../shared/views/view.ts';
 import {
+  fittingPoolSize,
   MONGO_DRIVER_NAMES,
   POOL_SIZE_PRESETS,
   poolSettingsSnippet,
@@ -12,6 +14,10 @@ import { CopyButton } from '../../components/Button.tsx';
 import { CodeBlock } from '../../components/Code.tsx';
 import { SelectField } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
+import { call } from '../../rpc/connection.ts';
+import { useAnswer } from '../../rpc/use-answer.ts';
+import { useShownProfileId } from '../../stores/profile-store.ts';
+import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 
@@ -19,7 +25,11 @@ export function DriverPoolSettings() {
   const t = useWords(en);
   const [driver, setDriver] = useState<MongoDriverName>('node');
   const [size, setSize] = useState<PoolSizePreset>('usual');
-  const settings = poolSettingsSnippet(driver, size);
+  const say = useViewWords();
+  const profileId = useShownProfileId();
+  const pools = useAnswer(profileId, (signal) => call('mongo.pools', { profileId }, { signal }));
+  const room = fittingPoolSize(pools.data?.rows ?? [], size);
+  const settings = poolSettingsSnippet(driver, size, room);
   return (
     <Panel title={t('poolSettings')} aside={<CopyButton text={settings} kind="quiet" />}>
       <p className="small mb-10">{t('poolSettingsText')}</p>
@@ -37,6 +47,7 @@ export function DriverPoolSettings() {
           choices={POOL_SIZE_PRESETS.map((value) => ({ value, label: t(`poolSize.${value}`) }))}
         />
       </div>
+      {room !== undefined && <p className="mb-10">{say(viewText('mongo.pool.fitting', { room }))}</p>}
       <CodeBlock>{settings}</CodeBlock>
     </Panel>
   );

@@ -98,10 +98,20 @@ export interface ConnectionPoolRow {
   readonly driver: string;
   /** They come from so many machines. */
   readonly hosts: number;
+  /** Each has a pool of its own. */
+  readonly clients: number;
   readonly connections: number;
   /** Those of them that are there for work. A driver has others, through which it watches the member. */
   readonly pooled: number;
   readonly active: number;
+  /** Active in two looks, and not only waiting for changes. */
+  readonly busy: number;
+  /** Opened and closed again within the last minute, as far as the log tells. */
+  readonly closed: number;
+  /** One of its clients is older than all of those. */
+  readonly keepsClient: boolean;
+  /** The largest pool that all clients can have on every member. Null: a member does not tell its limit. */
+  readonly poolRoom: number | null;
   readonly server: string;
 }
 

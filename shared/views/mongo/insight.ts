@@ -124,16 +124,25 @@ export const CONNECTION_POOL_COLUMNS: readonly NamedColumn<ConnectionPoolRow>[] 
   { id: 'server', title: 'server' },
   { id: 'connections', title: 'connections', as: 'number' },
   { id: 'active', title: 'mongo.active', as: 'number' },
+  { id: 'clients', title: 'clients', as: 'number' },
   { id: 'hosts', title: 'mongo.hosts', as: 'number' },
   {
     id: 'finding',
     title: 'mongo.finding',
     value: (row) =>
       connectionPoolFindings(row).map((finding) =>
-        viewText(`mongo.pool.${finding}`, { ...DEFAULT_POOL_LIMITS, pooled: row.pooled }),
+        viewText(`mongo.pool.${finding}`, {
+          ...DEFAULT_POOL_LIMITS,
+          pooled: row.pooled,
+          clients: row.clients,
+          closed: row.closed,
+          room: Math.max(1, row.poolRoom ?? 0),
+        }),
       ),
     tone: (row) =>
-      connectionPoolFindings(row).some((finding) => finding === 'large' || finding === 'full') ? 'attention' : 'muted',
+      connectionPoolFindings(row).some((finding) => finding !== 'cold' && finding !== 'unnamed')
+        ? 'attention'
+        : 'muted',
   },
 ];
 

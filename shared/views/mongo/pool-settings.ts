@@ -28,29 +28,58 @@ export const DEFAULT_POOL_LIMITS = { most: POOLS.usual.most, least: POOLS.usual.
 /** People and their tools come and go: nobody sets a pool for them. */
 const TOOLS = /^(?:marsad(?:-lab-load)?$|mongosh|MongoDB |mongo(?:dump|restore|export|import|stat|top))/i;
 
-/**
- * Where an application differs from the usual settings, as far as its connections show it. Several instances may run on one machine; they still
- * share what the server can hold.
- */
-export function connectionPoolFindings({
-  application,
-  hosts,
-  pooled,
-  active,
-}: ConnectionPoolRow): readonly ('large' | 'full' | 'cold' | 'unnamed')[] {
-  const machines = Math.max(hosts, 1);
-  const isLarge = pooled > DEFAULT_POOL_LIMITS.most * machines;
-  return [
-    ...(isLarge ? (['large'] as const) : []),
-    ...(!isLarge && active >= DEFAULT_POOL_LIMITS.most * machines ? (['full'] as const) : []),
-    ...(pooled < DEFAULT_POOL_LIMITS.least * machines && !TOOLS.test(application) ? (['cold'] as const) : []),
-    ...(application === '' ? (['unnamed'] as const) : []),
-  ];
+/** Few machines run more processes of one application. */
+const MAX_CLIENTS_PER_MACHINE = 16;
+/** In a minute. A job that connects now and then stays below it. */
+const MANY_CLOSED = 30;
+
+export type PoolFinding =
+  | 'per-request'
+  | 'many-clients'
+  | 'reopens'
+  | 'large'
+  | 'full'
+  | 'crowded'
+  | 'cold'
+  | 'unnamed';
+
+/** Where an application differs from the usual settings, as far as its connections show it. A setting counts once for each client. */
+export function connectionPoolFindings(row: ConnectionPoolRow): readonly PoolFinding[] {
+  const finding = TOOLS.test(row.application) ? null : poolFindingOf(row);
+  return [...(finding ? [finding] : []), ...(row.application === '' ? (['unnamed'] as const) : [])];
 }
 
-/** To be pasted. The address comes from the environment, so no password stands in the code. */
-export function poolSettingsSnippet(driver: MongoDriverName, size: PoolSizePreset): string {
-  const { most, least, waitMs } = POOLS[size];
+export function hasManyClients({
+  hosts,
+  clients,
+  pooled,
+}: Pick<ConnectionPoolRow, 'hosts' | 'clients' | 'pooled'>): boolean {
+  return clients > MAX_CLIENTS_PER_MACHINE * hosts && pooled <= 2 * clients;
+}
+
+/** The first that holds. A pool is called too small only where the clients last, and the members have room for more. */
+function poolFindingOf(row: ConnectionPoolRow): PoolFinding | null {
+  const { clients, pooled, busy, closed, keepsClient, poolRoom } = row;
+  const { most, least } = DEFAULT_POOL_LIMITS;
+  if (closed >= MANY_CLOSED) return keepsClient ? 'reopens' : 'per-request';
+  if (hasManyClients(row)) return 'many-clients';
+  if (pooled > most * clients) return 'large';
+  const hasRoom = (poolRoom ?? 0) >= most;
+  if (busy >= Math.max(2, pooled, clients)) return hasRoom || poolRoom === null ? 'full' : 'crowded';
+  if (poolRoom !== null && !hasRoom) return 'crowded';
+  return hasRoom && pooled < least * clients ? 'cold' : null;
+}
+
+/** The pool size that fits these connections, where the preset's does not. */
+export function fittingPoolSize(rows: readonly ConnectionPoolRow[], size: PoolSizePreset): number | undefined {
+  const room = Math.min(...rows.map(({ poolRoom }) => poolRoom ?? Infinity));
+  return room < POOLS[size].most ? Math.max(1, room) : undefined;
+}
+
+/** To be pasted. The address comes from the environment, so no password stands in the code. `most` replaces the preset's pool size. */
+export function poolSettingsSnippet(driver: MongoDriverName, size: PoolSizePreset, most = POOLS[size].most): string {
+  const { waitMs } = POOLS[size];
+  const least = Math.min(POOLS[size].least, Math.floor(most / 5));
   const options = [
     `maxPoolSize: ${most}`,
     `minPoolSize: ${least}`,

@@ -41,6 +41,26 @@ test('a pool of the recommended size is not called large, and one that differs i
   assert.deepEqual(rows.map(connectionPoolFindings), [[], ['large'], ['cold']]);
 });
 
+test('a client for each request is told from a pool that is too small, and neither is advised minPoolSize', async (context) => {
+  const address = `mongodb://127.0.0.1:${(await set.primary()).port}/?directConnection=true`;
+  async function request(appName: string, options = {}): Promise<MongoClient> {
+    const application = await MongoClient.connect(address, { appName, ...options });
+    context.after(() => application.close());
+    await application.db('shop').collection('carts').findOne();
+    return application;
+  }
+  for (let count = 0; count < 20; count += 1) await request('leaks');
+  for (let count = 0; count < 20; count += 1) await (await request('closes')).close();
+  const carts = (await request('small', { maxPoolSize: 3 })).db('shop').collection('carts');
+  await carts.insertOne({});
+  for (let count = 0; count < 12; count += 1) void carts.findOne({ $where: 'sleep(4000) || true' }).catch(() => null);
+  await waitFor(async () => {
+    const { rows } = await app.call('mongo.pools', { profileId });
+    const found = ['leaks', 'closes', 'small'].map((name) => rows.filter(({ application }) => application === name));
+    return found.map((own) => own.map(connectionPoolFindings)).join() === 'many-clients,per-request,full';
+  });
+});
+
 test('which member answers a read preference, and what writes cost', async () => {
   const primary = `127.0.0.1:${(await set.primary()).port}`;
   const { ways } = await app.call('mongo.readTest', { profileId });

@@ -145,6 +145,17 @@ async function readLoggedConnections(
   return [...connections.values()].some((users) => users.length > 0) ? connections : new Map();
 }
 
+/** The connections that have said hello, as far as these lines of `getLog: global` tell. */
+export function parseLoggedHellos(lines: readonly string[]) {
+  return lines.flatMap((line) => {
+    const entry = line.includes(`"id":${CLIENT_METADATA},`) ? entryOf(line) : null;
+    if (entry === null) return [];
+    const { application, driver } = (entry['attr']?.doc ?? {}) as Document;
+    const [id, atMs] = [Number(String(entry['ctx']).replace('conn', '')), timeOf(entry)];
+    return [{ id, atMs, application: application?.name, driver: String(driver?.name), version: driver?.version }];
+  });
+}
+
 /** "Authentication succeeded", up to MongoDB 5 and from then on. */
 const SIGN_IN = /"id":(?:20250|5286306)\b/;
 
