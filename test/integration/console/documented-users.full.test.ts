@@ -16,7 +16,6 @@ import { testServers } from '../../fixtures/servers.ts';
 import { SERVER_VERSIONS } from '../../fixtures/test-servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { run } from '../../prove/deployments/marsad.ts';
-import { startBench } from '../../fixtures/bench/start-bench.ts';
 import type { MongoAccess } from '../../../main/servers/mongo/mongo-access.ts';
 import { requireRestorable } from '../../../main/features/continuous/restorable.ts';
 
@@ -158,15 +157,11 @@ test('the daily check names the roles of a replay, and they are enough for one',
   await run(app, profileId, 'backup.take', { what: 'mongo' });
   const { operationTime } = await admin.db('shop').command({ insert: 'orders', documents: [{}] });
   await run(app, profileId, 'backup.oplog-slice', {});
-  const { context } = await startBench({
-    dataFolder: await servers.newFolder(),
-    lifetime: servers.lifetime,
-    storeFolder: join(servers.folder, 'sets'),
-  });
+  const context = await app.contextOf(profileId, new AbortController().signal);
   const checkAs = async (username: string): Promise<void> => {
     await using client = new MongoClient(set.uri, { auth: { username, password: PASSWORD } });
     const mongo = { client: () => client } as MongoAccess;
-    await requireRestorable({ ...context, mongo, profile: { ...context.profile, id: profileId } }, 'mongo', true);
+    await requireRestorable({ ...context, mongo }, 'mongo', true);
   };
   await assert.rejects(checkAs('marsad-reader'), /role readWriteAnyDatabase.*applyOps.*role restore/);
   await checkAs('marsad');

@@ -54,7 +54,7 @@ test('the board sees the short oplog of a secondary, and its cure spares a membe
   await set.members[1]!.kill('SIGTERM');
   await set.members[1]!.restart();
   assert.deepEqual(await waitFor(() => Promise.all(members.map(({ oplogMb }) => oplogMb()))), [1000.5, 1001, 8]);
-  assert.doesNotMatch(await board(), /oplog window/);
+  assert.doesNotMatch(await board(), /oplog window is only|The oplog of/);
 });
 
 test('secondaries behind a slow link are not said to be away, and one that applies slowly is not blamed on the link', async (t) => {

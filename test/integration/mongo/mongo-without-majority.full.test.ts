@@ -100,8 +100,10 @@ test('a member gets its vote one change before it may lead; without the arbiter,
   // Without a vote, nothing so far had to wait for it. While it lags, the plan warns that a majority would wait for it.
   await orders.insertOne({ _id: 6 }, { writeConcern: { w: 2, wtimeoutMS: 60_000 } });
   await waitFor(async () => {
-    const { warnings } = await bench.plan('mongo.change-member', { member, votes: 'yes', priority: '1' });
-    return !warnings.some(({ key }) => key === 'warning.namedConcern');
+    const { warnings, steps } = await bench.plan('mongo.change-member', { member, votes: 'yes', priority: '1' });
+    return (
+      !warnings.some(({ key }) => key === 'warning.namedConcern') && steps.every(({ reading }) => reading?.ok !== false)
+    );
   });
   const { version } = await configuration();
   assertEveryStepDone(await bench.run('mongo.change-member', { member, votes: 'yes', priority: '1' }));
