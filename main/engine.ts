@@ -51,6 +51,7 @@ import { createSettingsStore } from './kit/settings/settings-store.ts';
 import { topologyChangesByRuns } from './fleet/run-work.ts';
 import { loadBuiltInRunbooks } from './extensions.ts';
 import { createDataMarks } from './inventory/marks.ts';
+import { secretsFromEnvironment } from './terminal/passwords.ts';
 
 export interface EngineOptions {
   readonly host: Host;
@@ -216,6 +217,12 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       imports: new DataImportFileStore(host),
       cloudflareToken: () => fleet.cloudflareToken(profileId),
       operator: operator(),
+      async unattendedSecrets() {
+        const { passwordFileIn, readPasswordFileVariables } = await import('./backup/catalogue.ts');
+        const path = passwordFileIn(paths.settings);
+        const { redisPassword } = secretsFromEnvironment({ ...(await readPasswordFileVariables(path)) })(profileId);
+        return { path, redisPassword };
+      },
       proofDays: settings.get().proofDays,
       recollection: session.recollection,
       alertRules: () => alertRules.of(profileId),

@@ -13,8 +13,8 @@ steps:
     go: '#/runbooks/redis.acl-user'
   - en: Start the run. Both passwords now work. Switch every application to the new one.
     ar: ابدأ التنفيذ. تعمل الكلمتان الآن. أعطِ الجديدة لكل التطبيقات.
-  - en: Run it again to remove all but the newest password.
-    ar: نفّذه مرة أخرى لحذف كل كلمات المرور إلا الأحدث.
+  - en: Run it again to remove all but the newest password. Replicas and Sentinels get a valid one first.
+    ar: نفّذه مرة أخرى لحذف كل كلمات المرور إلا الأحدث. تحصل عقد replica والـ Sentinels أولًا على كلمة صالحة.
     go: '#/runbooks/redis.acl-user?change=retire'
 commands:
   - run: marsad run redis.acl-user user=shop password=<sha256>
@@ -26,7 +26,5 @@ commands:
 trouble:
   - en: Marsad's own user lacks permission to run `ACL`. Use a connection whose user has it.
     ar: لا يحق لمستخدم مرصد تنفيذ `ACL`. استخدم ملف اتصال يحق لمستخدمه ذلك.
-  - en: The nodes also authenticate to each other. **Rotate the Redis replication password** changes that password.
-    ar: تسجّل العقد الدخول فيما بينها أيضًا. يغيّر **كلمة مرور جديدة للنسخ بين عقد Redis** تلك الكلمة.
 more: [docs/redis.md#settings-and-users]
 keywords: [password rotation, ACL, masterauth]

@@ -19,13 +19,13 @@ const VARIABLE = 'MARSAD_BACKUP_KEY';
 export const passwordFileIn = (settingsFolder: string): string => join(settingsFolder, 'schedule.env');
 
 /** The timer reports a file that cannot be read, so here it only has no variables. */
-async function readVariables(path: string): Promise<Readonly<Record<string, string | undefined>>> {
+export async function readPasswordFileVariables(path: string): Promise<Readonly<Record<string, string | undefined>>> {
   const text = await readUserFile(path, 'secrets').catch(() => null);
   return text === null || text.fault ? {} : parseEnvFile(text.value).variables;
 }
 
 export async function findKeyInPasswordFile(settingsFolder: string, keyId: string): Promise<Buffer | undefined> {
-  return Object.entries(await readVariables(passwordFileIn(settingsFolder)))
+  return Object.entries(await readPasswordFileVariables(passwordFileIn(settingsFolder)))
     .flatMap(([name, value]) => (name.startsWith(VARIABLE) ? splitRecoveryTexts(value) : []))
     .flatMap(unlessMistyped)
     .find((key) => computeBackupKeyId(key) === keyId);
@@ -44,7 +44,7 @@ function unlessMistyped(recoveryText: string): readonly Buffer[] {
 export async function addKeyToPasswordFile(settingsFolder: string, profileId: string, key: Buffer): Promise<void> {
   const [path, recoveryText] = [passwordFileIn(settingsFolder), formatKeyRecoveryText(key)];
   const name = `${VARIABLE}_${profileId.toUpperCase().replaceAll('-', '_')}`;
-  const variables = await readVariables(path);
+  const variables = await readPasswordFileVariables(path);
   const earlier = splitRecoveryTexts(variables[name] ?? variables[VARIABLE]);
   if (earlier.flatMap(unlessMistyped).some((each) => each.equals(key))) return;
   const cannotBeWritten = (code: string) => appError('bad_request', 'backups.cannot-written', { path, code });

@@ -56,6 +56,8 @@ export interface RunbookContext extends JobContext {
   readonly imports?: DataImportFileStore;
   /** A secret of the profile: it belongs in no plan, record or text. */
   readonly cloudflareToken?: () => Promise<string | undefined>;
+  /** The Redis password that runs without a person take from `schedule.env`. It belongs in no plan, record or text. */
+  unattendedSecrets?(): Promise<{ readonly path: string; readonly redisPassword?: string | undefined }>;
   /** The proof of a restore is stale after this many days. */
   readonly proofDays: number;
   /** The user's own, for this connection. */

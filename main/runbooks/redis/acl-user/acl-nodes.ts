@@ -93,3 +93,16 @@ export async function unresponsiveNodes(context: RunbookContext): Promise<readon
     .filter(({ presence }) => presence !== 'live')
     .map(formatAddress);
 }
+
+const SAVE_TIMEOUT_MS = 20_000;
+
+/** Users may stand in a file of their own, beside the one with the settings. */
+export async function saveAclNode(
+  context: RunbookContext,
+  { id, keeps }: Pick<NodeAclState, 'id' | 'keeps'>,
+): Promise<void> {
+  const redis = redisOf(context);
+  if (keeps === 'aclfile') await redis.command(id, ['ACL', 'SAVE'], { timeoutMs: SAVE_TIMEOUT_MS });
+  if (keeps === 'nowhere') return;
+  await redis.command(id, ['CONFIG', 'REWRITE'], { timeoutMs: SAVE_TIMEOUT_MS });
+}

@@ -12,6 +12,8 @@ import { aclChecks, checkMarsadCanSignIn } from './checks.ts';
 import { AclUserParameters, planAclUser, type AclUserPlanData } from './plan.ts';
 import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
 import type en from './en.json';
+import { checkOldPasswordsRefused, handOverPassword, handsOver, type Retirement } from './retire.ts';
+import type { ServerName } from '../nodes/meeting.ts';
 
 const text = textsOf<typeof en>();
 
@@ -37,6 +39,7 @@ export const redisAclUserRunbook = defineRunbook({
   plan: planAclUser,
   steps: (data: AclUserPlanData): readonly Step[] => [
     ...aclChecks(data),
+    ...(handsOver(data.retirement) ? [handOverStep(data, data.retirement!)] : []),
     {
       kind: 'act',
       id: 'change',
@@ -60,6 +63,18 @@ export const redisAclUserRunbook = defineRunbook({
       // Before anything is saved: what fails here is undone.
       read: (context) => checkMarsadCanSignIn(context, data),
     },
+    ...(data.retirement
+      ? [
+          {
+            kind: 'verify',
+            id: 'refused',
+            title: text('verify.refused'),
+            timeoutMs: 10_000,
+            pollMs: 500,
+            read: (context) => checkOldPasswordsRefused(context, data),
+          } satisfies Step,
+        ]
+      : []),
     journalledAct('saved', {
       id: 'save',
       title: text('act.save'),
@@ -69,6 +84,21 @@ export const redisAclUserRunbook = defineRunbook({
   ],
   conclude: concludeWith('settings'),
 });
+
+function handOverStep(data: AclUserPlanData, { replicas, sentinels, master }: Retirement): Step {
+  const sentTo = (servers: readonly ServerName[], ...words: readonly string[]) =>
+    servers.map(({ label }) => ({ where: label, command: formatRedisCliCommand(label, ...words, '…') }));
+  return journalledAct('handed-over', {
+    id: 'hand-over',
+    title: text('act.handOver'),
+    commands: [
+      ...sentTo(replicas, 'CONFIG', 'SET', 'masterauth'),
+      ...sentTo(sentinels, 'SENTINEL', 'SET', master ?? '', 'auth-pass'),
+    ],
+    cancellable: false,
+    act: (context) => handOverPassword(context, data),
+  });
+}
 
 /** What it comes to, without what is secret. */
 function typed({ user, change, rules, password }: AclUserPlanData): readonly string[] {

@@ -13,6 +13,7 @@ import { desiredAclUser } from './target.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { reportStartOrigins } from '../nodes/lasting-change.ts';
 import type en from './en.json';
+import { SERVERS_PASSWORD } from './retire.ts';
 
 const text = textsOf<typeof en>();
 
@@ -61,7 +62,7 @@ export async function changeAclUserOnAllNodes(context: StepContext, data: AclUse
     const index = nodes.findIndex(({ id }) => id === state.id);
     return { ...state, users: new Map([...state.users, ...(before[index] ? [[user, before[index]] as const] : [])]) };
   });
-  const change = toAclUserChange(data, states);
+  const change = toAclUserChange(data, states, context.recorded(SERVERS_PASSWORD));
   const targets = before.map((each) => desiredAclUser(user, each, change));
   // Every node has said that it takes the rules, and knows the way back, before the first one changes.
   await onAll(nodes, async (node, index) => {

@@ -12,6 +12,7 @@ import { testFreshNodeLogins } from '../nodes/passwords.ts';
 import { clientsOfAclUser, readNodeAclStates, unresponsiveNodes, type NodeAclState } from './acl-nodes.ts';
 import { desiredAclUserByNode, aclChangeClientImpact, type AclUserPlanData } from './plan.ts';
 import type en from './en.json';
+import { handsOver } from './retire.ts';
 
 const text = textsOf<typeof en>();
 
@@ -39,6 +40,7 @@ export function aclChecks(data: AclUserPlanData): readonly CheckStep[] {
 /** After a failover any node may have to copy from any other: whoever could sign in before must be able to afterwards. */
 function staysLinked(data: AclUserPlanData, nodes: readonly NodeAclState[]): Reading {
   if (nodes.length === 1) return { ok: true, text: text('replication.alone') };
+  if (handsOver(data.retirement)) return { ok: true, text: text('replication.handedOver') };
   const target = desiredAclUserByNode(data, nodes);
   const lost = nodes.filter(({ login }) =>
     nodes.some(({ label, users }) => {
@@ -98,7 +100,9 @@ async function hasOtherPassword(
 ): Promise<Reading> {
   const isOwnOfNodes = nodes.some(({ users, login }) => login.password === users.get(user)?.passwords.at(-1));
   if (!isOwnOfNodes) return { ok: true, text: text('clients.ok') };
-  const others = (await clientsOfAclUser(context, nodes, user)).filter((line) => !/ flags=[A-Za-z]*[SM]/.test(line));
+  const others = (await clientsOfAclUser(context, nodes, user)).filter(
+    (line) => !/ flags=[A-Za-z]*[SM]| name=sentinel-/.test(line),
+  );
   if (others.length === 0) return { ok: true, text: text('clients.none') };
   return { ok: false, text: text('clients.left', { user, clients: others.length }) };
 }

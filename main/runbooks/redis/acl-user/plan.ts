@@ -20,6 +20,8 @@ import { defineClientImpactCheck } from '../parity/parity.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { readStartOrigins, startCommandWarnings, type StartOrigins } from '../nodes/lasting-change.ts';
 import type en from './en.json';
+import { handsOver, leftWithOldPassword, planRetirement, type Retirement } from './retire.ts';
+import type { EarlierRun } from '../../../steps/step.ts';
 
 const text = textsOf<typeof en>();
 
@@ -57,11 +59,14 @@ export interface AclUserPlanData extends WithClientImpactPolicy {
   readonly nodes: readonly AclChangeNode[];
   /** Journals of older versions lack it. */
   readonly origins?: StartOrigins;
+  /** Only for `retire`. A run of an older version lacks it, and keeps the password of the replicas. */
+  readonly retirement?: Retirement;
 }
 
 export async function planAclUser(
   context: RunbookContext,
   parameters: z.output<typeof AclUserParameters>,
+  earlier: Iterable<EarlierRun<AclUserPlanData>> = [],
 ): Promise<PlanDraft<AclUserPlanData>> {
   const { user, change, password = null } = parameters;
   const rules = parameters.rules || null; // an empty field leaves the rules as they are
@@ -85,6 +90,7 @@ export async function planAclUser(
     rules: change === 'set' || change === 'add' ? rules : null,
     password: change === 'set' ? password : null,
     nodes: nodes.map(({ id, label, keeps, users }) => ({ id, label, keeps, wasOn: users.get(user)?.isOn ?? null })),
+    ...(change === 'retire' && { retirement: await planRetirement(context, user, nodes, earlier) }),
   };
   const future = desiredAclUserByNode(data, nodes);
   requireSense(data, nodes);
@@ -94,14 +100,19 @@ export async function planAclUser(
     throw appError('blocked', 'redis.user-of-sentinels', { user });
   const isOpen = nodes.some(({ users }) => users.get(user)?.isOpen);
   const isOwn = nodes.some(({ marsad }) => marsad === user);
+  const { replicas = [], sentinels = [], origins: ofReplicas } = data.retirement ?? {};
   const fileless = nodes.filter(({ keeps }) => keeps === 'nowhere').map(({ label }) => label);
   return {
     title: text(`plan.${change}`, { user }),
-    changes: nodes.map(({ label, users }) => ({
-      where: label,
-      now: describeAclUser(users.get(user)),
-      after: describeAclUser(future(label)),
-    })),
+    changes: [
+      ...nodes.map(({ label, users }) => ({
+        where: label,
+        now: describeAclUser(users.get(user)),
+        after: describeAclUser(future(label)),
+      })),
+      ...replicas.map(({ label }) => ({ where: label, now: text('replica.now'), after: text('replica.after') })),
+      ...sentinels.map(({ label }) => ({ where: label, now: text('sentinel.now'), after: text('sentinel.after') })),
+    ],
     warnings: [
       ...(await aclChangeClientImpact.warnings(context, data)),
       ...(password !== null && isOpen ? [text('warning.open', { user })] : []),
@@ -109,8 +120,13 @@ export async function planAclUser(
       ...(password !== null && isOpen && user === 'default' ? [text('warning.protected')] : []),
       ...(nodes.some(({ label }) => needsPassword(future(label))) ? [text('warning.shut', { user })] : []),
       ...(change === 'delete' ? [text('warning.delete', { user })] : []),
-      ...(isOfSentinels && (change !== 'set' || rules !== null || isOpen) ? [text('warning.sentinels', { user })] : []),
+      ...(isOfSentinels && change !== 'retire' && (change !== 'set' || rules !== null || isOpen)
+        ? [text('warning.sentinels', { user })]
+        : []),
+      ...(await leftWithOldPassword(context, data, nodes)).values(),
+      ...(handsOver(data.retirement) && !isOwn ? [text('warning.serversOwn', { user })] : []),
       ...startCommandWarnings(origins),
+      ...(ofReplicas ? startCommandWarnings(ofReplicas) : []),
       ...(fileless.length > 0 ? [text('warning.nowhere', { nodes: someOf(fileless) })] : []),
     ],
     wayBack: text(change === 'set' || change === 'add' ? 'wayBack' : 'wayBack.gone'),
@@ -176,13 +192,15 @@ export function desiredAclUserByNode(
 }
 
 export function toAclUserChange(
-  { user, change, rules, password, from }: AclUserPlanData,
+  { user, change, rules, password, from, retirement }: AclUserPlanData,
   nodes: readonly NodeAclState[],
+  serversPassword = '',
 ): AclUserChange {
   if (change === 'set') return { kind: change, rules, password };
   if (change === 'add') return { kind: change, rules: rules ?? '' };
   if (change === 'delete') return { kind: change };
   if (change === 'retire') {
+    if (retirement) return { kind: change, inUse: [serversPassword] };
     const inUse = nodes.flatMap(({ login }) =>
       login.user === user && login.password !== null ? [login.password] : [],
     );

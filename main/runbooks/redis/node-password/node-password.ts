@@ -12,7 +12,7 @@ import { defineRunbook, type RunbookContext, type Step, type StepContext } from 
 import type { Reading } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
 import { concludeWith, wordsIn } from '../../parts.ts';
-import { readNodeAclStates, unresponsiveNodes, type NodeAclState } from '../acl-user/acl-nodes.ts';
+import { readNodeAclStates, saveAclNode, unresponsiveNodes, type NodeAclState } from '../acl-user/acl-nodes.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import {
@@ -34,8 +34,6 @@ interface NodePasswordData {
   readonly origins?: StartOrigins;
 }
 type Node = NodePasswordData['nodes'][number];
-
-const SAVE_TIMEOUT_MS = 20_000;
 
 /** The journal's name for the SHA-256 of the new password. It is random, so that its hash tells nothing. */
 const HASH = journalKey<string>('hash');
@@ -125,9 +123,9 @@ async function renew(context: StepContext, data: NodePasswordData) {
     await context.record(HASH, hash);
   }
   await Promise.all(data.nodes.map(({ id }) => redis.command(id, ['ACL', 'SETUSER', data.user, `#${hash}`])));
-  await Promise.all(data.nodes.map((node) => save(context, node)));
+  await Promise.all(data.nodes.map((node) => saveAclNode(context, node)));
   for (const { id } of data.nodes) await redis.command(id, ['CONFIG', 'SET', 'masterauth', password]);
-  const results = await Promise.allSettled(data.nodes.map((node) => save(context, node)));
+  const results = await Promise.allSettled(data.nodes.map((node) => saveAclNode(context, node)));
   for (const [index, { status }] of results.entries()) {
     const { label } = data.nodes[index]!;
     if (status === 'rejected') await context.missing(`file ${label}`, text('file.old', { node: label }));
@@ -144,14 +142,6 @@ async function begunPassword(context: StepContext, { nodes }: NodePasswordData):
 async function passwordOf(context: StepContext, { id }: Node): Promise<string> {
   const reply = await redisOf(context).command(id, ['CONFIG', 'GET', 'masterauth']);
   return Array.isArray(reply) ? String(reply[1] ?? '') : '';
-}
-
-/** Users may stand in a file of their own, beside the one with the settings. */
-async function save(context: StepContext, { id, keeps }: Node): Promise<void> {
-  const redis = redisOf(context);
-  if (keeps === 'aclfile') await redis.command(id, ['ACL', 'SAVE'], { timeoutMs: SAVE_TIMEOUT_MS });
-  if (keeps === 'nowhere') return;
-  await redis.command(id, ['CONFIG', 'REWRITE'], { timeoutMs: SAVE_TIMEOUT_MS });
 }
 
 /** The password of an earlier try, which no node uses. */
@@ -175,7 +165,7 @@ async function withdraw(context: StepContext, data: NodePasswordData): Promise<v
       if (isNew(passwords[index]!)) await redisOf(context).command(id, ['CONFIG', 'SET', 'masterauth', old]);
   }
   await forget(context, data);
-  await Promise.all(data.nodes.map((node) => save(context, node)));
+  await Promise.all(data.nodes.map((node) => saveAclNode(context, node)));
 }
 
 async function areLetIn(context: RunbookContext): Promise<Reading> {

@@ -50,7 +50,7 @@ export interface SentinelMonitorConfig extends Pick<SentinelMonitorState, 'addre
 }
 
 /** A Sentinel writes them into its configuration as they are, and does not start again with what it cannot read there. */
-const BREAKS_ITS_FILE = /[\s"']/;
+export const canSentinelKeep = (credential: string): boolean => !/[\s"']/.test(credential);
 
 /** Throws where a Sentinel could not keep the connection's login. */
 export function loginForSentinels(
@@ -59,7 +59,7 @@ export function loginForSentinels(
 ): Pick<RedisSocketOptions, 'username' | 'password'> {
   if (context.profile.redis?.signIn !== undefined) throw appError('unsupported', 'sign-in.not-for-sentinels');
   const { username, password } = redisOf(context).socketOptions(unjoinedNodeId(address));
-  if (BREAKS_ITS_FILE.test(`${username ?? ''}${password ?? ''}`))
+  if (!canSentinelKeep(`${username ?? ''}${password ?? ''}`))
     throw appError('bad_request', 'redis.password-no-sentinel-keeps');
   return { username, password };
 }
