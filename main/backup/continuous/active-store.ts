@@ -68,9 +68,11 @@ export class ActiveBackupStore {
       this.#inTime(index + 1, () => lease.read()).catch((error: unknown) => lease.noteUnread(error));
     states.push(...(await Promise.all(others.map(read))));
     if (states.every(({ error }) => error !== undefined)) throw states[0]!.error;
-    // A later store that cannot be read is not in use while the first one works.
-    if (states.some(({ is, error }, index) => is !== 'free' && (error === undefined || index === 0))) return null;
     const before = newestBackupHeartbeat(states.map(({ found }) => found));
+    // A store that cannot be read is waited for only if it is the first, and no other shows that saving has moved there.
+    const mayBeHeld = (index: number): boolean =>
+      states[index]!.error === undefined || (index === 0 && !before?.fallback);
+    if (states.some(({ is }, index) => is !== 'free' && mayBeHeld(index))) return null;
     const errors: unknown[] = [];
     for (const [index, { error }] of states.entries()) {
       try {

@@ -34,3 +34,30 @@ test('one gap after the other does not become a stream of full backups', async (
 test('backups that were refused before they began do not delay the next', async () => {
   assert.equal(await askAfter(12, 'normal', true), 'taken');
 });
+
+test('backups that fail in one store after the other do not become a stream either', async () => {
+  const clock = manualClock();
+  let [left, started] = [new AbortController(), 0];
+  const store = {
+    earlier: [],
+    get current() {
+      return { id: 'disk', left: left.signal };
+    },
+    noteFailure: () => undefined,
+  };
+  const runbooks = {
+    plan: async () => ({}),
+    start: async () => `run ${(started += 1)}`,
+    settled: async () => ({ run: { status: 'failed' } }),
+  };
+  const engine = { runbooks, scheduledBackupsOf: () => [], clock: { now: clock.now, sleep: async () => undefined } };
+  const { signal } = new AbortController();
+  const bases = createBaseBackups(engine as never, { profile: {} } as never, signal, store as never);
+  for (let seconds = 0; seconds < 3600; seconds += 10) {
+    await assert.rejects(bases.take('redis', 'normal'));
+    left.abort();
+    left = new AbortController();
+    await clock.advance(10_000);
+  }
+  assert.ok(started <= 10, `${started} full backups in an hour`);
+});

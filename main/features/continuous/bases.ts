@@ -82,16 +82,14 @@ export function createBaseBackups(
 
   return {
     async take(database, priority, onBegin) {
-      // A backup that has failed in another store is no reason to wait in this one.
-      if (failedIn.get(database)?.aborted) {
-        for (const known of [refused, failedIn]) known.delete(database);
-        if (last[database]?.failure) last[database] = { ...last[database], pauseMs: FIRST_PAUSE_MS, failure: null };
-      }
+      // The failure of a store that was left must not count against the next. The pause stays, in case all stores fail.
+      const failureOf = (known: { readonly failure: unknown }): unknown =>
+        (!failedIn.get(database)?.aborted && known.failure) || appError('limited', 'continuous.base-too-soon');
       const before = last[database];
       const sinceMs = Math.abs(clock.now() - (before?.endedMs ?? 0));
-      if (before && sinceMs < before.pauseMs) throw before.failure ?? appError('limited', 'continuous.base-too-soon');
+      if (before && sinceMs < before.pauseMs) throw failureOf(before);
       const refusal = refused.get(database);
-      if (refusal && Math.abs(clock.now() - refusal.atMs) < REFUSAL_PAUSE_MS) throw refusal.failure;
+      if (refusal && Math.abs(clock.now() - refusal.atMs) < REFUSAL_PAUSE_MS) throw failureOf(refusal);
       onBegin?.();
       const known = underWay.get(database);
       if (known) return known;
