@@ -7,8 +7,7 @@ import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { runAudited } from '../../kit/audit/audited.ts';
 import { toClientSafeError } from '../../kit/handlers.ts';
 import type { ScheduleResult } from '../../fleet/notifications/message.ts';
-import { failingScheduleProblem } from '../../fleet/areas/schedule-problems.ts';
-import { causesOnBoard, unknownCauseOf } from './due/failure-causes.ts';
+import { causesOnBoard } from '../../fleet/alerts/causes.ts';
 import { failureOfSchedule } from './schedule-rules.ts';
 import { createScheduleClaims } from './due/claims.ts';
 import { scheduledBackupsOf } from './policy/scheduled-backups.ts';
@@ -79,6 +78,11 @@ async function problemsOf(
   outcome: ScheduleOutcome,
   { fleet, clock }: SchedulesServices,
 ): Promise<readonly Problem[]> {
+  // Every command loads this file, and few end a scheduled run.
+  const [{ unknownCauseOf }, { failingScheduleProblem }] = await Promise.all([
+    import('./due/failure-causes.ts'),
+    import('../../fleet/areas/schedule-problems.ts'),
+  ]);
   const failure = failureOfSchedule(schedule, { causes: [unknownCauseOf(schedule, outcome)], ...outcome });
   const isAsking = outcome.causes?.includes(FAILURE_CAUSES.owner);
   const board = isAsking ? await fleet.checkStores(schedule.profileId).catch(() => null) : null;

@@ -39,10 +39,10 @@ import type { AlertEpisodeStore } from './open-episodes.ts';
 import type { KnownRunbooks, KnownRuns } from './known-runs.ts';
 import { boardStepsFor } from '../../../shared/views/cures.ts';
 import { causesOfProblem } from './causes.ts';
-import { takeUpFailedRun, withoutServerProblems, type ResultDelivery } from './failed-runs.ts';
+import type { ResultDelivery } from './failed-runs.ts';
 import { createLogAlertFilter } from './log-alerts.ts';
 import { isPage } from './headline.ts';
-import { alertOnDamagedSettings, type SettingsAlertOptions } from './settings-alert.ts';
+import type { SettingsAlertOptions } from './settings-alert.ts';
 import { advanceByStoreCheck, isStoreRemoved, lacksStoreEvidence, storesOfProblem } from './store-evidence.ts';
 
 export interface Alerts {
@@ -148,6 +148,9 @@ export function createAlerts(options: AlertsOptions): Alerts {
       answerMs: unansweredMinutes === null ? null : unansweredMinutes * 60_000,
     };
   }
+
+  const alertOnSettings = async (hasFailedRun: boolean): Promise<boolean> =>
+    (await import('./settings-alert.ts')).alertOnDamagedSettings(options, hasFailedRun);
 
   /** The system's timer has no desktop. */
   const reachable = (channels: readonly NotificationChannel[]): readonly NotificationChannel[] =>
@@ -283,7 +286,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
       };
       await advance(reading, (open) => advanceByStoreCheck(open, reading, check));
     },
-    hearSettings: async () => isHeard(settings().channels) && alertOnDamagedSettings(options),
+    hearSettings: async () => isHeard(settings().channels) && alertOnSettings(false),
     async hearResult(rule, result, problems) {
       const { profileId, outcome } = result;
       const channels = reachable(failureChannels(rule, notifier.state.get().state.settings));
@@ -297,9 +300,10 @@ export function createAlerts(options: AlertsOptions): Alerts {
         await advance(reading, (open) => advanceAlertEpisodes({ ...watch, episodes: open }, seen));
       }
       const alertChannels = settings().channels;
-      const isOfSettings = causes.includes(FAILURE_CAUSES.connection) && (await alertOnDamagedSettings(options, true));
+      const isOfSettings = causes.includes(FAILURE_CAUSES.connection) && (await alertOnSettings(true));
       const isOwn = ({ kind, subject }: Problem) => kind === 'schedule.failed' && subject.id === outcome.scheduleId;
       if (!names.has(profileId)) names.set(profileId, result.profileName);
+      const { takeUpFailedRun } = await import('./failed-runs.ts');
       const delivery = await change(profileId, (open): readonly [readonly AlertEpisode[], ResultDelivery | null] => {
         if (problems.length > 0)
           return takeUpFailedRun(open, { problems, channels, alertChannels, nowMs: clock.now() });
@@ -319,6 +323,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
         tell(buildEventNotification(event, { id: profileId, name: nameOf(profileId) }, steps, library), 'chosen');
     },
     async forget(profileId, what) {
+      const { withoutServerProblems } = await import('./failed-runs.ts');
       watches.delete(profileId);
       await change(profileId, (open) => [what === 'servers' ? withoutServerProblems(open) : [], null]);
     },

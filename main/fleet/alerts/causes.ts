@@ -1,5 +1,6 @@
 // Names what keeps a backup or a schedule from working, so that its effects share one alert however many hours lie between them. Pure.
 
+import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Problem } from '../../../shared/model/health.ts';
 import { FAILURE_CAUSES } from '../../../shared/model/schedule.ts';
 import { diagnosisRowOf } from '../diagnosis/links.ts';
@@ -9,6 +10,9 @@ export function causesOfProblem(problem: Problem): readonly string[] {
   const isOutage = problem.area !== 'backup' && diagnosisRowOf(problem).anywhere?.includes('backup.rpo');
   return problem.causes ?? (isOutage ? [problem.area] : []);
 }
+
+export const causesOnBoard = ({ problems }: FleetState): readonly string[] =>
+  Object.values(problems).flatMap((problem) => (problem.area === 'operations' ? [] : causesOfProblem(problem)));
 
 const isBackupMissing = ({ kind, variant }: Problem): boolean =>
   kind === 'backup.store-behind'
@@ -24,9 +28,8 @@ export function isExplainedBy(problem: Problem, reported: readonly Problem[]): b
       reported.some(({ facts }) => facts.backup === 'missed') ||
       (kind === 'backup.store-behind' && known.includes(FAILURE_CAUSES.store(subject.id!)))
     );
-  if (kind === 'backup.rpo' && known.some((cause) => cause === subject.id || cause === FAILURE_CAUSES.passwords))
-    return true;
   const causes = causesOfProblem(problem);
+  if (kind === 'backup.rpo' && causes.length === 0) return known.includes(subject.id!);
   return causes.length > 0 && causes.every((cause) => known.includes(cause));
 }
 

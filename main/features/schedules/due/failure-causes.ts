@@ -7,10 +7,9 @@ import {
 } from '../../../../shared/backups/stores/store-ids.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import { errorIdOf, isError } from '../../../../shared/errors/kinds.ts';
-import type { FleetState } from '../../../../shared/model/fleet.ts';
 import type { RunState, RunbookInfo } from '../../../../shared/model/run.ts';
 import { FAILURE_CAUSES, type Schedule, type ScheduleOutcome } from '../../../../shared/model/schedule.ts';
-import { causesOfProblem } from '../../../fleet/alerts/causes.ts';
+import { causesOnBoard } from '../../../fleet/alerts/causes.ts';
 import type { Session } from '../../../fleet/session.ts';
 import { withTimeout } from '../../../kit/within-time.ts';
 
@@ -76,9 +75,6 @@ async function readCausesOnBoard(session: Session, clock: Clock): Promise<readon
   await withTimeout(read(), { clock, timeoutMs: READING_TIMEOUT_MS }).catch(() => (isOver = true));
   return found;
 }
-
-export const causesOnBoard = ({ problems }: FleetState): readonly string[] =>
-  Object.values(problems).flatMap((problem) => (problem.area === 'operations' ? [] : causesOfProblem(problem)));
 
 /** Stands for a cause that has no name. The next run has the same one if it ends in the same way. */
 export function unknownCauseOf({ id }: Schedule, { result, error }: EndedRun['outcome']): string {

@@ -13,7 +13,7 @@ import type { Fleet } from '../../../fleet/fleet.ts';
 import type { RunbookEngine } from '../../../runbooks/engine/runbook-engine.ts';
 import type { ScheduleClaim } from './claims.ts';
 import type { ScheduleOrigins } from '../schedule-origins.ts';
-import { findFailureCauses, type EndedRun } from './failure-causes.ts';
+import type { EndedRun } from './failure-causes.ts';
 import {
   hasScheduleFailed,
   scheduleNeedsConfirmation,
@@ -78,8 +78,10 @@ export async function runClaimedSchedule(
   }
   // A console that shuts down cancels its runs. Nobody has decided against them, so they may be tried again.
   if (signal.aborted && now.result === 'cancelled') now = { ...now, isShutDown: true };
-  if (hasScheduleFailed(now))
+  if (hasScheduleFailed(now)) {
+    const { findFailureCauses } = await import('./failure-causes.ts');
     now = { ...now, causes: await findFailureCauses({ ...found, schedule, outcome: now }, clock) };
+  }
   await tell(now);
   return now;
 }

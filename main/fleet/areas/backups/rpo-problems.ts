@@ -9,7 +9,7 @@ import { sortBackupsNewestFirst } from '../../../../shared/model/backup.ts';
 import { FAILURE_CAUSES } from '../../../../shared/model/schedule.ts';
 import type { RedisHistoryFork } from '../../../../shared/model/redis-coverage.ts';
 
-export const rpoProblems: ProblemRule = ({ heartbeat, nowMs }) => {
+export const rpoProblems: ProblemRule = ({ heartbeat, nowMs, lacksPasswords }) => {
   if (!heartbeat?.on) return [];
   const isAttended = heartbeat.holder !== null && !isRpoLate(nowMs - heartbeat.atMs);
   return DATABASE_KINDS.flatMap((subject): ProblemFinding[] => {
@@ -28,10 +28,16 @@ export const rpoProblems: ProblemRule = ({ heartbeat, nowMs }) => {
       return [problemFinding('attention', 'backup.housekeeping', { subject, causes, values: { database, problem } })];
     }
     if (isAttended && phase === 'base' && savedUpToMs === null) return []; // the first full backup takes its time
-    const cause = !isAttended ? 'nobody' : problem ? 'error' : phase === 'base' ? 'base' : 'slow';
+    const absence = lacksPasswords ? 'passwords' : 'nobody';
+    const cause = !isAttended ? absence : problem ? 'error' : phase === 'base' ? 'base' : 'slow';
     const rpoMs = floorToStepMs(behindMs, behindMs > RPO_CRITICAL_MS ? 60_000 : RPO_WARNING_MS);
     const values = { database, rpoMs, ...(cause === 'error' && { problem: problem! }) };
-    const details = { subject, cause, values, causes: isAttended ? undefined : [FAILURE_CAUSES.console] };
+    const details = {
+      subject,
+      cause,
+      values,
+      causes: isAttended ? undefined : [FAILURE_CAUSES[lacksPasswords ? 'passwords' : 'console']],
+    };
     return [problemFinding(behindMs > RPO_CRITICAL_MS ? 'critical' : 'attention', 'backup.rpo', details)];
   });
 };
