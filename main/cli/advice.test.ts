@@ -6,6 +6,8 @@ import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { allFlags, commandFaults, runbookFaults, runbooks } from '../../test/fixtures/processes/command-faults.ts';
+import { ADVICE_TABLE, type AdviceRow } from '../../shared/advice/advice-table.ts';
+import { missingParameters } from '../terminal/parameters.ts';
 import { PRINTED_COMMANDS } from '../../shared/writers/marsad-command.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -186,7 +188,7 @@ test('every runbook that the code offers exists, and takes the offered parameter
   const offers = sources.flatMap(({ file, code }) =>
     [...code.matchAll(OFFER_IN_CODE)].map((found) => ({ file, found })),
   );
-  assert.ok(offers.length > 50, String(offers.length));
+  assert.ok(offers.length > 30, String(offers.length));
   const faults = offers.flatMap(({ file, found: [, id, literal = ''] }) => {
     if (id === 'profile.change') return []; // the subject of an approval, and no runbook
     const entries = literal.replaceAll(/\([^()]*\)/g, '').matchAll(/(?:^|,)\s*(\w+)(?::\s*'([^']*)')?\s*(?=[:,]|$)/g);
@@ -194,4 +196,49 @@ test('every runbook that the code offers exists, and takes the offered parameter
     return runbookFaults(id!, given).map((fault) => `${file}: ${fault}`);
   });
   assert.deepEqual(faults, []);
+});
+
+const missingIn = (id: string, names: readonly string[]): readonly string[] =>
+  missingParameters(Object.fromEntries(names.map((name) => [name, '…'])), runbooks.get(id) ?? { fields: [] });
+
+test('every row of the advice fits its runbook, and has all that it requires', () => {
+  const faults = Object.entries<AdviceRow>(ADVICE_TABLE).flatMap(([name, row]) => {
+    const { runbookId, sets = {}, needs = [], takes = [], asks = [] } = row;
+    const given = [...Object.entries(sets), ...[...needs, ...takes, ...asks].map((each) => [each, ''] as const)];
+    const missing = missingIn(runbookId, [...Object.keys(sets), ...needs, ...asks]);
+    return [...runbookFaults(runbookId, given), ...missing].map((fault) => `${name}: ${fault}`);
+  });
+  assert.deepEqual(faults, []);
+});
+
+test('a run that a text advises has every required parameter', () => {
+  const faults = faultsIn(catalogues, ({ text }) =>
+    commandsIn(text).flatMap(({ line }) => {
+      const [, id = '', rest = ''] = /^marsad run (\S+)(.*)/.exec(line) ?? [];
+      return missingIn(id, rest.match(/\w+(?==)/g) ?? []);
+    }),
+  );
+  assert.deepEqual(faults, []);
+});
+
+/** Where advice is made, printed and drawn. */
+const ADVISERS =
+  /^(?:main\/readiness\/features|main\/features\/(?:cache-advice|mongo-insight)|shared\/views\/(?:redis|mongo|readiness)|renderer\/features\/(?:cache|readiness\/(?!roadmap)))/;
+const OWN_OFFER =
+  /runbookId(?::| =) '|(?<!\w)id: '\w+\.[\w-]+',\s+parameters|runbookCommand\(|href\('runbooks'|as Advice\b/;
+
+test('advice outside the board comes from its table, and is printed by one writer', () => {
+  assert.deepEqual(
+    sources.filter(({ file, code }) => ADVISERS.test(file) && OWN_OFFER.test(code)).map(({ file }) => file),
+    // The steps that set up new servers, which advise nothing about running ones.
+    ['main/readiness/features/provisioning/files/readme.ts'],
+  );
+});
+
+test('only the advice for a cache offers a TTL or an eviction policy', () => {
+  const letsKeysGo = /advise\('cache\.(?:expire|invalidate|evict|warm)'/;
+  assert.deepEqual(sources.flatMap(({ file, code }) => (letsKeysGo.test(code) ? file : [])).toSorted(), [
+    'shared/views/redis/cache-advice.ts',
+    'shared/views/redis/stale-caches.ts',
+  ]);
 });

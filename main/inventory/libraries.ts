@@ -28,7 +28,7 @@ export const REDIS_QUEUE_LIBRARIES: readonly RedisQueueLibrary[] = [
     sign: /^(.*)_kombu\.binding\.(.+)$/,
     type: 'set',
     members: ([, prefix, queue]) =>
-      ['_kombu.binding.*', exactly(queue), `${exactly(queue)}\\x06\\x16*`, 'unacked', 'unacked_*', 'celery-task*'].map(
+      ['_kombu.binding*', exactly(queue), `${exactly(queue)}\\x06\\x16*`, 'unacked', 'unacked_*', 'celery-task*'].map(
         (pattern) => (prefix ? exactly(prefix) : '') + pattern,
       ),
   },

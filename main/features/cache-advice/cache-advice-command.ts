@@ -1,5 +1,6 @@
 // `marsad cache-advice`: what could be better in a cache, and what an expiry would do to each family of keys.
 
+import { adviceById, adviceFromId } from '../../../shared/advice/advice.ts';
 import { Option, type Command } from 'commander';
 import { TTL_BUCKET_NAMES, TTL_BUCKETS_MS, type TtlBucketName } from '../../../shared/readings/expiry-outlook.ts';
 import { markCacheWords } from '../../../shared/advice/mark-cache.ts';
@@ -20,7 +21,7 @@ import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { parseDuration } from '../../../shared/input/numbers.ts';
-import { runbookCommand } from '../../../shared/writers/marsad-command.ts';
+import { adviceLines } from '../../terminal/advice.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -107,6 +108,7 @@ export function registerCacheAdvice(program: Command): void {
         ...question,
         advice: cacheRecommendations(report).map((each) => ({
           ...each,
+          runbooks: each.runbooks.map(adviceById),
           doubt: each.doubt ? wordingToText(each.doubt) : null,
         })),
         families: keyFamilyTtlForecasts(report, question),
@@ -118,7 +120,7 @@ export function registerCacheAdvice(program: Command): void {
         draw.cell({ value: says, tone }),
         `  ${draw.say(reading)}`,
         ...(doubt ? [`  ${draw.say(doubt)}`] : []),
-        ...runbooks.map(({ id, parameters }) => draw.command(runbookCommand('run', id, parameters))),
+        ...runbooks.flatMap((each) => adviceLines(draw, adviceFromId(each))),
         ...marks.map((family) => `  ${draw.say(wordingToText(markCacheWords(family)))}`),
         '',
       ]),

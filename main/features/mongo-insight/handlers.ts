@@ -1,4 +1,5 @@
 import type { mongoInsightContract } from '../../../shared/contract/mongo/insight.ts';
+import { readLibraryCollections } from '../../inventory/library-collections.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { explainQuery } from './explain.ts';
 import { readIndexes } from './indexes.ts';
@@ -9,16 +10,23 @@ import { readReplicaSetEvents } from './set-events.ts';
 import { readSlowQueries } from './slow-queries.ts';
 import type { Services } from '../feature.ts';
 
-export type MongoInsightServices = Services<'clock' | 'fleet'>;
+export type MongoInsightServices = Services<'clock' | 'fleet' | 'contextOf'>;
 
-export function mongoInsightHandlers({ fleet, clock }: MongoInsightServices): Handlers<typeof mongoInsightContract> {
+export function mongoInsightHandlers({
+  fleet,
+  clock,
+  contextOf,
+}: MongoInsightServices): Handlers<typeof mongoInsightContract> {
   return {
     'mongo.slowQueries': ({ profileId }, { signal }) => readSlowQueries(fleet.session(profileId), clock.now(), signal),
     'mongo.explain': ({ profileId, ...query }) => explainQuery(fleet.session(profileId), query, clock.now()),
     'mongo.operations': ({ profileId }, { signal }) =>
       readRunningOperations(fleet.session(profileId), clock.now(), signal),
     'mongo.pools': ({ profileId }, { signal }) => readConnectionPools(fleet.session(profileId), clock.now(), signal),
-    'mongo.indexes': ({ profileId }, { signal }) => readIndexes(fleet.session(profileId), clock.now(), signal),
+    'mongo.indexes': ({ profileId }, { signal }) =>
+      readIndexes(fleet.session(profileId), clock.now(), signal, async () =>
+        readLibraryCollections(await contextOf(profileId, signal)),
+      ),
     'mongo.readTest': ({ profileId }, { signal }) => testReadPreferences(fleet.session(profileId), clock.now(), signal),
     'mongo.setEvents': ({ profileId }, { signal }) =>
       readReplicaSetEvents(fleet.session(profileId), clock.now(), signal),

@@ -67,6 +67,7 @@ export async function readIndexes(
   session: Session,
   atMs: number,
   signal: AbortSignal,
+  libraryCollections: () => Promise<ReadonlySet<string>>,
   only?: readonly string[],
 ): Promise<IndexList> {
   const { mongo, fleet } = await requireMongoWithState(session);
@@ -114,7 +115,13 @@ export async function readIndexes(
   // Where no member answered, the others would only be waited for.
   const reading = asked.answered.length === 0 ? [] : mapConcurrently(namespaces, AT_ONCE, readOne, signal);
   const found = await withTimeout(Promise.resolve(reading), { clock: systemClock, ...limits });
-  const rows = found.flatMap((each) => each ?? []);
+  const judged = found.flatMap((each) => each ?? []);
+  const isSpare = ({ finding }: IndexRow): boolean => finding === 'unused' || finding === 'redundant';
+  // A library may need its index only after a crash, and builds it again at its next start.
+  const owned = judged.some(isSpare) ? await libraryCollections() : new Set();
+  const rows = judged.map((row) =>
+    isSpare(row) && owned.has(row.namespace) ? { ...row, finding: null, because: null } : row,
+  );
   const weight = ({ finding, sizeBytes }: IndexRow): number => RANK.indexOf(finding) * 1e15 + (sizeBytes ?? 0);
   return {
     ...buildRankedList(asked, rows, weight, { atMs, most: MAX_ROWS }),

@@ -1,5 +1,7 @@
 // `marsad queries`, `operations`, `pools`, `indexes` and `elections`: what keeps MongoDB busy, and what it tells of itself.
 
+import { indexAdvice, suggestedIndexAdvice } from '../../../shared/advice/indexes.ts';
+import { adviceLines } from '../../terminal/advice.ts';
 import { fittingPoolSize } from '../../../shared/views/mongo/pool-settings.ts';
 import { marsadCommand } from '../../../shared/writers/marsad-command.ts';
 import type { Command } from 'commander';
@@ -68,11 +70,12 @@ export function registerQueries(program: Command): void {
     lines: (list, draw) => [
       ...slowQueriesSummary(list).map(draw.say),
       ...formatRankedList(list, { title: 'mongo.slowQueries', columns: QUERY_LAST, none: 'mongo.noSlow' }, draw),
-      ...list.rows.flatMap((row) =>
-        [indexSuggestionText(row), indexCostText(row), replacedIndexesText(row)].flatMap((each) =>
+      ...list.rows.flatMap((row) => [
+        ...[indexSuggestionText(row), indexCostText(row), replacedIndexesText(row)].flatMap((each) =>
           each === null ? [] : [draw.say(each)],
         ),
-      ),
+        ...(row.index === null ? [] : adviceLines(draw, suggestedIndexAdvice(row.namespace, row.index))),
+      ]),
     ],
   });
 }
@@ -162,6 +165,7 @@ export function registerIndexes(program: Command): void {
     lines: (list, draw) => [
       ...indexSummary(list).map(draw.say),
       ...formatRankedList(list, { title: 'mongo.indexes', columns: INDEX_COLUMNS }, draw),
+      ...list.rows.flatMap((row) => indexAdvice(row, list.atMs) ?? []).flatMap((advice) => adviceLines(draw, advice)),
     ],
   });
 }

@@ -4,13 +4,12 @@
 import { useState } from 'react';
 import type { CacheReport } from '../../../shared/contract/redis/cache-advice.ts';
 import { TTL_BUCKET_NAMES, TTL_BUCKETS_MS, type TtlBucketName } from '../../../shared/readings/expiry-outlook.ts';
-import { isKnownCache } from '../../../shared/advice/key-uses.ts';
+import type { Advice } from '../../../shared/advice/advice.ts';
 import {
   cacheRecommendations,
   expiryOffers,
-  keysOfCache,
+  invalidationOf,
   type CacheRecommendation,
-  type AdvisedRunbook,
 } from '../../../shared/views/redis/cache-advice.ts';
 import {
   CACHE_SERVER_COLUMNS,
@@ -24,7 +23,6 @@ import { Button, ButtonLink } from '../../components/Button.tsx';
 import { SelectField } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { ErrorState, Notice, Skeleton } from '../../components/States.tsx';
-import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { useViewWords } from '../../views/view-words.ts';
@@ -32,6 +30,7 @@ import { ViewTable } from '../../views/ViewTable.tsx';
 import { formatLocalisedDuration } from '../../words/format.ts';
 import { sayWording, useWords } from '../../words/words.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
+import { adviceHref } from '../runbooks/plan-address.ts';
 import { useSelectedRedisDatabase } from '../redis/RedisDatabasePicker.tsx';
 import { MarkCacheButton } from './MarkCacheButton.tsx';
 import en from './en.json';
@@ -109,16 +108,30 @@ export function CacheAdvice() {
   );
 }
 
-const BUTTONS = {
-  'redis.configure': 'configure',
+const BUTTONS: Readonly<Record<string, 'expire' | 'invalidate' | 'watch' | 'warm'>> = {
   'redis.expire-keys': 'expire',
+  'redis.invalidate-keys': 'invalidate',
   'redis.watch-misses': 'watch',
   'backup.restore': 'warm',
-} as const satisfies Record<AdvisedRunbook['id'], string>;
+};
+
+function AdviceButtons({
+  all,
+  kind = 'plain',
+}: {
+  readonly all: readonly Advice[];
+  readonly kind?: 'plain' | 'quiet';
+}) {
+  const t = useWords(en);
+  return all.map((advice) => (
+    <ButtonLink key={advice.runbookId} kind={kind} href={adviceHref(advice)}>
+      {t(BUTTONS[advice.runbookId] ?? 'configure', advice.parameters)}
+    </ButtonLink>
+  ));
+}
 
 function AdviceRow({ advice, onMarked }: { readonly advice: CacheRecommendation; readonly onMarked: () => void }) {
   const { says, reading, doubt, tone, runbooks, marks } = advice;
-  const t = useWords(en);
   const say = useViewWords();
   return (
     <li className="row flex-wrap justify-between gap-12">
@@ -128,11 +141,7 @@ function AdviceRow({ advice, onMarked }: { readonly advice: CacheRecommendation;
         {doubt && <p>{sayWording(doubt)}</p>}
       </div>
       <span className="row flex-wrap gap-10">
-        {runbooks.map(({ id, parameters }) => (
-          <ButtonLink key={id} href={href('runbooks', id, parameters)}>
-            {t(BUTTONS[id])}
-          </ButtonLink>
-        ))}
+        <AdviceButtons all={runbooks} />
         {marks.map((family) => (
           <MarkCacheButton key={`${family.database} ${family.pattern}`} family={family} onMarked={onMarked} />
         ))}
@@ -178,20 +187,8 @@ function ExpiryPanel({ report, onMarked }: { readonly report: CacheReport; reado
               const { runbooks, marks } = expiryOffers(family, report.database, expiry);
               return (
                 <span className="row justify-end gap-4">
-                  {family.withoutExpiry.value > 0 &&
-                    runbooks.map(({ id, parameters }) => (
-                      <ButtonLink key={id} kind="quiet" href={href('runbooks', id, parameters)}>
-                        {t('expire')}
-                      </ButtonLink>
-                    ))}
-                  {isKnownCache(family) && (
-                    <ButtonLink
-                      kind="quiet"
-                      href={href('runbooks', 'redis.invalidate-keys', keysOfCache(family, report.database))}
-                    >
-                      {t('invalidate')}
-                    </ButtonLink>
-                  )}
+                  {family.withoutExpiry.value > 0 && <AdviceButtons kind="quiet" all={runbooks} />}
+                  <AdviceButtons kind="quiet" all={invalidationOf(family, report.database)} />
                   {marks.map((each) => (
                     <MarkCacheButton key={each.pattern} family={each} onMarked={onMarked} isInRow />
                   ))}

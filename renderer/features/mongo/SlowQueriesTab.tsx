@@ -1,5 +1,6 @@
 // Slow queries by what they cost all together, and above them the indexes that are worth trying.
 
+import { suggestedIndexAdvice } from '../../../shared/advice/indexes.ts';
 import { useState } from 'react';
 import type { SlowQuery } from '../../../shared/contract/mongo/insight.ts';
 import {
@@ -8,7 +9,6 @@ import {
   replacedIndexesText,
   SLOW_QUERY_COLUMNS,
   slowQueriesSummary,
-  suggestedIndexParameters,
   indexSuggestionText,
 } from '../../../shared/views/mongo/insight.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
@@ -24,6 +24,7 @@ import { useShownProfileId } from '../../stores/profile-store.ts';
 import { MultiServerListPanel } from '../../views/MultiServerListPanel.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
+import { adviceHref } from '../runbooks/plan-address.ts';
 import en from './en.json';
 
 export function SlowQueriesTab() {
@@ -129,7 +130,7 @@ function Suggestion({ query }: { readonly query: SlowQuery }) {
   const say = useViewWords();
   const cost = indexCostText(query);
   const replaced = replacedIndexesText(query);
-  const parameters = suggestedIndexParameters(query.namespace, query.index!);
+  const advice = suggestedIndexAdvice(query.namespace, query.index!);
   return (
     <li className="row flex-wrap justify-between gap-x-16 gap-y-8">
       <div className="flex-[1_1_420px] min-w-0">
@@ -139,10 +140,10 @@ function Suggestion({ query }: { readonly query: SlowQuery }) {
         {replaced && <p className="small">{say(replaced)}</p>}
       </div>
       <span className="row gap-8">
-        <ButtonLink href={href('runbooks', 'mongo.try-index', { ...parameters, query: query.shape })}>
+        <ButtonLink href={href('runbooks', 'mongo.try-index', { ...advice.parameters, query: query.shape })}>
           {t('tryFirst')}
         </ButtonLink>
-        <ButtonLink href={href('runbooks', 'mongo.create-index', parameters)}>{t('build')}</ButtonLink>
+        <ButtonLink href={adviceHref(advice)}>{t('build')}</ButtonLink>
       </span>
     </li>
   );

@@ -4,7 +4,7 @@
 import { href } from '../../route.ts';
 import type { RunbookFormValues } from './form/form.ts';
 import { WORKER_LOCATIONS, type WorkerLocation } from '../../../shared/model/places/worker.ts';
-import type { RunState } from '../../../shared/model/run.ts';
+import type { RunState, SuggestedRunbook } from '../../../shared/model/run.ts';
 import { customRunbookId } from '../../../shared/runbook-id.ts';
 
 export interface PlanRouteParams {
@@ -25,6 +25,16 @@ export const OPENS_FORM = 'form.open';
 /** A plan with its form open, for a link that fills in the present values and leaves the new ones to the reader. */
 export function planFormHref(runbookId: string, parameters: RunbookFormValues): string {
   return href('runbooks', runbookId, { ...parameters, [OPENS_FORM]: 'true' });
+}
+
+/** Advice that leaves a value to the reader opens with its form. */
+export function adviceHref({
+  runbookId,
+  parameters = {},
+}: Pick<SuggestedRunbook, 'runbookId'> & Partial<SuggestedRunbook>): string {
+  return Object.values(parameters).includes('')
+    ? planFormHref(runbookId, parameters)
+    : planHref(runbookId, { parameters });
 }
 
 export function planHref(runbookId: string, address: Partial<PlanRouteParams> = {}): string {

@@ -1,5 +1,6 @@
 // How ready a connection is for production: ten areas of ten points, each earned by a reading.
 
+import type { Advice } from '../../advice/advice.ts';
 import type { Wording } from '../../text.ts';
 
 export const SCORECARD_AREAS = [
@@ -32,10 +33,13 @@ export interface ScorecardVerdict {
   readonly holdsMs?: number;
 }
 
-/** A runbook of the library, with values for its form; or, where no runbook can do it, the place in the console, as `#/…`. */
-export type ScorecardRemedy =
-  | { readonly runbookId: string; readonly parameters?: Readonly<Record<string, string>> }
-  | { readonly place: string; readonly says: Wording };
+/** A runbook that is complete but for what only a person knows; or, where no runbook can do it, the place in the console, as `#/…`. */
+export type ScorecardRemedy = Advice | { readonly place: string; readonly says: Wording };
+
+/** A look of an earlier release may name a runbook without its values. */
+export type StoredScorecardRemedy =
+  | ScorecardRemedy
+  | { readonly runbookId: string; readonly parameters?: Readonly<Record<string, string>> };
 
 /** What it takes to earn a point. The cheapest comes first. */
 export const REMEDY_EFFORT_LEVELS = ['minutes', 'hour', 'day', 'week'] as const;
@@ -55,7 +59,7 @@ export interface ScorecardPointResult extends Omit<ScorecardVerdict, 'state' | '
   readonly readAtMs: number;
   /** When an earned point goes stale; null for any other. */
   readonly staleAtMs: number | null;
-  readonly remedy: ScorecardRemedy;
+  readonly remedy: StoredScorecardRemedy;
 }
 
 /** One reading of all points. */

@@ -10,7 +10,6 @@ import type {
   ReplicaSetEvent,
   SlowQuery,
   SlowQueryList,
-  SuggestedIndex,
   MemberFailureImpact,
 } from '../../contract/mongo/insight.ts';
 import { text, type Text } from '../../text.ts';
@@ -57,13 +56,6 @@ export function slowQueriesSummary({ sinceMs, slowMs, leastSlowMs }: SlowQueryLi
 const FEW = 0.01;
 
 /** What `mongo.create-index` and `mongo.try-index` take for the suggested index. */
-export function suggestedIndexParameters(
-  namespace: string,
-  { keys, collation }: SuggestedIndex,
-): Record<string, string> {
-  return { namespace, keys, ...(collation !== undefined && { collation }) };
-}
-
 /** Says what the index would do. */
 export function indexSuggestionText({ index, namespace }: SlowQuery): Text | null {
   if (index === null) return null;

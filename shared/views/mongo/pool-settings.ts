@@ -45,7 +45,7 @@ export type PoolFinding =
 
 /** Where an application differs from the usual settings, as far as its connections show it. A setting counts once for each client. */
 export function connectionPoolFindings(row: ConnectionPoolRow): readonly PoolFinding[] {
-  const finding = TOOLS.test(row.application) ? null : poolFindingOf(row);
+  const finding = row.driver === '' || TOOLS.test(row.application) ? null : poolFindingOf(row);
   return [...(finding ? [finding] : []), ...(row.application === '' ? (['unnamed'] as const) : [])];
 }
 

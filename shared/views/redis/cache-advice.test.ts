@@ -127,7 +127,7 @@ test('memory that nobody uses leads to an expiry, unless the server is too young
   const old = report([{}], [FAMILY]);
   const [advice] = cacheRecommendations(old);
   assert.deepEqual(advice!.runbooks, [
-    { id: 'redis.expire-keys', parameters: { pattern: 'page:*', database: '0', after: '1 d' } },
+    { runbookId: 'redis.expire-keys', parameters: { pattern: 'page:*', database: '0', after: '1 d' } },
   ]);
   assert.equal(advice!.reading.values!['unused'], 270);
   assert.deepEqual(cacheRecommendations({ ...old, idleKnownMs: TTL_BUCKETS_MS['1 h'] }), []);

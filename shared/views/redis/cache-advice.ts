@@ -1,6 +1,7 @@
 // What could be better in a cache: each advice with the reading behind it, and the runbook that follows it. Only a known cache is offered a
 // TTL or an eviction policy.
 
+import { advise, type Advice } from '../../advice/advice.ts';
 import {
   describeKeyGroups,
   evictableData,
@@ -28,14 +29,9 @@ export interface CacheRecommendation {
   /** Why the usual remedy is not offered. */
   readonly doubt?: Wording;
   /** What follows it, the most likely first. */
-  readonly runbooks: readonly AdvisedRunbook[];
+  readonly runbooks: readonly Advice[];
   /** More would be offered if a person said that these are caches. */
   readonly marks: readonly KeyFamilyName[];
-}
-
-export interface AdvisedRunbook {
-  readonly id: 'redis.configure' | 'redis.expire-keys' | 'redis.watch-misses' | 'backup.restore';
-  readonly parameters: Readonly<Record<string, string>>;
 }
 
 const DAY_MS = TTL_BUCKETS_MS['1 d'];
@@ -53,7 +49,7 @@ export function cacheRecommendations(report: CacheReport): readonly CacheRecomme
   const fullest = [...primaries].sort((a, b) => shareUsed(b) - shareUsed(a))[0];
   if (fullest === undefined) return [];
   const advice = [
-    ...aboutDifferences(report.servers),
+    ...aboutDifferences(report),
     ...aboutQueues(report),
     ...aboutPolicy(report, primaries, fullest),
     ...aboutHits(report, primaries),
@@ -62,17 +58,29 @@ export function cacheRecommendations(report: CacheReport): readonly CacheRecomme
   return advice.sort((a, b) => Number(b.tone === 'critical') - Number(a.tone === 'critical'));
 }
 
-function configure(setting: string, value = ''): AdvisedRunbook {
-  return { id: 'redis.configure', parameters: value === '' ? { setting } : { setting, value } };
+/** Only replicas are changed, and only where their primaries agree. Otherwise a person must choose the value. */
+function likePrimaries(
+  { servers, uses }: CacheReport,
+  setting: string,
+  of: (server: CacheServerStats) => string,
+): readonly Advice[] {
+  const [value = '', ...others] = new Set(servers.filter(({ role }) => role === 'primary').map(of));
+  const differing = servers.filter((server) => of(server) !== value);
+  const isSafe =
+    setting === 'maxmemory'
+      ? differing.every(({ maxMemoryBytes }) => maxMemoryBytes > 0 && maxMemoryBytes < Number(value))
+      : !isEvicting(value) || evictsOnlyCaches(uses, value);
+  if (others.length > 0 || !isSafe) return [];
+  return [advise('redis.like-primary', { setting, value, nodes: differing.map(({ server }) => server).join(',') })];
 }
 
-function aboutDifferences(servers: readonly CacheServerStats[]): readonly CacheRecommendation[] {
+function aboutDifferences(report: CacheReport): readonly CacheRecommendation[] {
   const settings = [
     ['maxmemory-policy', ({ policy }: CacheServerStats) => policy],
     ['maxmemory', ({ maxMemoryBytes }: CacheServerStats) => String(maxMemoryBytes)],
   ] as const;
   return settings.flatMap(([setting, of]): readonly CacheRecommendation[] => {
-    const values = [...new Set(servers.map(of))];
+    const values = [...new Set(report.servers.map(of))];
     if (values.length < 2) return [];
     return [
       {
@@ -80,7 +88,7 @@ function aboutDifferences(servers: readonly CacheServerStats[]): readonly CacheR
         tone: 'attention',
         says: viewText('advice.differs', { setting }),
         reading: viewText('advice.differs.reading', { setting, values: values.sort().join(', ') }),
-        runbooks: [configure(setting)],
+        runbooks: likePrimaries(report, setting, of),
         marks: [],
       },
     ];
@@ -90,15 +98,15 @@ function aboutDifferences(servers: readonly CacheServerStats[]): readonly CacheR
 type Offers = Pick<CacheRecommendation, 'runbooks' | 'marks' | 'doubt'>;
 
 const MAX_MARKS = 3;
-const NO_EVICTION = configure('maxmemory-policy', 'noeviction');
+const NO_EVICTION = advise('redis.stop-evicting');
 
 /** Nothing where the machines have no room for it. */
-function moreMemory({ servers }: CacheReport): readonly AdvisedRunbook[] {
+export function moreMemory({ servers }: Pick<CacheReport, 'servers'>): readonly Advice[] {
   const value = suggestedMaxmemory(servers, 0);
-  const isMore = servers.some(({ maxMemoryBytes }) => maxMemoryBytes < Number.parseInt(value ?? '', 10) * 2 ** 20);
-  return isMore
-    ? [{ id: 'redis.configure', parameters: { setting: 'maxmemory', value: value!, only: 'tighter' } }]
-    : [];
+  const isMore = servers.some(
+    ({ maxMemoryBytes }) => maxMemoryBytes > 0 && maxMemoryBytes < Number.parseInt(value ?? '', 10) * 2 ** 20,
+  );
+  return isMore ? [advise('redis.more-memory', { value: value! })] : [];
 }
 
 /** None where the policy would evict a queue, sessions or locks anyway. */
@@ -111,7 +119,7 @@ function marksFor({ uses, database }: CacheReport, policy: string): readonly Key
 
 /** Offers the policy where it evicts only known caches, and otherwise says why not. */
 function policyOffers(report: CacheReport, policy: string): Offers {
-  if (evictsOnlyCaches(report.uses, policy)) return { runbooks: [configure('maxmemory-policy', policy)], marks: [] };
+  if (evictsOnlyCaches(report.uses, policy)) return { runbooks: [advise('cache.evict', { value: policy })], marks: [] };
   const others = evictableData(report.uses, policy);
   return {
     doubt: adviceWords(others.length === 0 ? 'noPolicy.unseen' : 'noPolicy', {
@@ -159,7 +167,7 @@ function aboutLimit(report: CacheReport, { server, usedBytes: used }: CacheServe
     report.servers.find((each) => isEvicting(each.policy) && !evictsOnlyCaches(report.uses, each.policy)) ?? {};
   if (policy !== undefined) return { ...advice, reading, ...policyOffers(report, policy), runbooks: [NO_EVICTION] };
   const value = suggestedMaxmemory(report.servers);
-  return { ...advice, reading, runbooks: value === null ? [] : [configure('maxmemory', value)], marks: [] };
+  return { ...advice, reading, runbooks: value === null ? [] : [advise('redis.limit-memory', { value })], marks: [] };
 }
 
 function aboutPolicy(
@@ -216,26 +224,31 @@ function aboutHits(report: CacheReport, primaries: readonly CacheServerStats[]):
   const reading = viewText('advice.hits.reading', { rate: Math.floor(rate * 1000) / 1000, evicted, expired });
   // Whether an evicted key was the one that was missed, no server tells.
   const id = evicted > 0 ? 'tooSmall' : 'notEvicted';
-  const watching: AdvisedRunbook = { id: 'redis.watch-misses', parameters: { database: String(report.database) } };
+  const watching = advise('cache.watch', { database: String(report.database) });
   const runbooks = [watching, ...(evicted > 0 ? moreMemory(report) : warming(report))];
   return [{ id, tone: 'attention', says: viewText(`advice.${id}`), reading, runbooks, marks: [] }];
 }
 
 /** Only the missing keys of a cache, with the time that they had left. Of other data it would bring back finished jobs and ended sessions. */
-function warming({ families, newestBackup: set, database }: CacheReport): readonly AdvisedRunbook[] {
+function warming({ families, newestBackup: set, database }: CacheReport): readonly Advice[] {
   const family = families.find(({ standing }) => standing === 'cache');
   if (set === null || family === undefined) return [];
-  const keys = { redisKeys: family.pattern, redisDatabase: String(database) };
-  const parameters = { set, what: 'redis', ...keys, redisConflict: 'skip', redisTimes: 'shift' };
-  return [{ id: 'backup.restore', parameters }];
+  return [advise('cache.warm', { set, redisKeys: family.pattern, redisDatabase: String(database) })];
 }
 
 type NamedFamily = KeyFamilyUse & { readonly pattern: string };
 
 /** The parameters with which a runbook changes the keys of this cache, and no others. */
-export function keysOfCache({ pattern, standing }: NamedFamily, database: number) {
+function keysOfCache({ pattern, standing }: NamedFamily, database: number) {
   const keys = standing === 'cache' ? { pattern } : { pattern: listKeyFamilies([pattern]), families: 'true' as const };
   return { ...keys, database: String(database) };
+}
+
+/** Lets the keys of a known cache expire gradually. */
+export function invalidationOf(family: NamedFamily, database: number): readonly Advice[] {
+  return isKnownCache(family)
+    ? [advise('cache.invalidate', { ...keysOfCache(family, database), within: '1 min' })]
+    : [];
 }
 
 /** Gives a TTL to the keys of a known cache that have none. */
@@ -245,7 +258,7 @@ export function expiryOffers(family: NamedFamily, database: number, after = '1 d
   if (standing === 'kept' || pattern === '*') return { runbooks: [], marks: [] };
   if (!isKnownCache(family)) return { runbooks: [], marks: [{ database, pattern }] };
   return {
-    runbooks: [{ id: 'redis.expire-keys', parameters: { ...keysOfCache(family, database), after } }],
+    runbooks: [advise('cache.expire', { ...keysOfCache(family, database), after })],
     marks: [],
   };
 }

@@ -1,9 +1,9 @@
 // The key families that may hold replaced MongoDB data, as the window and the command line show them.
 
+import { advise, type Advice } from '../../advice/advice.ts';
 import { viewText } from '../view.ts';
 import type { CacheCandidate, KeyFamilyName } from '../../contract/redis/cache-advice.ts';
 import { someOf } from '../../text.ts';
-import type { SuggestedRunbook } from '../../model/run.ts';
 
 /** Short, because clients read wrong values meanwhile. The plan shows the load that this puts on MongoDB. */
 const EXPIRE_WITHIN = '10s';
@@ -38,16 +38,15 @@ export function cacheEvidence({
 }
 
 /** One run for each Redis database. */
-export function invalidationOffers(families: readonly KeyFamilyName[]): readonly SuggestedRunbook[] {
-  return [...new Set(families.map(({ database }) => database))].map((database) => ({
-    runbookId: 'redis.invalidate-keys',
-    parameters: {
+export function invalidationOffers(families: readonly KeyFamilyName[]): readonly Advice[] {
+  return [...new Set(families.map(({ database }) => database))].map((database) =>
+    advise('cache.invalidate', {
       pattern: listKeyFamilies(families.filter((each) => each.database === database).map(({ pattern }) => pattern)),
       families: 'true',
       within: EXPIRE_WITHIN,
       database: String(database),
-    },
-  }));
+    }),
+  );
 }
 
 export function listKeyFamilies(patterns: readonly string[]): string {

@@ -156,7 +156,8 @@ test('only a known cache is offered a TTL, and it reaches no other key', async (
     'shop:*': 'kept',
   });
   for (const family of (await report()).families)
-    for (const { id, parameters } of expiryOffers(family, 0).runbooks) await runRunbook(on, id, parameters);
+    for (const { runbookId, parameters } of expiryOffers(family, 0).runbooks)
+      await runRunbook(on, runbookId, parameters);
   const keys = await redis.keys('*');
   const ttls = await Promise.all(keys.map((key) => redis.ttl(key)));
   const expiring = new Set(keys.filter((_, at) => ttls[at]! > 0).map((key) => key.replace(/\d+/, 'N')));

@@ -1,5 +1,7 @@
 // `marsad provision`: writes a kit into a folder, has it checked, and compares it with what is running.
 
+import { offeredCommand } from '../../../terminal/parameters.ts';
+import { blanksOf } from '../../../../shared/advice/advice.ts';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import {
@@ -22,7 +24,6 @@ import { runWithApp, addCommonCliOptions, type AppSession } from '../../../termi
 import { formatSection, formatTable } from '../../../terminal/table.ts';
 import { type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { terminalCommand, spokenLanguage, terminalWords } from '../../../terminal/words.ts';
-import { runbookCommand } from '../../../../shared/writers/marsad-command.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -170,9 +171,9 @@ function serverLines(
 ): readonly string[] {
   const language = spokenLanguage();
   const nextOf = ({ why, remedy }: ComparedConfigSetting): string => {
-    const run =
-      remedy?.runbookId && terminalCommand(runbookCommand('run', remedy.runbookId, remedy.parameters, profileId));
-    return [run, (why ?? remedy?.byHand)?.[language]].filter(Boolean).join('  # ');
+    const advice = remedy?.runbookId ? { runbookId: remedy.runbookId, parameters: remedy.parameters } : null;
+    const notes = [why ?? remedy?.byHand, ...(advice ? blanksOf(advice) : [])].map((words) => words?.[language]);
+    return [advice && terminalCommand(offeredCommand(advice, profileId)), ...notes].filter(Boolean).join('  # ');
   };
   const rows = lines
     .filter(({ state }) => all || state !== 'same')

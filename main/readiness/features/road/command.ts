@@ -1,5 +1,6 @@
 // `marsad scale-out`: where a connection stands on the road to a replica set and a cluster, and the command that leads on.
 
+import { blanksOf } from '../../../../shared/advice/advice.ts';
 import type { Command } from 'commander';
 import type { RoadToClusterProgress } from '../../../../shared/model/readiness/road.ts';
 import { wordingToText } from '../../../../shared/text.ts';
@@ -9,7 +10,7 @@ import { jsonOutputFields } from '../../../terminal/json-shape.ts';
 import { escapeMessageForTerminal } from '../../../terminal/printable.ts';
 import { addView } from '../../../terminal/view-command.ts';
 import { withFollowUpOptions, terminalWords } from '../../../terminal/words.ts';
-import { runbookCommand } from '../../../../shared/writers/marsad-command.ts';
+import { offeredCommand } from '../../../terminal/parameters.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -34,7 +35,7 @@ export function registerRoad(program: Command): void {
       const { id: profileId } = (await connectProfile(session)).profile;
       const road = await session.app.call('road.read', { profileId });
       const offer = road.stations.find(({ id }) => id === road.next)?.offer;
-      const command = offer ? runbookCommand('run', offer.runbookId, offer.parameters, profileId) : null;
+      const command = offer ? offeredCommand(offer, profileId) : null;
       return { ...road, command };
     },
     lines,
@@ -55,5 +56,6 @@ function lines({ stations, next, command, unfinishedRunId }: Shown, draw: Termin
     t('next', { title: coming.title[draw.language] }),
     draw.say(wordingToText(coming.felt)),
     ...(command === null ? [] : [`    ${withFollowUpOptions(escapeMessageForTerminal(command))}`]),
+    ...(coming.offer ? blanksOf(coming.offer) : []).map((words) => `    ${draw.say(wordingToText(words))}`),
   ];
 }

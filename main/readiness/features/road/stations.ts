@@ -1,5 +1,6 @@
 // Judges each station of the road by what was read, and names the runbook that leads there. Pure.
 
+import { advise, type Advice } from '../../../../shared/advice/advice.ts';
 import { ROAD_MILESTONES, type RoadMilestone, type RoadMilestoneId } from '../../../../shared/model/readiness/road.ts';
 import { wordingsOf, type Wording } from '../../../../shared/text.ts';
 import type { AppDriverModes } from '../../runbooks/road-parts.ts';
@@ -53,11 +54,7 @@ const ENOUGH = 3;
 const done = (seen: Wording): Verdict => ({ state: 'done', seen, offer: null });
 const unknown = (seen: Wording): Verdict => ({ state: 'unknown', seen, offer: null });
 const notUsed = (seen: Wording): Verdict => ({ state: 'not-used', seen, offer: null });
-const open = (seen: Wording, runbookId?: string, parameters = {}): Verdict => ({
-  state: 'open',
-  seen,
-  offer: runbookId === undefined ? null : { runbookId, parameters },
-});
+const open = (seen: Wording, offer: Advice | null = null): Verdict => ({ state: 'open', seen, offer });
 
 function spares({ labPlaces }: ScaleOutFacts, kind: string, used: readonly string[]): { readonly servers?: string } {
   const free = (labPlaces ?? []).filter((place) => place.kind === kind && !used.includes(place.address));
@@ -84,7 +81,7 @@ const JUDGES: Readonly<Record<RoadMilestoneId, (facts: ScaleOutFacts) => Verdict
   backup({ backup }) {
     if ('unread' in backup) return unknown(backup.unread);
     const { atMs } = backup;
-    return atMs === null ? open(words('backup.open'), 'backup.take') : done(words('backup.done', { atMs }));
+    return atMs === null ? open(words('backup.open'), advise('backup.take')) : done(words('backup.done', { atMs }));
   },
   apps(facts) {
     const { apps } = facts;
@@ -96,25 +93,27 @@ const JUDGES: Readonly<Record<RoadMilestoneId, (facts: ScaleOutFacts) => Verdict
     // One server is too few, whatever its health.
     if (apps.length >= 2 && silent.length > 0) return unknown(words('apps.silent', { names: silent.join(', ') }));
     const used = apps.map(({ address }) => address);
-    return apps.length >= 2 ? open(words('mend', { seen })) : open(seen, 'road.add-apps', spares(facts, 'app', used));
+    return apps.length >= 2
+      ? open(words('mend', { seen }))
+      : open(seen, advise('road.add-apps', spares(facts, 'app', used)));
   },
   set: ofMongo(({ name }) =>
-    name === null ? open(words('set.open'), 'road.replica-set') : done(words('set.done', { name })),
+    name === null ? open(words('set.open'), advise('road.replica-set')) : done(words('set.done', { name })),
   ),
   members: ofMongo(({ name, addresses, serving }, facts) => {
     const seen = name === null ? words('set.open') : words('members.seen', { serving, all: addresses.length });
     if (name !== null && serving >= ENOUGH) return done(seen);
     if (addresses.length >= ENOUGH) return open(words('mend', { seen }));
-    return open(seen, 'road.grow-set', spares(facts, 'mongod', addresses));
+    return open(seen, advise('road.grow-set', spares(facts, 'mongod', addresses)));
   }),
   cluster: ofRedis(({ mode }) =>
-    mode === 'cluster' ? done(words('cluster.done')) : open(words('cluster.open'), 'road.cluster-mode'),
+    mode === 'cluster' ? done(words('cluster.done')) : open(words('cluster.open'), advise('road.cluster-mode')),
   ),
   nodes: ofRedis(({ mode, addresses, primaries, copied }, facts) => {
     const seen = mode === 'cluster' ? words('nodes.seen', { primaries, copied }) : words('cluster.open');
     if (primaries >= ENOUGH && copied === primaries) return done(seen);
-    if (mode === 'cluster' && addresses.length > 1) return open(seen, 'redis.add-node');
-    return open(seen, 'road.grow-cluster', spares(facts, 'redis', addresses));
+    if (mode === 'cluster' && addresses.length > 1) return open(seen, advise('redis.add-node'));
+    return open(seen, advise('road.grow-cluster', spares(facts, 'redis', addresses)));
   }),
   clients({ apps, mongo, redis, wereSwitched }) {
     if (apps.length === 0) return unknown(words('no-apps'));
@@ -123,14 +122,14 @@ const JUDGES: Readonly<Record<RoadMilestoneId, (facts: ScaleOutFacts) => Verdict
     const saying = (mode: 'standalone' | undefined): string =>
       apps.flatMap(({ name, uses }) => (kinds.some((kind) => uses[kind] === mode) ? [name] : [])).join(', ');
     const [old, untold] = [saying('standalone'), saying(undefined)];
-    if (old !== '') return open(words('clients.open', { names: old }), 'road.switch-apps');
+    if (old !== '') return open(words('clients.open', { names: old }), advise('road.switch-apps'));
     if (untold === '') return done(words('clients.done'));
     if (wereSwitched) return done(words('clients.by-run'));
-    return { ...open(words('clients.untold', { names: untold }), 'road.switch-apps'), state: 'unknown' };
+    return { ...open(words('clients.untold', { names: untold }), advise('road.switch-apps')), state: 'unknown' };
   },
   slots: ofRedis(({ mode, owners }) => {
     const seen = mode === 'cluster' ? words('slots.seen', { owners }) : words('cluster.open');
-    return mode === 'cluster' && owners >= ENOUGH ? done(seen) : open(seen, 'road.spread-slots');
+    return mode === 'cluster' && owners >= ENOUGH ? done(seen) : open(seen, advise('road.spread-slots'));
   }),
 };
 

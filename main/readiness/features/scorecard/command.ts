@@ -5,7 +5,7 @@ import type {
   ScorecardPointResult,
   ScorecardReading,
   ScorecardHistoryEntry,
-  ScorecardRemedy,
+  StoredScorecardRemedy,
 } from '../../../../shared/model/readiness/scorecard.ts';
 import { wordingToText, type Wording } from '../../../../shared/text.ts';
 import {
@@ -38,6 +38,7 @@ import { formatCliDateTime, parseDurationOption } from '../../../terminal/figure
 import { jsonOutputFields } from '../../../terminal/json-shape.ts';
 import { writeExportedDocument } from '../../../terminal/printer.ts';
 import type { AppSession } from '../../../terminal/session.ts';
+import { adviceLines } from '../../../terminal/advice.ts';
 import { formatTable } from '../../../terminal/table.ts';
 import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
@@ -164,7 +165,7 @@ async function readCard(session: AppSession, asked: ScorecardOptions): Promise<C
   };
 }
 
-function wayOf(remedy: ScorecardRemedy): Pick<ShownPoint, 'command' | 'advice'> {
+function wayOf(remedy: StoredScorecardRemedy): Pick<ShownPoint, 'command' | 'advice'> {
   if ('place' in remedy) return { command: null, advice: remedy.says };
   return { command: offeredCommand(remedy), advice: null };
 }
@@ -174,13 +175,12 @@ function lines(card: Card, draw: TerminalRenderer): readonly string[] {
   const say = (words: Wording): string => draw.say(wordingToText(words));
   const stateOf = ({ state }: ScorecardPointResult): string =>
     draw.cell({ value: wordingToText(scorecardWords(`state.${state}`)), tone: TONES[state] });
-  const wayLine = ({ remedy }: ScorecardPointResult): string => {
-    return `  ${'place' in remedy ? `  → ${say(remedy.says)}` : draw.command(offeredCommand(remedy))}`;
-  };
+  const wayLines = ({ remedy }: ScorecardPointResult): readonly string[] =>
+    ('place' in remedy ? [`  → ${say(remedy.says)}`] : adviceLines(draw, remedy)).map((line) => `  ${line}`);
   const pointLines = (point: ScorecardPointResult): readonly string[] => [
     `${stateOf(point)}: ${say(point.title)}`,
     ...point.evidence.map((line) => `    ${say(line)}`),
-    ...(isPointMissingOrStale(point) ? [wayLine(point)] : []),
+    ...(isPointMissingOrStale(point) ? wayLines(point) : []),
   ];
   const bare = (rows: readonly (readonly string[])[]) => formatTable([{ title: '' }, { title: '' }], rows).slice(1);
   const shown = points.filter((point) => asked.all || isPointMissingOrStale(point) || point.state === 'unknown');
@@ -216,7 +216,7 @@ function lines(card: Card, draw: TerminalRenderer): readonly string[] {
     ...draw.section(
       say(scorecardWords('next')),
       next
-        ? [say(scorecardWords('goal', { title: next.title })), `    ${say(describeScoreGain(next))}`, wayLine(next)]
+        ? [say(scorecardWords('goal', { title: next.title })), `    ${say(describeScoreGain(next))}`, ...wayLines(next)]
         : [],
     ),
     ...(file === null ? [] : [t('written', { file })]),

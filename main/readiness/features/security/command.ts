@@ -1,5 +1,6 @@
 // `marsad security`: probes the connection's databases and site, and says what failed, with the evidence and the fix.
 
+import { adviceFromId } from '../../../../shared/advice/advice.ts';
 import { extname } from 'node:path';
 import { Option, type Command } from 'commander';
 import type { SecurityFinding, SecurityReport, SecuritySeverity } from '../../../../shared/model/readiness/security.ts';
@@ -14,7 +15,7 @@ import { styleTerminalText, writeExportedDocument } from '../../../terminal/prin
 import type { AppSession } from '../../../terminal/session.ts';
 import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
-import { runbookCommand } from '../../../../shared/writers/marsad-command.ts';
+import { adviceLines } from '../../../terminal/advice.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -103,11 +104,7 @@ async function read(session: AppSession, options: SecurityOptions) {
   const lines = (draw: TerminalRenderer): readonly string[] => [
     ...groupSecurityFindings(report.findings.filter(({ state }) => all || state !== 'passed')).flatMap((group) => {
       const runbook = group[0]!.fix?.runbook;
-      return [
-        ...linesOf(group, draw),
-        ...(runbook ? [draw.command(runbookCommand('run', runbook.id, runbook.parameters))] : []),
-        '',
-      ];
+      return [...linesOf(group, draw), ...(runbook ? adviceLines(draw, adviceFromId(runbook)) : []), ''];
     }),
     ...draw.section(
       t('limits'),

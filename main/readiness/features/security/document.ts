@@ -1,5 +1,6 @@
 // A report as a document: what failed first, each finding with its evidence and its fix.
 
+import { adviceFromId, blanksOf } from '../../../../shared/advice/advice.ts';
 import type { Profile } from '../../../../shared/model/profile.ts';
 import {
   countFindingsByState,
@@ -10,7 +11,7 @@ import {
 import type { ExportedDocument } from '../../../../shared/model/run.ts';
 import { say, wordingsOf, type Language } from '../../../../shared/text.ts';
 import * as md from '../../../../shared/writers/markdown.ts';
-import { runbookCommand } from '../../../../shared/writers/marsad-command.ts';
+import { offeredCommand } from '../../../terminal/parameters.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -75,7 +76,8 @@ function blocksOf(group: readonly SecurityFinding[], language: Language): readon
     ...(fix === null ? [] : [md.paragraph([md.strong(w('fix')[language]), ' ', fix.says[language]])]),
     md.codeBlock([
       ...(fix?.lines?.split('\n') ?? []),
-      ...(fix?.runbook ? [runbookCommand('run', fix.runbook.id, fix.runbook.parameters)] : []),
+      ...(fix?.runbook ? [offeredCommand(adviceFromId(fix.runbook))] : []),
     ]),
+    ...(fix?.runbook ? blanksOf(adviceFromId(fix.runbook)) : []).map((words) => md.paragraph(words[language])),
   ];
 }

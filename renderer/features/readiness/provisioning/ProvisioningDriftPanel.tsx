@@ -15,7 +15,7 @@ import { CheckboxField } from '../../../components/Field.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { ErrorState, Notice, Skeleton } from '../../../components/States.tsx';
-import { href } from '../../../route.ts';
+import { adviceHref } from '../../runbooks/plan-address.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useRunbook } from '../../../stores/runbooks-store.ts';
@@ -153,7 +153,7 @@ function WhatToDo({
     <div className="whitespace-normal">
       {remedy?.runbookId && (
         <a
-          href={href('runbooks', remedy.runbookId, remedy.parameters)}
+          href={adviceHref({ runbookId: remedy.runbookId, parameters: remedy.parameters })}
           className="text-information font-medium hover:underline"
         >
           {runbook ? sayText({ key: 'title' }, runbook.texts) : remedy.runbookId}

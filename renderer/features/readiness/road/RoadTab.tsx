@@ -16,6 +16,7 @@ import { useSelectedProfileRow, useShownProfileId } from '../../../stores/profil
 import { sayWording, useWords } from '../../../words/words.ts';
 import { openProfileEditor } from '../../profiles/use-chosen-profile.ts';
 import { RoadScoreComparison, ShopVisitorImpact } from './Witnesses.tsx';
+import { adviceHref } from '../../runbooks/plan-address.ts';
 import en from './en.json';
 import { CLASS_LAB_PROFILE } from '../../../../shared/model/places/class-lab-profile.ts';
 
@@ -109,7 +110,7 @@ function Next({ road: { stations, next, unfinishedRunId } }: { readonly road: Ro
         {offer === null && <p>{sayWording(seen)}</p>}
         <p className="text-muted">{sayWording(felt)}</p>
         {offer !== null && (
-          <ButtonLink kind="primary" href={href('runbooks', offer.runbookId, offer.parameters)}>
+          <ButtonLink kind="primary" href={adviceHref(offer)}>
             {t('plan')}
           </ButtonLink>
         )}
@@ -132,9 +133,7 @@ function WithoutNginx({ road: { stations, next, unfinishedRunId } }: { readonly 
     <Panel title={t('without')}>
       <div className="stack items-start gap-8">
         <p className="text-muted">{t('without.text')}</p>
-        <ButtonLink href={href('runbooks', station.offer.runbookId, station.offer.parameters)}>
-          {sayWording(station.title)}…
-        </ButtonLink>
+        <ButtonLink href={adviceHref(station.offer)}>{sayWording(station.title)}…</ButtonLink>
       </div>
     </Panel>
   );

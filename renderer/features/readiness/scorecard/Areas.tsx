@@ -4,7 +4,7 @@ import type { Health } from '../../../../shared/model/health.ts';
 import type {
   ScorecardArea,
   ScorecardPointResult,
-  ScorecardRemedy,
+  StoredScorecardRemedy,
 } from '../../../../shared/model/readiness/scorecard.ts';
 import {
   SCORECARD_HREF,
@@ -23,7 +23,7 @@ import { href, parseRoute } from '../../../route.ts';
 import { screenDefinition } from '../../../screens.ts';
 import { useRunbook } from '../../../stores/runbooks-store.ts';
 import { sayText, sayWording, useWords, getUiTranslator } from '../../../words/words.ts';
-import { planHref } from '../../runbooks/plan-address.ts';
+import { adviceHref } from '../../runbooks/plan-address.ts';
 import screenEn from '../en.json';
 import { READINESS_TABS } from '../tabs.ts';
 import en from './en.json';
@@ -127,7 +127,7 @@ function PointRow({ point }: { readonly point: ScorecardPointResult }) {
 }
 
 /** A runbook opens with its plan: nothing runs from here. */
-export function RemedyLink({ remedy }: { readonly remedy: ScorecardRemedy }) {
+export function RemedyLink({ remedy }: { readonly remedy: StoredScorecardRemedy }) {
   const t = useWords(en);
   const tabWords = useWords(screenEn);
   const runbook = useRunbook('runbookId' in remedy ? remedy.runbookId : '');
@@ -147,9 +147,7 @@ export function RemedyLink({ remedy }: { readonly remedy: ScorecardRemedy }) {
   const title = runbook ? sayText({ key: 'title' }, runbook.texts) : remedy.runbookId;
   return (
     <div className="mt-4">
-      <ButtonLink href={planHref(remedy.runbookId, { parameters: remedy.parameters ?? {} })}>
-        {t('plan', { title })}
-      </ButtonLink>
+      <ButtonLink href={adviceHref(remedy)}>{t('plan', { title })}</ButtonLink>
     </div>
   );
 }

@@ -1,12 +1,13 @@
 // One thing that was found, on all the servers that have it. It opens to its fix and its evidence.
 
+import { adviceFromId } from '../../../../shared/advice/advice.ts';
 import { ChevronDown } from 'lucide-react';
 import type { Health } from '../../../../shared/model/health.ts';
 import { isSeverityAtLeast, type SecurityFinding } from '../../../../shared/model/readiness/security.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { Code, CodeBlock, TextFileViewer } from '../../../components/Code.tsx';
 import { HealthIcon, Tag } from '../../../components/Health.tsx';
-import { href } from '../../../route.ts';
+import { adviceHref } from '../../runbooks/plan-address.ts';
 import { formatDateTime } from '../../../words/format.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import en from './en.json';
@@ -61,9 +62,7 @@ export function SecurityFindingRow({ group }: { readonly group: readonly Securit
               <p className="min-w-0 wrap-anywhere">
                 <span className="font-semibold">{t('fix')}</span> {sayWording(fix.says)}
               </p>
-              {fix.runbook && (
-                <ButtonLink href={href('runbooks', fix.runbook.id, fix.runbook.parameters)}>{t('runbook')}</ButtonLink>
-              )}
+              {fix.runbook && <ButtonLink href={adviceHref(adviceFromId(fix.runbook))}>{t('runbook')}</ButtonLink>}
             </div>
           )}
           {fix?.lines !== undefined && <TextFileViewer name={FILES[kind]} content={fix.lines} />}

@@ -1,5 +1,6 @@
 // A cell is one state of a deployment, played twice: on one side a person follows the board, and on its twin nobody does anything.
 
+import type { AdviceName } from '../../../../shared/advice/advice-table.ts';
 import type { Site } from './site.ts';
 
 /** Writes and reads with a plain driver, and shares no code with Marsad. */
@@ -21,6 +22,8 @@ export interface Scene {
   readonly app: Application;
   /** The id of the problem that the person takes up. Null: the board may show none, and the person takes up whatever it shows. */
   readonly problem: RegExp | null;
+  /** For advice outside the board: the command whose output the person follows, and a word that the followed line must have. */
+  readonly advisedBy?: { readonly command: readonly string[]; readonly about?: RegExp };
   /** The person takes every condition of a step to hold, except in these steps. */
   readonly untrue?: RegExp;
   /** Steps that nobody can do, such as starting a machine that is gone. */
@@ -31,6 +34,8 @@ export interface Scene {
   readonly byHand?: (text: string) => Promise<unknown>;
   /** What the person must end up having run, as `name:exit code`. In a cure's own state that is the cure, with 0. */
   readonly runs?: RegExp;
+  /** Runs on both sides once Marsad has the connection. */
+  readonly before?: () => Promise<unknown>;
   /** Runs on both sides, before links heal and servers return. */
   readonly later?: () => Promise<unknown>;
   /** Deliberate settings and rights, which must end as on the twin. */
@@ -38,7 +43,7 @@ export interface Scene {
 }
 
 export interface Cell {
-  /** Its name in main/fleet/diagnosis/cure-names.ts, or the id of a runbook that a problem offers without a step. */
+  /** Its name in main/fleet/diagnosis/cure-names.ts or, after `advice `, in shared/advice/advice-table.ts; or the id of a runbook that a problem offers without a step. */
   readonly cure: string;
   readonly state: string;
   readonly setUp: (site: Site) => Promise<Scene>;
@@ -52,6 +57,28 @@ export const OWN_STATE = 'own state';
 export function cellsOf(cure: string, own: Cell['setUp'], lookAlikes: Readonly<Record<string, Cell['setUp']>>): Cell[] {
   return Object.entries({ [OWN_STATE]: own, ...lookAlikes }).map(([state, setUp]) => ({ cure, state, setUp }));
 }
+
+export const ADVICE_PREFIX = 'advice ';
+
+/** In a look-alike the advice must not be offered, unless its scene says what `runs`. */
+export function adviceCellsOf(
+  name: AdviceName,
+  command: string,
+  own: AdviceSetUp,
+  lookAlikes: Readonly<Record<string, AdviceSetUp>>,
+): Cell[] {
+  return Object.entries({ [OWN_STATE]: own, ...lookAlikes }).map(([state, setUp]) => ({
+    cure: ADVICE_PREFIX + name,
+    state,
+    async setUp(site) {
+      const { about, ...scene } = await setUp(site);
+      const advisedBy = { command: command.split(' '), about };
+      return { problem: null, advisedBy, ...(state !== OWN_STATE && { runs: /^$/ }), ...scene };
+    },
+  }));
+}
+
+type AdviceSetUp = (site: Site) => Promise<Omit<Scene, 'problem'> & { readonly about?: RegExp }>;
 
 export interface SideResult {
   readonly ran: readonly string[];

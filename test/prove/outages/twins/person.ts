@@ -1,9 +1,10 @@
-// A trusting person who does what the board prints. They know whether a machine is running, and nothing about replication.
+// A trusting person who does what the board or other advice prints. They know whether a machine is running, and nothing about replication.
 
+import { ADVICE_TABLE, type AdviceRow } from '../../../../shared/advice/advice-table.ts';
 import assert from 'node:assert/strict';
 import { shellWords } from '../../../fixtures/processes/command-runner.ts';
 import { waitFor } from '../../../fixtures/wait-for.ts';
-import type { Scene } from './cell.ts';
+import { ADVICE_PREFIX, type Scene } from './cell.ts';
 import type { Site } from './site.ts';
 
 export interface Deeds {
@@ -40,6 +41,24 @@ export async function followBoard(site: Site, scene: Scene, awaited?: string): P
   return deeds;
 }
 
+/** Runs the first printed command that is this advice, word for word. Each blank in it must be explained on a line of its own. */
+export async function followAdvice(site: Site, scene: Scene, name: string): Promise<Deeds> {
+  const { runbookId, sets = {} }: AdviceRow = ADVICE_TABLE[name.slice(ADVICE_PREFIX.length)];
+  const { command: words, about = /^/ } = scene.advisedBy!;
+  const { code, stdout, stderr } = await site.marsad(...words);
+  console.error(stdout + stderr);
+  assert.ok(stdout !== '' && ![1, 2].includes(code!), stderr);
+  const wanted = [`run ${runbookId} `, ...Object.entries(sets).map(([key, value]) => ` ${key}=${value} `)];
+  const command = (stdout.match(/marsad run .*/g) ?? []).find(
+    (line) => wanted.every((part) => `${line} `.includes(part)) && about.test(line),
+  );
+  const deeds = { ran: [], rescued: [] };
+  if (command === undefined) return deeds;
+  for (const [, blank] of command.matchAll(BLANK)) assert.match(stdout, new RegExp(`^ +${blank}: \\w`, 'm'));
+  await run({ name, command }, site, scene, deeds);
+  return deeds;
+}
+
 const nameOf = ({ name, command }) => name ?? /^marsad plan ((?:redis|mongo)\.\S+)/.exec(command ?? '')?.[1];
 const BLANK = /(\w+)=…/g;
 
@@ -55,7 +74,7 @@ async function doByHand(text: string, site: Site, { byHand }: Scene): Promise<vo
 }
 
 async function run(step, site: Site, { answers = {}, byHand }: Scene, deeds: Deeds): Promise<void> {
-  const words = shellWords(step.command.replace('marsad plan ', '')).map((word) =>
+  const words = shellWords(step.command.replace(/^marsad (?:plan|run) /, '')).map((word) =>
     word === 'silent=unknown' && site.apart.length === 0
       ? 'silent=stopped'
       : word.replaceAll(BLANK, (_, name) => `${name}=${answers[name]}`),

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { OWN_STATE, type SideResult } from './cell.ts';
 import { CELLS } from './cells.ts';
-import { followBoard } from './person.ts';
+import { followAdvice, followBoard } from './person.ts';
 import { Site } from './site.ts';
 
 /** A fault that nobody cures never settles. This is longer than the Sentinels need to demote a primary that has returned. */
@@ -24,10 +24,12 @@ async function settle(): Promise<void> {
 }
 
 await site.connect(scene.connection, scene.env);
+await scene.before?.();
 const isOwn = state === OWN_STATE;
 const mustRun = isOwn || [0, 7].some((code) => scene.runs?.test(`${cure}:${code}`));
-const { ran, rescued } =
-  side === 'cured' ? await followBoard(site, scene, mustRun ? cure : undefined) : { ran: [], rescued: [] };
+const follow = () =>
+  scene.advisedBy ? followAdvice(site, scene, cure) : followBoard(site, scene, mustRun ? cure : undefined);
+const { ran, rescued } = side === 'cured' ? await follow() : { ran: [], rescued: [] };
 if (side === 'cured') assert.match(ran.join(), scene.runs ?? (isOwn ? new RegExp(`${cure}:0`) : /^/));
 
 const served = [await app.write('after-cure')];

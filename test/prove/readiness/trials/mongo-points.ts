@@ -38,19 +38,19 @@ async function sizes({ app, profileId }: TestConsole): Promise<RecordedFigureVal
   return [['data.bytes', rows.map(({ namespace, dataBytes }) => [namespace, dataBytes])]];
 }
 
+const enforceValidator = (on: TestConsole, namespace: string) =>
+  runRunbook(on, 'mongo.set-validator', { namespace, mode: 'refuse' });
+
 async function schemaOf({ expect }: TrialBench, { on, client, orders }: Awaited<ReturnType<typeof oneMongo>>) {
   await expect(on, 'schema.validators', 'unknown', /no collection yet/);
   await orders.insertMany(someOrders(2000));
   const open = await expect(on, 'schema.validators', 'missing', /shop.orders has 2,000 documents and no validator/);
-  await orders.insertOne({ user: 'nobody' });
-  await assert.rejects(followRemedy(on, open), /invalid: at least 1 document/);
-  await orders.deleteOne({ user: 'nobody' });
   await followRemedy(on, open);
+  const tried = await expect(on, 'schema.validators', 'missing', /only warns/);
+  assert.ok('place' in tried.remedy, 'a validator that has just been set is not enforced');
+  await enforceValidator(on, 'shop.orders');
   await expect(on, 'schema.validators', 'earned');
   await assert.rejects(orders.insertOne({ user: 'nobody', total: 1, state: 'open' }), { code: 121 });
-  await runRunbook(on, 'mongo.set-validator', { namespace: 'shop.orders', mode: 'warn' });
-  await followRemedy(on, await expect(on, 'schema.validators', 'missing', /only warns/));
-  await expect(on, 'schema.validators', 'earned');
 
   await expect(on, 'schema.document-size', 'earned', /2,000 of 2,000 documents/);
   const visits = client.db('shop').collection('visits');
@@ -105,8 +105,9 @@ async function indexesOf(
 
   await followRemedy(on, await expect(on, 'indexes.no-duplicates', 'missing', /does all the work of user_1/));
   const { remedy } = await expect(on, 'indexes.no-duplicates', 'missing', /is hidden/);
-  assert.ok('runbookId' in remedy);
-  await runRunbook(on, remedy.runbookId, { ...remedy.parameters, acceptVisible: 'true' });
+  assert.ok('place' in remedy, 'an index that has just been hidden is not dropped');
+  const hidden = { namespace: 'shop.orders', index: 'user_1' };
+  await runRunbook(on, 'mongo.drop-index', { ...hidden, action: 'drop', acceptVisible: 'true' });
   await expect(on, 'indexes.no-duplicates', 'earned');
 }
 
@@ -243,6 +244,7 @@ export const trials: readonly Trial[] = [
       for (const id of ['performance.mongo-latency', 'performance.mongo-cache', 'indexes.no-scans'])
         await expect(on, id, 'earned');
       await followRemedy(on, await expect(on, 'schema.validators', 'missing'));
+      await enforceValidator(on, 'shop.orders');
       await expect(on, 'schema.validators', 'earned');
     },
   },
@@ -256,6 +258,7 @@ export const trials: readonly Trial[] = [
       await shop.collection('zebras').insertMany(someOrders(30_000));
       const fresh = await bench.console({ mongo });
       await followRemedy(fresh, await bench.expect(fresh, 'schema.validators', 'missing', /shop.zebras/));
+      await enforceValidator(fresh, 'shop.zebras');
       await bench.expect(fresh, 'schema.validators', 'earned', /200 largest of 231 collections/);
       await bench.expect(fresh, 'schema.document-size', 'earned', /measured 519 of 30,199 documents/);
       await bench.expect(fresh, 'indexes.no-duplicates', 'earned');

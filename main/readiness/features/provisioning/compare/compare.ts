@@ -1,5 +1,6 @@
 // The kit beside what is running, server by server and line by line. It only reads, and runs no command on this machine.
 
+import { advise } from '../../../../../shared/advice/advice.ts';
 import { parseAddress } from '../../../../../shared/address.ts';
 import type { AppServersConfig } from '../../../../../shared/model/apps/app-tier.ts';
 import type {
@@ -95,7 +96,7 @@ export function compareNginxUpstreams(
     return compareConfigSetting(key, value, found, {
       isSame: () => plainWords(found) === plainWords(value),
       remedy: isDrained
-        ? remedyByRunbook('apps.undrain', { instance })
+        ? remedyByRunbook(advise('kit.undrain', { instance }))
         : manualRemedy(provisioningWording('hand.nginx')),
     });
   });

@@ -1,5 +1,6 @@
 // One line of a comparison. Only what was read is the same or differs; all else is not known, and says why.
 
+import type { Advice } from '../../../../../shared/advice/advice.ts';
 import { formatAddress } from '../../../../../shared/address.ts';
 import { AppError } from '../../../../../shared/errors.ts';
 import type { ComparedConfigSetting, ConfigDriftRemedy } from '../../../../../shared/model/readiness/provisioning.ts';
@@ -39,12 +40,8 @@ export function unknownSettingComparison(setting: string, wanted: string, why: W
   return { setting, wanted, running: null, state: 'unknown', why, remedy: null };
 }
 
-export function remedyByRunbook(
-  runbookId: string,
-  parameters: ConfigDriftRemedy['parameters'],
-  words: Wording | null = null,
-): ConfigDriftRemedy {
-  return { runbookId, parameters, byHand: words };
+export function remedyByRunbook(advice: Advice, words: Wording | null = null): ConfigDriftRemedy {
+  return { ...advice, byHand: words };
 }
 
 export function manualRemedy(words: Wording): ConfigDriftRemedy {

@@ -1,5 +1,6 @@
 // Which runbook closes a gap in the file of a member of a replica set, where that takes a restart.
 
+import { advise } from '../../../../../shared/advice/advice.ts';
 import type { ConfigDriftRemedy } from '../../../../../shared/model/readiness/provisioning.ts';
 import type { ServerSetting } from '../files/layout.ts';
 import { provisioningWording } from '../words.ts';
@@ -20,7 +21,7 @@ export function mongoConfigDriftRemedy(
   { member, wantsTls, valueOf }: Running,
 ): ConfigDriftRemedy {
   const restart = (words: ConfigDriftRemedy['byHand']) =>
-    remedyByRunbook('mongo.restart-members', { members: member }, words);
+    remedyByRunbook(advise('mongo.restart', { members: member }), words);
   const door = valueOf(LOGIN);
   const lacksTls = wantsTls && valueOf(TLS) === 'disabled';
   // mongo.require-login names this line only where it brings TLS. A member with TLS of its own keeps its rule for clients.
@@ -29,17 +30,16 @@ export function mongoConfigDriftRemedy(
   if (door === 'disabled' || door === 'transitionToAuth') {
     const tls = wantsTls ? 'yes' : 'no';
     return door === 'disabled' || lacksTls
-      ? remedyByRunbook('mongo.require-login', { step: 'prepare', tls }, provisioningWording('hand.enforce'))
-      : remedyByRunbook('mongo.require-login', { step: 'enforce', tls });
+      ? remedyByRunbook(advise('mongo.require-login', { step: 'prepare', tls }), provisioningWording('hand.enforce'))
+      : remedyByRunbook(advise('mongo.require-login', { step: 'enforce', tls }));
   }
   if (name === LOGIN) return restart(provisioningWording('hand.restart'));
   if (lacksTls)
     return remedyByRunbook(
-      'mongo.require-login',
-      { step: 'prepare', tls: 'yes' },
+      advise('mongo.require-login', { step: 'prepare', tls: 'yes' }),
       provisioningWording('hand.tlsSteps'),
     );
   return value === 'requireTLS'
-    ? remedyByRunbook('mongo.require-login', { step: 'enforce', tls: 'yes' })
+    ? remedyByRunbook(advise('mongo.require-login', { step: 'enforce', tls: 'yes' }))
     : restart(provisioningWording('hand.tlsSteps'));
 }

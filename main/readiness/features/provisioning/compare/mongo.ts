@@ -1,5 +1,6 @@
 // The kit's mongod files beside what the members run with, and which runbook closes each gap.
 
+import { advise } from '../../../../../shared/advice/advice.ts';
 import { formatAddress } from '../../../../../shared/address.ts';
 import { presentIn } from '../../../../../shared/model/health.ts';
 import type { MongoMember, MongoSummary } from '../../../../../shared/model/mongo.ts';
@@ -57,13 +58,13 @@ export async function compareMongoConfig(
   const [next] = missingProvisionedServers(layout, 'mongod', members);
   const address = next === undefined ? '' : formatAddress(next);
   const added = remedyByRunbook(
-    'mongo.add-member',
-    { address, kind: next?.isArbiter ? 'arbiter' : 'data' },
+    advise('mongo.add-member', { address, kind: next?.isArbiter ? 'arbiter' : 'data' }),
     provisioningWording('hand.startFirst', { server: address }),
   );
   const road = provisioningWording('hand.shape');
   const name = layout.answers.replicaSet;
-  const reshaped = mongo === 'replica-set' ? remedyByRunbook('road.replica-set', { name }, road) : manualRemedy(road);
+  const reshaped =
+    mongo === 'replica-set' ? remedyByRunbook(advise('road.replica-set', { name }), road) : manualRemedy(road);
   const grows = wanted > members.length && summary.mode === 'replica-set';
   const lines = [
     compareConfigSetting('mongo', mongo, summary.mode, { remedy: reshaped }),
@@ -92,7 +93,7 @@ async function compareMember(
     if (setting === 'replication.replSetName')
       return manualRemedy(provisioningWording(mode === 'standalone' ? 'hand.shape' : 'hand.setName'));
     if (mode === 'standalone') return manualRemedy(provisioningWording('hand.file'));
-    if (setting === OPLOG) return remedyByRunbook('mongo.resize-oplog', { sizeMb: value, member: name.label });
+    if (setting === OPLOG) return remedyByRunbook(advise('kit.oplog', { sizeMb: value, member: name.label }));
     return mongoConfigDriftRemedy(
       { name: setting, value },
       { member: name.label, wantsTls: layout.answers.tls, valueOf },

@@ -1,5 +1,6 @@
 // The kit's Redis and Sentinel files beside what the servers say: CONFIG GET, ACL LIST and SENTINEL MASTER.
 
+import { advise } from '../../../../../shared/advice/advice.ts';
 import { evictsOnlyCaches, isEvicting } from '../../../../../shared/advice/key-uses.ts';
 import { readKeyUses } from '../../../../inventory/key-uses.ts';
 import { formatAddress } from '../../../../../shared/address.ts';
@@ -78,11 +79,11 @@ function shapeLines(
   const road = provisioningWording('hand.shape');
   const reshaped =
     redis === 'cluster' && running === 'standalone'
-      ? remedyByRunbook('road.cluster-mode', {}, road)
+      ? remedyByRunbook(advise('road.cluster-mode'), road)
       : manualRemedy(road);
   const counted = manualRemedy(provisioningWording('hand.count'));
   const added = (server: string) =>
-    remedyByRunbook('redis.add-node', { server }, provisioningWording('hand.startFirst', { server }));
+    remedyByRunbook(advise('redis.add-node', { server }), provisioningWording('hand.startFirst', { server }));
   return [
     compareConfigSetting('redis', redis, running, { remedy: reshaped }),
     compareConfigSetting('redisServers', String(redisServers.length), String(nodes.length), {
@@ -150,14 +151,14 @@ async function compareNode(
       return manualRemedy(provisioningWording('hand.replicas'));
     if (name === 'maxmemory-policy' && !mayEvict) return manualRemedy(provisioningWording('hand.eviction'));
     const warning = name === 'protected-mode' && users === 'nopass' ? provisioningWording('hand.passwordFirst') : null;
-    return remedyByRunbook('redis.configure', { setting: name, value }, warning);
+    return remedyByRunbook(advise('kit.redis-setting', { setting: name, value: value || '""' }), warning);
   };
   const lines = redisSettings(layout, server)
     .filter(holds)
     .map((setting) => compareRedisSetting(setting, settings, remedyOf(setting)));
   const login = compareConfigSetting('user default', 'password', users, {
     isSame: (running) => running !== 'nopass',
-    remedy: remedyByRunbook('redis.acl-user', { user: 'default', change: 'set' }, provisioningWording('hand.password')),
+    remedy: remedyByRunbook(advise('redis.password', { user: 'default' }), provisioningWording('hand.password')),
   });
   return { kind: 'redis', server: formatAddress(node), file, lines: [...lines, login] };
 }
@@ -189,7 +190,7 @@ function compareSentinels(
       const isTooEarly = name === 'quorum' && all.length !== layout.answers.sentinels.length;
       const remedy = isTooEarly
         ? manualRemedy(provisioningWording('hand.count'))
-        : remedyByRunbook('redis.sentinel-set', { option: name, value });
+        : remedyByRunbook(advise('kit.sentinel-option', { option: name, value }));
       return compareConfigSetting(name, value, running, { remedy });
     });
     const { file } = matchServerToConfig(layout, 'sentinel', { host, port });

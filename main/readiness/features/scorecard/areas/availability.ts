@@ -1,5 +1,7 @@
 // High availability: whether the service goes on when one server, or one machine, is lost.
 
+import type { RedisNode } from '../../../../../shared/model/redis.ts';
+import { advise } from '../../../../../shared/advice/advice.ts';
 import { formatAddress } from '../../../../../shared/address.ts';
 import type { FleetState } from '../../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../../shared/model/health.ts';
@@ -34,7 +36,7 @@ const w = wordingsOf(en, ar);
 
 /** So many must vote for two of them to be a majority. */
 const VOTERS = 3;
-const ADD_MEMBER: ScorecardRemedy = { runbookId: 'mongo.add-member' };
+const ADD_MEMBER: ScorecardRemedy = advise('mongo.add-member');
 /** From one server it takes several runbooks, and their order matters. */
 const TO_SET: ScorecardRemedy = { place: '#/readiness?tab=road', says: w('to-set') };
 const TO_CLUSTER: ScorecardRemedy = { place: '#/readiness?tab=road', says: w('to-cluster') };
@@ -88,7 +90,7 @@ function redisCopiesOf(fleet: FleetState): ScorecardVerdict {
     if (standbys.includes('ready')) return pointEarned();
     if (standbys.includes('unknown')) return pointUnknown(w('redis-copies.unread', { server }));
     if (replicas.length > 0) return { ...pointMissing(w('redis-copies.unready', { server })), ...repair() };
-    const add = { runbookId: 'redis.add-node', parameters: { role: 'replica', primary: server } };
+    const add = advise('redis.add-node', { role: 'replica', primary: server });
     return { ...pointMissing(w('redis-copies.none', { server })), remedy: isCluster ? add : TO_CLUSTER };
   });
   return combineVerdicts([...copies, isCluster ? electors(voters, shards.length) : sentinels(sentinel)]);
@@ -96,7 +98,7 @@ function redisCopiesOf(fleet: FleetState): ScorecardVerdict {
 
 function electors(voters: number, shards: number): ScorecardVerdict {
   if (voters >= VOTERS) return pointEarned(w('redis-copies.cluster', { shards }));
-  const remedy = { runbookId: 'redis.add-node', parameters: { role: 'primary' } };
+  const remedy = advise('redis.add-node', { role: 'primary' });
   return { ...pointMissing(w('redis-copies.few-primaries', { voters })), remedy };
 }
 
@@ -104,12 +106,13 @@ function sentinels(group: SentinelGroup | undefined): ScorecardVerdict {
   if (group === undefined) return { ...pointMissing(w('redis-copies.nobody')), remedy: TO_CLUSTER };
   const opinions = sentinelMasterReports(group);
   const counted = w('redis-copies.sentinels', { sentinels: opinions.length });
-  if (opinions.length < VOTERS) return { ...pointMissing(counted), remedy: { runbookId: 'redis.sentinel-monitor' } };
+  if (opinions.length < VOTERS)
+    return { ...pointMissing(counted), remedy: { place: '#/redis?tab=sentinel', says: w('more-sentinels') } };
   if (opinions.every(({ hasQuorum }) => hasQuorum !== false))
     return opinions.some(({ hasQuorum }) => hasQuorum)
       ? pointEarned(counted)
       : pointUnknown(counted, w('redis-copies.quorum-unread'));
-  return { ...pointMissing(w('redis-copies.no-quorum')), remedy: { runbookId: 'redis.sentinel-reset' } };
+  return { ...pointMissing(w('redis-copies.no-quorum')), ...repair() };
 }
 
 const mongoCopies: ScorecardPoint = {
@@ -130,7 +133,7 @@ const redisCopies: ScorecardPoint = {
   title: w('redis-copies'),
   risk: w('redis-copies.risk'),
   effort: 'day',
-  remedy: { runbookId: 'redis.add-node' },
+  remedy: advise('redis.add-node'),
   freshMs: DAY_MS,
   needs: 'redis',
   read: ({ fleet }) => redisCopiesOf(fleet),
@@ -161,7 +164,7 @@ function redisHosts(fleet: FleetState): ScorecardVerdict {
   if (shards.length === 0) return pointUnknown(w('redis.no-primary'));
   if (hidesReplicas(fleet))
     return pointUnknown(w('redis-copies.unread', { server: formatAddress(shards[0]!.primary) }));
-  const remedy = isCluster ? { runbookId: 'redis.add-node', parameters: { role: 'replica' } } : TO_CLUSTER;
+  const remedy = isCluster ? advise('redis.add-node', { role: 'replica' }) : TO_CLUSTER;
   const together = shards.flatMap(({ primary, replicas }) => {
     const host = hostOf(machineHostOfNode(primary));
     const isApart = replicas.some((replica) => hostOf(machineHostOfNode(replica)) !== host);
@@ -172,10 +175,14 @@ function redisHosts(fleet: FleetState): ScorecardVerdict {
   const byHost = Map.groupBy(isCluster ? shards : [], ({ primary }) => hostOf(machineHostOfNode(primary)));
   const crowded = [...byHost].find(([, there]) => there.length * 2 >= shards.length);
   if (crowded === undefined) return pointEarned(w('hosts.redis'));
-  const [host, { length: there }] = crowded;
+  const [host, own] = crowded;
+  // The replica must lie where its promotion does not crowd another machine.
+  const isRoomy = (node: RedisNode): boolean =>
+    ((byHost.get(hostOf(machineHostOfNode(node)))?.length ?? 0) + 1) * 2 < shards.length;
+  const replica = bestFailoverReplica(own.flatMap(({ replicas }) => replicas).filter(isRoomy), fleet.redisFigures);
   return {
-    ...pointMissing(w('hosts.primaries', { host, there, shards: shards.length })),
-    remedy: { runbookId: 'redis.failover' },
+    ...pointMissing(w('hosts.primaries', { host, there: own.length, shards: shards.length })),
+    remedy: replica ? advise('redis.failover', { replica: replica.id }) : remedy,
   };
 }
 
@@ -229,10 +236,10 @@ const FAILOVERS = { redis: ['redis.failover', 'redis.sentinel-failover'], mongo:
 function wayToFailOver(kind: 'redis' | 'mongo', fleet: FleetState): Pick<ScorecardVerdict, 'remedy' | 'effort'> {
   const copies = kind === 'mongo' ? mongoCopiesOf(fleet) : redisCopiesOf(fleet);
   if (copies.state === 'missing') return { remedy: copies.remedy ?? ADD_MEMBER, effort: 'day' };
-  if (kind === 'mongo') return { remedy: { runbookId: 'mongo.failover' } };
-  if (fleet.redis!.sentinel !== undefined) return { remedy: { runbookId: 'redis.sentinel-failover' } };
+  if (kind === 'mongo') return { remedy: advise('mongo.failover') };
+  if (fleet.redis!.sentinel !== undefined) return { remedy: advise('redis.sentinel-failover') };
   const replica = bestFailoverReplica(shardsIn(fleet)[0]?.replicas ?? [], fleet.redisFigures);
-  return { remedy: { runbookId: 'redis.failover', ...(replica && { parameters: { replica: replica.id } }) } };
+  return replica ? { remedy: advise('redis.failover', { replica: replica.id }) } : repair();
 }
 
 async function readFailovers({ state, profileId, fleet }: ScorecardContext): Promise<ScorecardVerdict> {
@@ -257,7 +264,7 @@ const failoverDrill: ScorecardPoint = {
   title: w('drill'),
   risk: w('drill.risk'),
   effort: 'hour',
-  remedy: { runbookId: 'mongo.failover' },
+  remedy: advise('mongo.failover'),
   freshMs: DAY_MS,
   holdsMs: 90 * DAY_MS,
   needs: 'servers',

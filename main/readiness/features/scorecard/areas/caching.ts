@@ -1,5 +1,6 @@
 // Caching: whether Redis saves the database work, and stays within its memory.
 
+import { advise } from '../../../../../shared/advice/advice.ts';
 import { cacheRecommendations, evictableQueues, expiryOffers } from '../../../../../shared/views/redis/cache-advice.ts';
 import { describeKeyGroups, isKnownCache, mayBeCache } from '../../../../../shared/advice/key-uses.ts';
 import { formatAddress } from '../../../../../shared/address.ts';
@@ -54,7 +55,7 @@ const hitRate: ScorecardPoint = {
   title: w('hit-rate'),
   risk: w('hit-rate.risk'),
   effort: 'day',
-  remedy: { runbookId: 'redis.watch-misses' },
+  remedy: CACHE_ADVICE_TAB,
   async read(context) {
     const infos = await context.once(readRedisNodeInfos);
     if (infos.gaps.length > 0) return combineServerVerdicts(infos.gaps);
@@ -85,9 +86,11 @@ const hitRate: ScorecardPoint = {
         : w('hit-rate.recorded', { ...values, watchedMs: week.watchedMs });
     if (rate >= HIT_RATIO_GOAL) return pointEarned(line);
     const servers = await context.engine.contextOf(context.profileId, context.signal);
-    const owner = await readLookupOwner(servers, (await context.once(keySample)).report.uses);
+    const { uses, database } = (await context.once(keySample)).report;
+    const owner = await readLookupOwner(servers, uses);
     if (owner === 'other') return pointNotApplicable(line, w('hit-rate.others'));
-    return owner === 'cache' ? pointMissing(line) : pointUnknown(line, w('hit-rate.whose'));
+    if (owner === 'unknown') return pointUnknown(line, w('hit-rate.whose'));
+    return { ...pointMissing(line), remedy: advise('cache.watch', { database: String(database) }) };
   },
 };
 
@@ -209,15 +212,13 @@ function expiryOfCaches({ uses, families, database }: CacheReport, ofAll: Wordin
     const { lines, offers } = known.lines.length > 0 ? known : offersFor(({ purpose }) => purpose === 'cache');
     return withCacheOffers(pointMissing(w('expiry.caches', countOf(caches)), ...lines), offers);
   }
-  if (uses.groups.length === 0 || countOf([...caches, ...unknown]).share > MAX_LASTING) {
+  if (uses.groups.length === 0 || countOf(unknown).lasting > countOf(uses.groups).keys * MAX_LASTING) {
     const { lines, offers } = offersFor(({ standing }) => standing === 'unknown');
     return withCacheOffers(pointUnknown(ofAll, w('expiry.unknown'), ...lines), offers);
   }
-  const kept = w('expiry.kept', {
-    data: describeKeyGroups(uses.groups.filter((group) => group.purpose !== 'cache' && !mayBeCache(group))),
-  });
-  const rest = countOf([...caches, ...unknown]);
-  return rest.keys === 0 ? pointNotApplicable(kept) : pointEarned(w('expiry.share', rest), kept);
+  const others = uses.groups.filter(({ purpose }) => purpose !== 'cache');
+  const kept = w('expiry.kept', { data: describeKeyGroups(others) });
+  return caches.length === 0 ? pointNotApplicable(kept) : pointEarned(w('expiry.caches', countOf(caches)), kept);
 }
 
 /** Reading, deleting or moving such a key holds up every other client. */

@@ -1,5 +1,6 @@
 // Data management: whether the data can be brought back. Redis and MongoDB are judged apart, because a backup may hold only one of them.
 
+import { advise } from '../../../../../shared/advice/advice.ts';
 import { stat } from 'node:fs/promises';
 import { describeBackupInconsistency, describeBackupShrink } from '../../../../../shared/backups/mark-words.ts';
 import {
@@ -37,7 +38,7 @@ const w = wordingsOf(en, ar);
 
 /** A daily backup may take two hours longer than the day before. */
 const DAILY_MS = 26 * HOUR_MS;
-const TAKE: ScorecardRemedy = { runbookId: 'backup.take' };
+const TAKE: ScorecardRemedy = advise('backup.take');
 
 interface Kept {
   readonly side: DatabaseKind;
@@ -127,7 +128,7 @@ const recentBackup: ScorecardPoint = {
         atMs: restorableFacts(newest).momentMs,
         what: describeBackupShrink(shrink),
       });
-      return { ...pointMissing(shrunk), remedy: { runbookId: 'backup.accept-size', parameters: { set: newest.id } } };
+      return { ...pointMissing(shrunk), remedy: advise('backup.accept-size', { set: newest.id }) };
     }
     const marked = inconsistencyEvidence(newest, kept);
     const usable = sets.find((set) => isBestPossible(set, kept, context));
@@ -146,11 +147,11 @@ const proven: ScorecardPoint = {
   title: w('proven'),
   risk: w('proven.risk'),
   effort: 'minutes',
-  remedy: { runbookId: 'backup.drill', parameters: { set: 'newest' } },
+  remedy: advise('backup.drill', { set: 'newest' }),
   freshMs: DAY_MS,
   read: ofBackups((kept, context) => {
     const { kind, sets, all, newest } = kept;
-    const remedy = { runbookId: 'backup.drill', parameters: { set: newest.id } };
+    const remedy = advise('backup.drill', { set: newest.id });
     const tested = sets.filter((set) => set.proven !== null).toSorted((a, b) => b.proven!.atMs - a.proven!.atMs);
     const best = tested.find((set) => isBestPossible(set, kept, context));
     const last = best?.proven ?? undefined;
@@ -232,7 +233,7 @@ const secondStore: ScorecardPoint = {
   title: w('second-store'),
   risk: w('second-store.risk'),
   effort: 'hour',
-  remedy: { runbookId: 'backup.copy' },
+  remedy: { place: '#/backups', says: w('second-store.copy') },
   freshMs: DAY_MS,
   holdsMs: 7 * DAY_MS,
   read: ofBackups(async ({ kind, sets, newest, stores }) => {
@@ -247,7 +248,7 @@ const secondStore: ScorecardPoint = {
         remedy: { place: '#/backups', says: w('second-store.add') },
       };
     const help = {
-      remedy: { runbookId: 'backup.copy', parameters: { set: newest.id, to } },
+      remedy: advise('backup.copy', { set: newest.id, to }),
       effort: 'minutes',
     } as const;
     const twice = sets.find((set) => new Set(goodCopies(set).map((store) => disks.get(store))).size > 1);

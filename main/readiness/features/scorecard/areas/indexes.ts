@@ -1,9 +1,10 @@
 // Indexes: whether MongoDB has those it needs, and none that only cost.
 
+import { advise } from '../../../../../shared/advice/advice.ts';
 import type { IndexList, IndexRow, SlowQuery } from '../../../../../shared/contract/mongo/insight.ts';
 import type { ScorecardRemedy, ScorecardVerdict } from '../../../../../shared/model/readiness/scorecard.ts';
 import { wordingsOf } from '../../../../../shared/text.ts';
-import { suggestedIndexParameters } from '../../../../../shared/views/mongo/insight.ts';
+import { indexAdvice, indexRemoval, suggestedIndexAdvice } from '../../../../../shared/advice/indexes.ts';
 import { UNUSED_INDEX_WINDOW_MS } from '../../../../servers/mongo/queries/live-index.ts';
 import { MONGO_INSPECT_READ_OPTIONS } from '../../../../features/ask-members.ts';
 import { detectStoppedTtlMonitor } from '../../../../features/mongo-insight/expiry.ts';
@@ -18,7 +19,12 @@ import {
   type ScorecardPoint,
   type ScorecardContext,
 } from '../point.ts';
-import { queryEachCollection, largestCollections, type MeasuredCollection } from '../reads/collections.ts';
+import {
+  queryEachCollection,
+  largestCollections,
+  libraryCollections,
+  type MeasuredCollection,
+} from '../reads/collections.ts';
 import { lastSuccessfulRunMs, readRunsOfRunbooks, WEEK_MS } from '../reads/past.ts';
 import {
   unreadServerVerdicts,
@@ -44,12 +50,14 @@ interface Indexes {
   readonly leftOut: readonly ScorecardVerdict[];
 }
 
-async function allIndexes({ session, nowMs, signal, once }: ScorecardContext): Promise<Indexes> {
+async function allIndexes(context: ScorecardContext): Promise<Indexes> {
+  const { session, nowMs, signal, once } = context;
   const { measured, gapsAmong, gaps } = await once(largestCollections);
   const list = await readIndexes(
     session,
     nowMs,
     signal,
+    () => once(libraryCollections),
     measured.map(({ namespace }) => namespace),
   );
   const refused = list.refused.map((namespace) => pointUnknown(w('refused', { namespace })));
@@ -67,13 +75,9 @@ const about = ({ namespace, name, keys, because, sizeBytes }: IndexRow) => ({
   bytes: sizeBytes ?? 0,
 });
 
-/** The runbook hides an index first, and drops it in a second run. */
-function dropping({ namespace, name, kinds }: IndexRow): ScorecardRemedy {
-  return {
-    runbookId: 'mongo.drop-index',
-    parameters: { namespace, index: name, action: kinds.includes('hidden') ? 'drop' : 'hide' },
-  };
-}
+const INDEXES_TAB: ScorecardRemedy = { place: '#/mongo?tab=indexes', says: w('review') };
+
+const WATCH_HIDDEN: ScorecardRemedy = { place: '#/mongo?tab=queries', says: w('watch-hidden') };
 
 const declared: ScorecardPoint = {
   ...COMMON,
@@ -91,8 +95,12 @@ const declared: ScorecardPoint = {
     if (wanted.length === 0) return gaps.length > 0 ? combineServerVerdicts(gaps) : pointMissing(w('declared.none'));
     const faults = wanted.flatMap((row): ScorecardVerdict[] => {
       if (row.finding !== 'missing' && row.finding !== 'differs') return [];
-      const remedy = row.build ? { runbookId: 'mongo.create-index', parameters: row.build } : dropping(row);
-      return [{ ...pointMissing(w(`declared.${row.finding}`, about(row))), remedy }];
+      return [
+        {
+          ...pointMissing(w(`declared.${row.finding}`, about(row))),
+          remedy: indexAdvice(row, context.nowMs) ?? INDEXES_TAB,
+        },
+      ];
     });
     return combineServerVerdicts([...faults, pointEarned(w('declared.all', { wanted: wanted.length }))], gaps);
   },
@@ -129,7 +137,7 @@ const noScans: ScorecardPoint = {
     if (faults.length > 0) return combineServerVerdicts(faults);
     const { slowMs, sinceMs } = slow;
     if (slowMs !== null && slowMs > HIGHEST_SLOW_MS) {
-      const remedy = { runbookId: 'mongo.profiler', parameters: { level: 'off', slowMs: '100' } };
+      const remedy = advise('mongo.slow-log');
       return { ...pointUnknown(w('no-scans.blind', { slowMs })), remedy };
     }
     const traffic = mongoTraffic(statuses);
@@ -152,7 +160,7 @@ function scanning({ namespace, shape, count, meanMs, index }: SlowQuery): Scorec
     ? verdict
     : {
         ...verdict,
-        remedy: { runbookId: 'mongo.create-index', parameters: suggestedIndexParameters(namespace, index) },
+        remedy: suggestedIndexAdvice(namespace, index),
       };
 }
 
@@ -192,13 +200,20 @@ const noDuplicates: ScorecardPoint = {
   title: w('no-duplicates'),
   risk: w('no-duplicates.risk'),
   effort: 'day',
-  remedy: { runbookId: 'mongo.drop-index' },
+  remedy: INDEXES_TAB,
   async read(context) {
     const { list, gaps, leftOut } = await context.once(allIndexes);
     const faults = list.rows.flatMap((row): ScorecardVerdict[] => {
       const key =
         row.finding === 'redundant' ? 'redundant' : onlyFinds(row) && row.kinds.includes('hidden') ? 'hidden' : null;
-      return key === null ? [] : [{ ...pointMissing(w(`no-duplicates.${key}`, about(row))), remedy: dropping(row) }];
+      return key === null
+        ? []
+        : [
+            {
+              ...pointMissing(w(`no-duplicates.${key}`, about(row))),
+              remedy: indexRemoval(row, context.nowMs) ?? WATCH_HIDDEN,
+            },
+          ];
     });
     const indexes = list.rows.filter(({ finding }) => finding !== 'missing').length;
     return combineServerVerdicts([...faults, pointEarned(w('no-duplicates.none', { indexes }))], gaps, leftOut);
@@ -212,7 +227,7 @@ const used: ScorecardPoint = {
   title: w('used'),
   risk: w('used.risk'),
   effort: 'day',
-  remedy: { runbookId: 'mongo.drop-index' },
+  remedy: INDEXES_TAB,
   async read(context) {
     const { list, gaps, leftOut } = await context.once(allIndexes);
     const rows = list.rows.filter(onlyFinds);
@@ -221,7 +236,8 @@ const used: ScorecardPoint = {
     const faults = rows.flatMap((row): ScorecardVerdict[] => {
       if (row.uses === null || row.sinceMs === null) return [pointUnknown(w('used.uncounted', about(row)))];
       const values = { ...about(row), spanMs: Math.max(0, context.nowMs - row.sinceMs) };
-      if (row.finding === 'unused') return [{ ...pointMissing(w('used.never', values)), remedy: dropping(row) }];
+      if (row.finding === 'unused')
+        return [{ ...pointMissing(w('used.never', values)), remedy: indexRemoval(row, context.nowMs) ?? WATCH_HIDDEN }];
       // After a month, one that has no such finding is the index of a shard key, or is named as redundant.
       return row.uses === 0 && values.spanMs < UNUSED_INDEX_WINDOW_MS ? [pointUnknown(w('used.not-yet', values))] : [];
     });

@@ -123,13 +123,8 @@ const noCritical: ScorecardPoint = {
   read({ fleet, session }) {
     const problems = sortProblemsBySeverity(fleet.problems);
     const critical = problems.filter(({ health }) => health === 'critical');
-    const runbook = critical[0]?.runbook;
-    if (critical.length > 0) {
-      return {
-        ...pointMissing(...critical.map(({ title }) => engineTextToWording(title))),
-        ...(runbook && { remedy: { runbookId: runbook.id, parameters: runbook.parameters } }),
-      };
-    }
+    // A cure has steps and conditions, which only the board shows.
+    if (critical.length > 0) return pointMissing(...critical.map(({ title }) => engineTextToWording(title)));
     const unread = problems.filter(({ health }) => health === 'unknown');
     if (unread.length > 0) return pointUnknown(...unread.map(({ title }) => engineTextToWording(title)));
     if (session.redis === null && session.mongo === null) return pointNotApplicable(w('no-critical.no-servers'));

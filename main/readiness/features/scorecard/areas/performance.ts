@@ -1,5 +1,6 @@
 // Performance: whether the servers answer quickly under the work they really have. An idle server earns nothing here.
 
+import { advise } from '../../../../../shared/advice/advice.ts';
 import type { Document } from 'mongodb';
 import { formatAddress } from '../../../../../shared/address.ts';
 import { presentIn } from '../../../../../shared/model/health.ts';
@@ -162,7 +163,7 @@ async function slowLogLimits({ session, signal }: ScorecardContext) {
       : [
           {
             ...pointUnknown(w('redis-commands.blind', { server, setting })),
-            remedy: { runbookId: 'redis.configure', parameters: { setting, value } },
+            remedy: advise('redis.slow-log', { setting, value }),
           },
         ],
   );

@@ -1,5 +1,8 @@
 // Scalability: whether there is room for more, and whether anybody has tried it.
 
+import { moreMemory } from '../../../../../shared/views/redis/cache-advice.ts';
+import { keySample } from '../reads/keys.ts';
+import { advise } from '../../../../../shared/advice/advice.ts';
 import { formatAddress } from '../../../../../shared/address.ts';
 import { presentIn } from '../../../../../shared/model/health.ts';
 import type { ScorecardRemedy, ScorecardVerdict } from '../../../../../shared/model/readiness/scorecard.ts';
@@ -44,15 +47,15 @@ const w = wordingsOf(en, ar);
 
 const MAX_USED = 0.8;
 
-const REMEDIES = {
-  disk: { runbookId: 'issue.disk-full' },
-  connections: { place: '#/mongo?tab=operations', says: w('headroom.pools') },
-  memory: { runbookId: 'redis.configure', parameters: { setting: 'maxmemory', value: '' } },
-  clients: { runbookId: 'redis.configure', parameters: { setting: 'maxclients', value: '' } },
-} as const satisfies Readonly<Record<string, ScorecardRemedy>>;
+async function remedyFor(kind: Resource['kind'], context: ScorecardContext, limit = 0): Promise<ScorecardRemedy> {
+  if (kind === 'disk') return advise('disk.full');
+  if (kind === 'connections') return { place: '#/mongo?tab=operations', says: w('headroom.pools') };
+  if (kind === 'clients') return advise('redis.more-clients', { value: String(2 * limit) });
+  return moreMemory((await context.once(keySample)).report)[0] ?? { place: '#/cache', says: w('headroom.no-room') };
+}
 
 interface Resource {
-  readonly kind: keyof typeof REMEDIES;
+  readonly kind: 'disk' | 'connections' | 'memory' | 'clients';
   readonly server: string;
   readonly used: number | null;
   readonly limit: number | null;
@@ -78,13 +81,13 @@ const headroom: ScorecardPoint = {
     const verdicts = reported
       .toSorted((a, b) => b.share - a.share)
       .filter(({ share }, place) => place === 0 || share > MAX_USED)
-      .map(({ kind, ...figures }): ScorecardVerdict => {
+      .map(async ({ kind, ...figures }): Promise<ScorecardVerdict> => {
         const line = w(`headroom.${kind}`, figures);
         return figures.share > MAX_USED
-          ? { ...pointMissing(line), remedy: REMEDIES[kind] }
+          ? { ...pointMissing(line), remedy: await remedyFor(kind, context, figures.limit) }
           : pointEarned(w('headroom.fullest'), line);
       });
-    return combineServerVerdicts(verdicts, gaps, untold);
+    return combineServerVerdicts(await Promise.all(verdicts), gaps, untold);
   },
 };
 
@@ -146,18 +149,18 @@ const outlook: ScorecardPoint = {
       once(readRedisNodeInfos),
       once(memberStatuses),
     ]);
-    const judge = (
+    const judge = async (
       kind: 'disk' | 'memory',
       server: string,
       line: MonitoredSeries | undefined,
       end: number,
-    ): ScorecardVerdict => {
+    ): Promise<ScorecardVerdict> => {
       if (!hasEnoughHistory(line)) return historyTooShortVerdict(server, line);
       const leftMs = (predictLimitReachedMs(line.samples, end) ?? Infinity) - nowMs;
       const values = { server, what: w(`resource.${kind}`), watchedMs: line.watchedMs };
       if (leftMs === Infinity) return pointEarned(w('outlook.steady', values));
       const said = w('outlook.full', { ...values, leftMs: Math.max(0, leftMs) });
-      return leftMs < AHEAD_MS ? { ...pointMissing(said), remedy: REMEDIES[kind] } : pointEarned(said);
+      return leftMs < AHEAD_MS ? { ...pointMissing(said), remedy: await remedyFor(kind, context) } : pointEarned(said);
     };
     const verdicts = [
       ...statuses.answered.map(({ of, server }) => judge('disk', server, disks.get(of.key), 0)),
@@ -173,7 +176,7 @@ const outlook: ScorecardPoint = {
             : pointNotApplicable(w('outlook.evicts', { server }));
         }),
     ];
-    return combineServerVerdicts(verdicts, statuses.gaps, infos.gaps);
+    return combineServerVerdicts(await Promise.all(verdicts), statuses.gaps, infos.gaps);
   },
 };
 
@@ -187,7 +190,7 @@ const evenShards: ScorecardPoint = {
   title: w('even-shards'),
   risk: w('even-shards.risk'),
   effort: 'day',
-  remedy: { runbookId: 'redis.rebalance' },
+  remedy: advise('redis.rebalance', { by: 'keys' }),
   freshMs: DAY_MS,
   needs: 'redis',
   async read({ fleet, once }) {
@@ -198,7 +201,7 @@ const evenShards: ScorecardPoint = {
         remedy: { place: '#/readiness?tab=road', says: w('even-shards.do') },
       };
     if (primaries.length < 2)
-      return { ...pointMissing(w('even-shards.alone')), remedy: { runbookId: 'redis.add-node' } };
+      return { ...pointMissing(w('even-shards.alone')), remedy: advise('redis.add-node', { role: 'primary' }) };
     const { answered, gaps } = await once(readRedisNodeInfos);
     const shards = primaries.flatMap((node) => {
       const info = answered.find(({ of }) => of.id === node.id)?.answer;
@@ -233,7 +236,7 @@ const evenShards: ScorecardPoint = {
       off,
       most: MAX_OFF,
     });
-    if (off > MAX_OFF) return { ...pointMissing(line), remedy: { runbookId: 'redis.rebalance', parameters: { by } } };
+    if (off > MAX_OFF) return { ...pointMissing(line), remedy: advise('redis.rebalance', { by }) };
     return by === 'slots' ? pointUnknown(line, w('even-shards.few', { least: LEAST.keys })) : pointEarned(line);
   },
 };
@@ -250,7 +253,7 @@ const loadTest: ScorecardPoint = {
   title: w('load-test'),
   risk: w('load-test.risk'),
   effort: 'day',
-  remedy: { runbookId: 'apps.load' },
+  remedy: advise('apps.load'),
   freshMs: DAY_MS,
   holdsMs: TESTED_MS,
   needs: 'servers',

@@ -1,11 +1,25 @@
 // Schema design: whether the data have a shape that lasts.
 
+import { advise } from '../../../../../shared/advice/advice.ts';
 import type { Document } from 'mongodb';
 import type { ScorecardVerdict } from '../../../../../shared/model/readiness/scorecard.ts';
 import { wordingsOf } from '../../../../../shared/text.ts';
 import { MONGO_INSPECT_READ_OPTIONS } from '../../../../features/ask-members.ts';
-import { DAY_MS, pointEarned, pointMissing, pointUnknown, type ScorecardPoint } from '../point.ts';
-import { queryEachCollection, largestCollections, type MeasuredCollection } from '../reads/collections.ts';
+import {
+  DAY_MS,
+  pointEarned,
+  pointMissing,
+  pointNotApplicable,
+  pointUnknown,
+  type ScorecardContext,
+  type ScorecardPoint,
+} from '../point.ts';
+import {
+  queryEachCollection,
+  largestCollections,
+  libraryCollections,
+  type MeasuredCollection,
+} from '../reads/collections.ts';
 import { keySample } from '../reads/keys.ts';
 import {
   hasEnoughHistory,
@@ -15,7 +29,7 @@ import {
   historyTooShortVerdict,
   type MonitoredSeries,
 } from '../reads/past.ts';
-import { highestBy, combineServerVerdicts, sum } from '../reads/servers.ts';
+import { adminCommand, queryMembersForScorecard, highestBy, combineServerVerdicts, sum } from '../reads/servers.ts';
 import ar from './schema.ar.json' with { type: 'json' };
 import en from './schema.en.json' with { type: 'json' };
 
@@ -30,12 +44,16 @@ const validators: ScorecardPoint = {
   title: w('validators'),
   risk: w('validators.risk'),
   effort: 'hour',
-  remedy: { runbookId: 'mongo.set-validator' },
+  remedy: { place: '#/mongo?tab=data', says: w('validators.do') },
   freshMs: DAY_MS,
   needs: 'mongo',
   async read(context) {
     const { measured, limits, gaps, gapsAmong } = await context.once(largestCollections);
-    const large = measured.filter(({ documents }) => documents >= MIN_DOCUMENTS);
+    const all = measured.filter(({ documents }) => documents >= MIN_DOCUMENTS);
+    const owned = all.some((each) => guardOf(each) !== 'refuses') ? await context.once(libraryCollections) : new Set();
+    const large = all.filter(({ namespace }) => !owned.has(namespace));
+    if (large.length === 0 && all.length > 0)
+      return combineServerVerdicts([pointNotApplicable(w('validators.owned'))], gaps);
     if (large.length === 0)
       return combineServerVerdicts(
         gaps.length > 0 ? gaps : [pointUnknown(w('validators.small', { least: MIN_DOCUMENTS }))],
@@ -53,14 +71,37 @@ const validators: ScorecardPoint = {
         documents: each.documents,
       }),
     );
-    // A validator that is there stays as it is: the runbook switches it on. Without the right to read there is no suggestion.
-    const first = open[0]!;
-    const [validator] =
-      guardOf(first) === 'none' ? (await queryEachCollection(context, [first], suggestedValidator)).found : [];
-    const parameters = { namespace: first.namespace, ...(validator && { validator }) };
-    return { ...pointMissing(...lines), remedy: { runbookId: 'mongo.set-validator', parameters } };
+    return { ...pointMissing(...lines), ...(await validatorRemedy(context, open[0]!)) };
   },
 };
+
+/** The log entry "Document would fail validation". */
+const WOULD_FAIL = '"id":20294,';
+
+/** A rule that is drawn from a sample may not fit what the application writes next. So it only warns at first, for at least a day. */
+async function validatorRemedy(
+  context: ScorecardContext,
+  first: MeasuredCollection,
+): Promise<Pick<ScorecardVerdict, 'remedy'>> {
+  const { namespace, options } = first;
+  if (guardOf(first) === 'none') {
+    const [validator] = (await queryEachCollection(context, [first], suggestedValidator)).found;
+    return validator ? { remedy: advise('validator.try', { namespace, validator }) } : {};
+  }
+  if (options['validationLevel'] === 'off') return { remedy: advise('validator.try', { namespace }) };
+  const [runs, logs] = await Promise.all([
+    readRunsOfRunbooks(context, 'mongo.set-validator'),
+    queryMembersForScorecard(context, (client) => adminCommand(client, { getLog: 'global' })),
+  ]);
+  const hasWarned = logs.answered.some(({ answer }) =>
+    (answer['log'] as readonly string[]).some(
+      (line) => line.includes(WOULD_FAIL) && line.includes(JSON.stringify(namespace)),
+    ),
+  );
+  const isTried = logs.gaps.length === 0 && context.nowMs - lastSuccessfulRunMs(runs, namespace) >= DAY_MS;
+  if (isTried && !hasWarned) return { remedy: advise('validator.enforce', { namespace }) };
+  return { remedy: { place: '#/mongo?tab=data', says: w(hasWarned ? 'validators.warned' : 'validators.wait') } };
+}
 
 function guardOf({ options }: MeasuredCollection): 'none' | 'idle' | 'refuses' {
   if (Object.keys((options['validator'] ?? {}) as Document).length === 0) return 'none';
@@ -169,7 +210,7 @@ const growth: ScorecardPoint = {
   title: w('growth'),
   risk: w('growth.risk'),
   effort: 'hour',
-  remedy: { runbookId: 'mongo.archive' },
+  remedy: { place: '#/mongo?tab=data', says: w('growth.do') },
   freshMs: DAY_MS,
   needs: 'mongo',
   async read(context) {
@@ -190,7 +231,11 @@ const growth: ScorecardPoint = {
           indexes.every(({ ttlSeconds }) => ttlSeconds === null),
       )
       .filter(({ namespace }) => context.nowMs - lastSuccessfulRunMs(archives, namespace) > ARCHIVED_MS);
-    const faults = unbounded.flatMap((each) => growthOf(each, lines.get(each.namespace)) ?? []);
+    // An archive would take waiting jobs, or a part of each file.
+    const owned = unbounded.length > 0 ? await context.once(libraryCollections) : new Set();
+    const faults = unbounded.flatMap(
+      (each) => growthOf(each, lines.get(each.namespace), owned.has(each.namespace)) ?? [],
+    );
     return combineServerVerdicts(
       [...faults, pointEarned(w('growth.none', { watchedMs: longest.watchedMs, least: MIN_GROWING_BYTES }), ...limits)],
       gaps,
@@ -203,6 +248,7 @@ const growth: ScorecardPoint = {
 function growthOf(
   { namespace, dataBytes }: MeasuredCollection,
   line: MonitoredSeries | undefined,
+  isOwned: boolean,
 ): ScorecardVerdict | null {
   if (!hasEnoughHistory(line)) return historyTooShortVerdict(namespace, line);
   const [first, last] = [line.samples[0]!, line.samples.at(-1)!];
@@ -211,7 +257,7 @@ function growthOf(
   if (grown <= 0 || doublesMs > DOUBLES_MS) return null;
   return {
     ...pointMissing(w('growth.fast', { namespace, dataBytes, grown, spanMs, doublesMs })),
-    remedy: { runbookId: 'mongo.archive', parameters: { namespace } },
+    ...(!isOwned && { remedy: advise('mongo.archive', { namespace }) }),
   };
 }
 
@@ -224,7 +270,7 @@ const keyNames: ScorecardPoint = {
   title: w('key-names'),
   risk: w('key-names.risk'),
   effort: 'day',
-  remedy: { runbookId: 'redis.rename-keys' },
+  remedy: { place: '#/redis?tab=keys', says: w('key-names.do') },
   freshMs: DAY_MS,
   needs: 'redis',
   async read(context) {

@@ -1,5 +1,6 @@
 // Security: what the probes find now, and whether the audit log is whole. A look probes once, however many points ask.
 
+import { adviceFromId } from '../../../../../shared/advice/advice.ts';
 import {
   groupSecurityFindings,
   type SecurityFinding,
@@ -43,7 +44,7 @@ function verdictOf(findings: readonly SecurityFinding[]): ScorecardVerdict {
       return {
         state: STATES[state],
         evidence: [w('on', { targets, says: says[0]! })],
-        ...(runbook && { remedy: { runbookId: runbook.id, parameters: runbook.parameters } }),
+        ...(runbook && { remedy: adviceFromId(runbook) }),
       };
     }),
   );

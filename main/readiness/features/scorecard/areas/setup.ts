@@ -1,11 +1,12 @@
 // Setup: whether the servers fit their machines, and each other.
 
+import { advise } from '../../../../../shared/advice/advice.ts';
 import { suggestedMaxmemory } from '../../../../../shared/advice/memory.ts';
 import { cacheRecommendations } from '../../../../../shared/views/redis/cache-advice.ts';
 import { keySample, withCacheOffers } from '../reads/keys.ts';
 import type { Document } from 'mongodb';
 import { presentIn } from '../../../../../shared/model/health.ts';
-import type { ScorecardVerdict } from '../../../../../shared/model/readiness/scorecard.ts';
+import type { ScorecardRemedy, ScorecardVerdict } from '../../../../../shared/model/readiness/scorecard.ts';
 import { machineHostOfNode } from '../../../../../shared/model/redis.ts';
 import { someOf, wordingsOf } from '../../../../../shared/text.ts';
 import { bsonToNumber, subdocumentOf } from '../../../../servers/mongo/reading/set-status.ts';
@@ -130,13 +131,15 @@ function memoryOf(status: Document, system: Document) {
 /** A save copies the pages that change meanwhile, and replicas have buffers. */
 const MAX_OF_REDIS = 0.75;
 
+const NO_ROOM: ScorecardRemedy = { place: '#/cache', says: w('redis-memory.no-room') };
+
 const redisMemory: ScorecardPoint = {
   id: 'setup.redis-memory',
   worth: 3,
   title: w('redis-memory'),
   risk: w('redis-memory.risk'),
   effort: 'minutes',
-  remedy: { runbookId: 'redis.configure', parameters: { setting: 'maxmemory', value: '' } },
+  remedy: NO_ROOM,
   freshMs: DAY_MS,
   needs: 'redis',
   async read(context) {
@@ -152,7 +155,7 @@ const redisMemory: ScorecardPoint = {
     const value = suggestedMaxmemory(
       nodes.map(({ machine, used, whole }) => ({ server: `${machine}:0`, usedBytes: used, machineBytes: whole })),
     );
-    const remedy = { runbookId: 'redis.configure', parameters: { setting: 'maxmemory', ...(value && { value }) } };
+    const remedy = value === null ? NO_ROOM : advise('redis.limit-memory', { value });
     const verdicts = machines.map((same): ScorecardVerdict => {
       const names = (all: typeof same): string =>
         someOf(
@@ -186,7 +189,7 @@ const versions: ScorecardPoint = {
   title: w('versions'),
   risk: w('versions.risk'),
   effort: 'day',
-  remedy: { runbookId: 'mongo.restart-members' },
+  remedy: advise('mongo.upgrade'),
   freshMs: DAY_MS,
   needs: 'servers',
   async read({ once, nowMs }) {
@@ -221,11 +224,9 @@ function versionOf(servers: readonly Running[], isAlone: boolean, nowMs: number)
   if (newest === undefined) return [];
   const names = [...new Set(sorted.map(({ product, version }) => `${DATABASE_PRODUCT_NAMES[product]} ${version}`))];
   const name = names.join(', ');
-  const runbookId = newest.product === 'mongodb' ? 'mongo.restart-members' : 'redis.restart-nodes';
-  if (names.length > 1) {
-    const parameters = newest.product === 'mongodb' ? { version: newest.version } : {};
-    return [{ ...pointMissing(w('versions.mixed', { name })), remedy: { runbookId, parameters } }];
-  }
+  const upgrade = newest.product === 'mongodb' ? 'mongo.upgrade' : 'redis.upgrade';
+  if (names.length > 1)
+    return [{ ...pointMissing(w('versions.mixed', { name })), remedy: advise(upgrade, { version: newest.version }) }];
   const { state, lastDay: date } = versionSupportStatus(newest.product, newest.version, nowMs);
   if (state === 'unlisted') return [pointUnknown(w('versions.unlisted', { name, date: VULNERABILITY_LIST_DATE }))];
   if (state === 'supported')
@@ -234,7 +235,7 @@ function versionOf(servers: readonly Running[], isAlone: boolean, nowMs: number)
     {
       ...pointMissing(date === null ? w('versions.old', { name }) : w('versions.ended', { name, date })),
       // A rolling restart needs somebody to take over.
-      remedy: isAlone ? { place: '#/backups', says: w('versions.alone') } : { runbookId },
+      remedy: isAlone ? { place: '#/backups', says: w('versions.alone') } : advise(upgrade),
     },
   ];
 }
@@ -264,10 +265,15 @@ const redisSettings: ScorecardPoint = {
     const fileless = infos.answered.filter(({ answer }) => answer.get('config_file') === '');
     const { differing, gaps } = await differingSettings(context);
     const faults = [
-      ...differing.map(({ setting, values }) => ({
-        ...pointMissing(w('redis-settings.differs', { setting, values: values.join(', ') })),
-        remedy: { runbookId: 'redis.configure', parameters: { setting } },
-      })),
+      ...(await Promise.all(
+        differing.map(async (each) => ({
+          ...pointMissing(w('redis-settings.differs', { setting: each.setting, values: each.values.join(', ') })),
+          remedy: (await likePrimaries(context, each)) ?? {
+            place: '#/redis?tab=settings',
+            says: w('redis-settings.choose'),
+          },
+        })),
+      )),
       ...fileless.map(({ server }) => pointMissing(w('redis-settings.no-file', { server }))),
     ];
     const untold = infos.answered
@@ -281,6 +287,24 @@ const redisSettings: ScorecardPoint = {
   },
 };
 
+interface SettingValues {
+  readonly setting: string;
+  readonly values: readonly string[];
+  readonly nodes: readonly { readonly server: string; readonly isPrimary: boolean; readonly value: string }[];
+}
+
+/** Where only replicas differ. The advice for a cache decides about the settings that can evict keys. */
+async function likePrimaries(context: ScorecardContext, { setting, nodes }: SettingValues) {
+  if (setting.startsWith('maxmemory')) {
+    const { report } = await context.once(keySample);
+    return cacheRecommendations(report).find(({ id }) => id === `differs.${setting}`)?.runbooks[0];
+  }
+  const [value, ...others] = new Set(nodes.filter(({ isPrimary }) => isPrimary).map((node) => node.value));
+  if (value === undefined || others.length > 0) return undefined;
+  const differing = nodes.filter((node) => node.value !== value).map(({ server }) => server);
+  return advise('redis.like-primary', { setting, value, nodes: differing.join(',') });
+}
+
 async function differingSettings({ session, signal, fleet }: ScorecardContext) {
   if (presentIn(fleet.redisNodes).length === 1) return { differing: [], gaps: [] };
   const { answered, unread } = await queryEachRedisNode(
@@ -288,11 +312,13 @@ async function differingSettings({ session, signal, fleet }: ScorecardContext) {
     SHARED_SETTINGS.map((name) => ['CONFIG', 'GET', name]),
     signal,
   );
-  const settings = SHARED_SETTINGS.map((setting, place) => {
-    const reported = answered.flatMap(({ replies: { [place]: reply } }) =>
-      Array.isArray(reply) && reply.length > 1 ? [String(reply[1]) || '""'] : [],
+  const settings = SHARED_SETTINGS.map((setting, place): SettingValues => {
+    const nodes = answered.flatMap(({ node, server, replies: { [place]: reply } }) =>
+      Array.isArray(reply) && reply.length > 1
+        ? [{ server, isPrimary: node.role === 'primary', value: String(reply[1]) || '""' }]
+        : [],
     );
-    return { setting, values: [...new Set(reported)].sort() };
+    return { setting, nodes, values: [...new Set(nodes.map(({ value }) => value))].sort() };
   });
   // A managed server answers with nothing where it hides a setting. Outside a cluster, none may have the last.
   const hiding = answered

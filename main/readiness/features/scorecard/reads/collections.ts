@@ -1,5 +1,6 @@
 // The collections that points look at: the largest ones, so that thousands of them cost the servers no more than two hundred.
 
+import { readLibraryCollections } from '../../../../inventory/library-collections.ts';
 import type { Collection, Document } from 'mongodb';
 import type { MongoCollection } from '../../../../../shared/model/mongo.ts';
 import type { ScorecardVerdict } from '../../../../../shared/model/readiness/scorecard.ts';
@@ -148,4 +149,12 @@ async function measure(listed: Listed): Promise<MeasuredCollection> {
     dataBytes: bsonToNumber(storage['size']) ?? 0,
     indexes: (await listed.collection.listIndexes(MONGO_INSPECT_READ_OPTIONS).toArray()).map(parseLiveIndex),
   };
+}
+
+export async function libraryCollections({
+  engine,
+  profileId,
+  signal,
+}: ScorecardContext): Promise<ReadonlySet<string>> {
+  return readLibraryCollections(await engine.contextOf(profileId, signal));
 }

@@ -47,6 +47,6 @@ export function withCacheOffers(
   return {
     ...verdict,
     evidence: [...verdict.evidence, ...(doubt ? [doubt] : []), ...marks.map(markCacheWords)],
-    remedy: first ? { runbookId: first.id, parameters: first.parameters } : CACHE_ADVICE_TAB,
+    remedy: first ?? CACHE_ADVICE_TAB,
   };
 }

@@ -1,5 +1,6 @@
 // The probes of one MongoDB member, and of the users that all members share. Of what a stranger is told, only yes or no is kept.
 
+import { advise, adviceById, type Advice } from '../../../../../shared/advice/advice.ts';
 import type { Document } from 'mongodb';
 import type { MongoMember } from '../../../../../shared/model/mongo.ts';
 import type { ProbeRequestResponse, SecurityFix } from '../../../../../shared/model/readiness/security.ts';
@@ -45,7 +46,7 @@ const asking = (command: Document): DatabaseProbeRequest<Document> => ({
 const HOST = asking({ hostInfo: 1 });
 const STATUS = asking({ replSetGetStatus: 1 });
 
-const FIRST_USERS = { id: 'mongo.create-users', parameters: {} };
+const FIRST_USERS = adviceById(advise('mongo.create-users'));
 
 /** The server lists only the options that it was given. */
 function optionEvidence(name: string, given: unknown, byDefault: unknown): ProbeRequestResponse {
@@ -70,9 +71,8 @@ export function mongoMemberSecurityProbes(
   };
   const started = memoiseAsync(async (): Promise<Document> => (await send({ getCmdLineOpts: 1 }))['parsed'] ?? {});
   /** The runbooks restart members one by one, which a single server cannot do. */
-  const rolling = (id: string, parameters = {}): Pick<SecurityFix, 'runbook'> =>
-    isInSet ? { runbook: { id, parameters } } : {};
-  const restart = rolling('mongo.restart-members');
+  const rolling = (advice: Advice): Pick<SecurityFix, 'runbook'> => (isInSet ? { runbook: adviceById(advice) } : {});
+  const restart = rolling(advise('mongo.restart'));
 
   async function judgeReply({ ok, code }: Document, evidence: readonly ProbeRequestResponse[]): Promise<ProbeOutcome> {
     const lines = isInSet ? 'security:\n  keyFile: /etc/mongodb.key' : 'security:\n  authorization: enabled';
@@ -80,7 +80,7 @@ export function mongoMemberSecurityProbes(
       return probeFailed(databaseProbeWording('login.open'), evidence, {
         says: databaseProbeWording('fix.mongo.login'),
         lines,
-        ...rolling('mongo.require-login'),
+        ...rolling(advise('mongo.require-login')),
       });
     if (code !== UNAUTHORIZED) return probeInconclusive(databaseProbeWording('login.odd'), evidence);
     if (member.arbiter) return probePassed(databaseProbeWording('login.refused'), evidence);
@@ -112,7 +112,7 @@ export function mongoMemberSecurityProbes(
       'mode: requireTLS\n    certificateKeyFile: /etc/mongodb.pem\n    CAFile: /etc/mongodb-ca.pem\n    allowConnectionsWithoutCertificates: true',
     ),
     // Where the console has TLS already, the members take it, and only the second run is left.
-    ...rolling('mongo.require-login', { step: way.tls === null ? 'prepare' : 'enforce', tls: 'yes' }),
+    ...rolling(advise('mongo.require-login', { step: way.tls === null ? 'prepare' : 'enforce', tls: 'yes' })),
   };
   const fixes = {
     protocols: {
@@ -127,14 +127,17 @@ export function mongoMemberSecurityProbes(
     },
     certificate: {
       says: databaseProbeWording('fix.mongo.certificate'),
-      runbook: { id: 'mongo.renew-certificates', parameters: {} },
+      runbook: adviceById(advise('mongo.renew-certificates')),
     },
   };
   return {
     login: () => probeLogin(way, HOST, judgeReply, signal),
     encryption: () => probePlainText(way, HOST, encrypt, signal),
     ...(way.tls !== null && tlsProbes(way, fixes, probing)),
-    ...versionProbes({ running: memoiseAsync(running), holds, upgrade: restart.runbook }, probing.now()),
+    ...versionProbes(
+      { running: memoiseAsync(running), holds, upgrade: rolling(advise('mongo.upgrade')).runbook },
+      probing.now(),
+    ),
     async bind() {
       const { bindIp, bindIpAll } = (await started())['net'] ?? {};
       const addresses = bindIpAll === true ? ['*'] : String(bindIp ?? 'localhost').split(/\s*,\s*/);
@@ -145,7 +148,7 @@ export function mongoMemberSecurityProbes(
       const fix = {
         says: databaseProbeWording('fix.bind'),
         lines: 'net:\n  bindIp: localhost,<private-address>',
-        ...rolling('mongo.require-login', { listen: 'own' }),
+        ...rolling(advise('mongo.require-login', { listen: 'own' })),
       };
       return evaluateBindAddresses(addresses, evidence, fix);
     },

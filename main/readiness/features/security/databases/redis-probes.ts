@@ -1,5 +1,6 @@
 // The probes of one Redis node or Sentinel. Strangers only send PING; the rest is read with the profile's login.
 
+import { advise, adviceById } from '../../../../../shared/advice/advice.ts';
 import type { ProbeRequestResponse, SecurityFix } from '../../../../../shared/model/readiness/security.ts';
 import { appError } from '../../../../kit/app-error.ts';
 import { parseAclList, type AclUser } from '../../../../servers/redis/acl/acl-user.ts';
@@ -43,16 +44,13 @@ const PING: DatabaseProbeRequest<string> = {
   told: (line) => line.slice(0, 120),
 };
 
-const changeUser = (user: string, rules?: string) => ({
-  id: 'redis.acl-user',
-  parameters: { user, ...(rules !== undefined && { rules }) },
-});
+const setPassword = (user: string) => adviceById(advise('redis.password', { user }));
 
 function tlsFixes(isSentinel: boolean): TlsFixes {
   // The runbook changes the nodes, and not their Sentinels.
   const configure = (setting: string, value: string): Pick<SecurityFix, 'lines' | 'runbook'> => ({
     lines: `${setting} "${value}"`,
-    ...(!isSentinel && { runbook: { id: 'redis.configure', parameters: { setting, value } } }),
+    ...(!isSentinel && { runbook: adviceById(advise('redis.tls-setting', { setting, value })) }),
   });
   return {
     protocols: { says: databaseProbeWording('fix.protocols'), ...configure('tls-protocols', 'TLSv1.2 TLSv1.3') },
@@ -104,13 +102,13 @@ export function redisSecurityProbes(
   const way = redis.probeEndpoint(nodeId);
   const node = readingsOf(redis, nodeId, signal);
   const isSentinel = sentinelAddressFromId(nodeId) !== undefined;
-  const upgrade = canRoll && !isSentinel ? { id: 'redis.restart-nodes', parameters: {} } : undefined;
+  const upgrade = canRoll && !isSentinel ? adviceById(advise('redis.upgrade')) : undefined;
   const password: SecurityFix = isSentinel
     ? { says: databaseProbeWording('fix.sentinel.login'), lines: 'requirepass <password>' }
     : {
         says: databaseProbeWording('fix.redis.login'),
         lines: 'requirepass <password>\nmasterauth <password>',
-        runbook: changeUser('default'),
+        runbook: setPassword('default'),
       };
 
   async function judgeReply(line: string, evidence: readonly ProbeRequestResponse[]): Promise<ProbeOutcome> {
@@ -179,7 +177,7 @@ async function probeUsers(node: Readings): Promise<ProbeOutcome> {
   const users = await node.users();
   const open = users.filter((user) => user.isOn && user.isOpen && grantsAny(user));
   if (open.length === 0) return probePassed(databaseProbeWording('users.closed'), users.map(userLine));
-  const fix = { says: databaseProbeWording('fix.redis.users'), runbook: changeUser(open[0]!.name) };
+  const fix = { says: databaseProbeWording('fix.redis.users'), runbook: setPassword(open[0]!.name) };
   return probeFailed(
     databaseProbeWording('users.open', { users: open.map(({ name }) => name).join(', ') }),
     open.map(userLine),
@@ -220,10 +218,12 @@ async function probeCommands(node: Readings): Promise<ProbeOutcome> {
   // Replicas and Marsad itself may depend on `default`: they need users of their own first.
   const fix: SecurityFix =
     first.name === 'default'
-      ? { says: databaseProbeWording('fix.redis.default'), runbook: { id: 'redis.acl-user', parameters: {} } }
+      ? { says: databaseProbeWording('fix.redis.default'), runbook: adviceById(advise('redis.new-user')) }
       : {
           says: databaseProbeWording('fix.redis.commands'),
-          runbook: changeUser(first.name, `${first.rules} -@dangerous +info`),
+          runbook: adviceById(
+            advise('redis.restrict-user', { user: first.name, rules: `${first.rules} -@dangerous +info` }),
+          ),
         };
   return probeFailed(says, wrong.map(userLine), fix);
 }
