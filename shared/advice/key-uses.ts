@@ -45,14 +45,12 @@ export function evictsOnlyCaches(uses: KeyUses, policy: string): boolean {
 }
 
 /** `bull:mail:* (a queue), sess:* (sessions)` */
-export function describeKeyGroups(groups: readonly DataGroup[], most = 6): Wording {
+export function describeKeyGroups(groups: readonly DataGroup[], most = 4): Wording {
   const lines = groups.map(({ database, members, purpose }) =>
     adviceWords(`data.${purpose}`, { keys: `${database === 0 ? '' : `db${database} `}${someOf(members, 3)}` }),
   );
+  const more = lines.length > most ? [adviceWords('data.more')] : [];
   return inBothLanguages((language) =>
-    someOf(
-      lines.map((line) => line[language]),
-      most,
-    ),
+    [...lines.slice(0, most), ...more].map((line) => line[language]).join(language === 'ar' ? '، ' : ', '),
   );
 }

@@ -150,6 +150,9 @@ function AdviceRow({ advice, onMarked }: { readonly advice: CacheRecommendation;
   );
 }
 
+/** The actions need the room, and the margins show how small a sample is. */
+const FAMILY_COLUMNS = TTL_FORECAST_COLUMNS.filter(({ id }) => id !== 'seen');
+
 function ExpiryPanel({ report, onMarked }: { readonly report: CacheReport; readonly onMarked: () => void }) {
   const t = useWords(en);
   const say = useViewWords();
@@ -178,7 +181,7 @@ function ExpiryPanel({ report, onMarked }: { readonly report: CacheReport; reado
       ) : (
         <ViewTable
           title="advice.families"
-          columns={TTL_FORECAST_COLUMNS}
+          columns={FAMILY_COLUMNS}
           rows={outlooks}
           rowKey={({ pattern }) => pattern}
           actions={{
@@ -186,7 +189,7 @@ function ExpiryPanel({ report, onMarked }: { readonly report: CacheReport; reado
             of: (family) => {
               const { runbooks, marks } = expiryOffers(family, report.database, expiry);
               return (
-                <span className="row justify-end gap-4">
+                <span className="row flex-wrap justify-end gap-4">
                   {family.withoutExpiry.value > 0 && <AdviceButtons kind="quiet" all={runbooks} />}
                   <AdviceButtons kind="quiet" all={invalidationOf(family, report.database)} />
                   {marks.map((each) => (

@@ -72,7 +72,7 @@ export const trials: readonly Trial[] = [
       const [first, beside] = [await local('first'), await local('beside')];
       const oneDisk = await console({ redisSeeds, profile: { stores: [first, beside] } });
       await runRunbook(oneDisk, 'backup.take');
-      const [set] = await readdir(first.folder);
+      const set = (await readdir(first.folder)).find((name) => !name.startsWith('.'));
       await runRunbook(oneDisk, 'backup.copy', { set: set!, to: 'beside' });
       await expect(oneDisk, 'data.second-store', 'missing', /one disk/);
 
