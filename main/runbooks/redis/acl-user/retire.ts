@@ -14,7 +14,6 @@ import { canSentinelKeep } from '../sentinel-monitor/watched.ts';
 import { reachableSentinels, sentinelGroup, sentinelServerName } from '../sentinels/group.ts';
 import { clientsOfAclUser, readNodeAclStates, saveAclNode, type NodeAclState } from './acl-nodes.ts';
 import type en from './en.json';
-import type { AclUserPlanData } from './plan.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { readStartOrigins, reportStartOrigins, type StartOrigins } from '../nodes/lasting-change.ts';
@@ -34,6 +33,14 @@ export interface Retirement {
   readonly origins: StartOrigins;
 }
 
+/** What a rotation reads of the plans of `redis.acl-user`. */
+interface RotationData {
+  readonly user: string;
+  readonly change: string;
+  readonly password: string | null;
+  readonly retirement?: Retirement;
+}
+
 /** The hash of the password that the servers were given. */
 export const SERVERS_PASSWORD = journalKey<string>('servers-password');
 
@@ -45,7 +52,7 @@ export async function planRetirement(
   context: RunbookContext,
   user: string,
   nodes: readonly NodeAclState[],
-  earlier: Iterable<EarlierRun<AclUserPlanData>>,
+  earlier: Iterable<EarlierRun<RotationData>>,
 ): Promise<Retirement> {
   const newest = newestOf(nodes, user);
   const replicas = nodes
@@ -73,7 +80,7 @@ export const handsOver = (retirement: Retirement | undefined): boolean =>
 /** Who keeps an old password. The plan warns of each, and the run ends as incomplete if it is still so then. */
 export async function leftWithOldPassword(
   context: RunbookContext,
-  { user, retirement }: AclUserPlanData,
+  { user, retirement }: RotationData,
   nodes: readonly NodeAclState[],
 ): Promise<ReadonlyMap<string, Text>> {
   const left = new Map<string, Text>();
@@ -104,7 +111,7 @@ export async function leftWithOldPassword(
  * Marsad gives out the newest password if it knows it, as its own or as that of the nodes. Otherwise it knows only the hash, and makes another
  * password that only the servers have.
  */
-export async function handOverPassword(context: StepContext, data: AclUserPlanData): Promise<Text | undefined> {
+export async function handOverPassword(context: StepContext, data: RotationData): Promise<Text | undefined> {
   const { user } = data;
   const { sentinels, master, origins } = data.retirement!;
   const redis = redisOf(context);
@@ -140,7 +147,7 @@ export async function handOverPassword(context: StepContext, data: AclUserPlanDa
 }
 
 /** Marsad has no old password to try, so it reads which hashes each node still accepts. */
-export async function checkOldPasswordsRefused(context: StepContext, data: AclUserPlanData): Promise<Reading> {
+export async function checkOldPasswordsRefused(context: StepContext, data: RotationData): Promise<Reading> {
   const { user } = data;
   const nodes = await readNodeAclStates(context);
   const kept = [newestOf(nodes, user), context.recorded(SERVERS_PASSWORD)];
