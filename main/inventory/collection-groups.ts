@@ -42,6 +42,34 @@ export function groupCollections(
   return groups;
 }
 
+/** A plan reads no more collections than this. */
+const MOST_READ = 100;
+
+/** Those whose fields are worth reading, where there are too many to read all. */
+export function likelyQueuesFirst(namespaces: readonly string[]): readonly string[] {
+  const rank = (namespace: string): number => Number(waitingWord(namespace) === undefined);
+  return namespaces.toSorted((a, b) => rank(a) - rank(b)).slice(0, MOST_READ);
+}
+
+/** The namespaces among `all` that belong together with a chosen one, by their names and the marks alone. */
+export function companionsOf(
+  chosen: readonly string[],
+  all: readonly string[],
+  marks: readonly DataMark[],
+): readonly string[] {
+  const [isChosen, known] = [new Set(chosen), new Set(all)];
+  const named = all.filter((each) => /\.(?:files|chunks)$/.test(each));
+  return groupCollections(
+    named.map((namespace) => ({ namespace, documents: 0, fields: [] })),
+    marks,
+  )
+    .filter(({ members }) => members.some((member) => isChosen.has(member)))
+    .flatMap(({ members }) => members.filter((member) => known.has(member) && !isChosen.has(member)));
+}
+
+/** A client finds a file there and then reads its chunks, so those have to be back first. */
+export const isFileList = (namespace: string): boolean => namespace.endsWith('.files');
+
 /** GridFS keeps each file in two collections. One of them is enough to tell, because the other may have been dropped. */
 function fileBucketOf({ namespace, fields }: SampledCollection, others: ReadonlyMap<string, unknown>): string | null {
   const [, bucket, part] = /^([^.]+\..+)\.(files|chunks)$/.exec(namespace) ?? [];

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { groupCollections } from './collection-groups.ts';
 import { groupKeys, groupsMatching, keyGroupFinder } from './key-groups.ts';
+import { groupSampledKeys, KeySampler } from './key-sampler.ts';
+import { roleInQueue } from './queues.ts';
 
 const ID = '0b1f6c1e-8f0a-4c55-9d53-0c6a1a7e2b11';
 
@@ -21,6 +23,10 @@ const QUEUES = {
   'jobs beside their queues': `rq:queue:default list, rq:job:${ID} hash, rq:queues set, rq:finished:default zset, rq:results:${ID} stream`,
   'a sorted set that is polled': `arq:queue zset, arq:job:0b1f6c1e8f0a4c55 string, arq:in-progress:0b1f6c1e8f0a4c55 string`,
   'names that say nothing': `dq:default list !, dq:default.msgs hash, dq:default.DQ list, dq:__heartbeats__ zset`,
+  'a queue that is named like a part': `rq:queue:tasks list, rq:job:${ID} hash, rq:workers set`,
+  'a list with a hash of messages': `dq:default list, dq:default.msgs hash, dq:__heartbeats__ zset`,
+  'a set that lists the queues': `mq:QUEUES set, mq:mail zset, mq:mail:Q hash`,
+  'the name of the queue comes last': `hy.ready.shop list, hy.schedule.shop zset, hy.results.shop hash`,
   'a known library with an empty queue': `_kombu.binding.celery set, unacked hash, unacked_index zset, celery-task-meta-${ID} string`,
   'a known library with one job': `bull:{mail}:meta hash, bull:{mail}:7 hash, bull:{mail}:7:lock string, bull:{mail}:events stream`,
 };
@@ -96,4 +102,28 @@ test('a collection is a queue on two signs, and a file bucket is one group even 
       'app.user.files unknown',
     ],
   );
+});
+
+test('one queue is found among very many keys, of which few are kept', () => {
+  const sampler = new KeySampler();
+  for (let id = 0; id < 30_000; id += 1) sampler.add(0, Buffer.from(`cart:${id}`), id % 2 ? 'hash' : 'list');
+  sampler.add(0, Buffer.from('bq:mail:waiting'), 'list');
+  assert.ok(sampler.keys.get(0).length < 300);
+  assert.deepEqual(
+    groupSampledKeys(sampler.keys, []).map(({ members }) => members.join()),
+    ['bq:mail:*'],
+  );
+});
+
+test('the name that people gave a queue does not make its jobs upkeep', () => {
+  const roles = (member, keys) =>
+    keys
+      .split(' ')
+      .map((key) => roleInQueue({ members: [member] }, Buffer.from(key)))
+      .join(' ');
+  assert.equal(
+    roles('q:worker:*', 'q:worker:7 q:worker:events q:worker:active q:worker:completed'),
+    'jobs upkeep held done',
+  );
+  assert.equal(roles('q:*', 'q:queue:events q:queue:worker q:worker:7 q:wip:mail'), 'jobs jobs upkeep held');
 });

@@ -5,7 +5,9 @@ import { systemClock } from '../kit/system-clock.ts';
 import type { ServerContext } from '../steps/step.ts';
 import type { InventoryRequest } from './reading.ts';
 
-export interface InventoryOptions extends Partial<Pick<InventoryRequest, 'depth' | 'watchMs'>> {
+export interface InventoryOptions extends Partial<
+  Pick<InventoryRequest, 'depth' | 'watchMs' | 'pollMs' | 'otherKeys' | 'onKeys'>
+> {
   /** Absent: all that the connection has. */
   readonly systems?: readonly InventorySystem[];
 }
@@ -16,9 +18,9 @@ const WATCH_MS = 1500;
 /** A server that does not answer, and a command that is refused, are named in the result. Rejects if no server of a system answers. */
 export async function readInventory(
   { profile, redis, mongo, clock, signal, dataMarks }: ServerContext,
-  { depth = 'usage', watchMs = WATCH_MS, systems = ['redis', 'mongo'] }: InventoryOptions = {},
+  { depth = 'usage', watchMs = WATCH_MS, systems = ['redis', 'mongo'], ...more }: InventoryOptions = {},
 ): Promise<Inventory> {
-  const request = { depth, watchMs, signal, marks: (await dataMarks?.()) ?? [] };
+  const request = { ...more, depth, watchMs, signal, marks: (await dataMarks?.()) ?? [] };
   const read = await Promise.all([
     redis &&
       systems.includes('redis') &&

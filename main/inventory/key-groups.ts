@@ -4,7 +4,7 @@ import type { DataGroup, DataMark, PurposeEvidence } from '../../shared/model/ap
 import { keyFamilyPattern } from '../servers/redis/keys/key-family.ts';
 import { compileKeyPattern, exactKeyPattern } from '../servers/redis/keys/key-pattern.ts';
 import { REDIS_QUEUE_LIBRARIES } from './libraries.ts';
-import { purposeByName, queuePartWord, waitingWord } from './names.ts';
+import { jobDataWord, purposeByName, queuePartWord, waitingWord } from './names.ts';
 
 export interface SampledKey {
   readonly name: Buffer;
@@ -15,7 +15,11 @@ export interface SampledKey {
   readonly weight: number;
   /** A client was seen to take entries out of it, or it has a consumer group. */
   readonly consumedBy?: 'consumed' | 'consumer-group' | undefined;
+  /** A list that somebody may consume. That is too little to count other keys with it. */
+  readonly mayBeQueue?: boolean;
 }
+
+export const holdsEntries = (type: string): boolean => type === 'list' || type === 'zset' || type === 'stream';
 
 export interface KeyGroup extends DataGroup {
   /** What the workers of a known library call their connections. */
@@ -136,16 +140,16 @@ function findQueues(keys: readonly SampledKey[]): readonly Queue[] {
       add({ members, workerNames, evidence: [{ kind: 'library', detail: library.name }] });
     }
   }
-  const byPrefix = Map.groupBy(
-    named.map(({ text }) => text),
-    (text) => partsOf(text)[0],
-  );
+  const byPrefix = Map.groupBy(named, ({ text }) => partsOf(text)[0]);
+  const hints = queueHints(named);
   // What was seen comes before what a name suggests.
   for (const key of named.toSorted((a, b) => Number(!a.consumedBy) - Number(!b.consumedBy))) {
-    const evidence = queueEvidence(key);
+    const evidence = queueEvidence(key, hints);
     if (evidence === null || queueOf(key.name)) continue;
     add({ members: membersAround(key, byPrefix.get(partsOf(key.text)[0])!), evidence: [evidence] });
   }
+  for (const { name, text } of named.filter((key) => key.mayBeQueue && !queueOf(key.name)))
+    add({ members: [exactKeyPattern(name)], evidence: [{ kind: 'consumed', detail: text }] });
   return queues;
 }
 
@@ -161,15 +165,32 @@ function joinQueues(queues: readonly Queue[]): Queue {
   };
 }
 
-function queueEvidence({ text, type, consumedBy }: SampledKey & { readonly text: string }): PurposeEvidence | null {
-  if (consumedBy) return { kind: consumedBy, detail: text };
-  const word = waitingWord(text);
-  if (word === undefined || !['list', 'zset', 'stream', 'set'].includes(type)) return null;
-  // `user:7:tasks` is one user's list, and a set has no order. Only the word "queue" outweighs that.
-  return word === 'queue' || (type !== 'set' && !/\d/.test(text)) ? { kind: 'name', detail: text } : null;
+type NamedKey = SampledKey & { readonly text: string };
+
+/** What other keys say about a list or sorted set: `mail.msgs` names `mail`, and the set `app:queues` names what lies directly under `app:`. */
+function queueHints(keys: readonly NamedKey[]): ReadonlySet<string> {
+  const hints = keys.flatMap(({ text, type }) => {
+    const [, owner = '', separator = '', last = ''] = /^(.+)([:.])([A-Za-z]+)$/.exec(text) ?? [];
+    if (type === 'set' && last.toLowerCase() === 'queues') return [owner + separator];
+    return type === 'hash' && jobDataWord(last) ? [owner] : [];
+  });
+  return new Set(hints);
 }
 
-/** `rq:job:7` has the parts `rq:`, `job:` and `7`. A hash tag is not split. */
+function queueEvidence({ text, type, consumedBy }: NamedKey, hints: ReadonlySet<string>): PurposeEvidence | null {
+  if (consumedBy) return { kind: consumedBy, detail: text };
+  if (!holdsEntries(type) && type !== 'set') return null;
+  const word = waitingWord(text);
+  const isHinted = hints.has(text) || hints.has(text.replace(/[^:.]+$/, ''));
+  // `user:7:tasks` is one user's list, and a set has no order. Only the word "queue" outweighs that.
+  const isQueue = word === 'queue' || ((word !== undefined || isHinted) && type !== 'set' && !hasId(text));
+  return isQueue ? { kind: 'name', detail: text } : null;
+}
+
+/** The digit in `mail-v2` is none. */
+export const hasId = (name: string): boolean => /(?<![A-Za-z])\d|\d[A-Za-z\d]{2}/.test(name);
+
+/** `app:job:7` has the parts `app:`, `job:` and `7`. A hash tag is not split. */
 function partsOf(name: string): readonly string[] {
   return name.match(/(?:\{[^}]*\}|[^:./])*(?:[:./]|$)/g)!.filter((part) => part !== '');
 }
@@ -177,28 +198,32 @@ function partsOf(name: string): readonly string[] {
 const exactly = (name: string): string => exactKeyPattern(Buffer.from(name));
 
 /**
- * The keys that belong to the queue of which `key` is a part. `neighbours` are all names with the same first part. That part is often the
+ * The keys that belong to the queue of which `key` is a part. `keys` are all with the same first part. That part is often the
  * prefix of a whole application, so it is taken for the queue's only if every name under it speaks of a queue.
  */
-function membersAround(
-  { name, text }: SampledKey & { readonly text: string },
-  neighbours: readonly string[],
-): string[] {
+function membersAround({ name, text }: NamedKey, keys: readonly NamedKey[]): string[] {
   const parts = partsOf(text);
   const parent = parts.slice(0, -1).join('');
-  const isQueueNamedByParent = parts.length > 2 || parent.includes('{');
+  // In `app:queue:tasks` the last part is the queue's name, and its jobs lie elsewhere.
+  const isQueueNamedByParent = parent.includes('{') || (parts.length > 2 && !/^queues?\W$/.test(parts.at(-2)!));
   if (isQueueNamedByParent && queuePartWord(parts.at(-1)!)) return [`${exactly(parent)}*`];
 
   const family = keyFamilyPattern(name);
   const own = /\d/.test(text) && family.split('*')[0] !== '' ? [family] : [exactKeyPattern(name)];
-  const below = (separator: string): boolean => neighbours.some((other) => other.startsWith(text + separator));
   if (parts.length === 1) return [...own, `${exactly(text)}:*`];
+  const neighbours = keys.map((key) => key.text);
   const isPart = (other: string): boolean => other.startsWith(text) || queuePartWord(other) !== undefined;
-  if (neighbours.some((other) => !other.startsWith(text)) && neighbours.every(isPart))
+  // A hash tag sets the keys of one queue apart from those of the others.
+  const hasTags = neighbours.some((other) => other.startsWith(`${parts[0]}{`));
+  if (!hasTags && neighbours.some((other) => !other.startsWith(text)) && neighbours.every(isPart))
     return [`${exactly(parts[0]!)}*`];
-  const beside = neighbours.map(partsOf).flatMap(([prefix = '', second = '', ...rest]) => {
-    const isJobs = queuePartWord(second) !== undefined && !/\d/.test(second);
-    return isJobs ? [exactly(prefix + second) + (rest.length > 0 ? '*' : '')] : [];
+  const beside = keys.flatMap((key) => {
+    const [prefix = '', second = '', ...rest] = partsOf(key.text);
+    // `app.ready.mail` beside `app.schedule.mail`.
+    const isTwin = holdsEntries(key.type) && parts.length === 3 && rest.join() === parts[2] && !hasId(key.text);
+    const isJobs = queuePartWord(second) !== undefined && !/[\d{]/.test(second);
+    if (isJobs) return [exactly(prefix + second) + (rest.length > 0 ? '*' : '')];
+    return isTwin ? [exactKeyPattern(key.name)] : [];
   });
-  return [...own, `${exactly(text)}:*`, ...(below('.') ? [`${exactly(text)}.*`] : []), ...beside];
+  return [...own, `${exactly(text)}:*`, `${exactly(text)}.*`, ...beside];
 }

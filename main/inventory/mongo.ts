@@ -1,6 +1,6 @@
 // The inventory of a replica set: its clients, its collections, and which of the former may use which of the latter.
 
-import type { Document, MongoClient } from 'mongodb';
+import type { Collection, Document, MongoClient } from 'mongodb';
 import { formatAddress } from '../../shared/address.ts';
 import type { DataGroup } from '../../shared/model/apps/inventory.ts';
 import type { MongoMember } from '../../shared/model/mongo.ts';
@@ -25,6 +25,10 @@ const FIELD_NAMES: readonly Document[] = [
   { $limit: DOCUMENTS },
   { $project: { _id: 0, names: { $map: { input: { $objectToArray: '$$ROOT' }, in: '$$this.k' } } } },
 ];
+
+export async function readFieldNames(collection: Collection): Promise<readonly string[]> {
+  return (await collection.aggregate([...FIELD_NAMES], MONGO_READ_OPTIONS).toArray()).flatMap(({ names }) => names);
+}
 
 export async function readMongoInventory(
   mongo: MongoAccess,
@@ -86,12 +90,9 @@ async function sampleCollections(
     // A time series has no index on `_id`, and is no queue.
     if (!isWhole || type === 'timeseries') return { ...known, documents: 0 };
     const collection = client.db(database).collection(name);
-    const reading = Promise.all([
-      collection.estimatedDocumentCount(MONGO_READ_OPTIONS),
-      collection.aggregate([...FIELD_NAMES], MONGO_READ_OPTIONS).toArray(),
-    ]);
+    const reading = Promise.all([collection.estimatedDocumentCount(MONGO_READ_OPTIONS), readFieldNames(collection)]);
     const [documents, sample] = (await gaps.unlessRefused(`find ${database}`, 'data', reading)) ?? [0, []];
-    return { ...known, documents, fields: [...new Set([...known.fields, ...sample.flatMap(({ names }) => names)])] };
+    return { ...known, documents, fields: [...new Set([...known.fields, ...sample])] };
   });
   return { collections, isWhole };
 }

@@ -19,8 +19,29 @@ export const waitingWord = vocabulary(WAITING);
 /** These also occur in other data, such as `users:active`, so they count only beside a queue. */
 export const queuePartWord = vocabulary(
   `${WAITING} active started wip reserved paused deferred completed finished succeeded failed dead canceled cancelled archived ` +
-    'result worker heartbeat ack registry scheduler execution progress stat',
+    'result worker heartbeat ack registry scheduler execution progress stat msg message',
 );
+
+/** A hash with such a word, named after a list, has the data of that list's jobs. */
+export const jobDataWord = vocabulary('msg message job task payload');
+
+/** `upkeep`: what workers write about themselves. `held`: jobs that a worker has taken. `done`: results and counts. */
+export type QueueKeyRole = 'upkeep' | 'held' | 'done' | 'jobs';
+
+const upkeepWord = vocabulary('worker server process scheduler binding lock mutex ping');
+const queueWord = vocabulary('queue scheduled');
+const heldWord = vocabulary('active wip started processing reserved unacked ack lease progress inflight intermediate');
+const doneWord = vocabulary('completed finished succeeded processed result stat meta');
+
+/** `isOwnPart`: the name of the queue has been cut off, so that words which people give to queues can be trusted too. */
+export function queueKeyRole(name: string, isOwnPart = false): QueueKeyRole {
+  if (/heartbeat|health|(?:^|:)queues$/i.test(name)) return 'upkeep';
+  if (isOwnPart && /^(?:events|meta|marker|stalled|stalling|stall)\b|^stallBlock/.test(name)) return 'upkeep';
+  // In `app:queue:active` people chose the last word.
+  if (/(?:^|[:.])(?:queue|job)[:.][^:]*$/.test(name)) return 'jobs';
+  if (upkeepWord(name) && !jobDataWord(name) && !queueWord(name)) return 'upkeep';
+  return heldWord(name) ? 'held' : doneWord(name) ? 'done' : 'jobs';
+}
 
 /** The safer purpose comes first: sessions and locks are often stored through a cache, and then have both words in their name. */
 const NAMED_PURPOSES = [
@@ -39,5 +60,5 @@ export function purposeByName(name: string): Pick<DataGroup, 'purpose' | 'eviden
 
 /** A worker writes such a field to take a document for itself. */
 export const claimWord = vocabulary('lock locked lease leased claimed reserved worker visible ack heartbeat fetched');
-/** Such a field says when, or how often, a document is to be run. */
-export const runWord = vocabulary('run attempt try retry retried repeat enqueued queue backoff');
+/** Such a field says when, how often or with what a document is to be run. */
+export const runWord = vocabulary('run attempt try retry retried repeat enqueued queue backoff payload');

@@ -3,6 +3,8 @@
 import { AppError } from '../../shared/errors.ts';
 import type { NodeReadFailure } from '../../shared/contract/redis/insight.ts';
 import type { DataMark, Inventory, InventoryGap } from '../../shared/model/apps/inventory.ts';
+import type { SampledKey } from './key-groups.ts';
+import type { SampledKeys } from './key-sampler.ts';
 
 export interface InventoryRequest {
   /** `applications` reads only who is connected and what they hold. `data` adds the groups, and `usage` watches who uses them. */
@@ -10,6 +12,12 @@ export interface InventoryRequest {
   readonly marks: readonly DataMark[];
   readonly watchMs: number;
   readonly signal: AbortSignal;
+  /** Clients that have been idle for longer are not watched. */
+  readonly pollMs?: number | undefined;
+  /** Keys that are judged together with the live ones, such as those of a backup. */
+  readonly otherKeys?: SampledKeys | undefined;
+  /** Gets all keys by which a Redis database was judged. */
+  readonly onKeys?: ((database: number, keys: readonly SampledKey[]) => void) | undefined;
 }
 
 export type SystemInventory = Omit<Inventory, 'atMs'>;

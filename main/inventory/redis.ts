@@ -14,7 +14,7 @@ import { CONSUMING_COMMAND, readRedisConnections, type RedisConnection } from '.
 import { sampleKeys, sampleTraffic, type KeyAccess } from './redis-keys.ts';
 
 /** MONITOR slows a server down, so it is started only for an application that waits, or has sent something within this time. */
-const ACTIVE_SECONDS = 30;
+const ACTIVE_MS = 30_000;
 /** Some queues poll a sorted set for entries that are due, and take them with another command. */
 const POLLING_COMMAND = /^(?:zrangebyscore|xread)$/;
 const SLOWEST_NODE_MS = 15_000;
@@ -24,7 +24,7 @@ export async function readRedisInventory(
   redis: RedisAccess,
   clock: Clock,
   only: number | undefined,
-  { depth, marks, watchMs, signal }: InventoryRequest,
+  { depth, marks, watchMs, signal, pollMs = ACTIVE_MS, otherKeys = new Map(), onKeys }: InventoryRequest,
 ): Promise<SystemInventory> {
   const gaps = new Gaps('redis', (error) => isRedisError(error, 'NOPERM', 'withheld'));
   const { nodes: byId, summary } = await redis.read({ signal, mayShare: true, allowsSplit: true });
@@ -35,12 +35,19 @@ export async function readRedisInventory(
     const clients = await readRedisConnections(redis, node, gaps, signal);
     if (depth === 'applications' || !isDataBearingPrimary(node)) return { ...clients, accesses: [], samples: [] };
     const sampling = { redis, node, clock, signal, gaps, share };
-    const isUsed = clients.connections.some(
-      ({ role, idleSeconds, held }) =>
-        role === 'application' && (idleSeconds < ACTIVE_SECONDS || held.includes('blocking-read')),
-    );
+    // A client that has been idle for a while polls within the rest of that time, or does not poll.
+    const dueMs = clients.connections
+      .filter(({ role }) => role === 'application')
+      .reduce(
+        (most, { idleSeconds, held }) =>
+          Math.max(most, held.includes('blocking-read') ? watchMs : pollMs - 1000 * idleSeconds),
+        0,
+      );
     // The scan comes second, so that its commands do not fill the sample of the traffic.
-    const accesses = depth === 'usage' && isUsed ? await sampleTraffic(sampling, clients.connections, watchMs) : [];
+    const accesses =
+      depth === 'usage' && dueMs > 0
+        ? await sampleTraffic(sampling, clients.connections, Math.min(dueMs, watchMs))
+        : [];
     const databases = only === undefined ? await databasesInUse(redis, [node], { signal }) : [{ database: only }];
     const ofDatabase = { ...sampling, share: share / Math.max(1, databases.length) };
     const samples = await Promise.all(
@@ -56,11 +63,16 @@ export async function readRedisInventory(
   const databases = new Set(
     [...samples, ...accesses, ...marks.filter(({ system }) => system === 'redis')].map(({ database }) => database),
   );
-  const groups = [...(depth === 'applications' ? [] : databases)]
+  const groups = [...(depth === 'applications' ? [] : new Set([...databases, ...otherKeys.keys()]))]
     .toSorted((a, b) => a - b)
     .flatMap((database) => {
       const isHere = (each: { readonly database: number }): boolean => each.database === database;
-      const keys = [...samples.filter(isHere).flatMap((each) => each.keys), ...consumedKeys(accesses.filter(isHere))];
+      const keys = [
+        ...samples.filter(isHere).flatMap((each) => each.keys),
+        ...consumedKeys(accesses.filter(isHere)),
+        ...(otherKeys.get(database) ?? []),
+      ];
+      onKeys?.(database, keys);
       return groupKeys(database, keys, marks);
     });
   return {
