@@ -32,7 +32,7 @@ export function planDifferences(before: Plan, now: Plan): PlanDifference[] {
     ...checkDifferences(before.steps, now.steps),
     ...changeDifferences(before.changes, now.changes),
     ...stepDifferences(before.steps, now.steps),
-    ...warningDifferences(before.warnings, now.warnings),
+    ...warningDifferences(confirmedWarnings(before), confirmedWarnings(now)),
   ];
 }
 
@@ -127,4 +127,11 @@ function warningDifferences(before: readonly Text[], now: readonly Text[]): Plan
 /** Plain data from the wire: equal when it reads the same. */
 function same(a: unknown, b: unknown): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
+}
+
+export function confirmedWarnings({
+  warnings,
+  liveWarnings,
+}: Pick<Plan, 'warnings' | 'liveWarnings'>): readonly Text[] {
+  return warnings.filter((_, position) => !liveWarnings?.includes(position));
 }

@@ -155,6 +155,7 @@ describe('a run that is looked at afterwards', () => {
       measures: [],
       missing: [],
       findings: [],
+      applications: [],
       byOthers: [],
       result: {},
       next: [],

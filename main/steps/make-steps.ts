@@ -71,3 +71,6 @@ export function journalledAct<Context = ServerContext>(
 
 /** Marks a warning that tells how the runbook always works, and nothing about these servers or this choice. */
 export const generalWarning = (warning: Text): Text & { readonly isGeneral: true } => ({ ...warning, isGeneral: true });
+
+/** Marks a warning about what clients do just now. It may differ a moment later, so it is not part of what is confirmed. */
+export const liveWarning = (warning: Text): Text & { readonly isLive: true } => ({ ...warning, isLive: true });

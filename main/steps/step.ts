@@ -151,7 +151,7 @@ export interface PlanDraft<Data> {
   readonly title: Text;
   readonly outcome?: Plan['outcome'];
   readonly changes: Plan['changes'];
-  readonly warnings: readonly (Text & { readonly isGeneral?: true })[];
+  readonly warnings: readonly (Text & { readonly isGeneral?: true; readonly isLive?: true })[];
   readonly wayBack: Text | null;
   readonly next?: Plan['next'];
   /**

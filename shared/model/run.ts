@@ -180,6 +180,8 @@ export interface Plan {
   readonly warnings: readonly Text[];
   /** The positions of the warnings that every such plan has. Screens fold them. Not part of what is confirmed. */
   readonly generalWarnings?: readonly number[];
+  /** The positions of the warnings about what clients do just now. Those warnings are not part of what is confirmed. */
+  readonly liveWarnings?: readonly number[];
   /** What to do if it goes wrong, shown while it runs. */
   readonly wayBack: Text | null;
   /** These usually follow. They are offered when the run is done. */
@@ -191,7 +193,7 @@ export interface Plan {
   /** True when a check blocks: the run cannot start. */
   readonly blocked: boolean;
   readonly createdMs: number;
-  /** SHA-256 over everything above except `createdMs`, `outcome`, `seen` and the readings' text: what was confirmed is what runs. */
+  /** SHA-256 over everything above except `createdMs`, `outcome`, `seen`, live warnings and the readings' text: what was confirmed is what runs. */
   readonly hash: string;
 }
 
@@ -320,6 +322,8 @@ export interface FailedRunAftermath {
   readonly now: readonly Text[];
   /** Data that went while it ran, and not by its doing. That is no harm of the run. */
   readonly byOthers?: readonly Text[];
+  /** Which applications to restart, and which jobs run again. */
+  readonly applications?: readonly Text[];
 }
 
 /** What a running run waits for. It goes on by itself when that is back. */

@@ -27,6 +27,7 @@ export const runJsonHelp = (): string => `
   measures[]: name, label, value, unit ("ms" | "bytes" | "count")
   missing[]: ${t('json.missing')}
   findings[]: ${t('json.findings')}
+  applications[]: ${t('json.applications')}
   byOthers[]: ${t('json.byOthers')}
   aftermath (${t('json.aftermath')}): null or {harm[], rollback[], now[], wayBack (or null)}
   result: ${t('json.result')}
@@ -85,6 +86,7 @@ export function runView(
     })),
     missing: Object.values(missing).map((what) => say(what)),
     findings: unmetSteps({ plan, steps }).map(({ title, said }) => `${say(title)}: ${say(said)}`),
+    applications: (aftermath?.applications ?? []).map((what) => say(what)),
     byOthers: (aftermath?.byOthers ?? []).map((what) => say(what)),
     aftermath:
       aftermath === undefined || run.status === 'done'
@@ -129,6 +131,7 @@ export function formatRunSummary(view: RunResult): string[] {
     ),
     ...formatSection(t('byOthers'), view.byOthers.map(escapeMessageForTerminal)),
     ...formatSection(t('missing'), view.missing.map(escapeMessageForTerminal)),
+    ...formatSection(t('applications'), view.applications.map(escapeMessageForTerminal)),
     ...formatSection(
       t('measured'),
       view.measures.map(({ label, value, unit }) => `${escapeMessageForTerminal(label)}: ${words[unit](value)}`),

@@ -31,6 +31,7 @@ import { checklistShortfall } from '../../../shared/unmet.ts';
 import { startOutageWatch, type OutageWatch } from './outage/outage-watch.ts';
 import { reactionTo } from '../../../shared/errors/kinds.ts';
 import { stepJournalOver } from '../../../shared/model/runs/journal-key.ts';
+import { applicationNotesIn } from '../../../shared/model/runs/conclusion.ts';
 
 export interface RunOutcome {
   /** `interrupted`: the run stays as it is, and can go on later. */
@@ -53,10 +54,13 @@ export async function runSteps(execution: RunExecutionContext): Promise<RunOutco
   const isBad = outcome.status === 'failed' || harm.found().length > 0;
   const aftermath = isBad ? await describeRunAftermath(execution, harm.found()) : null;
   const noted = await harm.noted().catch((error: unknown) => void execution.report(error));
-  if (noted?.length) {
-    const rest = aftermath ?? { harm: [], rollback: [], now: [] };
-    return { ...outcome, aftermath: { ...rest, byOthers: noted.map(wordingToText) } };
-  }
+  const applications = applicationNotesIn(execution.view.record().records).map(wordingToText);
+  const notes = {
+    ...(noted?.length && { byOthers: noted.map(wordingToText) }),
+    ...(applications.length > 0 && { applications }),
+  };
+  if (Object.keys(notes).length > 0)
+    return { ...outcome, aftermath: { ...(aftermath ?? { harm: [], rollback: [], now: [] }), ...notes } };
   return aftermath === null ? outcome : { ...outcome, aftermath };
 }
 

@@ -103,6 +103,7 @@ async function planRun(
   const steps = [...ofShard, ...own];
   const readings = new Map([...(await Promise.all(ofShard.map(read))), ...(await ofChecks)]);
   const library = await options.library.load();
+  const liveWarnings = draft.warnings.flatMap(({ isLive }, position) => (isLive ? position : []));
   const contents = {
     runbookId: runbook.id,
     profileId: profile.id,
@@ -116,12 +117,13 @@ async function planRun(
     changes: draft.changes,
     steps: steps.map((step) => toPlannedStep(step, readings.get(step.id))),
     warnings: [
-      ...draft.warnings.map(({ isGeneral: _isGeneral, ...warning }) => warning),
+      ...draft.warnings.map(({ isGeneral: _isGeneral, isLive: _isLive, ...warning }) => warning),
       ...limitations,
       ...whileAwayWarnings(steps),
       ...interruptedRunWarnings(library, list, runbook, profile.id, data),
     ],
     generalWarnings: draft.warnings.flatMap(({ isGeneral }, position) => (isGeneral ? position : [])),
+    ...(liveWarnings.length > 0 && { liveWarnings }),
     wayBack: draft.wayBack,
     ...(draft.next !== undefined && draft.next.length > 0 && { next: draft.next }),
     needsApproval: options.needsApproval?.(profile, runbook) ?? runbook.asksApproval,

@@ -106,7 +106,10 @@ async function confirmPlan(
 
 /** A runbook may skip, in the confirmed plan, figures that are only there to inform. The run keeps those that the operator saw. */
 function withFiguresSeen(plan: Plan, before: Plan | undefined): Plan {
-  return { ...plan, changes: plan.changes.map((change, index) => ({ ...before?.changes[index], ...change })) };
+  const changes = plan.changes.map((change, index) => ({ ...before?.changes[index], ...change }));
+  if (!before?.liveWarnings) return { ...plan, changes };
+  const { warnings, liveWarnings, generalWarnings = [] } = before;
+  return { ...plan, changes, warnings, liveWarnings, generalWarnings };
 }
 
 /** What the plan changes, for the audit log: each place as it is now, and as it will be. */

@@ -14,6 +14,7 @@ export function RunAftermath({ state: { aftermath }, texts }: RunAftermathProps)
   const t = useWords(en);
   if (aftermath === undefined) return null;
   const parts = [
+    { title: t('aftermath.applications'), lines: (aftermath.applications ?? []).map((line) => sayText(line, texts)) },
     { title: t('aftermath.harm'), lines: aftermath.harm.map((what) => sayText(what, texts)) },
     {
       title: t('aftermath.rollback'),

@@ -1,6 +1,7 @@
 // The parts of a run's conclusion that lead on to something other than a runbook.
 
-import type { Text } from '../../text.ts';
+import type { Text, Wording } from '../../text.ts';
+import { journalKey } from './journal-key.ts';
 
 /** The screens on which the result of a run can be seen. */
 export type ResultScreen =
@@ -46,4 +47,13 @@ export interface ReplacedData {
   readonly collections: readonly string[];
   /** The replaced values were written from then on. Null if that is unknown. */
   readonly sinceMs: number | null;
+}
+
+/** What a step has to say about applications. The run ends with all such notes, also with those of runbooks that it calls. */
+export const applicationNotesKey = (name: string) => journalKey<readonly Wording[]>(`${name} application-notes`);
+
+export function applicationNotesIn(records: Readonly<Record<string, unknown>>): readonly Wording[] {
+  return Object.entries(records).flatMap(([name, notes]) =>
+    name.endsWith(applicationNotesKey('')) ? (notes as readonly Wording[]) : [],
+  );
 }

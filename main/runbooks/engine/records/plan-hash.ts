@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Plan } from '../../../../shared/model/run.ts';
+import { confirmedWarnings } from '../../../../shared/plan-differences.ts';
 
 /** JSON with sorted keys and without `undefined`. Equal values give equal text. */
 export function canonicalJson(value: unknown): string {
@@ -23,7 +24,9 @@ export function canonicalJson(value: unknown): string {
 export function hashPlan(plan: Omit<Plan, 'hash' | 'createdMs'>): string {
   const steps = plan.steps.map(({ reading, ...step }) => ({ ...step, ...(reading ? { ok: reading.ok } : {}) }));
   const changes = plan.changes.map(({ seen: _seen, ...change }) => change);
+  const warnings = confirmedWarnings(plan);
+  const unconfirmed = { outcome: undefined, generalWarnings: undefined, liveWarnings: undefined };
   return createHash('sha256')
-    .update(canonicalJson({ ...plan, outcome: undefined, generalWarnings: undefined, changes, steps }))
+    .update(canonicalJson({ ...plan, ...unconfirmed, warnings, changes, steps }))
     .digest('hex');
 }

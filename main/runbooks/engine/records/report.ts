@@ -100,6 +100,7 @@ function reportOf(record: RunRecord, speaker: Speaker): string {
       aftermath?.rollback.map(({ step, done }) => `${words(step)}: ${done ? words(done) : t('cleanedUp')}`),
     ),
     listed('stateAfter', aftermath?.now.map(words)),
+    listed('applications', aftermath?.applications?.map(words)),
     listed('byOthers', aftermath?.byOthers?.map(words)),
     listed('parameters', Object.entries(plan.parameters).map(named)),
     listed('warnings', plan.warnings.map(words)),

@@ -33,6 +33,7 @@ import { withKillOpOnCancel } from '../long-command.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace } from '../reindex/plan.ts';
 import type en from './en.json';
+import { namingApplications } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en>();
 
@@ -45,7 +46,7 @@ interface AggregateData extends Namespace {
   readonly shown: string;
 }
 
-export const mongoAggregateRunbook = defineRunbook({
+const runbook = defineRunbook({
   ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.aggregate',
   effect: 'destroy',
@@ -128,6 +129,13 @@ export const mongoAggregateRunbook = defineRunbook({
     }),
   ],
   conclude: concludeWith('documents'),
+});
+
+export const mongoAggregateRunbook = namingApplications(runbook, {
+  system: 'mongo',
+  acts: { mongo: 'aggregate' },
+  changeOf: (_context, { database, collection, replaces }: AggregateData) =>
+    replaces ? { system: 'mongo', effect: 'replaces', namespaces: [`${database}.${collection}`] } : null,
 });
 
 function targetOf({ name, document }: PipelineStage, source: Namespace): string {

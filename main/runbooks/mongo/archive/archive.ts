@@ -29,6 +29,7 @@ import { hasCountedEveryTry, moveDocuments } from './move-documents.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { mongoNowMs, parseFilterByServerClock } from '../../../steps/mongo-command.ts';
 import type en from './en.json';
+import { deletingDocuments, namingApplications } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en>();
 
@@ -62,7 +63,7 @@ interface ArchiveData {
 const DONE = journalKey<Readonly<Record<'removed' | 'changed' | 'refused' | 'taken', number>>>('moved');
 const BEFORE = journalKey<number>('before');
 
-export const mongoArchiveRunbook = defineRunbook({
+const runbook = defineRunbook({
   id: 'mongo.archive',
   area: 'mongo',
   effect: 'destroy',
@@ -164,6 +165,11 @@ export const mongoArchiveRunbook = defineRunbook({
   ],
   conclude: concludeWith('documents', { figure: 'count', more: () => ({ showsActs: true }) }),
 });
+
+export const mongoArchiveRunbook = namingApplications(
+  runbook,
+  deletingDocuments(({ from }: ArchiveData) => from),
+);
 
 function filterOf({ only, filter: bson, date }: ArchiveData, beforeMs: number): Document {
   const filter = bson === undefined ? parseDocument(only, 'only') : documentFromBase64(bson);

@@ -32,6 +32,7 @@ import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type en from './en.json';
 import type dataEditsEn from '../../data-edits/en.json';
+import { deletingDocuments, namingApplications } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en & typeof dataEditsEn>();
 
@@ -41,7 +42,7 @@ interface OneDocument extends Namespace {
   readonly version: string;
 }
 
-export const mongoDeleteDocumentsRunbook = defineRunbook({
+const runbook = defineRunbook({
   ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.delete-documents',
   effect: 'destroy',
@@ -96,6 +97,11 @@ export const mongoDeleteDocumentsRunbook = defineRunbook({
   ],
   conclude: concludeWith('documents'),
 });
+
+export const mongoDeleteDocumentsRunbook = namingApplications(
+  runbook,
+  deletingDocuments((data: Namespace) => data),
+);
 
 function deleteOne(data: OneDocument): ActStep {
   const id: unknown = documentFromBase64(data.id)['_id'];

@@ -18,8 +18,9 @@ import { concludeWith, field, wordsIn } from '../../parts.ts';
 import { serversBlockedByScript } from '../kill-script/busy-servers.ts';
 import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { commandDatabaseScope } from './scope.ts';
+import { commandDatabaseScope, keysRemovedBy } from './scope.ts';
 import type en from './en.json';
+import { namingApplications, removingKeys } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en>();
 
@@ -37,7 +38,7 @@ const HEALING = [...KILLING, 'CLUSTER MEET', 'CLIENT UNPAUSE'];
 const SHOWN_CHARACTERS = 500;
 const ANSWER_TIMEOUT_MS = 60_000;
 
-export const redisCommandRunbook = defineRunbook({
+const runbook = defineRunbook({
   id: 'redis.command',
   area: 'redis',
   effect: 'destroy',
@@ -109,6 +110,13 @@ export const redisCommandRunbook = defineRunbook({
   ],
   conclude: concludeWith('servers'),
 });
+
+export const redisCommandRunbook = namingApplications(
+  runbook,
+  removingKeys('send', ({ command, database = 0 }: CommandData) =>
+    keysRemovedBy(parseRedisCommandLine(command), database),
+  ),
+);
 
 async function receiverOf(context: RunbookContext, wanted: string, command: RedisCommand): Promise<ServerName> {
   const busy = KILLING.includes(redisCommandName(command)) ? await serversBlockedByScript(context, wanted) : [];

@@ -4,6 +4,8 @@ import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisCommand } from '../../../servers/redis/redis-access.ts';
 import type en from './en.json';
+import type { KeysChange } from '../../../inventory/affected/affected.ts';
+import { exactKeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
 
 const text = textsOf<typeof en>();
 
@@ -47,4 +49,19 @@ function targetOf(name: string, parameters: readonly string[]): string | undefin
   if (name === 'MOVE') return parameters[1];
   const option = name === 'COPY' ? parameters.indexOf('DB', 2) : -1;
   return option < 0 ? undefined : parameters[option + 1];
+}
+
+/** Null unless the command takes whole keys away, now or by an expiry. */
+export function keysRemovedBy(
+  command: RedisCommand,
+  database: number,
+): Pick<KeysChange, 'database' | 'patterns' | 'isChosen'> | null {
+  const [name = '', ...rest] = command.map((word, index) => (index === 0 ? String(word).toUpperCase() : word));
+  const patterns = rest.map((key) => exactKeyPattern(Buffer.from(key)));
+  if (name === 'FLUSHALL' || name === 'FLUSHDB')
+    return { database: name === 'FLUSHDB' ? database : null, patterns: ['*'] };
+  if (name === 'SWAPDB')
+    return { database: null, patterns: ['*'], isChosen: (_key, own) => patterns.includes(String(own)) };
+  if (name === 'DEL' || name === 'UNLINK' || name === 'RENAME') return { database, patterns };
+  return /^(?:P?EXPIRE(?:AT)?|RENAMENX|MOVE)$/.test(String(name)) ? { database, patterns: patterns.slice(0, 1) } : null;
 }

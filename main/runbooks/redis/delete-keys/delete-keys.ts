@@ -18,6 +18,7 @@ import {
 import { previewMatchingKeys, describeShardKeyCount } from '../matching-keys/preview.ts';
 import type en from './en.json';
 import type matchingKeysEn from '../matching-keys/en.json';
+import { namingApplications, removingKeys } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en & typeof matchingKeysEn>();
 
@@ -27,7 +28,7 @@ interface DeleteData extends WithRedisDatabase {
   readonly nodes: readonly string[];
 }
 
-export const redisDeleteKeysRunbook = defineRunbook({
+const runbook = defineRunbook({
   id: 'redis.delete-keys',
   area: 'redis',
   effect: 'destroy',
@@ -76,3 +77,8 @@ export const redisDeleteKeysRunbook = defineRunbook({
   ],
   conclude: concludeWith('keys', { figure: 'count' }),
 });
+
+export const redisDeleteKeysRunbook = namingApplications(
+  runbook,
+  removingKeys('delete', ({ database = 0, pattern }: DeleteData) => ({ database, patterns: [pattern] })),
+);

@@ -11,7 +11,7 @@ import { concludeWith, choiceField, field, wordsIn, DurationParameter } from '..
 import { journalledAct } from '../../../steps/make-steps.ts';
 import { changeMatchingKeys, type KeyBatchContext } from '../matching-keys/change-matching.ts';
 import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
-import { KeyFamiliesParameter, keyFamiliesField, selectionOf } from '../matching-keys/families.ts';
+import { KeyFamiliesParameter, keyFamiliesField, keysOfSelection, selectionOf } from '../matching-keys/families.ts';
 import {
   plannedBulkKeyCommands,
   supportsExpireOptions,
@@ -24,6 +24,7 @@ import {
 import { previewMatchingKeys, describeShardKeyCount, type ShardKeysPreview } from '../matching-keys/preview.ts';
 import type en from './en.json';
 import type matchingKeysEn from '../matching-keys/en.json';
+import { namingApplications, removingKeys } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en & typeof matchingKeysEn>();
 
@@ -48,7 +49,7 @@ const SPREAD = 0.1;
 /** A clock and a way there differ by less. */
 const SAME_MS = 1000;
 
-export const redisExpireKeysRunbook = defineRunbook({
+const runbook = defineRunbook({
   id: 'redis.expire-keys',
   area: 'redis',
   effect: 'destroy',
@@ -135,6 +136,11 @@ export const redisExpireKeysRunbook = defineRunbook({
   },
   conclude: concludeWith('keys', { figure: 'count' }),
 });
+
+export const redisExpireKeysRunbook = namingApplications(
+  runbook,
+  removingKeys('expire', (data: ExpireData) => (data.change === 'remove' ? null : keysOfSelection(data))),
+);
 
 /** The keys that there is something to do to. */
 function concerned(

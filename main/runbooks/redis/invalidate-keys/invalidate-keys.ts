@@ -22,7 +22,8 @@ import {
 import { previewMatchingKeys, describeShardKeyCount } from '../matching-keys/preview.ts';
 import type en from './en.json';
 import type matchingKeysEn from '../matching-keys/en.json';
-import { KeyFamiliesParameter, keyFamiliesField, selectionOf } from '../matching-keys/families.ts';
+import { KeyFamiliesParameter, keyFamiliesField, keysOfSelection, selectionOf } from '../matching-keys/families.ts';
+import { namingApplications, removingKeys } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en & typeof matchingKeysEn>();
 
@@ -35,7 +36,7 @@ interface InvalidateData extends WithRedisDatabase {
   readonly nodes: readonly string[];
 }
 
-export const redisInvalidateKeysRunbook = defineRunbook({
+const runbook = defineRunbook({
   id: 'redis.invalidate-keys',
   area: 'redis',
   effect: 'destroy',
@@ -105,6 +106,8 @@ export const redisInvalidateKeysRunbook = defineRunbook({
   },
   conclude: concludeWith('keys', { figure: 'count' }),
 });
+
+export const redisInvalidateKeysRunbook = namingApplications(runbook, removingKeys('invalidate', keysOfSelection));
 
 /**
  * A key that goes sooner by itself is left alone. Its name decides when it goes: looked at once more, after a failover or when the run is

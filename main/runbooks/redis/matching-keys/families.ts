@@ -17,3 +17,17 @@ export function selectionOf(database: number, pattern: string, isOfFamilies: boo
   const families = new Set(splitKeyFamilies(pattern));
   return [{ database, pattern: '*' }, (key) => families.has(keyFamilyPattern(key))];
 }
+
+/** The same keys, as the inventory takes them. */
+export function keysOfSelection({
+  database = 0,
+  pattern,
+  isOfFamilies = false,
+}: {
+  readonly database?: number;
+  readonly pattern: string;
+  readonly isOfFamilies?: boolean;
+}): { database: number; patterns: readonly string[]; isChosen: KeyPattern } {
+  const patterns = isOfFamilies ? splitKeyFamilies(pattern) : [pattern];
+  return { database, patterns, isChosen: selectionOf(database, pattern, isOfFamilies)[1] };
+}

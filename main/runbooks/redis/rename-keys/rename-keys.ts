@@ -31,6 +31,7 @@ import { MAX_CROSS_SLOT_RENAMES, KeyCopyJournal } from './own-copies.ts';
 import { isTombstoneKey, tombstoneKeyPattern } from './trace-key.ts';
 import { isRedisError } from '../../../servers/redis/errors.ts';
 import type en from './en.json';
+import { namingApplications, removingKeys } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en>();
 
@@ -44,7 +45,7 @@ interface RenameData extends WithRedisDatabase {
 
 const MAX_NAMED = 100;
 
-export const redisRenameKeysRunbook = defineRunbook({
+const runbook = defineRunbook({
   id: 'redis.rename-keys',
   area: 'redis',
   effect: 'write',
@@ -142,6 +143,11 @@ export const redisRenameKeysRunbook = defineRunbook({
   },
   conclude: concludeWith('keys', { figure: 'count' }),
 });
+
+export const redisRenameKeysRunbook = namingApplications(
+  runbook,
+  removingKeys('rename', ({ database = 0, from }: RenameData) => ({ database, patterns: [from] })),
+);
 
 function namesOf({ from, to }: Pick<RenameData, 'from' | 'to'>): KeyRenameRule {
   const names = compileKeyRenameRule(from, to);

@@ -1,0 +1,121 @@
+// Who and what a planned change affects: queues with their workers, file buckets, and change streams. It changes nothing.
+
+import { AppError } from '../../../shared/errors.ts';
+import { applicationLabel, type Inventory } from '../../../shared/model/apps/inventory.ts';
+import { journalKey } from '../../../shared/model/runs/journal-key.ts';
+import type { ServerContext } from '../../steps/step.ts';
+import type { SampledCollection } from '../collection-groups.ts';
+import type { SampledKeys } from '../key-sampler.ts';
+import type { Queue } from '../queues.ts';
+
+/**
+ * - `replaces`: older data takes its place as a whole.
+ * - `overwrites`: the same, but only where no newer key would stay beside it.
+ * - `fills`: missing keys come back.
+ * - `mixes`: keys are written one by one, whatever belongs together.
+ * - `leaves`: queues are left out.
+ * - `reverts`, `undoes`: chosen writes are taken back.
+ * - `removes`: keys are deleted, renamed or given an expiry.
+ * - `deletes`: documents are deleted, each of which is a whole job.
+ */
+export type ChangeEffect =
+  | 'replaces'
+  | 'overwrites'
+  | 'fills'
+  | 'mixes'
+  | 'leaves'
+  | 'reverts'
+  | 'undoes'
+  | 'removes'
+  | 'deletes';
+
+export interface KeysChange {
+  readonly system: 'redis';
+  readonly effect: ChangeEffect;
+  /** Null for all. */
+  readonly database: number | null;
+  readonly patterns: readonly string[];
+  /** Narrows the patterns. */
+  readonly isChosen?: (key: Buffer, database: number) => boolean;
+  /** Keys of the backup and the saved stream. The live servers do not show a queue that was flushed. */
+  readonly old?: { readonly keys: SampledKeys; readonly isWhole: boolean };
+  /** It also changes keys that `old` lacks. */
+  readonly reachesNewer?: boolean;
+}
+
+export interface CollectionsChange {
+  readonly system: 'mongo';
+  readonly effect: ChangeEffect;
+  readonly namespaces: readonly string[];
+  /** What will have these names, as the backup shows it. */
+  readonly old?: readonly SampledCollection[];
+  /** Or where it lies on the servers, by the namespace that it will have. */
+  readonly copies?: Readonly<Record<string, string>>;
+  /** The data comes from other servers, whose oplog stays behind. */
+  readonly isRecovery?: boolean;
+}
+
+export type DataChange = KeysChange | CollectionsChange;
+
+/** A queue, or collections that belong together. */
+export interface AffectedGroup extends Queue {
+  /** `maybe`: Marsad cannot tell, such as of a client that waits for a key which the server does not name. */
+  readonly use: 'seen' | 'maybe' | 'none';
+  /** Connections that were seen to take jobs. */
+  readonly workers: number;
+  readonly applications: readonly string[];
+  /** The members that the change leaves out, of a group that is no queue. */
+  readonly leftOut: readonly string[];
+}
+
+export interface Affected {
+  readonly system: DataChange['system'];
+  readonly effect: ChangeEffect;
+  readonly groups: readonly AffectedGroup[];
+  /** `isEnded` is false for a change stream on a whole database, which goes on. */
+  readonly streams: readonly { readonly on: string; readonly application: string; readonly isEnded: boolean }[];
+  /** No change stream is open, but a consumer may have stored its resume token. */
+  readonly spoilsTokens: boolean;
+  /** The commands that the servers refused, or the servers that gave no answer. */
+  readonly unread: readonly string[];
+  /** A queue may be among the keys that were not read. */
+  readonly isPartial: boolean;
+}
+
+/** What a run has found just before its change. */
+export const affectedKey = (system: DataChange['system']) => journalKey<Affected>(`affected-${system}`);
+/** The ids of the queues that a step has not changed after all. */
+export const UNCHANGED_QUEUES = journalKey<readonly string[]>('unchanged-queues');
+export const queueId = ({ database, members }: Queue): string => `${database} ${members[0]}`;
+
+/** Workers have to stop only where they could meet half of the change, or keep a job that it takes away. */
+export function needsWorkersStopped({ system, effect }: Pick<DataChange, 'system' | 'effect'>): boolean {
+  return system === 'redis' ? effect !== 'leaves' : effect === 'replaces';
+}
+
+/** Workers that poll do so about every five seconds, or more often. */
+export const LONGEST_POLL_MS = 5300;
+
+/** It rejects only if it is cancelled: the checks of a plan report servers that do not answer. */
+export async function readAffected(context: ServerContext, change: DataChange): Promise<Affected> {
+  const { system, effect } = change;
+  const nobody = { system, effect, groups: [], streams: [], spoilsTokens: false, unread: [], isPartial: false };
+  try {
+    const found =
+      change.system === 'redis'
+        ? await (await import('./keys.ts')).readAffectedKeys(context, change)
+        : await (await import('./collections.ts')).readAffectedCollections(context, change);
+    return { ...nobody, ...found };
+  } catch (error) {
+    if (!(error instanceof AppError) || context.signal.aborted) throw error;
+    return { ...nobody, isPartial: true, unread: [error.message] };
+  }
+}
+
+export function labelOf({ applications }: Inventory, id: string | null): string {
+  const application = applications.find((each) => each.id === id);
+  return application ? applicationLabel(application) : '';
+}
+
+export const hasApplications = ({ applications, gaps }: Inventory): boolean =>
+  applications.some(({ role }) => role === 'application') || gaps.some(({ part }) => part === 'applications');

@@ -1,0 +1,179 @@
+// The queues that a change of Redis keys reaches, and who uses them. MONITOR runs only if an application is connected and a key may be a queue.
+
+import { belongsTogether, type DataGroup, type Inventory } from '../../../shared/model/apps/inventory.ts';
+import { compileKeyPattern } from '../../servers/redis/keys/key-pattern.ts';
+import { primariesOf } from '../../servers/redis/reading/read-with-retry.ts';
+import type { ServerContext } from '../../steps/step.ts';
+import { readInventory } from '../inventory.ts';
+import { groupsMatching, hasId, holdsEntries, keyGroupFinder, type SampledKey } from '../key-groups.ts';
+import { groupSampledKeys, type SampledKeys } from '../key-sampler.ts';
+import { queuesAmong, roleInQueue, type Queue } from '../queues.ts';
+import {
+  hasApplications,
+  labelOf,
+  LONGEST_POLL_MS,
+  needsWorkersStopped,
+  type Affected,
+  type AffectedGroup,
+  type KeysChange,
+} from './affected.ts';
+
+const FIRST_WATCH_MS = 1200;
+/** Redis counts the idle time of a client in whole seconds. */
+const IDLE_PRECISION_MS = 1000;
+const MAX_LISTS = 200;
+
+export async function readAffectedKeys(context: ServerContext, change: KeysChange): Promise<Partial<Affected>> {
+  const marks = (await context.dataMarks?.()) ?? [];
+  const fits = change.patterns.map(compileKeyPattern);
+  const isChosen = (key: Buffer, database: number): boolean =>
+    (change.database ?? database) === database &&
+    fits.some((each) => each(key)) &&
+    (change.isChosen?.(key, database) ?? true);
+  const old = await withPossibleQueues(context, change.old?.keys ?? new Map(), isChosen);
+  const isPartial = change.old?.isWhole === false;
+
+  if (change.old && !change.reachesNewer) {
+    const groupOf = keyGroupFinder(groupSampledKeys(old, marks).filter(belongsTogether));
+    const isAnyQueue = [...old].some(([database, own]) =>
+      own.some(({ name }) => isChosen(name, database) && groupOf(database, name)),
+    );
+    const clients = () => readInventory(context, { depth: 'applications', systems: ['redis'] });
+    if (!isAnyQueue && !(hasEntries(old, isChosen) && hasApplications(await clients()))) return { isPartial };
+  }
+  for (let watchMs = 0; ; watchMs = watchMs === 0 ? FIRST_WATCH_MS : LONGEST_POLL_MS) {
+    const keys = new Map(old);
+    const inventory = await readInventory(context, {
+      depth: watchMs === 0 ? 'data' : 'usage',
+      systems: ['redis'],
+      watchMs,
+      pollMs: LONGEST_POLL_MS + IDLE_PRECISION_MS,
+      otherKeys: old,
+      onKeys: (database, own) => keys.set(database, own),
+    });
+    const changed = change.old && !change.reachesNewer ? old : keys;
+    const groups = reachedQueues(inventory, change, keys, changed, isChosen).map((queue) => usedBy(inventory, queue));
+    const isUnsure =
+      groups.some(({ use }) => use !== 'seen') || (watchMs === 0 && hasEntries(changed, isChosen, groups));
+    const isRefused = inventory.gaps.some(({ command }) => command === 'MONITOR');
+    const mayWatch = needsWorkersStopped(change) && hasApplications(inventory) && !isRefused;
+    if (isUnsure && mayWatch && watchMs < LONGEST_POLL_MS) continue;
+    return { groups: [...groups, ...partedGroups(inventory, change)], isPartial, unread: unreadOf(inventory, groups) };
+  }
+}
+
+type IsChosen = NonNullable<KeysChange['isChosen']>;
+
+/** Only the traffic shows whether such a key is a queue. Those with ids in their names are each one user's. */
+function hasEntries(keys: SampledKeys, isChosen: IsChosen, known: readonly Queue[] = []): boolean {
+  const queueOf = keyGroupFinder(known);
+  return [...keys].some(([database, own]) =>
+    own.some(
+      ({ name, type }) =>
+        holdsEntries(type) && !hasId(String(name)) && isChosen(name, database) && !queueOf(database, name),
+    ),
+  );
+}
+
+/**
+ * A backup does not show who takes from a list, and a worker that waits for an empty one sends nothing. So an old list counts as a queue if
+ * the server has served pops, and either the list is empty by now or no other queue explains them.
+ */
+async function withPossibleQueues(
+  { redis, signal }: ServerContext,
+  old: SampledKeys,
+  isChosen: IsChosen,
+): Promise<SampledKeys> {
+  const queues = groupSampledKeys(old, []).filter(({ purpose }) => purpose === 'queue');
+  const queueOf = keyGroupFinder(queues);
+  const possible = new Set<SampledKey>();
+  for (const [database, own] of old) {
+    const lists = own
+      .filter(({ name, type }) => type === 'list' && !hasId(String(name)))
+      .filter(({ name }) => isChosen(name, database) && !queueOf(database, name))
+      .slice(0, MAX_LISTS);
+    if (lists.length === 0) continue;
+    const questions = [['INFO', 'commandstats'], ['INFO', 'clients'], ...lists.map(({ name }) => ['EXISTS', name])];
+    const asking = (await primariesOf(redis!)).map(({ id }) =>
+      redis!.inDatabase(database).pipeline(id, questions, { signal }),
+    );
+    // The server that owns a key answers for it. A database that the servers lack has no workers.
+    for (const [pops, clients, ...exist] of await Promise.all(asking.map((each) => each.catch(() => []))))
+      if (/^cmdstat_(?:b?[lr]pop|b?rpoplpush|b?lmove|b?lmpop):|^blocked_clients:[1-9]/m.test(`${pops}\n${clients}`))
+        for (const [index, key] of lists.entries())
+          if (exist[index] === 0 || (exist[index] === 1 && queues.length === 0)) possible.add(key);
+  }
+  return new Map(
+    [...old].map(([database, own]) => [
+      database,
+      own.map((key) => (possible.has(key) ? { ...key, mayBeQueue: true } : key)),
+    ]),
+  );
+}
+
+function reachedQueues(
+  { groups, isWhole }: Inventory,
+  { effect, patterns, database: only, old }: KeysChange,
+  keys: SampledKeys,
+  changed: SampledKeys,
+  isChosen: IsChosen,
+): readonly (Queue & DataGroup)[] {
+  const queues = queuesAmong(groups, keys);
+  const groupOf = keyGroupFinder(groups);
+  // Nobody misses the heartbeats of workers, and results are deleted as a routine.
+  const ignored = effect === 'removes' ? ['upkeep', 'done'] : ['upkeep'];
+  const reached = new Set(
+    [...changed].flatMap(([database, own]) =>
+      own.flatMap(({ name }) => {
+        const group = isChosen(name, database) ? groupOf(database, name) : undefined;
+        return group?.purpose === 'queue' && !ignored.includes(roleInQueue(group, name)) ? [group.members] : [];
+      }),
+    ),
+  );
+  // A sample of the live keys may lack the very keys that a pattern names.
+  const named = isWhole || old ? [] : patterns.filter((pattern) => !pattern.startsWith('*'));
+  const isNamed = (queue: Queue): boolean =>
+    named.some(
+      (pattern) =>
+        groupsMatching([queue], only ?? queue.database, pattern).length > 0 &&
+        !ignored.includes(roleInQueue(queue, Buffer.from(pattern))),
+    );
+  return queues.filter((queue) => reached.has(queue.members) || isNamed(queue));
+}
+
+function usedBy(inventory: Inventory, { usedBy: uses, ...group }: Queue & DataGroup): AffectedGroup {
+  const { system, database, members, purpose, name, isLinked } = group;
+  const seen = uses.filter(({ isSeen }) => isSeen);
+  const isHidden = hasApplications(inventory) && inventory.gaps.some(({ part }) => part !== 'holds');
+  const consumers = seen.filter(({ as }) => as === 'consumer');
+  const named = seen.length > 0 ? seen : uses;
+  return {
+    system,
+    database,
+    members,
+    purpose,
+    name,
+    isLinked,
+    use: seen.length > 0 ? 'seen' : uses.length > 0 || isHidden ? 'maybe' : 'none',
+    workers: consumers.reduce((sum, { connections }) => sum + connections, 0),
+    applications: [...new Set(named.map(({ application }) => labelOf(inventory, application)))],
+    leftOut: [],
+  };
+}
+
+/** Keys that a person has marked as belonging together, of which the patterns name only some. */
+function partedGroups({ groups }: Inventory, { patterns, database, effect }: KeysChange): readonly AffectedGroup[] {
+  return groups
+    .filter((group) => belongsTogether(group) && !['queue', 'cache'].includes(group.purpose) && effect !== 'reverts')
+    .flatMap(({ evidence: _evidence, usedBy: _uses, items: _items, ...group }): AffectedGroup[] => {
+      const isNamed = (member: string): boolean =>
+        patterns.some((each) => groupsMatching([{ ...group, members: [member] }], database ?? group.database, each)[0]);
+      const [name, leftOut] = [group.members.find(isNamed), group.members.filter((member) => !isNamed(member))];
+      if (name === undefined || leftOut.length === 0) return [];
+      return [{ ...group, name, leftOut, isLinked: true, use: 'none', workers: 0, applications: [] }];
+    });
+}
+
+function unreadOf({ gaps }: Inventory, groups: readonly AffectedGroup[]): readonly string[] {
+  return groups.some(({ use }) => use === 'maybe') ? gaps.map(({ command }) => command) : [];
+}

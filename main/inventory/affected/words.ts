@@ -1,0 +1,101 @@
+// What a plan says about those whom it affects, and what its result says afterwards.
+
+import { someOf, wordingsOf, wordingToText, type Text, type Wording } from '../../../shared/text.ts';
+import { needsWorkersStopped, type Affected, type AffectedGroup } from './affected.ts';
+import ar from './ar.json' with { type: 'json' };
+import en from './en.json' with { type: 'json' };
+
+export const affectedWords = wordingsOf(en, ar);
+
+const MOST_NAMES = 5;
+const listed = (names: readonly string[]): string => someOf([...new Set(names)].filter(Boolean), MOST_NAMES);
+const namesOf = (groups: readonly AffectedGroup[]): string => listed(groups.map(({ name }) => name));
+const isQueue = ({ purpose }: AffectedGroup): boolean => purpose === 'queue';
+
+export const groupsInUse = (affected: Affected): readonly AffectedGroup[] =>
+  needsWorkersStopped(affected) ? affected.groups.filter(({ use }) => use !== 'none') : [];
+
+export function inUseLines(affected: Affected): readonly Wording[] {
+  const { seen = [], maybe = [] } = Object.groupBy(groupsInUse(affected), ({ use }) => use);
+  const who = listed(seen.flatMap(({ applications }) => applications));
+  const count = seen.reduce((sum, { workers }) => sum + workers, 0);
+  const commands = listed(affected.unread);
+  const lines = [
+    seen.length > 0 &&
+      affectedWords(count > 0 ? 'workers' : who ? 'used.by' : 'used', { count, who, names: namesOf(seen) }),
+    maybe.length > 0 && affectedWords(commands ? 'maybe.refused' : 'maybe', { commands, names: namesOf(maybe) }),
+  ];
+  return lines.filter((line) => line !== false);
+}
+
+export function planLines(affected: Affected): readonly Wording[] {
+  const { system, effect, groups, isPartial, unread } = affected;
+  const queues = groups.filter(isQueue);
+  const key = system === 'mongo' && effect === 'reverts' ? 'plan.reverts.documents' : (`plan.${effect}` as const);
+  return [
+    ...inUseLines(affected),
+    ...(queues.length > 0 ? [affectedWords(key, { names: namesOf(queues) })] : []),
+    ...partLines(affected),
+    ...streamLines(affected, 'plan'),
+    ...(isPartial && queues.length === 0
+      ? [affectedWords(unread.length > 0 ? 'unread' : 'partial', { reason: listed(unread) })]
+      : []),
+  ];
+}
+
+const RESULTS = {
+  replaces: 'replaces',
+  overwrites: 'replaces',
+  fills: 'fills',
+  mixes: 'mixes',
+  removes: 'removes',
+  reverts: 'reverts',
+  undoes: null,
+  leaves: null,
+  deletes: null,
+} as const;
+
+/** What to restart, and what will run again. */
+export function resultLines(affected: Affected): readonly Wording[] {
+  const { effect, groups } = affected;
+  const queues = groups.filter(isQueue);
+  const names = namesOf(queues);
+  const key = RESULTS[effect];
+  return [
+    ...(queues.length > 0 && key !== null ? [affectedWords(`result.${key}`, { names })] : []),
+    ...partLines(affected),
+    ...streamLines(affected, 'result'),
+  ];
+}
+
+function partLines({ groups }: Affected): readonly Wording[] {
+  const parted = groups.filter(({ leftOut }) => leftOut.length > 0);
+  const others = listed(parted.flatMap(({ leftOut }) => leftOut));
+  return parted.length > 0 ? [affectedWords('part', { names: namesOf(parted), others })] : [];
+}
+
+function streamLines({ streams, spoilsTokens }: Affected, when: 'plan' | 'result'): readonly Wording[] {
+  const lines = [...Map.groupBy(streams, ({ isEnded }) => isEnded)].map(([isEnded, own]) =>
+    affectedWords(isEnded ? `${when}.streams` : 'streams.around', {
+      names: listed(own.map(({ on }) => on)),
+      who: listed(own.map(({ application }) => application)) || '?',
+    }),
+  );
+  return spoilsTokens && lines.length === 0 ? [affectedWords('tokens')] : lines;
+}
+
+export function doubtLines(affected: Affected, isAnswered: boolean): readonly Wording[] {
+  const used = groupsInUse(affected).filter(({ use }) => use === 'seen' || !isAnswered);
+  const ended = isAnswered ? [] : affected.streams.filter(({ isEnded }) => isEnded);
+  return [
+    ...[...Map.groupBy(used, isQueue)].map(([isOfQueues, own]) =>
+      affectedWords(isOfQueues ? 'doubt' : 'doubt.part', { names: namesOf(own) }),
+    ),
+    ...(isAnswered || !['replaces', 'reverts'].includes(affected.effect) ? [] : partLines(affected)),
+    ...(ended.length > 0 ? [affectedWords('doubt.streams', { names: listed(ended.map(({ on }) => on)) })] : []),
+  ];
+}
+
+export function addedCollectionsWarnings(added: readonly string[]): readonly Text[] {
+  return added.length === 0 ? [] : [wordingToText(affectedWords('together', { others: listed(added) }))];
+}

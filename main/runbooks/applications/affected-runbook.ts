@@ -1,0 +1,172 @@
+// Makes a runbook name the applications that it affects. Its plan warns, a check waits for workers to stop if it is asked to, and its result
+// says what to restart. Who is connected changes by itself, so none of that is part of the plan's hash.
+
+import { z } from 'zod';
+import { AppError } from '../../../shared/errors.ts';
+import { applicationNotesKey } from '../../../shared/model/runs/conclusion.ts';
+import { inBothLanguages, textsOf, wordingToText } from '../../../shared/text.ts';
+import {
+  affectedKey,
+  queueId,
+  readAffected,
+  UNCHANGED_QUEUES,
+  type Affected,
+  type DataChange,
+  type KeysChange,
+} from '../../inventory/affected/affected.ts';
+import { doubtLines, groupsInUse, inUseLines, planLines, resultLines } from '../../inventory/affected/words.ts';
+import { check, liveWarning, runbookOffer } from '../../steps/make-steps.ts';
+import { readOnce } from '../../steps/shared-reading.ts';
+import type { ActStep, CheckStep, Runbook, RunbookContext } from '../engine/runbook.ts';
+import { choiceField, wordsIn } from '../parts.ts';
+import type en from './en.json';
+import type { Namespace } from '../mongo/indexes.ts';
+
+const text = textsOf<typeof en>();
+
+const ANSWERS = ['check', 'stopped', 'running'] as const;
+type Answer = (typeof ANSWERS)[number];
+type System = DataChange['system'];
+
+/** Forms begin with `check`. A command that leaves it out is only warned, so that existing scripts keep working. */
+interface WithAnswer {
+  readonly applications?: Answer;
+}
+
+export interface AffectedOptions<Data> {
+  /** Absent: it is asked about both. */
+  readonly system?: System;
+  /** Null if the plan changes no live data of that system. */
+  changeOf(context: RunbookContext, data: Data, system: System): Promise<DataChange | null> | DataChange | null;
+  /** The ids of the acts that make the change. Without one, the runbook's own steps report to the result. */
+  readonly acts?: Partial<Record<System, string>>;
+  /** No worker has to stop for it, so it has no parameter. */
+  readonly onlyWarns?: boolean;
+}
+
+export function namingApplications<Data>(runbook: Runbook, options: AffectedOptions<Data>): Runbook {
+  const { changeOf, acts = {}, onlyWarns = false } = options;
+  const readOne = async (context: RunbookContext, data: unknown, system: System): Promise<Affected | null> => {
+    const isAsked = context[system] !== null && (options.system ?? system) === system;
+    const change = isAsked ? await changeOf(context, data as Data, system) : null;
+    return change && readAffected(context, change);
+  };
+  const readings = new WeakMap<object, Promise<readonly Affected[]>>();
+  const readAll = (context: RunbookContext, data: unknown): Promise<readonly Affected[]> =>
+    readOnce(readings, context, async () => {
+      const reading = (['redis', 'mongo'] as const).map((system) =>
+        readOne(context, data, system).catch((error: unknown) => {
+          // The checks and the verification report a backup that cannot be read.
+          if (error instanceof AppError && !context.signal.aborted) return null;
+          throw error;
+        }),
+      );
+      return (await Promise.all(reading)).filter((each) => each !== null);
+    });
+  const words = onlyWarns ? { en: {}, ar: {} } : wordsIn(import.meta.dirname);
+  return {
+    ...runbook,
+    texts: { en: { ...words.en, ...runbook.texts.en }, ar: { ...words.ar, ...runbook.texts.ar } },
+    ...(!onlyWarns && {
+      fields: [...runbook.fields, { ...choiceField('applications', 'check', ANSWERS), rare: true }],
+      parameters: (runbook.parameters as z.ZodObject).extend({ applications: z.enum(ANSWERS).optional() }),
+    }),
+    async plan(context, parameters, earlier) {
+      const { applications, ...own } = parameters as WithAnswer;
+      const draft = await runbook.plan(context, own, earlier);
+      const lines = context.isConfirmed ? [] : (await readAll(context, draft.data)).flatMap(planLines);
+      return {
+        ...draft,
+        warnings: [...lines.map((line) => liveWarning(wordingToText(line))), ...draft.warnings],
+        data: { ...(draft.data as object), ...(applications && { applications }) },
+      };
+    },
+    steps(data) {
+      const { applications: answer } = data as WithAnswer;
+      const steps = runbook.steps(data).map((step) => {
+        const system = (['redis', 'mongo'] as const).find((each) => acts[each] === step.id);
+        return system && step.kind === 'act'
+          ? reporting(step, system, answer, (at) => readOne(at, data, system))
+          : step;
+      });
+      if (answer === undefined || answer === 'running') return steps;
+      const stopped = stoppedCheck(runbook.id, answer, (context) => readAll(context, data));
+      const firstAct = steps.findIndex(({ kind }) => kind !== 'check');
+      return steps.toSpliced(firstAct, 0, stopped);
+    },
+  };
+}
+
+function stoppedCheck(
+  runbookId: string,
+  answer: Answer,
+  read: (context: RunbookContext) => Promise<readonly Affected[]>,
+): CheckStep {
+  const offer = (applications: Answer) =>
+    ({ ...runbookOffer(`applications.${applications}`, runbookId, { applications }), amendsPlan: true }) as const;
+  return check<RunbookContext>('applications', async (context) => {
+    const affected = await read(context);
+    const uses = affected.flatMap(groupsInUse).map(({ use }) => use);
+    if (uses.length === 0) return { ok: true, text: text('applications.none') };
+    const isSeen = uses.includes('seen');
+    if (!isSeen && answer === 'stopped') return { ok: true, text: text('applications.confirmed') };
+    const lines = affected.flatMap(inUseLines);
+    return {
+      ok: false,
+      text: wordingToText(inBothLanguages((language) => lines.map((line) => line[language]).join(' '))),
+      offers: [...(isSeen ? [] : [offer('stopped')]), offer('running')],
+    };
+  });
+}
+
+/** It looks again just before the act, because a restore may have loaded for an hour since its checks. */
+function reporting(
+  step: ActStep,
+  system: System,
+  answer: Answer | undefined,
+  read: (context: RunbookContext) => Promise<Affected | null>,
+): ActStep {
+  return {
+    ...step,
+    async act(context) {
+      const found = context.recorded(affectedKey(system)) ?? (await read(context));
+      if (found === null || planLines(found).length === 0) return step.act(context);
+      await context.record(affectedKey(system), found);
+      const reading = await step.act(context);
+      const unchanged = (system === 'redis' && context.recorded(UNCHANGED_QUEUES)) || [];
+      const changed = { ...found, groups: found.groups.filter((group) => !unchanged.includes(queueId(group))) };
+      await context.record(applicationNotesKey(system), resultLines(changed));
+      for (const [index, line] of (answer === 'running' ? [] : doubtLines(changed, answer !== undefined)).entries())
+        await context.missing(`applications-${system}-${index}`, wordingToText(line));
+      return reading;
+    },
+  };
+}
+
+/** For a runbook whose act `step` deletes, renames or expires the keys of some patterns. */
+export function removingKeys<Data>(
+  step: string,
+  keysOf: (data: Data) => Pick<KeysChange, 'database' | 'patterns' | 'isChosen'> | null,
+): AffectedOptions<Data> {
+  return {
+    system: 'redis',
+    acts: { redis: step },
+    changeOf(_context, data) {
+      const keys = keysOf(data);
+      return keys && { system: 'redis', effect: 'removes', ...keys };
+    },
+  };
+}
+
+/** For a runbook that deletes documents of one collection. */
+export function deletingDocuments<Data>(from: (data: Data) => Namespace): AffectedOptions<Data> {
+  return {
+    system: 'mongo',
+    onlyWarns: true,
+    changeOf: (_context, data) => ({
+      system: 'mongo',
+      effect: 'deletes',
+      namespaces: [`${from(data).database}.${from(data).collection}`],
+    }),
+  };
+}
