@@ -1,5 +1,6 @@
 // Restores a set, or a point in time, and previews one.
 
+export { restoreChange } from './affected/restore-change.ts';
 export { restoreJob } from './jobs/restore/restore.ts';
 export { withScratchMongoRestore } from './jobs/restore/scratch-restore.ts';
 export { deniedRestoreCommands } from './redis/restore/target.ts';

@@ -134,8 +134,9 @@ export interface UnrevertedSchemaChange {
     | 'later'
     | 'unreplayed'
     | 'definition'
+    | 'queue'
     | 'unmerged';
-  /** Of a `definition`: the names, and why they are not back. */
+  /** Of a `definition` or a `queue`: the names, and why they are not back. */
   readonly what?: Wording;
 }
 

@@ -54,6 +54,8 @@ export interface RevertChangeSet<Value> {
     touches: LaterWritesByField,
     now: Value | null,
   ): Promise<RepeatedChange<Value> | undefined> | undefined;
+  /** It belongs to a queue that stays as it is. */
+  readonly isLeft?: ((subject: RevertSubject<Value>) => boolean) | undefined;
   /** This one was written, and is not merged again. */
   forget?(written: RevertSubject<Value>): void;
   /** Waits until the writes up to now can be read. Absent where `catchUp` reads them from the server. */
@@ -131,7 +133,7 @@ export function splitAbsentSubjects<Value>(
   const [absent, others]: [number[], number[]] = [[], []];
   for (let index = 0; index < subjects.length; index += 1) {
     const subject = subjects.at(index)!;
-    if (!hasChangesToRevert(model, subject, mistake.fields)) continue;
+    if (!hasChangesToRevert(model, subject, mistake.fields) || mistake.isLeft?.(subject)) continue;
     const isAbsent =
       mayBeAbsent && mistake.touchesOf(subject).size === 0 && model.comesBackWhole(subject, mistake.fields);
     (isAbsent ? absent : others).push(index);

@@ -5,6 +5,7 @@ import { numberParameterSchema } from '../../../shared/input/number-parameter.ts
 import { parseDuration } from '../../../shared/input/numbers.ts';
 import { WRITE_KINDS } from '../../../shared/model/revert.ts';
 import { splitCommaList } from '../../../shared/name-patterns.ts';
+import { runbookCommand } from '../../../shared/writers/marsad-command.ts';
 
 export const LONGEST_AROUND_MS = 86_400_000;
 
@@ -53,8 +54,22 @@ export const RevertParameters = z.strictObject({
   filter: typed(10_000),
   id: typed(4000),
   conflict: z.enum(['newer', 'old']).default('newer'),
+  /** `merge`: also a queue whose jobs may then be lost or run twice. */
+  queues: z.enum(['together', 'merge']).default('together'),
   /** Documents or keys per second. */
   rate: numberParameterSchema(z.number().int().positive().max(10_000_000)).optional(),
 });
 
 export type RevertRequest = z.output<typeof RevertParameters>;
+
+export function revertCommand({ what, conflict, queues, ...asked }: RevertRequest, profileId: string): string {
+  const given = {
+    ...asked,
+    around: asked.around && `${asked.around / 1000}s`,
+    ...(what !== 'usual' && { what }),
+    ...(conflict !== 'newer' && { conflict }),
+    ...(queues === 'merge' && { queues }),
+  };
+  const written = Object.entries(given).map(([name, value]) => [name, value?.toString()]);
+  return runbookCommand('run', 'backup.revert', Object.fromEntries(written), profileId);
+}

@@ -17,6 +17,7 @@ import { beginUndoLog } from './undo/undo-log.ts';
 import { journalKey } from '../../../shared/model/runs/journal-key.ts';
 import { prepareDefinitions } from './redis/lost-definitions.ts';
 import { watchRedisRestarts } from './redis/restarts.ts';
+import type { RevertedQueue } from '../affected/reverted-queues.ts';
 
 const SUMMARY_AHEAD_MS = 3000;
 
@@ -40,6 +41,8 @@ interface RevertResult {
   readonly isEmpty: boolean;
 }
 
+export const REVERTED_QUEUES = journalKey<readonly RevertedQueue[]>('redis-queues');
+
 const sizeKey = (database: TimelineDatabaseKind) => journalKey<number>(`${database}-size`);
 
 /** By the journal, so the batch that was being written counts as left. Null if the run has not counted them yet. */
@@ -60,8 +63,10 @@ export function runRevert(
 ): Promise<RevertResult> {
   const { asked, database } = request;
   const own = ledgers.filter((ledger) => ledger.database === database);
-  return withRevertSession(context, { ...request, isRun: true }, (open) => {
+  const queues = database === 'redis' ? context.recorded(REVERTED_QUEUES) : undefined;
+  return withRevertSession(context, { ...request, queues, isRun: true }, async (open) => {
     requireNamedWrites(asked, own, open.mistake.selectedWrites ?? 0);
+    if (open.queues?.length) await context.record(REVERTED_QUEUES, open.queues);
     return apply(context, request, own, open, observer);
   });
 }

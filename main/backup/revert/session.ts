@@ -41,6 +41,16 @@ import type { RevertChangeSet } from './merge.ts';
 import type { GroupRule } from './selection.ts';
 import { definitionLabel } from '../redis/definitions/definition.ts';
 import type { RedisInventory } from '../redis/definitions/in-backup.ts';
+import { amendRevert } from '../affected/reverted-collections.ts';
+import {
+  judgeRevertedQueues,
+  leavingQueues,
+  queuesOfChangeSet,
+  surveyQueues,
+  unrevertedQueues,
+  withWholeQueues,
+  type RevertedQueue,
+} from '../affected/reverted-queues.ts';
 
 export interface RevertSession<Value> {
   readonly mistake: RevertChangeSet<Value>;
@@ -48,6 +58,8 @@ export interface RevertSession<Value> {
   readonly definitions: readonly CollectionRecreatePlan[];
   /** The search indexes, aliases and compaction rules of Redis that the mistake took. */
   readonly lost?: RedisInventory;
+  /** The queues of Redis that it reaches. */
+  readonly queues?: readonly RevertedQueue[];
   /** Some of it is found only while the values are read. */
   skipped(): readonly UnrevertedSchemaChange[];
 }
@@ -59,41 +71,59 @@ export interface RevertSessionOptions {
   readonly rules: readonly GroupRule[];
   /** It waits until the writes up to now are saved. */
   readonly isRun: boolean;
+  /** What an earlier try of this run has decided. Its own writes must not change that. */
+  readonly queues?: readonly RevertedQueue[] | undefined;
   onWaiting(): void;
 }
 
 /** The temporary server and the index exist while `use` runs. */
 export async function withRevertSession<Result>(
   context: ReplayContext,
-  { asked, database, rules, isRun, onWaiting }: RevertSessionOptions,
+  { asked, database, rules, isRun, onWaiting, queues: decided }: RevertSessionOptions,
   use: <Value>(open: RevertSession<Value>) => Promise<Result>,
 ): Promise<Result> {
   const { backups, profile, clock, signal } = context;
   await idleWorkerThreads.endAll();
   using _budget = collectGarbageOverBudget();
   using index = new RevertWriteIndex(REVERT_KEY_TABLES_SQL);
-  const undo = async <Value>(
-    live: LiveValueAccess<Value>,
-    runId: string,
-    skipped: RevertSession<Value>['skipped'],
-  ): Promise<Result> => {
+  const undoOf = async <Value>(live: LiveValueAccess<Value>, runId: string): Promise<RevertChangeSet<Value>> => {
     const log = await findUndoLog(backups, { profileId: profile.id, runId, database });
     if (log === null) throw appError('not_found', 'revert.no-such-run', { run: runId });
     const mistake = await log.asMistake(live.model, index);
     const later = database === 'redis' && (await readWritesSinceRevert(context, await log.summary(), index, isRun));
-    return use({ mistake: { ...mistake, ...later }, live, definitions: [], skipped });
+    return { ...mistake, ...later };
   };
 
   if (database === 'redis') {
     const live = await createLiveKeyAccess(context.redis!, clock, signal);
-    if (asked.undo) return await undo(live, asked.undo, live.skipped);
+    const marks = (await context.dataMarks?.()) ?? [];
+    // Whoever names one write, or asks for a merge, gets just that.
+    const keepsQueuesWhole = asked.queues !== 'merge' && asked.offset === undefined;
+    if (asked.undo) {
+      const mistake = await undoOf(live, asked.undo);
+      const found = keepsQueuesWhole && !decided ? await queuesOfChangeSet(mistake, marks) : [];
+      const queues = decided ?? (await judgeRevertedQueues(context, asked, found, { mistake, live }));
+      const left = unrevertedQueues(queues);
+      const skipped = () => [...left, ...live.skipped()];
+      return await use({
+        mistake: { ...mistake, isLeft: leavingQueues(queues) },
+        live,
+        definitions: [],
+        queues,
+        skipped,
+      });
+    }
     const selection = redisSelectionOf(context, asked, rules);
     const window = redisRevertWindow(selection, asked);
     const history = await planRedisRevertHistory(context, window, isRun ? Math.floor(clock.now()) : undefined);
     await using source = withRedisReplay(context, history);
-    await using mistake = new RedisRevertChangeSet(source, selection, index);
+    const found = keepsQueuesWhole ? await surveyQueues(source, selection, marks, asked.mark !== undefined) : [];
+    await using mistake = new RedisRevertChangeSet(source, withWholeQueues(selection, found), index);
     await mistake.load();
     requireNamedWrite(asked, mistake);
+    const queues = decided ?? (await judgeRevertedQueues(context, asked, found, { mistake, live }));
+    const left = unrevertedQueues(queues);
+    mistake.isLeft = leavingQueues(queues);
     const { inventory: all, inexact } = mistake.definitions;
     // Search indexes and functions belong to no key, so whoever names keys does not ask for them.
     const lost =
@@ -105,14 +135,16 @@ export async function withRevertSession<Result>(
       live,
       definitions: [],
       lost,
-      skipped: () => [...inexact, ...mistake.skipped, ...live.skipped()],
+      queues,
+      skipped: () => [...left, ...inexact, ...mistake.skipped, ...live.skipped()],
     });
   }
   return await withTemporaryMongo(context, onWaiting, async (server) => {
     server.keepsResults = !isRun;
     const client = context.mongo!.client();
     const live = createLiveDocumentAccess(client, signal);
-    if (asked.undo) return undo(live, asked.undo, () => live.skipped);
+    if (asked.undo)
+      return use({ mistake: await undoOf(live, asked.undo), live, definitions: [], skipped: () => live.skipped });
     const selection = mongoSelectionOf(asked, rules);
     const history = await planMongoRevertHistory(context, mongoRevertWindow(selection, asked));
     await using mistake = new MongoRevertChangeSet(await history.open(), selection, index, server);
@@ -211,9 +243,10 @@ export function previewRevert(
 
 export async function previewRevertRequest(
   context: ReplayContext,
-  asked: RevertRequest,
+  typed: RevertRequest,
   report: PreviewProgressCallback,
 ): Promise<readonly RevertPreview[]> {
+  const { asked } = await amendRevert(context, typed);
   const previews: RevertPreview[] = [];
   const databases = await databasesToRevert(context, asked);
   const ledgers = await ledgersOfMarks(context, asked, databases);

@@ -31,6 +31,7 @@ const SCHEMA = `
   CREATE TABLE subjects (number INTEGER PRIMARY KEY, container INTEGER, id BLOB, UNIQUE (container, id));
   CREATE TABLE writes (subject INTEGER, position INTEGER, atMs INTEGER, moment TEXT, offset INTEGER, operation TEXT, isSelected INTEGER, body BLOB);
   CREATE INDEX writes_in_order ON writes (subject, position);
+  CREATE TABLE deferred (container INTEGER, id BLOB);
   CREATE TABLE touches (subject INTEGER, path TEXT, position INTEGER, PRIMARY KEY (subject, path)) WITHOUT ROWID;
   BEGIN;`;
 /** With 100,000 ids in it, one of 80 others costs a query. With a million, one of nine does. */
@@ -97,6 +98,16 @@ export class RevertWriteIndex implements Disposable {
   /** Returns its number, also if it was known. */
   add(container: number, id: Buffer): number {
     return this.find(container, id) ?? this.#insert((this.size += 1), container, id);
+  }
+
+  /** It gets its number, and so its turn, only with `addDeferred`. */
+  defer(container: number, id: Buffer): void {
+    this.sql('INSERT INTO deferred VALUES (?, ?)').run(container, id);
+  }
+
+  addDeferred(): void {
+    for (const [container, id] of this.rows<[number, Uint8Array]>('SELECT * FROM deferred'))
+      this.add(container, asBuffer(id));
   }
 
   /** For the later writes to a subject that the index does not hold. Its number is negative, so that no batch has it. */

@@ -110,7 +110,7 @@ test('counters, queues and streams are merged while clients keep writing to them
   await Promise.all((await twin.keys('*')).map(compare));
 });
 
-test('a flushed BullMQ queue gets its waiting jobs back, ahead of the newer ones and none twice', async (t) => {
+test('with queues=merge, a flushed BullMQ queue gets its waiting jobs back, ahead of the newer ones and none twice', async (t) => {
   const { live, bench, connection, windowOf, listedBy } = await openSite(t);
   const queue = new Queue('mail', { connection });
   const add = (from: number, to: number) =>
@@ -118,7 +118,7 @@ test('a flushed BullMQ queue gets its waiting jobs back, ahead of the newer ones
   await add(0, 200);
   const window = await windowOf(() => live.flushall());
   await add(1000, 1003);
-  const { run } = await bench.run('backup.revert', window);
+  const { run } = await bench.run('backup.revert', { ...window, queues: 'merge' });
   // The three new jobs took the ids of the first three old ones.
   assert.deepEqual(
     [...new Set((await listedBy(run.id)).map(({ id }) => id))].sort(),

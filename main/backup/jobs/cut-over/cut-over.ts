@@ -50,6 +50,8 @@ import { errorPart } from '../../../kit/app-error.ts';
 import { keepSearchIndexes } from './search-indexes.ts';
 import type { CutOverWords } from '../word-keys.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
+import { addedCollectionsWarnings } from '../../../inventory/affected/words.ts';
+import { companionsOf } from '../../../inventory/collection-groups.ts';
 
 const text = textsOf<CutOverWords>();
 
@@ -63,8 +65,14 @@ export const cutOverJob = defineJob({
     collections: z.string().max(10_000).optional(),
     acceptDifferences: z.enum(['true', 'false']).default('false'),
   }),
-  async plan(context, { restored, collections, acceptDifferences }) {
+  async plan(context, { restored, collections: named, acceptDifferences }) {
     const found = await findRestoreById(context, restored);
+    const added = companionsOf(
+      chooseCutOverCollections(found, named).placed.map(namespaceOf),
+      chooseCutOverCollections(found, undefined).placed.map(namespaceOf),
+      (await context.dataMarks?.()) ?? [],
+    );
+    const collections = named && [named, ...added].join();
     const waiting = chooseCutOverCollections(found, collections);
     const chosen = [...waiting.placed, ...waiting.copied];
     const client = mongoOf(context).client();
@@ -98,7 +106,7 @@ export const cutOverJob = defineJob({
       changes: await withMongoErrors(errorPart('server.primary'), () =>
         plannedCutOverChanges(client, context.clock, found, chosen),
       ),
-      warnings: cutOverWarnings(found, data),
+      warnings: [...addedCollectionsWarnings(added), ...cutOverWarnings(found, data)],
       wayBack: text('wayBack', { restored: found.id }),
       data,
     };

@@ -28,6 +28,7 @@ import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
 import type { RestoreWords } from '../word-keys.ts';
 import { generalWarning } from '../../../steps/make-steps.ts';
 import { ownershipOfManifest } from '../../stores/planned-copy.ts';
+import { addedCollectionsWarnings } from '../../../inventory/affected/words.ts';
 
 const text = textsOf<RestoreWords>();
 
@@ -72,6 +73,7 @@ export async function planRestoreFromBackup(
       ...(redis?.functions ? [functionsChange(manifest, redis.functions)] : []),
     ],
     warnings: [
+      ...addedCollectionsWarnings(ofMongo?.added ?? []),
       ...(mongo && remarks.has('renames-some') ? notRenamed(manifest, mongo) : []),
       ...(redis && remarks.has('all-keys-too') ? [text('warning.redisToo')] : []),
       ...(await backupQualityWarnings(context, manifest, data, { ...expects, allOfMongo })),

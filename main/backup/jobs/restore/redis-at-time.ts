@@ -31,6 +31,7 @@ import { backupRedisFunctionCount } from './plan.ts';
 import {
   compareRedisRestoreStep,
   checkKeyConflicts,
+  REMOVED_OF_QUEUES,
   restoreRedisFunctionsStep,
   restoreRedisKeysStep,
 } from './redis.ts';
@@ -39,6 +40,7 @@ import { checkByTrialRestore } from './forecast/trial.ts';
 import { inRestoreWords } from './report.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { RestoreWords } from '../word-keys.ts';
+import { RESTORED_QUEUES, withoutQueues } from '../../affected/restored-queues.ts';
 
 const text = textsOf<RestoreWords>();
 
@@ -173,8 +175,12 @@ const removeNewer = (data: RestorePlanData): ActStep =>
     title: text('act.redisNewer'),
     commands: [{ where: 'Redis', command: 'UNLINK <key>' }],
     cancellable: true,
-    act: async (context) =>
-      text('redisNewer.done', { keys: await removeKeysNotInBackup(await keyRestoreOptions(context, data)) }),
+    async act(context) {
+      // The newer keys of a whole queue went with its restore. What its workers have written since belongs to the restored jobs.
+      const whole = (context.recorded(RESTORED_QUEUES) ?? []).filter(({ verdict }) => verdict === 'whole');
+      const keys = await removeKeysNotInBackup(withoutQueues(await keyRestoreOptions(context, data), whole));
+      return text('redisNewer.done', { keys: keys + (context.recorded(REMOVED_OF_QUEUES) ?? 0) });
+    },
   });
 
 const forget = (): ActStep =>

@@ -29,11 +29,14 @@ import { estimateRedisRestoreChanges } from './forecast/estimate.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { RestoreWords } from '../word-keys.ts';
+import { RESTORED_QUEUES, withoutQueues } from '../../affected/restored-queues.ts';
+import { decideQueues } from './queues.ts';
 
 const text = textsOf<RestoreWords>();
 
 const SKIPPED = journalKey<number>('redis-skipped');
 const LEFT = journalKey<number>('redis-left');
+export const REMOVED_OF_QUEUES = journalKey<number>('redis-removed-of-queues');
 export const REDIS_SAMPLED = journalKey<number | null>('redis-sampled');
 export const REDIS_FUNCTIONS_LEFT = journalKey<number>('redis-functions-left');
 
@@ -84,6 +87,7 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
       // After a crash, keys that exist may be those this very run has written.
       const policy = wasBegun && conflict === 'fail' ? 'skip' : conflict;
       const redis = context.redis!;
+      const whole = await decideQueues(context, data);
       const [evicted, counters, options, form] = await Promise.all([
         context.recorded(EVICTED) === undefined ? evictedKeysByNode(redis) : undefined,
         !wasBegun && conflict !== 'replace' ? readRestoreCounters(redis) : undefined,
@@ -93,15 +97,17 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
       if (evicted !== undefined) await context.record(EVICTED, evicted);
       if (counters !== undefined) await context.record(COUNTERS, counters);
       let isRepeated = wasBegun;
-      const { expired, left, ...replied } = await restoreKeys({
+      const { expired, left, removed, ...replied } = await restoreKeys({
         ...options,
         form,
+        whole,
         conflict: policy,
         onAgain() {
           isRepeated = true;
           context.note(text('redis.again'));
         },
       });
+      if (removed > 0) await context.record(REMOVED_OF_QUEUES, removed);
       const own = isRepeated && replied.skipped > 0 ? await countOwnAmongSkipped(context, replied) : 0;
       const [restored, skipped] = [replied.restored + own, replied.skipped - own];
       for (const [index, { why, ...values }] of left.entries())
@@ -124,7 +130,9 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
       const figures = { restored, skipped, expired, left: keysIn(left) };
       const { keys: pattern = '*', database, removesNewer } = data.redis!;
       const isUnmatched =
-        (pattern !== '*' || database !== undefined) && Object.values(figures).every((count) => count === 0);
+        (pattern !== '*' || database !== undefined) &&
+        !context.recorded(RESTORED_QUEUES) &&
+        Object.values(figures).every((count) => count === 0);
       // With `removesNewer`, a pattern may be meant for keys that did not exist then.
       if (isUnmatched && !(removesNewer && (await eachKeyNotInBackup(await keyRestoreOptions(context, data))) > 0))
         await context.missing(
@@ -161,7 +169,9 @@ export const compareRedisRestoreStep = (data: RestorePlanData): ActStep =>
     ],
     cancellable: true,
     async act(context) {
-      const chosen = await keyRestoreOptions(context, data);
+      const queues = context.recorded(RESTORED_QUEUES) ?? [];
+      const inUse = queues.filter(({ isInUse }) => isInUse);
+      const chosen = withoutQueues(await keyRestoreOptions(context, data), inUse);
       const found = await compareRestoredKeys(chosen);
       for (const what of await redatedSeriesWords(chosen))
         await context.missing('redis-redated', text('redis.left.definitions', { what }));
@@ -202,15 +212,19 @@ export const compareRedisRestoreStep = (data: RestorePlanData): ActStep =>
           { details: { missing, otherTtl, otherValue } },
         );
       }
+      const isEveryQueueCompared = queues.every(({ verdict, isInUse }) => !isInUse && verdict !== 'same');
       await context.record(
         'redis-equal',
-        different + skipped + written === 0 && context.recorded('redis-in-part') !== true,
+        different + skipped + written === 0 && isEveryQueueCompared && context.recorded('redis-in-part') !== true,
       );
       await context.record(REDIS_SAMPLED, sampled < compared ? sampled : null);
       await context.record('redis-uncompared', compared > 0 && sampled === 0);
       const isKept = data.redis!.conflict === 'skip' && skipped > 0 && left + evicted === 0 && different <= 2 * skipped;
-      await context.record('redis-kept', isKept);
-      await context.record('redis-written', written > 0 && different === 0);
+      await context.record(
+        'redis-kept',
+        isKept || (different === 0 && queues.some(({ verdict }) => verdict === 'same')),
+      );
+      await context.record('redis-written', (written > 0 || inUse.length > 0) && different === 0);
       if (written > 0 && different === 0) return text('redisCompare.clients', { compared, written });
       const reading = isKept
         ? 'kept'

@@ -7,10 +7,10 @@ import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import { formatExactUtcTime, msToClusterTime, formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
 import type { WriteGroup } from '../../../../shared/model/revert.ts';
 import type { RunningWrite, TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
-import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import { someOf, textsOf, wordingToText, type Text, type Wording } from '../../../../shared/text.ts';
 import type { DataLossEventKey } from '../../../../shared/timeline/marks.ts';
 import { redisDatabaseMeant } from '../../restore/plan/request.ts';
-import type { RevertRequest } from '../../revert/parameters.ts';
+import { revertCommand, type RevertRequest } from '../../revert/parameters.ts';
 import { type RevertPart, planRevertParts } from '../../revert/plan.ts';
 import { parseRevertTimelineMarks, parseRevertTime } from '../../revert/read-request.ts';
 import type { PlannedLedger } from '../../revert/ledger/request-ledgers.ts';
@@ -28,6 +28,10 @@ import { runningWrites, runningWriteText } from '../../../steps/running-writes.t
 import { readRevertSummaries } from '../../revert/undo/undo-log.ts';
 import { selectionFigures } from './figures.ts';
 import type { RevertWords } from '../word-keys.ts';
+import { splitCommaList } from '../../../../shared/name-patterns.ts';
+import { addedCollectionsWarnings, affectedWords } from '../../../inventory/affected/words.ts';
+import { isFileList, type SampledCollection } from '../../../inventory/collection-groups.ts';
+import { amendRevert, collectionsOfLedger } from '../../affected/reverted-collections.ts';
 
 const text = textsOf<RevertWords>();
 
@@ -50,9 +54,18 @@ export interface RevertPlanData {
   readonly running?: readonly RunningWrite[];
   /** The undos of earlier reverts of the same writes. What they wrote counts as newer, so this run leaves it. */
   readonly undos?: readonly string[];
+  /** Patterns of the collections and keys that it writes to, and the fields that the log shows of those collections. */
+  readonly changed?: Readonly<Record<TimelineDatabaseKind, readonly string[]>> & {
+    readonly written: readonly SampledCollection[];
+  };
+  /** Says which writes to MongoDB's queues it keeps. */
+  readonly leftOfQueues?: Wording;
 }
 
-export async function planRevert(context: JobContext, asked: RevertRequest): Promise<PlanDraft<RevertPlanData>> {
+export async function planRevert(context: JobContext, typed: RevertRequest): Promise<PlanDraft<RevertPlanData>> {
+  const { asked, added, worked } = await amendRevert(context, typed, context.isConfirmed && MAX_LEDGER_AGE_MS);
+  const command = revertCommand({ ...typed, queues: 'merge' }, context.profile.id);
+  const leftOfQueues = worked.length > 0 ? affectedWords('left.worked', { names: someOf(worked), command }) : undefined;
   const { ledgers, windowLedgers, parts } = await planRevertParts(
     context,
     asked,
@@ -114,6 +127,8 @@ export async function planRevert(context: JobContext, asked: RevertRequest): Pro
       seen: text('change.writes', { count: group.count }),
     })),
     warnings: [
+      ...addedCollectionsWarnings(added),
+      ...(leftOfQueues ? [wordingToText(leftOfQueues)] : []),
       ...(isEverything ? [text('warning.everything')] : []),
       ...parts
         .filter(({ isComplete }) => !isComplete)
@@ -124,6 +139,8 @@ export async function planRevert(context: JobContext, asked: RevertRequest): Pro
     wayBack: text('wayBack'),
     data: {
       asked,
+      changed: changedBy(asked, [...ledgers, ...windowLedgers]),
+      ...(leftOfQueues && { leftOfQueues }),
       running: running ?? [],
       ...(undos.length > 0 && { undos }),
       databases: parts.map(({ database }) => database),
@@ -141,6 +158,28 @@ export async function planRevert(context: JobContext, asked: RevertRequest): Pro
       ),
       mongoDatabases: [...new Set(collections.flatMap((name) => /^[^*.]+(?=\.)/.exec(name) ?? []))],
     },
+  };
+}
+
+function changedBy(asked: RevertRequest, ledgers: readonly PlannedLedger[]): NonNullable<RevertPlanData['changed']> {
+  const groupsIn = (database: TimelineDatabaseKind) =>
+    ledgers.flatMap((each) => (each.database === database ? each.groups : []));
+  const takenIn = (database: TimelineDatabaseKind, typed = '*'): readonly Pick<WriteGroup, 'container' | 'kind'>[] =>
+    ledgers.some((each) => each.database === database)
+      ? groupsIn(database).filter(({ verdict }) => verdict === 'taken')
+      : splitCommaList(typed).map((container) => ({
+          container,
+          kind: asked.fields || asked.kinds?.join() === 'update' ? 'update' : 'delete',
+        }));
+  // An update of a file's name or metadata needs no chunk.
+  const collections = takenIn('mongo', asked.collections).filter(
+    ({ container, kind }) => kind !== 'update' || !isFileList(container),
+  );
+  const mongo = [...new Set(collections.map(({ container }) => container))];
+  return {
+    mongo,
+    redis: [...new Set(takenIn('redis').map(({ container }) => container))],
+    written: collectionsOfLedger(groupsIn('mongo').filter(({ container }) => mongo.includes(container))),
   };
 }
 

@@ -3,7 +3,7 @@
 import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import type { RevertCounts, RevertLedger, WriteGroup } from '../../../../shared/model/revert.ts';
 import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
-import { someOf, textsOf } from '../../../../shared/text.ts';
+import { someOf, textsOf, wordingToText } from '../../../../shared/text.ts';
 import {
   describeWriteShape,
   formatTimesOfDay,
@@ -12,15 +12,17 @@ import {
 } from '../../../../shared/timeline/ledger-view.ts';
 import { falseRefills } from '../../revert/ledger/refills.ts';
 import { ledgersOfMarks } from '../../revert/ledger/request-ledgers.ts';
-import { leftToRevert } from '../../revert/run.ts';
-import { LONGEST_AROUND_MS, type RevertRequest } from '../../revert/parameters.ts';
+import { leftToRevert, REVERTED_QUEUES } from '../../revert/run.ts';
+import { LONGEST_AROUND_MS, revertCommand, type RevertRequest } from '../../revert/parameters.ts';
 import type { StepContext } from '../job.ts';
-import { runbookCommand } from '../../../../shared/writers/marsad-command.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import type { RevertPlanData } from './plan.ts';
 import { runningWrites, runningWriteText } from '../../../steps/running-writes.ts';
 import type { RevertWords } from '../word-keys.ts';
 import { AROUND_MS } from '../../revert/ledger/count-log.ts';
+import { applicationNotesKey } from '../../../../shared/model/runs/conclusion.ts';
+import { affectedWords } from '../../../inventory/affected/words.ts';
+import { isQueueLeft } from '../../affected/reverted-queues.ts';
 
 const text = textsOf<RevertWords>();
 
@@ -49,6 +51,20 @@ export async function reportLeftValues(
   await context.missing(database, text(counts.refused > 0 ? 'missing' : 'missing.newer', values));
 }
 
+/** The queues of Redis that stay as they are were named before the first write. */
+export async function reportQueues(
+  context: StepContext,
+  { asked, leftOfQueues }: RevertPlanData,
+  database: TimelineDatabaseKind,
+): Promise<void> {
+  if (database === 'mongo') return leftOfQueues && context.missing('queues', wordingToText(leftOfQueues));
+  const names = (context.recorded(REVERTED_QUEUES) ?? []).flatMap((queue) => (isQueueLeft(queue) ? [] : queue.name));
+  if (names.length > 0 && !asked.undo)
+    await context.record(applicationNotesKey(database), [
+      affectedWords('result.reverts', { names: someOf(names, MOST_FAMILIES) }),
+    ]);
+}
+
 /** A mistyped pattern, `_id` or field must not pass for a revert. `counts` are those of all databases. */
 export async function reportNoMatch(
   context: StepContext,
@@ -56,7 +72,11 @@ export async function reportNoMatch(
   counts: readonly RevertCounts[],
 ): Promise<void> {
   const names = (['redisKeys', 'id', 'filter', 'fields'] as const).filter((name) => asked[name] !== undefined);
-  if (names.length > 0 && counts.every((each) => Object.values(each).every((count) => count === 0)))
+  if (
+    names.length > 0 &&
+    !context.recorded(REVERTED_QUEUES) &&
+    counts.every((each) => Object.values(each).every((count) => count === 0))
+  )
     await context.missing('match', text('missing.noMatch', { names: names.join(', ') }));
 }
 
@@ -147,7 +167,7 @@ export async function reportDoubts(
   // A wider window would take usual writes too, so each group gets a window of its own.
   for (const group of outsideWindow.slice(0, MOST_SENTENCES).filter(({ reason }) => reason !== 'not-revertible')) {
     const [from, to] = [group.fromMs, group.toMs + 1].map((atMs) => new Date(atMs).toISOString());
-    const command = commandOf({ ...asked, from, to, take: [group.shapeId], keep: undefined }, context.profile.id);
+    const command = revertCommand({ ...asked, from, to, take: [group.shapeId], keep: undefined }, context.profile.id);
     await context.missing(`take ${nameOf(group)}`, text('missing.take', { command }));
   }
   const ids = new Set(unsure.filter(({ canChoose }) => canChoose).map(({ id }) => id));
@@ -160,20 +180,9 @@ export async function reportDoubts(
     await context.missing('edge', inViewWords(viewText('ledger.reachesEdge')));
     await context.output('around', `${around! / 1000}s`);
   }
-  const command = commandOf({ ...asked, around, take: take.length > 0 ? take : undefined }, context.profile.id);
+  const command = revertCommand({ ...asked, around, take: take.length > 0 ? take : undefined }, context.profile.id);
   const key = ids.size === 0 ? 'missing.take.wider' : ids.size === 1 ? 'missing.take' : 'missing.take.several';
   await context.missing('take', text(key, { command }));
 }
 
 const widerAround = (ms = AROUND_MS): number => Math.min(LONGEST_AROUND_MS, Math.max(AROUND_MS, 4 * ms));
-
-function commandOf({ what, conflict, ...asked }: RevertRequest, profileId: string): string {
-  const given = {
-    ...asked,
-    around: asked.around && `${asked.around / 1000}s`,
-    ...(what !== 'usual' && { what }),
-    ...(conflict !== 'newer' && { conflict }),
-  };
-  const written = Object.entries(given).map(([name, value]) => [name, value?.toString()]);
-  return runbookCommand('run', 'backup.revert', Object.fromEntries(written), profileId);
-}

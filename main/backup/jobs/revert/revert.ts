@@ -19,7 +19,14 @@ import { type ActStep, type CheckStep, type StepContext, defineJob } from '../jo
 import type { JobContext } from '../../context.ts';
 import { redisRestoreTargetCheck } from '../restore/checks.ts';
 import { planRevert, type RevertPlanData } from './plan.ts';
-import { reportDoubts, reportLeftValues, reportNoMatch, reportUnended, reportUnfinished } from './report.ts';
+import {
+  reportDoubts,
+  reportLeftValues,
+  reportNoMatch,
+  reportQueues,
+  reportUnended,
+  reportUnfinished,
+} from './report.ts';
 import type { RevertWords } from '../word-keys.ts';
 import type { EndedRun } from '../../../steps/step.ts';
 import type { RunConclusion } from '../../../../shared/model/run.ts';
@@ -138,6 +145,7 @@ function revertIn(database: TimelineDatabaseKind, data: RevertPlanData): ActStep
       });
       context.measure(database, { label: text(`measure.${database}`), value: counts.reverted, unit: 'count' });
       await reportLeftValues(context, database, counts, families);
+      await reportQueues(context, data, database);
       if (database === 'mongo')
         await context.record(
           CHANGED_COLLECTIONS,

@@ -12,14 +12,15 @@ import type { RdbSummary } from '../rdb/rdb-summary.ts';
 import { DUMP_PAYLOAD_OVERHEAD_BYTES } from '../rdb/restore-payload.ts';
 import { HASH_FIELD_TTL_RDB_TYPES, RedisValue } from '../values/redis-value.ts';
 import type { RestoreTargetLimits } from './target.ts';
-import type { KeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
+
+export type KeyFilter = (key: Buffer, database: number) => boolean;
 
 export interface KeyRestoreContext {
   readonly redis: RedisAccess;
   readonly set: OpenedBackup;
   readonly inSet: RedisManifest;
   /** Null for all keys. */
-  readonly filter: KeyPattern | null;
+  readonly filter: KeyFilter | null;
   /** Null for all databases. */
   readonly database: number | null;
   /** Passes over keys that the target cannot take. Absent: there are none. */
@@ -82,7 +83,7 @@ export async function eachKeyToRestore(
     await readRdbFile(set, file, async (entries, rdbVersion) => {
       for (const entry of entries) {
         if (database !== null && entry.database !== database) continue;
-        if (filter !== null && !filter(entry.key)) continue;
+        if (filter !== null && !filter(entry.key, entry.database)) continue;
         const unfit = limits === undefined ? null : whyUnfit(entry, limits);
         if (unfit !== null) {
           onUnfit?.(unfit, entry.key, entry.database);

@@ -8,6 +8,7 @@ import { chooseKeyExpiryQuery } from './compare-keys.ts';
 import { eachKeyToRestore, type KeyRestoreContext } from './each-key.ts';
 import { readInDatabase, redisKeyFingerprint, hasExpired, hasExpiredAt } from './keys.ts';
 import { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
+import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 
 type OnPage = (node: string, database: number, keys: readonly Buffer[]) => Promise<void>;
 
@@ -15,7 +16,21 @@ type OnPage = (node: string, database: number, keys: readonly Buffer[]) => Promi
  * Walks the chosen keys of the servers that did not exist at the time of the set, and resolves with their number. Holds 8 bytes
  * for each key of the set. Where two fingerprints are equal the key counts as one of the set, so none of the set is ever given.
  */
-export async function eachKeyNotInBackup(options: KeyRestoreContext, onPage?: OnPage): Promise<number> {
+export function eachKeyNotInBackup(options: KeyRestoreContext, onNewer?: OnPage): Promise<number> {
+  return compareKeyNames(options, { onNewer });
+}
+
+type OnKey = (key: Buffer, database: number) => void;
+
+/** The same walk. `onOld` gets each key of the set that has not expired, and `onKnown` each that the servers have too. */
+export async function compareKeyNames(
+  options: KeyRestoreContext,
+  {
+    onOld,
+    onKnown,
+    onNewer,
+  }: { readonly onOld?: OnKey; readonly onKnown?: OnKey; readonly onNewer?: OnPage | undefined },
+): Promise<number> {
   const { redis, inSet, filter, signal } = options;
   // A key whose TTL has run out since may have been renewed. It existed then, so it is not newer.
   const takenMs = options.shiftsToMs ?? Math.min(...inSet.shards.map(({ startedMs }) => startedMs));
@@ -26,7 +41,10 @@ export async function eachKeyNotInBackup(options: KeyRestoreContext, onPage?: On
     void (all[known++] = redisKeyFingerprint({ database, key }));
   await eachKeyToRestore(
     options,
-    (chosen) => (hasExpiredAt(chosen, thenMs) ? undefined : note(chosen.key, chosen.database)),
+    (chosen) => {
+      if (onOld && !hasExpired(chosen, options.clock)) onOld(chosen.key, chosen.database);
+      return hasExpiredAt(chosen, thenMs) ? undefined : note(chosen.key, chosen.database);
+    },
     (_why, key, database) => note(key, database),
   );
   const prints = all.subarray(0, known).sort();
@@ -41,10 +59,12 @@ export async function eachKeyNotInBackup(options: KeyRestoreContext, onPage?: On
         ]);
         if (reply instanceof Error) throw reply;
         const [next, page] = reply as [Buffer, Buffer[]];
-        const keys = page.filter(
-          (key) => (filter?.(key) ?? true) && !has(prints, redisKeyFingerprint({ database, key })),
+        const { keys = [], others = [] } = Object.groupBy(
+          page.filter((key) => filter?.(key, database) ?? true),
+          (key) => (has(prints, redisKeyFingerprint({ database, key })) ? 'others' : 'keys'),
         );
-        if (keys.length > 0) await onPage?.(node, database, keys);
+        for (const key of onKnown ? others : []) onKnown!(key, database);
+        if (keys.length > 0) await onNewer?.(node, database, keys);
         newer += keys.length;
         cursor = next.toString();
       } while (cursor !== '0');
@@ -55,16 +75,18 @@ export async function eachKeyNotInBackup(options: KeyRestoreContext, onPage?: On
 
 /** Resolves with their number. */
 export function removeKeysNotInBackup(options: KeyRestoreContext): Promise<number> {
-  return eachKeyNotInBackup(options, async (node, database, keys) => {
-    const replies = await readInDatabase(
-      options.redis,
-      node,
-      database,
-      keys.map((key) => ['UNLINK', key]),
-    );
-    const failure = replies.find((reply) => reply instanceof Error);
-    if (failure) throw failure;
-  });
+  return eachKeyNotInBackup(options, (node, database, keys) => unlinkKeys(options.redis, node, database, keys));
+}
+
+export async function unlinkKeys(
+  redis: RedisAccess,
+  node: string,
+  database: number,
+  keys: readonly Buffer[],
+): Promise<void> {
+  const commands = keys.map((key) => ['UNLINK', key]);
+  const failure = (await readInDatabase(redis, node, database, commands)).find((reply) => reply instanceof Error);
+  if (failure) throw failure;
 }
 
 function has(sorted: Float64Array, wanted: number): boolean {

@@ -22,6 +22,7 @@ import { KeyCommandBatcher } from './key-batches.ts';
 import { hasExpired, shortRedisErrorMessage, printableKeyName, OTHER_KEY_FAMILIES_LABEL } from './keys.ts';
 import type { TargetRdbFormat } from './target.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { HeldQueues, mayHoldJobs, type WholeQueues } from './whole-queues.ts';
 
 export type KeyConflictPolicy = 'replace' | 'skip' | 'fail';
 
@@ -31,6 +32,8 @@ export interface RestoredKeys {
   readonly skipped: number;
   /** They had expired before the restore. */
   readonly expired: number;
+  /** Newer keys of the queues that were replaced. */
+  readonly removed: number;
   /** What the target did not take. Everything else is restored. */
   readonly left: readonly UnrestoredKeys[];
 }
@@ -50,6 +53,7 @@ export interface RestoreKeysOptions extends KeyRestoreContext {
   /** How the target reads values; null if that is not known. */
   readonly form: TargetRdbFormat | null;
   readonly conflict: KeyConflictPolicy;
+  readonly whole?: WholeQueues;
   /** A node went away or was replaced, so all keys are sent once more. */
   readonly onAgain: () => void;
 }
@@ -73,14 +77,15 @@ export async function restoreKeys(options: RestoreKeysOptions): Promise<Restored
     onAgain();
     ({ mayBeLost } = await restoreOnce({ ...options, conflict: conflict === 'replace' ? 'replace' : 'skip' }));
   }
-  const { restored, skipped, expired, left } = first;
-  return { restored, skipped, expired, left };
+  const { mayBeLost: _first, ...counts } = first;
+  return counts;
 }
 
 async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & { readonly mayBeLost: boolean }> {
   let [restored, skipped, expired] = [0, 0, 0];
   const { clock, conflict, set, signal, form } = options;
-  const replaces = conflict === 'replace';
+  const held = options.whole?.queues.length ? new HeldQueues(options, options.whole) : null;
+  const replaces = (chosen: KeyToRestore): boolean => conflict === 'replace' || held?.replaces(chosen) === true;
   const left = new KeysLeft();
   const large: KeyToRestore[] = [];
   const owners = new SlotOwners(options.redis);
@@ -101,11 +106,16 @@ async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & 
         appError('unsupported', 'backup.key-needs-module', { module, example: printableKeyName(key()) }),
       );
   });
+  const add = (chosen: KeyToRestore, written: EncodedRdbValue): Promise<void> | undefined => {
+    const { key, database, expiresAtMs } = chosen;
+    const command = { key, database, expiresAtMs, replaces: replaces(chosen) };
+    return batches.add(restoreKeyCommand(command, written, moduleOf(written.type, written.value)));
+  };
   const send = (chosen: KeyToRestore, value: Buffer): Promise<void> | undefined => {
-    const { key, database, type, rdbVersion, expiresAtMs } = chosen;
+    const { key, type, rdbVersion } = chosen;
     const written = valueForTarget(form, { type, rdbVersion, value });
     if (written === null) return void left.add('form', form!.name, key, noForm(form!, key));
-    return batches.add(restoreKeyCommand({ key, database, expiresAtMs, replaces }, written, moduleOf(type, value)));
+    return chosen.value !== null && held?.hold(chosen, written) ? undefined : add(chosen, written);
   };
   try {
     const take = (chosen: KeyToRestore): Promise<void> | undefined => {
@@ -121,15 +131,20 @@ async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & 
       left.add(why, why === 'database' ? String(database) : '', key, notFitting(key)),
     );
     await batches.finish();
-    for (const chosen of large) {
+    const sendLarge = async (chosen: KeyToRestore): Promise<void> => {
       const { file, key, database, type, expiresAtMs, rdbVersion, from, to } = chosen;
       if (form !== null && !canServerReadRdbType(type, rdbVersion, form)) {
         if (to - from > MAX_REWRITTEN_BYTES) left.add('form', form.name, key, noForm(form, key));
         else await send(chosen, await bytesOf(readBackupFileRange(set, file, { from, to })));
-        await batches.finish();
-        continue;
+        return batches.finish();
       }
-      const command = { key, type, rdbVersion: restorePayloadVersion(type, rdbVersion), expiresAtMs, replaces };
+      const command = {
+        key,
+        type,
+        rdbVersion: restorePayloadVersion(type, rdbVersion),
+        expiresAtMs,
+        replaces: replaces(chosen),
+      };
       const module = moduleOf(
         type,
         await bytesOf(readBackupFileRange(set, file, { from, to: from + MODULE_ID_BYTES })),
@@ -141,9 +156,21 @@ async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & 
         parts: () =>
           restoreCommandParts(command, to - from, abortable(readBackupFileRange(set, file, { from, to }), signal)),
       });
-    }
+    };
+    // A worker takes a job at once, and then needs the key with its data.
+    for (const chosen of large) if (!mayHoldJobs(chosen.type)) await sendLarge(chosen);
+    const together = (await held?.write(owners, add, () => batches.finish())) ?? 0;
+    restored += together;
+    for (const chosen of large) if (mayHoldJobs(chosen.type)) await sendLarge(chosen);
     if (restored + skipped === 0) left.throwFirst();
-    return { restored, skipped, expired, left: left.reasons(), mayBeLost: !(await failovers.isKept(batches)) };
+    return {
+      restored,
+      skipped,
+      expired,
+      removed: held?.removed ?? 0,
+      left: left.reasons(),
+      mayBeLost: !(await failovers.isKept(batches)),
+    };
   } finally {
     await batches.close();
   }

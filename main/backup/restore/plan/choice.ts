@@ -35,6 +35,8 @@ export interface RedisRestoreOptions {
   readonly time?: RedisPitrTarget;
   /** Deletes the chosen keys that did not exist at that time. */
   readonly removesNewer?: true;
+  /** Absent: a queue is restored where that mixes no old and new keys. `leave`: only collections were named, so no queue is. */
+  readonly queues?: 'replace' | 'merge' | 'leave';
   /** The full backup that is replayed on has no functions, so no step is listed for them. */
   readonly expectsNoFunctions?: true;
   /** The labels of the full backup's search indexes, aliases and compaction rules. Absent if it has none. */

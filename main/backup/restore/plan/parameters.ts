@@ -24,6 +24,8 @@ export const RestoreParameters = z.strictObject({
   /** `mark`: the time is that of a mark, which is exact also where the times of writes are not known. */
   redisStop: z.enum(['time', 'flush', 'flushdb', 'mark']).default('time'),
   redisNewer: z.enum(['keep', 'remove']).default('keep'),
+  /** `together`: a queue of Redis comes back as a whole, or stays as it is. */
+  queues: z.enum(['together', 'replace', 'merge']).default('together'),
   mode: z.enum(['beside', 'in-place']).default('beside'),
   keepOld: z.enum(['true', 'false']).default('true'),
   mongoTtl: z.enum(['stop', 'suspend', 'go-on']).default('stop'),

@@ -2,7 +2,7 @@
 
 import { appError } from '../../../kit/app-error.ts';
 import { readCollectionsOfDatabases } from '../../../servers/mongo/collections/list-collections.ts';
-import { accountCollections } from '../../../servers/mongo/collections/names.ts';
+import { accountCollections, namespaceOf, parseNamespace } from '../../../servers/mongo/collections/names.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import type { RecoveryContext } from '../../context.ts';
 import type { Manifest } from '../../set/manifest.ts';
@@ -18,10 +18,12 @@ import { planOplogReplay } from './oplog-replay.ts';
 import type { MongoRestoreRequest } from './request.ts';
 import { namespacesCreatedInOplog } from '../run/slices.ts';
 import { someOf } from '../../../../shared/text.ts';
+import { companionsOf } from '../../../inventory/collection-groups.ts';
+import type { ServerContext } from '../../../steps/step.ts';
 
 /** `taken`: names that cannot be taken over. `direct`: collections that MongoDB cannot rename, which are made under their own names. */
 export async function planRestoreCollections(
-  context: RecoveryContext,
+  context: RecoveryContext & Pick<ServerContext, 'dataMarks'>,
   manifest: Manifest,
   source: string,
   { what, when, where, keepOld, ttl }: MongoRestoreRequest,
@@ -29,19 +31,36 @@ export async function planRestoreCollections(
   readonly data: NonNullable<RestorePlanData['mongo']>;
   readonly taken: readonly string[];
   readonly direct: readonly string[];
+  /** They were not asked for, and belong together with a collection that was. */
+  readonly added: readonly string[];
 }> {
   const replay = when.kind === 'time' ? await planOplogReplay(context, manifest, source, when, what) : undefined;
+  const mayLackHalf = /\.(?:files|chunks)\b/.test(what.collections ?? '');
   const created =
-    replay && mayMatchNewerCollections(manifest, what) ? await namespacesCreatedInOplog(context, manifest, replay) : [];
-  const chosen = chooseRestoreCollections(manifest, what, created);
+    replay && (mayLackHalf || mayMatchNewerCollections(manifest, what))
+      ? await namespacesCreatedInOplog(context, manifest, replay)
+      : [];
+  const asked = chooseRestoreCollections(manifest, what, created);
+  // A collection that gets another name takes no companion along, which would keep its own.
+  const added = companionsOf(
+    (asked.only ?? []).filter((namespace) => asked.names?.[namespace] === undefined),
+    [...(manifest.mongo?.collections.map(namespaceOf) ?? []), ...created],
+    (await context.dataMarks?.()) ?? [],
+  ).filter((namespace) => !asked.only!.includes(namespace));
+  if (added.length > 0) {
+    const databases = what.databases && [what.databases, ...added.map((each) => parseNamespace(each).database)].join();
+    const wider = { ...what, databases, collections: [what.collections, ...added].join() };
+    const planned = await planRestoreCollections(context, manifest, source, { what: wider, when, where, keepOld, ttl });
+    return { ...planned, added: [...added, ...planned.added] };
+  }
   const liveCollectionsOf = (databases: readonly string[]) =>
     withMongoErrors(someOf([...new Set(databases)]), () =>
       readCollectionsOfDatabases(context.mongo!.client(), databases),
     );
   const isInPlace = where.mode === 'in-place';
   const { choice, leftOut, ...named } = isInPlace
-    ? await planInPlaceRestore(liveCollectionsOf, collectionsToRestore(manifest, chosen), chosen, replay !== undefined)
-    : { choice: chosen, leftOut: [], taken: [], direct: [] };
+    ? await planInPlaceRestore(liveCollectionsOf, collectionsToRestore(manifest, asked), asked, replay !== undefined)
+    : { choice: asked, leftOut: [], taken: [], direct: [] };
   const collections = collectionsToRestore(manifest, choice);
   const accounts = isInPlace && where.accounts;
   const accountsFrom = isInPlace ? where.accountsFrom : undefined;
@@ -63,6 +82,7 @@ export async function planRestoreCollections(
     },
     taken: named.taken,
     direct: named.direct,
+    added,
   };
 }
 

@@ -149,7 +149,8 @@ export function resolveRestoreRequest(typed: RestoreParameters, setting: Restore
   }
   const inBackup = set !== undefined && has('redis') && holds('redis') ? ({ kind: 'backup', set } as const) : null;
   const when = time ? ({ kind: 'time', time } as const) : wantsRedis ? inBackup : null;
-  const redis = when && { when, options: redisOptionsOf(typed, setting.redisDatabase) };
+  const isUnasked = isOfMongo && saysNothingOfRedis && namesCollections;
+  const redis = when && { when, options: redisOptionsOf(typed, setting.redisDatabase, isUnasked) };
   const mongo = isOfMongo ? mongoRequestOf(typed, set) : null;
   // One database is never restored in place of the other.
   const lacking = asked.find((database) => ({ mongo, redis })[database] === null);
@@ -165,7 +166,7 @@ export function resolveRestoreRequest(typed: RestoreParameters, setting: Restore
 
   const remarks: readonly (RestoreRemark | false)[] = [
     leavesRedis && inBackup !== null && 'leaves-redis',
-    mongo !== null && redis !== null && saysNothingOfRedis && namesCollections && 'all-keys-too',
+    redis !== null && isUnasked && 'all-keys-too',
     mongo !== null && mode === 'in-place' && typed.rename !== undefined && !typed.collections && 'renames-some',
     when?.kind === 'backup' && until !== undefined && 'redis-without-time',
     mongo?.when.kind === 'time' && time !== null && redisUntil === undefined && 'one-time',
@@ -246,7 +247,11 @@ function redisTimeOf(typed: RestoreParameters, time: string, branch: string | un
   };
 }
 
-function redisOptionsOf(typed: RestoreParameters, own: number | undefined): RedisRestoreRequest['options'] {
+function redisOptionsOf(
+  typed: RestoreParameters,
+  own: number | undefined,
+  isUnasked: boolean,
+): RedisRestoreRequest['options'] {
   const database = redisDatabaseMeant(typed, own);
   return {
     conflict: typed.redisConflict,
@@ -257,6 +262,7 @@ function redisOptionsOf(typed: RestoreParameters, own: number | undefined): Redi
     ...(typed.redisUnfit === 'leave-out' && { leavesUnfit: true }),
     ...(typed.redisSave === 'true' && { saves: true }),
     ...(typed.redisFunctions !== 'none' && { functions: typed.redisFunctions }),
+    ...(typed.queues === 'together' ? isUnasked && { queues: 'leave' } : { queues: typed.queues }),
     ...(typed.redisNewer === 'remove' && { removesNewer: true }),
   };
 }

@@ -19,6 +19,7 @@ import {
 import { definitionBytes, definitionLabel, type RedisDefinition } from '../../redis/definitions/definition.ts';
 import { readBackupInventory } from '../../redis/definitions/in-backup.ts';
 import { RDB_MODULE_TYPE } from '../../redis/rdb/rdb-grammar.ts';
+import { withRestoredQueues } from '../../affected/restored-queues.ts';
 
 const SHIFTS_TO_MS = journalKey<number>('redis-shifts-to');
 
@@ -35,7 +36,7 @@ export async function keyRestoreOptions(
     redis: context.redis!,
     set,
     inSet,
-    filter: keys === undefined ? null : compileKeyPattern(keys),
+    filter: withRestoredQueues(context, keys === undefined ? null : compileKeyPattern(keys)),
     database: database ?? null,
     ...(leavesUnfit && { limits: await readRestoreTargetLimits(context.redis!) }),
     shiftsToMs: shiftsTimes ? await shiftsTo(context) : null,
@@ -69,7 +70,7 @@ export async function restoreDefinitions(
   const isChosen = ({ kind, database, words }: RedisDefinition): boolean =>
     kind === 'rule'
       ? (asked.database ?? database) === database &&
-        words.slice(0, 2).some((key) => filter?.(definitionBytes(key)) ?? true)
+        words.slice(0, 2).some((key) => filter?.(definitionBytes(key), database ?? 0) ?? true)
       : isWhole;
   const chosen = definitions.filter(isChosen);
   const missing = [...(await createDefinitions(chosen, options)), ...unreadDefinitions(isWhole ? unread : [])];

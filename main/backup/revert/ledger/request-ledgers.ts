@@ -115,7 +115,7 @@ function ledgerRequestOf(
   const mongo = databases.includes('mongo') ? mongoSelectionOf(asked) : undefined;
   const redis = databases.includes('redis') ? redisSelectionOf(context, asked) : undefined;
   return {
-    key: JSON.stringify([context.profile.id, { ...asked, take: 0, keep: 0, conflict: 0, rate: 0 }]),
+    key: JSON.stringify([context.profile.id, { ...asked, take: 0, keep: 0, conflict: 0, queues: 0, rate: 0 }]),
     around: { ms: asked.around ?? AROUND_MS, writes: asked.around ? Infinity : limits.ledgerPeriodWrites },
     take: asked.take ?? [],
     keep: asked.keep ?? [],

@@ -40,6 +40,7 @@ import { OplogReader, writtenFieldPaths, type CommittedOperation } from './oplog
 import { matchingDocuments, type TemporaryMongo } from './replay-documents.ts';
 import { shapeOfOperation } from '../ledger/mongo-writes.ts';
 import type { AppError } from '../../../../shared/errors.ts';
+import { isFileList } from '../../../inventory/collection-groups.ts';
 
 /** The commands that a revert names, because they may have removed something. */
 const NOT_REVERTED: Readonly<Record<string, string>> = {
@@ -109,6 +110,7 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
   async load({ oldWins }: { readonly oldWins: boolean }): Promise<void> {
     await this.#findSelected();
     await this.#gone.indexWrittenDocuments(this.#collections);
+    this.#index.addDeferred();
     for (const number of this.#affected.keys()) await this.#loadBackup(this.#collections.all[number]);
     await this.#reader.read((operation) => this.#take(operation));
     for (const number of this.#affected.keys()) this.#numbers.set(this.#collections.all[number]!.namespace, number);
@@ -235,7 +237,8 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
       const id = idOfWrite(operation);
       if (!this.#isWanted(id)) return;
       this.selectedWrites += 1;
-      this.#index.add(collection.number, packDocumentId(id));
+      if (isFileList(collection.namespace)) this.#index.defer(collection.number, packDocumentId(id));
+      else this.#index.add(collection.number, packDocumentId(id));
       affect(collection, operation.position);
       if (needsServer || operation.op !== 'u') return;
       needsServer = true;

@@ -11,6 +11,7 @@ import { CollectionTracker } from './collection-tracker.ts';
 import { packDocumentId } from './document-model.ts';
 import { idOfWrite, pickBackupDocuments, readCapturedWrites, type MongoRevertSource } from './indexed-writes.ts';
 import { OplogReader } from './oplog-reader.ts';
+import { isFileList } from '../../../inventory/collection-groups.ts';
 
 interface SelectedDrop {
   /** The positions of the drop, and of the last selected write to its collection. */
@@ -84,7 +85,10 @@ export class DroppedDocuments {
   }
 
   async *#read(): AsyncGenerator<readonly GoneValue[]> {
-    for (const [number, { drop: position, documents }] of this.#drops) {
+    const turnOf = (number: number): number => Number(isFileList(this.#collections!.all[number]!.namespace));
+    for (const [number, { drop: position, documents }] of [...this.#drops].toSorted(
+      ([a], [b]) => turnOf(a) - turnOf(b),
+    )) {
       if (documents === 0) continue;
       const collection = this.#collections!.all[number]!;
       yield* pickBackupDocuments(this.#history, collection, (document): GoneValue | void => {

@@ -92,6 +92,7 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
   laterWrites = 0;
   readonly fields: readonly FieldPath[] | undefined;
   isStreamComplete: boolean;
+  isLeft: RevertChangeSet<RedisValueWithExpiry>['isLeft'];
   /** The flushes that have come since the first merge in their database, and may have taken reverted keys again. */
   readonly skipped: UnrevertedSchemaChange[] = [];
   readonly definitions = new LostDefinitions();

@@ -21,6 +21,17 @@ export const REVERT_KEY_TABLES_SQL = `
   CREATE TABLE edits (subject INTEGER, position INTEGER, effect TEXT, command BLOB);
   CREATE INDEX edits_in_order ON edits (subject, position);`;
 
+export function meetsRevertRules({ rules }: RedisRevertSelection, command: ReplicatedCommand, own?: KeyWrite): boolean {
+  const write = {
+    atMs: command.atMs,
+    offset: command.offset,
+    kind: commandWriteKind(command),
+    session: String(own?.database),
+    shape: () => shapeOfCommand(command, own),
+  };
+  return rules.some((rule) => matchesRevertRule(rule, write));
+}
+
 export class RevertKeyCollector {
   /** Selected writes before this position are left out. */
   fromPosition = 0;
@@ -50,15 +61,7 @@ export class RevertKeyCollector {
 
   /** A flush has no `write`. */
   meetsRules(command: ReplicatedCommand, own?: KeyWrite): boolean {
-    const { atMs, offset, position } = command;
-    const write = {
-      atMs,
-      offset,
-      kind: commandWriteKind(command),
-      session: String(own?.database),
-      shape: () => shapeOfCommand(command, own),
-    };
-    return position >= this.fromPosition && this.#selection.rules.some((rule) => matchesRevertRule(rule, write));
+    return command.position >= this.fromPosition && meetsRevertRules(this.#selection, command, own);
   }
 
   isSelected(command: ReplicatedCommand, write: KeyWrite): boolean {

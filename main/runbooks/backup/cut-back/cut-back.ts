@@ -2,13 +2,20 @@
 
 import { defineRunbook } from '../../engine/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
-import { cutBackJob } from '../../../backup/cut-over.ts';
+import { cutBackChange, cutBackJob } from '../../../backup/cut-over.ts';
+import { namingApplications } from '../../applications/affected-runbook.ts';
 
-export const backupCutBackRunbook = defineRunbook({
+const runbook = defineRunbook({
   id: 'backup.cut-back',
   area: 'backup',
   effect: 'destroy',
   texts: wordsIn(import.meta.dirname, '../cut-over', '../../../steps'),
   fields: [{ ...field('restored', 'mongo-restored'), required: true }],
   ...cutBackJob,
+});
+
+export const backupCutBackRunbook = namingApplications(runbook, {
+  system: 'mongo',
+  changeOf: cutBackChange,
+  acts: { mongo: 'put-back' },
 });

@@ -2,9 +2,10 @@
 
 import { defineRunbook } from '../../engine/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
-import { cutOverJob } from '../../../backup/cut-over.ts';
+import { cutOverChange, cutOverJob } from '../../../backup/cut-over.ts';
+import { namingApplications } from '../../applications/affected-runbook.ts';
 
-export const backupCutOverRunbook = defineRunbook({
+const runbook = defineRunbook({
   id: 'backup.cut-over',
   area: 'backup',
   effect: 'destroy',
@@ -15,4 +16,10 @@ export const backupCutOverRunbook = defineRunbook({
     { ...field('acceptDifferences', 'boolean'), initial: 'false' },
   ],
   ...cutOverJob,
+});
+
+export const backupCutOverRunbook = namingApplications(runbook, {
+  system: 'mongo',
+  changeOf: cutOverChange,
+  acts: { mongo: 'place' },
 });

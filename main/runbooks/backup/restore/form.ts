@@ -38,6 +38,7 @@ export const RESTORE_FORM_FIELDS: readonly ParameterField[] = [
   { ...field('replayOn', 'connection'), when: ofRedis, rare: true },
   { ...choiceField('redisStop', 'time', ['time', 'flush', 'flushdb', 'mark']), when: ofRedis, rare: true },
   { ...choiceField('redisNewer', 'keep', ['keep', 'remove']), when: ofRedis, rare: true },
+  { ...choiceField('queues', 'together', ['together', 'replace', 'merge']), when: ofRedis, rare: true },
   { ...choiceField('redisTimes', 'keep', ['keep', 'shift']), when: ofRedis, rare: true },
   { ...choiceField('redisFunctions', 'missing', ['missing', 'replace', 'none']), when: ofRedis, rare: true },
   { ...choiceField('redisWhenFull', 'stop', ['stop', 'go-on']), when: ofRedis, rare: true },

@@ -3,9 +3,10 @@
 import { defineRunbook } from '../../engine/runbook.ts';
 import { wordsIn } from '../../parts.ts';
 import { RESTORE_FORM_FIELDS } from './form.ts';
-import { restoreJob } from '../../../backup/restore.ts';
+import { restoreChange, restoreJob } from '../../../backup/restore.ts';
+import { namingApplications } from '../../applications/affected-runbook.ts';
 
-export const backupRestoreRunbook = defineRunbook({
+const runbook = defineRunbook({
   id: 'backup.restore',
   area: 'backup',
   effect: 'destroy',
@@ -13,4 +14,9 @@ export const backupRestoreRunbook = defineRunbook({
   texts: wordsIn(import.meta.dirname, '../../../steps'),
   fields: RESTORE_FORM_FIELDS,
   ...restoreJob,
+});
+
+export const backupRestoreRunbook = namingApplications(runbook, {
+  changeOf: restoreChange,
+  acts: { mongo: 'mongo-place', redis: 'redis-restore' },
 });

@@ -15,6 +15,7 @@ export const REVERT_FORM_FIELDS: readonly ParameterField[] = [
   { ...field('redisKeys', 'text'), when: ofRedis, section: WHAT },
   { ...field('fields', 'text'), section: WHAT },
   { ...choiceField('conflict', 'newer', ['newer', 'old']), section: WHAT },
+  { ...choiceField('queues', 'together', ['together', 'merge']), rare: true },
   { ...field('kinds', 'text'), rare: true },
   { ...field('filter', 'text'), when: ofMongo, rare: true },
   { ...field('id', 'text'), when: ofMongo, rare: true },

@@ -3,13 +3,19 @@
 import { wordsIn } from '../../parts.ts';
 import { defineRunbook } from '../../engine/runbook.ts';
 import { REVERT_FORM_FIELDS } from './form.ts';
-import { revertJob } from '../../../backup/revert.ts';
+import { revertChange, revertJob } from '../../../backup/revert.ts';
+import { namingApplications } from '../../applications/affected-runbook.ts';
 
-export const backupRevertRunbook = defineRunbook({
+const runbook = defineRunbook({
   id: 'backup.revert',
   area: 'backup',
   effect: 'destroy',
   texts: wordsIn(import.meta.dirname, '../../../steps'),
   fields: REVERT_FORM_FIELDS,
   ...revertJob,
+});
+
+export const backupRevertRunbook = namingApplications(runbook, {
+  changeOf: revertChange,
+  acts: { mongo: 'revert-mongo' },
 });

@@ -1,0 +1,95 @@
+// Describes a restore, a cut-over or a cut-back as the change of which the inventory says whom it affects.
+
+import type { ChangeEffect, CollectionsChange, DataChange, KeysChange } from '../../inventory/affected/affected.ts';
+import { KeySampler } from '../../inventory/key-sampler.ts';
+import { namespaceOf, parseNamespace } from '../../servers/mongo/collections/names.ts';
+import type { ReplayContext } from '../context.ts';
+import type { CutBackPlanData, CutOverEntry, CutOverPlanData } from '../mongo/in-place/cut-over-plan.ts';
+import { preRestoreCollectionName, stagingCollectionName } from '../mongo/in-place/restore-names.ts';
+import { planRedisPitr } from '../recovery/planner.ts';
+import {
+  collectionsToRestore,
+  restoreTargetNamespace,
+  type RedisRestoreOptions,
+  type RestorePlanData,
+} from '../restore/plan/choice.ts';
+import { replayIntoTempBackup } from '../scratch/replay-redis.ts';
+import { openPlannedBackup, ownershipOfManifest } from '../stores/planned-copy.ts';
+import { PLAN_READING_MS, sampleBackupCollections, sampleBackupKeys, sampleStreamKeys } from './old-data.ts';
+
+export async function restoreChange(
+  context: ReplayContext,
+  data: RestorePlanData,
+  system: DataChange['system'],
+): Promise<DataChange | null> {
+  if (system === 'redis') return data.redis && keysChange(context, data, data.redis);
+  return data.mongo?.mode === 'in-place' ? collectionsChange(context, data, data.mongo) : null;
+}
+
+export function effectOnQueues({ queues, conflict, removesNewer }: RedisRestoreOptions): ChangeEffect {
+  if (queues) return ({ replace: 'replaces', merge: 'mixes', leave: 'leaves' } as const)[queues];
+  return conflict !== 'replace' ? 'fills' : removesNewer ? 'replaces' : 'overwrites';
+}
+
+async function keysChange(
+  context: ReplayContext,
+  data: RestorePlanData,
+  redis: RedisRestoreOptions,
+): Promise<KeysChange> {
+  const { backups, profile, signal, runId } = context;
+  const { time, keys = '*', database = null, removesNewer = false } = redis;
+  const sampler = new KeySampler();
+  const briefly = () => ({ sampler, signal, untilMs: performance.now() + PLAN_READING_MS });
+  const histories = time && (await planRedisPitr(backups, profile.id, time, signal)).histories;
+  const set = !time
+    ? await openPlannedBackup(context, data)
+    : runId === undefined
+      ? histories![0]!.set
+      : await replayIntoTempBackup(context, time, runId);
+  const hasAllKeys = await sampleBackupKeys(set, { ...briefly(), ...(runId !== undefined && { untilMs: Infinity }) });
+  const hasAllWrites = !time || (await sampleStreamKeys(histories!, time.atMs, briefly())) || runId !== undefined;
+  return {
+    system: 'redis',
+    effect: effectOnQueues(redis),
+    database,
+    patterns: [keys],
+    old: { keys: sampler.keys, isWhole: hasAllKeys && hasAllWrites },
+    reachesNewer: removesNewer || redis.queues === 'replace',
+  };
+}
+
+async function collectionsChange(
+  context: ReplayContext,
+  data: RestorePlanData,
+  mongo: NonNullable<RestorePlanData['mongo']>,
+): Promise<CollectionsChange> {
+  const set = await openPlannedBackup(context, data);
+  const chosen = collectionsToRestore(set.manifest, mongo).filter(({ type }) => type === 'collection');
+  const targetOf = (namespace: string): string => namespaceOf(restoreTargetNamespace(mongo, parseNamespace(namespace)));
+  const old = await sampleBackupCollections(set, chosen);
+  const { profileId } = await ownershipOfManifest(context.backups, set.manifest);
+  return {
+    system: 'mongo',
+    effect: 'replaces',
+    namespaces: [...chosen.map(namespaceOf), ...(mongo.younger ?? [])].map(targetOf),
+    old: old.map((each) => ({ ...each, namespace: targetOf(each.namespace) })),
+    isRecovery: profileId !== context.profile.id,
+  };
+}
+
+export function cutOverChange({ runId }: ReplayContext, { id, entries }: CutOverPlanData): CollectionsChange {
+  const stored = entries.filter(({ type }) => type === 'collection');
+  // By the time of the exchange, a run has moved each of them beside its live collection.
+  const placeOf = (each: CutOverEntry): string =>
+    runId ? `${each.database}.${stagingCollectionName(id, each)}` : namespaceOf(each.at);
+  const copies = Object.fromEntries(stored.map((each) => [namespaceOf(each), placeOf(each)]));
+  return { system: 'mongo', effect: 'replaces', namespaces: Object.keys(copies), copies };
+}
+
+export function cutBackChange(_context: unknown, { id, placements }: CutBackPlanData): CollectionsChange {
+  const stored = placements.filter(({ restored }) => restored.type === 'collection');
+  const copies = Object.fromEntries(
+    stored.map((each) => [namespaceOf(each), `${each.database}.${preRestoreCollectionName(id, each)}`]),
+  );
+  return { system: 'mongo', effect: 'replaces', namespaces: Object.keys(copies), copies };
+}

@@ -1,0 +1,149 @@
+// Restores, reverts and deletions under real queues in Redis. The judge is what the workers have run.
+
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import { Queue, Worker } from 'bullmq';
+import { Redis } from 'ioredis';
+import { followBench } from '../../fixtures/backup/follow-bench.ts';
+import { assertDone, startBench } from '../../fixtures/bench/start-bench.ts';
+import { testServers } from '../../fixtures/servers.ts';
+import { waitFor } from '../../fixtures/wait-for.ts';
+import { liveWarningsOf, printedRunOf, reportOf } from './affected.ts';
+
+const servers = await testServers();
+
+async function openSite(t: TestContext) {
+  const lifetime = servers.lifetime.child('site');
+  t.after(() => lifetime.dispose());
+  const { port } = await servers.redisNode();
+  const connection = { host: '127.0.0.1', port };
+  /** Closes its connection, because Marsad watches for as long as an application may be polling. */
+  async function send(...commands: string[]): Promise<unknown[]> {
+    const redis = new Redis(connection);
+    const replies = [];
+    for (const [name, ...words] of commands.map((each) => each.split(' ')))
+      replies.push(await redis.call(name!, ...words));
+    await redis.quit();
+    return replies;
+  }
+  async function add(names: string, delay = 0): Promise<void> {
+    const queue = new Queue('mail', { connection });
+    for (const name of names.split(' ')) await queue.add(name, {}, { delay });
+    await queue.close();
+  }
+  const ran: string[] = [];
+  async function work(): Promise<Worker> {
+    const worker = new Worker('mail', async ({ name }) => void ran.push(name), { connection });
+    lifetime.add(() => worker.close(true));
+    await worker.waitUntilReady();
+    return worker;
+  }
+  /** The last job shows that all before it have had their turn. */
+  async function drain(): Promise<string> {
+    await add('last');
+    const worker = await work();
+    await waitFor(() => ran.includes('last'));
+    await worker.close();
+    return ran.splice(0).slice(0, -1).join(' ');
+  }
+  const bench = await startBench({
+    dataFolder: await servers.newFolder('data'),
+    lifetime,
+    redisSeeds: [`127.0.0.1:${port}`],
+  });
+  const followed = await followBench(bench, lifetime);
+  const now = async (): Promise<string> => new Date(await followed.settledMs()).toISOString();
+  async function windowOf(mistake: () => Promise<unknown>) {
+    const from = await now();
+    await mistake();
+    return { from, to: await now() };
+  }
+  return { lifetime, connection, bench, send, add, work, drain, now, windowOf };
+}
+
+test('a revert leaves a queue whose ids were reused, and its printed command brings the old jobs', async (t) => {
+  const { bench, send, add, drain, windowOf } = await openSite(t);
+  await add('old1 old2 old3 old4');
+  await send('set cart:1 x');
+  const window = await windowOf(() => send('flushall'));
+  await add('new1');
+  const revert = await bench.run('backup.revert', window);
+  assert.match(liveWarningsOf(revert.plan), /queue bull:mail:\*/);
+  assert.deepEqual([revert.run.status, await send('get cart:1'), await drain()], ['incomplete', ['x'], 'new1']);
+  assertDone(await bench.run(...printedRunOf(revert)));
+  assert.equal(await drain(), 'old1 old2 old3 old4');
+});
+
+test('a revert brings back all of a queue that nobody has written since, and its undo cuts none in two', async (t) => {
+  const { bench, send, add, drain, windowOf } = await openSite(t);
+  await add('old1 old2');
+  const window = await windowOf(() => send('flushall'));
+  const revert = await bench.run('backup.revert', { ...window, redisKeys: 'bull:mail:wait' });
+  assertDone(revert);
+  await add('new1');
+  const undo = await bench.run('backup.revert', { undo: revert.run.id });
+  assert.match(reportOf(undo), /stays as it is/);
+  assert.equal(await drain(), 'old1 old2 new1');
+});
+
+test('a revert brings back neither what workers did in its window, nor jobs that they held', async (t) => {
+  const { bench, send, add, drain, windowOf } = await openSite(t);
+  await add('old1');
+  const worked = await bench.run('backup.revert', await windowOf(() => drain().then(() => send('set price 0'))));
+  assert.deepEqual([worked.run.status, await send('get price'), await drain()], ['incomplete', [null], '']);
+
+  await send('rpush jobs a b', 'lmove jobs jobs:processing left right');
+  const window = await windowOf(() => send('del jobs jobs:processing'));
+  await send('rpush jobs c');
+  const held = await bench.run('backup.revert', window);
+  assert.deepEqual([held.run.status, await send('lrange jobs 0 -1')], ['incomplete', [['c']]]);
+  assertDone(await bench.run(...printedRunOf(held)));
+  assert.deepEqual(await send('lrange jobs 0 -1', 'lrange jobs:processing 0 -1'), [['b', 'c'], ['a']]);
+});
+
+test('a restore mixes no old keys of a queue with new ones, and writes a whole queue in one transaction', async (t) => {
+  const { lifetime, connection, bench, send, add, work, drain, now } = await openSite(t);
+  await add('old1 old2');
+  await send('set cart:1 x');
+  const until = await now();
+  await drain();
+  await send('del cart:1');
+  for (const redisConflict of ['skip', 'replace']) {
+    const left = await bench.run('backup.restore', { until, redisConflict });
+    assert.deepEqual([left.run.status, await send('get cart:1'), await drain()], ['incomplete', ['x'], '']);
+    assert.equal(printedRunOf(left)[1]['queues'], 'replace');
+  }
+
+  const redis = new Redis(connection);
+  const monitor = await redis.monitor();
+  lifetime.add(() => [redis, monitor].forEach((each) => each.disconnect()));
+  const sent: string[] = [];
+  monitor.on('monitor', (_, [name, key = '']) => {
+    if (/^(?:MULTI|EXEC)$/.test(name) || (/^(?:RESTORE|UNLINK)$/.test(name) && key.startsWith('bull:')))
+      sent.push(name);
+  });
+  await work();
+  const whole = await bench.run('backup.restore', { until, redisConflict: 'replace', redisNewer: 'remove' });
+  assert.match(sent.join(' '), /^MULTI (?:RESTORE )+(?:UNLINK )+EXEC$/);
+  assert.match(liveWarningsOf(whole.plan), /1 worker uses the queue.*\n.*run again/);
+  assert.equal(whole.run.status, 'incomplete');
+  assert.match(reportOf(whole), /not known to be stopped.*\nRestart the workers/);
+});
+
+test('a plan names workers only where it reaches their queue, and checks that they have stopped', async (t) => {
+  const { bench, send, add, work } = await openSite(t);
+  await add('later', 3_600_000);
+  await send('set cart:1 x');
+  const workers = [await work(), await work()];
+  const other = await bench.run('redis.delete-keys', { pattern: 'cart:*' });
+  assert.deepEqual([other.run.status, liveWarningsOf(other.plan), reportOf(other)], ['done', '', '']);
+
+  const asked = { pattern: 'bull:mail:*' };
+  const [unanswered, checked] = [await bench.plan('redis.delete-keys', asked), { ...asked, applications: 'check' }];
+  assert.match(liveWarningsOf(unanswered), /2 workers use the queue bull:mail:\* .*: stop them first/);
+  assert.deepEqual([unanswered.blocked, (await bench.plan('redis.delete-keys', checked)).blocked], [false, true]);
+  assert.match(liveWarningsOf(await bench.plan('redis.command', { command: 'FLUSHALL' })), /2 workers/);
+  await Promise.all(workers.map((worker) => worker.close()));
+  assert.equal((await bench.plan('redis.delete-keys', asked)).hash, unanswered.hash);
+  assertDone(await bench.run('redis.delete-keys', checked));
+});
