@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { groupCollections } from './collection-groups.ts';
 import { groupKeys, groupsMatching, keyGroupFinder } from './key-groups.ts';
 import { groupSampledKeys, KeySampler } from './key-sampler.ts';
+import { readableClientName } from './libraries.ts';
 import { roleInQueue } from './queues.ts';
 
 const ID = '0b1f6c1e-8f0a-4c55-9d53-0c6a1a7e2b11';
@@ -78,6 +79,21 @@ test('a mark comes before what Marsad proposes', () => {
   const { of } = groupsOf('orders:pending list, order:1 hash', [mark]);
   assert.equal(of('orders:pending'), of('order:1'));
   assert.deepEqual([of('order:1').purpose, of('order:1').items], ['unknown', 2]);
+});
+
+test('a wide mark makes no cache of a queue that has consumers, and a mark that names the queue does', () => {
+  const keys = 'bull:{mail}:meta hash, bull:{mail}:7 hash, outbox list !, warm:queue list, page:1 string';
+  const purposes = (...members) => {
+    const { of } = groupsOf(keys, [{ system: 'redis', database: 0, members, purpose: 'cache' }]);
+    return ['bull:{mail}:7', 'outbox', 'warm:queue', 'page:1'].map((name) => of(name).purpose).join(' ');
+  };
+  assert.equal(purposes('*'), 'queue queue cache cache');
+  assert.equal(purposes('bull:{mail}:*', 'outbox'), 'cache cache queue unknown');
+});
+
+test('the name of a worker is decoded, and no other name is', () => {
+  const names = ['bull:bWFpbA==', 'bull:bWFpbA==:w:first', 'bull:mail', 'bull:AAAA', 'shop:bWFpbA=='];
+  assert.deepEqual(names.map(readableClientName), ['bull:mail', 'bull:mail:w:first', ...names.slice(2)]);
 });
 
 test('a collection is a queue on two signs, and a file bucket is one group even without one of its collections', () => {

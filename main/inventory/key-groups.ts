@@ -44,7 +44,10 @@ export function groupKeys(
     .filter((mark) => mark.system === 'redis' && mark.database === database)
     .map((mark): KeyGroup => ({ ...place, ...mark, evidence: [{ kind: 'marked', detail: '' }] }));
   const ofFamily = cacheFamilies(marked, keys);
-  const wide = marked.filter(({ members }) => !ofFamily.has(members.join()));
+  const wide = withConsumedQueues(
+    marked.filter(({ members }) => !ofFamily.has(members.join())),
+    keys,
+  );
   const markOf = keyGroupFinder(wide);
   const queues = findQueues(keys.filter(({ name }) => !markOf(database, name))).filter(
     ({ members }) => !members.some((member) => ofFamily.has(member)),
@@ -70,6 +73,28 @@ export function groupKeys(
     const [items, withTtl] = counts.get(group) ?? [0, 0];
     return { ...group, items: Math.round(items), itemsWithTtl: Math.round(withTtl) };
   });
+}
+
+/** A cache mark such as `*` does not reach a queue that has consumers. A mark that names the queue's own pattern does. */
+function withConsumedQueues(marks: readonly KeyGroup[], keys: readonly SampledKey[]): readonly KeyGroup[] {
+  const { caches = [], others = [] } = Object.groupBy(marks, ({ purpose }) =>
+    purpose === 'cache' ? 'caches' : 'others',
+  );
+  if (caches.length === 0) return marks;
+  const { database } = caches[0]!;
+  const [cacheOf, otherOf] = [keyGroupFinder(caches), keyGroupFinder(others)];
+  const consumed = findQueues(keys.filter(({ name }) => !otherOf(database, name))).filter(
+    ({ members, evidence }) =>
+      evidence.some(({ kind }) => kind !== 'name') &&
+      !caches.some((mark) => members.some((member) => mark.members.includes(member))),
+  );
+  const covered = Map.groupBy(consumed, ({ members }) =>
+    members.map((member) => cacheOf(database, Buffer.from(member.replaceAll(/\\(.)/g, '$1')))).find(Boolean),
+  );
+  return marks.flatMap((mark) => [
+    ...(covered.get(mark) ?? []).map((queue): KeyGroup => ({ ...mark, ...queue, purpose: 'queue' })),
+    mark,
+  ]);
 }
 
 /** The marks of caches that name a key family. Whoever marks `user:*` has said nothing about `user:*:cart`. */

@@ -11,9 +11,16 @@ interface RedisQueueLibrary {
   members(found: RegExpExecArray): readonly string[];
   /** What its workers call their connections. */
   workerName?(found: RegExpExecArray): string;
+  /** Decodes the name of one of its connections. Any other name comes back as it is. */
+  readableName?(name: string): string;
 }
 
 const exactly = (name = ''): string => exactKeyPattern(Buffer.from(name));
+
+function fromBase64(encoded: string): string {
+  const text = Buffer.from(encoded, 'base64').toString();
+  return Buffer.from(text).toString('base64') === encoded && !/\p{C}/u.test(text) ? text : encoded;
+}
 
 export const REDIS_QUEUE_LIBRARIES: readonly RedisQueueLibrary[] = [
   {
@@ -21,7 +28,8 @@ export const REDIS_QUEUE_LIBRARIES: readonly RedisQueueLibrary[] = [
     sign: /^(\{?bull[^:]*):([^:]+):(?:meta|\d+)$/,
     type: 'hash',
     members: ([, prefix, queue]) => [`${exactly(`${prefix}:${queue}:`)}*`],
-    workerName: ([, prefix, queue = '']) => `${prefix}:${Buffer.from(queue).toString('base64')}`,
+    workerName: ([, prefix, queue = '']) => `${prefix}:${queue}`,
+    readableName: (name) => name.replace(/(?<=^\{?bull[^:]*:)[^:]+/, fromBase64),
   },
   {
     name: 'Celery',
@@ -39,6 +47,10 @@ export const REDIS_QUEUE_LIBRARIES: readonly RedisQueueLibrary[] = [
     members: () => ['queue:*', 'queues', 'schedule', 'retry', 'dead', 'processes', 'stat:*'],
   },
 ];
+
+export function readableClientName(name: string): string {
+  return REDIS_QUEUE_LIBRARIES.reduce((each, library) => library.readableName?.(each) ?? each, name);
+}
 
 /** By the fields that all their jobs have. */
 export const MONGO_QUEUE_LIBRARIES: readonly { readonly name: string; readonly fields: readonly string[] }[] = [

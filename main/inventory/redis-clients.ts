@@ -9,6 +9,7 @@ import { clientField, clientListLines } from '../servers/redis/traffic/client-li
 import type { RedisAccess } from '../servers/redis/redis-access.ts';
 import { isMarsadClientName } from '../servers/redis/wire/work-mark.ts';
 import { applicationId, type ClientConnection } from './applications.ts';
+import { readableClientName } from './libraries.ts';
 import type { Gaps } from './reading.ts';
 
 export interface RedisConnection extends ClientConnection {
@@ -65,7 +66,7 @@ function connectionOf(line: string, server: string): RedisConnection {
   if (flags.includes('x')) held.push('transaction');
   return {
     role: roleOf(name, flags),
-    name,
+    name: readableClientName(name),
     driver: field('lib-name'),
     user: field('user'),
     server,

@@ -55,7 +55,7 @@ test('Redis: workers are found with their queues, and a refused command is named
         .map(({ application, as, connections }) => `${named(application)} ${as} ${connections}`),
     ]),
     [
-      ['bull:mail:*', 'queue', ['bull:bWFpbA== consumer 2']],
+      ['bull:mail:*', 'queue', ['bull:mail consumer 2']],
       ['clicks', 'queue', []],
       ['خروج "x"', 'queue', ['mailer consumer 1']],
       ['cart:*', 'unknown', ['web-* client 1']],
