@@ -17,6 +17,7 @@ import type { Queue } from '../queues.ts';
  * - `reverts`, `undoes`: chosen writes are taken back.
  * - `removes`: keys are deleted, renamed or given an expiry.
  * - `deletes`: documents are deleted, each of which is a whole job.
+ * - `edits`: values are changed, and their keys or documents stay.
  */
 export type ChangeEffect =
   | 'replaces'
@@ -27,7 +28,8 @@ export type ChangeEffect =
   | 'reverts'
   | 'undoes'
   | 'removes'
-  | 'deletes';
+  | 'deletes'
+  | 'edits';
 
 export interface KeysChange {
   readonly system: 'redis';
@@ -90,7 +92,7 @@ export const queueId = ({ database, members }: Queue): string => `${database} ${
 
 /** Workers have to stop only where they could meet half of the change, or keep a job that it takes away. */
 export function needsWorkersStopped({ system, effect }: Pick<DataChange, 'system' | 'effect'>): boolean {
-  return system === 'redis' ? effect !== 'leaves' : effect === 'replaces';
+  return system === 'redis' ? effect !== 'leaves' && effect !== 'edits' : effect === 'replaces';
 }
 
 /** Workers that poll do so about every five seconds, or more often. */

@@ -25,11 +25,17 @@ export function inUseLines(affected: Affected): readonly Wording[] {
       affectedWords(count > 0 ? 'workers' : who ? 'used.by' : 'used', { count, who, names: namesOf(seen) }),
     maybe.length > 0 && affectedWords(commands ? 'maybe.refused' : 'maybe', { commands, names: namesOf(maybe) }),
   ];
-  return lines.filter((line) => line !== false);
+  return [...lines.filter((line) => line !== false), ...unreadLines(affected)];
 }
 
+export const isUnread = ({ groups, isPartial, unread }: Affected): boolean =>
+  isPartial && groups.length === 0 && unread.length > 0;
+
+const unreadLines = (affected: Affected): readonly Wording[] =>
+  isUnread(affected) ? [affectedWords('unread', { reason: listed(affected.unread) })] : [];
+
 export function planLines(affected: Affected): readonly Wording[] {
-  const { system, effect, groups, isPartial, unread } = affected;
+  const { system, effect, groups, isPartial } = affected;
   const queues = groups.filter(isQueue);
   const key = system === 'mongo' && effect === 'reverts' ? 'plan.reverts.documents' : (`plan.${effect}` as const);
   return [
@@ -37,9 +43,7 @@ export function planLines(affected: Affected): readonly Wording[] {
     ...(queues.length > 0 ? [affectedWords(key, { names: namesOf(queues) })] : []),
     ...partLines(affected),
     ...streamLines(affected, 'plan'),
-    ...(isPartial && queues.length === 0
-      ? [affectedWords(unread.length > 0 ? 'unread' : 'partial', { reason: listed(unread) })]
-      : []),
+    ...(isPartial && queues.length === 0 && !isUnread(affected) ? [affectedWords('partial')] : []),
   ];
 }
 
@@ -53,6 +57,7 @@ const RESULTS = {
   undoes: null,
   leaves: null,
   deletes: null,
+  edits: null,
 } as const;
 
 /** What to restart, and what will run again. */
@@ -65,11 +70,12 @@ export function resultLines(affected: Affected): readonly Wording[] {
     ...(queues.length > 0 && key !== null ? [affectedWords(`result.${key}`, { names })] : []),
     ...partLines(affected),
     ...streamLines(affected, 'result'),
+    ...unreadLines(affected),
   ];
 }
 
-function partLines({ groups }: Affected): readonly Wording[] {
-  const parted = groups.filter(({ leftOut }) => leftOut.length > 0);
+function partLines({ groups, effect }: Affected): readonly Wording[] {
+  const parted = groups.filter(({ leftOut }) => leftOut.length > 0 && effect !== 'edits');
   const others = listed(parted.flatMap(({ leftOut }) => leftOut));
   return parted.length > 0 ? [affectedWords('part', { names: namesOf(parted), others })] : [];
 }

@@ -14,7 +14,14 @@ import {
   type DataChange,
   type KeysChange,
 } from '../../inventory/affected/affected.ts';
-import { doubtLines, groupsInUse, inUseLines, planLines, resultLines } from '../../inventory/affected/words.ts';
+import {
+  doubtLines,
+  groupsInUse,
+  inUseLines,
+  isUnread,
+  planLines,
+  resultLines,
+} from '../../inventory/affected/words.ts';
 import { check, liveWarning, runbookOffer } from '../../steps/make-steps.ts';
 import { readOnce } from '../../steps/shared-reading.ts';
 import type { ActStep, CheckStep, Runbook, RunbookContext } from '../engine/runbook.ts';
@@ -107,7 +114,7 @@ function stoppedCheck(
   return check<RunbookContext>('applications', async (context) => {
     const affected = await read(context);
     const uses = affected.flatMap(groupsInUse).map(({ use }) => use);
-    if (uses.length === 0) return { ok: true, text: text('applications.none') };
+    if (uses.length === 0 && !affected.some(isUnread)) return { ok: true, text: text('applications.none') };
     const isSeen = uses.includes('seen');
     if (!isSeen && answer === 'stopped') return { ok: true, text: text('applications.confirmed') };
     const lines = affected.flatMap(inUseLines);
@@ -129,7 +136,8 @@ function reporting(
   return {
     ...step,
     async act(context) {
-      const found = context.recorded(affectedKey(system)) ?? (await read(context));
+      const known = context.recorded(affectedKey(system));
+      const found = known && !isUnread(known) ? known : await read(context);
       if (found === null || planLines(found).length === 0) return step.act(context);
       await context.record(affectedKey(system), found);
       const reading = await step.act(context);
@@ -143,11 +151,10 @@ function reporting(
   };
 }
 
-/** For a runbook whose act `step` deletes, renames or expires the keys of some patterns. */
-export function removingKeys<Data>(
-  step: string,
-  keysOf: (data: Data) => Pick<KeysChange, 'database' | 'patterns' | 'isChosen'> | null,
-): AffectedOptions<Data> {
+export type ChangedKeys = Pick<KeysChange, 'database' | 'patterns' | 'isChosen'> & { readonly effect?: 'edits' };
+
+/** For a runbook whose act `step` deletes, renames, expires or edits the keys of some patterns. */
+export function changingKeys<Data>(step: string, keysOf: (data: Data) => ChangedKeys | null): AffectedOptions<Data> {
   return {
     system: 'redis',
     acts: { redis: step },
@@ -158,15 +165,17 @@ export function removingKeys<Data>(
   };
 }
 
-/** For a runbook that deletes documents of one collection. */
-export function deletingDocuments<Data>(from: (data: Data) => Namespace): AffectedOptions<Data> {
+/** For a runbook that deletes or edits documents of one collection. */
+export function changingDocuments<Data>(
+  effect: 'deletes' | 'edits',
+  collectionOf: (data: Data) => Namespace | null,
+): AffectedOptions<Data> {
   return {
     system: 'mongo',
     onlyWarns: true,
-    changeOf: (_context, data) => ({
-      system: 'mongo',
-      effect: 'deletes',
-      namespaces: [`${from(data).database}.${from(data).collection}`],
-    }),
+    changeOf(_context, data) {
+      const changed = collectionOf(data);
+      return changed && { system: 'mongo', effect, namespaces: [`${changed.database}.${changed.collection}`] };
+    },
   };
 }

@@ -90,3 +90,16 @@ test('a worker that only polls blocks a checked restore until it has stopped', a
   await polling;
   assert.equal((await bench.plan('backup.restore', asked)).blocked, false);
 });
+
+test('an update and a TTL index name a queue, and a new name for a file needs no word about its chunks', async () => {
+  const warningsOf = async (id: string, namespace: string, asked: Record<string, string>) =>
+    liveWarningsOf(await bench.plan(id, { namespace, ...asked }));
+  const update = { filter: '{}', update: '{ $set: { filename: "b" } }' };
+  assert.match(await warningsOf('mongo.update-documents', 'shop.outgoing', update), /changes the queue/);
+  assert.match(await warningsOf('mongo.edit-document', 'shop.outgoing', { id: '1', set: '{ a: 1 }' }), /the queue/);
+  assert.equal(await warningsOf('mongo.update-documents', 'shop.fs.files', update), '');
+  const [index, ttl] = [{ keys: '{ at: 1 }' }, { keys: '{ at: 1 }', expireAfterSeconds: '60' }];
+  assert.match(await warningsOf('mongo.create-index', 'shop.outgoing', ttl), /is a queue/);
+  assert.match(await warningsOf('mongo.create-index', 'shop.fs.files', ttl), /belong together/);
+  assert.equal(await warningsOf('mongo.create-index', 'shop.outgoing', index), '');
+});

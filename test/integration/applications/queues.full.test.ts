@@ -143,6 +143,11 @@ test('a plan names workers only where it reaches their queue, and checks that th
   assert.match(liveWarningsOf(unanswered), /2 workers use the queue bull:mail:\* .*: stop them first/);
   assert.deepEqual([unanswered.blocked, (await bench.plan('redis.delete-keys', checked)).blocked], [false, true]);
   assert.match(liveWarningsOf(await bench.plan('redis.command', { command: 'FLUSHALL' })), /2 workers/);
+  const job = { key: 'bull:mail:1' };
+  assert.match(liveWarningsOf(await bench.plan('redis.edit-key', { ...job, action: 'delete' })), /2 workers.*\n.*lost/);
+  const edit = await bench.run('redis.edit-key', { ...job, element: 'name', value: 'other', applications: 'check' });
+  assertDone(edit);
+  assert.match(liveWarningsOf(edit.plan), /^This changes the queue bull:mail:\*[^\n]*$/);
   await Promise.all(workers.map((worker) => worker.close()));
   assert.equal((await bench.plan('redis.delete-keys', asked)).hash, unanswered.hash);
   assertDone(await bench.run('redis.delete-keys', checked));

@@ -134,8 +134,11 @@ const runbook = defineRunbook({
 export const mongoAggregateRunbook = namingApplications(runbook, {
   system: 'mongo',
   acts: { mongo: 'aggregate' },
-  changeOf: (_context, { database, collection, replaces }: AggregateData) =>
-    replaces ? { system: 'mongo', effect: 'replaces', namespaces: [`${database}.${collection}`] } : null,
+  changeOf: (_context, { database, collection, replaces }: AggregateData) => ({
+    system: 'mongo',
+    effect: replaces ? 'replaces' : 'edits',
+    namespaces: [`${database}.${collection}`],
+  }),
 });
 
 function targetOf({ name, document }: PipelineStage, source: Namespace): string {

@@ -29,7 +29,7 @@ import { hasCountedEveryTry, moveDocuments } from './move-documents.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { mongoNowMs, parseFilterByServerClock } from '../../../steps/mongo-command.ts';
 import type en from './en.json';
-import { deletingDocuments, namingApplications } from '../../applications/affected-runbook.ts';
+import { changingDocuments, namingApplications } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en>();
 
@@ -168,7 +168,7 @@ const runbook = defineRunbook({
 
 export const mongoArchiveRunbook = namingApplications(
   runbook,
-  deletingDocuments(({ from }: ArchiveData) => from),
+  changingDocuments('deletes', ({ from }: ArchiveData) => from),
 );
 
 function filterOf({ only, filter: bson, date }: ArchiveData, beforeMs: number): Document {

@@ -34,6 +34,7 @@ import { compareWithExistingIndexes } from './definition.ts';
 import { checkTtlIndexDeletions, changeIndexTtlStep, planIndexTtlChange, type TtlIndexPlanData } from './expiry.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import { formatMongosh } from '../../../servers/mongo/values/print.ts';
+import { changingDocuments, namingApplications } from '../../applications/affected-runbook.ts';
 import type en from './en.json';
 import type reindexEn from '../reindex/en.json';
 
@@ -62,7 +63,7 @@ interface CreateData extends TtlIndexPlanData {
   readonly leaveOutMs?: number;
 }
 
-export const mongoCreateIndexRunbook = defineRunbook({
+const runbook = defineRunbook({
   id: 'mongo.create-index',
   area: 'mongo',
   effect: 'write',
@@ -193,6 +194,13 @@ export const mongoCreateIndexRunbook = defineRunbook({
   },
   conclude: concludeWith('indexes'),
 });
+
+export const mongoCreateIndexRunbook = namingApplications(
+  runbook,
+  changingDocuments('deletes', (data: CreateData) =>
+    deserialiseIndexSpec(data.spec)['expireAfterSeconds'] === undefined ? null : data,
+  ),
+);
 
 const EXAMPLE_LENGTH = 100;
 

@@ -32,7 +32,7 @@ import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type en from './en.json';
 import type dataEditsEn from '../../data-edits/en.json';
-import { deletingDocuments, namingApplications } from '../../applications/affected-runbook.ts';
+import { changingDocuments, namingApplications } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en & typeof dataEditsEn>();
 
@@ -100,7 +100,7 @@ const runbook = defineRunbook({
 
 export const mongoDeleteDocumentsRunbook = namingApplications(
   runbook,
-  deletingDocuments((data: Namespace) => data),
+  changingDocuments('deletes', (data: Namespace) => data),
 );
 
 function deleteOne(data: OneDocument): ActStep {

@@ -37,6 +37,7 @@ import type { Namespace } from '../indexes.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import { documentEditFromFields, documentEditFromText, type DocumentEdit } from './changes.ts';
+import { changingDocuments, namingApplications } from '../../applications/affected-runbook.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -55,7 +56,7 @@ interface EditData extends Namespace {
   readonly replacement?: string;
 }
 
-export const mongoEditDocumentRunbook = defineRunbook({
+const runbook = defineRunbook({
   ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.edit-document',
   effect: 'write',
@@ -146,6 +147,11 @@ export const mongoEditDocumentRunbook = defineRunbook({
   ],
   conclude: concludeWith('documents'),
 });
+
+export const mongoEditDocumentRunbook = namingApplications(
+  runbook,
+  changingDocuments('edits', (data: EditData) => data),
+);
 
 type Update = Pick<EditData, 'set' | 'unset'>;
 

@@ -39,6 +39,7 @@ import {
   type RunPipelineOnDocument,
   type DocumentUpdatePreview,
 } from './preview.ts';
+import { changingDocuments, namingApplications } from '../../applications/affected-runbook.ts';
 import type en from './en.json';
 import type dataEditsEn from '../../data-edits/en.json';
 
@@ -50,7 +51,7 @@ interface UpdateData extends DocumentSelection {
   readonly shownUpdate: string;
 }
 
-export const mongoUpdateDocumentsRunbook = defineRunbook({
+const runbook = defineRunbook({
   ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.update-documents',
   effect: 'destroy',
@@ -117,6 +118,11 @@ export const mongoUpdateDocumentsRunbook = defineRunbook({
   ],
   conclude: concludeWith('documents', { figure: 'documents' }),
 });
+
+export const mongoUpdateDocumentsRunbook = namingApplications(
+  runbook,
+  changingDocuments('edits', (data: UpdateData) => data),
+);
 
 interface Update {
   readonly value: Document;

@@ -18,9 +18,9 @@ import { concludeWith, field, wordsIn } from '../../parts.ts';
 import { serversBlockedByScript } from '../kill-script/busy-servers.ts';
 import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { commandDatabaseScope, keysRemovedBy } from './scope.ts';
+import { commandDatabaseScope, keysChangedBy } from './scope.ts';
 import type en from './en.json';
-import { namingApplications, removingKeys } from '../../applications/affected-runbook.ts';
+import { namingApplications, changingKeys } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en>();
 
@@ -113,8 +113,8 @@ const runbook = defineRunbook({
 
 export const redisCommandRunbook = namingApplications(
   runbook,
-  removingKeys('send', ({ command, database = 0 }: CommandData) =>
-    keysRemovedBy(parseRedisCommandLine(command), database),
+  changingKeys('send', ({ command, database = 0 }: CommandData) =>
+    keysChangedBy(parseRedisCommandLine(command), database),
   ),
 );
 

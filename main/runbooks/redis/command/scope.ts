@@ -4,7 +4,7 @@ import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisCommand } from '../../../servers/redis/redis-access.ts';
 import type en from './en.json';
-import type { KeysChange } from '../../../inventory/affected/affected.ts';
+import type { ChangedKeys } from '../../applications/affected-runbook.ts';
 import { exactKeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
 
 const text = textsOf<typeof en>();
@@ -51,11 +51,11 @@ function targetOf(name: string, parameters: readonly string[]): string | undefin
   return option < 0 ? undefined : parameters[option + 1];
 }
 
-/** Null unless the command takes whole keys away, now or by an expiry. */
-export function keysRemovedBy(
-  command: RedisCommand,
-  database: number,
-): Pick<KeysChange, 'database' | 'patterns' | 'isChosen'> | null {
+const REMOVES_FIRST_KEY = /^(?:P?EXPIRE(?:AT)?|RENAMENX|MOVE|GETDEL)$/;
+const EDITS_FIRST_KEY = /^(?:[LX]TRIM|[LSZ]REM\w*|[HX]DEL\w*|[LRSZ]POP\w*|[LS]MOVE|[HL]?SET|XACK\w*|RESTORE)$/;
+
+/** Null unless the command takes keys or entries away, or overwrites them. */
+export function keysChangedBy(command: RedisCommand, database: number): ChangedKeys | null {
   const [name = '', ...rest] = command.map((word, index) => (index === 0 ? String(word).toUpperCase() : word));
   const patterns = rest.map((key) => exactKeyPattern(Buffer.from(key)));
   if (name === 'FLUSHALL' || name === 'FLUSHDB')
@@ -63,5 +63,7 @@ export function keysRemovedBy(
   if (name === 'SWAPDB')
     return { database: null, patterns: ['*'], isChosen: (_key, own) => patterns.includes(String(own)) };
   if (name === 'DEL' || name === 'UNLINK' || name === 'RENAME') return { database, patterns };
-  return /^(?:P?EXPIRE(?:AT)?|RENAMENX|MOVE)$/.test(String(name)) ? { database, patterns: patterns.slice(0, 1) } : null;
+  const first = { database, patterns: patterns.slice(0, 1) };
+  if (REMOVES_FIRST_KEY.test(String(name))) return first;
+  return EDITS_FIRST_KEY.test(String(name)) ? { ...first, effect: 'edits' } : null;
 }

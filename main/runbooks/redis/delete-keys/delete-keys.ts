@@ -18,7 +18,7 @@ import {
 import { previewMatchingKeys, describeShardKeyCount } from '../matching-keys/preview.ts';
 import type en from './en.json';
 import type matchingKeysEn from '../matching-keys/en.json';
-import { namingApplications, removingKeys } from '../../applications/affected-runbook.ts';
+import { namingApplications, changingKeys } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en & typeof matchingKeysEn>();
 
@@ -80,5 +80,5 @@ const runbook = defineRunbook({
 
 export const redisDeleteKeysRunbook = namingApplications(
   runbook,
-  removingKeys('delete', ({ database = 0, pattern }: DeleteData) => ({ database, patterns: [pattern] })),
+  changingKeys('delete', ({ database = 0, pattern }: DeleteData) => ({ database, patterns: [pattern] })),
 );

@@ -9,6 +9,7 @@ import { textsOf } from '../../../../shared/text.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { parseKeyName } from '../../../../shared/input/key-name.ts';
 import { escapeKeyName, unescapeKeyName, keyName, printableBytes } from '../../../servers/redis/keys/key-name.ts';
+import { exactKeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
 import type { RedisBufferReply, RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { replyVersionHash, insertKeyArgument, type SendKeyCommand } from '../../../servers/redis/values/versions.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
@@ -26,6 +27,7 @@ import {
   KEY_VALUE_FORMAT_CHOICES,
   planKeyEdit,
 } from './plan.ts';
+import { changingKeys, namingApplications } from '../../applications/affected-runbook.ts';
 import type en from './en.json';
 import type dataEditsEn from '../../data-edits/en.json';
 
@@ -45,7 +47,7 @@ const forActions = (actions: readonly string[]): Pick<ParameterField, 'when'> =>
   when: { name: 'action', in: actions },
 });
 
-export const redisEditKeyRunbook = defineRunbook({
+const runbook = defineRunbook({
   id: 'redis.edit-key',
   area: 'redis',
   effect: 'destroy',
@@ -122,6 +124,15 @@ export const redisEditKeyRunbook = defineRunbook({
   },
   conclude: concludeWith('keys'),
 });
+
+export const redisEditKeyRunbook = namingApplications(
+  runbook,
+  changingKeys('write', ({ database, key, action }: EditData) => {
+    if (action === 'add' || action === 'create' || action === 'persist') return null;
+    const keys = { database, patterns: [exactKeyPattern(unescapeKeyName(key))] };
+    return action === 'delete' || action === 'expire' ? keys : { ...keys, effect: 'edits' };
+  }),
+);
 
 const packed = (command: RedisCommand): readonly string[] =>
   command.map((word) => Buffer.from(word).toString('base64'));

@@ -24,7 +24,7 @@ import {
 import { previewMatchingKeys, describeShardKeyCount, type ShardKeysPreview } from '../matching-keys/preview.ts';
 import type en from './en.json';
 import type matchingKeysEn from '../matching-keys/en.json';
-import { namingApplications, removingKeys } from '../../applications/affected-runbook.ts';
+import { namingApplications, changingKeys } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en & typeof matchingKeysEn>();
 
@@ -139,7 +139,7 @@ const runbook = defineRunbook({
 
 export const redisExpireKeysRunbook = namingApplications(
   runbook,
-  removingKeys('expire', (data: ExpireData) => (data.change === 'remove' ? null : keysOfSelection(data))),
+  changingKeys('expire', (data: ExpireData) => (data.change === 'remove' ? null : keysOfSelection(data))),
 );
 
 /** The keys that there is something to do to. */

@@ -23,7 +23,7 @@ import { previewMatchingKeys, describeShardKeyCount } from '../matching-keys/pre
 import type en from './en.json';
 import type matchingKeysEn from '../matching-keys/en.json';
 import { KeyFamiliesParameter, keyFamiliesField, keysOfSelection, selectionOf } from '../matching-keys/families.ts';
-import { namingApplications, removingKeys } from '../../applications/affected-runbook.ts';
+import { namingApplications, changingKeys } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en & typeof matchingKeysEn>();
 
@@ -107,7 +107,7 @@ const runbook = defineRunbook({
   conclude: concludeWith('keys', { figure: 'count' }),
 });
 
-export const redisInvalidateKeysRunbook = namingApplications(runbook, removingKeys('invalidate', keysOfSelection));
+export const redisInvalidateKeysRunbook = namingApplications(runbook, changingKeys('invalidate', keysOfSelection));
 
 /**
  * A key that goes sooner by itself is left alone. Its name decides when it goes: looked at once more, after a failover or when the run is

@@ -31,7 +31,7 @@ import { MAX_CROSS_SLOT_RENAMES, KeyCopyJournal } from './own-copies.ts';
 import { isTombstoneKey, tombstoneKeyPattern } from './trace-key.ts';
 import { isRedisError } from '../../../servers/redis/errors.ts';
 import type en from './en.json';
-import { namingApplications, removingKeys } from '../../applications/affected-runbook.ts';
+import { namingApplications, changingKeys } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en>();
 
@@ -146,7 +146,7 @@ const runbook = defineRunbook({
 
 export const redisRenameKeysRunbook = namingApplications(
   runbook,
-  removingKeys('rename', ({ database = 0, from }: RenameData) => ({ database, patterns: [from] })),
+  changingKeys('rename', ({ database = 0, from }: RenameData) => ({ database, patterns: [from] })),
 );
 
 function namesOf({ from, to }: Pick<RenameData, 'from' | 'to'>): KeyRenameRule {
