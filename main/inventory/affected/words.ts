@@ -34,12 +34,13 @@ export const isUnread = ({ groups, isPartial, unread }: Affected): boolean =>
 const unreadLines = (affected: Affected): readonly Wording[] =>
   isUnread(affected) ? [affectedWords('unread', { reason: listed(affected.unread) })] : [];
 
-export function planLines(affected: Affected): readonly Wording[] {
+/** `isChecked`: a check of the plan names the workers. */
+export function planLines(affected: Affected, isChecked = false): readonly Wording[] {
   const { system, effect, groups, isPartial } = affected;
   const queues = groups.filter(isQueue);
   const key = system === 'mongo' && effect === 'reverts' ? 'plan.reverts.documents' : (`plan.${effect}` as const);
   return [
-    ...inUseLines(affected),
+    ...(isChecked ? [] : inUseLines(affected)),
     ...(queues.length > 0 ? [affectedWords(key, { names: namesOf(queues) })] : []),
     ...partLines(affected),
     ...streamLines(affected, 'plan'),

@@ -35,6 +35,8 @@ const ANSWERS = ['check', 'stopped', 'running'] as const;
 type Answer = (typeof ANSWERS)[number];
 type System = DataChange['system'];
 
+const isChecked = (answer?: Answer): answer is 'check' | 'stopped' => answer === 'check' || answer === 'stopped';
+
 /** Forms begin with `check`. A command that leaves it out is only warned, so that existing scripts keep working. */
 interface WithAnswer {
   readonly applications?: Answer;
@@ -81,7 +83,8 @@ export function namingApplications<Data>(runbook: Runbook, options: AffectedOpti
     async plan(context, parameters, earlier) {
       const { applications, ...own } = parameters as WithAnswer;
       const draft = await runbook.plan(context, own, earlier);
-      const lines = context.isConfirmed ? [] : (await readAll(context, draft.data)).flatMap(planLines);
+      const affected = context.isConfirmed ? [] : await readAll(context, draft.data);
+      const lines = affected.flatMap((each) => planLines(each, isChecked(applications)));
       return {
         ...draft,
         warnings: [...lines.map((line) => liveWarning(wordingToText(line))), ...draft.warnings],
@@ -96,7 +99,7 @@ export function namingApplications<Data>(runbook: Runbook, options: AffectedOpti
           ? reporting(step, system, answer, (at) => readOne(at, data, system))
           : step;
       });
-      if (answer === undefined || answer === 'running') return steps;
+      if (!isChecked(answer)) return steps;
       const stopped = stoppedCheck(runbook.id, answer, (context) => readAll(context, data));
       const firstAct = steps.findIndex(({ kind }) => kind !== 'check');
       return steps.toSpliced(firstAct, 0, stopped);

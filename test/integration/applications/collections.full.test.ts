@@ -85,7 +85,8 @@ test('a worker that only polls blocks a checked restore until it has stopped', a
   })();
   const asked = { ...IN_PLACE, collections: 'shop.outgoing', applications: 'check' };
   const plan = await bench.plan('backup.restore', asked).finally(() => (isPolling = false));
-  assert.match(liveWarningsOf(plan), /using shop\.outgoing: stop them first.*\n.*run again/);
+  assert.match(JSON.stringify(plan.steps), /using shop\.outgoing: stop them first/);
+  assert.match(liveWarningsOf(plan), /^The queue shop\.outgoing .*run again/);
   assert.equal(plan.blocked, true);
   await polling;
   assert.equal((await bench.plan('backup.restore', asked)).blocked, false);

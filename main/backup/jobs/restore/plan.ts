@@ -100,7 +100,7 @@ function notRenamed(manifest: Manifest, mongo: NonNullable<RestorePlanData['mong
 }
 
 function wayBackKey({ mongo, redis }: RestorePlanData): Parameters<typeof text>[0] {
-  const replacesKeys = redis?.conflict === 'replace';
+  const replacesKeys = redis?.conflict === 'replace' || redis?.queues === 'replace';
   if (mongo === null) return replacesKeys ? 'wayBack.onlyRedis' : 'wayBack.addsKeys';
   if (mongo.mode === 'in-place') return `wayBack.${mongo.keepOld ? 'kept' : 'dropped'}${replacesKeys ? '.redis' : ''}`;
   return replacesKeys ? 'wayBack.beside' : 'wayBack.onlyBeside';

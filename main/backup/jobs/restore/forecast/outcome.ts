@@ -66,8 +66,9 @@ function sentenceOf(context: JobContext, { mongo, redis }: RestorePlanData, isTi
   const collections = mongo?.mode === 'beside' ? 'beside' : mongo?.keepOld ? 'kept' : 'dropped';
   const keys =
     `${redis?.conflict === 'replace' ? 'replace' : 'missing'}${redis?.removesNewer ? '.removes' : ''}` as const;
-  const [ofMongo, ofRedis] = [mongo && text(`outcome.mongo.${collections}`), redis && text(`outcome.redis.${keys}`)];
   const inWords = (part: Text) => inRestoreWords(context, part);
+  const [ofMongo, ofKeys] = [mongo && text(`outcome.mongo.${collections}`), redis && text(`outcome.redis.${keys}`)];
+  const ofRedis = ofKeys && redis?.queues === 'replace' ? text('outcome.queues', { keys: inWords(ofKeys) }) : ofKeys;
   const outcome =
     ofMongo && ofRedis
       ? text('outcome.both', { mongo: inWords(ofMongo), redis: inWords(ofRedis) })
