@@ -56,6 +56,14 @@ test('a queue under the prefix of a whole application does not take the rest of 
   );
 });
 
+test('a numbered list stands for its family, unless that has other values too', () => {
+  const { of } = groupsOf('inbox:1 list !, inbox:2 list, item:1 list !, item:2 string');
+  assert.deepEqual(
+    ['inbox:2', 'item:1', 'item:2'].map((name) => of(name).purpose),
+    ['queue', 'queue', 'unknown'],
+  );
+});
+
 test('data that only sounds like a queue stays unknown', () => {
   const { groups } = groupsOf('user:7:tasks list, users:active zset, job:12 hash, leaderboard zset, feed:9 list');
   assert.deepEqual([...new Set(groups.map(({ purpose }) => purpose))], ['unknown']);

@@ -234,7 +234,15 @@ function membersAround({ name, text }: NamedKey, keys: readonly NamedKey[]): str
   if (isQueueNamedByParent && queuePartWord(parts.at(-1)!)) return [`${exactly(parent)}*`];
 
   const family = keyFamilyPattern(name);
-  const own = /\d/.test(text) && family.split('*')[0] !== '' ? [family] : [exactKeyPattern(name)];
+  const isInFamily = compileKeyPattern(family);
+  // `inbox:7` stands for all inboxes, but not for strings and hashes that only have names of the same form.
+  const isOfOtherKind = (key: NamedKey): boolean =>
+    !holdsEntries(key.type) &&
+    !['set', 'none'].includes(key.type) &&
+    isInFamily(key.name) &&
+    keyFamilyPattern(key.name) === family;
+  const isFamily = /\d/.test(text) && family.split('*')[0] !== '' && !keys.some(isOfOtherKind);
+  const own = [isFamily ? family : exactKeyPattern(name)];
   if (parts.length === 1) return [...own, `${exactly(text)}:*`];
   const neighbours = keys.map((key) => key.text);
   const isPart = (other: string): boolean => other.startsWith(text) || queuePartWord(other) !== undefined;
