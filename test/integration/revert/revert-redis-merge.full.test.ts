@@ -223,7 +223,8 @@ for (const version of [undefined, ...SERVER_VERSIONS])
     await windowOf(async () => undefined);
     lapsesAtMs = Date.now() + 2000 + 3 * (Date.now() - startedMs);
     await each('before', live, twin);
-    const window = await windowOf(() => each('mistake', live));
+    // By default, a queue with a conflict would be left as it is.
+    const window = { ...(await windowOf(() => each('mistake', live))), queues: 'merge' };
     await each('later', live, twin);
     const readAll = (redis: Redis) => Promise.all(cases.map(([key]) => readKey(redis, key)));
     const spoilt = await readAll(live);
@@ -247,6 +248,6 @@ for (const version of [undefined, ...SERVER_VERSIONS])
         if (!listed || !('conflict' in more)) assert.deepEqual(after[index], merged[index], key);
     }
     if (version) return;
-    assertDone(await bench.run('backup.revert', { undo: run.id }));
+    assertDone(await bench.run('backup.revert', { undo: run.id, queues: 'merge' }));
     assert.deepEqual(await readAll(live), spoilt);
   });
