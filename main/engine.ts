@@ -1,7 +1,6 @@
 // Creates what the features stand on, in the order in which one needs the other. No decision of the product is made here.
 
 import type { DataMark } from '../shared/model/apps/inventory.ts';
-import { withSampleCaches } from './lab/sample/sample-caches.ts';
 import { basename, join } from 'node:path';
 import type { Clock } from '../shared/clock.ts';
 import type { AppError } from '../shared/errors.ts';
@@ -18,7 +17,6 @@ import { createBackupCatalogue, createBackupKeyRing, storeIdentitiesFolder } fro
 import { createAlertRules } from './fleet/alerts/alert-rules.ts';
 import { createAlerts } from './fleet/alerts/alerts.ts';
 import { createAlertEpisodeStore } from './fleet/alerts/open-episodes.ts';
-import { createApprovals } from './runbooks/approvals/approvals.ts';
 import type { Engine, ManagedLab } from './features/feature.ts';
 import { openNotificationDeliveryLog } from './fleet/notifications/deliveries.ts';
 import { createUrlCredentialStore } from './fleet/notifications/url-logins.ts';
@@ -50,7 +48,7 @@ import { createProfileStore } from './kit/settings/profile-store.ts';
 import { createSettingsStore } from './kit/settings/settings-store.ts';
 import { topologyChangesByRuns } from './fleet/run-work.ts';
 import { loadBuiltInRunbooks } from './extensions.ts';
-import { createDataMarks } from './inventory/marks.ts';
+import { lazyService } from './kit/settings/lazy-service.ts';
 import { secretsFromEnvironment } from './terminal/passwords.ts';
 
 export interface EngineOptions {
@@ -108,13 +106,15 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     clock,
     report,
   });
-  const approvals = createApprovals({
-    settingsFolder: paths.settings,
-    dataFolder: paths.data,
-    secrets,
-    clock,
-    login: host.operator,
-  });
+  const approvals = lazyService(async () =>
+    (await import('./runbooks/approvals/approvals.ts')).createApprovals({
+      settingsFolder: paths.settings,
+      dataFolder: paths.data,
+      secrets,
+      clock,
+      login: host.operator,
+    }),
+  );
   const keyRing = createBackupKeyRing({ settingsFolder: paths.settings, secrets, clock, report: reportFile });
   const alertRules = await createAlertRules(inSettings);
   const outlooks = new Map<string, readonly CapacityForecast[]>();
@@ -122,10 +122,11 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const labs = mergeLabProfileSources(lab, managedLab);
 
   const isOfLab = (profileId: string): boolean => labs.profiles().some(({ id }) => id === profileId);
-  const dataMarks = createDataMarks(inSettings);
+  const dataMarks = lazyService(async () => (await import('./inventory/marks.ts')).createDataMarks(inSettings));
   const dataMarksOf = async (profileId: string): Promise<readonly DataMark[]> => {
     const own = await dataMarks.of(profileId);
-    return lab.profiles()[0]?.id === profileId ? withSampleCaches(own) : own;
+    if (lab.profiles()[0]?.id !== profileId) return own;
+    return (await import('./lab/sample/sample-caches.ts')).withSampleCaches(own);
   };
   let started: RunbookEngine | undefined; // the runs come after the fleet they act on
   const runs = (): RunsState => started?.runs.get().state ?? { runs: {} };
@@ -218,7 +219,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       cloudflareToken: () => fleet.cloudflareToken(profileId),
       operator: operator(),
       async unattendedSecrets() {
-        const { passwordFileIn, readPasswordFileVariables } = await import('./backup/catalogue.ts');
+        const { passwordFileIn, readPasswordFileVariables } = await import('./backup/password-file.ts');
         const path = passwordFileIn(paths.settings);
         const { redisPassword } = secretsFromEnvironment({ ...(await readPasswordFileVariables(path)) })(profileId);
         return { path, redisPassword };

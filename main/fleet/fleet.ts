@@ -28,7 +28,6 @@ import { liveMemberAddresses, type MemberAddresses } from './profiles/profile-sc
 import { createSessionRenewals, type SessionRenewals } from './profiles/renewals.ts';
 import type { createSession, Session } from './session.ts';
 import { createOfflineBackupStores, type BackupStoresReader } from './profiles/offline-stores.ts';
-import { testProfileConnection } from './profiles/test-profile.ts';
 import { appError } from '../kit/app-error.ts';
 import { createIdleReadOnlyLock } from './profiles/auto-lock.ts';
 import { createProfileRows } from './profiles/profile-rows.ts';
@@ -385,6 +384,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     removeProfile,
     async testProfile(one, given) {
       await secrets.of(find(one.id) ?? profileWithoutServers(one)); // a secret without a scope must not take that of a draft
+      const { testProfileConnection } = await import('./profiles/test-profile.ts');
       return testProfileConnection(factories, one, mergeSecrets(await secrets.of(one), given), clock);
     },
   };

@@ -10,7 +10,6 @@ import { AppError } from '../../../shared/errors.ts';
 import type { SecretStore } from '../../kit/host.ts';
 import { createJsonFileStore } from '../../kit/settings/stored-file.ts';
 import type { BackupKeyFinder } from './backup-keys.ts';
-import { findKeyInPasswordFile } from './password-file.ts';
 import {
   BACKUP_KEY_BYTES,
   computeBackupKeyId,
@@ -91,7 +90,8 @@ export function createBackupKeyRing({ settingsFolder, secrets, clock, report }: 
   };
 
   return {
-    find: async (keyId) => (await find(keyId)) ?? findKeyInPasswordFile(settingsFolder, keyId),
+    find: async (keyId) =>
+      (await find(keyId)) ?? (await import('./password-file.ts')).findKeyInPasswordFile(settingsFolder, keyId),
     nameOf: async (keyId) => (await file.read()).find((known) => known.keyId === keyId)?.name,
     list: async () => ({
       keys: await Promise.all((await file.read()).map(infoOf)),

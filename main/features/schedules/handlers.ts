@@ -3,7 +3,6 @@
 import type { schedulesContract } from '../../../shared/contract/schedules.ts';
 import { runAudited } from '../../kit/audit/audited.ts';
 import type { Handlers } from '../../kit/handlers.ts';
-import { connectionIdsInParameters } from '../../terminal/parameters.ts';
 import { findRunbookInfo } from '../../runbooks/engine/runbook.ts';
 import { startSchedules } from './start-schedules.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -41,15 +40,17 @@ export async function schedulesHandlers(engine: SchedulesServices): Promise<Hand
         () => null,
       ),
     'schedules.runNow': ({ id }) => schedules.runNow(id),
-    'schedules.due': async ({ profileId }) =>
-      (await scheduler.due(profileId)).map((schedule) => ({
+    'schedules.due': async ({ profileId }) => {
+      const { connectionIdsInParameters } = await import('../../terminal/parameters.ts');
+      return (await scheduler.due(profileId)).map((schedule) => ({
         id: schedule.id,
         profileId: schedule.profileId,
         otherProfileIds: connectionIdsInParameters(
           schedule.parameters,
           findRunbookInfo(engine.library, schedule.runbookId),
         ),
-      })),
+      }));
+    },
     'schedules.runDue': async ({ onProfile }) => {
       const outcomes = await scheduler.runDue(onProfile);
       await engine.notifier.idle();

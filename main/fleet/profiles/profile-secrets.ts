@@ -4,7 +4,6 @@
 import { AppError } from '../../../shared/errors.ts';
 import { SECRET_NAMES, type PasswordName, type Profile, type Secrets } from '../../../shared/model/profile.ts';
 import { isJsonEqual } from '../../../shared/wire/same.ts';
-import { findKeyInPasswordFile } from '../../backup/catalogue.ts';
 import type { Host } from '../../kit/host.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { describeKeystoreUnavailable } from '../../../shared/texts/say-server.ts';
@@ -65,7 +64,9 @@ export function createProfileSecrets(host: Host): ProfileSecrets {
       const isInFile =
         missing.includes('backupKey') &&
         !(profile.ssh ?? profile.kubernetes) &&
-        (await findKeyInPasswordFile(host.paths.settings, profile.backup!.keyId!));
+        (await (
+          await import('../../backup/password-file.ts')
+        ).findKeyInPasswordFile(host.paths.settings, profile.backup!.keyId!));
       return isInFile ? missing.filter((name) => name !== 'backupKey') : missing;
     },
     hasTyped: async (profile, inFile) => !hasSecrets(mergeSecrets(await stored.of(profile), inFile), await of(profile)),

@@ -3,12 +3,8 @@
 import { existsSync } from 'node:fs';
 import { policyKeyName } from '../../../../shared/backups/stores/policy.ts';
 import type { KeptBackupKey } from '../../../../shared/contract/schedules.ts';
-import {
-  addKeyToPasswordFile,
-  computeBackupKeyId,
-  parseKeyRecoveryText,
-  passwordFileIn,
-} from '../../../backup/catalogue.ts';
+import { computeBackupKeyId, parseKeyRecoveryText } from '../../../backup/catalogue.ts';
+import { addKeyToPasswordFile, passwordFileIn } from '../../../backup/password-file.ts';
 import type { SchedulesServices } from '../services.ts';
 
 export async function keepBackupKey(

@@ -1,7 +1,5 @@
 // Causes in what clients do to one Redis server.
 
-import { countsOf, secondsBetweenDrops, subscriberLimit } from '../../../servers/redis/traffic/dropped-subscribers.ts';
-import { countersIn } from '../../../servers/redis/traffic/traffic-counters.ts';
 import type { CureStep } from '../../../../shared/model/health.ts';
 import { LONG_QUEUE, REPEATED_SLOW_MS, type LoggedSlowCommand } from '../../../servers/redis/health/server-view.ts';
 import { isFragmented, isLargeBuffer } from '../../../servers/redis/health/info-states.ts';
@@ -97,12 +95,6 @@ export const runningMonitor = onEachNode('redis.monitor-running', 'attention', (
   return client === undefined ? null : { values: { client } };
 });
 
-/** The totals say that it has happened again and again, and the age of the newest subscriber that it still does. */
-export const droppedSubscribers = onEachNode('redis.dropped-subscribers', 'attention', (view) => {
-  if (view.subscribers === undefined) return null;
-  const { held, newest: client, ageSeconds } = view.subscribers;
-  const { hardBytes, leastBytes } = subscriberLimit(view.settings['client-output-buffer-limit']);
-  const seconds = secondsBetweenDrops(countsOf(countersIn(infoOfView(view))), held, leastBytes);
-  if (seconds === null || ageSeconds > 2 * seconds) return null;
-  return { values: { client, limitBytes: hardBytes === Infinity ? leastBytes : hardBytes } };
-});
+export const droppedSubscribers = onEachNode('redis.dropped-subscribers', 'attention', (view) =>
+  view.droppedSubscriber ? { values: view.droppedSubscriber } : null,
+);

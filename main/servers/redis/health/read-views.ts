@@ -11,6 +11,8 @@ import { countHiddenKeys } from '../keys/hidden-keys.ts';
 import { parseClusterNodes } from '../reading/parse-cluster-nodes.ts';
 import { parseInfo, replyFields, type RedisInfo } from '../reading/parse-info.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
+import { countsOf, secondsBetweenDrops, subscriberLimit } from '../traffic/dropped-subscribers.ts';
+import { countersIn } from '../traffic/traffic-counters.ts';
 import { classifyCommandSender } from '../traffic/own-traffic.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
 import { PROMOTION_COMMANDS, primaryViewOf, type LoggedSlowCommand, type RedisServerView } from './server-view.ts';
@@ -123,7 +125,7 @@ async function readDetails(address: string, info: RedisInfo, ask: Ask): Promise<
       map,
       listensAt: / laddr=(\S+) .* name=marsad.* cmd=client/.exec(String(list))?.[1],
       ...summariseClients(clients),
-      ...summariseSubscribers(clients),
+      ...findDroppedSubscriber(clients, info, settings['client-output-buffer-limit']),
       slowCommands: slowCommandsIn(slow, Number(info.get('server_time_usec')) / 1000, clients),
       ...(Array.isArray(commands) && { missingCommands: PROMOTION_COMMANDS.filter((_, place) => !commands[place]) }),
       senders: sendersAmong(clients),
@@ -161,13 +163,21 @@ function applicationClients(list: string): readonly Client[] {
     .filter(({ flags, name }) => !/[MS]/.test(flags) && !/^(?:marsad|sentinel-)/.test(name));
 }
 
-function summariseSubscribers(clients: readonly Client[]): Pick<RedisServerView, 'subscribers'> {
+/** The totals say that it has happened again and again, and the age of the newest subscriber that it still does. */
+function findDroppedSubscriber(
+  clients: readonly Client[],
+  info: RedisInfo,
+  limit: string | undefined,
+): Pick<RedisServerView, 'droppedSubscriber'> {
   const heldBy = ({ sub, psub, ssub = '0' }: Client): number => Number(sub) + Number(psub) + Number(ssub);
   const [last] = clients.filter((client) => heldBy(client) > 0).toSorted((a, b) => Number(a.age) - Number(b.age));
   if (last === undefined) return {};
   const newest = last.addr.replace(/:\d+$/, '') + (last.name && ` (${last.name})`);
   const held = clients.reduce((sum, client) => sum + heldBy(client), 0);
-  return { subscribers: { held, newest, ageSeconds: Number(last.age) } };
+  const { hardBytes, leastBytes } = subscriberLimit(limit);
+  const seconds = secondsBetweenDrops(countsOf(countersIn(info)), held, leastBytes);
+  if (seconds === null || Number(last.age) > 2 * seconds) return {};
+  return { droppedSubscriber: { client: newest, limitBytes: hardBytes === Infinity ? leastBytes : hardBytes } };
 }
 
 function summariseClients(clients: readonly Client[]): Pick<RedisServerView, 'largestClient' | 'idleClients'> {

@@ -42,8 +42,8 @@ export interface RedisServerView {
   };
   /** The machine with the most idle connections. */
   readonly idleClients?: { readonly host: string; readonly count: number };
-  /** How many subscriptions its clients hold, and which of those clients connected last. */
-  readonly subscribers?: { readonly held: number; readonly newest: string; readonly ageSeconds: number };
+  /** A subscriber that it keeps disconnecting at the output limit. */
+  readonly droppedSubscriber?: { readonly client: string; readonly limitBytes: number };
   /** The machines and names of its clients, each with its last command. Those with most connections come first. */
   readonly senders?: readonly { readonly name: string; readonly command: string }[];
   /** The last commands of the clients that sent one within a minute. */
