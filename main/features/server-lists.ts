@@ -14,14 +14,21 @@ import en from '../terminal/en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
+interface RankedListOptions<Row> {
+  readonly atMs: number;
+  readonly most: number;
+  /** The work of Marsad, of other monitors and of replication comes after that of the applications. */
+  readonly isOfTools?: (row: Row) => boolean;
+}
+
 /** `most`: no more rows than a screen can use. */
 export function buildRankedList<Row>(
   { nodes, unread }: Pick<MultiServerList<Row>, 'nodes' | 'unread'>,
   rows: readonly Row[],
   hurts: (row: Row) => number,
-  { atMs, most }: { readonly atMs: number; readonly most: number },
+  { atMs, most, isOfTools = () => false }: RankedListOptions<Row>,
 ): MultiServerList<Row> {
-  const sorted = rows.toSorted((a, b) => hurts(b) - hurts(a));
+  const sorted = rows.toSorted((a, b) => Number(isOfTools(a)) - Number(isOfTools(b)) || hurts(b) - hurts(a));
   return { atMs, rows: sorted.slice(0, most), more: Math.max(0, rows.length - most), nodes, unread };
 }
 

@@ -12,6 +12,7 @@ import { readRedisCommandDocs } from '../../servers/redis/typed/command-help.ts'
 import { routeCommandToNode, parseRedisCommandLine } from '../../servers/redis/typed/typed-command.ts';
 import { formatRedisReply, redactRedisReply } from '../../servers/redis/typed/reply-text.ts';
 import { fleetReadErrorToAppError } from '../../../shared/model/fleet.ts';
+import { isNonClusterNodeId } from '../../../shared/model/redis.ts';
 
 const ANSWER_TIMEOUT_MS = 10_000;
 
@@ -41,10 +42,14 @@ export async function runUserRedisCommand(
     const startMs = performance.now();
     const replies = await redis
       .inDatabase(database)
-      .pipeline(node.id, node.role === 'replica' ? [['READONLY'], command] : [command], {
-        signal,
-        timeoutMs: ANSWER_TIMEOUT_MS,
-      });
+      .pipeline(
+        node.id,
+        node.role === 'replica' && !isNonClusterNodeId(node.id) ? [['READONLY'], command] : [command],
+        {
+          signal,
+          timeoutMs: ANSWER_TIMEOUT_MS,
+        },
+      );
     const reply = replies.at(-1) ?? null;
     if (reply instanceof Error) throw reply;
     return {

@@ -25,8 +25,12 @@ export async function readRedisClients(
   const rows = asked.answered.flatMap(({ node, server, replies: [list, own] }) =>
     clientListLines(list).map((line) => ({ nodeId: node.id, server, ...parseClientListEntry(line, String(own)) })),
   );
-  return buildRankedList(asked, rows, weightOf, { atMs, most: MAX_ROWS });
+  return buildRankedList(asked, rows, weightOf, { atMs, most: MAX_ROWS, isOfTools });
 }
+
+/** A replica whose replies pile up matters as much as any client. */
+const isOfTools = ({ kind, waitingBytes }: RedisClientListRow): boolean =>
+  (kind === 'marsad' || kind === 'replica' || kind === 'primary') && waitingBytes === 0;
 
 /** Memory first: it is what takes a server down. Among those who need little, whoever holds it up. */
 function weightOf({ bytes, waitingBytes, isBlocked }: RedisClientListRow): number {

@@ -35,7 +35,11 @@ export async function readCommandStats(session: Session, atMs: number, signal: A
   const troubles = joinTroubles(asked.answered.flatMap(troublesOf)).toSorted(byHurt).slice(0, MAX_TROUBLES);
   const isKnown = asked.answered.length > 0 && asked.answered.every(tellsTroubles);
   return {
-    ...buildRankedList(asked, uses, ({ totalMs }) => totalMs, { atMs, most: MAX_ROWS }),
+    ...buildRankedList(asked, uses, ({ totalMs }) => totalMs, {
+      atMs,
+      most: MAX_ROWS,
+      isOfTools: ({ sender }) => sender === 'tools',
+    }),
     troubles: troubles.length === 0 && !isKnown ? null : troubles,
     unwatched: thresholds.length === 0 ? null : thresholds.filter((threshold) => threshold === '0').length,
   };

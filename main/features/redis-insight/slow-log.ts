@@ -1,10 +1,11 @@
-// The slow logs of all nodes as one list, the slowest command first.
+// The slow logs of all nodes as one list, the applications' slowest command first.
 
 import type { MultiServerList, SlowCommand } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { printableBytes } from '../../servers/redis/keys/key-name.ts';
 import { queryEachRedisNode, type NodeReply } from './each-node.ts';
 import { buildRankedList } from '../server-lists.ts';
+import { isMarsadClientName } from '../../servers/redis/wire/work-mark.ts';
 
 const MAX_PER_NODE = 500;
 const MAX_ROWS = 500;
@@ -33,8 +34,11 @@ export async function readSlowLog(
       };
     }),
   );
-  return buildRankedList(asked, rows, ({ tookMs }) => tookMs, { atMs, most: MAX_ROWS });
+  return buildRankedList(asked, rows, ({ tookMs }) => tookMs, { atMs, most: MAX_ROWS, isOfTools });
 }
+
+const isOfTools = ({ clientName, command }: SlowCommand): boolean =>
+  isMarsadClientName(clientName) || /^(?:P?SYNC|REPLCONF)\b/i.test(command);
 
 function entriesOf(log: NodeReply | undefined): readonly (readonly NodeReply[])[] {
   return Array.isArray(log) ? log.filter((entry) => Array.isArray(entry)) : [];

@@ -2,6 +2,7 @@
 // makes a node look silent. Not the cluster client: the console must see every node as it is. It only reads; what changes a
 // server goes through the access of a run, on connections of the run's own.
 
+import { isNonClusterNodeId } from '../../../shared/model/redis.ts';
 import { parseAddress } from '../../../shared/address.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
@@ -354,7 +355,8 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
         return { host: place.host, tls: tls(), open: (signal) => openRawSocket(place, tunnel, signal) };
       },
       socketOptions,
-      openKeyPipe: async (nodeId, role, options) => openKeyScanPipe(placeOf(nodeId), role, owner, options),
+      openKeyPipe: async (nodeId, role, options) =>
+        openKeyScanPipe(placeOf(nodeId), isNonClusterNodeId(nodeId) ? 'primary' : role, owner, options),
       openKeyEvents: async (nodeId, onEvent) =>
         subscribeKeyspaceEvents(endpoint(nodeId), { ...login(), ...name, clock, safety }, onEvent, owner),
       monitor: async (nodeId, options) => sampleMonitor(placeOf(nodeId), owner, options),

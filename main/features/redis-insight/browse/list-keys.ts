@@ -17,6 +17,7 @@ import {
   type SendRedisCommands,
   type KeyBrowserContext,
 } from './key-nodes.ts';
+import { pipelineAllowingReplica } from '../../../servers/redis/keys/scan-node.ts';
 
 interface KeySearch {
   readonly pattern: string;
@@ -178,9 +179,14 @@ async function readTypes(
   node: RedisNode,
   names: readonly Buffer[],
 ): Promise<readonly ListedKey[]> {
-  const [, ...types] = await redis.pipeline(node.id, [['READONLY'], ...names.map((name) => ['TYPE', name])], {
-    signal,
-  });
+  const types = await pipelineAllowingReplica(
+    redis,
+    node.id,
+    names.map((name) => ['TYPE', name]),
+    {
+      signal,
+    },
+  );
   const refusal = types.find((type) => type instanceof AppError && type.details?.['reply'] === 'MOVED');
   if (refusal && node.role === 'replica') throw refusal;
   return names

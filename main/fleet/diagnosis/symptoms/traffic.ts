@@ -77,7 +77,9 @@ function cluesAbout(alike: readonly TrafficSymptom[], evidence: Evidence): reado
   ];
 }
 
-function sendersOf({ server, commands = [] }: TrafficSymptom, { redis, mongo }: Evidence): readonly string[] {
+function sendersOf({ kind, server, commands = [] }: TrafficSymptom, { redis, mongo }: Evidence): readonly string[] {
+  // The counter asserts.user does not say whose errors it counts.
+  if (kind === 'mongo.client-errors' && commands.length === 0) return [];
   const senders = redis.find(({ address }) => address === server)?.senders;
   if (senders === undefined) return mongo.find(({ address }) => address === server)?.senders ?? [];
   return distinct(

@@ -33,7 +33,7 @@ export function parseLogEvidence(lines: readonly string[], nowMs: number): Mongo
   const drops = entries
     .filter(({ id }) => id === COLLECTION_DROPPED)
     .map((entry) => ({ namespace: String(entry['attr']?.namespace), ageMs: nowMs - timeOf(entry) }))
-    .filter(({ namespace }) => isOfUser(namespace) && !namespace.includes('.tmp.'));
+    .filter(({ namespace }) => isOfUser(namespace) && !/\.tmp\.|^[^.]*\.system\.profile$/.test(namespace));
   const error = recent.findLast(({ s }) => s === 'E' || s === 'F');
   const declined = recent.findLast(({ c, msg }) => c === 'ELECTION' && /^Not starting an election/.test(msg));
   const rollback = within(ROLLBACK_MS).findLast(({ id }) => id === ROLLBACK_SUMMARY)?.['attr'];

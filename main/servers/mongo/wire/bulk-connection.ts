@@ -115,7 +115,8 @@ export class MongoBulkConnection extends Connection {
       const sentMs = performance.now();
       const reply = await super.command(namespace, command, ...rest);
       // The driver does not wait for the reply to an unacknowledged write.
-      if (command['writeConcern']?.w !== 0) noteReplyTime(this.constructor, sentMs, performance.now());
+      if (command['writeConcern']?.w !== 0 && !('endSessions' in command))
+        noteReplyTime(this.constructor, sentMs, performance.now());
       return reply;
     } catch (error) {
       if (error instanceof MongoServerError && error.topologyVersion instanceof Uint8Array)

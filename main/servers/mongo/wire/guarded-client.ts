@@ -30,7 +30,7 @@ const ANY_TEXT = { enableUtf8Validation: false } as const;
 const INTERRUPTED = 11_601;
 const MAX_ATTEMPTS = 5;
 /** These do not wait for an unanswered change: they open and monitor a connection, or end work. */
-const NEVER_WAITS = /^(?:hello|is[mM]aster|sasl\w+|authenticate|logout|endSessions|kill\w+|currentOp)$/;
+const NEVER_WAITS = /^(?:hello|is[mM]aster|sasl\w+|authenticate|logout|kill\w+|currentOp)$/;
 
 /**
  * A client that asks `permit` in the moment a command that changes a server is about to be sent; where that throws, nothing
@@ -73,6 +73,16 @@ function guardedType(permit: Permit, unanswered?: UnansweredMongoChanges): typeo
 
     override async command(namespace: MongoDriverNamespace, command: Document, ...rest: unknown[]): Promise<Document> {
       const [options, responseType] = rest as [{ readonly willRetryWrite?: boolean } | undefined, unknown];
+      // The driver sends this with `w: 0`, which the server refuses: the sessions stay open, and it counts an error.
+      if ('endSessions' in command) {
+        countMarsadOperation(this.hello, command);
+        return super.command(
+          namespace,
+          { endSessions: command['endSessions'] },
+          { ...options, moreToCome: true },
+          responseType,
+        );
+      }
       if (unanswered?.isEmpty === false && dependsOnChanges(command))
         await unanswered.settle(this.hello, (look) => super.command({ db: 'admin' }, look));
       for (let attempt = 1; ; attempt += 1) {

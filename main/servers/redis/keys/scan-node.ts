@@ -7,11 +7,12 @@ import type { SlotRange } from '../../../../shared/slots.ts';
 import { withTimeout } from '../../../kit/within-time.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { timeoutError } from '../errors.ts';
-import type { KeyScanPipe, RedisAccess, RedisBufferReply, RedisCommand } from '../redis-access.ts';
+import type { KeyScanPipe, RedisAccess, RedisBufferReply, RedisCommand, RedisCommandOptions } from '../redis-access.ts';
 import type { KeyPattern } from './key-pattern.ts';
 import type { KeyUsageStats } from './top-keys.ts';
 import type { PackedKeyNames } from './key-names.ts';
 import { keySampleStrata, type KeySampleGroup } from './key-pages.ts';
+import { isNonClusterNodeId } from '../../../../shared/model/redis.ts';
 
 export interface NodeKeyScanOptions {
   readonly redis: RedisAccess;
@@ -175,14 +176,25 @@ function only(group: KeySampleGroup, wanted: KeyPattern | undefined): KeySampleG
   return { ...group, names, others: group.names.length - names.length };
 }
 
-/** READONLY goes along: a replica sends questions about keys to its primary otherwise. It is refused outside a cluster, where nobody needs it. */
+/** Without READONLY, a replica of a cluster redirects to its primary. A server outside a cluster would count it as an error. */
+export async function pipelineAllowingReplica(
+  redis: RedisAccess,
+  nodeId: string,
+  commands: readonly RedisCommand[],
+  options: RedisCommandOptions,
+): ReturnType<RedisAccess['pipeline']> {
+  const first = isNonClusterNodeId(nodeId) ? [] : [['READONLY']];
+  return (await redis.pipeline(nodeId, [...first, ...commands], options)).slice(first.length);
+}
+
+/** Throws the first error among the replies. */
 export async function sendReadonlyPipeline(
   redis: RedisAccess,
   nodeId: string,
   commands: readonly RedisCommand[],
   signal: AbortSignal,
 ): Promise<readonly RedisBufferReply[]> {
-  const [, ...replies] = await redis.pipeline(nodeId, [['READONLY'], ...commands], {
+  const replies = await pipelineAllowingReplica(redis, nodeId, commands, {
     signal,
     timeoutMs: ANSWER_TIMEOUT_MS,
   });

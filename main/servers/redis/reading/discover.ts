@@ -98,19 +98,25 @@ async function askSeed(
   timeoutMs: number,
 ): Promise<RedisDiscoveryResult> {
   const connection = openNodeConnection(seed, settings, lifetime);
-  const [nodes, info, slots] = await connection.send([['CLUSTER', 'NODES'], ['INFO'], ['CLUSTER', 'SLOTS']], {
-    timeoutMs,
-  });
+  // A server outside a cluster counts each CLUSTER command as an error, which would look like an application's.
+  const [info] = await connection.send([['INFO']], { timeoutMs });
+  const said = Buffer.isBuffer(info) ? parseInfo(info.toString()) : null;
+  if (said && isSentinel(said)) throw sentinelError(seed, said);
+  const standalone: RedisDiscoveryResult = { mode: 'standalone', seed, lines: [], prefers: 'address' };
+  if (said?.get('cluster_enabled') === '0') return standalone;
+  const [nodes, slots] = await connection.send(
+    [
+      ['CLUSTER', 'NODES'],
+      ['CLUSTER', 'SLOTS'],
+    ],
+    { timeoutMs },
+  );
   if (Buffer.isBuffer(nodes)) {
     const lines = parseClusterNodes(nodes.toString());
     if (lines.some((line) => line.isMyself))
       return { mode: 'cluster', seed, lines, prefers: preferredEndpoint(slots, lines) };
   }
-  const said = Buffer.isBuffer(info) ? parseInfo(info.toString()) : null;
-  if (said && isSentinel(said)) throw sentinelError(seed, said);
-  const isStandalone =
-    (nodes instanceof AppError && nodes.code === 'unsupported') || said?.get('cluster_enabled') === '0';
-  if (isStandalone) return { mode: 'standalone', seed, lines: [], prefers: 'address' };
+  if (nodes instanceof AppError && nodes.code === 'unsupported') return standalone;
   if (nodes instanceof AppError) throw nodes;
   throw appError('unsupported', 'redis.what-answers-at-does-not', { seed: formatAddress(seed) });
 }
