@@ -20,15 +20,8 @@ import { StoreAnswers } from './stores/store-answers.ts';
 import { joinStoreReadings, listingOf, readStore, type StoreReading } from './stores/store-readings.ts';
 
 export type { DeploymentOptions } from './ownership/deployment.ts';
-export { noteBackupsInUse } from './stores/backups-in-use.ts';
 // The keys that open encrypted sets.
 export { backupKeystoreEntryName, createBackupKeyRing, type BackupKeyRing } from './keys/key-ring.ts';
-export {
-  addKeyToPasswordFile,
-  findKeyInPasswordFile,
-  passwordFileIn,
-  readPasswordFileVariables,
-} from './keys/password-file.ts';
 export { computeBackupKeyId, parseKeyRecoveryText } from './keys/recovery-text.ts';
 
 export interface BackupReadOptions {

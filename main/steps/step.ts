@@ -180,6 +180,8 @@ export interface Job<Context, Parameters extends z.ZodType, Data> {
   intends?(data: Data): readonly DeclaredSideEffect[];
   /** The namespaces of a plan that changes collections. The harm check blames it for losses in no other. Pure, like `steps`. */
   collections?(data: Data): readonly string[];
+  /** The patterns of the keys that a plan removes. Without them it may remove any. Pure, like `steps`. */
+  keys?(data: Data): readonly string[] | undefined;
   /** The Redis database of a plan about keys. Pure, like `steps`. */
   database?(data: Data): number | undefined;
   /** Details for the audit log that the parameters do not tell: the very set, the collections. Pure, like `steps`. */

@@ -137,6 +137,8 @@ export interface DataLossEvent extends DestructiveWriteMark {
   readonly undoneBy?: string;
   /** The id of the run of `backup.revert` that made these writes. */
   readonly revertRun?: string;
+  /** The run of Marsad that made these writes. */
+  readonly run?: Readonly<Record<'runId' | 'runbookId' | 'operator', string>>;
   /** Of a flush: how many shards Redis had. */
   readonly shards?: number;
   /** Only where history has several. */

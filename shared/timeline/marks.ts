@@ -79,6 +79,11 @@ export function isBulkWriteEvent({ kind }: Pick<DataLossEvent, 'kind'>): boolean
   return kind === 'deletes' || kind === 'updates';
 }
 
+/** False for what a run of Marsad has written, or has taken back. */
+export function isAccident({ run, revertRun, revertedBy }: DataLossEvent): boolean {
+  return !run && !revertRun && !revertedBy;
+}
+
 /** The newest `most` of marks that are in order, newest first. Bursts get only the places that the others leave, but at least a fifth. */
 export function topDataLossEvents<Mark extends DataLossEvent>(marks: readonly Mark[], most: number): readonly Mark[] {
   const [bursts, others] = [marks.filter(isBulkWriteEvent), marks.filter((mark) => !isBulkWriteEvent(mark))];
@@ -132,11 +137,17 @@ export function describeDataLossEvent(mark: DataLossEvent): Text {
   return viewText(key, { deleted: count, names });
 }
 
+/** The description of a revert's writes already names its run. */
+export function describeEventRun({ run, revertRun }: DataLossEvent): readonly Text[] {
+  return run && !revertRun ? [viewText('timeline.mark.run', { runbook: run.runbookId, operator: run.operator })] : [];
+}
+
 /** What to know before the event is reverted or restored. */
 export function describeEventNotes(event: DataLossEvent): readonly Text[] {
   const { unsure, earlierMs, mayGoOn, revertedBy, undoneBy } = event;
   if (revertedBy) return [viewText('timeline.mark.reverted', { run: revertedBy })];
   return [
+    ...describeEventRun(event),
     ...(mayGoOn ? [viewText('ledger.mayGoOn')] : []),
     ...(unsure ? [viewText('timeline.mark.unsure', { groups: unsure })] : []),
     ...(earlierMs ? [viewText('timeline.mark.earlier', { at: formatExactUtcTime(earlierMs) })] : []),

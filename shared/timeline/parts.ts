@@ -11,7 +11,7 @@ import type {
   ReplayProofSpan,
 } from '../model/timeline.ts';
 import { DATABASE_KIND_LABELS } from '../backups/marks.ts';
-import { describeDataLossEvent } from './marks.ts';
+import { describeDataLossEvent, describeEventRun } from './marks.ts';
 import type { Text } from '../text.ts';
 import { viewText } from '../views/view.ts';
 
@@ -100,7 +100,7 @@ export function describeRecoveredState(state: RecoveredState): {
       viewText(`recover.holds.${database}`, { held: count }),
       ...(laterWrites > 0 ? [viewText('recover.laterWrites', { writes: laterWrites })] : []),
       ...(isEmptied ? [viewText('recover.emptied')] : []),
-      ...(before ? [viewText('recover.event'), describeDataLossEvent(before)] : []),
+      ...(before ? [viewText('recover.event'), describeDataLossEvent(before), ...describeEventRun(before)] : []),
     ],
   };
 }

@@ -16,7 +16,7 @@ import type { ReplStreamSlice } from '../../../shared/model/redis-coverage.ts';
 import { withDamagedSlices, type BackupSetCatalogue } from '../catalogue.ts';
 import { readRedisSlices } from '../redis/stream/read-stream.ts';
 import { readOplogSlices } from '../recovery/read-coverage.ts';
-import { readBackupsInUse } from './backups-in-use.ts';
+import { readBackupsInUse } from '../run-notes/backups-in-use.ts';
 import type { BackupSetStore } from './set-store.ts';
 import type { RecoveryContext } from '../context.ts';
 import { undoLogsBefore } from '../revert/undo/undo-log.ts';

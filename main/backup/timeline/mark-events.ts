@@ -8,6 +8,7 @@ import { dataLossEventId, isBulkWriteEvent } from '../../../shared/timeline/mark
 import type { SavedLogs } from '../revert/ledger/saved-events.ts';
 import { revertThatTookBack, revertThatWrote, undoThatBroughtBack } from '../revert/earlier-reverts.ts';
 import { withTimeout } from '../../kit/within-time.ts';
+import { readDataChangeNotes, runThatWrote, type DataChangeNote } from '../run-notes/data-changes.ts';
 
 const MOST_REMEMBERED = 5000;
 /** Without the key, or while the store fails, marks are shown without names. */
@@ -20,6 +21,11 @@ interface Known {
   readonly retryMs: number;
   /** Reading must leave most of the time to continuous backup. */
   readonly restsUntilMs: number;
+}
+
+/** What the stores say of Marsad's runs. */
+interface OwnWork extends Pick<SavedLogs, 'reverts'> {
+  readonly notes: readonly DataChangeNote[];
 }
 
 type EventReader = (
@@ -35,30 +41,32 @@ export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventRe
   lifetime.add(() => (stop.abort(), reading ?? undefined));
 
   /** The board asks every few seconds. A bucket is asked again when the marks change, or when it has been listed again. */
-  const revertsByListing = new WeakMap<object, { readonly key: string; readonly reverts: SavedLogs['reverts'] }>();
-  async function revertsOf(
+  const ownWorkByListing = new WeakMap<object, OwnWork & { readonly key: string }>();
+  async function ownWorkOf(
     marks: readonly DataLossEvent[],
     { backups, profileId }: Pick<SavedLogs, 'backups' | 'profileId'>,
-  ): Promise<SavedLogs['reverts']> {
+  ): Promise<OwnWork> {
     const store = await backups.find();
     const listing = store.objects.isRemote ? await backups.reach(store.id, store.read).catch(() => ({})) : {};
-    const [key, before] = [JSON.stringify([profileId, marks]), revertsByListing.get(listing)];
-    if (before?.key === key) return before.reverts;
+    const [key, before] = [JSON.stringify([profileId, marks]), ownWorkByListing.get(listing)];
+    if (before?.key === key) return before;
     const { readRevertSummaries } = await import('../revert/undo/undo-log.ts');
     const revertsIn = async (database: DataLossEvent['database']) =>
       marks.some((mark) => mark.database === database)
         ? readRevertSummaries(backups, profileId, database).catch(() => [])
         : [];
     const reverts = { mongo: await revertsIn('mongo'), redis: await revertsIn('redis') };
-    revertsByListing.set(listing, { key, reverts });
-    return reverts;
+    const notes = await readDataChangeNotes(backups, profileId, marks).catch(() => []);
+    ownWorkByListing.set(listing, { key, reverts, notes });
+    return { reverts, notes };
   }
 
   return async (marks, saved, patienceMs) => {
     if (marks.length === 0) return marks;
     if (known.size > MOST_REMEMBERED) known.clear();
     const { batchesOfMarks, readEventsOfMarks, savedAround } = await import('../revert/ledger/saved-events.ts');
-    const logs = { ...saved, reverts: await revertsOf(marks, saved) };
+    const { reverts, notes } = await ownWorkOf(marks, saved);
+    const logs = { ...saved, reverts };
     const keyOf = (mark: DataLossEvent): string => `${logs.profileId} ${mark.branch} ${dataLossEventId(mark)}`;
     const isDue = (mark: DataLossEvent): boolean => {
       const { savedMs = -Infinity, retryMs = Infinity, restsUntilMs = 0, events = [] } = known.get(keyOf(mark)) ?? {};
@@ -91,7 +99,7 @@ export function createMarkEventReader(clock: Clock, lifetime: Lifetime): EventRe
     const distinct = [...new Map(events.map((event) => [keyOf(event), event])).values()];
     return distinct
       .filter((event) => !distinct.some((whole) => whole !== event && isPartOf(event, whole)))
-      .map((event) => withReverts(event, logs.reverts[event.database]))
+      .map((event) => withRun(withReverts(event, reverts[event.database]), notes))
       .sort((a, b) => b.atMs - a.atMs);
   };
 }
@@ -116,4 +124,9 @@ function withReverts(event: DataLossEvent, reverts: SavedLogs['reverts']['mongo'
   const revertRun =
     isBulkWriteEvent(event) && revertThatWrote(reverts, period, event.collections ?? event.families, event.count);
   return revertRun ? { ...settled, revertRun } : event;
+}
+
+function withRun(event: DataLossEvent, notes: readonly DataChangeNote[]): DataLossEvent {
+  const run = runThatWrote(notes, event);
+  return run ? { ...event, run } : event;
 }

@@ -18,7 +18,7 @@ import type {
   TimelineCoverage,
 } from '../../../shared/model/timeline.ts';
 import type { WriteActivity, DestructiveWriteMark, DestructiveWriteKind } from '../../../shared/timeline/activity.ts';
-import { SAME_FLUSH_MS, toDataLossEvents, topDataLossEvents } from '../../../shared/timeline/marks.ts';
+import { isAccident, SAME_FLUSH_MS, toDataLossEvents, topDataLossEvents } from '../../../shared/timeline/marks.ts';
 import { timelineColumnIndexes, timelineWriteRates } from '../../../shared/timeline/rates.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
 import { readOplogSlices } from '../recovery/read-coverage.ts';
@@ -134,9 +134,7 @@ export async function recentDataLossEvents(
   const flushes = marks.filter(({ kind, revertedBy }) => revertedBy && kind.startsWith('flush'));
   const isRefill = ({ database, kind, atMs }: TimelineMark): boolean =>
     database === 'redis' && kind === 'updates' && flushes.some(({ toMs }) => Math.abs(atMs - toMs) <= SAME_FLUSH_MS);
-  return marks.filter(
-    (mark) => mark.isRestorable && !isRefill(mark) && !mark.revertRun && !mark.revertedBy && isLoss(mark),
-  );
+  return marks.filter((mark) => mark.isRestorable && !isRefill(mark) && isAccident(mark) && isLoss(mark));
 }
 
 function savedRedis(coverage: RedisPitrCoverage, all: readonly ReplStreamSlice[]): Saved {

@@ -10,7 +10,12 @@ import {
   type RecoveryChoice,
   type TimelineCoverage,
 } from '../../../shared/model/timeline.ts';
-import { describeDataLossEvent, describeEventNotes, restoreTimeBeforeEvent } from '../../../shared/timeline/marks.ts';
+import {
+  describeDataLossEvent,
+  isAccident,
+  describeEventNotes,
+  restoreTimeBeforeEvent,
+} from '../../../shared/timeline/marks.ts';
 import {
   describeRecoveredState,
   describeRecoveryOmission,
@@ -70,6 +75,7 @@ export function registerTimeline(backups: Command): void {
           ),
           kind: 'flushall, flushdb, deletes, drop, drop-database, rename, updates',
           ...jsonOutputFields('fields', 'families', 'redisDatabase', 'group', 'unsure', 'revertRun'),
+          run: jsonOutputFields('runId', 'runbookId', 'operator'),
           ...jsonOutputFields('earlierMs', 'mayGoOn', 'revertedBy', 'undoneBy'),
           revert: t('json.revert'),
           restore: t('json.restore'),
@@ -92,7 +98,7 @@ export function registerTimeline(backups: Command): void {
       ...laneLines(lanes, draw),
       ...draw.section('timeline.marks', [
         ...marks.flatMap((mark) => [
-          `${draw.cell({ value: mark.atMs, as: 'time' })}  ${draw.health((mark.revertRun ?? mark.revertedBy) ? 'healthy' : 'critical', describeDataLossEvent(mark))}`,
+          `${draw.cell({ value: mark.atMs, as: 'time' })}  ${draw.health(isAccident(mark) ? 'critical' : 'healthy', describeDataLossEvent(mark))}`,
           ...describeEventNotes(mark).map((note) => `  ${draw.say(note)}`),
           // A script that runs the first printed revert must neither undo one nor repeat one that was undone.
           ...(mark.revertedBy

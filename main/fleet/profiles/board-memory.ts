@@ -44,6 +44,7 @@ const StoredTally = z.object({
         bulkUpdated: Count,
         timedOutCursors: Count,
         failedGetMores: Count,
+        runMarkers: Count,
       }),
     )
     .readonly(),

@@ -49,12 +49,13 @@ export interface AffectedOptions<Data> {
   changeOf(context: RunbookContext, data: Data, system: System): Promise<DataChange | null> | DataChange | null;
   /** The ids of the acts that make the change. Without one, the runbook's own steps report to the result. */
   readonly acts?: Partial<Record<System, string>>;
+  readonly keys?: (data: Data) => readonly string[] | undefined;
   /** No worker has to stop for it, so it has no parameter. */
   readonly onlyWarns?: boolean;
 }
 
 export function namingApplications<Data>(runbook: Runbook, options: AffectedOptions<Data>): Runbook {
-  const { changeOf, acts = {}, onlyWarns = false } = options;
+  const { changeOf, keys, acts = {}, onlyWarns = false } = options;
   const readOne = async (context: RunbookContext, data: unknown, system: System): Promise<Affected | null> => {
     const isAsked = context[system] !== null && (options.system ?? system) === system;
     const change = isAsked ? await changeOf(context, data as Data, system) : null;
@@ -75,6 +76,7 @@ export function namingApplications<Data>(runbook: Runbook, options: AffectedOpti
   const words = onlyWarns ? { en: {}, ar: {} } : wordsIn(import.meta.dirname);
   return {
     ...runbook,
+    ...(keys && { keys: (data: unknown) => keys(data as Data) }),
     texts: { en: { ...words.en, ...runbook.texts.en }, ar: { ...words.ar, ...runbook.texts.ar } },
     ...(!onlyWarns && {
       fields: [...runbook.fields, { ...choiceField('applications', 'check', ANSWERS), rare: true }],
@@ -161,6 +163,7 @@ export function changingKeys<Data>(step: string, keysOf: (data: Data) => Changed
   return {
     system: 'redis',
     acts: { redis: step },
+    keys: (data) => keysOf(data)?.patterns,
     changeOf(_context, data) {
       const keys = keysOf(data);
       return keys && { system: 'redis', effect: 'removes', ...keys };

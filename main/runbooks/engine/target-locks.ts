@@ -15,7 +15,6 @@ import { appError } from '../../kit/app-error.ts';
 import { escapeFileName } from '../../kit/platform/file-names.ts';
 import { loadRun } from './records/load-run.ts';
 import { isRunFinished } from '../../../shared/model/run.ts';
-import { noteBackupsInUse } from '../../backup/catalogue.ts';
 import { needsOf } from '../../steps/needs.ts';
 
 type TargetArea = LeaseName['area'];
@@ -56,7 +55,11 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
     async hold({ runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun }) {
       const controller = new AbortController();
       const onLost = (error: AppError): void => controller.abort(error);
-      const { profile, backups, clock } = await contextOf(profileId, controller.signal);
+      // Few commands start a run, so the others do not load these.
+      const { noteBackupsInUse } = await import('../../backup/run-notes.ts');
+      const { announceDataChange } = await import('./harm/announce-change.ts');
+      const session = await contextOf(profileId, controller.signal);
+      const { profile, backups, clock } = session;
       const names = dryRun ? [] : leaseNamesOf(runbook, data).filter(({ area }) => profile[area] !== undefined);
       const targets = names.map(({ area, scope }) => `${profileId}.${area}.${scope}`);
       const needs = needsOf(runbook, data);
@@ -75,6 +78,8 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
           onLost,
         });
         const inUse = dryRun ? undefined : noteBackupsInUse(backups, clock);
+        const run = { runId, runbookId: runbook.id, operator };
+        const endAnnouncement = dryRun ? undefined : announceDataChange(session, run, runbook, data);
         const opened = {
           ...leased,
           get context() {
@@ -82,7 +87,7 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
           },
         };
         const release = async (): Promise<void> => {
-          await Promise.all([leased.close(), inUse?.release()]);
+          await Promise.all([leased.close(), inUse?.release(), endAnnouncement?.()]);
           await unlock();
         };
         return { opened, controller, release };

@@ -16,7 +16,9 @@ export interface RedisCommandInfo {
  * follows; else only these subcommands.
  */
 const READING: ReadonlyMap<string, readonly string[] | null> = new Map([
-  ...['ASKING', 'AUTH', 'COMMAND', 'DBSIZE', 'ECHO', 'HELLO', 'INFO', 'LASTSAVE'].map((name) => [name, null] as const),
+  ...['ASKING', 'AUTH', 'COMMAND', 'DBSIZE', 'ECHO', 'HELLO', 'INFO', 'LASTSAVE', 'LOLWUT'].map(
+    (name) => [name, null] as const,
+  ),
   ...['PING', 'QUIT', 'READONLY', 'READWRITE', 'ROLE', 'SELECT', 'TIME'].map((name) => [name, null] as const),
   // Their flags say so too, but the key browser and backups must also work where COMMAND is withheld.
   ...[

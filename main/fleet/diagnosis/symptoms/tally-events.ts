@@ -27,6 +27,13 @@ export function newPrimaries(before: TallySample, now: TallySample): readonly Da
   return now.tallies.filter(({ life }) => before.tallies.every((each) => each.life !== life));
 }
 
+/** True if a run of Marsad, on any machine, has deleted or overwritten data between them. */
+export function wasChangedByRun(before: TallySample, now: TallySample): boolean {
+  return now.tallies.some(({ life, runMarkers = 0 }) =>
+    before.tallies.some((each) => each.life === life && (each.runMarkers ?? Infinity) < runMarkers),
+  );
+}
+
 export function redisLossBetween(before: TallySample, now: TallySample): TallyChange | undefined {
   const flushed = before.tallies.filter(
     ({ life, wipes, keys }) => keys && now.tallies.some((each) => each.life === life && each.wipes > wipes),

@@ -11,6 +11,7 @@ import {
   newPrimaries,
   redisLossBetween,
   type TallySample,
+  wasChangedByRun,
 } from './tally-events.ts';
 
 /** A loop of small deletions adds up over this time. The stored tally is renewed as often. */
@@ -72,7 +73,9 @@ export class TallyWatch {
     const fresh = newPrimaries(last, now);
     const losses = (fresh.length > 0 ? [last] : samples).flatMap((before) => {
       const loss = (area === 'redis' ? redisLossBetween : mongoLossBetween)(before, now);
-      return loss ? { ...loss, area, fromMs: before.atMs, atMs: now.atMs } : [];
+      return loss && (loss.kind === 'restarted' || !wasChangedByRun(before, now))
+        ? { ...loss, area, fromMs: before.atMs, atMs: now.atMs }
+        : [];
     });
     const changes = fresh.map(({ server, life }): TallyEvent => ({
       kind: 'new-primary',

@@ -55,6 +55,7 @@ const runbook = defineRunbook({
   ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.update-documents',
   effect: 'destroy',
+  intends: () => ['changes-collections', 'changes-documents'],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
   fields: [
     namespaceField,

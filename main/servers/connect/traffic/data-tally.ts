@@ -1,5 +1,11 @@
 // What a primary has counted of its data. Two tallies show what was deleted between them, without a backup and without a further command.
 
+/**
+ * A server counts commands, but not who sent them. A run that deletes or overwrites data therefore keeps sending one of these, which only read,
+ * and which no application has a use for.
+ */
+export const DATA_CHANGE_MARKERS = { redis: ['LOLWUT', 'VERSION', '0'], mongo: 'features' } as const;
+
 export interface DataTally {
   readonly server: string;
   /** Another one for each process of the server, and in MongoDB for each election. */
@@ -14,6 +20,8 @@ export interface DataTally {
   readonly bulkUpdated?: number | undefined;
   readonly timedOutCursors?: number | undefined;
   readonly failedGetMores?: number | undefined;
+  /** Calls of the marker of Marsad's runs. */
+  readonly runMarkers?: number | undefined;
   readonly stream?: ReplicationStream;
 }
 

@@ -18,7 +18,7 @@ import {
 import type { MongoHelloReply } from '../reading/set-status.ts';
 import type { OpcounterValues } from '../wire/own-operations.ts';
 import { EXAMINED_PER_RESULT, statusFigures } from './hints.ts';
-import type { DataTally } from '../../connect/traffic/data-tally.ts';
+import { DATA_CHANGE_MARKERS, type DataTally } from '../../connect/traffic/data-tally.ts';
 import { StallWatch } from '../../connect/traffic/stall-watch.ts';
 import { REPEATED_QUERY_MS } from './server-view.ts';
 
@@ -49,6 +49,13 @@ function countersIn({ serverStatus, hello, own }: MemberAnswer): Counters {
   const counters = new Map(
     Object.entries({
       errors: figure('asserts', 'user'),
+      // The server counts these as errors too, although no client gets one.
+      unseen:
+        figure('connections', 'totalCreated') -
+        figure('connections', 'current') +
+        figure('metrics', 'commands', 'endSessions', 'failed') +
+        figure('metrics', 'commands', 'currentOp', 'total') +
+        figure('metrics', 'aggStageCounters', '$currentOp'),
       misdirected: hello.state === 'SECONDARY' ? figure('opLatencies', 'writes', 'ops') : 0,
       documents: figure('metrics', 'queryExecutor', 'scannedObjects'),
       keys: figure('metrics', 'queryExecutor', 'scanned'),
@@ -127,10 +134,11 @@ const clientErrors: TrafficRule = (growth) => {
   // Applications build locks on a findAndModify that fails with a duplicate key, but some of its calls succeed.
   const isLocking = of('failures:findAndModify') > 0 && of('failures:findAndModify') < of('calls:findAndModify');
   const operations = of('reads') + of('writes') + of('commands');
+  const errors = of('errors') - of('unseen');
   return !isLocking &&
     !isOnePoll &&
-    of('errors') > Math.max(BACKGROUND_ERRORS_PER_SECOND * Math.max(1, seconds), operations / 2)
-    ? { kind: 'mongo.client-errors', perSecond: Math.min(of('errors'), operations) / seconds }
+    errors > Math.max(BACKGROUND_ERRORS_PER_SECOND * Math.max(1, seconds), operations / 2)
+    ? { kind: 'mongo.client-errors', perSecond: Math.min(errors, operations) / seconds }
     : null;
 };
 
@@ -226,6 +234,7 @@ export function mongoTally(server: string, { serverStatus: status, hello }: Memb
     bulkDeleted: beyondStatements('delete'),
     bulkUpdated: beyondStatements('update'),
     timedOutCursors: figure('metrics', 'cursor', 'timedOut'),
+    runMarkers: succeeded(DATA_CHANGE_MARKERS.mongo),
     failedGetMores: figure('metrics', 'commands', 'getMore', 'failed'),
   };
 }

@@ -11,6 +11,7 @@ import {
   OWN_TRAFFIC_MARKER_COMMAND,
 } from '../wire/work-mark.ts';
 import { infoFieldsWithPrefix, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
+import { DATA_CHANGE_MARKERS } from '../../connect/traffic/data-tally.ts';
 
 /** Commands by what they tell of their sender. A subcommand belongs to its container unless it is named. */
 const GROUPS = {
@@ -31,6 +32,7 @@ const GROUPS = {
       'sync',
     ],
     ...['readonly', 'asking', 'monitor', 'pubsub', 'memory|stats', 'memory|doctor'],
+    DATA_CHANGE_MARKERS.redis[0],
   ],
   mark: [OWN_TRAFFIC_MARKER_COMMAND],
   /** Only tools send these four groups. */
@@ -129,7 +131,7 @@ export function hitsAndMissesBetween(before: RedisInfo, after: RedisInfo): Keysp
   return { hits: interval.hits, misses: interval.misses };
 }
 
-/** Marsad sends READONLY and CLUSTER to any server, and one outside a cluster answers with ERR. */
+/** Earlier releases and cluster clients send READONLY and CLUSTER to any server, and one outside a cluster answers with ERR. */
 export function marsadCausedErrorCount(info: RedisInfo): number {
   const stats = ['readonly', 'cluster'].flatMap((name) => infoFieldsWithPrefix(info, STAT + name));
   return stats.reduce((sum, [, stat]) => sum + Number(/failed_calls=(\d+)/.exec(stat)?.[1] ?? 0), 0);

@@ -3,13 +3,13 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import type { TrafficReport } from '../../../../shared/model/health.ts';
 import { isDataBearingPrimary, type RedisNode } from '../../../../shared/model/redis.ts';
-import type { DataTally } from '../../connect/traffic/data-tally.ts';
+import { DATA_CHANGE_MARKERS, type DataTally } from '../../connect/traffic/data-tally.ts';
 import { StallWatch } from '../../connect/traffic/stall-watch.ts';
 import { hintsOf, joinTrafficReports, TrafficWatch, type Hint } from '../../connect/traffic/traffic-watch.ts';
 import type { NodePollResult } from '../reading/node-watch.ts';
 import { numericInfoField, totalKeyspaceCounts, type RedisInfo } from '../reading/parse-info.ts';
 import { DroppedSubscriberCounter, subscriberLimit } from './dropped-subscribers.ts';
-import { countersIn, flushesIn, subscriptionsIn } from './traffic-counters.ts';
+import { callsIn, countersIn, flushesIn, subscriptionsIn } from './traffic-counters.ts';
 import { hotShard, NODE_RULES } from './traffic-symptoms.ts';
 
 /** From here on the nodes take turns, because parsing the statistics of every command would delay each poll. */
@@ -123,5 +123,6 @@ function tallyOf(server: string, info: RedisInfo): DataTally | null {
     previousOffset: figure('second_repl_offset') - 1,
   };
   const expired = figure('expired_keys') + figure('evicted_keys');
-  return { server, life: info.get('run_id') ?? '', wipes: flushesIn(info), expired, keys, stream };
+  const runMarkers = callsIn(info, DATA_CHANGE_MARKERS.redis[0].toLowerCase());
+  return { server, life: info.get('run_id') ?? '', wipes: flushesIn(info), expired, keys, runMarkers, stream };
 }

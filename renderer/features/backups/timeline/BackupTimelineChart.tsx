@@ -91,7 +91,7 @@ export function BackupTimelineChart({ timeline, isOfPast, chosenMs, onChoose }: 
           <span className={styles.unlisted} />
           {t('legend.mark')}
         </span>
-        {timeline.marks.some(({ revertRun }) => revertRun) && (
+        {timeline.marks.some(({ run, revertRun }) => run ?? revertRun) && (
           <span className={styles.key}>
             <span className={styles.unlisted} data-own />
             {t('legend.own')}
@@ -162,7 +162,7 @@ function LaneRow({ lane, timeline }: { readonly lane: TimelineLane; readonly tim
         return (
           <a
             key={dataLossEventId(mark)}
-            data-own={mark.revertRun !== undefined || undefined}
+            data-own={(mark.run ?? mark.revertRun) !== undefined || undefined}
             className={styles.mark}
             data-burst={isBulkWriteEvent(mark) || undefined}
             style={placeOf(mark.atMs, timeline)}

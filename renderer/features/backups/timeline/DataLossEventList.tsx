@@ -7,6 +7,7 @@ import {
   topDataLossEvents,
   isBulkWriteEvent,
   describeDataLossEvent,
+  isAccident,
 } from '../../../../shared/timeline/marks.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
@@ -39,7 +40,7 @@ export function DataLossEventList({ timeline: { marks, moreMarks }, onLook }: Ma
         <li key={dataLossEventId(mark)} className="row flex-wrap gap-x-12 gap-y-4">
           <bdi className="text-muted">{formatExactTime(mark.atMs)}</bdi>
           <span className="flex-[1_1_240px] min-w-0 wrap-anywhere">
-            <HealthLabel health={(mark.revertRun ?? mark.revertedBy) ? 'healthy' : 'critical'}>
+            <HealthLabel health={isAccident(mark) ? 'critical' : 'healthy'}>
               {say(describeDataLossEvent(mark))}
             </HealthLabel>
             <span className="block small">

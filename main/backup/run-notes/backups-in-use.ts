@@ -4,7 +4,7 @@
 import { randomUUID } from 'node:crypto';
 import { machineNowMs, type Clock } from '../../../shared/clock.ts';
 import { withTimeout } from '../../kit/within-time.ts';
-import type { ObjectStore } from './object-store.ts';
+import type { ObjectStore } from '../stores/object-store.ts';
 
 const FOLDER = 'in-use';
 const RENEW_EVERY_MS = 60_000;
