@@ -67,13 +67,14 @@ async function collectionsChange(
   const chosen = collectionsToRestore(set.manifest, mongo).filter(({ type }) => type === 'collection');
   const targetOf = (namespace: string): string => namespaceOf(restoreTargetNamespace(mongo, parseNamespace(namespace)));
   const old = await sampleBackupCollections(set, chosen);
-  const { profileId } = await ownershipOfManifest(context.backups, set.manifest);
+  const { profileId, ownership } = await ownershipOfManifest(context.backups, set.manifest);
   return {
     system: 'mongo',
     effect: 'replaces',
     namespaces: [...chosen.map(namespaceOf), ...(mongo.younger ?? [])].map(targetOf),
     old: old.map((each) => ({ ...each, namespace: targetOf(each.namespace) })),
-    isRecovery: profileId !== context.profile.id,
+    // After a total loss, the new connection often has the old one's name.
+    isRecovery: profileId !== context.profile.id || ownership === 'presumed',
   };
 }
 
