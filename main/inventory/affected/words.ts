@@ -1,7 +1,7 @@
 // What a plan says about those whom it affects, and what its result says afterwards.
 
 import { someOf, wordingsOf, wordingToText, type Text, type Wording } from '../../../shared/text.ts';
-import { needsWorkersStopped, type Affected, type AffectedGroup } from './affected.ts';
+import { needsWorkersStopped, type Affected, type AffectedGroup, type ChangeEffect } from './affected.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -34,6 +34,9 @@ export const isUnread = ({ groups, isPartial, unread }: Affected): boolean =>
 const unreadLines = (affected: Affected): readonly Wording[] =>
   isUnread(affected) ? [affectedWords('unread', { reason: listed(affected.unread) })] : [];
 
+/** The jobs come back with their claims, of which the restarted workers know nothing. */
+const BRINGS_JOBS_BACK: ReadonlySet<ChangeEffect> = new Set(['replaces', 'overwrites', 'fills', 'mixes', 'reverts']);
+
 /** `isChecked`: a check of the plan names the workers. */
 export function planLines(affected: Affected, isChecked = false): readonly Wording[] {
   const { system, effect, groups, isPartial } = affected;
@@ -42,6 +45,7 @@ export function planLines(affected: Affected, isChecked = false): readonly Wordi
   return [
     ...(isChecked ? [] : inUseLines(affected)),
     ...(queues.length > 0 ? [affectedWords(key, { names: namesOf(queues) })] : []),
+    ...(queues.length > 0 && BRINGS_JOBS_BACK.has(effect) ? [affectedWords('locked', { names: namesOf(queues) })] : []),
     ...partLines(affected),
     ...streamLines(affected, 'plan'),
     ...(isPartial && queues.length === 0 && !isUnread(affected) ? [affectedWords('partial')] : []),
