@@ -41,6 +41,13 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     small: { group: 4, count: 1 },
     load: () => import('./alerts/quiet.ts'),
   },
+  applications: {
+    shows:
+      'through a DBA’s month under real libraries, acknowledged work is there once and goes on, or the plan said otherwise (months)',
+    fullCount: 4,
+    small: { group: 'recovery-4', count: 1, seed: 1, only: 'inventory' },
+    load: () => import('./applications/main.ts'),
+  },
   'any-second': {
     shows: 'through failovers, slot moves and kills, a restore to any second of Redis and MongoDB is exact, or refused',
     fullCount: 20,

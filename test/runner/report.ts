@@ -12,6 +12,7 @@ const ALLOWED_SKIPS: readonly { readonly reason: RegExp; readonly why: string }[
   { reason: /^this machine has no (?:IPv6|other address)$/, why: 'the network of a container is not ours to choose' },
   { reason: /^wine: it takes Wine /, why: 'the Wine of Debian 12 is too old to start Node 24' },
   { reason: /^MARSAD_REDIS_MODULES names no /, why: 'no test downloads a third party’s copy of the modules' },
+  { reason: /: (?:Celery takes Python 3|npm’s registry does not have the libraries)/, why: 'no lock file holds them' },
 ];
 
 const SLOWEST_SHOWN = 10;
