@@ -22,8 +22,10 @@ commands:
     en: Switches older encrypted backups to the connection's current key.
     ar: يعطي النسخ المشفّرة الأقدم المفتاح الذي يستخدمه ملف الاتصال الآن.
 trouble:
-  - en: You have lost this machine. On another one, press **Import a key…** and type the recovery text. Without it, nobody can restore.
-    ar: فُقد هذا الجهاز. على جهاز آخر اضغط **استرداد مفتاح…** واكتب نص الاسترداد. من دونه لا يستطيع أحد الاستعادة.
+  - en: You have lost this machine. On another one, enter the **Recovery text** where Marsad says that the key is missing, and press **Use this key**. Without that text, nobody can restore.
+    ar: فُقد هذا الجهاز. على جهاز آخر أدخل **نص الاسترداد** حيث يقول مرصد إن المفتاح غير موجود، واضغط **استخدام هذا المفتاح**. من دون هذا النص لا يستطيع أحد الاستعادة.
+  - en: To encrypt new backups with a key that you have already, press **Import a key…** in the connection. Without a keystore, as on a server, Marsad has an imported key only until it exits.
+    ar: لتشفير النسخ الجديدة بمفتاح لديك اضغط **استرداد مفتاح…** في ملف الاتصال. إذا لم يوجد مخزن مفاتيح، كما على الخادم، فيحتفظ مرصد بالمفتاح المسترد حتى يتوقف فقط.
 next: [prove-backup]
 keywords: [encryption, key rotation]
 more: [docs/backups.md#encrypting-backups, docs/backup-format.md#encryption]

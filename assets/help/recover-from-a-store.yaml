@@ -10,11 +10,11 @@ when:
 steps:
   - en: Add a connection to the new servers, and give it the old store. Its name and the shape of the servers may differ from the old ones.
     ar: أضف ملف اتصال بالخوادم الجديدة، وضع فيه مخزن النسخ القديم. يجوز أن يختلف اسمه وبنية خوادمه عن القديم.
-  - en: If the backups are encrypted, import the recovery text of their key, or have their passphrase ready.
-    ar: إذا كانت النسخ مشفّرة فاستورد نص استرداد مفتاحها، أو جهّز عبارة المرور الخاصة بها.
   - en: Open **Backups**. **Recover from a store** lists each deployment in the store, with the times that can be restored.
     ar: افتح **النسخ الاحتياطية**. يعرض قسم **الاستعادة من مخزن النسخ** كل نظام في المخزن، مع الأوقات التي تمكن الاستعادة إليها.
     go: '#/backups'
+  - en: If the backups are encrypted with a key, enter its **Recovery text** there, and press **Use this key**. Enter a passphrase in the connection, under **Encryption of backups**.
+    ar: إذا كانت النسخ مشفّرة بمفتاح فأدخل **نص الاسترداد** هناك، واضغط **استخدام هذا المفتاح**. أما عبارة المرور فأدخلها في ملف الاتصال تحت **تشفير النسخ الاحتياطية**.
   - en: Press **Restore into this connection…**. The form holds the last saved time, or the time before most of the data was deleted. Change it if you need another one. Read the plan, and start it.
     ar: اضغط **استعادة إلى ملف الاتصال هذا…**. في النموذج آخر وقت محفوظ، أو الوقت الذي سبق حذف معظم البيانات. غيّره إذا أردت وقتًا آخر. اقرأ الخطة ثم ابدأ التنفيذ.
 commands:

@@ -10,6 +10,7 @@ import { Button, CopyButton } from './Button.tsx';
 import { HealthIcon } from './Health.tsx';
 import commonEn from '../words/en.json';
 import { Advice } from './advice/Advice.tsx';
+import { MissingBackupKey } from './advice/MissingBackupKey.tsx';
 
 export interface SkeletonProps {
   readonly lines?: number;
@@ -40,9 +41,11 @@ export interface EmptyStateProps {
   /** What would put something here. */
   readonly action?: ReactNode;
   readonly isError?: boolean;
+  /** Stands between the text and the action. */
+  readonly children?: ReactNode;
 }
 
-export function EmptyState({ title, text, icon, action, isError = false }: EmptyStateProps) {
+export function EmptyState({ title, text, icon, action, isError = false, children }: EmptyStateProps) {
   return (
     <div
       className="stack flex-1 items-center justify-center gap-8 min-h-120 p-24 text-center"
@@ -55,6 +58,7 @@ export function EmptyState({ title, text, icon, action, isError = false }: Empty
       )}
       <p className="text-[14px] font-semibold">{title}</p>
       {text && <div className="max-w-[52ch] text-muted">{text}</div>}
+      {children}
       {action && <div className="flex flex-wrap justify-center gap-8 mt-8">{action}</div>}
     </div>
   );
@@ -76,6 +80,7 @@ export interface ErrorStateProps {
 export function ErrorState({ error, onRetry, action }: ErrorStateProps) {
   const t = useWords(commonEn);
   const trace = error.details?.['trace'];
+  const keyId = missingKeyIdOf(error);
   const { message = '', hint } = translateError(error);
   return (
     <EmptyState
@@ -102,14 +107,22 @@ export function ErrorState({ error, onRetry, action }: ErrorStateProps) {
           </>
         )
       }
-    />
+    >
+      {keyId && <MissingBackupKey keyId={keyId} onImported={onRetry} />}
+    </EmptyState>
   );
+}
+
+function missingKeyIdOf({ details }: DisplayableError): string | undefined {
+  const keyId = details?.['keyId'];
+  return typeof keyId === 'string' ? keyId : undefined;
 }
 
 /** The same inside a form or dialog: one block above the buttons. */
 export function ErrorNote({ error, onRetry }: Omit<ErrorStateProps, 'action'>) {
   const t = useWords(commonEn);
   const { message, hint } = translateError(error);
+  const keyId = missingKeyIdOf(error);
   return (
     <div
       className="flex gap-10 px-12 py-10 border border-danger-line rounded-small bg-critical/8 [&>svg]:mt-3"
@@ -123,6 +136,7 @@ export function ErrorNote({ error, onRetry }: Omit<ErrorStateProps, 'action'>) {
             <Advice>{hint}</Advice>
           </p>
         )}
+        {keyId && <MissingBackupKey keyId={keyId} onImported={onRetry} />}
       </div>
       {onRetry && (
         <div className="ms-auto shrink-0">

@@ -36,9 +36,18 @@ export const backupKeysContract = {
   'backupKeys.create': defineRpcCall<CreatedBackupKey>()('write', z.strictObject({ name: Name })),
   /** The recovery text. Its asking is in the audit log. */
   'backupKeys.export': defineRpcCall<string>()('write', z.strictObject({ keyId: KeyId })),
+  /**
+   * `keyId`: the key that is wanted; the text of another one is refused. Without `name` the key keeps its name, or is named by its id.
+   * `mayHoldInMemory`: without a keystore, the key is held until this process ends. Otherwise that throws `unsupported`.
+   */
   'backupKeys.import': defineRpcCall<BackupKeyInfo>()(
     'write',
-    z.strictObject({ name: Name, recoveryText: RecoveryText }),
+    z.strictObject({
+      name: Name.optional(),
+      recoveryText: RecoveryText,
+      keyId: KeyId.optional(),
+      mayHoldInMemory: z.boolean().default(false),
+    }),
   ),
   /** Checks that what was written down is that key. Throws `bad_request` if it is not. */
   'backupKeys.check': defineRpcCall<BackupKeyInfo>()(

@@ -68,6 +68,19 @@ test('a key that is made is in the keystore and in no file; its recovery text br
   });
 });
 
+test('without a keystore an imported key opens its backups until it is removed, and keeps its name', () =>
+  withRing(keystore(false), async (ring) => {
+    const { keyId, recoveryText } = await ring.create('paper');
+    const settings = { encryption: 'key', keyId } as const;
+    const wrapped = (await createBackupKeys({ settings, recoveryTexts: recoveryText }).create('set'))!;
+    const open = () => createBackupKeys({ settings: undefined, ring }).open('set', wrapped);
+    await assert.rejects(open(), { code: 'denied', details: { keyId } });
+    const { name, isHere } = await ring.import(undefined, recoveryText, true);
+    assert.deepEqual([name, isHere, (await open()).length], ['paper', false, 32]);
+    await ring.remove(keyId);
+    await assert.rejects(open(), { code: 'denied' });
+  }));
+
 test('without a keystore a key is its recovery text alone, and is listed as not here', () =>
   withRing(keystore(false), async (ring) => {
     const { keyId, recoveryText } = await ring.create('paper');

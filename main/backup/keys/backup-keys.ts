@@ -89,7 +89,7 @@ export function createBackupKeys(options: BackupKeysOptions): BackupKeys {
 
   const nameOfKey = async (keyId: string): Promise<string> => {
     const name = await ring.nameOf(keyId);
-    return name === undefined ? formatBackupKeyId(keyId) : `“${name}” (${formatBackupKeyId(keyId)})`;
+    return name === undefined || name === keyId ? formatBackupKeyId(keyId) : `“${name}” (${formatBackupKeyId(keyId)})`;
   };
 
   const wrap = async (setId: string, dataKey: Uint8Array): Promise<WrappedKey> => {

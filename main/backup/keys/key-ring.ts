@@ -26,8 +26,11 @@ export interface BackupKeyRing extends BackupKeyFinder {
   create(name: string): Promise<CreatedBackupKey>;
   /** Throws `not_found` if the key is not here. */
   export(keyId: string): Promise<string>;
-  /** Restores a key from its recovery text. Throws `bad_request` if that is mistyped, `unsupported` without a keystore. */
-  import(name: string, recoveryText: string): Promise<BackupKeyInfo>;
+  /**
+   * Restores a key from its recovery text. Without `name` it keeps its name, or is named by its id. Throws `bad_request` if the text is mistyped.
+   * Without a keystore it throws `unsupported`, unless the key may be held until this process ends.
+   */
+  import(name: string | undefined, recoveryText: string, mayHoldInMemory?: boolean): Promise<BackupKeyInfo>;
   /** Checks that a typed text is the recovery text of this key. Throws `bad_request`. */
   check(keyId: string, recoveryText: string): Promise<void>;
   /** Removes the key from this machine. Sets that it encrypts stay as they are. */
@@ -56,6 +59,10 @@ export function createBackupKeyRing({ settingsFolder, secrets, clock, report }: 
     initial: [],
     report,
   });
+
+  const held = new Map<string, Buffer>();
+  const nameOf = async (keyId: string): Promise<string | undefined> =>
+    (await file.read()).find((known) => known.keyId === keyId)?.name;
 
   const find = async (keyId: string): Promise<Buffer | undefined> => {
     const text = await secrets.get(backupKeystoreEntryName(keyId));
@@ -91,8 +98,8 @@ export function createBackupKeyRing({ settingsFolder, secrets, clock, report }: 
 
   return {
     find: async (keyId) =>
-      (await find(keyId)) ?? (await import('./password-file.ts')).findKeyInPasswordFile(settingsFolder, keyId),
-    nameOf: async (keyId) => (await file.read()).find((known) => known.keyId === keyId)?.name,
+      (await find(keyId)) ?? held.get(keyId) ?? (await import('./password-file.ts')).findKeyInPasswordFile(settingsFolder, keyId),
+    nameOf,
     list: async () => ({
       keys: await Promise.all((await file.read()).map(infoOf)),
       keystore: { available: secrets.available, reason: secrets.reason },
@@ -106,12 +113,17 @@ export function createBackupKeyRing({ settingsFolder, secrets, clock, report }: 
       if (key) return formatKeyRecoveryText(key);
       throw appError('not_found', 'backup.backup-key-not-keystore-machine', { keyId: formatBackupKeyId(keyId) });
     },
-    async import(name, recoveryText) {
+    async import(name, recoveryText, mayHoldInMemory = false) {
       const key = parseKeyRecoveryText(recoveryText);
-      if (secrets.available) return add(key, name);
-      throw appError('unsupported', 'backup.backup-keys-cannot-kept-machine', {
-        reason: describeKeystoreUnavailable(secrets.reason),
-      });
+      if (!secrets.available && !mayHoldInMemory) {
+        throw appError('unsupported', 'backup.backup-keys-cannot-kept-machine', {
+          reason: describeKeystoreUnavailable(secrets.reason),
+        });
+      }
+      const keyId = computeBackupKeyId(key);
+      const added = await add(key, name ?? (await nameOf(keyId)) ?? keyId);
+      if (!secrets.available) held.set(keyId, key);
+      return added;
     },
     async check(keyId, recoveryText) {
       const typed = computeBackupKeyId(parseKeyRecoveryText(recoveryText));
@@ -124,6 +136,7 @@ export function createBackupKeyRing({ settingsFolder, secrets, clock, report }: 
       );
     },
     async remove(keyId) {
+      held.delete(keyId);
       await secrets.remove(backupKeystoreEntryName(keyId));
       await file.change((all) => all.filter((each) => each.keyId !== keyId));
     },

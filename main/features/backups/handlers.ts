@@ -115,8 +115,11 @@ function keyHandlers({ keyRing, fleet, audit, operator }: BackupsServices): Hand
     'backupKeys.create': ({ name }) => noted('backupKey.create', name, () => keyRing.create(name)),
     'backupKeys.export': async ({ keyId }) =>
       noted('backupKey.export', await nameOf(keyId), () => keyRing.export(keyId)),
-    'backupKeys.import': ({ name, recoveryText }) =>
-      noted('backupKey.import', name, () => keyRing.import(name, recoveryText)),
+    'backupKeys.import': ({ name, recoveryText, keyId, mayHoldInMemory }) =>
+      noted('backupKey.import', name ?? keyId ?? '', async () => {
+        if (keyId !== undefined) await keyRing.check(keyId, recoveryText);
+        return keyRing.import(name, recoveryText, mayHoldInMemory);
+      }),
     'backupKeys.check': async ({ keyId, recoveryText }) => {
       await keyRing.check(keyId, recoveryText);
       const known = (await keyRing.list()).keys.find((key) => key.keyId === keyId);

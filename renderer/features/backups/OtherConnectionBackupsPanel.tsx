@@ -1,5 +1,6 @@
 // What the stores hold of other connections, with the way to restore it into this one. Shown only while there is something.
 
+import { useState } from 'react';
 import { describeBackedUpUsers } from '../../../shared/backups/users/backed-up-users.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { BackedUpDeployment, RecoveryChoice } from '../../../shared/model/timeline.ts';
@@ -9,6 +10,7 @@ import {
   describeRecoveryOmission,
 } from '../../../shared/timeline/parts.ts';
 import { ButtonLink } from '../../components/Button.tsx';
+import { MissingBackupKey } from '../../components/advice/MissingBackupKey.tsx';
 import { HealthLabel } from '../../components/Health.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { Disclosure, Panel } from '../../components/Screen.tsx';
@@ -25,7 +27,8 @@ export function OtherConnectionBackupsPanel({ sets }: { readonly sets: readonly 
   const say = useViewWords();
   const profileId = useShownProfileId();
   const foreign = sets.filter((set) => set.profileId !== profileId).map(({ id }) => id);
-  const all = usePolledQuery(foreign.length === 0 ? null : profileId, foreign.join(' '), (signal) =>
+  const [importedKeys, setImportedKeys] = useState(0);
+  const all = usePolledQuery(foreign.length === 0 ? null : profileId, [importedKeys, ...foreign].join(' '), (signal) =>
     call('backups.deployments', { profileId }, { signal }),
   );
   const others = all?.filter(({ id }) => id !== profileId) ?? [];
@@ -34,19 +37,20 @@ export function OtherConnectionBackupsPanel({ sets }: { readonly sets: readonly 
     <Panel title={say('recover.title')} aside={<HelpLink task="recover-from-a-store" />}>
       <ul className="stack gap-16">
         {others.map((deployment) => (
-          <Deployment key={deployment.id} deployment={deployment} />
+          <Deployment key={deployment.id} deployment={deployment} onKey={() => setImportedKeys(importedKeys + 1)} />
         ))}
       </ul>
     </Panel>
   );
 }
 
-function Deployment({ deployment }: { readonly deployment: BackedUpDeployment }) {
+function Deployment({ deployment, onKey }: { readonly deployment: BackedUpDeployment; readonly onKey: () => void }) {
   const say = useViewWords();
   const {
     id,
     servers,
     lanes,
+    newest: { isLocked, keyId },
     choices: [first, ...others],
     leavesOut,
     users,
@@ -63,6 +67,7 @@ function Deployment({ deployment }: { readonly deployment: BackedUpDeployment })
             .join(' ')}
         </p>
       </div>
+      {isLocked && keyId !== null && <MissingBackupKey keyId={keyId} onImported={onKey} />}
       {first ? <Choice choice={first} /> : <p>{say('recover.nothing')}</p>}
       {leavesOut.map((omission) => (
         <HealthLabel key={omission.kind} health="attention">

@@ -49,11 +49,9 @@ export function BackupKeyPicker({ draft, change, problems, secrets, changeSecret
         <Button aria-haspopup="dialog" onPress={() => setTask({ kind: 'create' })}>
           {t('key.create')}
         </Button>
-        {here.keystore.available && (
-          <Button kind="quiet" aria-haspopup="dialog" onPress={() => setTask({ kind: 'import' })}>
-            {t('key.import')}
-          </Button>
-        )}
+        <Button kind="quiet" aria-haspopup="dialog" onPress={() => setTask({ kind: 'import' })}>
+          {t('key.import')}
+        </Button>
         {chosen?.isHere === true && (
           <Button kind="quiet" aria-haspopup="dialog" onPress={() => setTask({ kind: 'export', key: chosen })}>
             {t('key.export')}
@@ -121,8 +119,9 @@ function BackupKeyDialog({ task, onClose, onKey }: BackupKeyDialogProps) {
       setMade(recoveryText);
       onKey(keyId, isHere ? null : recoveryText);
     } else if (task.kind === 'import') {
-      const { keyId } = await call('backupKeys.import', { name, recoveryText: typed });
-      onKey(keyId, null);
+      const { keyId, isHere } = await call('backupKeys.import', { name, recoveryText: typed, mayHoldInMemory: true });
+      // As a secret of the connection, blanks would part it into several texts.
+      onKey(keyId, isHere ? null : typed.replaceAll(/\s/g, ''));
     } else if (task.kind === 'check') {
       await call('backupKeys.check', { keyId: task.key.keyId, recoveryText: typed });
       showToast({ health: 'healthy', text: t('key.right') });

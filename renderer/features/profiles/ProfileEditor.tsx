@@ -18,6 +18,7 @@ import { showErrorToast, showToast } from '../../components/toasts.ts';
 import { useAppInfo } from '../../stores/use-app-info.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
+import { goTo } from '../../route.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { closeProfileEditor, selectAndRememberProfile, type ProfileEditorState } from './use-chosen-profile.ts';
 import {
@@ -146,6 +147,8 @@ export function ProfileEditor({ profile, opens }: NonNullable<ProfileEditorState
         showToast({ health: 'healthy', text: t('editor.saved', { name: saved.name }) });
         selectAndRememberProfile(saved.id);
         closeProfileEditor();
+        // Whoever began with the store has come to recover from it.
+        if (profile === null && opens === 'stores') goTo('backups');
       },
       (failure: unknown) => setError(toAppError(failure)),
     );
