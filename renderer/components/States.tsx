@@ -1,6 +1,6 @@
 // What stands where the content would be: its space while it comes, why there is nothing, what failed. And a sentence above it.
 
-import { type ReactNode, Component } from 'react';
+import { type ReactNode, Component, useEffect, useRef } from 'react';
 import type { LucideIcon } from 'lucide-react';
 import type { ErrorData } from '../../shared/errors.ts';
 import type { Health } from '../../shared/model/health.ts';
@@ -123,9 +123,15 @@ export function ErrorNote({ error, onRetry }: Omit<ErrorStateProps, 'action'>) {
   const t = useWords(commonEn);
   const { message, hint } = translateError(error);
   const keyId = missingKeyIdOf(error);
+  const note = useRef<HTMLDivElement>(null);
+  // A dialog's buttons stay in sight while its form scrolls, so their answer may lie outside the visible part.
+  useEffect(() => {
+    if (note.current?.closest('[role=dialog], [role=alertdialog]')) note.current.scrollIntoView({ block: 'nearest' });
+  }, [message]);
   return (
     <div
-      className="flex gap-10 px-12 py-10 border border-danger-line rounded-small bg-critical/8 [&>svg]:mt-3"
+      ref={note}
+      className="flex scroll-my-12 gap-10 px-12 py-10 border border-danger-line rounded-small bg-critical/8 [&>svg]:mt-3"
       role="alert"
     >
       <HealthIcon health="critical" decorative />

@@ -122,6 +122,7 @@ function LoadedEditor({
   const save = async (): Promise<void> => {
     if (!runbook || !canSave) return;
     setSaving(true);
+    setError(undefined);
     try {
       if (!(await policy.save(confirmation))) return setSaving(false);
       const submitted = scheduleDraftToSubmit(draft, runbook);

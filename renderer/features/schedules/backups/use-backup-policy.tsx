@@ -39,7 +39,7 @@ export function useBackupPolicy(
   const [isTicked, setTicked] = useState<boolean>();
   const [typed, setTyped] = useState<Readonly<Record<string, string>>>({});
   const [consent, setConsent] = useState(EMPTY_LOOSENING_CONSENT);
-  const encryption = usePolicyEncryption(row?.profile, isNew);
+  const encryption = usePolicyEncryption(row, isNew);
   if (!row || row.fromLab || draft.runbookId !== 'backup.take')
     return { fields: null, isValid: true, changesRetention: false, save: async () => true };
 
@@ -120,7 +120,7 @@ export function useBackupPolicy(
       </>
     ),
     async save(confirmation) {
-      const encrypted = await encryption.prepare(profile.id);
+      const encrypted = await encryption.prepare();
       if (encrypted === null) return false;
       const saved = { ...changed, ...encrypted };
       if (!isJsonEqual(saved, profile))
