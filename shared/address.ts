@@ -67,3 +67,22 @@ const FORMS = {
 export function detectAddressFormat(address: string): keyof typeof FORMS | null {
   return (Object.keys(FORMS) as (keyof typeof FORMS)[]).find((form) => FORMS[form].test(address)) ?? null;
 }
+
+/**
+ * The addresses that stand on one line, after `cleanPastedAddress`. The URLs of one Redis and a list of servers are one address each, and
+ * a command line has its own URL.
+ */
+export function splitAddresses(line: string): readonly string[] {
+  const first = detectAddressFormat(line);
+  if (first === null || first === 'command-line' || first === 'option-list') return [line];
+  for (const { 0: gap, index } of line.matchAll(/[\s,;]+/g)) {
+    const rest = line.slice(index + gap.length);
+    const next = detectAddressFormat(rest);
+    const isOther =
+      next === 'servers'
+        ? first !== 'servers' && gap.trim() === '' && !rest.includes('@')
+        : next === 'mongo-url' || (next === 'redis-url' && first !== next) || (next === 'command-line' && /\s/.test(gap));
+    if (isOther) return [line.slice(0, index), ...splitAddresses(rest)];
+  }
+  return [line];
+}

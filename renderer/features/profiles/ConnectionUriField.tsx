@@ -3,7 +3,7 @@
 
 import { flushSync } from 'react-dom';
 import { useState, type ClipboardEvent } from 'react';
-import { detectAddressFormat, cleanPastedAddress } from '../../../shared/address.ts';
+import { detectAddressFormat, cleanPastedAddress, splitAddresses } from '../../../shared/address.ts';
 import type { ParsedConnectionUri } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { Button } from '../../components/Button.tsx';
@@ -28,17 +28,19 @@ export function useConnectionUriParser(onRead: (found: ParsedConnectionUri) => v
   const [answer, setAnswer] = useState<ParsedConnectionUri | AppError>();
   const [typed, setTyped] = useState('');
   const take = (found: ParsedConnectionUri): void => {
-    setAnswer({ ...found, password: null, sentinelPassword: '' });
+    setAnswer(summaryOf([found]));
     onRead(found);
   };
   const read = (address: string): Promise<boolean> =>
-    call('profiles.readAddress', { address }).then(
-      (found) => {
+    readAddresses(address).then(
+      (all) => {
+        const asking = all.find(({ hasBareLogin }) => hasBareLogin);
         flushSync(() => {
           setTyped('');
-          (found.hasBareLogin ? setAnswer : take)(found);
+          for (const found of all) if (found !== asking) onRead(found);
+          setAnswer(asking ?? summaryOf(all));
         });
-        return !found.hasBareLogin;
+        return asking === undefined;
       },
       (failure: unknown) => {
         setAnswer(toAppError(failure));
@@ -59,6 +61,19 @@ export function useConnectionUriParser(onRead: (found: ParsedConnectionUri) => v
       void read(pasted);
     },
   };
+}
+
+/** A line may hold one address of each database. The engine refuses any other line with several. */
+async function readAddresses(line: string): Promise<readonly ParsedConnectionUri[]> {
+  const read = (address: string) => call('profiles.readAddress', { address });
+  const addresses = splitAddresses(cleanPastedAddress(line));
+  const both = addresses.length === 2 ? await Promise.all(addresses.map(read)) : [];
+  return both.some(({ redis }) => redis) && both.some(({ mongo }) => mongo) ? both : [await read(line)];
+}
+
+/** Without the passwords. */
+function summaryOf(all: readonly ParsedConnectionUri[]): ParsedConnectionUri {
+  return { ...all[0], ...all[1], unused: all.flatMap(({ unused }) => unused), password: null, sentinelPassword: '' };
 }
 
 /** A login, an option or a flag may be followed by a password. */
@@ -117,10 +132,10 @@ function BareLogin({ found, take }: { readonly found: ParsedConnectionUri } & Pi
 
 function Filled({ found }: { readonly found: ParsedConnectionUri }) {
   const t = useWords(en);
-  const kind = t(found.mongo ? 'editor.mongo' : 'editor.redis');
+  const kinds = (['mongo', 'redis'] as const).filter((kind) => found[kind]);
   return (
     <p className="small">
-      {t('editor.addressRead', { kind })}{' '}
+      {kinds.map((kind) => t('editor.addressRead', { kind: t(`editor.${kind}`) })).join(' ')}{' '}
       {found.unused.length > 0 && t('editor.addressUnused', { options: found.unused.join(', ') })}
     </p>
   );

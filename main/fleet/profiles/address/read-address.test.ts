@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assert as holds, asyncProperty, constantFrom, property, shuffledSubarray, string } from 'fast-check';
+import { splitAddresses } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { DnsResolver } from './mongo-url.ts';
 import { parseConnectionString } from './read-address.ts';
@@ -272,4 +273,21 @@ test('an address of Sentinels, as Lettuce and others write it', async () => {
   assert.deepEqual(secure.redis?.tls, {});
   assert.deepEqual([secure.redis?.database, secure.unused], [2, ['timeout']]);
   await assert.rejects(parseConnectionString('redis-sentinel://:secret@a:26379'), { code: 'bad_request' });
+});
+
+test('a second address on the line is never read as a part of the first', async () => {
+  const [mongo, redis] = ['mongodb://a:1/?replicaSet=rs0', 'redis://:pw@b:2'];
+  for (const addresses of [
+    [mongo, redis],
+    [redis, mongo],
+    [mongo, mongo],
+    [mongo, 'b:2'],
+    [mongo, 'redis-cli -u redis://b:2'],
+    ['a:1', redis],
+  ]) {
+    assert.deepEqual(splitAddresses(addresses.join('  ')), addresses);
+    await assert.rejects(parseConnectionString(addresses.join(' '), dns), { id: 'fleet.several-addresses' });
+  }
+  for (const one of ['redis://a:1 redis://b:2', 'a:1 b:2', 'mongodb://a:1,b:2/', 'mongosh mongodb://a:1', 'redis://:p w:1@a:1'])
+    assert.deepEqual(splitAddresses(one), [one]);
 });

@@ -2,7 +2,7 @@
 // or the path of a socket. Each part is used, refused by name, or listed as unused. An address holds a password, so no error quotes a value.
 
 import { resolveSrv, resolveTxt } from 'node:dns/promises';
-import { detectAddressFormat, cleanPastedAddress, parseAddress } from '../../../../shared/address.ts';
+import { detectAddressFormat, cleanPastedAddress, parseAddress, splitAddresses } from '../../../../shared/address.ts';
 import type { ParsedConnectionUri } from '../../../../shared/contract/fleet.ts';
 import { isJsonEqual } from '../../../../shared/wire/same.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -18,6 +18,7 @@ export async function parseConnectionString(
   names: DnsResolver = { resolveSrv, resolveTxt },
 ): Promise<ParsedConnectionUri> {
   const address = cleanPastedAddress(typed);
+  if (splitAddresses(address).length > 1) throw appError('bad_request', 'fleet.several-addresses');
   switch (detectAddressFormat(address)) {
     case 'mongo-url':
       return parseMongoUrl(address, [], names);
