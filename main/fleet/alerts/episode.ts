@@ -172,7 +172,8 @@ function standingOf(
   return { level, sinceMs: isWorse ? nowMs : before.sinceMs };
 }
 
-const isOver = ({ goneMs }: NotifiedProblem, nowMs: number): boolean => goneMs !== null && nowMs - goneMs >= WELL_MS;
+const isOver = ({ goneMs }: NotifiedProblem, { nowMs, isSingleReading }: AlertObservation): boolean =>
+  goneMs !== null && (isSingleReading === true || nowMs - goneMs >= WELL_MS);
 
 /** No problem is found in an area that cannot be read, and no value on a server that is down. What was wrong there is not over. */
 function isUnreadable({ area, subject, measured }: Problem, problems: AlertObservation['problems']): boolean {
@@ -187,8 +188,9 @@ function isUnreadable({ area, subject, measured }: Problem, problems: AlertObser
 function withGone(
   episode: AlertEpisode,
   { beganMs }: AlertTrackingState,
-  { problems, nowMs, isUnlisted, lacksEvidence, isSingleReading }: AlertObservation,
+  seen: AlertObservation,
 ): AlertEpisode {
+  const { problems, nowMs, isUnlisted, lacksEvidence, isSingleReading } = seen;
   // Outside a cluster, a primary forgets a dead replica at once, so a console that has started since cannot find it.
   const isStillMissing = ({ problem, atMs, goneMs }: NotifiedProblem): boolean =>
     atMs < beganMs &&
@@ -199,10 +201,10 @@ function withGone(
     isUnlisted(problem);
   const notified = episode.told.map((each) => {
     const isGone = !(each.problem.id in problems) && !isUnreadable(each.problem, problems) && !isStillMissing(each);
-    const goneMs = isSingleReading ? nowMs - WELL_MS : (each.goneMs ?? Math.max(nowMs, beganMs + SETTLES_MS));
+    const goneMs = each.goneMs ?? (isSingleReading ? nowMs : Math.max(nowMs, beganMs + SETTLES_MS));
     return { ...each, goneMs: isGone && !lacksEvidence?.(each.problem) ? goneMs : null };
   });
-  return { ...episode, told: notified.filter((each) => each.named || !isOver(each, nowMs)) };
+  return { ...episode, told: notified.filter((each) => each.named || !isOver(each, seen)) };
 }
 
 type Next = readonly [AlertEpisode | null, AlertEpisodeMessage | null];
@@ -316,14 +318,15 @@ const openProblemsOf = ({ told }: AlertEpisode): readonly Problem[] =>
  * Every headline gets its end. An effect that outlasts it becomes the headline, but the end of a bad night waits until its backups are made
  * up for. Null if nothing is ending.
  */
-function end(before: AlertEpisode, isLast: boolean, { nowMs, mayTell }: AlertObservation): Next | null {
+function end(before: AlertEpisode, isLast: boolean, seen: AlertObservation): Next | null {
+  const { mayTell } = seen;
   const { told: notified } = before;
   const here = notified.filter(({ goneMs }) => goneMs === null);
   if (here.length === 0) {
-    if (!notified.every((each) => isOver(each, nowMs)) || !mayTell(before.level)) return [before, null];
+    if (!notified.every((each) => isOver(each, seen)) || !mayTell(before.level)) return [before, null];
     return [null, { news: isLast ? 'over' : 'ended', cause: before.cause, episode: before }];
   }
-  const ended = notified.find((each) => isOver(each, nowMs))?.problem;
+  const ended = notified.find((each) => isOver(each, seen))?.problem;
   if (ended === undefined || !mayTell(levelOf(ended))) return null;
   const cause = unresolvedNotifiedProblem(notified)!;
   const level = here.some(({ problem }) => isPage(problem)) ? 'page' : 'notify';

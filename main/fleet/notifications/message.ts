@@ -69,7 +69,9 @@ export function scheduleResultMessage(result: ScheduleResult, language: Language
   const words = WORDS[language];
   const { outcome, profileName } = result;
   const runbook = cut(say(result.texts[language] ?? result.texts.en ?? {}, result.runbookTitle, language));
-  const verdict = words[`result.${outcome.result}`];
+  // The message names what is missing, so it need not send the reader to the run.
+  const isNamed = outcome.result === 'incomplete' && causeOf(result, language) !== undefined;
+  const verdict = isNamed ? words.incomplete : words[`result.${outcome.result}`];
   const error = outcome.error && localiseError(outcome.error, language);
   const lines: (readonly [string, string])[] = [
     [words.runbook, `${runbook} (${result.runbookId})`],
@@ -97,7 +99,8 @@ export function scheduleWebhookPayload(result: ScheduleResult): Readonly<Record<
   const { outcome } = result;
   return {
     event: outcome.scheduleId === TEST ? 'test' : 'schedule.result',
-    text: scheduleResultMessage(result, 'en').subject,
+    // A chat shows nothing but this key.
+    text: oneLine([scheduleResultMessage(result, 'en').subject, causeOf(result, 'en')].filter(Boolean).join('. ')),
     schedule: { id: outcome.scheduleId, name: result.scheduleName },
     runbook: { id: result.runbookId, title: cut(say(result.texts.en ?? {}, result.runbookTitle)) },
     profile: { id: result.profileId, name: result.profileName },
@@ -115,6 +118,11 @@ export function scheduleWebhookPayload(result: ScheduleResult): Readonly<Record<
     ...(outcome.result === 'incomplete' && { missing: missingParts(result, 'en') }),
     ...(result.alert && { alert: result.alert }),
   };
+}
+
+function causeOf(result: ScheduleResult, language: Language): string | undefined {
+  const { error } = result.outcome;
+  return error ? cut(localiseError(error, language).message) : missingParts(result, language)[0];
 }
 
 function missingParts({ missing = [], texts }: ScheduleResult, language: Language): readonly string[] {

@@ -61,9 +61,13 @@ test('a channel that only the schedules name hears of the failure and of its end
   edit(t, 'notifications.json', ({ settings }) => (settings.alerts.channels = []));
   notifyBy(t, { on: 'failure', channels: ['webhook'] });
   await s3.kill();
-  assert.deepEqual(await eventsAt('02:00', '02:11', '05:30'), ['incomplete']);
+  const [failed, ...rest] = await messagesAt('02:00', '02:11', '05:30');
+  assert.deepEqual([failed.result, rest], ['incomplete', []]);
+  assert.match(failed.text, /^Incomplete: Take a backup .*store s3.*cannot be reached/);
   await s3.restart();
-  assert.deepEqual(await eventsAt('12:11'), ['alert.over']);
+  const [over, ...more] = await messagesAt('12:11');
+  assert.deepEqual([over.event, more], ['alert.over', []]);
+  assert.match(over.text, /resolved after 10 h 1[01] min/);
 });
 
 test('a schedule whose rule is always reports every result', async (t) => {
