@@ -313,3 +313,14 @@ test('a backup is held for another store as far as that would keep it, and as th
   assert.deepEqual(withRoom(100), [false, 'awaited/', 'awaited/', '/']);
   assert.deepEqual(withRoom(99), [false, 'awaited/', '/away', '/']);
 });
+
+test('a backup that may be another deployment’s takes the place of none of its own', () => {
+  const own = [setOf({ daysAgo: 3, verified: true }), setOf({ daysAgo: 4, verified: true, proven: true })];
+  const doubted: BackupSet = { ...setOf({ daysAgo: 1, verified: true, proven: true }), ownership: 'presumed' };
+  const stores = [{ kind: 'local', id: 'here', folder: '/here', keep: { count: 1 } }] as const;
+  const [{ fates }] = evaluateRetention({ id: 'orders', stores }, [doubted, ...own], [], NOW_MS);
+  assert.deepEqual(
+    fates.map(({ keptBy }) => keptBy),
+    [['presumed'], ['count', 'newest', 'verified'], ['proven']],
+  );
+});

@@ -16,6 +16,7 @@ import type { ReplStreamSlice } from '../model/redis-coverage.ts';
 import { redisBaseBackups, computeRedisPitrCoverage } from './redis-coverage.ts';
 import { findRetentionHolds, isBackupSizeAccepted, flagShrunkenBackups, type RetentionHold } from './shrink.ts';
 import { isAwaitedBy } from './stores/holes.ts';
+import { isKnownOwn } from './stores/own-sets.ts';
 
 /** What a set stays for: a part of the store's rule, or because it must not be lost. */
 export type RetentionReason = 'days' | 'count' | 'daily' | 'weekly' | 'monthly' | 'yearly' | RetentionGuard;
@@ -127,7 +128,9 @@ function knownOf(
     .filter((set) => set.profileId === profileId)
     .sort((a, b) => b.startedMs - a.startedMs || (a.id < b.id ? 1 : -1));
   const databases = DATABASE_KINDS.filter((database) => profile[database] !== undefined);
-  const proofs = own.filter((set) => set.copies.some((copy) => copy.proven !== null && isSound(copy)));
+  const proofs = own.filter(
+    (set) => isKnownOwn(set) && set.copies.some((copy) => copy.proven !== null && isSound(copy)),
+  );
   const proven = [
     proofs[0],
     ...databases.map((database) => proofs.find((set) => set[database] !== null && !set.isAdopted)),
@@ -151,7 +154,7 @@ export function copiesAwaitedBy(
 }
 
 function wantedCopies(storeId: string, rule: RetentionPolicy | undefined, known: Known): readonly BackupSet[] {
-  const awaited = known.own.filter((set) => set.ownership === 'own' && isAwaitedBy(set, storeId));
+  const awaited = known.own.filter((set) => isKnownOwn(set) && isAwaitedBy(set, storeId));
   if (rule === undefined || awaited.length === 0) return awaited;
   const asIfCopied = known.own.flatMap((set) =>
     awaited.includes(set) ? { set, copy: set.copies[0]! } : heldIn(storeId, [set]),
@@ -264,8 +267,8 @@ function keepersOf(held: readonly Held[], rule: RetentionPolicy, known: Known): 
     for (const each of new Set(found)) if (each) kept.get(each.set.id)?.push(by);
   };
   const withId = (id: string | null | undefined) => held.filter(({ set }) => set.id === id);
-  // What is known to be damaged takes nobody's place; only its days keep it, to be looked at.
-  const sound = held.filter(({ copy }) => isSound(copy));
+  // What is known to be damaged takes nobody's place; only its days keep it, to be looked at. Nor does what may be another deployment's.
+  const sound = held.filter(({ set, copy }) => isSound(copy) && isKnownOwn(set));
   // The rule also applies to each side by itself: neither a set of Redis alone nor an adopted dump takes the place of a backup of MongoDB.
   const takenOf = (database: DatabaseKind) => sound.filter(({ set }) => set[database] !== null && !set.isAdopted);
   const fromEach = (choose: (series: readonly Held[]) => readonly (Held | undefined)[]) =>
@@ -317,7 +320,7 @@ function keepersOf(held: readonly Held[], rule: RetentionPolicy, known: Known): 
   keep('accepted', neededAcceptances(going, known));
   keep(
     'presumed',
-    going.filter(({ set }) => set.ownership !== 'own'),
+    going.filter(({ set }) => !isKnownOwn(set)),
   );
   return kept;
 }

@@ -1,6 +1,7 @@
 // Whose a backup is, as the screen and the command line say it.
 
-import type { BackupSet } from '../model/backup.ts';
+import { isOwnerInDoubt } from '../backups/stores/own-sets.ts';
+import type { BackupSet, BackupsState } from '../model/backup.ts';
 import { someOf, type Text } from '../text.ts';
 import { viewText } from './view.ts';
 
@@ -15,4 +16,11 @@ export function describeOwnershipDoubt(sets: readonly BackupSet[]): Text {
 export function backupOwnershipLabels({ ownership, profileId }: BackupSet): readonly Text[] {
   if (ownership === 'own') return [];
   return [ownership === 'other' ? viewText('owner.label.other', { name: profileId }) : viewText('owner.label.doubt')];
+}
+
+/** What the stores hold where no full backup is known to be this deployment's. */
+export function whyNoOwnBackup({ sets, rescued }: BackupsState): 'doubt' | 'others' | 'rescued' | 'none' {
+  const all = Object.values(sets);
+  if (all.length > 0) return all.some(isOwnerInDoubt) ? 'doubt' : 'others';
+  return rescued ? 'rescued' : 'none';
 }

@@ -108,3 +108,11 @@ test('without a set there are reasons, not zeros', () => {
   const facts = factWords(Object.values(backupFacts(backupsWith([backupSet()]), FINISHED_MS + 60_000)));
   assert.deepEqual([facts['since the last backup'], facts['verified'], facts['proven']], ['1 min', '1 / 1', '0 / 1']);
 });
+
+test('a backup whose owner is in doubt is neither promised nor counted', () => {
+  const doubted = backupSet({ ownership: 'presumed', proven: { atMs: FINISHED_MS, by: 'x', tookMs: 1 } });
+  assert.match(promise([doubted]).join(' '), /^unknown No backup is known to be this deployment’s/);
+  const { last, verified } = backupFacts(backupsWith([doubted]), FINISHED_MS);
+  assert.deepEqual([last.value, words(verified.value)], [null, '0 / 0']);
+  assert.match(words(last.missing), /owner .* is not known/);
+});

@@ -37,8 +37,8 @@ import {
   type CellDisplayValue,
   type ViewTextKey,
 } from './view.ts';
-import { backupsOfDeployment } from '../backups/stores/own-sets.ts';
-import { backupOwnershipLabels } from './backup-ownership.ts';
+import { isKnownOwn } from '../backups/stores/own-sets.ts';
+import { backupOwnershipLabels, whyNoOwnBackup } from './backup-ownership.ts';
 
 /** All sets are listed. Only those in `own` are promised. */
 export function backupsView(state: BackupsState, nowMs: number, proofDays: number, own: readonly BackupSet[]) {
@@ -78,13 +78,10 @@ export function describeRestorability(
   proofDays: number,
   own: readonly BackupSet[],
 ): Restorable {
-  const sorted = sortBackupsNewestFirst(own);
+  const sorted = sortBackupsNewestFirst(own.filter(isKnownOwn));
   const [newest] = sorted;
-  if (newest === undefined) {
-    const isUnread = hasUnreadStore(state);
-    const absent = Object.keys(state.sets).length === 0 ? 'promise.none' : 'promise.others';
-    return { health: 'unknown', words: [viewText(isUnread ? 'promise.unread' : absent)] };
-  }
+  if (newest === undefined)
+    return { health: 'unknown', words: [viewText(`promise.${hasUnreadStore(state) ? 'unread' : whyNoOwnBackup(state)}`)] };
   const elsewhere = databaseOnlyInOlderBackup(sorted);
   if (elsewhere === null) return describeNewest(sorted, nowMs, proofDays);
 
@@ -275,7 +272,7 @@ export function rtoView({ state, objectiveMs, estimateMs, leastMs }: RtoStatus) 
 
 /** All of them in a few figures. */
 export function backupFacts(state: BackupsState, nowMs: number) {
-  const sets = sortBackupsNewestFirst(backupsOfDeployment(state));
+  const sets = sortBackupsNewestFirst(Object.values(state.sets).filter(isKnownOwn));
   const stores = Object.values(state.stores);
   const { count, verified, proven, damaged } = countBackupsByTrust(sets);
   const age = (times: readonly number[]): number | null =>
@@ -286,7 +283,7 @@ export function backupFacts(state: BackupsState, nowMs: number) {
       title: viewText('backup.last'),
       value: age(sets.map(({ finishedMs }) => finishedMs)),
       as: 'ms',
-      missing: viewText(isUnread ? 'backup.unread' : 'backup.never'),
+      missing: viewText(isUnread ? 'backup.unread' : whyNoOwnBackup(state) === 'doubt' ? 'backup.doubt' : 'backup.never'),
     },
     lastProven: {
       title: viewText('backup.lastProven'),

@@ -1,6 +1,6 @@
 // Says whether one could rely on the newest set, on top of the Backups screen, with the way to prove it anew and how long a proof counts.
 
-import { backupsOfDeployment } from '../../../shared/backups/stores/own-sets.ts';
+import { backupsOfDeployment, isKnownOwn } from '../../../shared/backups/stores/own-sets.ts';
 import { sortBackupsNewestFirst, type BackupsState } from '../../../shared/model/backup.ts';
 import { DEFAULT_SETTINGS } from '../../../shared/model/settings.ts';
 import { describeRestorability } from '../../../shared/views/backups.ts';
@@ -21,7 +21,7 @@ const DAYS = [1, 3, 7, 14, 30, 90];
 export function BackupReliabilityPanel({ state }: { readonly state: BackupsState }) {
   const t = useWords(en);
   const { proofDays } = useSettings() ?? DEFAULT_SETTINGS;
-  const [newest] = sortBackupsNewestFirst(backupsOfDeployment(state));
+  const [newest] = sortBackupsNewestFirst(Object.values(state.sets).filter(isKnownOwn));
   const choices = DAYS.includes(proofDays) ? DAYS : [...DAYS, proofDays].sort((a, b) => a - b);
   return (
     <section className={styles.promise} aria-label={t('promise.title')}>

@@ -26,7 +26,7 @@ import styles from './BackupsScreen.module.css';
 import { OtherConnectionBackupsPanel } from './OtherConnectionBackupsPanel.tsx';
 import { EditConnectionButton, FirstStore } from '../profiles/first-store/FirstStore.tsx';
 import { BackupSchedules } from '../schedules/backups/BackupSchedules.tsx';
-import { isBackupOfDeployment } from '../../../shared/backups/stores/own-sets.ts';
+import { isKnownOwn } from '../../../shared/backups/stores/own-sets.ts';
 import { OwnershipQuestions } from './OwnershipQuestions.tsx';
 
 export function BackupsScreen() {
@@ -77,7 +77,7 @@ function Backups({ state }: { readonly state: BackupsState }) {
   const retention = useBackupRetention(sets);
   const profileId = useShownProfileId();
   const ownSets = sets.filter((set) => set.profileId === profileId);
-  const hasOwn = ownSets.length > 0;
+  const hasOwn = ownSets.some(isKnownOwn);
   const asked = parameters['set'];
   const selected = asked === undefined ? (ownSets[0] ?? sets[0]) : (state.sets[asked] ?? state.rescued?.[asked]);
   const isUnread = hasUnreadStore(state);
@@ -91,7 +91,7 @@ function Backups({ state }: { readonly state: BackupsState }) {
       <div className={styles.top}>
         <BackupSummaryPanel
           state={state}
-          sets={sets.filter(isBackupOfDeployment)}
+          sets={sets.filter(isKnownOwn)}
           selectedId={selected?.id}
           onSelect={select}
         />

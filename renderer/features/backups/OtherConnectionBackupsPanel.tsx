@@ -1,6 +1,7 @@
-// What the stores hold of other connections, with the way to restore it into this one. Shown only while there is something.
+// What the stores hold of other deployments, with the way to restore it into this one. Shown only while there is something.
 
 import { useState } from 'react';
+import { isKnownOwn } from '../../../shared/backups/stores/own-sets.ts';
 import { describeBackedUpUsers } from '../../../shared/backups/users/backed-up-users.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { BackedUpDeployment, RecoveryChoice } from '../../../shared/model/timeline.ts';
@@ -26,12 +27,15 @@ import en from './en.json';
 export function OtherConnectionBackupsPanel({ sets }: { readonly sets: readonly BackupSet[] }) {
   const say = useViewWords();
   const profileId = useShownProfileId();
-  const foreign = sets.filter((set) => set.profileId !== profileId).map(({ id }) => id);
+  // Backups in doubt may be listed under this connection's id. Until it has one of its own, they are what can be recovered.
+  const hasOwn = sets.some((set) => set.profileId === profileId && isKnownOwn(set));
+  const isForeign = (source: string): boolean => source !== profileId || !hasOwn;
+  const foreign = sets.filter((set) => isForeign(set.profileId)).map(({ id }) => id);
   const [importedKeys, setImportedKeys] = useState(0);
   const all = usePolledQuery(foreign.length === 0 ? null : profileId, [importedKeys, ...foreign].join(' '), (signal) =>
     call('backups.deployments', { profileId }, { signal }),
   );
-  const others = all?.filter(({ id }) => id !== profileId) ?? [];
+  const others = all?.filter(({ id }) => isForeign(id)) ?? [];
   if (others.length === 0) return null;
   return (
     <Panel title={say('recover.title')} aside={<HelpLink task="recover-from-a-store" />}>

@@ -12,6 +12,8 @@ export function backupsOfDeployment({ sets }: Pick<BackupsState, 'sets'>): reado
 
 export const isBackupOfDeployment = ({ ownership }: Marked): boolean => ownership === 'own' || ownership === 'presumed';
 
+export const isKnownOwn = ({ ownership }: Marked): boolean => ownership === 'own';
+
 /** True until somebody has run `backup.claim` for it. */
 export const isOwnerInDoubt = ({ ownership }: Marked): boolean => ownership === 'presumed' || ownership === 'unclear';
 

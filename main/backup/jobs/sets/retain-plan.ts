@@ -16,7 +16,7 @@ import { OPLOG_STORE_FOLDER, REDIS_STREAM_STORE_FOLDER } from '../../catalogue.t
 import { type StoreRetentionDecision } from '../../stores/retention-decisions.ts';
 import type { JobContext } from '../../context.ts';
 import type { RetainWords } from '../word-keys.ts';
-import { isOwnerInDoubt } from '../../../../shared/backups/stores/own-sets.ts';
+import { isKnownOwn, isOwnerInDoubt } from '../../../../shared/backups/stores/own-sets.ts';
 
 const text = textsOf<RetainWords>();
 
@@ -75,9 +75,11 @@ export async function retentionWarnings(
   decisions: readonly StoreRetentionDecision[],
 ): Promise<readonly Text[]> {
   const all = await backups.list();
-  const own = all.filter(({ profileId }) => profileId === profile.id);
-  const others = [...new Set(all.filter((set) => !isOwnerInDoubt(set)).map(({ profileId }) => profileId))].filter(
-    (id) => id !== profile.id,
+  const own = all.filter((set) => set.profileId === profile.id && isKnownOwn(set));
+  const sources = new Set(all.filter((set) => !isOwnerInDoubt(set)).map(({ profileId }) => profileId));
+  const { namesakes = [], others = [] } = Object.groupBy(
+    [...sources].filter((id) => id !== profile.id),
+    (id) => (id.startsWith(`${profile.id}@`) ? 'namesakes' : 'others'),
   );
   const going = new Set(decisions.flatMap(({ store, goes }) => goes.map(({ set }) => `${store.id}/${set.id}`)));
   const isLost = ({ id, copies }: (typeof own)[number]): boolean =>
@@ -104,6 +106,7 @@ export async function retentionWarnings(
       ),
     ]),
     ...(going.size > 0 && own.every(({ proven }) => proven === null) ? [text('warning.neverProven')] : []),
+    ...(namesakes.length > 0 ? [text('warning.namesakes', { deployments: someOf(namesakes) })] : []),
     ...(others.length > 0 ? [text('warning.others', { connections: someOf(others) })] : []),
   ];
 }
