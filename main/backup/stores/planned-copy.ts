@@ -30,6 +30,8 @@ export function noOwnBackupError(sets: readonly Pick<BackupSet, 'id' | 'profileI
   const unclear = sets.find(({ ownership }) => ownership === 'unclear');
   if (unclear) return appError('not_found', 'backup.owner-unclear', { set: unclear.id, from: unclear.profileId });
   const others = [...new Set(sets.flatMap((set) => (isRescueBackup(set) ? [] : set.profileId)))];
+  if (others.length === 0 && sets.length > 0)
+    return appError('not_found', 'backup.only-rescue-backups', { set: sets[0]!.id });
   const advice = others.length > 0 ? ({ advice: 'backup.others-have-backups.hint' } as const) : {};
   return appError('not_found', 'backup.profile-no-backup-set-yet', { others: someOf(others) }, advice);
 }

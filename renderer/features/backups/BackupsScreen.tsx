@@ -48,7 +48,7 @@ export function BackupsScreen() {
           hasStore && (
             <>
               <EditConnectionButton opens="stores" />
-              {Boolean(sets?.length) && (
+              {Boolean(sets?.length || stream.data?.rescued) && (
                 <ButtonLink href={href('runbooks', 'backup.restore')}>{t('restoreAny')}</ButtonLink>
               )}
               <ButtonLink kind="primary" href={href('runbooks', 'backup.take')}>
@@ -74,12 +74,13 @@ function Backups({ state }: { readonly state: BackupsState }) {
   const say = useViewWords();
   const { parameters } = useRoute();
   const sets = sortBackupsNewestFirst(Object.values(state.sets));
+  const rescued = sortBackupsNewestFirst(Object.values(state.rescued ?? {}));
   const retention = useBackupRetention(sets);
   const profileId = useShownProfileId();
   const ownSets = sets.filter((set) => set.profileId === profileId);
   const hasOwn = ownSets.some(isKnownOwn);
   const asked = parameters['set'];
-  const selected = asked === undefined ? (ownSets[0] ?? sets[0]) : (state.sets[asked] ?? state.rescued?.[asked]);
+  const selected = asked === undefined ? (ownSets[0] ?? sets[0] ?? rescued[0]) : (state.sets[asked] ?? state.rescued?.[asked]);
   const isUnread = hasUnreadStore(state);
   const select = (id: string): void => goTo('backups', undefined, { set: id });
   return (
@@ -97,8 +98,8 @@ function Backups({ state }: { readonly state: BackupsState }) {
         />
         <BackupStoreList stores={Object.values(state.stores)} retention={retention} />
       </div>
-      {sets.length === 0 ? (
-        <Panel fill>
+      {sets.length === 0 && (
+        <Panel fill={rescued.length === 0}>
           <EmptyState
             icon={<Archive size={22} />}
             title={t(isUnread ? 'empty.unread' : 'empty.title')}
@@ -111,25 +112,25 @@ function Backups({ state }: { readonly state: BackupsState }) {
             }
           />
         </Panel>
-      ) : (
+      )}
+      {sets.length + rescued.length > 0 && (
         <div className={styles.sets}>
-          <Panel title={say('backup.sets')} aside={<ImportLinks />} className={styles.table}>
-            <BackupTable sets={sets} retention={retention} selectedId={selected?.id} onSelect={select} />
-          </Panel>
+          <div className="stack gap-14">
+            {sets.length > 0 && (
+              <Panel title={say('backup.sets')} aside={<ImportLinks />} className={styles.table}>
+                <BackupTable sets={sets} retention={retention} selectedId={selected?.id} onSelect={select} />
+              </Panel>
+            )}
+            {rescued.length > 0 && (
+              <Panel title={say('backup.rescued')}>
+                <BackupTable sets={rescued} retention={[]} selectedId={selected?.id} onSelect={select} showsIds />
+              </Panel>
+            )}
+          </div>
           <div className={styles.inspector}>
             <BackupInspector set={selected} retention={retention} />
           </div>
         </div>
-      )}
-      {state.rescued && (
-        <Panel title={say('backup.rescued')}>
-          <BackupTable
-            sets={sortBackupsNewestFirst(Object.values(state.rescued))}
-            retention={[]}
-            selectedId={selected?.id}
-            onSelect={select}
-          />
-        </Panel>
       )}
       {hasOwn && <OtherConnectionBackupsPanel sets={sets} />}
     </div>

@@ -3,6 +3,7 @@
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { StoreRetention } from '../../../../shared/backups/retention.ts';
 import { BACKUP_COLUMNS, backupTableRows, backupStatusSummary } from '../../../../shared/views/backups.ts';
+import { Code } from '../../../components/Code.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
 import { useNow } from '../../../stores/now-store.ts';
@@ -18,9 +19,10 @@ export interface BackupTableProps {
   readonly retention: readonly StoreRetention[];
   readonly selectedId: string | undefined;
   readonly onSelect: (id: string) => void;
+  readonly showsIds?: boolean;
 }
 
-export function BackupTable({ sets, retention, selectedId, onSelect }: BackupTableProps) {
+export function BackupTable({ sets, retention, selectedId, onSelect, showsIds = false }: BackupTableProps) {
   const t = useWords(en);
   return (
     <ViewTable
@@ -38,7 +40,7 @@ export function BackupTable({ sets, retention, selectedId, onSelect }: BackupTab
             aria-pressed={id === selectedId}
             onClick={() => onSelect(id)}
           >
-            {finished}
+            {showsIds ? <Code>{id}</Code> : finished}
           </button>
         ),
         trust: (set) => <BackupStatusLabel set={set} />,
