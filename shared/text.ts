@@ -86,9 +86,16 @@ export interface TextFormatOptions {
   readonly when?: (ms: number) => string;
   /** Rewrites a value that the engine gave as a time in UTC. */
   readonly zoned?: (ms: number) => string;
+  /** In Arabic, no line breaks inside a date: its halves would stand at opposite ends of two lines. */
+  readonly joinsDates?: boolean;
 }
 
 const UTC_TIME = /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d(?:\.\d{3})?) UTC$/;
+
+/** Forms read a date with word joiners and no-break spaces as they read any other. */
+function withUnbrokenDate(value: string): string {
+  return /^\d{4}-\d\d-\d\d \d/.test(value) ? value.replaceAll('-', '-\u2060').replaceAll(' ', '\u00a0') : value;
+}
 
 function inZone(value: string, { zoned }: TextFormatOptions): string {
   const [, day, time] = (zoned && UTC_TIME.exec(value)) || [];
@@ -118,10 +125,8 @@ export function say(
     if (format === 'words') return String(value);
     if (typeof value === 'number' && isCountableNoun(format))
       return formatCountWithNoun(value, format, language, manner);
-    return bidiIsolate(
-      typeof value === 'number' ? formatFigure(value, format, language, manner) : inZone(value, manner),
-      language,
-    );
+    const said = typeof value === 'number' ? formatFigure(value, format, language, manner) : inZone(value, manner);
+    return bidiIsolate(language === 'ar' && manner.joinsDates ? withUnbrokenDate(said) : said, language);
   });
 }
 

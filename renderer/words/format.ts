@@ -28,6 +28,7 @@ export const SCREEN_FORMAT_OPTIONS: TextFormatOptions = {
   groupMark: THIN_SPACE,
   when: formatTimeOrDateTime,
   zoned: formatZonedTime,
+  joinsDates: true,
 };
 
 export function formatNumber(value: number, digits = 1): string {
