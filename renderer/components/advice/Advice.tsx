@@ -15,7 +15,7 @@ export function Advice({ children: text = '' }: { readonly children: string | un
     ) : (
       <a key={position} className="underline" href={part.href}>
         {'place' in part
-          ? t(`place.${part.place}`)
+          ? (part.command ?? t(`place.${part.place}`))
           : sayText({ key: 'title' }, findRunbook(runbooks, part.runbookId)?.texts)}
       </a>
     ),

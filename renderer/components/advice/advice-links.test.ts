@@ -24,3 +24,11 @@ test('names, paths and commands without a screen stay text', () => {
   ])
     assert.equal(linked(text), text);
 });
+
+test('a link keeps its command where the sentence calls it one', () => {
+  const commandOf = (text: string) => splitAdvice(text, () => false).find((part) => typeof part !== 'string')!.command;
+  for (const text of ['To see them, run: ', 'List them with: ', 'This command lists them: ', 'لعرضها نفّذ: \u2066'])
+    assert.equal(commandOf(`${text}marsad runs`), 'marsad runs');
+  assert.equal(commandOf('Run `marsad audit verify` first.'), 'marsad audit verify');
+  assert.equal(commandOf('The run has ended. To see them: marsad runs'), undefined);
+});

@@ -22,13 +22,16 @@ const PLACES = {
 };
 
 export type AdviceLink = { readonly href: string } & (
-  | { readonly place: keyof typeof PLACES }
+  | { readonly place: keyof typeof PLACES; readonly command?: string }
   | { readonly runbookId: string }
 );
 
 /** A command in backticks, a command that ends its text, or a runbook's id with its parameters. */
 const MENTION =
   /(`marsad [^`]+`|marsad [a-z](?:(?!\. )[ -~\u2066-\u2069])*$|(?<![\w./-])[a-z]+\.[a-z-]+(?![\w/-]|\.\w)(?: \w+=[\w\u2066-\u2069-]+)*)/;
+
+/** A screen's name cannot follow these words, so the link keeps the command as its text. */
+const INTRODUCES_COMMAND = /(?:\b(?:run|with|command[^.:]*)|(?:نفّذ|الأمر)[^.:]*):?[ \u2066]*$/i;
 
 /** No screen does what these do: a service of the system, work on another machine, a file. */
 const TERMINAL_ONLY = /continuous run|schedule run|audit accept|--on\b|--log\b|['"]/;
@@ -51,5 +54,10 @@ export function linkOfCommand(command: string, isRunbook: (id: string) => boolea
 export const mayMentionCommand = (text: string): boolean => MENTION.test(text);
 
 export function splitAdvice(text: string, isRunbook: (id: string) => boolean): readonly (string | AdviceLink)[] {
-  return text.split(MENTION).map((part, position) => (position % 2 === 1 && linkOfCommand(part, isRunbook)) || part);
+  return text.split(MENTION).map((part, position, parts) => {
+    const link = position % 2 === 1 && linkOfCommand(part, isRunbook);
+    if (!link) return part;
+    const isCommand = 'place' in link && INTRODUCES_COMMAND.test(parts[position - 1]!);
+    return isCommand ? { ...link, command: part.replaceAll('`', '') } : link;
+  });
 }
