@@ -81,7 +81,9 @@ export function splitAddresses(line: string): readonly string[] {
     const isOther =
       next === 'servers'
         ? first !== 'servers' && gap.trim() === '' && !rest.includes('@')
-        : next === 'mongo-url' || (next === 'redis-url' && first !== next) || (next === 'command-line' && /\s/.test(gap));
+        : next === 'mongo-url' ||
+          (next === 'redis-url' && first !== next) ||
+          (next === 'command-line' && /\s/.test(gap));
     if (isOther) return [line.slice(0, index), ...splitAddresses(rest)];
   }
   return [line];

@@ -80,8 +80,8 @@ export function describeRestorability(
 ): Restorable {
   const sorted = sortBackupsNewestFirst(own.filter(isKnownOwn));
   const [newest] = sorted;
-  if (newest === undefined)
-    return { health: 'unknown', words: [viewText(`promise.${hasUnreadStore(state) ? 'unread' : whyNoOwnBackup(state)}`)] };
+  const absent = hasUnreadStore(state) ? 'unread' : whyNoOwnBackup(state);
+  if (newest === undefined) return { health: 'unknown', words: [viewText(`promise.${absent}`)] };
   const elsewhere = databaseOnlyInOlderBackup(sorted);
   if (elsewhere === null) return describeNewest(sorted, nowMs, proofDays);
 
@@ -283,7 +283,9 @@ export function backupFacts(state: BackupsState, nowMs: number) {
       title: viewText('backup.last'),
       value: age(sets.map(({ finishedMs }) => finishedMs)),
       as: 'ms',
-      missing: viewText(isUnread ? 'backup.unread' : whyNoOwnBackup(state) === 'doubt' ? 'backup.doubt' : 'backup.never'),
+      missing: viewText(
+        isUnread ? 'backup.unread' : whyNoOwnBackup(state) === 'doubt' ? 'backup.doubt' : 'backup.never',
+      ),
     },
     lastProven: {
       title: viewText('backup.lastProven'),

@@ -98,7 +98,9 @@ export function createBackupKeyRing({ settingsFolder, secrets, clock, report }: 
 
   return {
     find: async (keyId) =>
-      (await find(keyId)) ?? held.get(keyId) ?? (await import('./password-file.ts')).findKeyInPasswordFile(settingsFolder, keyId),
+      (await find(keyId)) ??
+      held.get(keyId) ??
+      (await import('./password-file.ts')).findKeyInPasswordFile(settingsFolder, keyId),
     nameOf,
     list: async () => ({
       keys: await Promise.all((await file.read()).map(infoOf)),

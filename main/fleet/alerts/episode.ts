@@ -185,11 +185,7 @@ function isUnreadable({ area, subject, measured }: Problem, problems: AlertObser
   );
 }
 
-function withGone(
-  episode: AlertEpisode,
-  { beganMs }: AlertTrackingState,
-  seen: AlertObservation,
-): AlertEpisode {
+function withGone(episode: AlertEpisode, { beganMs }: AlertTrackingState, seen: AlertObservation): AlertEpisode {
   const { problems, nowMs, isUnlisted, lacksEvidence, isSingleReading } = seen;
   // Outside a cluster, a primary forgets a dead replica at once, so a console that has started since cannot find it.
   const isStillMissing = ({ problem, atMs, goneMs }: NotifiedProblem): boolean =>

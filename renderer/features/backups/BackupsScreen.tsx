@@ -80,7 +80,8 @@ function Backups({ state }: { readonly state: BackupsState }) {
   const ownSets = sets.filter((set) => set.profileId === profileId);
   const hasOwn = ownSets.some(isKnownOwn);
   const asked = parameters['set'];
-  const selected = asked === undefined ? (ownSets[0] ?? sets[0] ?? rescued[0]) : (state.sets[asked] ?? state.rescued?.[asked]);
+  const selected =
+    asked === undefined ? (ownSets[0] ?? sets[0] ?? rescued[0]) : (state.sets[asked] ?? state.rescued?.[asked]);
   const isUnread = hasUnreadStore(state);
   const select = (id: string): void => goTo('backups', undefined, { set: id });
   return (
@@ -90,12 +91,7 @@ function Backups({ state }: { readonly state: BackupsState }) {
       <BackupReliabilityPanel state={state} />
       <BackupTimelinePanel sets={sets} ownSets={ownSets} />
       <div className={styles.top}>
-        <BackupSummaryPanel
-          state={state}
-          sets={sets.filter(isKnownOwn)}
-          selectedId={selected?.id}
-          onSelect={select}
-        />
+        <BackupSummaryPanel state={state} sets={sets.filter(isKnownOwn)} selectedId={selected?.id} onSelect={select} />
         <BackupStoreList stores={Object.values(state.stores)} retention={retention} />
       </div>
       {sets.length === 0 && (

@@ -1,4 +1,4 @@
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { asEarlierRelease } from '../../fixtures/backup/machines.ts';
@@ -28,6 +28,7 @@ test('the Backups screen asks once whose another machine’s older backups are, 
     await open('#/backups');
     const question = page.getByText('Are these backups this deployment’s?');
     await expect(question).toBeVisible();
+    await expect(page.getByRole('link', { name: 'Restore into this connection…' })).toBeVisible();
     await page.getByRole('link', { name: 'This deployment’s' }).click();
     await expect(page.getByText('may then delete 1 backup.')).toBeVisible();
     await startAndFinish(page);
@@ -35,6 +36,54 @@ test('the Backups screen asks once whose another machine’s older backups are, 
     await expect(page.getByRole('table', { name: 'Backups' })).toBeVisible();
     await expect(question).toBeHidden();
     expect([(await marsad('run', 'backup.retain', '--yes')).code, await backups()]).toEqual([0, 1]);
+  });
+  await rm(store, { recursive: true });
+});
+
+test('a policy’s recovery text opens its backups on a new machine without a keystore', async ({ demo }) => {
+  const store = await mkdtemp(join(tmpdir(), 'marsad-e2e-store-'));
+  const stores = [{ kind: 'local' as const, id: 'shared', folder: store }];
+  const machine = async (id: string, environment: 'production' | 'staging') => ({
+    settings: { 'profiles.json': await labProfile(demo, { id, name: 'Shop', environment, stores }) },
+    seesLab: false,
+  });
+  let recoveryText = '';
+  await withOwnConsole(demo, await machine('shop', 'production'), async ({ page, open, settingsFolder }) => {
+    const press = (name: string) => page.getByRole('dialog').last().getByRole('button', { name }).click();
+    await open('#/backups');
+    await page.getByRole('button', { name: 'Back up every night…' }).click();
+    await page.getByLabel('Days to keep').fill('7');
+    await page.getByLabel(/^Type Shop/).fill('Shop');
+    await press('Save schedule');
+    await page
+      .getByRole('dialog', { name: 'Allow changes on Shop' })
+      .getByLabel(/^Type Shop/)
+      .fill('Shop');
+    await press('Allow changes');
+    recoveryText = await page.getByText(/^MK1-/).innerText();
+    await press('I have a copy');
+    await page.getByRole('textbox', { name: 'Recovery text' }).fill(recoveryText);
+    // The first attempt fails after the key was written down.
+    const profiles = join(settingsFolder, 'profiles.json');
+    await rename(profiles, `${profiles}.away`);
+    await mkdir(profiles);
+    await press('Encrypt and save');
+    await expect(page.getByRole('dialog').getByRole('alert')).toBeInViewport();
+    await rm(profiles, { recursive: true });
+    await rename(`${profiles}.away`, profiles);
+    await press('Save schedule');
+    await expect(page.getByRole('dialog')).toBeHidden();
+    await open('#/runbooks/backup.take?what=redis');
+    await startAndFinish(page);
+  });
+  await withOwnConsole(demo, await machine('new', 'staging'), async ({ page, open }) => {
+    await open('#/backups');
+    await page.getByRole('link', { name: 'Restore into this connection…' }).click();
+    await page.getByRole('alert').getByLabel('Recovery text').fill(recoveryText);
+    await page.getByRole('button', { name: 'Use this key' }).click();
+    await expect(page.getByText('keys to restore')).toBeVisible();
+    await open('#/runbooks/backup.take?what=redis');
+    await startAndFinish(page);
   });
   await rm(store, { recursive: true });
 });

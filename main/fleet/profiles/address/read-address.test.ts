@@ -288,6 +288,12 @@ test('a second address on the line is never read as a part of the first', async 
     assert.deepEqual(splitAddresses(addresses.join('  ')), addresses);
     await assert.rejects(parseConnectionString(addresses.join(' '), dns), { id: 'fleet.several-addresses' });
   }
-  for (const one of ['redis://a:1 redis://b:2', 'a:1 b:2', 'mongodb://a:1,b:2/', 'mongosh mongodb://a:1', 'redis://:p w:1@a:1'])
+  for (const one of [
+    'redis://a:1 redis://b:2',
+    'a:1 b:2',
+    'mongodb://a:1,b:2/',
+    'mongosh mongodb://a:1',
+    'redis://:p w:1@a:1',
+  ])
     assert.deepEqual(splitAddresses(one), [one]);
 });

@@ -39,7 +39,9 @@ export function usePolicyEncryption(row: ProfileRow | undefined, isNew: boolean)
     // A read-only connection would refuse the key after the person has written it down.
     const isAllowed =
       !of.readOnly ||
-      (await ask((onEnd) => <AllowChangesDialog row={of} onAllowed={() => onEnd(true)} onClose={() => onEnd(false)} />));
+      (await ask((onEnd) => (
+        <AllowChangesDialog row={of} onAllowed={() => onEnd(true)} onClose={() => onEnd(false)} />
+      )));
     if (!isAllowed) return null;
     const created = await call('backupKeys.create', { name: policyKeyName(profileId, Date.now()) });
     if (!(await ask((onEnd) => <PolicyKeyDialog profileId={profileId} created={created} onEnd={onEnd} />)))
