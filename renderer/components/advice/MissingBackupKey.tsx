@@ -1,6 +1,7 @@
 // Takes the recovery text of a backup key at the place that says that the key is missing. It changes no connection.
 
 import { useState } from 'react';
+import type { AppError } from '../../../shared/errors.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { translateError, useWords } from '../../words/words.ts';
 import commonEn from '../../words/en.json';
@@ -16,7 +17,7 @@ export interface MissingBackupKeyProps {
 export function MissingBackupKey({ keyId, onImported }: MissingBackupKeyProps) {
   const t = useWords(commonEn);
   const [typed, setTyped] = useState('');
-  const [problem, setProblem] = useState<string>();
+  const [problem, setProblem] = useState<AppError>();
   const submit = (): void => {
     call('backupKeys.import', { keyId, recoveryText: typed.trim(), mayHoldInMemory: true }).then(
       ({ isHere }) => {
@@ -25,7 +26,7 @@ export function MissingBackupKey({ keyId, onImported }: MissingBackupKeyProps) {
         showToast({ health: 'healthy', text: t(isHere ? 'missingKey.kept' : 'missingKey.held') });
         onImported?.();
       },
-      (failure: unknown) => setProblem(translateError(toAppError(failure)).message),
+      (failure: unknown) => setProblem(toAppError(failure)),
     );
   };
   // It may stand inside another form, so it is none itself.
@@ -40,7 +41,13 @@ export function MissingBackupKey({ keyId, onImported }: MissingBackupKeyProps) {
       }}
     >
       <div className="flex-[1_1_320px] min-w-0">
-        <TextField label={t('missingKey.text')} error={problem} value={typed} onChange={setTyped} code />
+        <TextField
+          label={t('missingKey.text')}
+          error={translateError(problem).message}
+          value={typed}
+          onChange={setTyped}
+          code
+        />
       </div>
       <div className="mt-22">
         <Button kind="primary" isDisabled={typed.trim() === ''} onPress={submit}>
