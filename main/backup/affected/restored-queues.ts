@@ -51,9 +51,11 @@ export async function judgeRestoredQueues(
     const queue = queueOf(database, key);
     return queue !== undefined && roleInQueue(queue, key) !== 'upkeep';
   };
+  // A key that the target cannot take counts too. Otherwise its queue would seem to lack nothing.
+  const { limits: _limits, ...unlimited } = options;
   if (effect !== 'leaves')
     await compareKeyNames(
-      { ...options, filter },
+      { ...unlimited, filter },
       {
         onOld: (key, database) => count(key, database, 'old'),
         onKnown: (key, database) => count(key, database, 'live'),
