@@ -66,6 +66,8 @@ export interface AffectedGroup extends Queue {
   /** Connections that were seen to take jobs. */
   readonly workers: number;
   readonly applications: readonly string[];
+  /** All its keys are of one family, so each has whole jobs, and no job moves from one to another. */
+  readonly isPlain?: boolean;
   /** The members that the change leaves out, of a group that is no queue. */
   readonly leftOut: readonly string[];
 }
@@ -93,6 +95,11 @@ export const queueId = ({ database, members }: Queue): string => `${database} ${
 /** Workers have to stop only where they could meet half of the change, or keep a job that it takes away. */
 export function needsWorkersStopped({ system, effect }: Pick<DataChange, 'system' | 'effect'>): boolean {
   return system === 'redis' ? effect !== 'leaves' && effect !== 'edits' : effect === 'replaces';
+}
+
+/** Each key is written at once, so the workers of a plain queue meet no half of it while it stays. */
+export function mustStopFor(change: Pick<DataChange, 'system' | 'effect'>, { isPlain }: AffectedGroup): boolean {
+  return needsWorkersStopped(change) && (!isPlain || change.effect === 'replaces' || change.effect === 'removes');
 }
 
 /** Workers that poll do so about every five seconds, or more often. */

@@ -1,6 +1,7 @@
 // The queues that a change of Redis keys reaches, and who uses them. MONITOR runs only if an application is connected and a key may be a queue.
 
 import { belongsTogether, type DataGroup, type Inventory } from '../../../shared/model/apps/inventory.ts';
+import { keyFamilyPattern } from '../../servers/redis/keys/key-family.ts';
 import { compileKeyPattern } from '../../servers/redis/keys/key-pattern.ts';
 import { primariesOf } from '../../servers/redis/reading/read-with-retry.ts';
 import type { ServerContext } from '../../steps/step.ts';
@@ -12,6 +13,7 @@ import {
   hasApplications,
   labelOf,
   LONGEST_POLL_MS,
+  mustStopFor,
   needsWorkersStopped,
   type Affected,
   type AffectedGroup,
@@ -52,9 +54,13 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
       onKeys: (database, own) => keys.set(database, own),
     });
     const changed = change.old && !change.reachesNewer ? old : keys;
-    const groups = reachedQueues(inventory, change, keys, changed, isChosen).map((queue) => usedBy(inventory, queue));
+    const groups = reachedQueues(inventory, change, keys, changed, isChosen).map((queue) => ({
+      ...usedBy(inventory, queue),
+      isPlain: isPlain(queue, keys),
+    }));
     const isUnsure =
-      groups.some(({ use }) => use !== 'seen') || (watchMs === 0 && hasEntries(changed, isChosen, groups));
+      groups.some((group) => group.use !== 'seen' && mustStopFor(change, group)) ||
+      (watchMs === 0 && hasEntries(changed, isChosen, groups));
     const isRefused = inventory.gaps.some(({ command }) => command === 'MONITOR');
     const mayWatch = needsWorkersStopped(change) && hasApplications(inventory) && !isRefused;
     if (isUnsure && mayWatch && watchMs < LONGEST_POLL_MS) continue;
@@ -139,6 +145,14 @@ function reachedQueues(
         !ignored.includes(roleInQueue(queue, Buffer.from(pattern))),
     );
   return queues.filter((queue) => reached.has(queue.members) || isNamed(queue));
+}
+
+/** A known library has further keys, which exist only while they have jobs. */
+function isPlain(queue: Queue & DataGroup, keys: SampledKeys): boolean {
+  if (queue.isLinked || queue.evidence.some(({ kind }) => kind === 'library')) return false;
+  const queueOf = keyGroupFinder([queue]);
+  const own = (keys.get(queue.database) ?? []).filter(({ name }) => queueOf(queue.database, name));
+  return new Set(own.map(({ name }) => keyFamilyPattern(name))).size === 1;
 }
 
 function usedBy(inventory: Inventory, { usedBy: uses, ...group }: Queue & DataGroup): AffectedGroup {

@@ -1,7 +1,7 @@
 // What a plan says about those whom it affects, and what its result says afterwards.
 
 import { someOf, wordingsOf, wordingToText, type Text, type Wording } from '../../../shared/text.ts';
-import { needsWorkersStopped, type Affected, type AffectedGroup, type ChangeEffect } from './affected.ts';
+import { mustStopFor, type Affected, type AffectedGroup, type ChangeEffect } from './affected.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -13,7 +13,7 @@ const namesOf = (groups: readonly AffectedGroup[]): string => listed(groups.map(
 const isQueue = ({ purpose }: AffectedGroup): boolean => purpose === 'queue';
 
 export const groupsInUse = (affected: Affected): readonly AffectedGroup[] =>
-  needsWorkersStopped(affected) ? affected.groups.filter(({ use }) => use !== 'none') : [];
+  affected.groups.filter((group) => group.use !== 'none' && mustStopFor(affected, group));
 
 export function inUseLines(affected: Affected): readonly Wording[] {
   const { seen = [], maybe = [] } = Object.groupBy(groupsInUse(affected), ({ use }) => use);
@@ -41,7 +41,8 @@ const BRINGS_JOBS_BACK: ReadonlySet<ChangeEffect> = new Set(['replaces', 'overwr
 export function planLines(affected: Affected, isChecked = false): readonly Wording[] {
   const { system, effect, groups, isPartial } = affected;
   const queues = groups.filter(isQueue);
-  const key = system === 'mongo' && effect === 'reverts' ? 'plan.reverts.documents' : (`plan.${effect}` as const);
+  const ofRevert = system === 'mongo' ? '.documents' : queues.every(({ isPlain }) => isPlain) ? '.plain' : '';
+  const key = effect === 'reverts' ? (`plan.reverts${ofRevert}` as const) : (`plan.${effect}` as const);
   return [
     ...(isChecked ? [] : inUseLines(affected)),
     ...(queues.length > 0 ? [affectedWords(key, { names: namesOf(queues) })] : []),

@@ -152,3 +152,17 @@ test('a plan names workers only where it reaches their queue, and checks that th
   assert.equal((await bench.plan('redis.delete-keys', asked)).hash, unanswered.hash);
   assertDone(await bench.run('redis.delete-keys', checked));
 });
+
+test('the worker of a plain list has to stop only for a run that deletes keys', async (t) => {
+  const { lifetime, connection, bench, send, now } = await openSite(t);
+  await send('rpush jobs a');
+  const asked = { until: await now(), redisConflict: 'replace', applications: 'check' };
+  const worker = new Redis(connection);
+  lifetime.add(() => worker.disconnect());
+  await worker.lpop('jobs');
+  void worker.blpop('jobs', 0).catch(() => undefined);
+  const plan = await bench.plan('backup.restore', asked);
+  assert.match(liveWarningsOf(plan), /queue jobs .*run again/);
+  const removing = await bench.plan('backup.restore', { ...asked, redisNewer: 'remove' });
+  assert.deepEqual([plan.blocked, removing.blocked], [false, true]);
+});
