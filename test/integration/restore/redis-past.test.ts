@@ -4,6 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
+import { confirmedWarnings } from '../../../shared/plan-differences.ts';
 import { createBackupTimelineReader } from '../../../main/backup/timeline/read-timeline.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { redisFollowing } from '../../fixtures/backup/redis-following.ts';
@@ -58,8 +59,8 @@ test('every write command is replayed, and the next full backup proves it @full'
   await settledMs().then(stop);
   const { run } = await bench.run('backup.prove-replay', { set: next.id });
   assert.match(run.error?.message ?? '', /: "unseen:0" \(db0\)$/);
-  const { warnings } = await bench.engine.plan('bench', 'backup.restore', { until: iso(next.startedMs) });
-  assert.match(warnings[0]!.key, /proofFailed/);
+  const plan = await bench.engine.plan('bench', 'backup.restore', { until: iso(next.startedMs) });
+  assert.match(confirmedWarnings(plan)[0]!.key, /proofFailed/);
 });
 
 test('fields whose first TTL has passed by the time of the replay are as they were @full', { skip }, async () => {
