@@ -46,7 +46,9 @@ export function planLines(affected: Affected, isChecked = false): readonly Wordi
   return [
     ...(isChecked ? [] : inUseLines(affected)),
     ...(queues.length > 0 ? [affectedWords(key, { names: namesOf(queues) })] : []),
-    ...(queues.length > 0 && BRINGS_JOBS_BACK.has(effect) ? [affectedWords('locked', { names: namesOf(queues) })] : []),
+    ...(queues.length > 0 && BRINGS_JOBS_BACK.has(effect) && key !== 'plan.reverts.plain'
+      ? [affectedWords('locked', { names: namesOf(queues) })]
+      : []),
     ...partLines(affected),
     ...streamLines(affected, 'plan'),
     ...(isPartial && queues.length === 0 && !isUnread(affected) ? [affectedWords('partial')] : []),
