@@ -289,15 +289,11 @@ const TEXT_READERS: Readonly<Record<string, readonly string[]>> = {
     'renderer/views/view-words.ts',
     'renderer/words/words.ts',
   ],
-  'the journals, incidents and alerts of released versions store the fact only in a text': [
-    'main/features/rehearsals/lab-console.ts',
+  'they load what an earlier release has stored only in a text': [
+    'main/features/recorder/history-file.ts',
     'main/fleet/alerts/open-episodes.ts',
-    'main/readiness/features/scorecard/reads/past.ts',
-    'main/runbooks/engine/outage/outage-watch.ts',
-    'renderer/features/incidents/IncidentScreen.tsx',
+    'main/runbooks/engine/records/earlier-releases.ts',
     'shared/errors.ts',
-    'shared/texts/stored-events.ts',
-    'shared/unmet.ts',
   ],
 };
 

@@ -2,7 +2,8 @@
 
 import type { Clock } from '../../shared/clock.ts';
 import type { Profile } from '../../shared/model/profile.ts';
-import type { Progress, RunbookInfo } from '../../shared/model/run.ts';
+import type { RunbookInfo } from '../../shared/model/run.ts';
+import type { Progress } from '../../shared/model/runs/progress.ts';
 import type { BackupPreviewState } from '../../shared/model/timeline.ts';
 import type { MongoAccess } from '../servers/mongo/mongo-access.ts';
 import type { RedisAccess } from '../servers/redis/redis-access.ts';

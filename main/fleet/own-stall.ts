@@ -4,10 +4,10 @@
 import type { Clock } from '../../shared/clock.ts';
 import type { FleetState } from '../../shared/model/fleet.ts';
 import type { FleetEvent } from '../../shared/model/health.ts';
-import { text } from '../../shared/text.ts';
 import { rowsOfTable } from '../../shared/wire/table.ts';
 import { SERVER_DOWN_AFTER_MS } from '../servers/connect/server-watch.ts';
 import type { PollTick } from './areas/area.ts';
+import { eventOfKind } from '../../shared/texts/texts.ts';
 
 type Readings = Pick<PollTick, 'redis' | 'mongo'>;
 
@@ -38,7 +38,7 @@ export function createProcessStallFilter(clock: Clock, tell: (event: Omit<FleetE
     const isWorse = isRedisWorse || isMongoWorse;
     if (!isReported && (isWorse || stalledMs >= LONG_STALL_MS)) {
       isReported = true;
-      tell({ area: 'operations', health: 'unknown', title: text('event.console.stalled', { stalledMs }) });
+      tell({ area: 'operations', health: 'unknown', ...eventOfKind('console.stalled', { stalledMs }) });
     }
     doubted = isWorse ? doubted + 1 : 0;
     if (doubted > MAX_DOUBTED_TICKS) return { redis, mongo };

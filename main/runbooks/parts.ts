@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { AppError } from '../../shared/errors.ts';
 import type { ParameterField, RunConclusion } from '../../shared/model/run.ts';
 import type { ResultScreen } from '../../shared/model/runs/conclusion.ts';
-import { unmetSteps } from '../../shared/unmet.ts';
+import { judgeRun } from '../../shared/model/runs/verdict.ts';
 import { text, type Catalogue, type Language } from '../../shared/text.ts';
 import type { CheckStep, RunbookContext } from './engine/runbook.ts';
 import type { EndedRun, Reading } from '../steps/step.ts';
@@ -99,12 +99,13 @@ export function concludeWith<Data>(
   { figure, more }: ConclusionOptions<Data> = {},
 ): (data: Data, run: EndedRun) => RunConclusion | undefined {
   return (data, run) => {
-    if (Object.keys(run.missing).length > 0 || unmetSteps(run).length > 0) return undefined;
+    const { status, findings } = judgeRun(run);
+    if (status !== 'done' || findings.length > 0) return undefined;
     const { title, steps, parameters } = run.plan;
     const values = { ...title.values };
     if (figure !== undefined) {
       const act = steps.findLast(({ kind }) => kind === 'act');
-      const count = act && run.steps[act.id]?.reading?.values?.[figure];
+      const count = act && run.steps[act.id]?.facts?.[figure];
       // After an interruption, the count may lack what an earlier try did.
       if (count === undefined || 'resumedSteps' in run.measures) return undefined;
       values[figure] = count;

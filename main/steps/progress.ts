@@ -1,7 +1,7 @@
 // The progress of a running step. The engine measures rate and remaining time. A step that works on several collections or
 // shards at once adds them up with `createMultiPartProgress`.
 
-import type { Progress, ProgressPart } from '../../shared/model/run.ts';
+import type { Progress, ProgressPart } from '../../shared/model/runs/progress.ts';
 import type { Text } from '../../shared/text.ts';
 
 type ReportedPart = Omit<ProgressPart, 'perSecond' | 'remainingMs'>;

@@ -7,7 +7,10 @@ import type { AuditDetail } from '../../shared/model/audit.ts';
 import type { FleetSubsystem } from '../../shared/model/health.ts';
 import type { Profile } from '../../shared/model/profile.ts';
 import type {
+  CheckReading,
   ManualStepAnswer,
+  StepFacts,
+  StepVerdict,
   RunMeasure,
   Plan,
   PlannedChange,
@@ -59,11 +62,13 @@ export interface StepRun extends StepJournal {
   answerOf(stepId: string): string | null;
 }
 
-export interface Reading {
-  readonly ok: boolean;
+export type Reading = CheckReading;
+
+/** What an act has come to. A bare sentence stands for `met`, with its numbers as the facts. */
+export interface StepOutcome {
+  readonly verdict: StepVerdict;
+  readonly facts: StepFacts;
   readonly text: Text;
-  /** Runbooks that can resolve a failed check. */
-  readonly offers?: readonly SuggestedRunbook[];
 }
 
 interface StepBase<Context> {
@@ -116,7 +121,7 @@ export interface ActStep<Context = ServerContext> extends StepBase<Context> {
   readonly cleanUpTitle?: Text;
   /** Tells whether the act has happened. Must ask the servers, never memory. */
   observe(context: Context & StepRun): Promise<'done' | 'not-done' | 'unknown'>;
-  act(context: Context & StepRun): Promise<Text | undefined>;
+  act(context: Context & StepRun): Promise<StepOutcome | Text | undefined>;
   /** Tells a dry run what the act would change. Only reads, and records nothing. */
   estimate?(context: Context & StepRun): Promise<ChangeEstimate>;
   /**
@@ -141,6 +146,8 @@ export interface ManualStep<Context = ServerContext> extends StepBase<Context> {
   readonly kind: 'manual';
   /** At least one. */
   readonly answers: readonly ManualStepAnswer[];
+  /** The server that the person is asked to restart. A rehearsal restarts it in the lab. */
+  readonly restarts?: string;
   readonly offers?: readonly SuggestedRunbook[];
 }
 

@@ -1,6 +1,6 @@
 // How far something is, how fast it goes and how long it will take.
 
-import type { Progress as ProgressData } from '../../shared/model/run.ts';
+import type { Progress as ProgressData } from '../../shared/model/runs/progress.ts';
 import { formatNumber, formatSize } from '../words/format.ts';
 import { useWords } from '../words/words.ts';
 import commonEn from '../words/en.json';

@@ -3,7 +3,7 @@
 import { memoiseByObject } from '../once-per.ts';
 import type { Text } from '../text.ts';
 import { rowsOfTable } from '../wire/table.ts';
-import type { ProblemKind } from '../texts/problem-kind.ts';
+import type { FleetEventKind, ProblemKind } from '../texts/problem-kind.ts';
 
 export type Health = 'healthy' | 'attention' | 'critical' | 'unknown';
 
@@ -214,11 +214,33 @@ export interface Problem {
 }
 
 /** Something that happened: a failover seen, a node gone, a run finished. */
+export interface EventFacts {
+  readonly server?: string;
+  readonly primary?: string;
+  readonly replica?: string;
+  /** The rest is of a slow command or query. */
+  readonly tookMs?: number;
+  readonly command?: string;
+  readonly operation?: string;
+  readonly namespace?: string;
+  readonly plan?: string;
+  readonly sender?: string;
+  readonly examined?: number;
+  readonly returned?: number;
+  /** Of slots that have moved. */
+  readonly from?: string;
+  readonly to?: string;
+  readonly count?: number;
+}
+
 export interface FleetEvent {
   readonly id: string;
   readonly atMs: number;
   readonly area: FleetSubsystem | 'operations';
   readonly health: Health;
+  /** Both are absent in an event of a run or of the audit log. */
+  readonly kind?: FleetEventKind;
+  readonly facts?: EventFacts;
   readonly title: Text;
   readonly runId?: string;
 }

@@ -6,6 +6,7 @@ import type { ErrorData } from '../errors.ts';
 import type { Catalogue, Language, Text } from '../text.ts';
 import type { FleetSubsystem } from './health.ts';
 import type { ConclusionDetails } from './runs/conclusion.ts';
+import type { Progress } from './runs/progress.ts';
 
 /** A form field of a runbook; `kind` chooses the control that offers what is really there. */
 export interface ParameterField {
@@ -112,6 +113,21 @@ export interface SuggestedRunbook {
   readonly amendsPlan?: true;
 }
 
+/** `unmet`: one of its tests does not hold. `unproven`: it could not show that all is right. Neither stops the run. */
+export type StepVerdict = 'met' | 'unmet' | 'unproven';
+
+/** What a step has counted, by name. */
+export type StepFacts = Readonly<Record<string, number>>;
+
+export interface CheckReading {
+  readonly ok: boolean;
+  /** Of a reading that is ok. Absent, it is `met`. */
+  readonly verdict?: StepVerdict;
+  readonly text: Text;
+  /** Runbooks that can resolve a failed check. */
+  readonly offers?: readonly SuggestedRunbook[];
+}
+
 export interface PlannedStep {
   readonly id: string;
   readonly kind: StepKind;
@@ -122,13 +138,15 @@ export interface PlannedStep {
   readonly commands: readonly PlannedCommand[];
   /** For `manual`. */
   readonly answers?: readonly ManualStepAnswer[];
+  /** For `manual`: the server that the person is asked to restart. */
+  readonly restarts?: string;
   readonly offers?: readonly SuggestedRunbook[];
   /** The step fails when it takes longer. */
   readonly limitMs?: number;
   /** How often an idempotent step is tried, with growing pauses. */
   readonly tries?: number;
   /** For `check`: the live reading at planning time. */
-  readonly reading?: { readonly ok: boolean; readonly text: Text; readonly offers?: readonly SuggestedRunbook[] };
+  readonly reading?: CheckReading;
   /** True if a cancel is honoured while this step runs (between steps it always is). */
   readonly cancellable: boolean;
 }
@@ -228,6 +246,8 @@ export interface RunSummary {
   readonly on?: WorkerLocation;
   readonly profileId: string;
   readonly title: Text;
+  /** Its MongoDB collection, or else the first two places that its plan changes. */
+  readonly subjects?: readonly string[];
   readonly status: RunStatus;
   /** Its console closed while it waited at a manual step. The status is `interrupted`, though nothing went wrong. */
   readonly awaitsAnswer?: boolean;
@@ -250,29 +270,6 @@ export interface RunSummary {
   readonly scheduleId: string | null;
 }
 
-export interface Progress {
-  readonly done: number;
-  readonly total: number | null;
-  readonly unit: 'bytes' | 'documents' | 'keys' | 'collections' | 'files' | 'percent';
-  readonly perSecond: number | null;
-  readonly remainingMs: number | null;
-  readonly detail: Text | null;
-  /** What is worked on just now, where that is more than one thing: collections, shards. */
-  readonly parts?: readonly ProgressPart[];
-}
-
-/** In the unit of the whole. */
-export interface ProgressPart {
-  /** As the servers call it; told apart by it. */
-  readonly name: string;
-  readonly done: number;
-  readonly total: number | null;
-  /** Where the unit is bytes: how many documents or keys they were so far. */
-  readonly items: { readonly done: number; readonly unit: 'documents' | 'keys' } | null;
-  readonly perSecond: number | null;
-  readonly remainingMs: number | null;
-}
-
 export interface RunStep {
   readonly id: string;
   readonly index: number;
@@ -280,6 +277,9 @@ export interface RunStep {
   readonly startedMs: number | null;
   readonly endedMs: number | null;
   readonly reading: Text | null;
+  /** Of a step that is done. */
+  readonly verdict?: StepVerdict | undefined;
+  readonly facts?: StepFacts;
   readonly progress: Progress | null;
   /** 1 on the first try. */
   readonly attempt: number;

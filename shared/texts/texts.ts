@@ -5,17 +5,12 @@ import type { RunbookInfo } from '../model/run.ts';
 import type { Catalogue, Language, Text } from '../text.ts';
 import { findRunbook, unqualifiedRunbookId } from '../runbook-id.ts';
 import english from './en.json' with { type: 'json' };
+import type { FleetEventKind } from './problem-kind.ts';
 
 export const ENGLISH_ENGINE_TEXTS: Readonly<Record<EngineTextKey, string>> = english;
 
 export type EngineTextKey = keyof typeof english;
-export type { ProblemKind } from './problem-kind.ts';
-export type FleetEventKind = EngineTextKey extends infer Key
-  ? Key extends `event.${infer Kind}`
-    ? Kind
-    : never
-  : never;
-
+export type { FleetEventKind, ProblemKind } from './problem-kind.ts';
 /** Checked by the compiler: a key that is not in the catalogue cannot be written. */
 export function engineText(key: EngineTextKey, values?: Text['values']): Text {
   return values === undefined ? { key } : { key, values };
@@ -53,4 +48,9 @@ export function textsOfRun(
       ),
     );
   return { en: called('en'), ar: called('ar') };
+}
+
+/** The kind and the facts of an event, and the title that is made from them. */
+export function eventOfKind(kind: FleetEventKind, facts: NonNullable<Text['values']>) {
+  return { kind, facts, title: engineText(`event.${kind}`, facts) };
 }

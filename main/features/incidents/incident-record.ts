@@ -196,7 +196,9 @@ function changeLines(
 function phaseLine(entry: Extract<IncidentEntry, { type: 'phase' }>, from: IncidentPhase): Line {
   const isBack = INCIDENT_PHASES.indexOf(entry.to) < INCIDENT_PHASES.indexOf(from);
   const values = { from: `incident.phase.${from}`, to: `incident.phase.${entry.to}` };
-  return line(entry, 'phase', engineText(isBack ? 'incident.phaseBack' : 'incident.phaseChanged', values), entry.by);
+  return line(entry, 'phase', engineText(isBack ? 'incident.phaseBack' : 'incident.phaseChanged', values), entry.by, {
+    phase: entry.to,
+  });
 }
 
 function remember(record: IncidentRecord, subject: IncidentSubject): IncidentRecord {

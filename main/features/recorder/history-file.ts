@@ -17,6 +17,7 @@ import {
 } from './span.ts';
 import { appError } from '../../kit/app-error.ts';
 import { newerVersionError } from '../../kit/files/stored-version.ts';
+import type { FleetEventKind } from '../../../shared/texts/texts.ts';
 
 const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
@@ -227,7 +228,7 @@ export function openHistoryFile(path: string): HistoryFile {
     events: (profileId, fromMs, toMs, most) =>
       prepared.events
         .all(profileId, fromMs, toMs, most)
-        .map((row) => JSON.parse((row as { event: string }).event) as FleetEvent),
+        .map((row) => loadEvent(JSON.parse((row as { event: string }).event) as FleetEvent)),
     bytes,
     forget(nowMs, mostBytes) {
       for (const [scale, { keptMs }] of HISTORY_RESOLUTIONS.entries()) prepared.forget.run(scale, nowMs - keptMs);
@@ -262,4 +263,10 @@ export function readCompleteHistorySpan(
   const endMs = Math.min(toMs, reach.toMs);
   if (fromStepMs < endMs) downsampleIntoSpan(span, readCompleteHistorySpan(file, series, scale - 1, fromStepMs, endMs));
   return span;
+}
+
+/** Releases up to 0.3.0 stored an event with its title alone. */
+function loadEvent(event: FleetEvent): FleetEvent {
+  const [, kind] = /^event\.(.+)/.exec(event.title.key) ?? [];
+  return event.kind || !kind ? event : { ...event, kind: kind as FleetEventKind, facts: event.title.values ?? {} };
 }

@@ -149,8 +149,6 @@ async function follow(
   }
 }
 
-/** Their steps by hand ask for a restart of the server that the title names. */
-const RESTARTING = ['redis.restart-nodes', 'mongo.restart-members'];
 /** Their steps by hand need more than a restart. Answered with "done", the run would wait for ever for what nobody did. */
 const SKIPPED = ['mongo.resync-member', 'mongo.roll-index', 'mongo.require-login'];
 
@@ -170,10 +168,8 @@ async function answer(
     answers[0];
   if (chosen === undefined) return;
   const { id: runId, profileId } = run;
-  const server = step?.title.values?.['node'];
   try {
-    if (RESTARTING.includes(shippedRunbookIdOfRun(run)) && typeof server === 'string')
-      await restart(parseAddress(server).port);
+    if (step?.restarts && chosen.outcome === 'done') await restart(parseAddress(step.restarts).port);
   } catch {
     // It did not come back: the step that waits for it says so.
   }

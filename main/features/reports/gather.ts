@@ -10,7 +10,6 @@ import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import type { HistoryFile } from '../recorder/history-file.ts';
 import { toTrendPoints, predictLimitReachedMs, type TrendPoint } from '../recorder/outlook.ts';
 import { readHistoryEvents, readHistorySeries } from '../recorder/read-history.ts';
-import { eventFactsOf, eventKindOf } from '../../../shared/texts/stored-events.ts';
 import type { FleetEventKind } from '../../../shared/texts/texts.ts';
 
 export interface Outage {
@@ -119,10 +118,10 @@ export function gatherReport(sources: ReportSources, fromMs: number, toMs: numbe
       watchedMs === 0
         ? []
         : areas.map((area) => availabilityOf(area, seen.events, { gaps: seen.gaps, watchedMs, fromMs, toMs })),
-    changes: events.filter(({ title }) => CHANGES.includes(eventKindOf({ title }))).length,
+    changes: events.filter(({ kind }) => CHANGES.includes(kind!)).length,
     slowCommands: events
-      .filter(({ title }) => SLOW.includes(eventKindOf({ title })))
-      .map(({ atMs, title }) => ({ atMs, title, tookMs: Number(eventFactsOf({ title }).tookMs) }))
+      .filter(({ kind }) => SLOW.includes(kind!))
+      .map(({ atMs, title, facts }) => ({ atMs, title, tookMs: Number(facts?.tookMs) }))
       .sort((a, b) => b.tookMs - a.tookMs)
       .slice(0, MAX_ROWS)
       .map(({ title, ...rest }) => ({ ...rest, what: engineTextToWording(title) })),
@@ -163,8 +162,8 @@ export function availabilityOf(
   for (const event of events) {
     const hasGap = open !== null && gaps.some((gap) => gap.fromMs >= open!.atMs && gap.toMs <= event.atMs);
     if (hasGap) close(event.atMs);
-    if (begins.includes(eventKindOf(event))) open ??= event;
-    else if (ends.includes(eventKindOf(event))) close(event.atMs);
+    if (begins.includes(event.kind!)) open ??= event;
+    else if (ends.includes(event.kind!)) close(event.atMs);
   }
   close(toMs);
   const downMs = outages.reduce((sum, outage) => sum + outage.toMs - outage.fromMs, 0);

@@ -12,6 +12,7 @@ const event = (atMs: number, key: string): FleetEvent => ({
   atMs,
   area: 'redis',
   health: 'critical',
+  kind: key.replace('event.', ''),
   title: { key },
 });
 

@@ -1,7 +1,8 @@
 // Follows a run and prints each step, until the run ends or a script must answer. On a terminal it asks for the manual steps. Ctrl-C asks
 // the engine to stop where that is safe.
 
-import type { Progress, ProgressPart, RunbookInfo, RunState, RunStep } from '../../../shared/model/run.ts';
+import type { RunbookInfo, RunState, RunStep } from '../../../shared/model/run.ts';
+import type { Progress, ProgressPart } from '../../../shared/model/runs/progress.ts';
 import { AppError, isCancelled } from '../../../shared/errors.ts';
 import { promptManualStep, answerStepHint, formatWaitingStep, type ManualStepResponse } from './ask-step.ts';
 import { formatCliBytes, formatCliCount, formatCliDuration } from '../../terminal/figures.ts';
@@ -11,7 +12,7 @@ import type { AppSession } from '../../terminal/session.ts';
 import { canPromptUser } from '../../terminal/terminal.ts';
 import { appError } from '../../kit/app-error.ts';
 import { runbookTranslator, spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { isStepUnmet } from '../../../shared/unmet.ts';
+import { isStepUnmet } from '../../../shared/model/runs/verdict.ts';
 import { roundedAge } from '../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };

@@ -1,7 +1,7 @@
 // A run in words: as JSON with stable keys, and as lines for people.
 
 import { type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
-import { isStepUnmet, unmetSteps } from '../../../shared/unmet.ts';
+import { isStepUnmet, judgeRun } from '../../../shared/model/runs/verdict.ts';
 import { formatCliBytes, formatCliCount, formatCliDuration } from '../../terminal/figures.ts';
 import { formatRunbookOffer, runbookOfferViews } from '../../terminal/parameters.ts';
 import { escapeForTerminal, escapeLinesForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
@@ -66,11 +66,11 @@ export function runView(
     waitingFor,
     steps: Object.values(steps)
       .sort((a, b) => a.index - b.index)
-      .map(({ id, status, startedMs, endedMs, attempt, reading, answer, foreseen = [] }) => ({
+      .map(({ id, status, startedMs, endedMs, attempt, reading, verdict, answer, foreseen = [] }) => ({
         id,
         title: titles.get(id) ?? id,
         status,
-        isUnmet: isStepUnmet({ status, reading }),
+        isUnmet: isStepUnmet({ status, verdict }),
         startedMs,
         endedMs,
         attempt,
@@ -85,7 +85,7 @@ export function runView(
       unit,
     })),
     missing: Object.values(missing).map((what) => say(what)),
-    findings: unmetSteps({ plan, steps }).map(({ title, said }) => `${say(title)}: ${say(said)}`),
+    findings: judgeRun({ plan, steps, missing }).findings.map(({ title, said }) => `${say(title)}: ${say(said)}`),
     applications: (aftermath?.applications ?? []).map((what) => say(what)),
     byOthers: (aftermath?.byOthers ?? []).map((what) => say(what)),
     aftermath:

@@ -10,7 +10,7 @@ import { escapeLinesForTerminal } from '../../terminal/printable.ts';
 import { styleTerminalText } from '../../terminal/printer.ts';
 import type { AppSession } from '../../terminal/session.ts';
 import { runbookTranslator, spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { blockingChecks } from '../../../shared/unmet.ts';
+import { blockingChecks } from '../../../shared/model/runs/verdict.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { readSchedulePasswords } from './timer/timer-passwords.ts';

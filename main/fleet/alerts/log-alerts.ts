@@ -3,7 +3,6 @@
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { FleetEvent } from '../../../shared/model/health.ts';
 import { sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
-import { eventFactsOf, eventKindOf } from '../../../shared/texts/stored-events.ts';
 import { boardStepsFor } from '../../../shared/views/cures.ts';
 import { diagnosisRowOf } from '../diagnosis/links.ts';
 
@@ -20,7 +19,7 @@ export function createLogAlertFilter(beganMs: number) {
       // What servers wrote while nobody watched is news, too. Where it cannot be recorded, it is read again and again.
       if (event.health !== 'critical' || event.atMs < beganMs - DAY_MS || sentEvents.has(event.id)) return [];
       sentEvents.add(event.id);
-      const [kind, { server }] = [eventKindOf(event), eventFactsOf(event)];
+      const { kind, facts: { server } = {} } = event;
       // People are called for what is known to harm, never for any line that a server calls an error.
       if (kind === 'log.line') return [];
       // A run may let a member copy all data, and waits for it.

@@ -2,8 +2,8 @@
 
 import { formatAddress, type Address } from '../../../shared/address.ts';
 import type { FleetSubsystem, FleetEvent, Health } from '../../../shared/model/health.ts';
-import { text, type TextPlaceholderValue } from '../../../shared/text.ts';
-import type { FleetEventKind } from '../../../shared/texts/texts.ts';
+import { type TextPlaceholderValue } from '../../../shared/text.ts';
+import { eventOfKind, type FleetEventKind } from '../../../shared/texts/texts.ts';
 import { indexById, mutableTableCopy, putRow, changedRowIds, type RowsById } from '../../../shared/wire/table.ts';
 import type { ObservedServer } from './rows.ts';
 
@@ -20,7 +20,7 @@ export function createFleetEvent(
   values: Readonly<Record<string, TextPlaceholderValue>> = {},
 ): FleetEvent {
   const area = kind.split('.', 1)[0] as FleetSubsystem;
-  return { id: `${atMs}-${kind}-${subject}`, atMs, area, health, title: text(`event.${kind}`, values) };
+  return { id: `${atMs}-${kind}-${subject}`, atMs, area, health, ...eventOfKind(kind, values) };
 }
 
 /** The table with `added` in it, without the oldest where they are too many. */

@@ -27,7 +27,7 @@ import {
 } from './step-context.ts';
 import { runChecks, runStep, isUndecidedActError } from './steps.ts';
 import { appError, errorPart, errorWording, localiseError } from '../../kit/app-error.ts';
-import { checklistShortfall } from '../../../shared/unmet.ts';
+import { judgeRun } from '../../../shared/model/runs/verdict.ts';
 import { startOutageWatch, type OutageWatch } from './outage/outage-watch.ts';
 import { reactionTo } from '../../../shared/errors/kinds.ts';
 import { stepJournalOver } from '../../../shared/model/runs/journal-key.ts';
@@ -102,11 +102,10 @@ async function runChecked(
       if (held.status === 'rejected')
         return { status: 'failed', error: runFailureCause(execution, held.reason).toData() };
     }
-    const shortfall = execution.runbook.isChecklist ? checklistShortfall(view.record().state) : undefined;
+    const shortfall = execution.runbook.isChecklist && judgeRun(view.record().state).checklistShortfall;
     if (shortfall) await execution.write({ type: 'missing', name: 'checklist', what: shortfall });
-    const isComplete = Object.keys(view.record().state.missing).length === 0;
     const conclusion = conclusionOf(execution);
-    return { status: isComplete ? 'done' : 'incomplete', error: null, ...(conclusion && { conclusion }) };
+    return { status: judgeRun(view.record().state).status, error: null, ...(conclusion && { conclusion }) };
   } catch (thrown) {
     const cancelled = isCancelledBy(signal, thrown);
     const error = outages.interruption() ?? runFailureCause(execution, thrown);

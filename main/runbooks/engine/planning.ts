@@ -186,9 +186,10 @@ function toPlannedStep(step: Step, reading: Reading | undefined): PlannedStep {
     commands: step.commands ?? [],
     ...(step.kind === 'manual' ? { answers: step.answers } : {}),
     ...(step.kind === 'manual' && step.offers !== undefined ? { offers: step.offers } : {}),
+    ...(step.kind === 'manual' && step.restarts !== undefined && { restarts: step.restarts }),
     ...(step.limitMs === undefined ? {} : { limitMs: step.limitMs }),
     ...(step.kind === 'act' && step.retry !== undefined ? { tries: step.retry.tries } : {}),
-    ...(reading === undefined ? {} : { reading }),
+    ...(reading === undefined ? {} : { reading: { verdict: 'met', ...reading } }),
     cancellable: step.kind === 'act' ? step.cancellable : true,
   };
 }

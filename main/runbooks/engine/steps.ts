@@ -28,6 +28,9 @@ import {
 } from './step-context.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
 import { appError } from '../../kit/app-error.ts';
+import { stepOutcome, toStepOutcome } from '../../steps/outcome.ts';
+import type { StepOutcome } from '../../steps/step.ts';
+import type { JournalEvent } from './records/journal.ts';
 
 export async function runStep(execution: RunExecutionContext, step: Step): Promise<void> {
   if (step.when && !(await step.when(createStepContext(execution, step, execution.signal)))) {
@@ -61,18 +64,22 @@ export async function runChecks(execution: RunExecutionContext, checks: readonly
     signal.throwIfAborted();
   }
   const results = checks.map((step, index) => ({ step, ...readings[index]! }));
-  await Promise.all([
-    begun,
-    ...results.map(({ step, ok, text: reading }) =>
-      write({ type: 'result', step: step.id, status: ok ? 'done' : 'failed', reading }),
-    ),
-  ]);
+  await Promise.all([begun, ...results.map(({ step, ...reading }) => write(resultOfReading(step, reading)))]);
   const failure = results.find(({ ok }) => !ok);
   if (!failure) return;
   throw appError('blocked', 'runbook.check-blocks', {
     step: wordingOfRun(runbook, failure.step.title),
     reason: wordingOfRun(runbook, failure.text),
   });
+}
+
+function resultOfReading({ id }: Step, { ok, verdict = 'met', text: reading }: Reading): JournalEvent {
+  return ok ? doneWith(id, stepOutcome(verdict, reading)) : { type: 'result', step: id, status: 'failed', reading };
+}
+
+function doneWith(step: string, outcome: StepOutcome | null): JournalEvent {
+  const { verdict = 'met', facts = {}, text: reading = null } = outcome ?? {};
+  return { type: 'result', step, status: 'done', reading, verdict, facts };
 }
 
 /** A plan is older than this where the disk was slow, or another process goes on with the run. */
@@ -125,19 +132,20 @@ async function runAct(execution: RunExecutionContext, step: ActStep): Promise<vo
   const hasBegun = view.record().begun.includes(step.id);
   const before = hasBegun ? await pollStepCompletion(step, context, clock) : 'not-done';
   if (before === 'unknown') throw cannotTell(execution, step, { wasBrokenOff: true });
-  let reading: Text | null = null;
+  let outcome: StepOutcome | null = null;
   if (before !== 'done') {
     const limited = { limitMs: step.limitMs, what: englishStepTitle(execution, step), clock };
-    reading = await withStepTimeout(limited, (limit) => actWithRetries(execution, step, limit));
+    outcome = await withStepTimeout(limited, (limit) => actWithRetries(execution, step, limit));
   }
-  await Promise.all([
-    write({ type: 'observed', step: step.id, verdict: 'done' }),
-    write({ type: 'result', step: step.id, status: 'done', reading }),
-  ]);
+  await Promise.all([write({ type: 'observed', step: step.id, verdict: 'done' }), write(doneWith(step.id, outcome))]);
 }
 
 /** A cancel and the limit end the pauses between the tries, also when the act itself cannot be cancelled. */
-async function actWithRetries(execution: RunExecutionContext, step: ActStep, limit: AbortSignal): Promise<Text | null> {
+async function actWithRetries(
+  execution: RunExecutionContext,
+  step: ActStep,
+  limit: AbortSignal,
+): Promise<StepOutcome | null> {
   const { write, view, opened, report } = execution;
   const { tries, firstPauseMs } = step.retry ?? { tries: 1, firstPauseMs: 0 };
   const anyEnd = AbortSignal.any([execution.signal, limit]);
@@ -160,23 +168,24 @@ async function actOnce(
   step: ActStep,
   signal: AbortSignal,
   isAgain = false,
-): Promise<Text | null> {
+): Promise<StepOutcome | null> {
   const { write, opened } = execution;
   await untilLeasesHeld(execution, execution.signal);
   await write({ type: 'intent', step: step.id });
   // A lease may have expired while the disk was slow. A run that only copies finds out before its next step.
   if (execution.runbook.effect !== 'read') await untilLeasesHeld(execution, signal);
   signal.throwIfAborted();
-  const reading = (await step.act(createStepContext(execution, step, signal))) ?? null;
+  const returned = await step.act(createStepContext(execution, step, signal));
+  const outcome = returned ? toStepOutcome(returned) : null;
   const [verdict] = await Promise.all([
     pollStepCompletion(step, () => createStepContext(execution, step, signal), opened.context.clock),
     write({ type: 'act', step: step.id }),
   ]);
-  if (verdict === 'done') return reading;
+  if (verdict === 'done') return outcome;
   await write({ type: 'observed', step: step.id, verdict });
   if (verdict === 'unknown') throw cannotTell(execution, step);
   // A server may be lost between the end of the act and this look. An act that finds out what is left waits for it, or for its successor.
-  if (step.goesOn === true && !isAgain) return actOnce(execution, step, signal, true).then(() => reading);
+  if (step.goesOn === true && !isAgain) return actOnce(execution, step, signal, true).then(() => outcome);
   throw appError('internal', 'runbook.done-but-servers-do-not', { titleOf: englishStepTitle(execution, step) });
 }
 
@@ -220,12 +229,12 @@ async function runVerification(execution: RunExecutionContext, step: VerifyStep)
   const [, first] = await Promise.all([write({ type: 'begin', step: step.id }), read()]);
   for (let reading = first; ; reading = await read()) {
     signal.throwIfAborted();
-    if (reading.ok) return write({ type: 'result', step: step.id, status: 'done', reading: reading.text });
+    if (reading.ok) return write(resultOfReading(step, reading));
     view.note(step.id, reading.text);
     if (clock.now() >= deadlineMs) {
       if (step.isGoal) {
         await write({ type: 'missing', name: step.id, what: reading.text });
-        return write({ type: 'result', step: step.id, status: 'failed', reading: reading.text });
+        return write(resultOfReading(step, reading));
       }
       throw appError('timeout', 'runbook.not-in-time', {
         step: wordingOfRun(runbook, step.title),

@@ -27,7 +27,7 @@ import { appError } from '../../kit/app-error.ts';
 import { parseNumber } from '../../../shared/input/numbers.ts';
 import { normaliseTypedInput } from '../../../shared/input/typed-text.ts';
 import { mergeNeeds, needsOf, type Needs } from '../../steps/needs.ts';
-import { isStepUnmet, unmetSteps } from '../../../shared/unmet.ts';
+import { isStepUnmet, judgeRun } from '../../../shared/model/runs/verdict.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -112,7 +112,8 @@ export function compileRunbookFile(file: RunbookFile, { hash, origin, find }: Co
 
 /** A file can hold any steps, so its sentence counts them, and claims no more. */
 function concludeFile(run: RunState): RunConclusion | undefined {
-  if (Object.keys(run.missing).length > 0) return undefined;
+  const { status, findings } = judgeRun(run);
+  if (status !== 'done') return undefined;
   const count = (...kinds: readonly StepKind[]): number =>
     run.plan.steps.filter(
       ({ id, kind }) => kinds.includes(kind) && run.steps[id]?.status === 'done' && !isStepUnmet(run.steps[id]),
@@ -121,7 +122,7 @@ function concludeFile(run: RunState): RunConclusion | undefined {
     checks: count('check', 'verify'),
     acts: count('act'),
     answers: count('manual'),
-    unmet: unmetSteps(run).length,
+    unmet: findings.length,
   };
   const parts = Object.entries(counts)
     .filter(([, steps]) => steps > 0)

@@ -2,8 +2,7 @@
 // is kept in the plan, in the reading's own unit, and read and compared while the run goes on.
 
 import { AppError } from '../../../shared/errors.ts';
-import { FAILED_CHECK_PREFIX } from '../../../shared/unmet.ts';
-import { wordingToText, type Language, type Wording } from '../../../shared/text.ts';
+import { wordingToText, inBothLanguages, type Language, type Wording } from '../../../shared/text.ts';
 import { READING_DEFINITIONS } from '../readings/all-readings.ts';
 import {
   exampleValueForUnit,
@@ -119,6 +118,9 @@ export function parseConditionValue(value: ConditionValue, unit: ReadingUnit): A
   return unit === 'text' ? String(value) : parseQuantity(value, unit);
 }
 
+/** Marks the line of a test that does not hold, for the reader. */
+export const FAILED_CHECK_PREFIX = '✗ ';
+
 /**
  * All tests at once, each on a line of its own. Of several, those that do not hold are marked; for a single one the step's own mark
  * says it. `report`: the run goes on, whatever the tests say, so a single one is marked as well.
@@ -133,7 +135,8 @@ export async function evaluateReadingAssertions(
     results
       .map(({ ok, words }) => `${ok || (results.length === 1 && !report) ? '' : FAILED_CHECK_PREFIX}${words[language]}`)
       .join('\n');
-  return { ok: report || results.every(({ ok }) => ok), text: wordingToText({ en: line('en'), ar: line('ar') }) };
+  const isMet = results.every(({ ok }) => ok);
+  return { ok: report || isMet, verdict: isMet ? 'met' : 'unmet', text: wordingToText(inBothLanguages(line)) };
 }
 
 /** True if the condition holds now. What is not known does not hold. */

@@ -2,7 +2,6 @@
 // The steps of a called runbook become steps of the calling one: ids, records, measures and keys of words get a prefix, so that two calls
 // of one runbook never see each other's memory. What the steps do and how they are observed stays their own.
 
-import { FAILED_CHECK_PREFIX } from '../../../shared/unmet.ts';
 import {
   type Catalogue,
   inBothLanguages,
@@ -15,13 +14,14 @@ import {
 import { unqualifiedRunbookId, shippedRunbookId } from '../../../shared/runbook-id.ts';
 import type { ActStep, Runbook, Step, StepContext } from '../engine/runbook.ts';
 import type { Reading } from '../../steps/step.ts';
-import { conditionHolds, evaluateReadingAssertions } from './conditions.ts';
+import { conditionHolds, FAILED_CHECK_PREFIX, evaluateReadingAssertions } from './conditions.ts';
 import { runHttpStep } from './http-request.ts';
 import { quoteShellCommand } from '../../../shared/writers/shell-words.ts';
 import { localCommandFailure, runLocalCommand, commandOutputTail } from '../engine/local-command.ts';
 import type { CompiledStepAction, RunbookFilePlanData, CompiledStep, CompiledWhenClause } from './plan-data.ts';
 import { appError } from '../../kit/app-error.ts';
 import { explainForeignAdvice } from './test-words.ts';
+import { toStepOutcome } from '../../steps/outcome.ts';
 
 type Doings<Kind extends CompiledStepAction['kind']> = Extract<CompiledStepAction, { readonly kind: Kind }>;
 
@@ -96,12 +96,7 @@ async function decide(when: readonly CompiledWhenClause[], context: StepContext)
 }
 
 /** A check, or where something may have changed by then, one look when the run comes to it. */
-function readStep(
-  data: CompiledStep,
-  read: (
-    context: Parameters<Extract<Step, { kind: 'check' }>['read']>[0],
-  ) => Promise<{ ok: boolean; text: ReturnType<typeof wordingToText> }>,
-): Step {
+function readStep(data: CompiledStep, read: Extract<Step, { kind: 'check' }>['read']): Step {
   if (data.later) return { ...baseOf(data), kind: 'verify', ...ONE_LOOK, read };
   return {
     ...baseOf(data),
@@ -118,11 +113,12 @@ function readStep(
 }
 
 function httpStep(data: CompiledStep, { http, polling, report, changes, repeatable }: Doings<'http'>): Step {
-  const read = async (context: { readonly signal: AbortSignal }) => {
+  const read = async (context: { readonly signal: AbortSignal }): Promise<Reading> => {
     const reading = await runHttpStep(http, context.signal);
     if (!report || reading.ok) return reading;
     return {
       ok: true,
+      verdict: 'unmet',
       text: wordingToText(inBothLanguages((language) => FAILED_CHECK_PREFIX + say({}, reading.text, language))),
     };
   };
@@ -333,8 +329,9 @@ function inlineAct(step: ActStep, prefix: string, words: (text: Text) => Text): 
     ...(cleanUp ? { cleanUp: (context: StepContext) => step.cleanUp!(inner(context)) } : {}),
     observe: (context) => step.observe(inner(context)),
     async act(context) {
-      const reading = await step.act(inner(context));
-      return reading === undefined ? undefined : words(reading);
+      const returned = await step.act(inner(context));
+      const outcome = returned && toStepOutcome(returned);
+      return outcome && { ...outcome, text: words(outcome.text) };
     },
   };
 }

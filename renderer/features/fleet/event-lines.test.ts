@@ -8,6 +8,8 @@ const event = (second: number, title: FleetEvent['title']): FleetEvent => ({
   atMs: second * 1000,
   area: 'redis',
   health: 'healthy',
+  kind: title.key.replace('event.', ''),
+  facts: title.values,
   title,
 });
 const moved = (second: number, to: string, count: number): FleetEvent =>

@@ -1,8 +1,8 @@
 // The events as the Overview lists them. A resharding makes one at every reading, which would push all others out of sight. Pure.
 
 import type { FleetEvent } from '../../../shared/model/health.ts';
+import { eventOfKind } from '../../../shared/texts/texts.ts';
 
-const SLOTS_MOVED = 'event.redis.slots-moved';
 /** After a longer pause it is another migration. */
 const PAUSE_MS = 60_000;
 
@@ -11,21 +11,21 @@ export function mergeSlotMigrationEvents(events: readonly FleetEvent[]): readonl
   const lines: FleetEvent[] = [];
   const migrations = new Map<string, { readonly line: number; readonly sinceMs: number; readonly count: number }>();
   for (const event of [...events].sort((a, b) => b.atMs - a.atMs || (a.id < b.id ? 1 : -1))) {
-    const { key, values = {} } = event.title;
-    if (key !== SLOTS_MOVED) {
+    const { kind, facts = {} } = event;
+    if (kind !== 'redis.slots-moved') {
       migrations.clear();
       lines.push(event);
       continue;
     }
-    const pair = JSON.stringify([values['from'], values['to']]);
+    const pair = JSON.stringify([facts.from, facts.to]);
     const later = migrations.get(pair);
     if (later === undefined || later.sinceMs - event.atMs > PAUSE_MS) {
-      migrations.set(pair, { line: lines.length, sinceMs: event.atMs, count: Number(values['count']) });
+      migrations.set(pair, { line: lines.length, sinceMs: event.atMs, count: Number(facts.count) });
       lines.push(event);
     } else {
-      const count = later.count + Number(values['count']);
+      const count = later.count + Number(facts.count);
       migrations.set(pair, { line: later.line, sinceMs: event.atMs, count });
-      lines[later.line] = { ...lines[later.line]!, id: event.id, title: { key, values: { ...values, count } } };
+      lines[later.line] = { ...lines[later.line]!, id: event.id, ...eventOfKind(kind, { ...facts, count }) };
     }
   }
   return lines;

@@ -199,9 +199,7 @@ function PhaseStepper({ state }: { readonly state: IncidentState }) {
 
 /** A phase that was left out was never entered, although others followed. */
 function enteredPhases({ timeline }: IncidentState): ReadonlySet<string> {
-  const entered = Object.values(timeline)
-    .filter(({ kind }) => kind === 'phase')
-    .map(({ title }) => String(title.values?.['to']).replace('incident.phase.', ''));
+  const entered = Object.values(timeline).flatMap(({ phase }) => phase ?? []);
   return new Set([INCIDENT_PHASES[0], ...entered]);
 }
 

@@ -17,12 +17,12 @@ import { useNow } from '../../stores/now-store.ts';
 import en from './en.json';
 import { EventCauseLink, debounceTyping, TimestampedRow } from './TimestampedRow.tsx';
 import { timeRangeRefreshKey, type AbsoluteTimeRange } from './range.ts';
-import { eventKindOf } from '../../../shared/texts/stored-events.ts';
 
 interface Row {
   readonly id: string;
   readonly atMs: number;
   readonly health: Health;
+  readonly kind?: string;
   readonly title: Text;
   readonly runId?: string;
 }
@@ -97,7 +97,7 @@ function Line({ row, onLook }: { readonly row: Row; readonly onLook: (span: Abso
   return (
     <TimestampedRow atMs={row.atMs} health={row.health} onLook={onLook}>
       <span className="flex-1 min-w-0 wrap-anywhere">{sayText(title)}</span>
-      <EventCauseLink kind={eventKindOf(row)} />
+      <EventCauseLink kind={row.kind} />
       {row.runId !== undefined && (
         <a className="text-information font-medium hover:underline" href={href('runs', row.runId)}>
           {t('events.run')}

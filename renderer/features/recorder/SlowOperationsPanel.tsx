@@ -9,7 +9,6 @@ import { useNow } from '../../stores/now-store.ts';
 import en from './en.json';
 import { EventCauseLink, TimestampedRow } from './TimestampedRow.tsx';
 import { timeRangeRefreshKey, type AbsoluteTimeRange } from './range.ts';
-import { eventKindOf } from '../../../shared/texts/stored-events.ts';
 
 export interface SlowOperationsPanelProps {
   readonly profileId: string;
@@ -41,7 +40,7 @@ export function SlowOperationsPanel({ profileId, span, onLook }: SlowOperationsP
                 {count > 1 && t('slow.times', { times: count, totalMs })}
               </p>
             </div>
-            <EventCauseLink kind={eventKindOf(worst)} />
+            <EventCauseLink kind={worst.kind} />
           </TimestampedRow>
         ))}
       </ol>

@@ -49,7 +49,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   'log.slow': href('redis', undefined, { tab: 'slowlog' }),
 };
 
-export function EventCauseLink({ kind }: { readonly kind: string }) {
+export function EventCauseLink({ kind = '' }: { readonly kind?: string | undefined }) {
   const t = useWords(en);
   if (CAUSES[kind] === undefined) return null;
   return (

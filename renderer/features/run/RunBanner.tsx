@@ -2,7 +2,7 @@
 
 import { isRunFinished, type RunbookInfo, type RunState, type StepKind } from '../../../shared/model/run.ts';
 import { HEALTH_BY_RUN_STATUS } from '../../../shared/model/runs/run-health.ts';
-import { unmetSteps } from '../../../shared/unmet.ts';
+import { judgeRun } from '../../../shared/model/runs/verdict.ts';
 import { HealthIcon } from '../../components/Health.tsx';
 import { StepStatusIcon } from '../../components/RunbookStepRow.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
@@ -33,7 +33,7 @@ export function RunBanner({ state, rows, texts, nowMs }: RunBannerProps) {
   const t = useWords(en);
   // Nobody may take it for a run that goes on by itself.
   const isStuck = run.status === 'waiting' || run.status === 'interrupted';
-  const hasDoubt = run.status === 'done' && unmetSteps(state).length > 0;
+  const hasDoubt = run.status === 'done' && judgeRun(state).findings.length > 0;
   const { status } = run;
   const { conclusion } = state;
   const mayPlanAgain = isRunFinished(run.status) && !conclusion && (status !== 'done' || run.dryRun);
@@ -113,7 +113,7 @@ function useSentence(
       return { title: t(runningIndex >= 0 ? 'banner.pausedIn' : 'banner.paused', where), text: t('banner.pausedText') };
     }
     case 'done': {
-      const unmet = unmetSteps(state);
+      const unmet = judgeRun(state).findings;
       if (unmet.length === 0) return { title: t('banner.done', { took }), text: doneText(state, texts, t) };
       const said = unmet.map((step) => `${sayText(step.title, texts)}: ${sayText(step.said, texts)}`);
       return { title: t('banner.doneUnmet', { took, unmet: unmet.length }), text: said.join('\n') };
@@ -135,7 +135,7 @@ function useSentence(
           isHarmed ? translateError(error).hint : translateError(error).message,
           ...missing,
           ...keyReadings(state, texts),
-          ...unmetSteps(state).map((step) => sayText(step.title, texts)),
+          ...judgeRun(state).findings.map((step) => sayText(step.title, texts)),
         ]
           .filter(Boolean)
           .join('\n'),

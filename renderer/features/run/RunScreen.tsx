@@ -43,7 +43,7 @@ import en from './en.json';
 import guidedEn from './guided/en.json';
 import { RevertResult } from '../backups/revert/RevertResult.tsx';
 import { useSelectedProfileRow } from '../../stores/profile-store.ts';
-import { unmetSteps } from '../../../shared/unmet.ts';
+import { judgeRun } from '../../../shared/model/runs/verdict.ts';
 import { NewPasswords } from './outcome/NewPasswords.tsx';
 import { StaleCaches } from './outcome/StaleCaches.tsx';
 import { LabMachines } from '../topology/machine/LabMachine.tsx';
@@ -86,7 +86,7 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
   const replaced = profile?.id === run.profileId && profile.redis ? state.conclusion?.replaced : undefined;
   // The steps of a health check, a guide or a dry run are its result.
   const isFolded =
-    unmetSteps(state).length === 0 &&
+    judgeRun(state).findings.length === 0 &&
     ((state.conclusion !== undefined && !state.conclusion.showsSteps) ||
       (run.status === 'done' && plan.effect !== 'read' && !isGuided && !run.dryRun));
   const showsMetrics = isFolded && Object.keys(state.measures).length > 0 && !replaced;

@@ -1,7 +1,8 @@
 // What is told of steps wherever they are shown: under their phases, with their guide, their word and what they work on.
 
 import { type ReactNode, type Ref, useState } from 'react';
-import type { PlannedStep, Progress, ProgressPart, RunbookInfo, StepGuide } from '../../../shared/model/run.ts';
+import type { PlannedStep, RunbookInfo, StepGuide } from '../../../shared/model/run.ts';
+import type { Progress, ProgressPart } from '../../../shared/model/runs/progress.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { Markdown } from '../../components/Markdown.tsx';
 import { Code } from '../../components/Code.tsx';

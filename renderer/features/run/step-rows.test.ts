@@ -42,8 +42,8 @@ const rowsOf = (steps: readonly RunStep[], nowMs = 0): StepRow[] =>
   );
 
 test('a restore that could not prove its data is not shown as well', () => {
-  assert.equal(stepDisplayStatus({ status: 'done', reading: { key: 'prove.differs' } }), 'unmet');
-  assert.equal(stepDisplayStatus({ status: 'done', reading: { key: 'prove.done' } }), 'done');
+  assert.equal(stepDisplayStatus({ status: 'done', verdict: 'unproven' }), 'unmet');
+  assert.equal(stepDisplayStatus({ status: 'done', verdict: 'met' }), 'done');
 });
 
 test('rows keep the order of the plan, and a step nothing is known of is pending', () => {
@@ -166,10 +166,4 @@ test('steps stand under their phase, in order; a phase that comes again is anoth
       ['before', [5]],
     ],
   );
-});
-
-test('a report whose tests do not hold does not look well', () => {
-  const signAt = (en: string) =>
-    stepDisplayStatus({ status: 'done', reading: { key: 'words', values: { en, ar: en } } });
-  assert.deepEqual(['State: ok', 'State: ok\n✗ Nodes down: 1'].map(signAt), ['done', 'unmet']);
 });

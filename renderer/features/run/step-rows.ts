@@ -1,7 +1,8 @@
 // One row per planned step, with what is known of it now. Pure; the order is the plan's, never the table's.
 
-import type { PlannedStep, Progress, RunState, RunStatus, RunStep } from '../../../shared/model/run.ts';
-import { reportsFailedCheck } from '../../../shared/unmet.ts';
+import type { PlannedStep, RunState, RunStatus, RunStep } from '../../../shared/model/run.ts';
+import type { Progress } from '../../../shared/model/runs/progress.ts';
+import { isStepUnmet } from '../../../shared/model/runs/verdict.ts';
 import type { Text } from '../../../shared/text.ts';
 
 export interface StepRow {
@@ -18,6 +19,7 @@ export interface StepRow {
   readonly wasReached: boolean;
   /** What the step says: the live reading. Null while it has said nothing. */
   readonly reading: Text | null;
+  readonly verdict?: RunStep['verdict'];
   readonly commands: PlannedStep['commands'];
   readonly progress: Progress | null;
   readonly attempt: number;
@@ -46,6 +48,7 @@ export function stepRows(
       status,
       wasReached: cameTo(step) || (status === 'skipped' && index < lastReached),
       reading: step?.reading ?? null,
+      ...(step?.verdict && { verdict: step.verdict }),
       commands: planned.commands,
       progress: step?.progress ?? null,
       attempt: step?.attempt ?? 1,
@@ -57,11 +60,8 @@ export function stepRows(
 }
 
 /** Its status, but a report whose tests do not hold is not shown as well. */
-export function stepDisplayStatus({
-  status,
-  reading,
-}: Pick<StepRow, 'status' | 'reading'>): StepRow['status'] | 'unmet' {
-  return status === 'done' && reportsFailedCheck(reading) ? 'unmet' : status;
+export function stepDisplayStatus(row: Pick<StepRow, 'status' | 'verdict'>): StepRow['status'] | 'unmet' {
+  return isStepUnmet(row) ? 'unmet' : row.status;
 }
 
 /** Where the run is: what it waits for or does, else what comes next, what failed, or its last step that was reached. */

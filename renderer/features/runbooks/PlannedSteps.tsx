@@ -2,7 +2,7 @@
 // by hand with the answers they wait for, and what is to be read about each.
 
 import type { Plan, PlannedStep, RunbookInfo } from '../../../shared/model/run.ts';
-import { reportsFailedCheck } from '../../../shared/unmet.ts';
+import { isCheckUnmet } from '../../../shared/model/runs/verdict.ts';
 import { Disclosure } from '../../components/Screen.tsx';
 import { RunbookStepRow } from '../../components/RunbookStepRow.tsx';
 import { Tag } from '../../components/Health.tsx';
@@ -97,11 +97,11 @@ function Answers({ step, texts }: { readonly step: PlannedStep; readonly texts: 
 function signOf({ reading }: PlannedStep): 'done' | 'unmet' | 'failed' | 'pending' {
   if (reading === undefined) return 'pending';
   if (!reading.ok) return 'failed';
-  return reportsFailedCheck(reading.text) ? 'unmet' : 'done';
+  return isCheckUnmet({ reading }) ? 'unmet' : 'done';
 }
 
 function wordOf({ reading, kind }: PlannedStep): 'ok' | 'unmet' | 'blocks' | 'toCome' | 'waits' {
   if (reading === undefined) return kind === 'manual' ? 'waits' : 'toCome';
   if (!reading.ok) return 'blocks';
-  return reportsFailedCheck(reading.text) ? 'unmet' : 'ok';
+  return isCheckUnmet({ reading }) ? 'unmet' : 'ok';
 }

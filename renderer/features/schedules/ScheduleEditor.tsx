@@ -37,7 +37,7 @@ import {
 } from './schedule-form.ts';
 import { type ScheduleSectionProps, useCronPreview, ScheduleCronSection } from './ScheduleCronSection.tsx';
 import { scheduleToDraft } from '../../../shared/backups/stores/policy.ts';
-import { blockingChecks } from '../../../shared/unmet.ts';
+import { blockingChecks } from '../../../shared/model/runs/verdict.ts';
 import en from './en.json';
 import commonEn from '../../words/en.json';
 import { FoldList, Fold } from '../../components/Screen.tsx';

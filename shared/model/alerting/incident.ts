@@ -70,6 +70,8 @@ export interface IncidentTimelineEntry {
   /** When it happened; it may have been written down later. */
   readonly atMs: number;
   readonly kind: IncidentTimelineKind;
+  /** Of the kind `phase`: the one that was entered. */
+  readonly phase?: IncidentPhase;
   readonly health: Health;
   readonly title: Text;
   /** Free text: the note, the reason, the cause in the catalogue's words being `detailText`. */

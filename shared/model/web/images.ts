@@ -2,7 +2,7 @@
 // told together with what it is compared to.
 
 import type { Wording } from '../../text.ts';
-import type { Progress } from '../run.ts';
+import type { Progress } from '../runs/progress.ts';
 
 export const IMAGE_FORMATS = ['avif', 'webp', 'jpeg'] as const;
 export type ImageFormat = (typeof IMAGE_FORMATS)[number];

@@ -63,7 +63,7 @@ test('it tells when a run last failed over in the shard', () => {
     runbookId: 'redis.failover',
     status: 'done',
     dryRun: false,
-    title: { key: 'plan.title', values: { primary: '127.0.0.1:7003' } },
+    subjects: ['127.0.0.1:7003'],
     endedMs: fleet.clock.atMs! - 60_000,
   } as const;
   const of = (changes: { readonly dryRun?: boolean; readonly profileId?: string }) =>

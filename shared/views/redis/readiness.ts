@@ -22,7 +22,6 @@ import { REDIS_READINGS } from '../../readings/redis.ts';
 import { sentinelMasterReports, sentinelPreferredReplicas } from '../../sentinel.ts';
 import { viewText, type NamedColumn, type CellDisplayValue } from '../view.ts';
 import { shippedRunbookIdOfRun } from '../../runbook-id.ts';
-import { eventFactsOf } from '../../texts/stored-events.ts';
 
 /** A restart of a server with its data takes about that long. */
 const RESTART_MS = 30_000;
@@ -31,7 +30,7 @@ const FAILOVERS = ['redis.failover', 'redis.sentinel-failover'];
 const LOOPBACK = /^(127\.|::1$|localhost$)/;
 
 type Fleet = Pick<FleetState, 'profile' | 'redisNodes' | 'redisFigures' | 'clock'> & Partial<Pick<FleetState, 'redis'>>;
-type Run = Pick<RunSummary, 'profileId' | 'runbookId' | 'ownRunbook' | 'status' | 'dryRun' | 'title' | 'endedMs'>;
+type Run = Pick<RunSummary, 'profileId' | 'runbookId' | 'ownRunbook' | 'status' | 'dryRun' | 'subjects' | 'endedMs'>;
 export type FailoverReadinessRow = ReturnType<typeof rowOf>;
 
 /** `runs` holds those of all profiles. */
@@ -128,9 +127,7 @@ function rowOf(fleet: Fleet, failovers: readonly Run[], shard: Shard, voters: Vo
 /** When a run last let one of these servers hand over or take over; null if none did. */
 function lastFailover(failovers: readonly Run[], servers: readonly string[]): number | null {
   const ends = failovers
-    .filter((event) =>
-      (['primary', 'replica'] as const).some((end) => servers.includes(eventFactsOf(event)[end] ?? '')),
-    )
+    .filter(({ subjects }) => subjects?.some((server) => servers.includes(server)))
     .map(({ endedMs }) => endedMs ?? 0);
   return ends.length === 0 ? null : Math.max(...ends);
 }

@@ -21,7 +21,7 @@ import {
   privilegesForOplogReplay,
 } from '../../../main/steps/mongo-primary.ts';
 import { seriesOf } from '../../../shared/model/server-version.ts';
-import { blockingChecks } from '../../../shared/unmet.ts';
+import { blockingChecks } from '../../../shared/model/runs/verdict.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { overrunOplog } from '../../prove/outages/twins/mongo-site.ts';
 import type { Scene } from './scene.ts';

@@ -36,14 +36,15 @@ import { pointInTimeDrillStep } from './to-time.ts';
 import { DRILLED_USERS, drillUsersStep } from './users.ts';
 import { appError, errorWordingWithHint, errorPart, errorWording } from '../../../kit/app-error.ts';
 import type { DrillWords } from '../word-keys.ts';
+import { judgeRun } from '../../../../shared/model/runs/verdict.ts';
 
 const text = textsOf<DrillWords>();
 
 export const drillJob = defineJob({
-  conclude: (_data: RestoreDrillPlanData, { measures: { restore }, missing, recorded }) =>
-    restore && Object.keys(missing).length === 0
+  conclude: (_data: RestoreDrillPlanData, run) =>
+    run.measures['restore'] && judgeRun(run).status === 'done'
       ? {
-          sentence: drillResult(restore.value, recorded(DRILLED_USERS)),
+          sentence: drillResult(run.measures['restore'].value, run.recorded(DRILLED_USERS)),
           keySteps: ['drill'],
           views: [{ label: text('drill.nightly'), opens: 'backup-schedule' }],
         }

@@ -17,6 +17,7 @@ import { estimateMongoRestoreChanges } from './forecast/estimate.ts';
 import { mongoRestoreRunOf } from './report.ts';
 import type { RestoreWords } from '../word-keys.ts';
 import { recordRestoredCollections } from './conclusion.ts';
+import { noteComparison } from '../../restore/run/comparison.ts';
 
 const text = textsOf<RestoreWords>();
 
@@ -62,6 +63,7 @@ export const compareMongoRestoreStep = (data: RestorePlanData): ActStep =>
     cancellable: true,
     act: withPrimaryClient(async (context) => {
       const compared = await compareStagingCollections(mongoRestoreRunOf(context), data);
+      await noteComparison(context, 'mongo', { match: 'equal' });
       const isLeftToReplay =
         compared.collections === 0 && (await openMongoRestoreContext(context, data)).stored.length > 0;
       return isLeftToReplay ? text('compare.withReplay') : text('compare.done', { ...compared });

@@ -11,6 +11,7 @@ import type { WholeQueues } from '../../redis/restore/whole-queues.ts';
 import type { RestorePlanData } from '../../restore/plan/choice.ts';
 import { keyRestoreOptions } from '../../restore/run/redis-keys.ts';
 import type { StepContext } from '../job.ts';
+import { noteComparison } from '../../restore/run/comparison.ts';
 
 /** Call it before the first key is written. Returns the queues that are restored as a whole. */
 export async function decideQueues(context: StepContext, data: RestorePlanData): Promise<WholeQueues> {
@@ -33,7 +34,7 @@ export async function decideQueues(context: StepContext, data: RestorePlanData):
     const command = replacingCommand(data, queue, context.profile.id);
     const left = affectedWords(`left.${queue.verdict}`, { names: queue.name, command });
     await context.missing(`queue ${queueId(queue)}`, wordingToText(left));
-    await context.record('redis-in-part', true);
+    await noteComparison(context, 'redis', { isInPart: true });
   }
   return {
     queues: decided.filter(({ verdict }) => verdict === 'whole'),

@@ -41,10 +41,9 @@ import { inRestoreWords } from './report.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { RestoreWords } from '../word-keys.ts';
 import { RESTORED_QUEUES, withoutQueues } from '../../affected/restored-queues.ts';
+import { noteComparison } from '../../restore/run/comparison.ts';
 
 const text = textsOf<RestoreWords>();
-
-export const REDIS_CHECKED = journalKey<number>('redis-checked');
 
 export interface RedisRestoreSteps {
   readonly checks: readonly CheckStep[];
@@ -143,7 +142,7 @@ const replayRedis = (data: RestorePlanData, time: RedisPitrTarget): ActStep =>
         else keys += 1;
         return undefined;
       });
-      await context.record(REDIS_CHECKED, Number(set.manifest.parameters['checked'] ?? 0));
+      await noteComparison(context, 'redis', { checked: Number(set.manifest.parameters['checked'] ?? 0) });
       return text('redisReplay.done', { commands: Number(set.manifest.parameters['commands']), keys, expired });
     },
   });

@@ -31,14 +31,13 @@ import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type { RestoreWords } from '../word-keys.ts';
 import { RESTORED_QUEUES, withoutQueues } from '../../affected/restored-queues.ts';
 import { decideQueues } from './queues.ts';
+import { noteComparison, type RestoreComparison } from '../../restore/run/comparison.ts';
 
 const text = textsOf<RestoreWords>();
 
 const SKIPPED = journalKey<number>('redis-skipped');
 const LEFT = journalKey<number>('redis-left');
 export const REMOVED_OF_QUEUES = journalKey<number>('redis-removed-of-queues');
-export const REDIS_SAMPLED = journalKey<number | null>('redis-sampled');
-export const REDIS_FUNCTIONS_LEFT = journalKey<number>('redis-functions-left');
 
 /** Concurrent client writes cannot explain a larger share of keys that differ from the backup. */
 const MAX_CHANGED_SHARE = 0.05;
@@ -119,10 +118,10 @@ export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
           index === 0 ? 'redis-modules' : `redis-modules-${index}`,
           text('redis.left.definitions', { what }),
         );
-      if (definitions.missing.length > 0) await context.record('redis-in-part', true);
       const lacksFunctions = lacksAskedFunctions(await openThrottledBackup(context, data), data.redis!);
       if (lacksFunctions) await context.missing('redis-functions', text('redis.left.functions'));
-      if (left.length > 0 || lacksFunctions) await context.record('redis-in-part', true);
+      if (left.length + definitions.missing.length > 0 || lacksFunctions)
+        await noteComparison(context, 'redis', { isInPart: true });
       await context.record(SKIPPED, skipped);
       // Keys that the target cannot hold are not compared either.
       await context.record(LEFT, keysIn(left.filter(({ why }) => why !== 'large' && why !== 'database')));
@@ -212,19 +211,14 @@ export const compareRedisRestoreStep = (data: RestorePlanData): ActStep =>
           { details: { missing, otherTtl, otherValue } },
         );
       }
-      const isEveryQueueCompared = queues.every(({ verdict, isInUse }) => !isInUse && verdict !== 'same');
-      await context.record(
-        'redis-equal',
-        different + skipped + written === 0 && isEveryQueueCompared && context.recorded('redis-in-part') !== true,
-      );
-      await context.record(REDIS_SAMPLED, sampled < compared ? sampled : null);
-      await context.record('redis-uncompared', compared > 0 && sampled === 0);
       const isKept = data.redis!.conflict === 'skip' && skipped > 0 && left + evicted === 0 && different <= 2 * skipped;
-      await context.record(
-        'redis-kept',
-        isKept || (different === 0 && queues.some(({ verdict }) => verdict === 'same')),
-      );
-      await context.record('redis-written', (written > 0 || inUse.length > 0) && different === 0);
+      const matchOf = (): NonNullable<RestoreComparison['match']> => {
+        if (isKept || (different === 0 && queues.some(({ verdict }) => verdict === 'same'))) return 'kept';
+        if (different === 0 && (written > 0 || inUse.length > 0)) return 'written';
+        if (different + skipped > 0) return 'differs';
+        return compared > 0 && sampled === 0 ? 'uncompared' : 'equal';
+      };
+      await noteComparison(context, 'redis', { match: matchOf(), sampled: sampled < compared ? sampled : null });
       if (written > 0 && different === 0) return text('redisCompare.clients', { compared, written });
       const reading = isKept
         ? 'kept'
@@ -276,7 +270,7 @@ export const restoreRedisFunctionsStep = (data: RestorePlanData): ActStep => {
         const libraries = await readFunctionLibraries(set, set.manifest.redis!);
         const options = { replaces, signal: context.signal };
         const { loaded, left, nodes } = await loadFunctionLibraries(context.redis!, libraries, options);
-        await context.record(REDIS_FUNCTIONS_LEFT, left.length);
+        await noteComparison(context, 'redis', { keepsFunctions: left.length > 0 });
         if (left.length === 0) return text('redisFunctions.done', { loaded, nodes });
         const kept = text('redisFunctions.left', { loaded, nodes, left: left.length, names: someOf(left, 50) });
         await context.missing('redis-functions', kept);
@@ -285,8 +279,7 @@ export const restoreRedisFunctionsStep = (data: RestorePlanData): ActStep => {
         if (context.signal.aborted || !(error instanceof AppError) || !REFUSALS.has(error.code)) throw error;
         const missing = text('redisFunctions.missing', { reason: error.message });
         await context.missing('redis-functions', missing);
-        await context.record(REDIS_FUNCTIONS_LEFT, 1);
-        await context.record('redis-in-part', true);
+        await noteComparison(context, 'redis', { isInPart: true });
         return missing;
       }
     },

@@ -1,15 +1,13 @@
 // Restores a set. MongoDB is loaded beside what is there, compared, and only then put in place by renames that keep the old
 // collections; Redis keys go to whichever node owns their slot now. Never drops before the replacement is proven.
 
-import { someOf, textsOf } from '../../../../shared/text.ts';
+import { textsOf } from '../../../../shared/text.ts';
 import { filesToRestore } from '../../restore/run/staging.ts';
 import { restoreTargetDatabases, type RestorePlanData } from '../../restore/plan/choice.ts';
-import { isRestoreIncomplete, uncountedNamespaces } from '../../restore/run/journal.ts';
 import { RestoreParameters } from '../../restore/plan/parameters.ts';
 import { openPlannedBackup } from '../../stores/planned-copy.ts';
 import { damagedBackupError } from '../../verify/verify-set.ts';
-import type { BackupSetStore } from '../../stores/set-store.ts';
-import { type ActStep, type Step, type StepContext, defineJob } from '../job.ts';
+import { type ActStep, type Step, defineJob } from '../job.ts';
 import {
   writablePrimaryCheck,
   privilegesForRestore,
@@ -32,10 +30,8 @@ import {
   restoreMongoUsersStep,
 } from './in-place.ts';
 import { planRestore } from './plan-time.ts';
-import { REDIS_CHECKED, redisPointInTimeSteps, type RedisRestoreSteps } from './redis-at-time.ts';
+import { redisPointInTimeSteps, type RedisRestoreSteps } from './redis-at-time.ts';
 import {
-  REDIS_SAMPLED,
-  REDIS_FUNCTIONS_LEFT,
   compareRedisRestoreStep,
   checkKeyConflicts,
   restoreRedisFunctionsStep,
@@ -46,14 +42,12 @@ import { replayBackupOplogStep, replayOplogStep, verifyOplogSlicesStep } from '.
 import { withRestoreStepTiming } from './step-timing.ts';
 import { restoreTtlExpiryCheck } from './forecast/ttl-check.ts';
 import { MONGO_READ_COMMANDS } from '../../../servers/mongo/collections/list-collections.ts';
-import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import type { RestoreWords } from '../word-keys.ts';
 import { concludeRestore } from './conclusion.ts';
+import { markProvenStep, readFrom, STARTED_MS } from './proof.ts';
 
 const text = textsOf<RestoreWords>();
-
-const STARTED_MS = journalKey<number>('started');
 
 const TypedRestoreParameters = RestoreParameters.extend({
   redisDatabase: numberParameterSchema(RestoreParameters.shape.redisDatabase.unwrap()).optional(),
@@ -127,7 +121,7 @@ export const restoreJob = defineJob({
       ...(mongo?.accounts ? [restoreMongoUsersStep(data)] : []),
       ...(keys?.writing ?? []),
       ...(redis?.saves ? [persistRedisStep()] : []),
-      ...(readsSet ? [markProven(data)] : []),
+      ...(readsSet ? [markProvenStep(data)] : []),
       ...(data.fetchFrom ? [clearFetchedBackupStep(data.set, data.fetchFrom)] : []),
       ...(inPlace && !mongo.keepOld ? [dropReplacedCollectionsStep(data)] : []),
     ].map((step) => withRestoreStepTiming(step, data));
@@ -145,14 +139,6 @@ function redisOfSet(data: RestorePlanData): RedisRestoreSteps {
       ...(functions ? [restoreRedisFunctionsStep(data)] : []),
     ],
   };
-}
-
-function readFrom(
-  { backups }: StepContext,
-  set: string,
-  fetchFrom: RestorePlanData['fetchFrom'],
-): Promise<BackupSetStore> {
-  return fetchFrom ? backups.find(fetchFrom) : backups.holderOf(set);
 }
 
 const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestorePlanData): ActStep =>
@@ -182,46 +168,3 @@ const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestorePlanData):
       return text('verify.done', { files, bytes });
     },
   });
-
-const markProven = ({ set, fetchFrom, isWhole, mongo, redis }: RestorePlanData): ActStep => ({
-  kind: 'act',
-  id: 'prove',
-  title: text('act.prove'),
-  cancellable: false,
-  observe: async (context) => (context.recorded('proof') !== undefined ? 'done' : 'not-done'),
-  async act(context) {
-    const isMongoEqual = mongo === null || context.recorded('mongo-equal') === true;
-    const isRedisEqual = redis === null || context.recorded('redis-equal') === true;
-    const keepsFunctions = (context.recorded(REDIS_FUNCTIONS_LEFT) ?? 0) > 0;
-    const isMissing =
-      isRestoreIncomplete(context) ||
-      ['redis-in-part', 'mongo-search-missing'].some((name) => context.recorded(name) === true);
-    const isUncompared = context.recorded('redis-uncompared') === true;
-    const isProof = !isUncompared && isWhole && isMongoEqual && isRedisEqual && !keepsFunctions && !isMissing;
-    if (isProof) {
-      const atMs = context.clock.now();
-      const startedMs = context.recorded(STARTED_MS) ?? atMs;
-      const proven = { atMs, by: `backup.restore · ${context.operator}`, tookMs: atMs - startedMs };
-      await (await readFrom(context, set, fetchFrom)).recordVerification(set, { proven });
-    }
-    await context.record('proof', isProof);
-    // The backup is verified by hash. The result of a replay is verified only by count.
-    const uncounted = uncountedNamespaces(context);
-    const isEqual = isMongoEqual && isRedisEqual && !isMissing && !isUncompared && !keepsFunctions;
-    if (mongo?.replay && isEqual)
-      return text(uncounted.length > 0 ? 'prove.replayed.uncounted' : 'prove.replayed', {
-        names: someOf(uncounted),
-      });
-    const [checked, sampled] = [context.recorded(REDIS_CHECKED), context.recorded(REDIS_SAMPLED)];
-    if (isEqual && typeof checked === 'number') return text('prove.redisReplayed', { checked });
-    if (isEqual && typeof sampled === 'number' && !mongo?.lacksAdminAccounts)
-      return text(isProof ? 'prove.sampled' : 'prove.sampled.part', { sampled });
-    if (isProof) return text(mongo?.lacksAdminAccounts ? 'prove.noAdminAccounts' : 'prove.done');
-    if (isMissing) return text('prove.missing');
-    if (isMongoEqual && context.recorded('redis-kept') === true) return text('prove.kept.keys');
-    if (isMongoEqual && context.recorded('redis-written') === true) return text('prove.clients');
-    if (!isMongoEqual || !isRedisEqual) return text('prove.differs');
-    if (isUncompared) return text('prove.uncompared');
-    return text(keepsFunctions ? 'prove.kept.functions' : 'prove.part');
-  },
-});

@@ -30,6 +30,7 @@ import { createSearchIndexes, readSearchIndexSpecs } from '../../../servers/mong
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
 import { finishedCollections } from './journal.ts';
 import type { RestoredRecord } from '../../mongo/in-place/restored-record.ts';
+import { noteComparison } from './comparison.ts';
 
 interface FinishedCollections {
   readonly record: RestoredRecord;
@@ -96,7 +97,7 @@ async function restoreSearchIndexes(
   );
   for (const [name, reason] of Object.entries(faults))
     await context.onUnrestored(`${namespaceOf(collection)} › ${name}`, { kind: 'searchIndex', reason });
-  if (Object.keys(faults).length > 0) await context.record('mongo-search-missing', true);
+  if (Object.keys(faults).length > 0) await noteComparison(context, 'mongo', { isInPart: true });
 }
 
 /** After a replay it is known only now what each name stands for. One that cannot be taken over must not hold up the others. */

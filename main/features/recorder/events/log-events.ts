@@ -3,7 +3,7 @@
 
 import type { FleetEvent, Health } from '../../../../shared/model/health.ts';
 import type { ReplicaSetEvent } from '../../../../shared/contract/mongo/insight.ts';
-import { engineText } from '../../../../shared/texts/texts.ts';
+import { eventOfKind } from '../../../../shared/texts/texts.ts';
 import type { Session } from '../../../fleet/session.ts';
 import { queryEachMongoMember } from '../../ask-members.ts';
 import {
@@ -76,8 +76,8 @@ export function createServerLogEventReader(): (
     const toldMs = isReported ? nowMs : (before?.toldMs ?? 0);
     seen.set(server, { total: log.total, atMs: nowMs, lost: isReported ? 0 : lost, toldMs });
     if (!isReported) return [];
-    const title = engineText('event.log.lost', { server, count: lost });
-    return [{ id: `lost ${server}`, atMs: nowMs, area: 'mongo', health: 'unknown', title }];
+    const what = eventOfKind('log.lost', { server, count: lost });
+    return [{ id: `lost ${server}`, atMs: nowMs, area: 'mongo', health: 'unknown', ...what }];
   }
 
   /** The lines that were not read yet, and the number of the first. */
@@ -103,11 +103,11 @@ export function createServerLogEventReader(): (
       const isNews = health === 'attention' || health === 'critical';
       if (!isNews || nowMs - (toldMs.get(kind) ?? 0) < AGAIN_MS) return [];
       toldMs.set(kind, nowMs);
-      const title = engineText('event.log.line', {
+      const what = eventOfKind('log.line', {
         server,
         words: count === 1 ? truncateEventText(text) : `${truncateEventText(text)} · ${count}×`,
       });
-      return [{ id: `line ${id}`, atMs, area: 'mongo', health, title }];
+      return [{ id: `line ${id}`, atMs, area: 'mongo', health, ...what }];
     });
   }
 
@@ -123,7 +123,7 @@ export function createServerLogEventReader(): (
         atMs,
         area: 'mongo',
         health: HEALTH[kind],
-        title: engineText(`event.log.${kind}`, { server, reason: truncateEventText(reason) }),
+        ...eventOfKind(`log.${kind}`, { server, reason: truncateEventText(reason) }),
       })),
     ]);
     return { events, restMs: Math.min(LOOK_EVERY_MS, ...rests) };

@@ -5,13 +5,12 @@ import type { RecordedSlowOperations, SlowOperationGroup } from '../../../../sha
 import type { SlowCommand } from '../../../../shared/contract/redis/insight.ts';
 import type { FleetEvent } from '../../../../shared/model/health.ts';
 import type { Text } from '../../../../shared/text.ts';
-import { engineText } from '../../../../shared/texts/texts.ts';
+import { eventOfKind, engineText } from '../../../../shared/texts/texts.ts';
 import { queryShapeOf } from '../../../servers/mongo/queries/query-shape.ts';
 import { isApplicationQuery, parseSlowQueryLine } from '../../../servers/mongo/queries/slow-log.ts';
 import type { NodeReplies } from '../../redis-insight/each-node.ts';
 import { redisReplyRows } from '../../server-logs/redis-log.ts';
 import type { HistoryFile } from '../history-file.ts';
-import { eventFactsOf } from '../../../../shared/texts/stored-events.ts';
 
 /** A slow command counts from this time on: Redis does nothing else meanwhile. */
 const SLOW_MS = 100;
@@ -42,7 +41,7 @@ export function slowQueryEvents(lines: readonly string[], server: string): Fleet
         atMs,
         area: 'mongo',
         health: 'attention',
-        title: engineText('event.log.slow-query', {
+        ...eventOfKind('log.slow-query', {
           ...about,
           examined,
           returned,
@@ -63,8 +62,8 @@ export function slowCommandEvents({
 }: SlowCommand): FleetEvent[] {
   if (tookMs < SLOW_MS) return [];
   const sender = truncateEventText(clientName || client);
-  const title = engineText('event.log.slow', { server, tookMs, command: nameAndKey(command), sender });
-  return [{ id: `slow ${id}`, atMs, area: 'redis', health: 'attention', title }];
+  const what = eventOfKind('log.slow', { server, tookMs, command: nameAndKey(command), sender });
+  return [{ id: `slow ${id}`, atMs, area: 'redis', health: 'attention', ...what }];
 }
 
 /** What stopped a node and was no command: a fork, a slow disk, many keys that expire at once. Redis tells only the last of each kind. */
@@ -72,8 +71,8 @@ export function latencySpikeEvents({ server, replies: [latest] }: NodeReplies): 
   return redisReplyRows(latest).flatMap(([name, at, lastMs]): FleetEvent[] => {
     const [command, tookMs] = [truncateEventText(String(name)), Number(lastMs)];
     if (tookMs < SLOW_MS || command.endsWith('command')) return []; // the slow log says which
-    const title = engineText('event.log.slow', { server, tookMs, command });
-    return [{ id: `slow ${server} ${command}`, atMs: Number(at) * 1000, area: 'redis', health: 'attention', title }];
+    const what = eventOfKind('log.slow', { server, tookMs, command });
+    return [{ id: `slow ${server} ${command}`, atMs: Number(at) * 1000, area: 'redis', health: 'attention', ...what }];
   });
 }
 
@@ -106,16 +105,16 @@ export function readRecordedSlowOperations(
   };
 }
 
-const tookMsOf = (event: FleetEvent): number => Number(eventFactsOf(event).tookMs);
+const tookMsOf = (event: FleetEvent): number => Number(event.facts?.tookMs);
 
-function kindOf({ area, title }: FleetEvent): string {
-  const { command, operation, namespace, plan } = eventFactsOf({ title });
+function kindOf({ area, facts = {} }: FleetEvent): string {
+  const { command, operation, namespace, plan } = facts;
   return area === 'redis' ? String(command).split(' ')[0]!.toLowerCase() : JSON.stringify([operation, namespace, plan]);
 }
 
 /** Only what the server wrote down with it. */
-function whyOf({ area, title }: FleetEvent): readonly Text[] {
-  const { examined, returned = 0, operation, plan, sender } = eventFactsOf({ title });
+function whyOf({ area, facts = {} }: FleetEvent): readonly Text[] {
+  const { examined, returned = 0, operation, plan, sender } = facts;
   const read = String(plan).endsWith('COLLSCAN') ? 'slow.no-index' : 'slow.read';
   return [
     ...(area === 'redis' ? [engineText('slow.others-waited')] : []),

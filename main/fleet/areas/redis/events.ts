@@ -16,7 +16,6 @@ import { isJsonEqual } from '../../../../shared/wire/same.ts';
 import { indexById, changedRowIds, rowsOfTable } from '../../../../shared/wire/table.ts';
 import { countSlots, slotsInRanges } from '../../../../shared/slots.ts';
 import { createFleetEvent, serverLabelById, serverPresenceEvents } from '../event.ts';
-import { eventKindOf } from '../../../../shared/texts/stored-events.ts';
 import type { FleetEventKind } from '../../../../shared/texts/texts.ts';
 
 type Nodes = FleetState['redisNodes'];
@@ -186,7 +185,7 @@ function stateEvents(before: FleetState, after: FleetState, atMs: number): Fleet
 function serviceEvents({ events }: FleetState, { redis, redisNodes }: FleetState, atMs: number): FleetEvent[] {
   if (redis?.mode !== 'cluster') return [];
   const lastMs = (kind: FleetEventKind): number =>
-    rowsOfTable(events).reduce((last, event) => (eventKindOf(event) === kind ? Math.max(last, event.atMs) : last), 0);
+    rowsOfTable(events).reduce((last, event) => (event.kind === kind ? Math.max(last, event.atMs) : last), 0);
   const isLost = lastMs('redis.slots-lost') > lastMs('redis.slots-back');
   if (isLost && redis.slotsCovered === redis.slotsAssigned)
     return [createFleetEvent(atMs, 'healthy', 'redis.slots-back', 'served')];

@@ -35,7 +35,7 @@ import {
   runbookIdOfRun,
   shippedRunbookId,
 } from '../../../../shared/runbook-id.ts';
-import { checklistShortfall } from '../../../../shared/unmet.ts';
+import { judgeRun } from '../../../../shared/model/runs/verdict.ts';
 import type { RoadmapServices } from './services.ts';
 
 const PATIENCE_MS = 30_000;
@@ -263,7 +263,7 @@ async function runEvidence(
     const untilMs = about.atMs + days * DAY_MS;
     if (run.status !== 'done')
       return { state: 'missing', says: [roadmapWording('run.failed', about)], place: `#/runs/${run.id}` };
-    if (checklistShortfall(await stateOf(run.id)))
+    if (judgeRun(await stateOf(run.id)).checklistShortfall)
       return { state: 'missing', says: [roadmapWording('run.unmet', about)], place: `#/runs/${run.id}` };
     if (untilMs <= nowMs) return { state: 'missing', says: [roadmapWording('run.old', about)], place };
     return { state: 'holds', says: [roadmapWording('run.done', about)], place: `#/runs/${run.id}`, untilMs };

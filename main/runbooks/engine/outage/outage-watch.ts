@@ -207,8 +207,7 @@ function warnOfPartialCounts(execution: RunExecutionContext, brokenOff: readonly
   const counted = brokenOff.filter((id) => {
     const step = execution.steps.find((each) => each.id === id);
     if (step?.kind === 'act' && step.countsEveryTry?.(createStepContext(execution, step, signal))) return false;
-    const values = Object.values(steps[id]?.reading?.values ?? {});
-    return steps[id]?.status === 'done' && values.some((value) => typeof value === 'number');
+    return Object.keys(steps[id]?.facts ?? {}).length > 0;
   });
   if (runbook.effect === 'read' || counted.length === 0) return;
   view.measure('resumedSteps', {

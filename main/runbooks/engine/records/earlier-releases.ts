@@ -1,7 +1,11 @@
-// The first two releases wrote only a runbook's id into schedules and journals. Whether that id meant a shipped runbook or the user's own
-// follows from what they shipped. Later releases write it down, so these lists never grow.
+// Loads what earlier releases did not write into schedules and journals. The first two wrote only a runbook's id, so whether it meant a shipped
+// runbook follows from what they shipped. Those up to 0.3.0 wrote only the sentence of a step, so its verdict is read from that.
 
 import ids from './earlier-releases.json' with { type: 'json' };
+import type { StepVerdict } from '../../../../shared/model/run.ts';
+import type { Text } from '../../../../shared/text.ts';
+import { stepOutcome } from '../../../steps/outcome.ts';
+import type { JournalEntry } from './journal.ts';
 
 /** Before this moment nobody ran the release e6f54ada. */
 const SECOND_RELEASE_MS = Date.parse('2026-12-26T21:26:11Z');
@@ -22,4 +26,23 @@ export function legacyRunbookOrigin(id: string, atMs: number): 'shipped' | 'own'
 export function wasLegacyUserRunbook(id: string, atMs: number): boolean {
   const owner = legacyRunbookOrigin(id, atMs);
   return owner === 'unknown' ? id !== 'maintenance.weekly' : owner === 'own';
+}
+
+const UNPROVEN_KEYS: ReadonlySet<string> = new Set(['prove.differs', 'prove.missing', 'prove.uncompared']);
+
+function verdictInSentence(reading: Text): StepVerdict {
+  if (UNPROVEN_KEYS.has(reading.key)) return 'unproven';
+  return reading.key === 'words' && /^✗ /m.test(String(reading.values?.['en'])) ? 'unmet' : 'met';
+}
+
+export function withVerdicts(entry: JournalEntry): JournalEntry {
+  if (entry.type === 'plan') {
+    const steps = entry.plan.steps.map(({ reading, ...step }) =>
+      reading ? { ...step, reading: { verdict: verdictInSentence(reading.text), ...reading } } : step,
+    );
+    return { ...entry, plan: { ...entry.plan, steps } };
+  }
+  if (entry.type !== 'result' || entry.status !== 'done' || entry.verdict || !entry.reading) return entry;
+  const { verdict, facts } = stepOutcome(verdictInSentence(entry.reading), entry.reading);
+  return { ...entry, verdict, facts };
 }

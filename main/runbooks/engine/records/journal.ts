@@ -25,6 +25,7 @@ import type { LeaseView } from '../../lease/lease.ts';
 import { errorPart } from '../../../kit/app-error.ts';
 import { fsyncFolder } from '../../../kit/platform/files.ts';
 import { hasNewerFormatVersion, newerVersionError } from '../../../kit/files/stored-version.ts';
+import type { StepFacts, StepVerdict } from '../../../../shared/model/run.ts';
 
 /** What the servers say of an act: did it happen? */
 export type StepCompletionVerdict = 'done' | 'not-done' | 'unknown';
@@ -82,6 +83,9 @@ export type JournalEvent =
       readonly step: string;
       readonly status: 'done' | 'failed' | 'skipped' | 'not-done' | 'unknown';
       readonly reading: Text | null;
+      /** Of a step that is done. Releases up to 0.3.0 wrote neither. */
+      readonly verdict?: StepVerdict;
+      readonly facts?: StepFacts;
       /** Only in a dry run. */
       readonly foreseen?: readonly PlannedChange[];
     }

@@ -29,7 +29,7 @@ import en from './en.json' with { type: 'json' };
 import { planDifferencesInError } from '../../../../shared/plan-differences.ts';
 import { runbookIdOfRun } from '../../../../shared/runbook-id.ts';
 import * as md from '../../../../shared/writers/markdown.ts';
-import { isStepUnmet, unmetSteps } from '../../../../shared/unmet.ts';
+import { isStepUnmet, judgeRun } from '../../../../shared/model/runs/verdict.ts';
 
 const OWN = { en, ar };
 
@@ -106,7 +106,7 @@ function reportOf(record: RunRecord, speaker: Speaker): string {
     listed('warnings', plan.warnings.map(words)),
     listed(
       'findings',
-      unmetSteps(record.state).map(({ title, said }) => `${words(title)}: ${words(said)}`),
+      judgeRun(record.state).findings.map(({ title, said }) => `${words(title)}: ${words(said)}`),
     ),
     listed('missing', Object.values(missing).map(words)),
     listed('different', planDifferencesInError(run.error?.details, speaker.language)),

@@ -8,11 +8,11 @@ import {
   RUNS_TABLES,
   type RunMeasure,
   type WriteProbeSample,
-  type Progress,
   type RunsState,
   type RunState,
   type RunSummary,
 } from '../../../../shared/model/run.ts';
+import { type Progress } from '../../../../shared/model/runs/progress.ts';
 import type { RunFilter } from '../../../../shared/model/runs/history.ts';
 import type { Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';

@@ -13,7 +13,7 @@ import {
   type RunSummary,
 } from '../../../../shared/model/run.ts';
 import { text, type Text, type Wording } from '../../../../shared/text.ts';
-import { wasLegacyUserRunbook } from './earlier-releases.ts';
+import { wasLegacyUserRunbook, withVerdicts } from './earlier-releases.ts';
 import type { LeaseView } from '../../lease/lease.ts';
 import type { ProcessIdentity } from '../../../kit/process/process-identity.ts';
 import type { JournalEntry, StepCompletionVerdict } from './journal.ts';
@@ -73,7 +73,7 @@ export interface OperatorDecision {
 
 /** The record after all entries. Throws `damaged` when the journal does not begin with a plan. */
 export function replayJournal(entries: readonly JournalEntry[]): RunRecord {
-  const [first, ...rest] = entries;
+  const [first, ...rest] = entries.map(withVerdicts);
   if (first?.type !== 'plan') throw appError('damaged', 'runbook.journal-run-does-not-begin');
   return rest.reduce(applyJournalEntry, initialRunRecord(first));
 }
@@ -86,6 +86,7 @@ function isOfOwnRunbook({ origin, plan, data, atMs }: Extract<JournalEntry, { re
 
 export function initialRunRecord(entry: Extract<JournalEntry, { readonly type: 'plan' }>): RunRecord {
   const { plan, operator, reason, approvedBy, confirmation, atMs } = entry;
+  const { namespace } = plan.parameters;
   const steps = plan.steps.map(({ id }, index): RunStep => {
     const notBegun = { status: 'pending', startedMs: null, endedMs: null, reading: null, progress: null } as const;
     return { id, index, ...notBegun, attempt: 1, answer: null };
@@ -98,6 +99,7 @@ export function initialRunRecord(entry: Extract<JournalEntry, { readonly type: '
         ...(isOfOwnRunbook(entry) && { ownRunbook: true }),
         profileId: plan.profileId,
         title: plan.title,
+        subjects: namespace ? [namespace] : plan.changes.slice(0, 2).map(({ where }) => where),
         status: 'running',
         startedMs: atMs,
         endedMs: null,
@@ -185,9 +187,9 @@ export function applyJournalEntry(record: RunRecord, entry: JournalEntry): RunRe
     case 'attempt':
       return withUpdatedStep(record, entry.step, { attempt: entry.attempt });
     case 'result': {
-      const { step, status, reading, foreseen } = entry;
+      const { step, status, reading, verdict, facts, foreseen } = entry;
       const reported = { ...(reading !== null && { reading }), ...(foreseen !== undefined && { foreseen }) };
-      return withUpdatedStep(record, step, { status, endedMs: atMs, ...reported });
+      return withUpdatedStep(record, step, { status, endedMs: atMs, ...reported, ...(facts && { verdict, facts }) });
     }
     case 'waiting': {
       const begun = withUpdatedStep(record, entry.step, nowRunning);

@@ -98,6 +98,7 @@ export function memberRestartSteps(
       : {
           kind: 'manual',
           id: question,
+          restarts: member.label,
           title,
           guide: { why: text('guide.why'), how, worked: text('guide.worked') },
           // Looked at again here: a run that was interrupted at this question may go on hours later.

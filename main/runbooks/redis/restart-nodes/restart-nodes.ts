@@ -106,6 +106,7 @@ function stepsOf(restart: PlannedNodeRestart, number: number, data: RollingResta
       : {
           kind: 'manual',
           id: `restart-${number}`,
+          restarts: node.label,
           // Looked at again here: a run that was interrupted at this question may go on hours later.
           async when(context) {
             if (context.answerOf(`restart-${number}`) === null) await requireNoSlots(context, node);

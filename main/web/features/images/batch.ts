@@ -8,7 +8,7 @@ import {
   PICTURE_MARKUP_FILE,
   type ImageResult,
 } from '../../../../shared/model/web/images.ts';
-import type { Progress } from '../../../../shared/model/run.ts';
+import type { Progress } from '../../../../shared/model/runs/progress.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { convertImage, type OriginalImage, type ImageConversionOptions } from './convert.ts';
 import { prepareImageOutputFolder, writeImageAtomically } from './whole-files.ts';

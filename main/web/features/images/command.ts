@@ -15,7 +15,7 @@ import {
   type ImageSavingsReport,
   type ImageSavingsRow,
 } from '../../../../shared/model/web/images.ts';
-import type { Progress } from '../../../../shared/model/run.ts';
+import type { Progress } from '../../../../shared/model/runs/progress.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
 import { EXIT, type ExitCode } from '../../../terminal/exit-codes.ts';

@@ -1,7 +1,7 @@
 // What a plan comes to, before all detail: one sentence, a few figures, and the way back.
 
 import type { RunMeasure, Plan, RunbookInfo } from '../../../../shared/model/run.ts';
-import { reportsFailedCheck } from '../../../../shared/unmet.ts';
+import { isCheckUnmet } from '../../../../shared/model/runs/verdict.ts';
 import { MetricTile } from '../../../components/MetricTile.tsx';
 import { RunbookEffectLabel } from '../../../components/Health.tsx';
 import { useStream } from '../../../stores/use-stream.ts';
@@ -94,7 +94,10 @@ export const isBriefPlan = ({ outcome, effect, runbookId }: Plan): boolean =>
 /** Of those that were read while planning. */
 export function countPlanChecks({ steps }: Plan): { readonly passed: number; readonly all: number } {
   const readings = steps.flatMap(({ reading }) => reading ?? []);
-  return { passed: readings.filter(({ ok, text }) => ok && !reportsFailedCheck(text)).length, all: readings.length };
+  return {
+    passed: readings.filter((reading) => reading.ok && !isCheckUnmet({ reading })).length,
+    all: readings.length,
+  };
 }
 
 const count = (value: number): ValueAndUnit => ({ value: formatNumber(value), unit: '' });

@@ -37,7 +37,6 @@ import {
 } from '../reads/servers.ts';
 import ar from './indexes.ar.json' with { type: 'json' };
 import en from './indexes.en.json' with { type: 'json' };
-import { eventFactsOf } from '../../../../../shared/texts/stored-events.ts';
 
 const w = wordingsOf(en, ar);
 
@@ -174,8 +173,8 @@ async function recordedScans(
     call('recorder.events', { profileId, fromMs: nowMs - WEEK_MS, toMs: nowMs, search: 'COLLSCAN' }),
     readRunsOfRunbooks(context, 'mongo.create-index', 'mongo.roll-index'),
   ]);
-  const scans = events.flatMap(({ atMs, title }) => {
-    const { namespace = '', examined, sender } = eventFactsOf({ title });
+  const scans = events.flatMap(({ atMs, facts = {} }) => {
+    const { namespace = '', examined, sender } = facts;
     const counts = Number(examined) >= MIN_EXAMINED && sender !== 'marsad';
     return counts && !inLog.has(namespace) && atMs > lastSuccessfulRunMs(builds, namespace)
       ? [{ namespace, atMs }]

@@ -66,7 +66,7 @@ export async function readRunsOfRunbooks(
 
 /** When such a run on this collection last ended well; 0 if none did. */
 export function lastSuccessfulRunMs(runs: readonly RunSummary[], namespace: string): number {
-  return runs.find(({ status, title }) => status === 'done' && title.values?.['namespace'] === namespace)?.endedMs ?? 0;
+  return runs.find(({ status, subjects }) => status === 'done' && subjects?.includes(namespace))?.endedMs ?? 0;
 }
 
 /** Whether the quarter of an hour that begins at `atMs` is clear of these runs. */
