@@ -35,7 +35,7 @@ import { formatAddress } from '../../shared/address.ts';
 import { guideTo } from './diagnosis/common-rows.ts';
 import { diagnose } from './diagnosis/diagnose.ts';
 import { NO_PROBE, type Probe } from './diagnosis/probe.ts';
-import { diagnosisRowOf } from './diagnosis/links.ts';
+import { rankOf } from './diagnosis/links.ts';
 import { isError, isErrorOf, isOrQuotesError } from '../../shared/errors/kinds.ts';
 
 export const FLEET_AREAS: readonly FleetArea[] = [REDIS_FLEET_AREA, MONGO_FLEET_AREA, BACKUPS_FLEET_AREA];
@@ -147,7 +147,7 @@ export function withFleetProblems(state: FleetState, known: BackupProblemContext
   ))
     problems[found.id] = {
       ...found,
-      rank: diagnosisRowOf(found).rank,
+      rank: rankOf(found),
       sinceMs: before[found.id]?.sinceMs ?? Math.min(beganMs, nowMs),
     };
   for (const [id, stood] of Object.entries(before))

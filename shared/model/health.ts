@@ -183,7 +183,7 @@ export interface Problem {
   readonly variant?: string;
   readonly subject: ProblemSubject;
   readonly facts: ProblemFacts;
-  /** From the row of its kind. A lower one is shown first. */
+  /** From the priority of its kind. A lower one is shown first. */
   readonly rank?: number;
   /** `operations`: what Marsad was to do by itself. */
   readonly area: FleetSubsystem | 'apps' | 'operations';

@@ -7,12 +7,15 @@ import { indexById } from '../wire/table.ts';
 
 const HEALTHS: readonly Health[] = ['critical', 'attention', 'unknown'];
 
-/** The worst first; of the same harm the oldest. */
+const isOfRoutine = ({ area }: Problem): boolean => area === 'backup' || area === 'operations';
+
+/** The worst first. Of the same priority, a problem of the servers precedes one of backups and schedules, and the older one the newer. */
 export function sortProblemsBySeverity(problems: Readonly<Record<string, Problem>>): Problem[] {
   return Object.values(problems).sort(
     (a, b) =>
       HEALTHS.indexOf(a.health) - HEALTHS.indexOf(b.health) ||
       (a.rank ?? 0) - (b.rank ?? 0) ||
+      Number(isOfRoutine(a)) - Number(isOfRoutine(b)) ||
       a.sinceMs - b.sinceMs ||
       (a.id < b.id ? -1 : 1),
   );

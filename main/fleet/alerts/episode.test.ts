@@ -11,7 +11,7 @@ import {
   type AlertObservation,
 } from './episode.ts';
 import { splitByCause } from './open-episodes.ts';
-import { diagnosisRowOf } from '../diagnosis/links.ts';
+import { rankOf } from '../diagnosis/links.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -20,7 +20,7 @@ function problem(kind: ProblemKind, sinceMs = 0, health: Problem['health'] = 'cr
   return {
     id: kind,
     kind,
-    rank: diagnosisRowOf({ kind }).rank,
+    rank: rankOf({ kind }),
     subject: {},
     facts: {},
     area: kind.split('.')[0] as Problem['area'],

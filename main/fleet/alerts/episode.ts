@@ -5,7 +5,14 @@ import type { Problem, AlertLevel } from '../../../shared/model/health.ts';
 import { isNonClusterNodeId } from '../../../shared/model/redis.ts';
 import type { NotificationChannel } from '../../../shared/model/schedule.ts';
 import { sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
-import { canCause, isServerLoss, type ShardOfNode, alertPolicyForProblem, diagnosisRowOf } from '../diagnosis/links.ts';
+import {
+  canCause,
+  isServerLoss,
+  type ShardOfNode,
+  alertPolicyForProblem,
+  diagnosisRowOf,
+  rankOf,
+} from '../diagnosis/links.ts';
 import { groupOf, headlineOf, isPage, levelOf } from './headline.ts';
 import { isAftermath, isExplainedBy } from './causes.ts';
 
@@ -233,7 +240,7 @@ function takeUp(problem: Problem, open: readonly AlertEpisode[], candidates: Can
 /** An effect is worth a notification if it is urgent and the alert is not, or harms more than all that the alert has. */
 function isWorse(problem: Problem, { level, told }: AlertEpisode): boolean {
   if (levelOf(problem) !== level) return isPage(problem);
-  return told.every((each) => diagnosisRowOf(problem).rank < diagnosisRowOf(each.problem).rank);
+  return told.every((each) => rankOf(problem) < rankOf(each.problem));
 }
 
 function begin(cause: Problem, group: readonly Problem[], open: readonly AlertEpisode[], nowMs: number): Open {

@@ -33,14 +33,18 @@ export const reachServers: FindCure = ({ area }, evidence) => {
 };
 
 export const OTHER_ROWS = {
-  'apps.unhealthy': { rank: 2.1, alert: notify(1), anywhere: ['apps.none-serving'] },
+  'apps.unhealthy': { priority: 'risk', alert: notify(1), anywhere: ['apps.none-serving'] },
   'backup.unreachable': {
-    rank: 2.5,
+    priority: 'risk',
     alert: notify(5),
     anywhere: [...OF_UNSAVED_WRITES, 'backup.store', 'backup.old', 'backup.none'],
   },
-  'backup.store': { rank: 4.6, alert: notify(5), anywhere: [...OF_UNSAVED_WRITES, 'backup.old', 'backup.none'] },
-  'backup.rpo': { rank: 4.4, alert: notify(1), anywhere: ['backup.oplog-late', 'backup.oplog-outrun'] },
-  'backup.oplog-late': { rank: 4.5, alert: notify(5), anywhere: ['backup.oplog-outrun'] },
-  'backup.oplog-outrun': { rank: 4.4, alert: notify(5), anywhere: ['backup.oplog-gap'] },
+  'backup.store': {
+    priority: 'worsening',
+    alert: notify(5),
+    anywhere: [...OF_UNSAVED_WRITES, 'backup.old', 'backup.none'],
+  },
+  'backup.rpo': { priority: 'worsening', alert: notify(1), anywhere: ['backup.oplog-late', 'backup.oplog-outrun'] },
+  'backup.oplog-late': { priority: 'worsening', alert: notify(5), anywhere: ['backup.oplog-outrun'] },
+  'backup.oplog-outrun': { priority: 'worsening', alert: notify(5), anywhere: ['backup.oplog-gap'] },
 } satisfies DiagnosisTable;

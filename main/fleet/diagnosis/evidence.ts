@@ -38,10 +38,25 @@ export type ProblemPatterns = readonly (ProblemKind | `${ProblemKind}/${string}`
 export type FindCause = (evidence: Evidence) => readonly ProblemFinding[];
 export type FindCure = (problem: ProblemFinding, evidence: Evidence) => readonly CureStep[];
 
+/** Among problems of the same health, the board shows them in this order. */
+export const PROBLEM_PRIORITIES = [
+  /** Requests fail now. */
+  'outage',
+  /** Data is lost, or one client holds up the others. */
+  'harm',
+  /** One more failure causes an outage or a loss. */
+  'risk',
+  /** Marsad cannot tell. */
+  'unknown',
+  'worsening',
+  'advice',
+] as const;
+
 /** All that the board and the alerts decide by, for one kind of problem. */
 export interface DiagnosisRow {
-  /** 1: requests fail, or data are lost, now. 2: one more failure does that. 3: Marsad cannot tell. 4: it is getting worse. 5: it could be better. */
-  readonly rank: number;
+  readonly priority: (typeof PROBLEM_PRIORITIES)[number];
+  /** Problems of the same priority that it must precede. Otherwise a cause precedes its effects, and the older problem the newer. */
+  readonly before?: readonly ProblemKind[];
   /** Null: it only stands on the board. */
   readonly alert: AlertPolicy | null;
   /** Past its second limit. */

@@ -17,6 +17,7 @@ import { MONGO_ROWS } from './mongo/table.ts';
 import { REDIS_ROWS } from './redis/table.ts';
 import { LEADING_ROWS, SYMPTOM_ROWS } from './symptoms/table.ts';
 import { PLAIN_ROWS } from './plain-rows.ts';
+import { PROBLEM_PRIORITIES } from './evidence.ts';
 
 export const DIAGNOSIS_TABLE: Required<DiagnosisTable> = {
   ...LEADING_ROWS,
@@ -27,9 +28,19 @@ export const DIAGNOSIS_TABLE: Required<DiagnosisTable> = {
   ...PLAIN_ROWS,
 };
 
+const PRECEDING = Object.entries(DIAGNOSIS_TABLE).flatMap(([kind, { before = [] }]) =>
+  before.map((later) => ({ kind: kind as Problem['kind'], later })),
+);
+
 /** An earlier release may have stored an alert of a kind that no longer exists. */
 export const diagnosisRowOf = (problem: Pick<Problem, 'kind'>): DiagnosisRow =>
-  DIAGNOSIS_TABLE[problem.kind] ?? { rank: Infinity, alert: null };
+  DIAGNOSIS_TABLE[problem.kind] ?? { priority: 'advice', alert: null };
+
+/** The whole number is its priority. It is a little larger than that of every problem that must precede it. */
+export function rankOf({ kind }: Pick<Problem, 'kind'>): number {
+  const earlier = PRECEDING.filter(({ later }) => later === kind).map((each) => rankOf(each) + 1 / 16);
+  return Math.max(PROBLEM_PRIORITIES.indexOf(diagnosisRowOf({ kind }).priority) + 1, ...earlier);
+}
 
 /** Null: it raises no alert. */
 export function alertPolicyForProblem(problem: Pick<Problem, 'kind' | 'tell' | 'grave'>): AlertPolicy | null {

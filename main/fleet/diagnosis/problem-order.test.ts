@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Problem } from '../../../shared/model/health.ts';
 import { sortProblemsBySeverity } from '../../../shared/texts/problem-order.ts';
-import { diagnosisRowOf } from './links.ts';
+import { rankOf } from './links.ts';
 
 function inOrder(
   ...problems: readonly (readonly [id: string, health: Problem['health'], sinceMs: number])[]
@@ -12,7 +12,7 @@ function inOrder(
     Object.fromEntries(
       problems.map(([id, health, sinceMs]) => [
         id,
-        { ...rest, id, rank: diagnosisRowOf({ kind: id.split('/')[0] }).rank, health, sinceMs },
+        { ...rest, id, rank: rankOf({ kind: id.split('/')[0] }), health, sinceMs },
       ]),
     ),
   ).map(({ id }) => id);

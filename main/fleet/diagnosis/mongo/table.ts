@@ -51,16 +51,16 @@ const RESIZE = guideTo('mongo.resize-oplog', { sizeMb: '' });
 export const MONGO_ROWS = {
   // The members disagree about who they are.
   'mongo.split': {
-    rank: 1,
+    priority: 'outage',
     alert: page(30),
     find: mongoSplit,
     runbooks: ['backup.rescue'],
     anywhere: [...OF_LOST_MEMBER, 'mongo.member-state'],
   },
   // Empty servers: nobody uses them yet.
-  'mongo.not-initiated': { rank: 1.1, alert: notify(5), runbooks: ['mongo.initiate'] },
+  'mongo.not-initiated': { priority: 'outage', alert: notify(5), runbooks: ['mongo.initiate'] },
   'mongo.wrong-replset': {
-    rank: 1.9,
+    priority: 'risk',
     ...AS_ITS_EFFECTS,
     find: wrongSetName,
     runbooks: ['mongo.resync-member', 'backup.rescue'],
@@ -69,14 +69,14 @@ export const MONGO_ROWS = {
     anywhere: OF_LOST_MEMBER,
   },
   'mongo.members-moved': {
-    rank: 1,
+    priority: 'outage',
     ...AS_ITS_EFFECTS,
     find: movedMembers,
     anywhere: [...OF_LOST_MEMBER, ...SEEMS_DOWN, 'mongo.unreachable'],
     runbooks: ['mongo.force-reconfigure'],
   },
   'mongo.member-isolated': {
-    rank: 1.9,
+    priority: 'risk',
     ...AS_ITS_EFFECTS,
     find: isolatedMember,
     refutes: SEEMS_DOWN,
@@ -84,7 +84,7 @@ export const MONGO_ROWS = {
     anywhere: [...OF_LOST_MEMBER, 'mongo.sign-ins', 'mongo.priority'],
   },
   'mongo.no-candidate': {
-    rank: 1,
+    priority: 'outage',
     alert: page(30),
     find: noCandidate,
     anywhere: OF_LOST_MAJORITY,
@@ -93,7 +93,7 @@ export const MONGO_ROWS = {
 
   // A member does not replicate.
   'mongo.too-stale': {
-    rank: 1.9,
+    priority: 'risk',
     ...AS_ITS_EFFECTS,
     find: staleMember,
     near: OF_IDLE_MEMBER,
@@ -101,7 +101,7 @@ export const MONGO_ROWS = {
     runbooks: ['mongo.resync-member'],
   },
   'mongo.slow-fetch': {
-    rank: 1.9,
+    priority: 'risk',
     ...AS_ITS_EFFECTS,
     find: slowOplogFetch,
     near: ['mongo.lag'],
@@ -114,17 +114,17 @@ export const MONGO_ROWS = {
     ],
   },
   'mongo.maintenance': {
-    rank: 2,
+    priority: 'risk',
     alert: notify(5),
     find: maintenanceMode,
     near: ['mongo.member-state'],
     anywhere: ['mongo.no-standby', 'mongo.no-primary'],
     runbooks: ['mongo.unblock'],
   },
-  'mongo.rolled-back': { rank: 1.8, alert: notify(5), find: rolledBackWrites },
+  'mongo.rolled-back': { priority: 'harm', alert: notify(5), find: rolledBackWrites },
   // A secondary is locked for every snapshot of its disk.
   'mongo.fsync-locked': {
-    rank: 1.1,
+    priority: 'outage',
     alert: notify(30),
     graveAlert: page(30),
     near: [...OF_SLOW_MEMBER, 'mongo.outrun'],
@@ -140,30 +140,35 @@ export const MONGO_ROWS = {
   },
 
   // Work waits, or is slow.
-  'mongo.index-build-waits': { rank: 1.8, alert: notify(5), find: waitingIndexBuild, runbooks: ['mongo.unblock'] },
+  'mongo.index-build-waits': {
+    priority: 'harm',
+    alert: notify(5),
+    find: waitingIndexBuild,
+    runbooks: ['mongo.unblock'],
+  },
   'mongo.blocking-operation': {
-    rank: 1.2,
+    priority: 'outage',
     alert: page(15),
     find: blockingOperation,
     near: ['mongo.queue', 'mongo.connections', 'mongo.writes-refused'],
     runbooks: ['mongo.unblock', 'mongo.kill-operation'],
   },
   'mongo.collection-scans': {
-    rank: 1.8,
+    priority: 'harm',
     alert: notify(5),
     find: collectionScans,
     near: ['mongo.queue'],
     runbooks: ['mongo.create-index'],
   },
   'mongo.writes-blocked': {
-    rank: 1.1,
+    priority: 'outage',
     alert: page(30),
     anywhere: ['mongo.writes-refused'],
     cure: allowWrites,
     runbooks: ['mongo.unblock'],
   },
   'mongo.connections': {
-    rank: 4.2,
+    priority: 'worsening',
     alert: notify(2),
     near: ['mongo.connections-refused'],
     cure: stopConnectionLeak,
@@ -171,7 +176,7 @@ export const MONGO_ROWS = {
   },
   // The other members need new connections too, to replicate.
   'mongo.connections-refused': {
-    rank: 1.5,
+    priority: 'outage',
     alert: notify(1),
     graveAlert: page(30),
     anywhere: ['mongo.majority-writes', 'mongo.wtimeouts', 'mongo.no-standby', 'mongo.lag'],
@@ -180,7 +185,7 @@ export const MONGO_ROWS = {
 
   // Members are down.
   'mongo.unreachable': {
-    rank: 1,
+    priority: 'outage',
     alert: page(30),
     anywhere: [
       ...OF_LOST_MEMBER,
@@ -193,7 +198,8 @@ export const MONGO_ROWS = {
     cure: reachServers,
   },
   'mongo.member-down': {
-    rank: 2,
+    priority: 'risk',
+    before: ['mongo.no-spare-voter', 'mongo.no-standby'],
     alert: notify(1),
     isServerLoss: true,
     isByPeers: true,
@@ -203,7 +209,7 @@ export const MONGO_ROWS = {
     guide: FAILOVER_GUIDE,
   },
   'mongo.member-state': {
-    rank: 4,
+    priority: 'worsening',
     alert: notify(5),
     near: ['mongo.lag', 'mongo.outrun'],
     anywhere: OF_LOST_MEMBER,
@@ -211,7 +217,7 @@ export const MONGO_ROWS = {
   },
   // An election takes 10 to 12 s.
   'mongo.no-primary': {
-    rank: 1.1,
+    priority: 'outage',
     alert: page(30),
     anywhere: [...OF_LOST_MEMBER, ...OF_OUTAGE, ...OF_UNSAVED_WRITES, 'mongo.writes-refused'],
     cure: regainMajority,
@@ -219,14 +225,14 @@ export const MONGO_ROWS = {
     runbooks: ['mongo.force-reconfigure'],
   },
   'mongo.majority-writes': {
-    rank: 1.2,
+    priority: 'outage',
     alert: page(30),
     anywhere: [...OF_LOST_MEMBER, ...OF_OUTAGE, 'mongo.cache-full', 'mongo.cache-dirty'],
     cure: removeVotes,
     runbooks: ['mongo.change-member'],
   },
   'mongo.write-concern': {
-    rank: 1.2,
+    priority: 'outage',
     alert: page(30),
     anywhere: ['mongo.wtimeouts'],
     cure: lowerWriteConcern,
@@ -235,7 +241,7 @@ export const MONGO_ROWS = {
 
   // A member is at a limit.
   'mongo.cache-dirty': {
-    rank: 4.3,
+    priority: 'worsening',
     alert: notify(1),
     near: [...OF_SLOW_MEMBER, 'mongo.cache-full'],
     suspects: [longOperation, shownBy('operations'), overloadedMachine],
@@ -243,7 +249,7 @@ export const MONGO_ROWS = {
     guide: SLOWNESS_GUIDE,
   },
   'mongo.cache-full': {
-    rank: 4.3,
+    priority: 'worsening',
     alert: notify(1),
     near: OF_SLOW_MEMBER,
     suspects: [longOperation, shownBy('queries'), overloadedMachine],
@@ -251,7 +257,7 @@ export const MONGO_ROWS = {
     guide: LOAD_GUIDE,
   },
   'mongo.queue': {
-    rank: 4.2,
+    priority: 'worsening',
     alert: notify(2),
     near: OF_SLOW_MEMBER,
     suspects: [longOperation, shownBy('queries'), overloadedMachine],
@@ -259,7 +265,7 @@ export const MONGO_ROWS = {
     guide: LOAD_GUIDE,
   },
   'mongo.lag': {
-    rank: 4,
+    priority: 'worsening',
     alert: null,
     graveAlert: notify(1),
     near: ['mongo.outrun'],
@@ -269,7 +275,7 @@ export const MONGO_ROWS = {
     guide: SLOWNESS_GUIDE,
   },
   'mongo.flow-control': {
-    rank: 4.2,
+    priority: 'worsening',
     alert: notify(1),
     needsProbe: true,
     suspects: [longOperation, shownBy('lag')],
@@ -277,15 +283,15 @@ export const MONGO_ROWS = {
     guide: SLOWNESS_GUIDE,
   },
   'mongo.oplog-window': {
-    rank: 4.3,
+    priority: 'worsening',
     alert: notify(5),
     anywhere: ['mongo.outrun', 'backup.oplog-outrun'],
     cure: growOplog,
     guide: RESIZE,
   },
-  'mongo.outrun': { rank: 1.6, alert: page(120), cure: growOplog, guide: RESIZE },
+  'mongo.outrun': { priority: 'outage', alert: page(120), cure: growOplog, guide: RESIZE },
   'mongo.disk': {
-    rank: 4.2,
+    priority: 'worsening',
     alert: notify(5),
     graveAlert: page(300),
     near: ['mongo.disk-soon'],
@@ -293,22 +299,22 @@ export const MONGO_ROWS = {
     guide: DISK_GUIDE,
   },
   'mongo.disk-soon': {
-    rank: 2.3,
+    priority: 'risk',
     alert: page(300),
     near: ['mongo.disk'],
     suspects: [otherFilesOnDisk, shownBy('collections')],
     guide: DISK_GUIDE,
   },
   'mongo.certificate': {
-    rank: 4.5,
+    priority: 'worsening',
     alert: notify(0),
     graveAlert: page(0),
     near: ['mongo.certificate-expired'],
     guide: RENEWAL,
   },
-  'mongo.certificate-expired': { rank: 1.1, alert: page(0), guide: RENEWAL },
+  'mongo.certificate-expired': { priority: 'outage', alert: page(0), guide: RENEWAL },
   'mongo.sign-ins': {
-    rank: 4.4,
+    priority: 'worsening',
     alert: notify(5),
     needsProbe: true,
     suspects: [shownBy('logs')],
@@ -316,8 +322,8 @@ export const MONGO_ROWS = {
   },
 
   // These explain no other problem.
-  'mongo.writes-refused': { rank: 1.5, alert: page(30), needsProbe: true, suspects: [shownBy('logs')] },
-  'mongo.wtimeouts': { rank: 1.5, alert: page(30), suspects: [shownBy('lag')] },
-  'mongo.member-cut-off': { rank: 3, alert: null, needsProbe: true, suspects: [pathFromHere] },
-  'mongo.member-silent': { rank: 3, alert: null, needsProbe: true, suspects: [pathFromHere] },
+  'mongo.writes-refused': { priority: 'outage', alert: page(30), needsProbe: true, suspects: [shownBy('logs')] },
+  'mongo.wtimeouts': { priority: 'outage', alert: page(30), suspects: [shownBy('lag')] },
+  'mongo.member-cut-off': { priority: 'unknown', alert: null, needsProbe: true, suspects: [pathFromHere] },
+  'mongo.member-silent': { priority: 'unknown', alert: null, needsProbe: true, suspects: [pathFromHere] },
 } satisfies DiagnosisTable;

@@ -43,21 +43,21 @@ import {
 export const PROBED_ROWS = {
   // The servers disagree about who they are.
   'redis.split': {
-    rank: 1,
+    priority: 'outage',
     alert: page(30),
     find: redisSplit,
     anywhere: [...OF_LOST_SENTINEL, 'redis.stray-primary', 'redis.sentinel-no-successor'],
     runbooks: ['redis.set-primary'],
   },
   'redis.only-replicas': {
-    rank: 1,
+    priority: 'outage',
     alert: page(30),
     find: replicationCycle,
     anywhere: [...OF_FAILED_SYNC, ...OF_OUTAGE, 'redis.refuses-clients/READONLY'],
     runbooks: ['redis.set-primary'],
   },
   'redis.unproven-primary': {
-    rank: 1,
+    priority: 'outage',
     alert: page(30),
     find: unprovenPrimary,
     refutes: SEEMS_DOWN,
@@ -65,14 +65,16 @@ export const PROBED_ROWS = {
     runbooks: ['redis.set-primary'],
   },
   'redis.nodes-unjoined': {
-    rank: 1,
+    priority: 'outage',
     ...AS_ITS_EFFECTS,
     find: unjoinedNodes,
     anywhere: ['redis.cluster-fail', 'redis.slots-unowned', 'redis.no-healthy-replica', 'redis.too-few-primaries'],
     runbooks: ['redis.command'],
   },
   'redis.wrong-announce': {
-    rank: 1,
+    priority: 'outage',
+    // A server at a wrong address only seems to be down.
+    before: ['redis.primary-down', 'redis.primary-lost'],
     ...AS_ITS_EFFECTS,
     find: wrongAnnouncement,
     refutes: SEEMS_DOWN,
@@ -86,20 +88,20 @@ export const PROBED_ROWS = {
     runbooks: ['redis.announce'],
   },
   'redis.nodes-moved': {
-    rank: 1.05,
+    priority: 'outage',
     alert: page(15),
     anywhere: [...OF_LOST_PRIMARY, 'redis.primary-down', 'redis.replica-unfit', 'redis.node-suspected'],
     runbooks: ['redis.meet-nodes'],
   },
   'redis.primary-replaced': {
-    rank: 1.05,
+    priority: 'outage',
     ...AS_ITS_EFFECTS,
     find: replacedPrimaries,
     near: [...OF_LOST_PRIMARY, 'redis.primary-down'],
     runbooks: ['redis.failover', 'redis.give-up-shard'],
   },
   'redis.bus-blocked': {
-    rank: 1.05,
+    priority: 'outage',
     ...AS_ITS_EFFECTS,
     find: blockedBus,
     refutes: SEEMS_DOWN,
@@ -107,36 +109,36 @@ export const PROBED_ROWS = {
     anywhere: ['redis.node-suspected'],
   },
   'redis.slot-maps-differ': {
-    rank: 1.3,
+    priority: 'outage',
     ...AS_ITS_EFFECTS,
     find: slotMapsDiffer,
     anywhere: ['redis.slots-unowned', 'redis.refuses-clients/CLUSTERDOWN'],
     runbooks: ['redis.repair-slots'],
   },
-  'redis.stray-keys': { rank: 1.8, alert: notify(5), find: strayKeys, runbooks: ['redis.repair-slots'] },
+  'redis.stray-keys': { priority: 'harm', alert: notify(5), find: strayKeys, runbooks: ['redis.repair-slots'] },
   'redis.half-forgotten': {
-    rank: 2,
+    priority: 'risk',
     alert: notify(5),
     find: halfForgottenNodes,
     near: ['redis.node-down'],
     runbooks: ['redis.remove-node'],
   },
   'redis.node-forgotten': {
-    rank: 2,
+    priority: 'risk',
     alert: notify(5),
     find: forgottenNodes,
     anywhere: ['redis.no-healthy-replica'],
     runbooks: ['redis.meet-nodes', 'backup.rescue'],
   },
   'redis.restarted-empty': {
-    rank: 1,
+    priority: 'outage',
     alert: page(30),
     find: restartedEmpty,
     anywhere: ['redis.hit-ratio', 'redis.full-copies'],
     runbooks: ['backup.restore'],
   },
   'redis.wrong-primary': {
-    rank: 1.9,
+    priority: 'risk',
     ...AS_ITS_EFFECTS,
     find: wrongPrimaryAddress,
     near: [...OF_FAILED_SYNC, 'redis.primary-lost'],
@@ -145,28 +147,28 @@ export const PROBED_ROWS = {
 
   // The Sentinels cannot do their work.
   'redis.sentinels-shut-out': {
-    rank: 1.9,
+    priority: 'risk',
     ...AS_ITS_EFFECTS,
     find: unheardPrimary,
     anywhere: [...OF_FAILED_LOGIN, ...OF_LOST_SENTINEL, 'redis.sentinel-no-successor'],
     runbooks: ['redis.sentinel-login'],
   },
   'redis.quorum-too-high': {
-    rank: 2.1,
+    priority: 'risk',
     ...AS_ITS_EFFECTS,
     find: unreachableQuorum,
     anywhere: ['redis.sentinel-quorum', 'redis.primary-lost'],
     runbooks: ['redis.sentinel-set'],
   },
   'redis.sentinels-lost': {
-    rank: 2.1,
+    priority: 'risk',
     ...AS_ITS_EFFECTS,
     find: deadSentinels,
     anywhere: ['redis.sentinel-quorum', 'redis.sentinel-down', 'redis.primary-lost'],
     runbooks: ['redis.sentinel-failover', 'redis.sentinel-reset'],
   },
   'redis.replicas-unreachable': {
-    rank: 1.9,
+    priority: 'risk',
     ...AS_ITS_EFFECTS,
     find: unreachableReplicas,
     refutes: ['redis.node-down'],
@@ -174,7 +176,7 @@ export const PROBED_ROWS = {
     runbooks: ['redis.announce', 'redis.set-primary'],
   },
   'redis.failover-stalled': {
-    rank: 1.05,
+    priority: 'outage',
     ...AS_ITS_EFFECTS,
     find: stalledFailover,
     anywhere: ['redis.sentinel-no-successor', 'redis.primary-lost'],
@@ -183,21 +185,21 @@ export const PROBED_ROWS = {
 
   // A replica cannot sync.
   'redis.replication-login': {
-    rank: 1.9,
+    priority: 'risk',
     ...AS_ITS_EFFECTS,
     find: replicationLogin,
     near: [...OF_FAILED_SYNC, ...OF_FAILED_LOGIN],
     runbooks: ['redis.node-password', 'redis.acl-user', 'backup.rescue'],
   },
   'redis.replica-too-old': {
-    rank: 1.9,
+    priority: 'risk',
     ...AS_ITS_EFFECTS,
     find: olderReplica,
     near: [...OF_FAILED_SYNC, 'redis.versions-differ'],
     runbooks: ['backup.rescue'],
   },
   'redis.sync-buffer': {
-    rank: 1.9,
+    priority: 'risk',
     ...AS_ITS_EFFECTS,
     find: smallReplicaBuffer,
     near: [...OF_FAILED_SYNC, 'redis.backlog'],
@@ -206,19 +208,24 @@ export const PROBED_ROWS = {
 
   // Clients use a server up.
   'redis.client-buffer': {
-    rank: 1.8,
+    priority: 'harm',
     ...AS_ITS_EFFECTS,
     find: largeClientBuffer,
     near: [...OF_FULL_MEMORY, 'redis.memory-soon'],
     runbooks: ['redis.disconnect-client'],
   },
   'redis.idle-clients': {
-    rank: 1.8,
+    priority: 'harm',
     ...AS_ITS_EFFECTS,
     find: leakedConnections,
     near: ['redis.clients', 'redis.rejected'],
     runbooks: ['redis.configure'],
   },
-  'redis.slow-commands': { rank: 1.8, alert: notify(5), find: slowCommands, runbooks: ['redis.disconnect-client'] },
-  'redis.fragmented': { rank: 4.3, alert: null, find: fragmentedMemory },
+  'redis.slow-commands': {
+    priority: 'harm',
+    alert: notify(5),
+    find: slowCommands,
+    runbooks: ['redis.disconnect-client'],
+  },
+  'redis.fragmented': { priority: 'worsening', alert: null, find: fragmentedMemory },
 } satisfies DiagnosisTable;

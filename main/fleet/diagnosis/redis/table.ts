@@ -34,12 +34,15 @@ import { PROBED_ROWS } from './probed-rows.ts';
 
 const configure = (setting: string) => guideTo('redis.configure', { setting, value: '' });
 
+/** These stand for months, and must not hide a server that has just failed. */
+const OF_LAYOUT = ['redis.shard-on-one-host', 'redis.majority-on-one-host', 'redis.too-few-primaries'] as const;
+
 export const REDIS_ROWS = {
   ...PROBED_ROWS,
 
   // Servers are down. Those that were all away come back one by one.
   'redis.unreachable': {
-    rank: 1,
+    priority: 'outage',
     alert: page(30),
     anywhere: [
       ...OF_LOST_PRIMARY,
@@ -54,7 +57,7 @@ export const REDIS_ROWS = {
   },
   // A replica takes over when the others have missed the primary for cluster-node-timeout, 15 s by default. Grave: none can.
   'redis.primary-down': {
-    rank: 1.1,
+    priority: 'outage',
     alert: page(30),
     graveAlert: page(15),
     isServerLoss: true,
@@ -65,7 +68,7 @@ export const REDIS_ROWS = {
     runbooks: ['redis.failover', 'redis.give-up-shard'],
   },
   'redis.primary-lost': {
-    rank: 1.1,
+    priority: 'outage',
     alert: page(30),
     isServerLoss: true,
     near: OF_LOST_PRIMARY,
@@ -74,7 +77,8 @@ export const REDIS_ROWS = {
     runbooks: ['redis.set-primary'],
   },
   'redis.node-down': {
-    rank: 2,
+    priority: 'risk',
+    before: OF_LAYOUT,
     alert: notify(1),
     isServerLoss: true,
     isByPeers: true,
@@ -82,62 +86,77 @@ export const REDIS_ROWS = {
     cure: restartNode,
     runbooks: ['redis.remove-node'],
   },
-  'redis.node-without-address': { rank: 5, alert: null, cure: forgetNode, runbooks: ['redis.remove-node'] },
+  'redis.node-without-address': { priority: 'advice', alert: null, cure: forgetNode, runbooks: ['redis.remove-node'] },
   'redis.slots-unowned': {
-    rank: 1.4,
+    priority: 'outage',
     alert: page(15),
     anywhere: [...OF_OUTAGE, 'redis.cluster-fail'],
     runbooks: ['redis.repair-slots'],
   },
   'redis.cluster-fail': {
-    rank: 1.3,
+    priority: 'outage',
     alert: page(15),
     anywhere: [...OF_OUTAGE, 'redis.slots-unowned'],
     guide: guideTo('emergency.total-failure'),
   },
-  'redis.slots-open': { rank: 4.1, alert: notify(5), runbooks: ['redis.repair-slots'] },
-  'redis.stray-primary': { rank: 1.1, alert: page(30), cure: followAgreedPrimary, runbooks: ['redis.set-primary'] },
+  'redis.slots-open': { priority: 'worsening', alert: notify(5), runbooks: ['redis.repair-slots'] },
+  'redis.stray-primary': {
+    priority: 'outage',
+    alert: page(30),
+    cure: followAgreedPrimary,
+    runbooks: ['redis.set-primary'],
+  },
   'redis.sentinel-down': {
-    rank: 2.4,
+    priority: 'risk',
     alert: notify(1),
     anywhere: OF_LOST_SENTINEL,
     cure: restartSentinel,
     runbooks: ['redis.sentinel-reset'],
   },
-  'redis.sentinel-unheard': { rank: 2.4, alert: notify(1), anywhere: OF_LOST_SENTINEL, suspects: [pathToSentinel] },
+  'redis.sentinel-unheard': {
+    priority: 'risk',
+    alert: notify(1),
+    anywhere: OF_LOST_SENTINEL,
+    suspects: [pathToSentinel],
+  },
   'redis.sentinel-unfit': {
-    rank: 2.4,
+    priority: 'risk',
     alert: notify(1),
     anywhere: OF_LOST_SENTINEL,
     cure: followAgreedPrimary,
     runbooks: ['redis.set-primary'],
   },
   'redis.sentinel-tilt': {
-    rank: 2.4,
+    priority: 'risk',
     alert: notify(1),
     anywhere: OF_LOST_SENTINEL,
     suspects: [overloadedMachine, jumpingClock],
   },
-  'redis.sentinel-settings': { rank: 5, alert: null, cure: alignSentinelOption, runbooks: ['redis.sentinel-set'] },
+  'redis.sentinel-settings': {
+    priority: 'advice',
+    alert: null,
+    cure: alignSentinelOption,
+    runbooks: ['redis.sentinel-set'],
+  },
 
   // A server is at a limit.
   'redis.certificate': {
-    rank: 4.5,
+    priority: 'worsening',
     alert: notify(0),
     graveAlert: page(0),
     near: ['redis.certificate-expired'],
     cure: reloadCertificate,
     guide: configure('tls-cert-file'),
   },
-  'redis.certificate-expired': { rank: 1.1, alert: page(0), near: OF_REDIS_REPLICATION, anywhere: OF_OUTAGE },
+  'redis.certificate-expired': { priority: 'outage', alert: page(0), near: OF_REDIS_REPLICATION, anywhere: OF_OUTAGE },
   'redis.loading': {
-    rank: 1.5,
+    priority: 'outage',
     alert: notify(5),
     graveAlert: page(30),
     near: [...OF_REDIS_REPLICATION, 'redis.refuses-clients'],
   },
   'redis.save-failed': {
-    rank: 1.6,
+    priority: 'outage',
     alert: page(60),
     near: ['redis.refuses-clients/MISCONF'],
     cure: repairFolder,
@@ -145,13 +164,13 @@ export const REDIS_ROWS = {
     runbooks: ['redis.command'],
   },
   'redis.node-refuses': {
-    rank: 2.1,
+    priority: 'risk',
     alert: null,
     near: [...OF_FAILED_LOGIN, 'redis.replicas-unknown'],
     cure: restoreLogin,
   },
   'redis.user-differs': {
-    rank: 2.1,
+    priority: 'risk',
     alert: notify(5),
     anywhere: OF_FAILED_LOGIN,
     cure: alignUser,
@@ -159,7 +178,7 @@ export const REDIS_ROWS = {
   },
   // Grave: the server refuses everybody. A refused login may be one stray client.
   'redis.refuses-clients': {
-    rank: 1.45,
+    priority: 'outage',
     alert: notify(1),
     graveAlert: page(15),
     near: ['redis.refused'],
@@ -168,7 +187,7 @@ export const REDIS_ROWS = {
     runbooks: ['redis.configure', 'redis.command', 'redis.kill-script', 'redis.acl-user'],
   },
   'redis.memory': {
-    rank: 4.2,
+    priority: 'worsening',
     alert: notify(5),
     graveAlert: page(60),
     near: ['redis.evictions', 'redis.refuses-clients/OOM', 'redis.memory-soon'],
@@ -176,24 +195,24 @@ export const REDIS_ROWS = {
     guide: configure('maxmemory'),
   },
   'redis.memory-soon': {
-    rank: 2.3,
+    priority: 'risk',
     alert: notify(5),
     near: ['redis.memory', 'redis.refuses-clients/OOM'],
     guide: configure('maxmemory'),
   },
-  'redis.evictions': { rank: 4.2, alert: notify(5), cure: raiseMemory, guide: configure('maxmemory') },
-  'redis.no-max-memory': { rank: 5, alert: null, guide: configure('maxmemory') },
+  'redis.evictions': { priority: 'worsening', alert: notify(5), cure: raiseMemory, guide: configure('maxmemory') },
+  'redis.no-max-memory': { priority: 'advice', alert: null, guide: configure('maxmemory') },
   'redis.clients': {
-    rank: 4.2,
+    priority: 'worsening',
     alert: notify(2),
     near: ['redis.rejected'],
     cure: freeConnections,
     guide: configure('maxclients'),
   },
   // Counted by the server, so that one reading is enough.
-  'redis.rejected': { rank: 1.5, alert: page(0), cure: freeConnections, guide: configure('maxclients') },
+  'redis.rejected': { priority: 'outage', alert: page(0), cure: freeConnections, guide: configure('maxclients') },
   'redis.refused': {
-    rank: 4.4,
+    priority: 'worsening',
     alert: notify(5),
     needsProbe: true,
     suspects: [shownBy('logs')],
@@ -202,21 +221,22 @@ export const REDIS_ROWS = {
 
   // A shard could not bear a failure.
   'redis.replica-unfit': {
-    rank: 2.15,
+    priority: 'risk',
     alert: notify(5),
     near: OF_REDIS_REPLICATION,
     cure: makeReplicaFit,
     runbooks: ['redis.configure', 'redis.follow'],
   },
   'redis.link-down': {
-    rank: 2.1,
+    priority: 'risk',
+    before: OF_LAYOUT,
     alert: notify(1),
     near: OF_REDIS_REPLICATION,
     suspects: [pathToSource],
     runbooks: ['backup.rescue'],
   },
   'redis.lag': {
-    rank: 4,
+    priority: 'worsening',
     alert: null,
     graveAlert: notify(1),
     near: ['redis.no-healthy-replica', 'redis.full-copies'],
@@ -224,7 +244,7 @@ export const REDIS_ROWS = {
     guide: SLOWNESS_GUIDE,
   },
   'redis.lag-at-least': {
-    rank: 4,
+    priority: 'worsening',
     alert: null,
     graveAlert: notify(1),
     needsProbe: true,
@@ -232,24 +252,43 @@ export const REDIS_ROWS = {
     suspects: [pausedReplica, shownBy('slowlog'), overloadedMachine, slowLink],
     guide: SLOWNESS_GUIDE,
   },
-  'redis.backlog': { rank: 4.3, alert: notify(10), near: ['redis.full-copies'], guide: configure('repl-backlog-size') },
-  'redis.full-copies': { rank: 4.2, alert: notify(0), guide: configure('repl-backlog-size') },
+  'redis.backlog': {
+    priority: 'worsening',
+    alert: notify(10),
+    near: ['redis.full-copies'],
+    guide: configure('repl-backlog-size'),
+  },
+  'redis.full-copies': { priority: 'worsening', alert: notify(0), guide: configure('repl-backlog-size') },
   // A replica that copies all its data anew takes minutes.
-  'redis.no-healthy-replica': { rank: 2.2, alert: notify(5), cure: provideReplica, runbooks: ['redis.add-node'] },
-  'redis.shard-on-one-host': { rank: 2.5, alert: notify(5), guide: guideTo('redis.follow', { replica: '' }) },
-  'redis.majority-on-one-host': { rank: 2.5, alert: notify(5), guide: guideTo('redis.failover', { replica: '' }) },
+  'redis.no-healthy-replica': {
+    priority: 'risk',
+    alert: notify(5),
+    cure: provideReplica,
+    runbooks: ['redis.add-node'],
+  },
+  'redis.shard-on-one-host': { priority: 'risk', alert: notify(5), guide: guideTo('redis.follow', { replica: '' }) },
+  'redis.majority-on-one-host': {
+    priority: 'risk',
+    alert: notify(5),
+    guide: guideTo('redis.failover', { replica: '' }),
+  },
 
   // These explain no other problem.
   'redis.node-suspected': {
-    rank: 3.1,
+    priority: 'unknown',
     alert: null,
     needsProbe: true,
     suspects: [shownBy('slowlog'), overloadedMachine],
   },
-  'redis.node-unreached': { rank: 3, alert: null, needsProbe: true, suspects: [pathFromHere] },
-  'redis.sentinel-unreached': { rank: 3, alert: null, suspects: [pathFromHere] },
-  'redis.sentinel-quorum': { rank: 2.1, alert: notify(1), needsProbe: true, suspects: [shownBy('sentinels')] },
-  'redis.sentinel-no-successor': { rank: 2.2, alert: notify(5), needsProbe: true, suspects: [shownBy('sentinels')] },
-  'redis.sentinels-disagree': { rank: 2.3, alert: notify(1), suspects: [shownBy('sentinels')] },
-  'redis.hit-ratio': { rank: 5.2, alert: null, suspects: [shownBy('cache-advice')] },
+  'redis.node-unreached': { priority: 'unknown', alert: null, needsProbe: true, suspects: [pathFromHere] },
+  'redis.sentinel-unreached': { priority: 'unknown', alert: null, suspects: [pathFromHere] },
+  'redis.sentinel-quorum': { priority: 'risk', alert: notify(1), needsProbe: true, suspects: [shownBy('sentinels')] },
+  'redis.sentinel-no-successor': {
+    priority: 'risk',
+    alert: notify(5),
+    needsProbe: true,
+    suspects: [shownBy('sentinels')],
+  },
+  'redis.sentinels-disagree': { priority: 'risk', alert: notify(1), suspects: [shownBy('sentinels')] },
+  'redis.hit-ratio': { priority: 'advice', alert: null, suspects: [shownBy('cache-advice')] },
 } satisfies DiagnosisTable;
