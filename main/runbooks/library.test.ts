@@ -51,7 +51,7 @@ test('shared steps need no texts from the runbook that uses them', () => {
 function endedRun(title: Text, changed: Partial<EndedRun> = {}): EndedRun {
   return {
     plan: { title, parameters: {}, steps: [{ id: 'act', kind: 'act' }] },
-    steps: { act: { status: 'done', reading: text('act.done', { count: 7, documents: 7 }) } },
+    steps: { act: { status: 'done', facts: { count: 7, documents: 7 } } },
     missing: {},
     measures: {},
     recorded: () => undefined,

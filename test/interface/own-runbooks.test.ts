@@ -141,7 +141,7 @@ test('a schedule runs what it was made for, or stops', async () => {
 
 test('a journal leads to the runbook that wrote it, also without an origin', async () => {
   const runOf = (data: unknown, origin?: string) => {
-    const plan = { runbookId: 'mongo.measure-writes', steps: [] };
+    const plan = { runbookId: 'mongo.measure-writes', parameters: {}, changes: [], steps: [] };
     return initialRunRecord({
       plan,
       data,
