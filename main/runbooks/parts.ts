@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError } from '../../shared/errors.ts';
-import type { ParameterField, RunConclusion } from '../../shared/model/run.ts';
+import type { RunConclusion } from '../../shared/model/run.ts';
 import type { ResultScreen } from '../../shared/model/runs/conclusion.ts';
 import { judgeRun } from '../../shared/model/runs/verdict.ts';
 import { text, type Catalogue, type Language } from '../../shared/text.ts';
@@ -20,28 +20,6 @@ export function wordsIn(folder: string, ...lenders: readonly string[]): Readonly
       ...[...lenders, '.'].map((place) => JSON.parse(readFileSync(join(folder, place, `${language}.json`), 'utf8'))),
     );
   return { en: read('en'), ar: read('ar') };
-}
-
-/** Optional; `hasHelp`: there are words under it. */
-export function field(name: string, kind: ParameterField['kind'], hasHelp = true): ParameterField {
-  const help = hasHelp ? { help: text(`field.${name}.help`) } : {};
-  return { name, label: text(`field.${name}`), ...help, kind, required: false };
-}
-
-/** `words`: where the words of its values stand. */
-export function choiceField(
-  name: string,
-  initial: string,
-  values: readonly string[],
-  { hasHelp = true, words = `choice.${name}` } = {},
-): ParameterField {
-  const choices = values.map((value) => ({ value, label: text(`${words}.${value}`) }));
-  return { ...field(name, 'choice', hasHelp), initial, choices };
-}
-
-/** A heading of the form. Its words are under `section.<name>`. */
-export function formSection(position: number, name: string): NonNullable<ParameterField['section']> {
-  return { position, title: text(`section.${name}`) };
 }
 
 /** One check for each function, by its name: `lag` is the check `lag`, titled `check.lag`. */

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { parseNumberInUnit, parseNumber, parseInteger, type FieldUnit } from './numbers.ts';
+import { parameter } from './parameter-form.ts';
 
 const PROBLEMS = {
   ms: 'schema.amount.time',
@@ -22,5 +23,5 @@ export function numberParameterSchema(bounds: z.ZodNumber, unit?: FieldUnit) {
     return bounds.format === 'safeint' ? parseInteger(typed, -Infinity) : parseNumber(typed);
   };
   const problem = bounds.format === 'safeint' && unit === undefined ? 'schema.amount.whole' : PROBLEMS[unit ?? '%'];
-  return z.coerce.string().transform(read).pipe(z.number(problem)).pipe(bounds);
+  return parameter(z.coerce.string().transform(read).pipe(z.number(problem)).pipe(bounds), { kind: 'number' });
 }

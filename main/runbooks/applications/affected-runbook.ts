@@ -25,13 +25,15 @@ import {
 import { check, liveWarning, runbookOffer } from '../../steps/make-steps.ts';
 import { readOnce } from '../../steps/shared-reading.ts';
 import type { ActStep, CheckStep, Runbook, RunbookContext } from '../engine/runbook.ts';
-import { choiceField, wordsIn } from '../parts.ts';
+import { wordsIn } from '../parts.ts';
 import type en from './en.json';
 import type { Namespace } from '../mongo/indexes.ts';
+import { fieldsOf, parameter } from '../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
 const ANSWERS = ['check', 'stopped', 'running'] as const;
+const Applications = parameter(z.enum(ANSWERS).optional(), { initial: 'check', rare: true });
 type Answer = (typeof ANSWERS)[number];
 type System = DataChange['system'];
 
@@ -74,16 +76,16 @@ export function namingApplications<Data>(runbook: Runbook, options: AffectedOpti
       return (await Promise.all(reading)).filter((each) => each !== null);
     });
   const words = onlyWarns ? { en: {}, ar: {} } : wordsIn(import.meta.dirname);
+  const texts = { en: { ...words.en, ...runbook.texts.en }, ar: { ...words.ar, ...runbook.texts.ar } };
+  const parameters = (runbook.parameters as z.ZodObject).extend(onlyWarns ? {} : { applications: Applications });
   return {
     ...runbook,
     ...(keys && { keys: (data: unknown) => keys(data as Data) }),
-    texts: { en: { ...words.en, ...runbook.texts.en }, ar: { ...words.ar, ...runbook.texts.ar } },
-    ...(!onlyWarns && {
-      fields: [...runbook.fields, { ...choiceField('applications', 'check', ANSWERS), rare: true }],
-      parameters: (runbook.parameters as z.ZodObject).extend({ applications: z.enum(ANSWERS).optional() }),
-    }),
-    async plan(context, parameters, earlier) {
-      const { applications, ...own } = parameters as WithAnswer;
+    texts,
+    parameters,
+    fields: fieldsOf(parameters, texts.en),
+    async plan(context, given, earlier) {
+      const { applications, ...own } = given as WithAnswer;
       const draft = await runbook.plan(context, own, earlier);
       const affected = context.isConfirmed ? [] : await readAll(context, draft.data);
       const lines = affected.flatMap((each) => planLines(each, isChecked(applications)));

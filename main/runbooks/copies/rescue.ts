@@ -8,7 +8,6 @@ import { errorWordingWithHint } from '../../kit/app-error.ts';
 import { checkStep, failedCheckResult, journalledAct, runbookOffer } from '../../steps/make-steps.ts';
 import type { Reading } from '../../steps/step.ts';
 import type { ActStep, CheckStep, RunbookContext } from '../engine/runbook.ts';
-import { choiceField } from '../parts.ts';
 import type en from './en.json';
 import { readServerCopy } from './server-copy.ts';
 
@@ -18,7 +17,6 @@ const CHOICES = ['save', 'discard-without-backup'] as const;
 
 /** The parameter `losingCopy`. */
 export const LosingCopyParameter = z.enum(CHOICES).default('save');
-export const LOSING_COPY_FIELD = choiceField('losingCopy', 'save', CHOICES);
 
 export interface RescuePlan {
   readonly servers: readonly RescueSource[];

@@ -1,7 +1,7 @@
 // What the runbooks that write documents share.
 
 import type { Document } from 'mongodb';
-import type { ParameterField, PlannedCommand } from '../../../shared/model/run.ts';
+import type { PlannedCommand } from '../../../shared/model/run.ts';
 import { MAJORITY_WRITE_CONCERN } from '../../servers/mongo/majority.ts';
 import { readRawCursorDocuments } from '../../servers/mongo/raw/raw-batches.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -13,12 +13,9 @@ import { mongoOf } from '../../steps/shared-reading.ts';
 import type { RunbookContext } from '../engine/runbook.ts';
 import { mongoCollectionHandle, withNamespaceErrors, runMongoCommand, type Namespace } from '../mongo/indexes.ts';
 import { namespaceText } from '../mongo/reindex/plan.ts';
-import { field } from '../parts.ts';
 import { requireExpectedVersion, truncateWithEllipsis } from './parts.ts';
 
 export const MAX_DOCUMENT_TEXT_LENGTH = 1_500_000;
-
-export const namespaceField: ParameterField = { ...field('namespace', 'mongo-collection', false), required: true };
 
 export const COLLECTION_RUNBOOK_DEFAULTS = {
   area: 'mongo',

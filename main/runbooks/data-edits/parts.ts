@@ -1,19 +1,16 @@
 // What the runbooks that edit keys and documents share.
 
 import type { AppError } from '../../../shared/errors.ts';
-import type { ParameterField, PlannedChange } from '../../../shared/model/run.ts';
+import type { PlannedChange } from '../../../shared/model/run.ts';
 import { textsOf } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { ActStep } from '../engine/runbook.ts';
-import { field } from '../parts.ts';
 import { journalKey } from '../../../shared/model/runs/journal-key.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
 
 const stateKey = journalKey<'begun' | 'done'>;
-
-export const expectedVersionField: ParameterField = { ...field('expected', 'text'), rare: true };
 
 export const versionConflictError = (): AppError => appError('conflict', 'data.changed', {}, { retryable: false });
 

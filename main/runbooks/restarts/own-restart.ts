@@ -16,18 +16,17 @@ import type {
 } from '../../servers/machines/machine-control.ts';
 import type { ActStep, RunbookContext, StepContext } from '../engine/runbook.ts';
 import type { Reading } from '../../steps/step.ts';
-import { choiceField } from '../parts.ts';
 import { nullOnServerError, type ReadServerProcessInfo } from './server-facts.ts';
 import { journalKey } from '../../../shared/model/runs/journal-key.ts';
 import type en from './en.json';
 import type restartNodesEn from '../redis/restart-nodes/en.json';
+import { parameter } from '../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof restartNodesEn>();
 
 const progressKey = journalKey<Progress>;
 
-export const RestartMethod = z.enum(['marsad', 'hand']).optional();
-export const RESTART_METHOD_FIELD = choiceField('by', 'marsad', ['marsad', 'hand']);
+export const RestartMethod = parameter(z.enum(['marsad', 'hand']).optional(), { initial: 'marsad' });
 
 /** What the plan keeps of one restart. */
 export interface AutomatedRestart {

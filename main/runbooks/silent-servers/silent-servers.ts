@@ -2,11 +2,9 @@
 // behind a network partition, because a firewall or a tunnel can refuse a connection too. So a person has to find out.
 
 import { z } from 'zod';
-import type { ParameterField } from '../../../shared/model/run.ts';
 import { someOf, textsOf, type Text } from '../../../shared/text.ts';
 import { check, runbookOffer } from '../../steps/make-steps.ts';
 import type { CheckStep } from '../engine/runbook.ts';
-import { choiceField } from '../parts.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -14,7 +12,6 @@ const text = textsOf<typeof en>();
 const ANSWERS = ['unknown', 'stopped'] as const;
 /** The board and the forms begin with `unknown`. A command that leaves it out gets only the warning, so that existing scripts keep working. */
 export const SilentAnswer = z.enum(ANSWERS).optional();
-export const SILENT_FIELD: ParameterField = { ...choiceField('silent', 'unknown', ANSWERS), rare: true };
 
 /** Part of a plan's data. Journals of older versions lack it. */
 export interface WithSilentServers {

@@ -29,11 +29,14 @@ import {
 import { createByteProgress } from '../stored-set.ts';
 import type { AdoptDumpWords, TakeWords } from '../word-keys.ts';
 import { failingStoreWarnings } from '../failing-store.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<AdoptDumpWords & TakeWords>();
 
 export const importMongodumpJob = defineJob({
-  parameters: DumpImportParameters.extend({ database: z.string().min(1).max(63).optional() }),
+  parameters: DumpImportParameters.extend({
+    database: parameter(z.string().min(1).max(63).optional(), { rare: true }),
+  }),
   async plan(context, given) {
     const { path: typed, taken, compression, database } = given;
     const tar = await detectTarArchive(resolve(typed));

@@ -31,6 +31,7 @@ import type { BackupWords, TakeWords, AdoptRdbWords } from '../word-keys.ts';
 import { isError } from '../../../../shared/errors/kinds.ts';
 import { parseBackupStoreIds } from '../../../../shared/backups/stores/store-ids.ts';
 import { failingStoreWarnings, findFailingStores, type SkippedStores } from '../failing-store.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<BackupWords & TakeWords & AdoptRdbWords>();
 
@@ -43,9 +44,9 @@ export interface DumpImportPlanData extends NewBackupPlanData, SkippedStores {
 
 export const DumpImportParameters = z.strictObject({
   path: z.string().min(1),
-  taken: z.string().min(1).max(100).optional(),
-  store: z.string().optional(),
-  compression: z.enum(COMPRESSIONS).default('zstd'),
+  taken: parameter(z.string().min(1).max(100).optional(), { isMoment: true }),
+  store: parameter(z.string().optional(), { kind: 'backup-stores' }),
+  compression: parameter(z.enum(COMPRESSIONS).default('zstd'), { rare: true }),
 });
 
 /** How much a compressed dump may grow where the backup is not compressed. */

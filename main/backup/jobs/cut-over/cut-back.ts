@@ -30,6 +30,7 @@ import {
 import { appError } from '../../../kit/app-error.ts';
 import { recordCutOverTimings, renameCollectionCommand, findRestoreById } from './restored.ts';
 import type { CutBackWords, CutOverWords } from '../word-keys.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<CutBackWords & CutOverWords>();
 
@@ -37,7 +38,7 @@ const READ_AT_ONCE = 8;
 
 export const cutBackJob = defineJob({
   intends: () => ['changes-collections', 'removes-documents'],
-  parameters: z.strictObject({ restored: z.string().min(1).max(100) }),
+  parameters: z.strictObject({ restored: parameter(z.string().min(1).max(100), { kind: 'mongo-restored' }) }),
   async plan(context, { restored }) {
     const found = await findRestoreById(context, restored);
     const placements = cutoverEntriesToUndo(found);

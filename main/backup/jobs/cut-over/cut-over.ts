@@ -52,6 +52,7 @@ import type { CutOverWords } from '../word-keys.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { addedCollectionsWarnings } from '../../../inventory/affected/words.ts';
 import { companionsOf } from '../../../inventory/collection-groups.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<CutOverWords>();
 
@@ -61,8 +62,8 @@ const MOVES_AT_ONCE = 4;
 export const cutOverJob = defineJob({
   intends: () => ['changes-collections', 'removes-documents'],
   parameters: z.strictObject({
-    restored: z.string().min(1).max(100),
-    collections: z.string().max(10_000).optional(),
+    restored: parameter(z.string().min(1).max(100), { kind: 'mongo-restored' }),
+    collections: parameter(z.string().max(10_000).optional(), { kind: 'collections' }),
     acceptDifferences: z.enum(['true', 'false']).default('false'),
   }),
   async plan(context, { restored, collections: named, acceptDifferences }) {

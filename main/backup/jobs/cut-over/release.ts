@@ -28,6 +28,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { findRestoreById } from './restored.ts';
 import type { ReleaseWords } from '../word-keys.ts';
 import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<ReleaseWords>();
 
@@ -44,7 +45,7 @@ interface ReleaseData {
 export const dropRestoreLeftoversJob = defineJob({
   intends: () => ['removes-documents'],
   parameters: z.strictObject({
-    restored: z.string().min(1).max(100),
+    restored: parameter(z.string().min(1).max(100), { kind: 'mongo-restored' }),
     what: z.enum(LEFTOVER_KINDS).default('kept'),
     typed: z.string().max(100).default(''),
   }),

@@ -37,6 +37,7 @@ import { DRILLED_USERS, drillUsersStep } from './users.ts';
 import { appError, errorWordingWithHint, errorPart, errorWording } from '../../../kit/app-error.ts';
 import type { DrillWords } from '../word-keys.ts';
 import { judgeRun } from '../../../../shared/model/runs/verdict.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<DrillWords>();
 
@@ -50,10 +51,10 @@ export const drillJob = defineJob({
         }
       : undefined,
   parameters: z.strictObject({
-    set: z.string().min(1),
-    store: z.string().optional(),
-    into: z.string().min(1).max(100).optional(),
-    until: z.string().min(1).max(100).optional(),
+    set: parameter(z.string().min(1), { kind: 'backup-set' }),
+    store: parameter(z.string().optional(), { kind: 'backup-store', rare: true }),
+    into: parameter(z.string().min(1).max(100).optional(), { kind: 'connection', rare: true }),
+    until: parameter(z.string().min(1).max(100).optional(), { isMoment: true, rare: true }),
   }),
   async plan(context, asked) {
     const { set, store, fetchFrom } = await resolveBackupCopy(context, asked);

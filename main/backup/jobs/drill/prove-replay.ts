@@ -20,6 +20,7 @@ import { compareMongoReplay } from './compare-replay.ts';
 import { withPreemptibleScratch } from '../../scratch/in-background.ts';
 import type { ProveReplayWords, DrillWords } from '../word-keys.ts';
 import { isError } from '../../../../shared/errors/kinds.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<ProveReplayWords & DrillWords>();
 
@@ -34,10 +35,10 @@ const DIFFERENCES_IN_WORDS = 5;
 
 export const proveReplayJob = defineJob({
   parameters: z.strictObject({
-    set: z.string().min(1),
+    set: parameter(z.string().min(1), { kind: 'backup-set' }),
     what: z.enum(['all', ...DATABASE_KINDS]).default('all'),
-    priority: z.enum(['normal', 'low']).default('normal'),
-    replayOn: z.string().min(1).max(100).optional(),
+    priority: parameter(z.enum(['normal', 'low']).default('normal'), { rare: true }),
+    replayOn: parameter(z.string().min(1).max(100).optional(), { kind: 'connection', rare: true }),
   }),
   async plan(context, asked) {
     const set = await resolveBackupId(context, asked.set);

@@ -42,17 +42,11 @@ import { replayBackupOplogStep, replayOplogStep, verifyOplogSlicesStep } from '.
 import { withRestoreStepTiming } from './step-timing.ts';
 import { restoreTtlExpiryCheck } from './forecast/ttl-check.ts';
 import { MONGO_READ_COMMANDS } from '../../../servers/mongo/collections/list-collections.ts';
-import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import type { RestoreWords } from '../word-keys.ts';
 import { concludeRestore } from './conclusion.ts';
 import { markProvenStep, readFrom, STARTED_MS } from './proof.ts';
 
 const text = textsOf<RestoreWords>();
-
-const TypedRestoreParameters = RestoreParameters.extend({
-  redisDatabase: numberParameterSchema(RestoreParameters.shape.redisDatabase.unwrap()).optional(),
-  rate: numberParameterSchema(RestoreParameters.shape.rate.unwrap(), 'MB/s').optional(),
-});
 
 export const restoreJob = defineJob({
   intends: ({ mongo, redis }: RestorePlanData) => [
@@ -60,7 +54,7 @@ export const restoreJob = defineJob({
     ...(redis ? (['removes-keys'] as const) : []),
     ...(redis?.whenFull === 'go-on' ? (['evicts-keys'] as const) : []),
   ],
-  parameters: TypedRestoreParameters,
+  parameters: RestoreParameters,
   plan: planRestore,
   conclude: concludeRestore,
   database: ({ redis }: RestorePlanData) => redis?.database,

@@ -20,6 +20,7 @@ import { appError, errorWording } from '../../../kit/app-error.ts';
 import { type ActStep, type VerifyStep, defineJob } from '../job.ts';
 import type { JobContext } from '../../context.ts';
 import type { AcceptSizeWords } from '../word-keys.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<AcceptSizeWords>();
 
@@ -32,7 +33,7 @@ interface AcceptData {
 }
 
 export const acceptBackupSizeJob = defineJob({
-  parameters: z.strictObject({ set: z.string().min(1) }),
+  parameters: z.strictObject({ set: parameter(z.string().min(1), { kind: 'backup-set' }) }),
   async plan(context, asked) {
     const { backups, profile } = context;
     backups.expire();

@@ -8,11 +8,12 @@ import type { JobContext } from '../../context.ts';
 import { toBackupStoreError } from '../../set/errors.ts';
 import { type Step, defineJob } from '../job.ts';
 import type { AcceptStoreWords } from '../word-keys.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<AcceptStoreWords>();
 
 export const acceptStoreJob = defineJob({
-  parameters: z.strictObject({ store: z.string().min(1) }),
+  parameters: z.strictObject({ store: parameter(z.string().min(1), { kind: 'backup-store' }) }),
   async plan({ backups }, { store: storeId }) {
     const { id, place } = await backups.find(storeId);
     return {

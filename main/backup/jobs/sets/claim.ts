@@ -10,6 +10,7 @@ import { journalledAct } from '../../../steps/make-steps.ts';
 import type { JobContext } from '../../context.ts';
 import { type Step, defineJob } from '../job.ts';
 import type { ClaimWords } from '../word-keys.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<ClaimWords>();
 
@@ -23,7 +24,10 @@ interface ClaimData {
 }
 
 export const claimBackupsJob = defineJob({
-  parameters: z.strictObject({ set: z.string().min(1), owner: z.enum(CLAIM_OWNERS) }),
+  parameters: z.strictObject({
+    set: parameter(z.string().min(1), { kind: 'backup-set' }),
+    owner: z.enum(CLAIM_OWNERS),
+  }),
   async plan(context, { set: setId, owner }) {
     const { backups } = context;
     backups.expire();

@@ -16,6 +16,7 @@ import { copyTargetStoreCheck } from '../stored-set.ts';
 import type { BackupWords, CopyMissedWords } from '../word-keys.ts';
 import { copyStoredBackup } from './copy.ts';
 import { isAwaitedBy } from '../../../../shared/backups/stores/holes.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<BackupWords & CopyMissedWords>();
 
@@ -24,7 +25,9 @@ interface CopyMissedData extends SkippedStores {
 }
 
 export const copyMissedBackupsJob = defineJob({
-  parameters: z.strictObject({ store: z.string().min(1).default(ALL_BACKUP_STORES) }),
+  parameters: z.strictObject({
+    store: parameter(z.string().min(1).default(ALL_BACKUP_STORES), { kind: 'backup-stores' }),
+  }),
   async plan(context, { store: wanted }) {
     const { backups, profile } = context;
     const stores = await Promise.all(parseBackupStoreIds(profile, wanted).map((id) => backups.find(id)));

@@ -21,6 +21,7 @@ import {
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import type { CopyWords } from '../word-keys.ts';
 import { noteDeliveredCopy } from '../../stores/missed-copies.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<CopyWords>();
 
@@ -34,7 +35,11 @@ interface CopyData {
 }
 
 export const backupCopyJob = defineJob({
-  parameters: z.strictObject({ set: z.string().min(1), to: z.string().min(1), from: z.string().optional() }),
+  parameters: z.strictObject({
+    set: parameter(z.string().min(1), { kind: 'backup-set' }),
+    to: parameter(z.string().min(1), { kind: 'backup-store' }),
+    from: parameter(z.string().optional(), { kind: 'backup-store' }),
+  }),
   async plan(context, { set: wanted, to: wantedTo, from: wantedFrom }) {
     const set = await resolveBackupId(context, wanted);
     const to = await context.backups.find(wantedTo);

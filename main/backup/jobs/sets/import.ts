@@ -20,6 +20,7 @@ import {
 import { appError } from '../../../kit/app-error.ts';
 import type { ImportWords } from '../word-keys.ts';
 import { ownershipOfManifest } from '../../stores/planned-copy.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<ImportWords>();
 
@@ -30,7 +31,10 @@ interface ImportData {
 }
 
 export const backupImportJob = defineJob({
-  parameters: z.strictObject({ folder: z.string().min(1), to: z.string().optional() }),
+  parameters: z.strictObject({
+    folder: z.string().min(1),
+    to: parameter(z.string().optional(), { kind: 'backup-store' }),
+  }),
   async plan({ backups, profile }, { folder: typed, to: wantedTo }) {
     const folder = resolve(typed);
     const to = await backups.find(wantedTo);

@@ -23,6 +23,7 @@ import { retentionChanges, retentionWarnings } from './retain-plan.ts';
 import { AWAITED_COPY_DAYS } from '../../../../shared/backups/retention.ts';
 import { DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
 import { noteHoles } from '../../stores/missed-copies.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<RetainWords>();
 
@@ -32,7 +33,7 @@ export const KEEP_UNFINISHED_DAYS = 7;
 
 export const backupRetentionJob = defineJob({
   parameters: z.strictObject({
-    store: z.string().optional(),
+    store: parameter(z.string().optional(), { kind: 'backup-stores', initial: 'all' }),
     unfinishedDays: numberParameterSchema(z.number().int().min(1).max(36_500), 'd').default(KEEP_UNFINISHED_DAYS),
   }),
   async plan(context, { store: wanted, unfinishedDays }) {

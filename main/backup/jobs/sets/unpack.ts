@@ -20,6 +20,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { removePath, renamePath, fsyncFolder } from '../../../kit/platform/files.ts';
 import { isFileManagerFile } from '../../../kit/platform/file-names.ts';
 import type { UnpackWords } from '../word-keys.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<UnpackWords>();
 
@@ -33,9 +34,9 @@ interface UnpackData {
 
 export const backupUnpackJob = defineJob({
   parameters: z.strictObject({
-    set: z.string().min(1),
+    set: parameter(z.string().min(1), { kind: 'backup-set' }),
     folder: z.string().min(1),
-    store: z.string().optional(),
+    store: parameter(z.string().optional(), { kind: 'backup-store', rare: true }),
   }),
   async plan(context, asked) {
     const { set, store, fetchFrom } = await resolveBackupCopy(context, asked);

@@ -10,6 +10,7 @@ import { openRemoteBackupStep, clearFetchedBackupStep, verifyWholeBackup } from 
 import type { VerifyWords, BackupWords } from '../word-keys.ts';
 import { readNewestBackups } from '../../recovery/newest-backups.ts';
 import { hasCompleteMongoData } from '../../../../shared/model/backup.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<VerifyWords & BackupWords>();
 
@@ -28,9 +29,9 @@ interface VerifyData extends VerifiedCopy {
 
 export const backupVerifyJob = defineJob({
   parameters: z.strictObject({
-    set: z.string().min(1),
-    store: z.string().optional(),
-    eachDatabase: z.enum(['true', 'false']).default('false'),
+    set: parameter(z.string().min(1), { kind: 'backup-set' }),
+    store: parameter(z.string().optional(), { kind: 'backup-store' }),
+    eachDatabase: parameter(z.enum(['true', 'false']).default('false'), { rare: true }),
   }),
   async plan(context, asked) {
     const first = await resolveBackupCopy(context, asked);

@@ -33,13 +33,14 @@ import { copyTargetStoreCheck, createByteProgress } from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { readWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
 import type { OplogSliceWords } from '../word-keys.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<OplogSliceWords>();
 
 const Parameters = z.strictObject({
-  store: z.string().optional(),
+  store: parameter(z.string().optional(), { kind: 'backup-stores' }),
   mongoFrom: z.enum(['primary', 'secondary']).default('primary'),
-  compression: z.enum(COMPRESSIONS).default('zstd'),
+  compression: parameter(z.enum(COMPRESSIONS).default('zstd'), { rare: true }),
 });
 
 export const oplogSliceJob = defineJob({

@@ -25,29 +25,43 @@ import { readRedisWithRetry } from '../../../servers/redis/reading/read-with-ret
 import { findFailingStores } from '../failing-store.ts';
 import { estimateBackupBytes } from './checks.ts';
 import { storeFreeSpaceCheck } from './new-set.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
+const OF_MONGO = { name: 'what', in: ['all', 'mongo'] } as const;
 const TAG = /^[^:,\s]+:[^:,\s]+$/;
 
 export const TakeBackupParameters = z.strictObject({
   what: z.enum(['all', 'mongo', 'redis']).default('all'),
-  store: z.string().optional(),
-  redisFrom: z.enum(REDIS_BACKUP_SOURCE_ROLES).default('auto'),
-  redisBy: z.enum(REDIS_BACKUP_METHODS).default('psync'),
-  compression: z.enum(COMPRESSIONS).default('zstd'),
-  mongoFrom: z.enum(BACKUP_READ_PREFERENCES).default('secondary-preferred'),
+  store: parameter(z.string().optional(), { kind: 'backup-stores' }),
+  redisFrom: parameter(z.enum(REDIS_BACKUP_SOURCE_ROLES).default('auto'), {
+    when: { name: 'what', in: ['all', 'redis'] },
+    rare: true,
+  }),
+  redisBy: parameter(z.enum(REDIS_BACKUP_METHODS).default('psync'), {
+    when: { name: 'what', in: ['all', 'redis'] },
+    rare: true,
+  }),
+  mongoFrom: parameter(z.enum(BACKUP_READ_PREFERENCES).default('secondary-preferred'), { when: OF_MONGO, rare: true }),
   /** Seconds. */
-  mongoLag: numberParameterSchema(z.number().min(0).max(86_400), 's').optional(),
-  mongoTags: z
-    .string()
-    .refine((words) => splitCommaList(words).every((word) => TAG.test(word)), 'schema.tags')
-    .optional(),
-  mongoAccounts: z.enum(['databases', 'all', 'none']).default('databases'),
+  mongoLag: parameter(numberParameterSchema(z.number().min(0).max(86_400), 's').optional(), {
+    when: { name: 'mongoFrom', in: ['secondary-preferred', 'secondary'] },
+    rare: true,
+  }),
+  mongoTags: parameter(
+    z
+      .string()
+      .refine((words) => splitCommaList(words).every((word) => TAG.test(word)), 'schema.tags')
+      .optional(),
+    { kind: 'list', when: { name: 'mongoFrom', in: ['secondary-preferred', 'secondary'] }, rare: true },
+  ),
+  mongoAccounts: parameter(z.enum(['databases', 'all', 'none']).default('databases'), { when: OF_MONGO, rare: true }),
   /** Databases that the user may not read. */
-  mongoDenied: z.enum(['stop', 'leave-out']).default('stop'),
+  mongoDenied: parameter(z.enum(['stop', 'leave-out']).default('stop'), { when: OF_MONGO, rare: true }),
   /** Megabytes per second. */
-  rate: numberParameterSchema(z.number().positive().max(100_000), 'MB/s').optional(),
-  priority: z.enum(['normal', 'low']).default('normal'),
-  verify: z.enum(['true', 'false']).default('true'),
+  rate: parameter(numberParameterSchema(z.number().positive().max(100_000), 'MB/s').optional(), { rare: true }),
+  priority: parameter(z.enum(['normal', 'low']).default('normal'), { rare: true }),
+  verify: parameter(z.enum(['true', 'false']).default('true'), { rare: true }),
+  compression: parameter(z.enum(COMPRESSIONS).default('zstd'), { rare: true }),
 });
 
 export type TakeBackupParameters = z.infer<typeof TakeBackupParameters>;

@@ -22,6 +22,7 @@ import { backupLeaseAreas, prepareBackupPlan, TakeBackupParameters } from './pla
 import { takeBackupSteps, backupDestinationChecks, backupSourceChecks } from './take.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { ResumeWords, TakeWords } from '../word-keys.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<ResumeWords & TakeWords>();
 
@@ -29,7 +30,7 @@ type ResumeData = TakeBackupPlanData & { readonly resumes: BackupInProgress };
 
 export const backupResumeJob = defineJob({
   copiesContent: true,
-  parameters: z.strictObject({ set: z.string().min(1) }),
+  parameters: z.strictObject({ set: parameter(z.string().min(1), { kind: 'backup-unfinished' }) }),
   async plan(context, { set: setId }) {
     const { storeId, lines } = await findUnfinishedBackup(context, setId);
     const { id, startedMs, key } = lines.begin;

@@ -24,10 +24,11 @@ import {
 } from '../../../web/runbooks/apps/nginx.ts';
 import { nginxCheck, verifyDrainStateStep } from '../../../web/runbooks/apps/traffic.ts';
 import { checkStep, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, field, wordsIn } from '../../../runbooks/parts.ts';
+import { concludeWith, wordsIn } from '../../../runbooks/parts.ts';
 import { serverAddressListSchema } from '../../../runbooks/server-address.ts';
 import { updateConnectionStep, scopeStepsToServer, requireLabControl } from '../road-parts.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -48,8 +49,7 @@ export const addAppServersRunbook = defineRunbook({
   needs: { ofPlan: (data: AddData) => ({ locks: nginxLocks(data) }) },
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '../../../web/runbooks/apps', '..'),
-  fields: [{ ...field('servers', 'list'), required: true }],
-  parameters: z.strictObject({ servers: serverAddressListSchema('3002-3003') }),
+  parameters: z.strictObject({ servers: parameter(serverAddressListSchema('3002-3003'), { kind: 'list' }) }),
   async plan(context, { servers }) {
     const tier = requireNginxAppTier(context);
     const like = findUpstreamServer(tier, tier.instances[0]!.name);

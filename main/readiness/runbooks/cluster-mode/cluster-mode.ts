@@ -17,7 +17,6 @@ import {
   planRequestHold,
   requestHoldLocks,
   requestHoldWarnings,
-  REQUEST_HOLD_TIMEOUT_FIELD,
   RequestHoldTimeout,
   modeChangeRestartSteps,
   type RequestHoldPlanData,
@@ -46,7 +45,6 @@ export const enableClusterModeRunbook = defineRunbook({
   needsApps: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../../web/runbooks/apps', '..', '../restart'),
-  fields: [REQUEST_HOLD_TIMEOUT_FIELD],
   parameters: z.strictObject({ hold: RequestHoldTimeout }),
   async plan(context, { hold }) {
     const { summary } = await redisReading(context);

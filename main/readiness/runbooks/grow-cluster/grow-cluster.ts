@@ -7,20 +7,17 @@ import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../runbooks/readings/cluster-reading.ts';
 import { defineRunbook, type Step } from '../../../runbooks/engine/runbook.ts';
-import { concludeWith, field, wordsIn } from '../../../runbooks/parts.ts';
+import { concludeWith, wordsIn } from '../../../runbooks/parts.ts';
 import { redisAddNodeRunbook } from '../../../runbooks/redis/add-node/add-node.ts';
 import type { AddNodePlanData } from '../../../runbooks/redis/add-node/users.ts';
 import { planClusterLayout, MIN_CLUSTER_PRIMARIES } from '../../../runbooks/redis/create-cluster/layout.ts';
 import { unjoinedServerName } from '../../../runbooks/redis/create-cluster/plan.ts';
 import { serverAddressListSchema } from '../../../runbooks/server-address.ts';
 import { updateConnectionStep, scopeStepsToServer } from '../road-parts.ts';
-import {
-  acceptedSideEffects,
-  CLIENT_IMPACT_FIELD,
-  ClientImpactPolicy,
-} from '../../../runbooks/redis/parity/findings.ts';
+import { acceptedSideEffects, ClientImpactPolicy } from '../../../runbooks/redis/parity/findings.ts';
 import type en from './en.json';
 import type addNodeEn from '../../../runbooks/redis/add-node/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof addNodeEn>();
 
@@ -46,8 +43,10 @@ export const growClusterRunbook = defineRunbook({
     '../../../runbooks/redis/add-node',
     '..',
   ),
-  fields: [{ ...field('servers', 'list'), required: true }, CLIENT_IMPACT_FIELD],
-  parameters: z.strictObject({ servers: serverAddressListSchema('7001-7005'), impact: ClientImpactPolicy }),
+  parameters: z.strictObject({
+    servers: parameter(serverAddressListSchema('7001-7005'), { kind: 'list' }),
+    impact: ClientImpactPolicy,
+  }),
   async plan(context, { servers, impact }) {
     const { summary, nodes: present } = await clusterReading(context);
     if (summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');

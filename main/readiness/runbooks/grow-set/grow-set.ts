@@ -8,12 +8,13 @@ import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbooks/engine/runbook.ts';
 import { mongoAddMemberRunbook } from '../../../runbooks/mongo/add-member/add-member.ts';
 import { withPrimaryClient } from '../../../steps/mongo-primary.ts';
-import { concludeWith, field, wordsIn } from '../../../runbooks/parts.ts';
+import { concludeWith, wordsIn } from '../../../runbooks/parts.ts';
 import { serverAddressListSchema } from '../../../runbooks/server-address.ts';
 import { updateConnectionStep, scopeStepsToServer } from '../road-parts.ts';
 import type en from './en.json';
 import type addMemberEn from '../../../runbooks/mongo/add-member/en.json';
 import type membersEn from '../../../runbooks/mongo/members/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof addMemberEn & typeof membersEn>();
 
@@ -39,8 +40,7 @@ export const growReplicaSetRunbook = defineRunbook({
     '../../../runbooks/mongo/add-member',
     '..',
   ),
-  fields: [{ ...field('servers', 'list'), required: true }],
-  parameters: z.strictObject({ servers: serverAddressListSchema('27017-27019') }),
+  parameters: z.strictObject({ servers: parameter(serverAddressListSchema('27017-27019'), { kind: 'list' }) }),
   async plan(context, { servers }) {
     const { summary, members: present } = await mongoReading(context);
     if (summary.mode !== 'replica-set') throw appError('blocked', 'road.no-set');

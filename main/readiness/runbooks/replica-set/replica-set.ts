@@ -12,14 +12,13 @@ import { STANDALONE_MEMBER_KEY } from '../../../servers/mongo/reading/compose-se
 import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbooks/engine/runbook.ts';
 import { withPrimaryClient, checkStepOnPrimary } from '../../../steps/mongo-primary.ts';
-import { concludeWith, field, wordsIn } from '../../../runbooks/parts.ts';
+import { concludeWith, wordsIn } from '../../../runbooks/parts.ts';
 import { serverAddressSchema } from '../../../runbooks/server-address.ts';
 import {
   requestHoldChecks,
   planRequestHold,
   requestHoldLocks,
   requestHoldWarnings,
-  REQUEST_HOLD_TIMEOUT_FIELD,
   RequestHoldTimeout,
   modeChangeRestartSteps,
 } from '../restart/held-restart.ts';
@@ -55,7 +54,6 @@ export const convertToReplicaSetRunbook = defineRunbook({
   needsApps: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../../web/runbooks/apps', '..', '../restart'),
-  fields: [field('name', 'text'), field('address', 'text'), REQUEST_HOLD_TIMEOUT_FIELD],
   parameters: z.strictObject({
     name: z
       .string()

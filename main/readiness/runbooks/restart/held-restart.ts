@@ -14,7 +14,7 @@ import { quoteShellArg } from '../../../../shared/writers/shell-words.ts';
 import type { ActStep, RunbookContext, Step, StepContext } from '../../../runbooks/engine/runbook.ts';
 import { nginxLocks, requireNginxAppTier, writeNginxFile } from '../../../web/runbooks/apps/nginx.ts';
 import { nginxCheck } from '../../../web/runbooks/apps/traffic.ts';
-import { DurationUpToFiveMinutes, field, stepCompletionVerdict } from '../../../runbooks/parts.ts';
+import { DurationUpToFiveMinutes, stepCompletionVerdict } from '../../../runbooks/parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import { requireLabControl, YES_OR_STOP_ANSWERS } from '../road-parts.ts';
 import {
@@ -28,8 +28,7 @@ import type en from './en.json';
 
 const text = textsOf<typeof en>();
 
-export const REQUEST_HOLD_TIMEOUT_FIELD = { ...field('hold', 'text'), initial: '30 s' };
-export const RequestHoldTimeout = DurationUpToFiveMinutes.default(30_000);
+export const RequestHoldTimeout = DurationUpToFiveMinutes.prefault('30 s');
 
 export interface RequestHoldPlanData {
   /** Null: the connection names no nginx, so nothing holds the requests. */

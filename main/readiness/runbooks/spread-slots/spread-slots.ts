@@ -8,7 +8,7 @@ import { check } from '../../../steps/make-steps.ts';
 import { concludeWith, wordsIn } from '../../../runbooks/parts.ts';
 import { redisRebalanceRunbook } from '../../../runbooks/redis/rebalance/rebalance.ts';
 import { recentBackupCheck, appsByRedisClientMode, YES_OR_STOP_ANSWERS } from '../road-parts.ts';
-import { CLIENT_IMPACT_FIELD, ClientImpactPolicy } from '../../../runbooks/redis/parity/findings.ts';
+import { ClientImpactPolicy } from '../../../runbooks/redis/parity/findings.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -34,7 +34,6 @@ export const spreadSlotsRunbook = defineRunbook({
     '../../../runbooks/redis/rebalance',
     '..',
   ),
-  fields: [CLIENT_IMPACT_FIELD],
   parameters: z.strictObject({ impact: ClientImpactPolicy }),
   async plan(context, { impact }) {
     const draft = await redisRebalanceRunbook.plan(

@@ -22,7 +22,6 @@ import {
   otherAppsServingCheck,
   waitForAppIdleStep,
   drainOrUndrainStep,
-  DRAIN_TIMEOUT_FIELD,
 } from '../../../web/runbooks/apps/traffic.ts';
 import { concludeWith, DurationUpToFiveMinutes, wordsIn } from '../../../runbooks/parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
@@ -30,6 +29,7 @@ import { requireLabControl, readAppDriverModes, YES_OR_STOP_ANSWERS, type AppDri
 import type en from './en.json';
 import type runbooksEn from '../en.json';
 import type appsEn from '../../../web/runbooks/apps/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof runbooksEn & typeof appsEn>();
 
@@ -59,8 +59,7 @@ export const repointAppServersRunbook = defineRunbook({
   needsApps: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../../web/runbooks/apps', '..'),
-  fields: [DRAIN_TIMEOUT_FIELD],
-  parameters: z.strictObject({ wait: DurationUpToFiveMinutes.default(30_000) }),
+  parameters: z.strictObject({ wait: parameter(DurationUpToFiveMinutes.prefault('30 s'), { rare: true }) }),
   async plan(context, { wait: waitMs }) {
     const tier = requireNginxAppTier(context);
     const { wanted, settings } = await addressesOf(context);

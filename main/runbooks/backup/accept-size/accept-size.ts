@@ -1,7 +1,7 @@
 // The name and form of `backup.accept-size`. Its plan and steps are in main/backup/jobs/sets/accept-size.ts.
 
 import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { acceptBackupSizeJob } from '../../../backup/sets.ts';
 
 export const acceptBackupSizeRunbook = defineRunbook({
@@ -10,7 +10,6 @@ export const acceptBackupSizeRunbook = defineRunbook({
   // It changes no server, but it lets retention delete: whoever may only read must not do that.
   effect: 'write',
   texts: wordsIn(import.meta.dirname),
-  fields: [{ ...field('set', 'backup-set'), required: true }],
   ...acceptBackupSizeJob,
   conclude: concludeWith('backups'),
 });

@@ -3,7 +3,7 @@
 import { ALL_BACKUP_STORES } from '../../../../shared/backups/stores/store-ids.ts';
 import { acceptStoreJob } from '../../../backup/sets.ts';
 import { runbookOffer } from '../../../steps/make-steps.ts';
-import { field, wordsIn, concludeWith } from '../../parts.ts';
+import { wordsIn, concludeWith } from '../../parts.ts';
 import { defineRunbook } from '../../engine/runbook.ts';
 
 export const acceptStoreRunbook = defineRunbook({
@@ -12,7 +12,6 @@ export const acceptStoreRunbook = defineRunbook({
   // It changes no server, but it decides where backups go: whoever may only read must not do that.
   effect: 'write',
   texts: wordsIn(import.meta.dirname),
-  fields: [{ ...field('store', 'backup-store', false), required: true }],
   ...acceptStoreJob,
   conclude: concludeWith('backups', {
     more: () => ({ next: [runbookOffer('take', 'backup.take', { store: ALL_BACKUP_STORES })] }),

@@ -1,8 +1,7 @@
 // The name and form of `backup.adopt-rdb`. Its plan and steps are in main/backup/jobs/adopt/adopt-rdb.ts.
 
 import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
-import { DUMP_IMPORT_FIELDS } from '../fields.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { importRdbJob } from '../../../backup/adopt.ts';
 
 export const importRdbRunbook = defineRunbook({
@@ -10,7 +9,6 @@ export const importRdbRunbook = defineRunbook({
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '../take', '..'),
-  fields: DUMP_IMPORT_FIELDS.toSpliced(1, 0, field('beforeFlush', 'text')),
   ...importRdbJob,
   conclude: concludeWith('backups'),
 });

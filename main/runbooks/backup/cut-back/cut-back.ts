@@ -1,7 +1,7 @@
 // The name and form of `backup.cut-back`. Its plan and steps are in main/backup/jobs/cut-over/cut-back.ts.
 
 import { defineRunbook } from '../../engine/runbook.ts';
-import { field, wordsIn } from '../../parts.ts';
+import { wordsIn } from '../../parts.ts';
 import { cutBackChange, cutBackJob } from '../../../backup/cut-over.ts';
 import { namingApplications } from '../../applications/affected-runbook.ts';
 
@@ -10,7 +10,6 @@ const runbook = defineRunbook({
   area: 'backup',
   effect: 'destroy',
   texts: wordsIn(import.meta.dirname, '../cut-over', '../../../steps'),
-  fields: [{ ...field('restored', 'mongo-restored'), required: true }],
   ...cutBackJob,
 });
 

@@ -1,7 +1,7 @@
 // The name and form of `backup.cut-over`. Its plan and steps are in main/backup/jobs/cut-over/cut-over.ts.
 
 import { defineRunbook } from '../../engine/runbook.ts';
-import { field, wordsIn } from '../../parts.ts';
+import { wordsIn } from '../../parts.ts';
 import { cutOverChange, cutOverJob } from '../../../backup/cut-over.ts';
 import { namingApplications } from '../../applications/affected-runbook.ts';
 
@@ -10,11 +10,6 @@ const runbook = defineRunbook({
   area: 'backup',
   effect: 'destroy',
   texts: wordsIn(import.meta.dirname, '../../../steps'),
-  fields: [
-    { ...field('restored', 'mongo-restored'), required: true },
-    field('collections', 'collections'),
-    { ...field('acceptDifferences', 'boolean'), initial: 'false' },
-  ],
   ...cutOverJob,
 });
 

@@ -1,7 +1,7 @@
 // The name and form of `backup.import`. Its plan and steps are in main/backup/jobs/sets/import.ts.
 
 import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { backupImportJob } from '../../../backup/sets.ts';
 
 export const backupImportRunbook = defineRunbook({
@@ -9,7 +9,6 @@ export const backupImportRunbook = defineRunbook({
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname),
-  fields: [{ ...field('folder', 'text'), required: true }, field('to', 'backup-store')],
   ...backupImportJob,
   conclude: concludeWith('backups'),
 });

@@ -1,7 +1,7 @@
 // The name and form of `backup.prove-replay`. Its plan and steps are in main/backup/jobs/drill/prove-replay.ts.
 
 import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { proveReplayJob } from '../../../backup/drill.ts';
 
 export const backupProveReplayRunbook = defineRunbook({
@@ -9,12 +9,6 @@ export const backupProveReplayRunbook = defineRunbook({
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '../restore', '../drill', '../../../steps'),
-  fields: [
-    { ...field('set', 'backup-set'), required: true },
-    choiceField('what', 'all', ['all', 'mongo', 'redis']),
-    { ...choiceField('priority', 'normal', ['normal', 'low']), rare: true },
-    { ...field('replayOn', 'connection'), rare: true },
-  ],
   ...proveReplayJob,
   conclude: concludeWith('backups'),
 });

@@ -6,7 +6,7 @@ import { textsOf } from '../../../../shared/text.ts';
 import { rescueChecks, rescueSteps, rescueStoreOf, type RescuePlan } from '../../copies/rescue.ts';
 import { copyText, readServerCopy } from '../../copies/server-copy.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { serverAddressSchema } from '../../server-address.ts';
 import type en from './en.json';
 
@@ -22,10 +22,6 @@ export const rescueBackupRunbook = defineRunbook({
   copiesContent: true,
   needs: { healsRedis: true },
   texts: wordsIn(import.meta.dirname, '../../copies'),
-  fields: [
-    choiceField('what', 'mongo', DATABASE_KINDS, { hasHelp: false }),
-    { ...field('server', 'text'), required: true },
-  ],
   parameters: z.strictObject({ what: z.enum(DATABASE_KINDS).default('mongo'), server: serverAddressSchema(27_017) }),
   async plan(context, { what, server }) {
     const source = { database: what, address: server };

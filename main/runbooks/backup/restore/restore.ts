@@ -2,7 +2,6 @@
 
 import { defineRunbook } from '../../engine/runbook.ts';
 import { wordsIn } from '../../parts.ts';
-import { RESTORE_FORM_FIELDS } from './form.ts';
 import { restoreChange, restoreJob } from '../../../backup/restore.ts';
 import { namingApplications } from '../../applications/affected-runbook.ts';
 
@@ -12,7 +11,6 @@ const runbook = defineRunbook({
   effect: 'destroy',
   mayOnlyAdd: true,
   texts: wordsIn(import.meta.dirname, '../../../steps'),
-  fields: RESTORE_FORM_FIELDS,
   ...restoreJob,
 });
 

@@ -1,7 +1,7 @@
 // The name and form of `backup.resume`. Its plan and steps are in main/backup/jobs/take/resume.ts.
 
 import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { backupResumeJob } from '../../../backup/take.ts';
 
 export const backupResumeRunbook = defineRunbook({
@@ -9,7 +9,6 @@ export const backupResumeRunbook = defineRunbook({
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '../take', '..'),
-  fields: [{ ...field('set', 'backup-unfinished'), required: true }],
   ...backupResumeJob,
   conclude: concludeWith('backups'),
 });

@@ -2,7 +2,6 @@
 
 import { wordsIn } from '../../parts.ts';
 import { defineRunbook } from '../../engine/runbook.ts';
-import { REVERT_FORM_FIELDS } from './form.ts';
 import { revertChange, revertJob } from '../../../backup/revert.ts';
 import { namingApplications } from '../../applications/affected-runbook.ts';
 
@@ -11,7 +10,6 @@ const runbook = defineRunbook({
   area: 'backup',
   effect: 'destroy',
   texts: wordsIn(import.meta.dirname, '../../../steps'),
-  fields: REVERT_FORM_FIELDS,
   ...revertJob,
 });
 

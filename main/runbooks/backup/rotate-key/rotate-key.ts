@@ -9,7 +9,6 @@ export const backupRotateKeyRunbook = defineRunbook({
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname),
-  fields: [],
   ...backupRotateKeyJob,
   conclude: concludeWith('backups'),
 });

@@ -2,7 +2,6 @@
 
 import { defineRunbook } from '../../engine/runbook.ts';
 import { wordsIn } from '../../parts.ts';
-import { TAKE_BACKUP_FORM_FIELDS } from './form.ts';
 import { takeBackupJob } from '../../../backup/take.ts';
 
 export const takeBackupRunbook = defineRunbook({
@@ -10,6 +9,5 @@ export const takeBackupRunbook = defineRunbook({
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '..'),
-  fields: TAKE_BACKUP_FORM_FIELDS,
   ...takeBackupJob,
 });

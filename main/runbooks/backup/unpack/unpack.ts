@@ -1,8 +1,7 @@
 // The name and form of `backup.unpack`. Its plan and steps are in main/backup/jobs/sets/unpack.ts.
 
 import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
-import { BACKUP_STORE_FIELD } from '../fields.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { backupUnpackJob } from '../../../backup/sets.ts';
 
 export const backupUnpackRunbook = defineRunbook({
@@ -10,11 +9,6 @@ export const backupUnpackRunbook = defineRunbook({
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname),
-  fields: [
-    { ...field('set', 'backup-set', false), required: true },
-    { ...field('folder', 'text'), required: true },
-    { ...BACKUP_STORE_FIELD, rare: true },
-  ],
   ...backupUnpackJob,
   conclude: concludeWith('backups'),
 });

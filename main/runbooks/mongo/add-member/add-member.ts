@@ -20,7 +20,7 @@ import {
 } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import {
   isReconfigApplied,
   verifyConfigCommittedStep,
@@ -52,6 +52,7 @@ import { majorityWriteCheck, withPrimaryClient } from '../../../steps/mongo-prim
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import type en from './en.json';
 import type membersEn from '../members/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof membersEn>();
 
@@ -60,8 +61,10 @@ const KINDS = ['data', 'hidden', 'arbiter'] as const;
 const Parameters = z.strictObject({
   address: serverAddressSchema(DEFAULT_MONGO_PORT, 'address'),
   kind: z.enum(KINDS).default('data'),
-  priority: numberParameterSchema(z.number().min(0).max(1000)).default(1),
-  writes: z.enum(WRITE_CONCERN_CHOICES).default('majority'),
+  priority: parameter(numberParameterSchema(z.number().min(0).max(1000)).default(1), {
+    when: { name: 'kind', in: ['data'] },
+  }),
+  writes: parameter(z.enum(WRITE_CONCERN_CHOICES).default('majority'), { when: { name: 'kind', in: ['arbiter'] } }),
 });
 
 interface AddData {
@@ -84,12 +87,6 @@ export const mongoAddMemberRunbook = defineRunbook({
   intends: () => ['reduces-redundancy'],
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '../../../steps', '../members'),
-  fields: [
-    { ...field('address', 'text'), required: true },
-    choiceField('kind', 'data', KINDS, { hasHelp: false }),
-    { ...field('priority', 'number'), initial: '1', when: { name: 'kind', in: ['data'] } },
-    { ...choiceField('writes', 'majority', WRITE_CONCERN_CHOICES), when: { name: 'kind', in: ['arbiter'] } },
-  ],
   parameters: Parameters,
   async plan(context, { address, kind, priority, writes }) {
     const [configuration, hello] = await Promise.all([readReplicaSetConfiguration(context), primaryHello(context)]);

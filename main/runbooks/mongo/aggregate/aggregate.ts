@@ -21,19 +21,19 @@ import { mongoOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
 import {
   collectionExists,
-  namespaceField,
   COLLECTION_RUNBOOK_DEFAULTS,
   plannedMongoshCommand,
   runMajorityWrite,
 } from '../../data-edits/documents.ts';
 import { truncateWithEllipsis, nonIdempotentStep } from '../../data-edits/parts.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { mongoCollectionHandle, queryCaughtUpSecondary, withNamespaceErrors, type Namespace } from '../indexes.ts';
 import { withKillOpOnCancel } from '../long-command.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace } from '../reindex/plan.ts';
 import type en from './en.json';
 import { namingApplications } from '../../applications/affected-runbook.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -54,8 +54,10 @@ const runbook = defineRunbook({
   intends: ({ replaces }: AggregateData) =>
     replaces ? ['changes-collections', 'removes-documents'] : ['changes-collections'],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
-  fields: [namespaceField, { ...field('pipeline', 'text'), required: true }],
-  parameters: z.strictObject({ namespace: z.string(), pipeline: z.string().max(100_000) }),
+  parameters: z.strictObject({
+    namespace: parameter(z.string(), { kind: 'mongo-collection' }),
+    pipeline: z.string().max(100_000),
+  }),
   async plan(context, { namespace: name, pipeline }) {
     const source = parseNamespace(name);
     const stages = parsePipeline(pipeline, source.collection);

@@ -20,7 +20,7 @@ import { formatFieldsForPlan, formatMongosh } from '../../../servers/mongo/value
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, choiceField, field, wordsIn, DurationParameter } from '../../parts.ts';
+import { concludeWith, wordsIn, DurationParameter } from '../../parts.ts';
 import { type Namespace, mongoCollectionHandle, queryCaughtUpSecondary } from '../indexes.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
@@ -30,6 +30,7 @@ import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { mongoNowMs, parseFilterByServerClock } from '../../../steps/mongo-command.ts';
 import type en from './en.json';
 import { changingDocuments, namingApplications } from '../../applications/affected-runbook.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -37,15 +38,18 @@ const ACTIONS = ['archive', 'delete'] as const;
 const NAMESPACE = /^[^.\s$]+\.[^\s$]+$/;
 
 const Parameters = z.strictObject({
-  namespace: z.string().regex(NAMESPACE, 'write database.collection'),
+  namespace: parameter(z.string().regex(NAMESPACE, 'write database.collection'), { kind: 'mongo-collection' }),
   what: z.enum(ACTIONS).default('archive'),
   only: z.string().max(10_000).default(''),
   date: z.string().max(200).default(''),
   olderThan: DurationParameter.optional(),
-  into: z
-    .string()
-    .regex(/^$|^[^.\s$]+\.[^\s$]+$/, 'write database.collection')
-    .default(''),
+  into: parameter(
+    z
+      .string()
+      .regex(/^$|^[^.\s$]+\.[^\s$]+$/, 'write database.collection')
+      .default(''),
+    { when: { name: 'what', in: ['archive'] } },
+  ),
 });
 
 interface ArchiveData {
@@ -75,14 +79,6 @@ const runbook = defineRunbook({
     ...(into === null ? (['removes-documents'] as const) : []),
   ],
   texts: wordsIn(import.meta.dirname, '../../../steps'),
-  fields: [
-    { ...field('namespace', 'mongo-collection', false), required: true },
-    choiceField('what', 'archive', ACTIONS, { hasHelp: false }),
-    field('only', 'text'),
-    field('date', 'text'),
-    field('olderThan', 'text'),
-    { ...field('into', 'text'), when: { name: 'what', in: ['archive'] } },
-  ],
   parameters: Parameters,
   about: ({ from, into }: ArchiveData) => ({
     from: `${from.database}.${from.collection}`,

@@ -7,7 +7,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { findMember, toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type CheckStep, type Step } from '../../engine/runbook.ts';
-import { concludeWith, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import {
   secondaryDelaySeconds,
   isReconfigApplied,
@@ -24,18 +24,19 @@ import { setDefaultWriteConcernStep, changesImplicitWriteConcern } from '../memb
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import type en from './en.json';
 import type membersEn from '../members/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof membersEn>();
 
 const SAME = ['same', 'yes', 'no'] as const;
 
 const Parameters = z.strictObject({
-  member: z.string().min(1),
+  member: parameter(z.string().min(1), { kind: 'mongo-member' }),
   priority: numberParameterSchema(z.number().min(0).max(1000)).optional(),
-  votes: z.enum(SAME).default('same'),
-  hidden: z.enum(SAME).default('same'),
+  votes: parameter(z.enum(SAME).default('same'), { words: 'choice' }),
+  hidden: parameter(z.enum(SAME).default('same'), { words: 'choice' }),
   delaySeconds: numberParameterSchema(z.number().int().min(0).max(31_536_000), 's').optional(),
-  tags: z.string().trim().max(2_000).default(''),
+  tags: parameter(z.string().trim().max(2_000).default(''), { rare: true }),
 });
 
 interface Standing {
@@ -70,14 +71,6 @@ export const mongoChangeMemberRunbook = defineRunbook({
   },
   intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../members'),
-  fields: [
-    { ...field('member', 'mongo-member', false), required: true },
-    field('priority', 'number'),
-    choiceField('votes', 'same', SAME, { words: 'choice' }),
-    choiceField('hidden', 'same', SAME, { words: 'choice' }),
-    field('delaySeconds', 'number'),
-    { ...field('tags', 'text'), rare: true },
-  ],
   parameters: Parameters,
   async plan(context, parameters) {
     const [reading, configuration] = await Promise.all([mongoReading(context), readReplicaSetConfiguration(context)]);

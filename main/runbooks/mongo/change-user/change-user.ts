@@ -8,7 +8,7 @@ import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step, type RunbookContext } from '../../engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, choiceField, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
   mongoUserId,
   dropMongoUser,
@@ -30,6 +30,7 @@ import {
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import type en from './en.json';
 import type accountsEn from '../accounts/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof accountsEn>();
 
@@ -47,21 +48,14 @@ export const mongoChangeUserRunbook = defineRunbook({
   needs: { mongoCommands: ['updateUser'], noOperatorOn: ['mongo'] },
   intends: ({ roles }: ChangeData) => [roles === null ? 'refuses-clients' : 'changes-settings'],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../accounts'),
-  fields: [
-    { ...field('user', 'text', false), required: true },
-    choiceField('change', 'roles', ['roles', 'drop'], { hasHelp: false }),
-    { ...field('roles', 'list'), when: { name: 'change', in: ['roles'] } },
-    {
-      ...choiceField('unidentified', 'stop', UNIDENTIFIED_CHOICES, { hasHelp: false }),
-      when: { name: 'change', in: ['drop'] },
-      rare: true,
-    },
-  ],
   parameters: z.strictObject({
     user: z.string().min(1).max(200),
     change: z.enum(['roles', 'drop']).default('roles'),
-    roles: z.string().max(2_000).default(''),
-    unidentified: z.enum(UNIDENTIFIED_CHOICES).default('stop'),
+    roles: parameter(z.string().max(2_000).default(''), { kind: 'list', when: { name: 'change', in: ['roles'] } }),
+    unidentified: parameter(z.enum(UNIDENTIFIED_CHOICES).default('stop'), {
+      when: { name: 'change', in: ['drop'] },
+      rare: true,
+    }),
   }),
   async plan(context, { user, change, roles: typed, unidentified }) {
     const { raw: _raw, ...account } = await findMongoUser(context, user);

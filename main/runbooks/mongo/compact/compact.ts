@@ -10,7 +10,7 @@ import { toMemberName, type MemberName } from '../../../servers/mongo/member-nam
 import { runMemberCommand } from '../../../steps/mongo-command.ts';
 import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { possibleSuccessors, planMongoFailover as planStepDown, type StepDownPlanData } from '../failover/plan.ts';
 import type { Namespace } from '../indexes.ts';
 import { runLongMemberCommand } from '../long-command.ts';
@@ -22,6 +22,7 @@ import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { check } from '../../../steps/make-steps.ts';
 import { formatMemberStates, isPrimaryOrSecondary } from '../watch-build.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -41,12 +42,8 @@ export const mongoCompactRunbook = defineRunbook({
   effect: 'write',
   needs: { mongoCommands: ['compact'] },
   texts: wordsIn(import.meta.dirname, '../failover', '../../../steps', '../members'),
-  fields: [
-    { ...field('collections', 'mongo-collections'), required: true },
-    choiceField('primary', 'last', ['last', 'leave']),
-  ],
   parameters: z.strictObject({
-    collections: z.string().min(1).max(10_000),
+    collections: parameter(z.string().min(1).max(10_000), { kind: 'mongo-collections' }),
     primary: z.enum(['last', 'leave']).default('last'),
   }),
   async plan(context, { collections: typed, primary: wish }) {

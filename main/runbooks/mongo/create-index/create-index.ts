@@ -12,7 +12,7 @@ import { documentEntries } from '../../../servers/mongo/values/documents.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, DurationParameter, field, wordsIn } from '../../parts.ts';
+import { concludeWith, DurationParameter, wordsIn } from '../../parts.ts';
 import {
   buildIndexesCancellable,
   dropIndexes,
@@ -37,22 +37,25 @@ import { formatMongosh } from '../../../servers/mongo/values/print.ts';
 import { changingDocuments, namingApplications } from '../../applications/affected-runbook.ts';
 import type en from './en.json';
 import type reindexEn from '../reindex/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof reindexEn>();
 
 const Parameters = z.strictObject({
-  namespace: z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'write database.collection'),
+  namespace: parameter(z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'write database.collection'), {
+    kind: 'mongo-collection',
+  }),
   keys: z.string().min(1).max(2_000),
   unique: z.enum(['true', 'false']).default('false'),
   expireAfterSeconds: numberParameterSchema(z.number().int().min(0).max(2_147_483_647), 's').optional(),
-  sparse: z.enum(['true', 'false']).default('false'),
-  only: z.string().max(10_000).default(''),
-  collation: z.string().max(1_000).default(''),
-  name: z.string().max(1_000).default(''),
-  options: z.string().max(10_000).default(''),
-  acceptDeletes: z.enum(['true', 'false']).default('false'),
-  acceptUnseen: z.enum(['true', 'false']).default('false'),
-  leaveOutAfter: DurationParameter.default(COMMIT_QUORUM_WAIT_MS),
+  only: parameter(z.string().max(10_000).default(''), { rare: true }),
+  sparse: parameter(z.enum(['true', 'false']).default('false'), { rare: true }),
+  collation: parameter(z.string().max(1_000).default(''), { rare: true }),
+  name: parameter(z.string().max(1_000).default(''), { rare: true }),
+  options: parameter(z.string().max(10_000).default(''), { rare: true }),
+  acceptDeletes: parameter(z.enum(['true', 'false']).default('false'), { rare: true }),
+  acceptUnseen: parameter(z.enum(['true', 'false']).default('false'), { rare: true }),
+  leaveOutAfter: parameter(DurationParameter.default(COMMIT_QUORUM_WAIT_MS), { rare: true }),
 });
 
 interface CreateData extends TtlIndexPlanData {
@@ -71,20 +74,6 @@ const runbook = defineRunbook({
   intends: () => ['changes-collections'],
   collections: ({ database, collection }: CreateData) => [`${database}.${collection}`],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../reindex'),
-  fields: [
-    { ...field('namespace', 'mongo-collection', false), required: true },
-    { ...field('keys', 'text'), required: true },
-    field('unique', 'boolean'),
-    field('expireAfterSeconds', 'number'),
-    { ...field('only', 'text'), rare: true },
-    { ...field('sparse', 'boolean'), rare: true },
-    { ...field('collation', 'text'), rare: true },
-    { ...field('name', 'text'), rare: true },
-    { ...field('options', 'text'), rare: true },
-    { ...field('acceptDeletes', 'boolean'), rare: true },
-    { ...field('acceptUnseen', 'boolean'), rare: true },
-    { ...field('leaveOutAfter', 'text'), rare: true },
-  ],
   parameters: Parameters,
   async plan(context, parameters) {
     const namespace = parseNamespace(parameters.namespace);

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import { concludeWith, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
   mongoUserId,
   createdUsers,
@@ -19,6 +19,7 @@ import {
 import { majorityWriteCheck, mongoPrivilegesCheck } from '../../../steps/mongo-primary.ts';
 import type en from './en.json';
 import type accountsEn from '../accounts/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof accountsEn>();
 
@@ -42,18 +43,13 @@ export const mongoCreateUsersRunbook = defineRunbook({
   effect: 'write',
   needs: { mongoCommands: ['createUser'] },
   texts: wordsIn(import.meta.dirname, '../../../steps', '../accounts'),
-  fields: [
-    { ...field('database', 'text', false), required: true },
-    field('prefix', 'text'),
-    { ...field('kinds', 'list'), initial: KINDS.join(', ') },
-  ],
   parameters: z.strictObject({
     database: z.string().regex(/^[^\s.$/\\"]{1,63}$/, 'schema.database'),
     prefix: z
       .string()
       .regex(/^[\w.-]{0,60}$/, 'schema.user')
       .default(''),
-    kinds: z.string().default(KINDS.join(',')),
+    kinds: parameter(z.string().default(KINDS.join(',')), { kind: 'list', initial: 'app, backup, readonly' }),
   }),
   async plan(context, { database, prefix, kinds }) {
     const wanted = [...new Set(kinds.split(/[\s,]+/).filter((kind) => kind !== ''))];

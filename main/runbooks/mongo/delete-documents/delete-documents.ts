@@ -11,7 +11,6 @@ import type { PlanDraft } from '../../../steps/step.ts';
 import {
   findDocumentById,
   rawDocumentId,
-  namespaceField,
   COLLECTION_RUNBOOK_DEFAULTS,
   plannedMongoshCommand,
   requireUnchangedDocument,
@@ -24,8 +23,8 @@ import {
   selectDocuments,
   type DocumentSelection,
 } from '../../data-edits/matching-documents.ts';
-import { expectedVersionField, plannedValueChange } from '../../data-edits/parts.ts';
-import { concludeWith, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { plannedValueChange } from '../../data-edits/parts.ts';
+import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import type { Namespace } from '../indexes.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
@@ -33,6 +32,7 @@ import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type en from './en.json';
 import type dataEditsEn from '../../data-edits/en.json';
 import { changingDocuments, namingApplications } from '../../applications/affected-runbook.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof dataEditsEn>();
 
@@ -49,12 +49,11 @@ const runbook = defineRunbook({
   needs: { mongoCommands: ['delete'] },
   intends: () => ['changes-collections', 'removes-documents'],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
-  fields: [namespaceField, field('filter', 'text'), field('id', 'text'), expectedVersionField],
   parameters: z.strictObject({
-    namespace: z.string(),
+    namespace: parameter(z.string(), { kind: 'mongo-collection' }),
     filter: z.string().max(100_000).default(''),
     id: z.string().max(10_000).optional(),
-    expected: z.string().max(100).optional(),
+    expected: parameter(z.string().max(100).optional(), { rare: true }),
   }),
   async plan(context, { namespace: name, filter, id, expected }): Promise<PlanDraft<DocumentSelection | OneDocument>> {
     const namespace = parseNamespace(name);

@@ -9,7 +9,7 @@ import { withExplicitCollation, defaultCollationIn } from '../../../servers/mong
 import { formatMongosh } from '../../../servers/mongo/values/print.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import {
   dropIndexes,
   listIndexes,
@@ -25,6 +25,7 @@ import type { IndexSpec } from '../reindex/shield.ts';
 import { indexHiddenSinceMs, slowCollectionScansSince } from './watched.ts';
 import { mongoNowMs } from '../../../steps/mongo-command.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -46,17 +47,16 @@ export const mongoDropIndexRunbook = defineRunbook({
   intends: () => ['changes-collections'],
   collections: ({ database, collection }: DropData) => [`${database}.${collection}`],
   texts: wordsIn(import.meta.dirname, '../../../steps'),
-  fields: [
-    { ...field('namespace', 'mongo-collection', false), required: true },
-    { ...field('index', 'text', false), required: true },
-    choiceField('action', 'hide', ACTIONS),
-    { ...field('acceptVisible', 'boolean'), rare: true, when: { name: 'action', in: ['drop'] } },
-  ],
   parameters: z.strictObject({
-    namespace: z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'write database.collection'),
+    namespace: parameter(z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'write database.collection'), {
+      kind: 'mongo-collection',
+    }),
     index: z.string().min(1).max(1_000),
     action: z.enum(ACTIONS).default('hide'),
-    acceptVisible: z.enum(['true', 'false']).default('false'),
+    acceptVisible: parameter(z.enum(['true', 'false']).default('false'), {
+      when: { name: 'action', in: ['drop'] },
+      rare: true,
+    }),
   }),
   async plan(context, { namespace: typed, index: name, action, acceptVisible }) {
     const namespace = parseNamespace(typed);

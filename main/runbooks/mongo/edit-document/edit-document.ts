@@ -25,20 +25,20 @@ import {
   findDocumentById,
   rawDocumentId,
   MAX_DOCUMENT_TEXT_LENGTH,
-  namespaceField,
   COLLECTION_RUNBOOK_DEFAULTS,
   plannedMongoshCommand,
   requireUnchangedDocument,
   writeIfUnchanged,
 } from '../../data-edits/documents.ts';
-import { expectedVersionField, plannedValueChange } from '../../data-edits/parts.ts';
-import { concludeWith, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { plannedValueChange } from '../../data-edits/parts.ts';
+import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import { documentEditFromFields, documentEditFromText, type DocumentEdit } from './changes.ts';
 import { changingDocuments, namingApplications } from '../../applications/affected-runbook.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -61,21 +61,15 @@ const runbook = defineRunbook({
   id: 'mongo.edit-document',
   effect: 'write',
   texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
-  fields: [
-    namespaceField,
-    { ...field('id', 'text'), required: true },
-    field('set', 'text'),
-    field('unset', 'list'),
-    { ...field('document', 'text'), rare: true },
-    expectedVersionField,
-  ],
   parameters: z.strictObject({
-    namespace: z.string().regex(/^[^.\s$]+\.[^$]+$/, 'write database.collection'),
+    namespace: parameter(z.string().regex(/^[^.\s$]+\.[^$]+$/, 'write database.collection'), {
+      kind: 'mongo-collection',
+    }),
     id: z.string().min(1).max(10_000),
     set: z.string().max(1_000_000).default(''),
-    unset: z.string().max(10_000).default(''),
-    document: z.string().max(MAX_DOCUMENT_TEXT_LENGTH).optional(),
-    expected: z.string().max(100).optional(),
+    unset: parameter(z.string().max(10_000).default(''), { kind: 'list' }),
+    document: parameter(z.string().max(MAX_DOCUMENT_TEXT_LENGTH).optional(), { rare: true }),
+    expected: parameter(z.string().max(100).optional(), { rare: true }),
   }),
   // The audit log has the difference. It need not hold the rest of the document.
   about: (data: EditData) => ({ ...COLLECTION_RUNBOOK_DEFAULTS.about(data), document: null }),

@@ -7,7 +7,7 @@ import { textsOf, type Text } from '../../../../shared/text.ts';
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
 import { runMemberCommand } from '../../../steps/mongo-command.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
-import { field, majorityOf, wordsIn } from '../../parts.ts';
+import { majorityOf, wordsIn } from '../../parts.ts';
 import { recordStepDurationMs } from '../../write-probe.ts';
 import { stepDownChecks } from './checks.ts';
 import {
@@ -40,7 +40,6 @@ export const mongoFailoverRunbook = defineRunbook({
   needs: { mongoCommands: ['replSetStepDown'], mongoPrivileges: ['replSetStepDown'] },
   intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname),
-  fields: [field('successor', 'mongo-member')],
   parameters: MongoFailoverParameters,
   plan: planMongoFailover,
   conclude({ primary }: StepDownPlanData, { recorded }) {

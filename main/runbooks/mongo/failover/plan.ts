@@ -13,6 +13,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { writeConcernGapIfStopped } from '../members/write-concern.ts';
 import type en from './en.json';
 import { generalWarning } from '../../../steps/make-steps.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -53,7 +54,9 @@ export function memberLagMs(reading: MongoReading, member: MongoMember): number 
   return mongoFigure(reading.figures[member.key], 'lagMs') ?? Number.POSITIVE_INFINITY;
 }
 
-export const MongoFailoverParameters = z.strictObject({ successor: z.string().min(1).optional() });
+export const MongoFailoverParameters = z.strictObject({
+  successor: parameter(z.string().min(1).optional(), { kind: 'mongo-member' }),
+});
 
 export async function planMongoFailover(
   context: RunbookContext,

@@ -14,22 +14,14 @@ import { mongoOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type CheckStep, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import type { Reading, PlanDraft } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, field, majorityOf, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { concludeWith, majorityOf, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import { formatUtcTime } from '../../../../shared/backups/moment.ts';
 import { hasCommitInCurrentTerm, secondaryDelaySeconds, type ConfiguredMember } from '../members/configuration.ts';
 import { evenVoterCountWarning, describeQuorum } from '../members/votes.ts';
 import { forcedReconfigWarnings } from '../members/write-concern.ts';
-import {
-  LOSING_COPY_FIELD,
-  LosingCopyParameter,
-  planRescue,
-  rescueChecks,
-  rescueSteps,
-  type RescuePlan,
-} from '../../copies/rescue.ts';
+import { LosingCopyParameter, planRescue, rescueChecks, rescueSteps, type RescuePlan } from '../../copies/rescue.ts';
 import { copyText, readMongoCopy } from '../../copies/server-copy.ts';
 import {
-  SILENT_FIELD,
   SilentAnswer,
   silentServerChecks,
   silentServerWarnings,
@@ -39,6 +31,7 @@ import {
 import { configurationOfSurvivors, hasCandidate, isMajority, memberToMakeElectable } from './survivors.ts';
 import type en from './en.json';
 import { configurationAt, newHostsSteps, planNewHosts, type NewHostsData } from './new-hosts.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -89,12 +82,11 @@ export const mongoForceReconfigureRunbook = defineRunbook({
   },
   intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../members', '../../copies', '../../silent-servers'),
-  fields: [field('typed', 'text'), field('hosts', 'text'), SILENT_FIELD, { ...LOSING_COPY_FIELD, rare: true }],
   parameters: z.strictObject({
     typed: z.string().max(100).default(''),
     hosts: z.string().trim().max(10_000).default(''),
-    silent: SilentAnswer,
-    losingCopy: LosingCopyParameter,
+    silent: parameter(SilentAnswer, { initial: 'unknown', rare: true }),
+    losingCopy: parameter(LosingCopyParameter, { rare: true }),
   }),
   async plan(context, parameters): Promise<PlanDraft<ForceData | NewHostsData>> {
     if (parameters.hosts !== '') return planNewHosts(context, parameters);

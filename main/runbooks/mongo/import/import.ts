@@ -16,9 +16,9 @@ import { CSV_DELIMITERS } from '../../../servers/mongo/import/csv-layout.ts';
 import { inspectImportFile, type ImportFile } from '../../../servers/mongo/import/import-file.ts';
 import { parseDocumentFields } from '../../../servers/mongo/values/parse.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { namespaceField, COLLECTION_RUNBOOK_DEFAULTS, plannedMongoshCommand } from '../../data-edits/documents.ts';
+import { COLLECTION_RUNBOOK_DEFAULTS, plannedMongoshCommand } from '../../data-edits/documents.ts';
 import { nonIdempotentStep } from '../../data-edits/parts.ts';
-import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace } from '../reindex/plan.ts';
@@ -27,6 +27,7 @@ import { previewImportFile } from './preview.ts';
 import { sampleStoredTypes } from './stored-types.ts';
 import { describeImportTarget } from './target.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -44,11 +45,14 @@ interface ImportData extends Namespace, ImportFile, FileState {
 }
 
 const DELIMITER_NAMES = ['auto', 'comma', 'semicolon', 'tab', 'pipe'] as const;
-const LineNumber = z
-  .string()
-  .transform((typed) => parseInteger(typed) ?? 0)
-  .pipe(z.number().min(1))
-  .optional();
+const LineNumber = parameter(
+  z
+    .string()
+    .transform((typed) => parseInteger(typed) ?? 0)
+    .pipe(z.number().min(1))
+    .optional(),
+  { kind: 'number', rare: true },
+);
 
 export const mongoImportRunbook = defineRunbook({
   ...COLLECTION_RUNBOOK_DEFAULTS,
@@ -56,29 +60,22 @@ export const mongoImportRunbook = defineRunbook({
   effect: 'write',
   needs: { mongoCommands: ['insert'] },
   texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
-  fields: [
-    { ...namespaceField, kind: 'text' }, // it may be a new one
-    { ...field('file', 'text'), required: true },
-    field('types', 'text'),
-    { ...choiceField('encoding', 'auto', IMPORT_ENCODINGS, { hasHelp: false }), rare: true },
-    { ...choiceField('delimiter', 'auto', DELIMITER_NAMES, { hasHelp: false }), rare: true },
-    { ...field('header', 'number', false), rare: true },
-    { ...field('last', 'number', false), rare: true },
-    { ...field('columns', 'list'), rare: true },
-  ],
   parameters: z.strictObject({
     namespace: z.string().regex(/^[^.\s$/\\"]+\.[^$\p{Cc}]+$/u, 'write database.collection'),
     file: z.string().max(4096),
     types: z.string().max(100_000).default(''),
-    encoding: z.enum(IMPORT_ENCODINGS).default('auto'),
-    delimiter: z.enum(DELIMITER_NAMES).default('auto'),
+    encoding: parameter(z.enum(IMPORT_ENCODINGS).default('auto'), { rare: true }),
+    delimiter: parameter(z.enum(DELIMITER_NAMES).default('auto'), { rare: true }),
     header: LineNumber,
     last: LineNumber,
-    columns: z
-      .string()
-      .max(100_000)
-      .regex(/^\P{Cc}*$/u)
-      .optional(),
+    columns: parameter(
+      z
+        .string()
+        .max(100_000)
+        .regex(/^\P{Cc}*$/u)
+        .optional(),
+      { kind: 'list', rare: true },
+    ),
   }),
   async plan(context, { namespace: name, file, encoding, delimiter, ...csv }) {
     const namespace = parseNamespace(name);

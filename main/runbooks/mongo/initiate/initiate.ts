@@ -8,11 +8,12 @@ import { DEFAULT_MONGO_PORT, newServerKey } from '../../../servers/mongo/mongo-a
 import { mongoOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type CheckStep, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import { checkStep } from '../../../steps/make-steps.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { serverAddressSchema, serverAddressListSchema } from '../../server-address.ts';
 import { inspectJoiningMember, checkMemberCanJoin } from '../members/newcomer.ts';
 import { evenVoterCountWarning } from '../members/votes.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -21,7 +22,7 @@ const Parameters = z.strictObject({
     .string()
     .trim()
     .regex(/^[\w.-]{1,100}$/),
-  servers: serverAddressListSchema('27017-27019'),
+  servers: parameter(serverAddressListSchema('27017-27019'), { kind: 'list' }),
   arbiter: serverAddressSchema(DEFAULT_MONGO_PORT, 'arbiter').optional(),
 });
 
@@ -40,11 +41,6 @@ export const mongoInitiateRunbook = defineRunbook({
   intends: () => ['reduces-redundancy'],
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '../members'),
-  fields: [
-    { ...field('name', 'text'), required: true },
-    { ...field('servers', 'list'), required: true },
-    field('arbiter', 'text'),
-  ],
   parameters: Parameters,
   about: ({ name, servers }: InitiateData) => ({ set: name, servers: servers.join(', ') }),
   async plan(context, { name, servers: addresses, arbiter = null }) {

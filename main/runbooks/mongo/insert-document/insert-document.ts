@@ -16,17 +16,17 @@ import { defineRunbook, type Step } from '../../engine/runbook.ts';
 import {
   findDocumentById,
   MAX_DOCUMENT_TEXT_LENGTH,
-  namespaceField,
   COLLECTION_RUNBOOK_DEFAULTS,
   plannedMongoshCommand,
   runMajorityWrite,
 } from '../../data-edits/documents.ts';
 import { plannedValueChange } from '../../data-edits/parts.ts';
-import { concludeWith, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -42,8 +42,10 @@ export const mongoInsertDocumentRunbook = defineRunbook({
   effect: 'write',
   needs: { mongoCommands: ['insert'] },
   texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
-  fields: [namespaceField, { ...field('document', 'text'), required: true }],
-  parameters: z.strictObject({ namespace: z.string(), document: z.string().max(MAX_DOCUMENT_TEXT_LENGTH) }),
+  parameters: z.strictObject({
+    namespace: parameter(z.string(), { kind: 'mongo-collection' }),
+    document: z.string().max(MAX_DOCUMENT_TEXT_LENGTH),
+  }),
   async plan(context, { namespace: name, document }) {
     const namespace = parseNamespace(name);
     await requireCollection(context, namespace);

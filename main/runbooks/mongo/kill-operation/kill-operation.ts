@@ -7,11 +7,12 @@ import type { MemberName } from '../../../servers/mongo/member-name.ts';
 import { runMemberCommand } from '../../../steps/mongo-command.ts';
 import { namedMemberOrPrimary, runningOperations, type RunningOperation } from '../../../steps/mongo-operations.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -32,13 +33,12 @@ export const mongoKillOperationRunbook = defineRunbook({
   effect: 'write',
   needs: { mongoCommands: ['killOp'] },
   texts: wordsIn(import.meta.dirname, '../../../steps'),
-  fields: [{ ...field('opid', 'text'), required: true }, field('member', 'mongo-member')],
   parameters: z.strictObject({
     opid: z
       .string()
       .overwrite(normaliseTypedInput)
       .regex(/^-?\d{1,10}$/, 'schema.operation'),
-    member: z.string().optional(),
+    member: parameter(z.string().optional(), { kind: 'mongo-member' }),
   }),
   async plan(context, { opid, member: wanted }) {
     const member = await namedMemberOrPrimary(context, wanted);

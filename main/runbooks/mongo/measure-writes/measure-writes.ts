@@ -28,7 +28,6 @@ export const mongoMeasureWritesRunbook = defineRunbook({
   area: 'mongo',
   effect: 'write',
   texts: wordsIn(import.meta.dirname),
-  fields: [],
   parameters: z.strictObject({}),
   async plan(context) {
     const { members } = await mongoReading(context);

@@ -8,7 +8,7 @@ import type { MemberName } from '../../../servers/mongo/member-name.ts';
 import { nullIfDenied, runMemberCommand } from '../../../steps/mongo-command.ts';
 import { namedMemberOrPrimary, profilerStates, type ProfilerState } from '../../../steps/mongo-operations.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step, type VerifyStep } from '../../engine/runbook.ts';
-import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -17,6 +17,7 @@ import { parseDuration } from '../../../../shared/input/numbers.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { readMemberStartOptions } from '../members/start-options.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -48,19 +49,12 @@ export const mongoProfilerRunbook = defineRunbook({
   needs: { mongoCommands: ['profile'] },
   intends: () => ['removes-documents'],
   texts: wordsIn(import.meta.dirname, '../../../steps'),
-  fields: [
-    choiceField('level', 'slow', LEVELS, { hasHelp: false, words: 'field.level' }),
-    { ...field('slowMs', 'number', false), initial: '100' },
-    { ...field('for', 'text'), initial: '10 min', when: { name: 'level', in: ['slow', 'all'] } },
-    field('member', 'mongo-member'),
-    field('database', 'mongo-database'),
-  ],
   parameters: z.strictObject({
-    level: z.enum(LEVELS).default('slow'),
+    level: parameter(z.enum(LEVELS).default('slow'), { words: 'field.level' }),
     slowMs: numberParameterSchema(z.number().int().min(1).max(3_600_000), 'ms').default(100),
-    for: SomeTime.default(600_000),
-    member: z.string().optional(),
-    database: z.string().max(64).default(''),
+    for: parameter(SomeTime.prefault('10 min'), { when: { name: 'level', in: ['slow', 'all'] } }),
+    member: parameter(z.string().optional(), { kind: 'mongo-member' }),
+    database: parameter(z.string().max(64).default(''), { kind: 'mongo-database' }),
   }),
   async plan(context, { level, slowMs, for: wantedMs, member: wanted, database }) {
     const member = await namedMemberOrPrimary(context, wanted);

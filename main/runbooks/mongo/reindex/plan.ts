@@ -23,6 +23,7 @@ import { COMMIT_QUORUM_WAIT_MS } from '../watch-build.ts';
 import type en from './en.json';
 import { splitCommaList } from '../../../../shared/name-patterns.ts';
 import { generalWarning } from '../../../steps/make-steps.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -59,12 +60,12 @@ export function namespaceText({ database, collection }: Namespace): string {
 }
 
 export const ReindexParameters = z.strictObject({
-  namespace: z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'schema.namespace'),
+  namespace: parameter(z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'schema.namespace'), { kind: 'mongo-collection' }),
   index: z.string().min(1).optional(),
-  acceptUnguarded: z.enum(['true', 'false']).default('false'),
-  skipUnguarded: z.enum(['true', 'false']).default('false'),
-  acceptShortOplog: z.enum(['true', 'false']).default('false'),
-  leaveOutAfter: DurationParameter.default(COMMIT_QUORUM_WAIT_MS),
+  acceptUnguarded: parameter(z.enum(['true', 'false']).default('false'), { rare: true }),
+  skipUnguarded: parameter(z.enum(['true', 'false']).default('false'), { rare: true }),
+  acceptShortOplog: parameter(z.enum(['true', 'false']).default('false'), { rare: true }),
+  leaveOutAfter: parameter(DurationParameter.default(COMMIT_QUORUM_WAIT_MS), { rare: true }),
 });
 
 export async function planReindex(

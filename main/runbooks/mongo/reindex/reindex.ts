@@ -12,7 +12,7 @@ import {
   type VerifyStep,
   type RunbookContext,
 } from '../../engine/runbook.ts';
-import { field, wordsIn } from '../../parts.ts';
+import { wordsIn } from '../../parts.ts';
 import { reindexChecks } from './checks.ts';
 import {
   buildIndexes,
@@ -53,14 +53,6 @@ export const mongoReindexRunbook = defineRunbook({
   intends: () => ['changes-collections'],
   collections: ({ database, collection }: ReindexPlanData) => [`${database}.${collection}`],
   texts: wordsIn(import.meta.dirname),
-  fields: [
-    { ...field('namespace', 'mongo-collection', false), required: true },
-    field('index', 'text'),
-    { ...field('acceptUnguarded', 'boolean'), initial: 'false' },
-    { ...field('skipUnguarded', 'boolean'), initial: 'false', rare: true },
-    { ...field('acceptShortOplog', 'boolean', false), initial: 'false' },
-    { ...field('leaveOutAfter', 'text'), rare: true },
-  ],
   parameters: ReindexParameters,
   plan: planReindex,
   conclude: (data: ReindexPlanData) => ({

@@ -6,7 +6,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { findMember, toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import { concludeWith, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import {
   isReconfigApplied,
   verifyConfigCommittedStep,
@@ -19,6 +19,7 @@ import { reconfigureWarnings, writeConcernCheck } from '../members/write-concern
 import { setDefaultWriteConcernStep, changesImplicitWriteConcern } from '../members/writes.ts';
 import type en from './en.json';
 import type membersEn from '../members/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof membersEn>();
 
@@ -50,8 +51,7 @@ export const mongoRemoveMemberRunbook = defineRunbook({
   },
   intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../members'),
-  fields: [{ ...field('member', 'mongo-member', false), required: true }],
-  parameters: z.strictObject({ member: z.string().min(1) }),
+  parameters: z.strictObject({ member: parameter(z.string().min(1), { kind: 'mongo-member' }) }),
   async plan(context, parameters) {
     const [reading, configuration] = await Promise.all([mongoReading(context), readReplicaSetConfiguration(context)]);
     const member = findMember(reading, parameters.member);

@@ -44,7 +44,6 @@ export const renewMongoCertsRunbook = defineRunbook({
   needs: { mongoCommands: ['rotateCertificates'], mongoPrivileges: ['rotateCertificates'] },
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../../steps', '../members'),
-  fields: [],
   parameters: z.strictObject({}),
   holds: (data: RenewData) => ('expired' in data ? [] : ['mongo']),
   async plan(context): Promise<PlanDraft<RenewData>> {

@@ -13,7 +13,7 @@ import { toMemberName, type MemberName } from '../../../servers/mongo/member-nam
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, choiceField, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
   createdUsers,
   createMongoUser,
@@ -50,6 +50,7 @@ import { readMemberAuthAndBindIps, allowsUnauthenticated } from './doors.ts';
 import { probeMemberTlsMode, tlsUpgradeSteps } from './encryption.ts';
 import type en from './en.json';
 import type accountsEn from '../accounts/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof accountsEn>();
 
@@ -84,21 +85,14 @@ export const mongoRequireLoginRunbook = defineRunbook({
   intends: () => ['refuses-clients', 'stops-servers'],
   guided: true,
   texts: WORDS,
-  fields: [
-    choiceField('step', 'prepare', ['prepare', 'enforce']),
-    choiceField('tls', 'no', ['no', 'yes']),
-    choiceField('listen', 'same', ['same', 'own']),
-    {
-      ...choiceField('unidentified', 'stop', UNIDENTIFIED_CHOICES, { hasHelp: false }),
-      when: { name: 'step', in: ['enforce'] },
-      rare: true,
-    },
-  ],
   parameters: z.strictObject({
     step: z.enum(['prepare', 'enforce']).default('prepare'),
     tls: z.enum(['no', 'yes']).default('no'),
     listen: z.enum(['same', 'own']).default('same'),
-    unidentified: z.enum(UNIDENTIFIED_CHOICES).default('stop'),
+    unidentified: parameter(z.enum(UNIDENTIFIED_CHOICES).default('stop'), {
+      when: { name: 'step', in: ['enforce'] },
+      rare: true,
+    }),
   }),
   async plan(context, { step, tls: typedTls, listen, unidentified }) {
     const reading = await mongoReading(context);

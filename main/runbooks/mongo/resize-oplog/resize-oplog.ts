@@ -11,12 +11,13 @@ import { nullIfDenied, runMemberCommand } from '../../../steps/mongo-command.ts'
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import { memberWithLeastFreeDisk } from '../../../steps/mongo-primary.ts';
 import { isPrimaryOrSecondary } from '../watch-build.ts';
 import { readMemberStartOptions } from '../members/start-options.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -36,15 +37,10 @@ export const mongoResizeOplogRunbook = defineRunbook({
   effect: 'write',
   needs: { mongoCommands: ['replSetResizeOplog'], mongoPrivileges: ['replSetResizeOplog'], noOperatorOn: ['mongo'] },
   texts: wordsIn(import.meta.dirname),
-  fields: [
-    { ...field('sizeMb', 'number'), required: true },
-    field('member', 'mongo-member'),
-    { ...choiceField('only', 'all', ['all', 'smaller', 'sources'], { hasHelp: false }), rare: true },
-  ],
   parameters: z.strictObject({
     sizeMb: numberParameterSchema(z.number().int().min(SMALLEST_MB).max(LARGEST_MB), 'MiB'),
-    member: z.string().min(1).optional(),
-    only: z.enum(['all', 'smaller', 'sources']).default('all'),
+    member: parameter(z.string().min(1).optional(), { kind: 'mongo-member' }),
+    only: parameter(z.enum(['all', 'smaller', 'sources']).default('all'), { rare: true }),
   }),
   async plan(context, { sizeMb, member: wanted, only }) {
     const reading = await mongoReading(context);

@@ -7,8 +7,8 @@ import { appError } from '../../../kit/app-error.ts';
 import { findMember } from '../../../servers/mongo/member-name.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
-import { RestartMethod, RESTART_METHOD_FIELD, planAutomatedRestarts } from '../../restarts/own-restart.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
+import { RestartMethod, planAutomatedRestarts } from '../../restarts/own-restart.ts';
 import { readMongoProcessInfo } from '../../restarts/server-facts.ts';
 import { readMemberDbPath } from '../members/start-options.ts';
 import {
@@ -25,6 +25,7 @@ import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 import type en from './en.json';
 import type membersEn from '../members/en.json';
 import type failoverEn from '../failover/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof membersEn & typeof failoverEn>();
 
@@ -43,9 +44,8 @@ export const mongoRestartMembersRunbook = defineRunbook({
   needs: { mongoCommands: ['replSetStepDown'], needsNoMajority: true },
   guided: true,
   texts: wordsIn(import.meta.dirname, '../failover', '../../../steps', '../members', '../../restarts'),
-  fields: [field('members', 'list'), field('version', 'text'), RESTART_METHOD_FIELD],
   parameters: z.strictObject({
-    members: z.string().default(''),
+    members: parameter(z.string().default(''), { kind: 'list' }),
     version: z
       .string()
       .overwrite(normaliseTypedInput)

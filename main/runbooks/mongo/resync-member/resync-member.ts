@@ -14,8 +14,8 @@ import { mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check, runbookOffer } from '../../../steps/make-steps.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
-import { RestartMethod, RESTART_METHOD_FIELD, planAutomatedRestarts } from '../../restarts/own-restart.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
+import { RestartMethod, planAutomatedRestarts } from '../../restarts/own-restart.ts';
 import { readMongoProcessInfo } from '../../restarts/server-facts.ts';
 import { readMemberDbPath } from '../members/start-options.ts';
 import {
@@ -25,14 +25,7 @@ import {
   type MemberBeforeRestart,
 } from '../members/by-hand.ts';
 import { downtimeWriteConcernCheck, memberStopWarnings } from '../members/write-concern.ts';
-import {
-  LOSING_COPY_FIELD,
-  LosingCopyParameter,
-  planRescue,
-  rescueChecks,
-  rescueSteps,
-  type RescuePlan,
-} from '../../copies/rescue.ts';
+import { LosingCopyParameter, planRescue, rescueChecks, rescueSteps, type RescuePlan } from '../../copies/rescue.ts';
 import {
   compareMongoCopies,
   copyText,
@@ -42,6 +35,7 @@ import {
 } from '../../copies/server-copy.ts';
 import type en from './en.json';
 import type membersEn from '../members/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof membersEn>();
 
@@ -62,12 +56,11 @@ export const mongoResyncMemberRunbook = defineRunbook({
   needs: { needsNoMajority: true },
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../../steps', '../members', '../../restarts', '../../copies'),
-  fields: [
-    { ...field('member', 'mongo-member', false), required: true },
-    RESTART_METHOD_FIELD,
-    { ...LOSING_COPY_FIELD, rare: true },
-  ],
-  parameters: z.strictObject({ member: z.string().min(1), by: RestartMethod, losingCopy: LosingCopyParameter }),
+  parameters: z.strictObject({
+    member: parameter(z.string().min(1), { kind: 'mongo-member' }),
+    by: RestartMethod,
+    losingCopy: parameter(LosingCopyParameter, { rare: true }),
+  }),
   async plan(context, parameters) {
     const reading = await mongoReading(context);
     const member = findMember(reading, parameters.member);

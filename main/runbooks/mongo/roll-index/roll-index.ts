@@ -11,7 +11,7 @@ import { findIndexMatches, withEffectiveCollation } from '../../../servers/mongo
 import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step, type VerifyStep } from '../../engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { parseIndexSpec } from '../create-index/definition.ts';
 import { formatMongoshCommand, readyIndexes, deserialiseIndexSpec, serialiseIndexSpec } from '../indexes.ts';
 import {
@@ -26,6 +26,7 @@ import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type en from './en.json';
 import type createIndexEn from '../create-index/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof createIndexEn>();
 
@@ -48,16 +49,13 @@ export const rollingIndexBuildRunbook = defineRunbook({
   collections: ({ database, collection }: RollData) => [`${database}.${collection}`],
   guided: true,
   texts: wordsIn(import.meta.dirname, '../failover', '../../../steps', '../members', '../create-index'),
-  fields: [
-    { ...field('namespace', 'mongo-collection', false), required: true },
-    { ...field('keys', 'text'), required: true },
-    { ...field('only', 'text'), rare: true },
-  ],
   // No unique index: the primary would go on taking duplicates, and a member that has the index would stop at the first.
   parameters: z.strictObject({
-    namespace: z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'write database.collection'),
+    namespace: parameter(z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'write database.collection'), {
+      kind: 'mongo-collection',
+    }),
     keys: z.string().min(1).max(2_000),
-    only: z.string().max(10_000).default(''),
+    only: parameter(z.string().max(10_000).default(''), { rare: true }),
   }),
   async plan(context, { namespace, keys, only }) {
     const reading = await mongoReading(context);

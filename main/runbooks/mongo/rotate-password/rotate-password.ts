@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import { concludeWith, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
   mongoUserId,
   createdUsers,
@@ -41,7 +41,6 @@ export const mongoRotatePasswordRunbook = defineRunbook({
   needs: { mongoCommands: ['updateUser'], noOperatorOn: ['mongo'] },
   intends: () => ['changes-settings'],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../accounts'),
-  fields: [{ ...field('user', 'text', false), required: true }],
   parameters: z.strictObject({ user: z.string().min(1).max(200) }),
   async plan(context, { user }) {
     const { raw, ...old } = await findMongoUser(context, user);

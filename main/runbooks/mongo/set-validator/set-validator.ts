@@ -20,7 +20,7 @@ import { mongoOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, choiceField, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
   mongoCollectionHandle,
   queryCaughtUpSecondary,
@@ -31,6 +31,7 @@ import {
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -60,13 +61,8 @@ export const mongoSetValidatorRunbook = defineRunbook({
   intends: () => ['changes-collections', 'changes-settings'],
   collections: ({ database, collection }: ValidatorData) => [`${database}.${collection}`],
   texts: wordsIn(import.meta.dirname, '../../../steps'),
-  fields: [
-    { ...field('namespace', 'mongo-collection', false), required: true },
-    field('validator', 'text'),
-    choiceField('mode', 'refuse', MODE_NAMES),
-  ],
   parameters: z.strictObject({
-    namespace: z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'schema.namespace'),
+    namespace: parameter(z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'schema.namespace'), { kind: 'mongo-collection' }),
     validator: z.string().max(100_000).default(''),
     mode: z.enum(MODE_NAMES).default('refuse'),
   }),

@@ -14,11 +14,12 @@ import { decodeDocument } from '../../../servers/mongo/values/documents.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { compareWithExistingIndexes, parseIndexSpec } from '../create-index/definition.ts';
 import { readyIndexes, type Namespace } from '../indexes.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -40,17 +41,13 @@ export const mongoTryIndexRunbook = defineRunbook({
   effect: 'read',
   needs: { mongoCommands: ['createIndexes', 'dropIndexes'] },
   texts: wordsIn(import.meta.dirname),
-  fields: [
-    { ...field('namespace', 'mongo-collection', false), required: true },
-    { ...field('keys', 'text'), required: true },
-    { ...field('query', 'text'), required: true },
-    { ...field('collation', 'text'), rare: true },
-  ],
   parameters: z.strictObject({
-    namespace: z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'write database.collection'),
+    namespace: parameter(z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'write database.collection'), {
+      kind: 'mongo-collection',
+    }),
     keys: z.string().min(1).max(2_000),
     query: z.string().min(1).max(10_000),
-    collation: z.string().max(1_000).default(''),
+    collation: parameter(z.string().max(1_000).default(''), { rare: true }),
   }),
   async plan(context, { namespace: typed, keys, query, collation }) {
     const namespace = parseNamespace(typed);

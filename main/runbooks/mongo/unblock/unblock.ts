@@ -6,11 +6,12 @@ import { findMember, toMemberName, type MemberName } from '../../../servers/mong
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { runMemberCommand } from '../../../steps/mongo-command.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import { COUNTED_BLOCKS, MEMBER_BLOCKS, nextUnblockCommand, type MemberBlock } from './blocks.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -31,13 +32,8 @@ export const mongoUnblockRunbook = defineRunbook({
   effect: 'write',
   needs: { bringsPrimary: true },
   texts: wordsIn(import.meta.dirname),
-  fields: [
-    { ...field('member', 'mongo-member', false), required: true },
-    choiceField('block', 'fsync-lock', BLOCKS, { hasHelp: false }),
-    field('target', 'text'),
-  ],
   parameters: z.strictObject({
-    member: z.string().min(1),
+    member: parameter(z.string().min(1), { kind: 'mongo-member' }),
     block: z.enum(BLOCKS).default('fsync-lock'),
     target: z.string().max(300).default(''),
   }),

@@ -14,12 +14,7 @@ import {
 import { parseDocumentFields } from '../../../servers/mongo/values/parse.ts';
 import { formatFieldsForPlan } from '../../../servers/mongo/values/print.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import {
-  namespaceField,
-  COLLECTION_RUNBOOK_DEFAULTS,
-  plannedMongoshCommand,
-  runMajorityWrite,
-} from '../../data-edits/documents.ts';
+import { COLLECTION_RUNBOOK_DEFAULTS, plannedMongoshCommand, runMajorityWrite } from '../../data-edits/documents.ts';
 import {
   changeDocumentsInBatches,
   sampleDocumentChange,
@@ -27,7 +22,7 @@ import {
   type DocumentSelection,
 } from '../../data-edits/matching-documents.ts';
 import { nonIdempotentStep } from '../../data-edits/parts.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { mongoCollectionHandle, COLLECTION_SCAN_OPTIONS, withNamespaceErrors } from '../indexes.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
@@ -42,6 +37,7 @@ import {
 import { changingDocuments, namingApplications } from '../../applications/affected-runbook.ts';
 import type en from './en.json';
 import type dataEditsEn from '../../data-edits/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof dataEditsEn>();
 
@@ -57,13 +53,8 @@ const runbook = defineRunbook({
   effect: 'destroy',
   intends: () => ['changes-collections', 'changes-documents'],
   texts: wordsIn(import.meta.dirname, '../../../steps', '../../data-edits'),
-  fields: [
-    namespaceField,
-    { ...field('filter', 'text'), required: true },
-    { ...field('update', 'text'), required: true },
-  ],
   parameters: z.strictObject({
-    namespace: z.string(),
+    namespace: parameter(z.string(), { kind: 'mongo-collection' }),
     filter: z.string().max(100_000),
     update: z.string().max(100_000),
   }),

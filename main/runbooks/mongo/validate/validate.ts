@@ -11,13 +11,14 @@ import type { MongoReading } from '../../../servers/mongo/mongo-access.ts';
 import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
 import { runLongMemberCommand } from '../long-command.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import { readWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -37,14 +38,9 @@ export const mongoValidateRunbook = defineRunbook({
   effect: 'write',
   needs: { mongoCommands: ['validate'] },
   texts: wordsIn(import.meta.dirname, '../../../steps'),
-  fields: [
-    { ...field('collections', 'mongo-collections'), required: true },
-    field('member', 'mongo-member'),
-    choiceField('depth', 'usual', ['usual', 'full']),
-  ],
   parameters: z.strictObject({
-    collections: z.string().min(1).max(10_000),
-    member: z.string().default(''),
+    collections: parameter(z.string().min(1).max(10_000), { kind: 'mongo-collections' }),
+    member: parameter(z.string().default(''), { kind: 'mongo-member' }),
     depth: z.enum(['usual', 'full']).default('usual'),
   }),
   async plan(context, { collections: typed, member: wanted, depth }) {

@@ -4,13 +4,13 @@
 import { textsOf } from '../../../../shared/text.ts';
 import { splitAclRules } from '../../../servers/redis/acl/acl-rules.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { changeAclUserOnAllNodes, observeAclUserChange, rollBackAclUser, saveAclOnAllNodes } from './change-user.ts';
 import { aclChecks, checkMarsadCanSignIn } from './checks.ts';
 import { AclUserParameters, planAclUser, type AclUserPlanData } from './plan.ts';
-import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedSideEffects } from '../parity/findings.ts';
 import type en from './en.json';
 import { checkOldPasswordsRefused, handOverPassword, handsOver, type Retirement } from './retire.ts';
 import type { ServerName } from '../nodes/meeting.ts';
@@ -27,14 +27,6 @@ export const redisAclUserRunbook = defineRunbook({
     change === 'delete' || /(^| )off( |$)/i.test(rules ?? '') ? 'refuses-clients' : 'changes-settings',
   ],
   texts: wordsIn(import.meta.dirname, '../parity', '../nodes'),
-  fields: [
-    { ...field('user', 'text', false), required: true },
-    choiceField('change', 'set', ['set', 'add', 'copy', 'retire', 'delete'], { hasHelp: false }),
-    { ...field('rules', 'text'), when: { name: 'change', in: ['set', 'add'] } },
-    { ...field('password', 'password-hash'), when: { name: 'change', in: ['set'] } },
-    { ...field('from', 'redis-node', false), when: { name: 'change', in: ['copy'] } },
-    CLIENT_IMPACT_FIELD,
-  ],
   parameters: AclUserParameters,
   plan: planAclUser,
   steps: (data: AclUserPlanData): readonly Step[] => [

@@ -22,6 +22,7 @@ import { readStartOrigins, startCommandWarnings, type StartOrigins } from '../no
 import type en from './en.json';
 import { handsOver, leftWithOldPassword, planRetirement, type Retirement } from './retire.ts';
 import type { EarlierRun } from '../../../steps/step.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -32,14 +33,17 @@ export const AclUserParameters = z.strictObject({
     .max(200)
     .regex(/^[^\s()]+$/, 'app'),
   change: z.enum(['set', 'add', 'copy', 'retire', 'delete']).default('set'),
-  rules: z.string().trim().max(10_000).optional(),
-  password: z
-    .string()
-    .trim()
-    .toLowerCase()
-    .regex(/^[0-9a-f]{64}$/, 'SHA-256')
-    .optional(),
-  from: z.string().optional(),
+  rules: parameter(z.string().trim().max(10_000).optional(), { when: { name: 'change', in: ['set', 'add'] } }),
+  password: parameter(
+    z
+      .string()
+      .trim()
+      .toLowerCase()
+      .regex(/^[0-9a-f]{64}$/, 'SHA-256')
+      .optional(),
+    { kind: 'password-hash', when: { name: 'change', in: ['set'] } },
+  ),
+  from: parameter(z.string().optional(), { kind: 'redis-node', when: { name: 'change', in: ['copy'] } }),
   impact: ClientImpactPolicy,
 });
 

@@ -7,7 +7,7 @@ import { clusterReading } from '../../readings/cluster-reading.ts';
 import { numericInfoField, parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import { slotOwners } from '../failover/plan.ts';
 import { verifyReplicasSyncedStep, clusterReplicateStep, verifyNodeListedStep } from '../nodes/following.ts';
 import {
@@ -21,8 +21,8 @@ import {
 import { isOlderRedisVersion, checkNodeCanJoin, readUnjoinedNode } from '../nodes/outsider.ts';
 import { checkReplicationAuth } from '../nodes/passwords.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
-import { AddNodeParameters, planAddNode, NEW_NODE_ROLES } from './plan.ts';
-import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
+import { AddNodeParameters, planAddNode } from './plan.ts';
+import { acceptedSideEffects } from '../parity/findings.ts';
 import { addNodeClientImpact, copyAclUsersStep, type AddNodePlanData } from './users.ts';
 import type en from './en.json';
 
@@ -35,12 +35,6 @@ export const redisAddNodeRunbook = defineRunbook({
   needs: { redisCommands: ['CLUSTER MEET'], noOperatorOn: ['redis'] },
   intends: (data: AddNodePlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
-  fields: [
-    { ...field('server', 'redis-server'), required: true },
-    choiceField('role', 'replica', NEW_NODE_ROLES),
-    { ...field('primary', 'redis-primary'), when: { name: 'role', in: ['replica'] } },
-    CLIENT_IMPACT_FIELD,
-  ],
   parameters: AddNodeParameters,
   plan: planAddNode,
   steps: (data: AddNodePlanData): readonly Step[] => [

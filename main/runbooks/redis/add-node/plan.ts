@@ -16,15 +16,16 @@ import { serverAddressSchema } from '../../server-address.ts';
 import { ClientImpactPolicy } from '../parity/findings.ts';
 import { addNodeClientImpact, type AddNodePlanData } from './users.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
 export const NEW_NODE_ROLES = ['replica', 'primary'] as const;
 
 export const AddNodeParameters = z.strictObject({
-  server: serverAddressSchema(6379),
+  server: parameter(serverAddressSchema(6379), { kind: 'redis-server' }),
   role: z.enum(NEW_NODE_ROLES).default('replica'),
-  primary: z.string().optional(),
+  primary: parameter(z.string().optional(), { kind: 'redis-primary', when: { name: 'role', in: ['replica'] } }),
   impact: ClientImpactPolicy,
 });
 

@@ -10,7 +10,7 @@ import { parseInfo, replyFields } from '../../../servers/redis/reading/parse-inf
 import { unjoinedNodeId } from '../../../servers/redis/redis-access.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
 import type { PlanDraft, Reading } from '../../../steps/step.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
@@ -50,7 +50,6 @@ export const redisAnnounceRunbook = defineRunbook({
   intends: () => ['changes-settings', 'reduces-redundancy'],
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '../nodes'),
-  fields: [{ ...field('server', 'text'), required: true }, field('address', 'text'), field('busPort', 'number')],
   parameters: Parameters,
   plan,
   steps: (data: AnnounceData): readonly Step[] => [

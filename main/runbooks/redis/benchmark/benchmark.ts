@@ -19,10 +19,11 @@ import { redisOf } from '../../../steps/shared-reading.ts';
 import { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
 import { createOwnTrafficMarker, OWN_TRAFFIC_MARKER_COMMAND } from '../../../servers/redis/wire/work-mark.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
-import { concludeWith, DurationUpToFiveMinutes, field, wordsIn } from '../../parts.ts';
+import { concludeWith, DurationUpToFiveMinutes, wordsIn } from '../../parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import { keyOwnersReachableCheck } from '../matching-keys/parts.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -36,7 +37,6 @@ interface BenchmarkData {
 const KEYS = 1000;
 const VALUE = 'x'.repeat(100);
 const KEY_TTL_MS = 10_000;
-const DEFAULT_RATES = [1000, 5000, 10_000, 20_000];
 
 export const redisBenchmarkRunbook = defineRunbook({
   id: 'redis.benchmark',
@@ -45,15 +45,10 @@ export const redisBenchmarkRunbook = defineRunbook({
   needs: { locks: ['load.redis'] },
   asksApproval: true,
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [
-    { ...field('rates', 'list'), initial: DEFAULT_RATES.join(',') },
-    { ...field('each', 'text'), initial: '30 s' },
-    { ...field('p95Ms', 'number', false), initial: '50', rare: true },
-  ],
   parameters: z.strictObject({
-    rates: stagesParameter(100_000, 'schema.rates').default(DEFAULT_RATES),
-    each: DurationUpToFiveMinutes.default(30_000),
-    p95Ms: numberParameterSchema(z.number().min(1).max(4000), 'ms').default(50),
+    rates: parameter(stagesParameter(100_000, 'schema.rates').prefault('1000,5000,10000,20000'), { kind: 'list' }),
+    each: DurationUpToFiveMinutes.prefault('30 s'),
+    p95Ms: parameter(numberParameterSchema(z.number().min(1).max(4000), 'ms').default(50), { rare: true }),
   }),
   async plan({ profile }, { rates: given, each: eachMs, p95Ms }) {
     const rates = given.toSorted((one, other) => one - other);

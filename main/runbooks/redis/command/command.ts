@@ -14,9 +14,9 @@ import type { RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { routeCommandToNode, parseRedisCommandLine } from '../../../servers/redis/typed/typed-command.ts';
 import { formatRedisReply, redactRedisReply } from '../../../servers/redis/typed/reply-text.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { serversBlockedByScript } from '../kill-script/busy-servers.ts';
-import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
+import { RedisDatabaseParameter, type WithRedisDatabase } from '../matching-keys/database.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { commandDatabaseScope, keysChangedBy } from './scope.ts';
 import type en from './en.json';
@@ -55,7 +55,6 @@ const runbook = defineRunbook({
     ...(/^\s*cluster\s+meet\b/i.test(command) ? (['reduces-redundancy'] as const) : []),
   ],
   texts: wordsIn(import.meta.dirname),
-  fields: [{ ...field('command', 'text'), required: true }, field('node', 'text'), redisDatabaseField],
   parameters: z.strictObject({
     command: z.string().min(1).max(10_000),
     node: z.string().max(300).default(''),

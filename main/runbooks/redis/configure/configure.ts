@@ -5,7 +5,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { testFreshNodeLogins } from '../nodes/passwords.ts';
 import {
@@ -16,7 +16,7 @@ import {
   type ConfigSetTargetNode,
   type RedisConfigurePlanData,
 } from './plan.ts';
-import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedSideEffects } from '../parity/findings.ts';
 import { configSetClientImpact } from './impact.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { reportStartOrigins } from '../nodes/lasting-change.ts';
@@ -36,13 +36,6 @@ export const redisConfigureRunbook = defineRunbook({
   needs: { redisCommands: ['CONFIG'], noOperatorOn: ['redis'] },
   intends: (data: RedisConfigurePlanData) => ['changes-settings', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
-  fields: [
-    { ...field('setting', 'text'), required: true },
-    { ...field('value', 'text'), required: true },
-    { ...field('nodes', 'redis-nodes'), rare: true },
-    { ...choiceField('only', 'all', ['all', 'tighter']), rare: true },
-    CLIENT_IMPACT_FIELD,
-  ],
   parameters: RedisConfigureParameters,
   plan: planRedisConfigure,
   steps: (data: RedisConfigurePlanData): readonly Step[] => [

@@ -26,6 +26,7 @@ import { evictableDataLines } from './evictable.ts';
 import { configSetClientImpact } from './impact.ts';
 import { readStartOrigins, startCommandWarnings, type StartOrigins } from '../nodes/lasting-change.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -36,8 +37,8 @@ export const RedisConfigureParameters = z.strictObject({
     .toLowerCase()
     .regex(/^[a-z][a-z0-9_-]*$/, 'maxmemory-policy'),
   value: z.string().transform((value) => (value === '""' ? '' : value)),
-  only: z.enum(['all', 'tighter']).default('all'),
-  nodes: z.string().default(''),
+  nodes: parameter(z.string().default(''), { kind: 'redis-nodes', rare: true }),
+  only: parameter(z.enum(['all', 'tighter']).default('all'), { rare: true }),
   impact: ClientImpactPolicy,
 });
 

@@ -9,19 +9,13 @@ import { numericInfoField, parseInfo } from '../../../servers/redis/reading/pars
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check, checkStep } from '../../../steps/make-steps.ts';
-import { concludeWith, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import { verifyReplicasSyncedStep, clusterReplicateStep, type ReplicaAssignment } from '../nodes/following.ts';
 import { meetNodes, findUnmetNodePairs, readClusterNodesFrom, type ServerName } from '../nodes/meeting.ts';
 import { isOlderRedisVersion, checkNodeCanJoin, readUnjoinedNode } from '../nodes/outsider.ts';
 import { checkReplicationAuth } from '../nodes/passwords.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
-import {
-  unjoinedServerName,
-  CreateClusterParameters,
-  planCreateCluster,
-  REPLICA_COUNT_CHOICES,
-  type CreateClusterPlanData,
-} from './plan.ts';
+import { unjoinedServerName, CreateClusterParameters, planCreateCluster, type CreateClusterPlanData } from './plan.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -39,10 +33,6 @@ export const redisCreateClusterRunbook = defineRunbook({
   },
   intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
-  fields: [
-    { ...field('servers', 'redis-servers'), required: true },
-    choiceField('replicas', '1', REPLICA_COUNT_CHOICES),
-  ],
   parameters: CreateClusterParameters,
   plan: planCreateCluster,
   steps: (data: CreateClusterPlanData): readonly Step[] => {

@@ -16,13 +16,14 @@ import { planClusterLayout, MIN_CLUSTER_PRIMARIES, type ClusterNodeAssignment } 
 import { clientImpactWarnings } from '../parity/findings.ts';
 import { compareNodeConfigs, type NodeComparisonPair } from '../parity/parity.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
 export const REPLICA_COUNT_CHOICES = ['0', '1', '2'] as const;
 
 export const CreateClusterParameters = z.strictObject({
-  servers: serverAddressListSchema('7001-7006'),
+  servers: parameter(serverAddressListSchema('7001-7006'), { kind: 'redis-servers' }),
   replicas: z.enum(REPLICA_COUNT_CHOICES).default('1'),
 });
 

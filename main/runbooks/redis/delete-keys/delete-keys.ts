@@ -7,13 +7,12 @@ import { defineRunbook, type Step } from '../../engine/runbook.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import { concludeWith, wordsIn } from '../../parts.ts';
 import { changeMatchingKeys } from '../matching-keys/change-matching.ts';
-import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
+import { RedisDatabaseParameter, type WithRedisDatabase } from '../matching-keys/database.ts';
 import {
   plannedBulkKeyCommands,
   matchingKeysCheck,
   keyOwnersReachableCheck,
   KeyPatternParameter,
-  keyPatternField,
 } from '../matching-keys/parts.ts';
 import { previewMatchingKeys, describeShardKeyCount } from '../matching-keys/preview.ts';
 import type en from './en.json';
@@ -36,7 +35,6 @@ const runbook = defineRunbook({
   database: ({ database = 0 }: WithRedisDatabase) => database,
   intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [keyPatternField, redisDatabaseField],
   parameters: z.strictObject({ pattern: KeyPatternParameter, database: RedisDatabaseParameter }),
   async plan(context, { pattern, database: wanted }) {
     const database = resolveRedisDatabase(context.profile, wanted);

@@ -7,7 +7,7 @@ import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf, redisReading } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { findNode } from '../failover/plan.ts';
 import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 import type en from './en.json';
@@ -28,10 +28,6 @@ export const redisDisconnectClientRunbook = defineRunbook({
   effect: 'write',
   needs: { redisCommands: ['CLIENT KILL'] },
   texts: wordsIn(import.meta.dirname),
-  fields: [
-    { ...field('node', 'text'), required: true },
-    { ...field('client', 'text'), required: true },
-  ],
   parameters: z.strictObject({
     node: z.string().min(1).max(300),
     client: z

@@ -2,9 +2,7 @@
 // was shown.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { REDIS_KEY_TYPES } from '../../../../shared/model/data/key-types.ts';
 import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
-import type { ParameterField } from '../../../../shared/model/run.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { parseKeyName } from '../../../../shared/input/key-name.ts';
@@ -13,20 +11,12 @@ import { exactKeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
 import type { RedisBufferReply, RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { replyVersionHash, insertKeyArgument, type SendKeyCommand } from '../../../servers/redis/values/versions.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
-import { versionConflictError, expectedVersionField, nonIdempotentStep } from '../../data-edits/parts.ts';
-import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
-import { redisDatabaseField } from '../matching-keys/database.ts';
+import { versionConflictError, nonIdempotentStep } from '../../data-edits/parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { keyOwningPrimaries } from '../matching-keys/preview.ts';
 import { createKeyCommandSender, isRetryableClusterError, nodesOfKey } from '../matching-keys/where-keys-are.ts';
 import { compareAndSetCommand } from './compare-and-write.ts';
-import {
-  KEY_EDIT_ACTIONS,
-  KEY_EDIT_ACTIONS_BY_FIELD,
-  VALUE_COMPRESSION_CHOICES,
-  EditKeyParameters,
-  KEY_VALUE_FORMAT_CHOICES,
-  planKeyEdit,
-} from './plan.ts';
+import { KEY_EDIT_ACTIONS, EditKeyParameters, planKeyEdit } from './plan.ts';
 import { changingKeys, namingApplications } from '../../applications/affected-runbook.ts';
 import type en from './en.json';
 import type dataEditsEn from '../../data-edits/en.json';
@@ -43,10 +33,6 @@ interface EditData {
   readonly writes: readonly (readonly string[])[];
 }
 
-const forActions = (actions: readonly string[]): Pick<ParameterField, 'when'> => ({
-  when: { name: 'action', in: actions },
-});
-
 const runbook = defineRunbook({
   id: 'redis.edit-key',
   area: 'redis',
@@ -56,18 +42,6 @@ const runbook = defineRunbook({
   database: ({ database }: EditData) => database,
   intends: ({ action }: EditData) => (['remove', 'expire', 'delete'].includes(action) ? ['removes-keys'] : []),
   texts: wordsIn(import.meta.dirname, '../matching-keys', '../../data-edits'),
-  fields: [
-    { ...field('key', 'text'), required: true },
-    choiceField('action', 'set', KEY_EDIT_ACTIONS, { hasHelp: false }),
-    { ...choiceField('type', 'string', REDIS_KEY_TYPES, { hasHelp: false }), ...forActions(['create']) },
-    { ...field('element', 'text'), ...forActions(KEY_EDIT_ACTIONS_BY_FIELD.element) },
-    { ...field('value', 'text'), mayBeEmpty: true, ...forActions(KEY_EDIT_ACTIONS_BY_FIELD.value) },
-    { ...field('ttl', 'text'), ...forActions(KEY_EDIT_ACTIONS_BY_FIELD.ttl) },
-    { ...choiceField('format', 'auto', KEY_VALUE_FORMAT_CHOICES, { hasHelp: false }), rare: true },
-    { ...choiceField('compression', 'auto', VALUE_COMPRESSION_CHOICES, { hasHelp: false }), rare: true },
-    expectedVersionField,
-    redisDatabaseField,
-  ],
   parameters: EditKeyParameters,
   // The audit log has the difference. It need not hold the rest of the value.
   about: ({ database }: EditData) => ({ database, value: null }),

@@ -32,6 +32,7 @@ import {
   type RedisValueEdit,
 } from './key-edits.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -42,13 +43,18 @@ export const VALUE_COMPRESSION_CHOICES = ['auto', 'none', 'gzip', 'zstd'] as con
 export const EditKeyParameters = z.strictObject({
   key: z.string().min(1).max(20_000),
   action: z.enum(KEY_EDIT_ACTIONS).default('set'),
-  type: z.enum(REDIS_KEY_TYPES).default('string'),
-  element: z.string().max(20_000).default(''),
-  value: z.string().max(MAX_VALUE_TEXT_LENGTH).optional(),
-  format: z.enum(KEY_VALUE_FORMAT_CHOICES).default('auto'),
-  compression: z.enum(VALUE_COMPRESSION_CHOICES).default('auto'),
-  ttl: DurationParameter.optional(),
-  expected: z.string().max(100).optional(),
+  type: parameter(z.enum(REDIS_KEY_TYPES).default('string'), { when: { name: 'action', in: ['create'] } }),
+  element: parameter(z.string().max(20_000).default(''), {
+    when: { name: 'action', in: ['set', 'add', 'rename', 'remove', 'create'] },
+  }),
+  value: parameter(z.string().max(MAX_VALUE_TEXT_LENGTH).optional(), {
+    mayBeEmpty: true,
+    when: { name: 'action', in: ['set', 'add', 'rename', 'create'] },
+  }),
+  ttl: parameter(DurationParameter.optional(), { when: { name: 'action', in: ['create', 'expire'] } }),
+  format: parameter(z.enum(KEY_VALUE_FORMAT_CHOICES).default('auto'), { rare: true }),
+  compression: parameter(z.enum(VALUE_COMPRESSION_CHOICES).default('auto'), { rare: true }),
+  expected: parameter(z.string().max(100).optional(), { rare: true }),
   database: RedisDatabaseParameter,
 });
 type Edit = z.output<typeof EditKeyParameters>;

@@ -7,18 +7,17 @@ import type { SampledEstimate } from '../../../../shared/contract/redis/insight.
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
-import { concludeWith, choiceField, field, wordsIn, DurationParameter } from '../../parts.ts';
+import { concludeWith, wordsIn, DurationParameter } from '../../parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import { changeMatchingKeys, type KeyBatchContext } from '../matching-keys/change-matching.ts';
-import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
-import { KeyFamiliesParameter, keyFamiliesField, keysOfSelection, selectionOf } from '../matching-keys/families.ts';
+import { RedisDatabaseParameter, type WithRedisDatabase } from '../matching-keys/database.ts';
+import { KeyFamiliesParameter, keysOfSelection, selectionOf } from '../matching-keys/families.ts';
 import {
   plannedBulkKeyCommands,
   supportsExpireOptions,
   matchingKeysCheck,
   keyOwnersReachableCheck,
   KeyPatternParameter,
-  keyPatternField,
   keyHashFraction,
 } from '../matching-keys/parts.ts';
 import { previewMatchingKeys, describeShardKeyCount, type ShardKeysPreview } from '../matching-keys/preview.ts';
@@ -57,13 +56,6 @@ const runbook = defineRunbook({
   database: ({ database = 0 }: WithRedisDatabase) => database,
   intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [
-    keyPatternField,
-    choiceField('change', 'missing', CHANGES, { hasHelp: false }),
-    field('after', 'text'),
-    redisDatabaseField,
-    keyFamiliesField,
-  ],
   parameters: z.strictObject({
     pattern: KeyPatternParameter,
     change: z.enum(CHANGES).default('missing'),

@@ -5,13 +5,12 @@ import { AppError } from '../../../../shared/errors.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
-import { choiceField, field, wordsIn } from '../../parts.ts';
+import { wordsIn } from '../../parts.ts';
 import { recordStepDurationMs } from '../../write-probe.ts';
 import { verifyNodesAgreeStep } from '../agreement/agreement.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { failoverChecks } from './checks.ts';
 import {
-  FAILOVER_MODES,
   failoverAgreementQuorum,
   RedisFailoverParameters,
   planRedisFailover,
@@ -21,9 +20,9 @@ import {
 } from './plan.ts';
 import { startRedisWriteProbe } from './probe.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedSideEffects } from '../parity/findings.ts';
 import { formatSlotRanges, hasSlot, toSlotRanges, type SlotRange } from '../../../../shared/slots.ts';
-import { SILENT_FIELD, silentServerChecks } from '../../silent-servers/silent-servers.ts';
+import { silentServerChecks } from '../../silent-servers/silent-servers.ts';
 import type en from './en.json';
 import { runbookOffer } from '../../../steps/make-steps.ts';
 
@@ -38,12 +37,6 @@ export const redisFailoverRunbook = defineRunbook({
   needs: { redisCommands: ['CLUSTER FAILOVER'] },
   intends: (data: RedisFailoverPlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../agreement', '../parity', '../../copies', '../../silent-servers'),
-  fields: [
-    { ...field('replica', 'redis-replica'), required: true },
-    choiceField('mode', 'plain', FAILOVER_MODES, { words: 'mode' }),
-    CLIENT_IMPACT_FIELD,
-    { ...SILENT_FIELD, when: { name: 'mode', in: ['takeover'] } },
-  ],
   parameters: RedisFailoverParameters,
   plan: planRedisFailover,
   conclude: ({ replica, primary, mode }: RedisFailoverPlanData) => ({

@@ -17,6 +17,7 @@ import { defineClientImpactCheck, compareNodeConfigs, overfullReplicaFindings } 
 import { SilentAnswer, withSilentServers, type WithSilentServers } from '../../silent-servers/silent-servers.ts';
 import { copyText, readRedisCopy } from '../../copies/server-copy.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -76,10 +77,10 @@ export function viewShowsReplicaPromoted(view: readonly RedisNodeView[], data: R
 }
 
 export const RedisFailoverParameters = z.strictObject({
-  replica: z.string().min(1),
-  mode: z.enum(FAILOVER_MODES).default('plain'),
+  replica: parameter(z.string().min(1), { kind: 'redis-replica' }),
+  mode: parameter(z.enum(FAILOVER_MODES).default('plain'), { words: 'mode' }),
   impact: ClientImpactPolicy,
-  silent: SilentAnswer,
+  silent: parameter(SilentAnswer, { initial: 'unknown', when: { name: 'mode', in: ['takeover'] }, rare: true }),
 });
 
 /** If the primary is lost, another one stands in for it, and nothing blocks: a successor that serves some clients is better than none. */

@@ -11,7 +11,7 @@ import type { RedisReading } from '../../../servers/redis/redis-access.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import type { PlanDraft, Reading } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { findNode, isNodeConfirmedDown } from '../failover/plan.ts';
 import { checkMembershipStable, type ServerName } from '../nodes/meeting.ts';
 import {
@@ -23,25 +23,14 @@ import {
   requirePrimary,
 } from '../nodes/following.ts';
 import { isOlderRedisVersion, readUnjoinedNode } from '../nodes/outsider.ts';
-import {
-  acceptedSideEffects,
-  ClientImpactPolicy,
-  CLIENT_IMPACT_FIELD,
-  type WithClientImpactPolicy,
-} from '../parity/findings.ts';
+import { acceptedSideEffects, ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
 import { defineClientImpactCheck, compareNodeConfigs, shardDepartureFindings } from '../parity/parity.ts';
-import {
-  LOSING_COPY_FIELD,
-  LosingCopyParameter,
-  planRescue,
-  rescueChecks,
-  rescueSteps,
-  type RescuePlan,
-} from '../../copies/rescue.ts';
+import { LosingCopyParameter, planRescue, rescueChecks, rescueSteps, type RescuePlan } from '../../copies/rescue.ts';
 import { copyText } from '../../copies/server-copy.ts';
 import { readLeavingCopy } from '../nodes/leaving-replica.ts';
 import type en from './en.json';
 import type nodesEn from '../nodes/en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof nodesEn>();
 
@@ -53,10 +42,10 @@ interface FollowData extends WithClientImpactPolicy {
 }
 
 const Parameters = z.strictObject({
-  replica: z.string().min(1),
-  primary: z.string().optional(),
+  replica: parameter(z.string().min(1), { kind: 'redis-node' }),
+  primary: parameter(z.string().optional(), { kind: 'redis-primary' }),
   impact: ClientImpactPolicy,
-  losingCopy: LosingCopyParameter,
+  losingCopy: parameter(LosingCopyParameter, { rare: true }),
 });
 
 const followImpact = defineClientImpactCheck(async (context, { replica, primary }: FollowData) => {
@@ -74,12 +63,6 @@ export const reassignReplicaRunbook = defineRunbook({
   needs: { redisCommands: ['CLUSTER REPLICATE'], noOperatorOn: ['redis'] },
   intends: (data: FollowData) => ['removes-keys', 'reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity', '../../copies'),
-  fields: [
-    { ...field('replica', 'redis-node'), required: true },
-    field('primary', 'redis-primary'),
-    CLIENT_IMPACT_FIELD,
-    { ...LOSING_COPY_FIELD, rare: true },
-  ],
   parameters: Parameters,
   plan,
   steps: (data: FollowData): readonly Step[] => [

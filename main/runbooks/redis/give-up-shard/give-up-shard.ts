@@ -19,7 +19,7 @@ import {
 } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check, runbookOffer } from '../../../steps/make-steps.ts';
-import { concludeWith, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import { verifyNodesAgreeStep } from '../agreement/agreement.ts';
 import { isNodeConfirmedDown } from '../failover/plan.ts';
 import { nodesAtNewAddresses } from '../meet-nodes/whereabouts.ts';
@@ -39,10 +39,6 @@ export const redisGiveUpShardRunbook = defineRunbook({
   needs: { redisCommands: ['CLUSTER FORGET'], noOperatorOn: ['redis'] },
   intends: () => ['removes-keys', 'reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../agreement', '../nodes'),
-  fields: [
-    { ...field('node', 'redis-node'), required: true },
-    { ...field('consent', 'text'), required: true },
-  ],
   parameters: GiveUpShardParameters,
   plan: planGiveUpShard,
   steps(data: GiveUpShardPlanData): readonly Step[] {

@@ -13,10 +13,15 @@ import type { RunbookContext } from '../../engine/runbook.ts';
 import { findNode } from '../failover/plan.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
-export const GiveUpShardParameters = z.strictObject({ node: z.string().min(1), consent: z.string().default('') });
+export const GiveUpShardParameters = z.strictObject({
+  node: parameter(z.string().min(1), { kind: 'redis-node' }),
+  // Without it there is still a plan, whose check says what to type.
+  consent: parameter(z.string().default(''), { required: true }),
+});
 
 export interface GiveUpShardPlanData {
   readonly primary: ServerName;

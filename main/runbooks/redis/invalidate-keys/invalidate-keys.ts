@@ -7,22 +7,21 @@ import { textsOf } from '../../../../shared/text.ts';
 import type { RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { defineRunbook, type Step } from '../../engine/runbook.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, field, wordsIn, DurationParameter } from '../../parts.ts';
+import { concludeWith, wordsIn, DurationParameter } from '../../parts.ts';
 import { changeMatchingKeys, type KeyBatchContext } from '../matching-keys/change-matching.ts';
-import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
+import { RedisDatabaseParameter, type WithRedisDatabase } from '../matching-keys/database.ts';
 import {
   plannedBulkKeyCommands,
   supportsExpireOptions,
   matchingKeysCheck,
   keyOwnersReachableCheck,
   KeyPatternParameter,
-  keyPatternField,
   keyHashFraction,
 } from '../matching-keys/parts.ts';
 import { previewMatchingKeys, describeShardKeyCount } from '../matching-keys/preview.ts';
 import type en from './en.json';
 import type matchingKeysEn from '../matching-keys/en.json';
-import { KeyFamiliesParameter, keyFamiliesField, keysOfSelection, selectionOf } from '../matching-keys/families.ts';
+import { KeyFamiliesParameter, keysOfSelection, selectionOf } from '../matching-keys/families.ts';
 import { namingApplications, changingKeys } from '../../applications/affected-runbook.ts';
 
 const text = textsOf<typeof en & typeof matchingKeysEn>();
@@ -44,7 +43,6 @@ const runbook = defineRunbook({
   database: ({ database = 0 }: WithRedisDatabase) => database,
   intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [keyPatternField, { ...field('within', 'text'), required: true }, redisDatabaseField, keyFamiliesField],
   parameters: z.strictObject({
     pattern: KeyPatternParameter,
     within: DurationParameter,

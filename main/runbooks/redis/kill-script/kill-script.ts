@@ -6,7 +6,7 @@ import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type ActStep, type Step, type VerifyStep } from '../../engine/runbook.ts';
-import { concludeWith, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { serversBlockedByScript, isBlockedByScript, isBusyError } from './busy-servers.ts';
 import type en from './en.json';
@@ -23,7 +23,6 @@ export const redisKillScriptRunbook = defineRunbook({
   effect: 'write',
   needs: { healsRedis: true },
   texts: wordsIn(import.meta.dirname),
-  fields: [field('node', 'text')],
   parameters: z.strictObject({ node: z.string().max(300).default('') }),
   async plan(context, { node }) {
     const servers = await serversBlockedByScript(context, node);

@@ -2,18 +2,19 @@
 
 import { z } from 'zod';
 import { RedisDatabase } from '../../../../shared/model/profile.ts';
-import { field } from '../../parts.ts';
 import { parseInteger } from '../../../../shared/input/numbers.ts';
-
-export const redisDatabaseField = field('database', 'number');
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 /** An empty value is refused, not read as database 0. */
-export const RedisDatabaseParameter = z.coerce
-  .string()
-  .transform((typed) => parseInteger(typed))
-  .pipe(z.number('schema.redis-database'))
-  .pipe(RedisDatabase)
-  .optional();
+export const RedisDatabaseParameter = parameter(
+  z.coerce
+    .string()
+    .transform((typed) => parseInteger(typed))
+    .pipe(z.number('schema.redis-database'))
+    .pipe(RedisDatabase)
+    .optional(),
+  { kind: 'number' },
+);
 
 /**
  * Plan data of a runbook that works in one database. Runs that older versions journalled have none, which means 0. Their plans still

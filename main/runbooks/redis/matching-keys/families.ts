@@ -1,15 +1,13 @@
 // Limits a run to whole key families, where their patterns would match other keys too.
 
 import { z } from 'zod';
-import type { ParameterField } from '../../../../shared/model/run.ts';
 import { splitKeyFamilies } from '../../../../shared/views/redis/stale-caches.ts';
 import { keyFamilyPattern } from '../../../servers/redis/keys/key-family.ts';
 import { compileKeyPattern, type KeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
-import { field } from '../../parts.ts';
 import type { KeySelection } from './preview.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
-export const keyFamiliesField: ParameterField = { ...field('families', 'boolean'), initial: 'false', rare: true };
-export const KeyFamiliesParameter = z.enum(['true', 'false']).default('false');
+export const KeyFamiliesParameter = parameter(z.enum(['true', 'false']).default('false'), { rare: true });
 
 /** The pattern of a family may match other families too: `product:*` matches `product:7:stock`. Those keys must stay. */
 export function selectionOf(database: number, pattern: string, isOfFamilies: boolean): [KeySelection, KeyPattern] {

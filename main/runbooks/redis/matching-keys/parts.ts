@@ -16,7 +16,6 @@ import {
 } from '../../../servers/redis/keys/key-pattern.ts';
 import type { CheckStep, RunbookContext } from '../../engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { field } from '../../parts.ts';
 import {
   keyOwningPrimaries,
   previewMatchingKeys,
@@ -27,8 +26,6 @@ import {
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
-
-export const keyPatternField = { ...field('pattern', 'text'), required: true };
 
 /** The longest name that can be opened, with each byte written as `\xff`. */
 const LONGEST = 4 * MAX_KEY_NAME_BYTES;

@@ -13,7 +13,7 @@ import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import type { RedisNodeView } from '../../../servers/redis/redis-access.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step, type VerifyStep } from '../../engine/runbook.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
-import { concludeWith, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import { readClusterNodesFrom } from '../nodes/meeting.ts';
 import {
   nodesAtNewAddresses,
@@ -21,17 +21,11 @@ import {
   nodesAtKnownAddresses,
   type LocatedClusterNode,
 } from './whereabouts.ts';
-import {
-  LOSING_COPY_FIELD,
-  LosingCopyParameter,
-  planRescue,
-  rescueChecks,
-  rescueSteps,
-  type RescuePlan,
-} from '../../copies/rescue.ts';
+import { LosingCopyParameter, planRescue, rescueChecks, rescueSteps, type RescuePlan } from '../../copies/rescue.ts';
 import { readNodeTimeoutMs } from '../large-keys/node-timeout.ts';
 import { copiesLostByMeeting } from './losing-copies.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -59,7 +53,10 @@ const HANDSHAKE_MS = 1000;
 /** In a large cluster gossip connects most pairs. */
 const MAX_MEETINGS = 50;
 
-const Parameters = z.strictObject({ servers: z.string().max(100_000).default(''), losingCopy: LosingCopyParameter });
+const Parameters = z.strictObject({
+  servers: z.string().max(100_000).default(''),
+  losingCopy: parameter(LosingCopyParameter, { rare: true }),
+});
 
 export const redisMeetNodesRunbook = defineRunbook({
   id: 'redis.meet-nodes',
@@ -68,7 +65,6 @@ export const redisMeetNodesRunbook = defineRunbook({
   needs: { redisCommands: ['CLUSTER MEET'], noOperatorOn: ['redis'], healsRedis: true },
   intends: ({ rescue }: MeetData) => ['reduces-redundancy', ...(rescue ? (['removes-keys'] as const) : [])],
   texts: wordsIn(import.meta.dirname, '../../copies'),
-  fields: [field('servers', 'text'), { ...LOSING_COPY_FIELD, rare: true }],
   parameters: Parameters,
   plan,
   steps: (data: MeetData): readonly Step[] => [

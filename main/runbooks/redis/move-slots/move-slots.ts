@@ -9,13 +9,14 @@ import { clusterReading } from '../../readings/cluster-reading.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import type { RedisReading } from '../../../servers/redis/redis-access.ts';
 import { defineRunbook, type RunbookContext } from '../../engine/runbook.ts';
-import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { findNode } from '../failover/plan.ts';
 import { sortedClusterPrimaries, toSlotMoveNode, type SlotMovePlanData, type PlannedSlotMove } from '../slots/plan.ts';
 import { countKeysInSlots } from '../slots/slot-keys.ts';
 import { slotMoveSteps, planSlotMoves } from '../slots/steps.ts';
-import { acceptedSideEffects, ClientImpactPolicy, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedSideEffects, ClientImpactPolicy } from '../parity/findings.ts';
 import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 export const LARGE_KEY_POLICIES = ['stay', 'move'] as const;
 
@@ -26,16 +27,10 @@ export const redisMoveSlotsRunbook = defineRunbook({
   needs: { redisCommands: ['CLUSTER SETSLOT'], noOperatorOn: ['redis'] },
   intends: (data: SlotMovePlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
-  fields: [
-    { ...field('slots', 'text'), required: true },
-    { ...field('to', 'redis-primary'), required: true },
-    { ...choiceField('large', 'stay', LARGE_KEY_POLICIES), rare: true },
-    CLIENT_IMPACT_FIELD,
-  ],
   parameters: z.strictObject({
     slots: z.string().min(1),
-    to: z.string().min(1),
-    large: z.enum(LARGE_KEY_POLICIES).default('stay'),
+    to: parameter(z.string().min(1), { kind: 'redis-primary' }),
+    large: parameter(z.enum(LARGE_KEY_POLICIES).default('stay'), { rare: true }),
     impact: ClientImpactPolicy,
   }),
   async plan(context, { slots, to, large, impact }) {

@@ -45,7 +45,6 @@ export const redisNodePasswordRunbook = defineRunbook({
   needs: { redisCommands: ['CONFIG'], noOperatorOn: ['redis'] },
   intends: () => ['changes-settings'],
   texts: wordsIn(import.meta.dirname, '../nodes'),
-  fields: [],
   parameters: z.strictObject({}),
   async plan(context) {
     const nodes = await readNodeAclStates(context, ['config|set']);

@@ -2,12 +2,13 @@
 // lose their keys blocks the plan, unless the operator passes `impact=accept`. Every other finding is a warning.
 
 import { z } from 'zod';
-import type { ParameterField, SuggestedRunbook } from '../../../../shared/model/run.ts';
+import type { SuggestedRunbook } from '../../../../shared/model/run.ts';
 import { type KeyAfter, inBothLanguages, say, textsOf, type Text } from '../../../../shared/text.ts';
 import type { Reading } from '../../../steps/step.ts';
-import { choiceField, wordsIn } from '../../parts.ts';
+import { wordsIn } from '../../parts.ts';
 import type { DeclaredSideEffect } from '../../../steps/intents.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -21,8 +22,7 @@ export interface ClientImpactFinding {
 }
 
 const IMPACTS = ['block', 'accept'] as const;
-export const ClientImpactPolicy = z.enum(IMPACTS).optional();
-export const CLIENT_IMPACT_FIELD: ParameterField = { ...choiceField('impact', 'block', IMPACTS), rare: true };
+export const ClientImpactPolicy = parameter(z.enum(IMPACTS).optional(), { initial: 'block', rare: true });
 
 /** Part of a plan's data. Journals of older versions lack it. */
 export interface WithClientImpactPolicy {

@@ -9,7 +9,7 @@ import { clusterReading } from '../../readings/cluster-reading.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import type { RedisReading } from '../../../servers/redis/redis-access.ts';
 import { defineRunbook, type VerifyStep } from '../../engine/runbook.ts';
-import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { LARGE_KEY_POLICIES } from '../move-slots/move-slots.ts';
 import { sortedClusterPrimaries, toSlotMoveNode, type SlotMovePlanData } from '../slots/plan.ts';
 import { sumOf } from '../slots/slot-keys.ts';
@@ -22,10 +22,11 @@ import {
   type WeightedSlotOwner,
   type SlotTransfer,
 } from './shares.ts';
-import { acceptedSideEffects, ClientImpactPolicy, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedSideEffects, ClientImpactPolicy } from '../parity/findings.ts';
 import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 import { REBALANCE_UNITS, readClusterLoads, type ClusterLoads, type RebalanceGoal } from './loads.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -46,16 +47,10 @@ export const redisRebalanceRunbook = defineRunbook({
   needs: { redisCommands: ['CLUSTER SETSLOT'], noOperatorOn: ['redis'] },
   intends: (data: SlotMovePlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
-  fields: [
-    choiceField('by', 'keys', REBALANCE_UNITS),
-    field('weights', 'list'),
-    { ...choiceField('large', 'stay', LARGE_KEY_POLICIES), rare: true },
-    CLIENT_IMPACT_FIELD,
-  ],
   parameters: z.strictObject({
     by: z.enum(REBALANCE_UNITS).default('keys'),
-    weights: z.string().default(''),
-    large: z.enum(LARGE_KEY_POLICIES).default('stay'),
+    weights: parameter(z.string().default(''), { kind: 'list' }),
+    large: parameter(z.enum(LARGE_KEY_POLICIES).default('stay'), { rare: true }),
     impact: ClientImpactPolicy,
   }),
   async plan(context, { by, weights, large, impact }) {

@@ -18,13 +18,14 @@ import { LosingCopyParameter, planRescue, type RescuePlan } from '../../copies/r
 import { copyText, readRedisCopy } from '../../copies/server-copy.ts';
 import { readLeavingCopy } from '../nodes/leaving-replica.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
 export const RemoveNodeParameters = z.strictObject({
-  node: z.string().min(1),
+  node: parameter(z.string().min(1), { kind: 'redis-node' }),
   impact: ClientImpactPolicy,
-  losingCopy: LosingCopyParameter,
+  losingCopy: parameter(LosingCopyParameter, { rare: true }),
 });
 
 export interface RemoveNodePlanData extends WithClientImpactPolicy {

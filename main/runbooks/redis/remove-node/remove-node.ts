@@ -13,7 +13,7 @@ import type { RedisReading } from '../../../servers/redis/redis-access.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check, runbookOffer } from '../../../steps/make-steps.ts';
-import { concludeWith, field, majorityOf, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { concludeWith, majorityOf, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import { verifyNodesAgreeStep } from '../agreement/agreement.ts';
 import { isNodeConfirmedDown } from '../failover/plan.ts';
 import { verifyReplicasSyncedStep, clusterReplicateStep } from '../nodes/following.ts';
@@ -22,8 +22,8 @@ import { liveClusterNodes, readClusterNodesFrom, type ServerName } from '../node
 import { readUnjoinedNode } from '../nodes/outsider.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { RemoveNodeParameters, planRemoveNode, removeNodeClientImpact, type RemoveNodePlanData } from './plan.ts';
-import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
-import { LOSING_COPY_FIELD, rescueChecks, rescueSteps } from '../../copies/rescue.ts';
+import { acceptedSideEffects } from '../parity/findings.ts';
+import { rescueChecks, rescueSteps } from '../../copies/rescue.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -35,11 +35,6 @@ export const redisRemoveNodeRunbook = defineRunbook({
   needs: { redisCommands: ['CLUSTER FORGET'], noOperatorOn: ['redis'] },
   intends: (data: RemoveNodePlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../agreement', '../nodes', '../parity', '../../copies'),
-  fields: [
-    { ...field('node', 'redis-node'), required: true },
-    CLIENT_IMPACT_FIELD,
-    { ...LOSING_COPY_FIELD, rare: true },
-  ],
   parameters: RemoveNodeParameters,
   plan: planRemoveNode,
   steps: (data: RemoveNodePlanData): readonly Step[] => [

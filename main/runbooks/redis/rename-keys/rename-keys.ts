@@ -9,9 +9,9 @@ import { clusterReading } from '../../readings/cluster-reading.ts';
 import { keyName } from '../../../servers/redis/keys/key-name.ts';
 import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { changeMatchingKeys, type KeyBatchContext } from '../matching-keys/change-matching.ts';
-import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
+import { RedisDatabaseParameter, type WithRedisDatabase } from '../matching-keys/database.ts';
 import {
   plannedBulkKeyCommands,
   matchingKeysCheck,
@@ -53,11 +53,6 @@ const runbook = defineRunbook({
   database: ({ database = 0 }: WithRedisDatabase) => database,
   intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [
-    { ...field('from', 'text'), required: true },
-    { ...field('to', 'text'), required: true },
-    redisDatabaseField,
-  ],
   parameters: z.strictObject({ from: KeyPatternParameter, to: KeyPatternParameter, database: RedisDatabaseParameter }),
   async plan(context, { from, to, database: wanted }) {
     const database = resolveRedisDatabase(context.profile, wanted);

@@ -11,7 +11,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type ActStep, type StepContext, type VerifyStep } from '../../engine/runbook.ts';
-import { concludeWith, choiceField, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { isNonRetryableError, SLOT_MOVE_POLL_INTERVAL_MS, SLOT_MOVE_STALL_TIMEOUT_MS } from '../slots/move.ts';
 import { LARGE_KEY_POLICIES } from '../move-slots/move-slots.ts';
 import { chooseSlotRepair, type SlotRepair } from './diagnosis.ts';
@@ -36,11 +36,12 @@ import { withRaisedNodeTimeout, withNodeTimeoutCleanup } from '../large-keys/nod
 import { reportDoubtfulSlots, reportSkippedSlots, SKIPPED_SLOTS_JOURNAL_KEY } from '../slots/steps.ts';
 import { receiversAllowedToEvict } from '../slots/safety/evicting.ts';
 import { createKeyRescue, type RescueKeys } from '../slots/safety/rescue-keys.ts';
-import { LOSING_COPY_FIELD, LosingCopyParameter, planRescue, rescueChecks, rescueSteps } from '../../copies/rescue.ts';
+import { LosingCopyParameter, planRescue, rescueChecks, rescueSteps } from '../../copies/rescue.ts';
 import { receiverMemoryCheck, slotReceiverClientImpact } from '../slots/safety/checks.ts';
 import { moveStrayKeysToOwner } from './adopt-strays.ts';
 import { moveSlotsWithDefinitions } from '../slots/safety/carry-definitions.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -56,17 +57,11 @@ export const redisRepairSlotsRunbook = defineRunbook({
   needs: { redisCommands: ['CLUSTER SETSLOT'], noOperatorOn: ['redis'] },
   intends: () => ['removes-keys', 'reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../slots', '../parity', '../../copies'),
-  fields: [
-    choiceField('strays', 'leave', STRAYS),
-    { ...field('owner', 'redis-primary'), rare: true },
-    { ...choiceField('large', 'stay', LARGE_KEY_POLICIES), rare: true },
-    { ...LOSING_COPY_FIELD, rare: true },
-  ],
   parameters: z.strictObject({
     strays: z.enum(STRAYS).default('leave'),
-    owner: z.string().default(''),
-    large: z.enum(LARGE_KEY_POLICIES).default('stay'),
-    losingCopy: LosingCopyParameter,
+    owner: parameter(z.string().default(''), { kind: 'redis-primary', rare: true }),
+    large: parameter(z.enum(LARGE_KEY_POLICIES).default('stay'), { rare: true }),
+    losingCopy: parameter(LosingCopyParameter, { rare: true }),
   }),
   async plan(context, { strays, owner, large, losingCopy }) {
     const reading = await clusterReading(context);

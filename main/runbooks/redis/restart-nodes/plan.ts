@@ -25,13 +25,14 @@ import type { PlannedNodeRestart, RollingRestartPlanData, ExpectedNodeSetting } 
 import { LosingCopyParameter, planRescue } from '../../copies/rescue.ts';
 import { readRedisCopy } from '../../copies/server-copy.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
 const SETTING = /^([a-z][a-z0-9_-]*)(?:\s*=\s*|\s+)(\S.*)$/i;
 
 export const RestartNodesParameters = z.strictObject({
-  nodes: z.string().optional(),
+  nodes: parameter(z.string().optional(), { kind: 'redis-nodes' }),
   setting: z.string().trim().regex(SETTING, 'tcp-backlog 1024').optional(),
   version: z
     .string()
@@ -40,7 +41,7 @@ export const RestartNodesParameters = z.strictObject({
     .optional(),
   by: RestartMethod,
   impact: ClientImpactPolicy,
-  losingCopy: LosingCopyParameter,
+  losingCopy: parameter(LosingCopyParameter, { rare: true }),
 });
 
 export async function planRestartNodes(

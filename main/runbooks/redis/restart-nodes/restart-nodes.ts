@@ -10,13 +10,8 @@ import { numericInfoField, parseInfo } from '../../../servers/redis/reading/pars
 import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
-import {
-  RESTART_METHOD_FIELD,
-  automatedRestartStep,
-  toleratePodStartupErrors,
-  failIfServerExits,
-} from '../../restarts/own-restart.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
+import { automatedRestartStep, toleratePodStartupErrors, failIfServerExits } from '../../restarts/own-restart.ts';
 import { readRedisProcessInfo } from '../../restarts/server-facts.ts';
 import { verifyNodesAgreeStep, verifySentinelsAgreeStep } from '../agreement/agreement.ts';
 import { readNodeSetting, formatSettingValue } from '../configure/plan.ts';
@@ -24,10 +19,10 @@ import { checkMembershipStable, type ServerName } from '../nodes/meeting.ts';
 import { checkReplicationLink } from '../nodes/following.ts';
 import { preRestartFailoverSteps } from './hand-over.ts';
 import { matchesExpectedSetting, RestartNodesParameters, planRestartNodes } from './plan.ts';
-import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedSideEffects } from '../parity/findings.ts';
 import { configSurvivedRestartCheck, restartClientImpact } from './impact.ts';
 import type { PlannedNodeRestart, RollingRestartPlanData, ExpectedNodeSetting } from './restart-data.ts';
-import { LOSING_COPY_FIELD, rescueChecks, rescueSteps } from '../../copies/rescue.ts';
+import { rescueChecks, rescueSteps } from '../../copies/rescue.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
@@ -54,14 +49,6 @@ export const redisRestartNodesRunbook = defineRunbook({
     '../../restarts',
     '../../copies',
   ),
-  fields: [
-    field('nodes', 'redis-nodes'),
-    field('setting', 'text'),
-    field('version', 'text'),
-    RESTART_METHOD_FIELD,
-    CLIENT_IMPACT_FIELD,
-    { ...LOSING_COPY_FIELD, rare: true },
-  ],
   parameters: RestartNodesParameters,
   plan: planRestartNodes,
   steps: (data: RollingRestartPlanData): readonly Step[] => [

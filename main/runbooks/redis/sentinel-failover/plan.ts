@@ -23,6 +23,7 @@ import {
 import { promotionFindings } from './promotion.ts';
 import { copyText, readRedisCopy } from '../../copies/server-copy.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -51,9 +52,9 @@ export interface SentinelFailoverPlanData extends WithClientImpactPolicy, WithSi
 }
 
 export const SentinelFailoverParameters = z.strictObject({
-  mode: z.enum(SENTINEL_FAILOVER_MODES).default('plain'),
+  mode: parameter(z.enum(SENTINEL_FAILOVER_MODES).default('plain'), { words: 'sentinelMode' }),
   impact: ClientImpactPolicy,
-  silent: SilentAnswer,
+  silent: parameter(SilentAnswer, { initial: 'unknown', when: { name: 'mode', in: ['force'] }, rare: true }),
 });
 
 /** A primary that is lost cannot be compared with. */

@@ -11,7 +11,7 @@ import { redisOf } from '../../../steps/shared-reading.ts';
 import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
-import { concludeWith, choiceField, majorityOf, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { concludeWith, majorityOf, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import { recordStepDurationMs, startWriteProbe, type WriteProbe } from '../../write-probe.ts';
 import { verifySentinelsAgreeStep } from '../agreement/agreement.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
@@ -21,15 +21,14 @@ import { canKeepDeadline, openExpiringConnection, type ExpiringConnection } from
 import { pausePrimaryWrites, FAILOVER_WRITE_PAUSE_MS, type PrimaryWritePause } from './hold-writes.ts';
 import {
   sentinelReportedPrimaries,
-  SENTINEL_FAILOVER_MODES,
   SentinelFailoverParameters,
   planSentinelFailover,
   serverByAnnouncedAddress,
   type SentinelFailoverPlanData,
 } from './plan.ts';
 import { openProbeClient, writeProbeCounter } from '../failover/probe.ts';
-import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
-import { SILENT_FIELD, silentServerChecks } from '../../silent-servers/silent-servers.ts';
+import { acceptedSideEffects } from '../parity/findings.ts';
+import { silentServerChecks } from '../../silent-servers/silent-servers.ts';
 import type en from './en.json';
 import type failoverEn from '../failover/en.json';
 
@@ -55,11 +54,6 @@ export const redisSentinelFailoverRunbook = defineRunbook({
     '../../copies',
     '../../silent-servers',
   ),
-  fields: [
-    choiceField('mode', 'plain', SENTINEL_FAILOVER_MODES, { words: 'sentinelMode' }),
-    CLIENT_IMPACT_FIELD,
-    { ...SILENT_FIELD, when: { name: 'mode', in: ['force'] } },
-  ],
   parameters: SentinelFailoverParameters,
   plan: planSentinelFailover,
   steps: (data: SentinelFailoverPlanData): readonly Step[] => [

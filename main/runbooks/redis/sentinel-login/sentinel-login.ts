@@ -31,7 +31,6 @@ export const redisSentinelLoginRunbook = defineRunbook({
   needs: { noOperatorOn: ['redis'], healsRedis: true },
   intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname),
-  fields: [],
   parameters: z.strictObject({}),
   async plan(context) {
     const group = await sentinelGroup(context);

@@ -10,7 +10,7 @@ import { unjoinedNodeId } from '../../../servers/redis/redis-access.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
 import type { PlanDraft, Reading } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, choiceField, field, majorityOf, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { concludeWith, majorityOf, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { serverAddressSchema } from '../../server-address.ts';
@@ -23,6 +23,7 @@ import {
 } from './watched.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -38,12 +39,12 @@ interface MonitorData extends SentinelMonitorConfig {
 
 const Parameters = z.strictObject({
   action: z.enum(ACTIONS).default('start'),
+  address: serverAddressSchema(6379).optional(),
   master: z
     .string()
     .regex(/^[\w.-]{1,200}$/, 'mymaster')
     .optional(),
-  address: serverAddressSchema(6379).optional(),
-  quorum: numberParameterSchema(z.number().int().min(1)).optional(),
+  quorum: parameter(numberParameterSchema(z.number().int().min(1)).optional(), { kind: 'text' }),
 });
 
 export const redisSentinelMonitorRunbook = defineRunbook({
@@ -53,12 +54,6 @@ export const redisSentinelMonitorRunbook = defineRunbook({
   needs: { noOperatorOn: ['redis'] },
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '../sentinels'),
-  fields: [
-    choiceField('action', 'start', ACTIONS, { hasHelp: false }),
-    field('address', 'text'),
-    field('master', 'text'),
-    field('quorum', 'text'),
-  ],
   parameters: Parameters,
   plan,
   steps: (data: MonitorData): readonly Step[] => [

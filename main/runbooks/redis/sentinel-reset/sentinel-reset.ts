@@ -28,13 +28,13 @@ import {
   sentinelGroup,
 } from '../sentinels/group.ts';
 import {
-  SILENT_FIELD,
   SilentAnswer,
   silentServerChecks,
   withSilentServers,
   type WithSilentServers,
 } from '../../silent-servers/silent-servers.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -45,7 +45,7 @@ interface ResetData extends WithSilentServers {
   readonly replicas: number;
 }
 
-const Parameters = z.strictObject({ silent: SilentAnswer });
+const Parameters = z.strictObject({ silent: parameter(SilentAnswer, { initial: 'unknown', rare: true }) });
 /** Replicas are found by the INFO of the primary, every ten seconds; Sentinels by their greetings, every two. */
 const FOUND_MS = 60_000;
 
@@ -55,7 +55,6 @@ export const redisSentinelResetRunbook = defineRunbook({
   effect: 'write',
   needs: { healsRedis: true },
   texts: wordsIn(import.meta.dirname, '../sentinels', '../../silent-servers'),
-  fields: [SILENT_FIELD],
   parameters: Parameters,
   plan,
   steps: (data: ResetData): readonly Step[] => [

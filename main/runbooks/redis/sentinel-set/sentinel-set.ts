@@ -14,7 +14,7 @@ import { redisOf } from '../../../steps/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import {
@@ -26,6 +26,7 @@ import {
 } from '../sentinels/group.ts';
 import { numberParameterSchema } from '../../../../shared/input/number-parameter.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
@@ -43,8 +44,8 @@ interface SetData {
 }
 
 const Parameters = z.strictObject({
-  option: z.enum(OPTIONS),
-  value: numberParameterSchema(z.number().int().min(1).max(2_000_000_000)),
+  option: parameter(z.enum(OPTIONS), { initial: 'down-after-milliseconds' }),
+  value: parameter(numberParameterSchema(z.number().int().min(1).max(2_000_000_000)), { kind: 'text' }),
 });
 
 export const redisSentinelSetRunbook = defineRunbook({
@@ -53,10 +54,6 @@ export const redisSentinelSetRunbook = defineRunbook({
   effect: 'write',
   needs: { noOperatorOn: ['redis'] },
   texts: wordsIn(import.meta.dirname, '../sentinels'),
-  fields: [
-    { ...choiceField('option', 'down-after-milliseconds', OPTIONS), required: true },
-    { ...field('value', 'text'), required: true },
-  ],
   parameters: Parameters,
   plan,
   steps: (data: SetData): readonly Step[] => [

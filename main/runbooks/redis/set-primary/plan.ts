@@ -39,14 +39,15 @@ import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findi
 import { compareNodeConfigs, defineClientImpactCheck, overfullReplicaFindings } from '../parity/parity.ts';
 import { readStartOrigins, startCommandWarnings, type StartOrigins } from '../nodes/lasting-change.ts';
 import type en from './en.json';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en>();
 
 export const SetPrimaryParameters = z.strictObject({
   primary: serverAddressSchema(6379, 'primary'),
-  replicas: serverAddressListSchema('6379', 'replicas').default([]),
+  replicas: parameter(serverAddressListSchema('6379', 'replicas').default([]), { kind: 'list' }),
   losingCopy: LosingCopyParameter,
-  silent: SilentAnswer,
+  silent: parameter(SilentAnswer, { initial: 'unknown', rare: true }),
   impact: ClientImpactPolicy,
 });
 

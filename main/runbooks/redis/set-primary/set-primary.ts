@@ -10,7 +10,7 @@ import { nullIfUnreadable } from '../../engine/harm/sample.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, field, wordsIn } from '../../parts.ts';
+import { concludeWith, wordsIn } from '../../parts.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { rewriteServerConfig } from '../nodes/rewrite-config.ts';
@@ -23,12 +23,12 @@ import {
 import { sentinelGroup } from '../sentinels/group.ts';
 import { isReplicationLoginValid, toReplicationLogin } from '../../../servers/redis/acl/node-logins.ts';
 import { isHistoryWithin } from '../../../servers/redis/health/history.ts';
-import { LOSING_COPY_FIELD, rescueChecks, rescueSteps } from '../../copies/rescue.ts';
-import { SILENT_FIELD, silentServerChecks } from '../../silent-servers/silent-servers.ts';
+import { rescueChecks, rescueSteps } from '../../copies/rescue.ts';
+import { silentServerChecks } from '../../silent-servers/silent-servers.ts';
 import { commandsUnknownToNode } from '../parity/compare-access.ts';
 import { readNodeConfigSnapshot } from '../parity/node-traits.ts';
 import { endWriteStops, stopWritesStep } from './stop-writes.ts';
-import { CLIENT_IMPACT_FIELD, acceptedSideEffects } from '../parity/findings.ts';
+import { acceptedSideEffects } from '../parity/findings.ts';
 import { reportStartOrigins } from '../nodes/lasting-change.ts';
 import type en from './en.json';
 import {
@@ -55,13 +55,6 @@ export const redisSetPrimaryRunbook = defineRunbook({
   ],
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity', '../../copies', '../../silent-servers'),
-  fields: [
-    { ...field('primary', 'text'), required: true },
-    field('replicas', 'list'),
-    LOSING_COPY_FIELD,
-    SILENT_FIELD,
-    CLIENT_IMPACT_FIELD,
-  ],
   parameters: SetPrimaryParameters,
   plan: planSetPrimary,
   steps: (data: SetPrimaryPlanData): readonly Step[] => [

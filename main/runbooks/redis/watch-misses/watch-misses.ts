@@ -14,9 +14,9 @@ import { hitsAndMissesBetween } from '../../../servers/redis/traffic/own-traffic
 import { parseInfo, type RedisInfo } from '../../../servers/redis/reading/parse-info.ts';
 import type { KeyspaceEvent, KeyspaceSubscription, OnKeyspaceEvent } from '../../../servers/redis/redis-access.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
-import { concludeWith, field, wordsIn, DurationParameter } from '../../parts.ts';
+import { concludeWith, wordsIn, DurationParameter } from '../../parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
-import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
+import { RedisDatabaseParameter, type WithRedisDatabase } from '../matching-keys/database.ts';
 import { keyOwnersReachableCheck } from '../matching-keys/parts.ts';
 import type en from './en.json';
 
@@ -44,9 +44,8 @@ export const redisWatchMissesRunbook = defineRunbook({
   area: 'redis',
   effect: 'write',
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [{ ...field('for', 'text'), initial: '30 s' }, redisDatabaseField],
   parameters: z.strictObject({
-    for: DurationParameter.refine((ms) => ms <= LONGEST_MS, 'schema.ten-minutes').default(30_000),
+    for: DurationParameter.refine((ms) => ms <= LONGEST_MS, 'schema.ten-minutes').prefault('30 s'),
     database: RedisDatabaseParameter,
   }),
   async plan(context, { for: forMs, database: wanted }) {

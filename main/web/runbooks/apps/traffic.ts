@@ -1,13 +1,11 @@
 // The steps that take an application server out of service and put it back. Each act asks again what its check asked: minutes may
 // have passed, or another console goes on with the run.
 
-import type { ParameterField } from '../../../../shared/model/run.ts';
 import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
 import { readAppServers, readAppServerHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from '../../../runbooks/engine/runbook.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { field } from '../../../runbooks/parts.ts';
 import {
   isUpstreamDrained,
   nginxDrainCommands,
@@ -19,9 +17,6 @@ import {
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
-
-export const APP_INSTANCE_FIELD: ParameterField = { ...field('instance', 'app-instance', false), required: true };
-export const DRAIN_TIMEOUT_FIELD: ParameterField = { ...field('wait', 'text'), initial: '30 s', rare: true };
 
 export const APP_POLL_INTERVAL_MS = 100;
 /** nginx returns from a reload before its old workers have stopped taking requests. */

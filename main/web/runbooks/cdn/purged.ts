@@ -4,10 +4,11 @@ import { z } from 'zod';
 import type { WebsiteConfig } from '../../../../shared/model/places/site.ts';
 import { isUrlOnSite } from '../../../fleet/profiles/site-of.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { field } from '../../../runbooks/parts.ts';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
 
-export const PURGE_PATHS_FIELD = field('paths', 'list');
-export const CachePurgeParameters = z.strictObject({ paths: z.string().max(100_000).default('') });
+export const CachePurgeParameters = z.strictObject({
+  paths: parameter(z.string().max(100_000).default(''), { kind: 'list' }),
+});
 
 export interface CachePurgeTarget {
   /** Null: on every host of the site. */

@@ -30,11 +30,9 @@ const LAYOUTS: Readonly<Record<string, typeof RestoreFields>> = {
 };
 
 /** The plan beside a daily form explains each choice, so its fields need no help. */
-function dailyField(field: ParameterField, shown: readonly string[], initial: RunbookFormValues = {}): ParameterField {
+function dailyField(field: ParameterField, initial: RunbookFormValues = {}): ParameterField {
   const { help: _help, ...bare } = field;
-  return shown.includes(field.name)
-    ? bare
-    : { ...field, rare: true, ...(field.name in initial && { initial: initial[field.name]! }) };
+  return field.rare ? { ...field, ...(field.name in initial && { initial: initial[field.name]! }) } : bare;
 }
 
 /** The field whose value is what is wrong, if it is on the form. */
@@ -59,7 +57,7 @@ export function RunbookFieldList({
   const t = useWords(en);
   const daily = origin === 'code' ? DAILY_FORMS[id] : undefined;
   const Layout = daily && LAYOUTS[id];
-  const fields = daily ? declared.map((field) => dailyField(field, daily.shown, daily.initial?.(values))) : declared;
+  const fields = daily ? declared.map((field) => dailyField(field, daily.initial?.(values))) : declared;
   // What the address set is not folded away. No field moves under the reader's hands.
   const [preset] = useState(() => new Set(changedAdvancedFields(fields, values).map(({ name }) => name)));
   const changed = changedAdvancedFields(fields, values).filter(({ name }) => !preset.has(name)).length;

@@ -1,9 +1,8 @@
-// The forms that people fill in every day: which fields they show, in which order, and what they begin with. All others are under More options.
+// The forms that people fill in every day. Their plans explain each choice, and the window begins them with more than a command does.
 
 import type { RunbookFormValues } from './form.ts';
 
 interface DailyForm {
-  readonly shown: readonly string[];
   /** Only the window has these defaults. `asked` is what the address says. */
   initial?(asked: RunbookFormValues): RunbookFormValues;
   /** What follows from the reader's entries, for fields that they left alone. */
@@ -11,9 +10,8 @@ interface DailyForm {
 }
 
 export const DAILY_FORMS: Readonly<Record<string, DailyForm>> = {
-  'backup.take': { shown: ['what', 'store'] },
+  'backup.take': {},
   'backup.restore': {
-    shown: ['set', 'until', 'what', 'collections', 'redisKeys', 'mode', 'redisConflict'],
     initial: (asked) => (asked['until'] || asked['redisUntil'] ? {} : { set: 'newest' }),
     // Ticking a collection must not bring back every deleted Redis key with it.
     implied(entered, asked) {
@@ -21,10 +19,9 @@ export const DAILY_FORMS: Readonly<Record<string, DailyForm>> = {
       return entered['collections'] && what === 'usual' && !redisKeys && !redisUntil ? { what: 'mongo' } : {};
     },
   },
-  'backup.drill': { shown: ['set'], initial: () => ({ set: 'newest' }) },
-  'mongo.failover': { shown: ['successor'] },
+  'backup.drill': { initial: () => ({ set: 'newest' }) },
+  'mongo.failover': {},
   'mongo.reindex': {
-    shown: ['namespace', 'index'],
     initial: (asked) => (asked['index'] ? {} : { skipUnguarded: 'true' }),
   },
 };

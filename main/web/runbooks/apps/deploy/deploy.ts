@@ -6,13 +6,14 @@ import { type KeyAfter, someOf, textsOf } from '../../../../../shared/text.ts';
 import { readAppServers, APP_VERSION_PATTERN } from '../../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../../kit/app-error.ts';
 import { defineRunbook, type CheckStep, type Step, type VerifyStep } from '../../../../runbooks/engine/runbook.ts';
-import { concludeWith, DurationUpToFiveMinutes, field, wordsIn } from '../../../../runbooks/parts.ts';
+import { concludeWith, DurationUpToFiveMinutes, wordsIn } from '../../../../runbooks/parts.ts';
 import { check } from '../../../../steps/make-steps.ts';
 import { isUpstreamDrained, nginxLocks, requireNginxAppTier, findUpstreamServer } from '../nginx.ts';
-import { nginxCheck, otherAppsServingCheck, DRAIN_TIMEOUT_FIELD } from '../traffic.ts';
+import { nginxCheck, otherAppsServingCheck } from '../traffic.ts';
 import { checkDeployedVersion, deploymentSteps, type DeployPlanData } from './one-server.ts';
 import type en from './en.json';
 import type appsEn from '../en.json';
+import { parameter } from '../../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof appsEn>();
 
@@ -24,15 +25,10 @@ export const appsDeployRunbook = defineRunbook({
   needsApps: true,
   guided: true, // where a server has no address that deploys it, somebody has to be there
   texts: wordsIn(import.meta.dirname, '..'),
-  fields: [
-    { ...field('version', 'text'), required: true },
-    { ...field('within', 'text'), initial: '30 s' },
-    DRAIN_TIMEOUT_FIELD,
-  ],
   parameters: z.strictObject({
     version: z.string().trim().regex(APP_VERSION_PATTERN, 'schema.version'),
-    within: DurationUpToFiveMinutes.default(30_000),
-    wait: DurationUpToFiveMinutes.default(30_000),
+    within: DurationUpToFiveMinutes.prefault('30 s'),
+    wait: parameter(DurationUpToFiveMinutes.prefault('30 s'), { rare: true }),
   }),
   async plan(context, { version, within: withinMs, wait: waitMs }) {
     const tier = requireNginxAppTier(context);

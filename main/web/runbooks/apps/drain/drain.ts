@@ -13,16 +13,15 @@ import {
   type NginxUpstreamServer,
 } from '../nginx.ts';
 import {
-  APP_INSTANCE_FIELD,
   nginxCheck,
   otherAppsServingCheck,
   waitForAppIdleStep,
   drainOrUndrainStep,
   verifyDrainStateStep,
-  DRAIN_TIMEOUT_FIELD,
 } from '../traffic.ts';
 import type en from './en.json';
 import type appsEn from '../en.json';
+import { parameter } from '../../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof appsEn>();
 
@@ -40,8 +39,10 @@ export const appsDrainRunbook = defineRunbook({
   needs: { ofPlan: (data: DrainData) => ({ locks: nginxLocks(data) }) },
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..'),
-  fields: [APP_INSTANCE_FIELD, DRAIN_TIMEOUT_FIELD],
-  parameters: z.strictObject({ instance: z.string(), wait: DurationUpToFiveMinutes.default(30_000) }),
+  parameters: z.strictObject({
+    instance: parameter(z.string(), { kind: 'app-instance' }),
+    wait: parameter(DurationUpToFiveMinutes.prefault('30 s'), { rare: true }),
+  }),
   async plan(context, { instance: name, wait: waitMs }) {
     const tier = requireNginxAppTier(context);
     const app = findUpstreamServer(tier, name);

@@ -2,7 +2,6 @@
 // of the profile alone, with a second person's approval, within limits, and with guard rails that cannot be switched off.
 
 import { z } from 'zod';
-import type { ParameterField } from '../../../../../shared/model/run.ts';
 import { loadStageForUsers, type LoadAbortLimits } from '../../../../../shared/model/apps/load.ts';
 import { someOf, textsOf, wordingToText, type Text } from '../../../../../shared/text.ts';
 import { readAppServerHealth } from '../../../../fleet/areas/apps/read-apps.ts';
@@ -19,11 +18,12 @@ import {
   type StepContext,
 } from '../../../../runbooks/engine/runbook.ts';
 import type { PlanDraft, Reading } from '../../../../steps/step.ts';
-import { concludeWith, DurationUpToFiveMinutes, field, wordsIn } from '../../../../runbooks/parts.ts';
+import { concludeWith, DurationUpToFiveMinutes, wordsIn } from '../../../../runbooks/parts.ts';
 import { check, journalledAct } from '../../../../steps/make-steps.ts';
 import { numberParameterSchema } from '../../../../../shared/input/number-parameter.ts';
 import type en from './en.json';
 import type appsEn from '../en.json';
+import { parameter } from '../../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof appsEn>();
 
@@ -45,21 +45,15 @@ const Paths = z
     'schema.paths',
   );
 
-/** The soak test has these, too. */
-export const LOAD_FIELDS: readonly ParameterField[] = [
-  { ...field('paths', 'list'), initial: '/' },
-  { ...field('p95Ms', 'number', false), initial: '1000', rare: true },
-  { ...field('errorPercent', 'number', false), initial: '1', rare: true },
-];
 export const LOAD_PARAMETERS = {
-  paths: Paths.default(['/']),
-  p95Ms: numberParameterSchema(z.number().min(1).max(4000), 'ms').default(1000),
-  errorPercent: numberParameterSchema(z.number().min(0).max(5), '%').default(1),
+  paths: parameter(Paths.prefault('/'), { kind: 'list' }),
+  p95Ms: parameter(numberParameterSchema(z.number().min(1).max(4000), 'ms').default(1000), { rare: true }),
+  errorPercent: parameter(numberParameterSchema(z.number().min(0).max(5), '%').default(1), { rare: true }),
 };
 
 const Parameters = z.strictObject({
-  users: stagesParameter(50_000, 'schema.users').default([1000]),
-  each: DurationUpToFiveMinutes.default(30_000),
+  users: parameter(stagesParameter(50_000, 'schema.users').prefault('1000'), { kind: 'list' }),
+  each: DurationUpToFiveMinutes.prefault('30 s'),
   ...LOAD_PARAMETERS,
 });
 
@@ -71,11 +65,6 @@ export const appsLoadTestRunbook = defineRunbook({
   asksApproval: true,
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..'),
-  fields: [
-    { ...field('users', 'list'), initial: '1000' },
-    { ...field('each', 'text'), initial: '30 s' },
-    ...LOAD_FIELDS,
-  ],
   parameters: Parameters,
   plan: async (context, parameters) => planLoad(context, parameters),
   steps: (data: LoadData): readonly Step[] => [

@@ -9,8 +9,8 @@ import { appError } from '../../../../kit/app-error.ts';
 import { appsReading, requireAppServers } from '../../../../runbooks/readings/app-servers.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../../runbooks/engine/runbook.ts';
 import { check, journalledAct } from '../../../../steps/make-steps.ts';
-import { concludeWith, DurationParameter, field, wordsIn } from '../../../../runbooks/parts.ts';
-import { LOAD_FIELDS, LOAD_PARAMETERS, loadChecks, planLoad, sendLoad, type LoadData } from '../load/load.ts';
+import { concludeWith, DurationParameter, wordsIn } from '../../../../runbooks/parts.ts';
+import { LOAD_PARAMETERS, loadChecks, planLoad, sendLoad, type LoadData } from '../load/load.ts';
 import { doubtAboutSamples, memoryTrendOf } from './memory-trend.ts';
 import type en from './en.json';
 
@@ -31,14 +31,9 @@ export const appsSoakRunbook = defineRunbook({
   asksApproval: true,
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..', '../load'),
-  fields: [
-    { ...field('users', 'number'), initial: '1000' },
-    { ...field('for', 'text'), initial: '1 h' },
-    ...LOAD_FIELDS,
-  ],
   parameters: z.strictObject({
     users: numberParameterSchema(z.number().int().min(10).max(50_000)).default(1000),
-    for: DurationParameter.refine((ms) => ms <= LONGEST_MS, 'schema.twelve-hours').default(3_600_000),
+    for: DurationParameter.refine((ms) => ms <= LONGEST_MS, 'schema.twelve-hours').prefault('1 h'),
     ...LOAD_PARAMETERS,
   }),
   async plan(context, { users, for: each, ...rest }) {

@@ -14,9 +14,10 @@ import {
   type NginxAppTier,
   type NginxUpstreamServer,
 } from '../nginx.ts';
-import { APP_INSTANCE_FIELD, nginxCheck, drainOrUndrainStep, verifyDrainStateStep } from '../traffic.ts';
+import { nginxCheck, drainOrUndrainStep, verifyDrainStateStep } from '../traffic.ts';
 import type en from './en.json';
 import type appsEn from '../en.json';
+import { parameter } from '../../../../../shared/input/parameter-form.ts';
 
 const text = textsOf<typeof en & typeof appsEn>();
 
@@ -33,8 +34,7 @@ export const appsUndrainRunbook = defineRunbook({
   needs: { ofPlan: (data: UndrainData) => ({ locks: nginxLocks(data) }) },
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..'),
-  fields: [APP_INSTANCE_FIELD],
-  parameters: z.strictObject({ instance: z.string() }),
+  parameters: z.strictObject({ instance: parameter(z.string(), { kind: 'app-instance' }) }),
   async plan(context, { instance: name }) {
     const tier = requireNginxAppTier(context);
     const app = findUpstreamServer(tier, name);

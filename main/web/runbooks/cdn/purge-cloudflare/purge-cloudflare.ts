@@ -11,7 +11,7 @@ import {
 } from '../../../../runbooks/engine/runbook.ts';
 import { check } from '../../../../steps/make-steps.ts';
 import { concludeWith, wordsIn } from '../../../../runbooks/parts.ts';
-import { PURGE_PATHS_FIELD, parseCachePurgeTargets, CachePurgeParameters } from '../purged.ts';
+import { parseCachePurgeTargets, CachePurgeParameters } from '../purged.ts';
 import { cloudflarePurgeBatches, isUnsupportedPurgeWildcard, type CloudflarePurgeBatch } from './batches.ts';
 import { journalKey } from '../../../../../shared/model/runs/journal-key.ts';
 import type en from './en.json';
@@ -44,7 +44,6 @@ export const cdnPurgeCloudflareRunbook = defineRunbook({
   needs: { ofPlan: ({ zone }: PurgeData) => ({ locks: [`cloudflare.${zone}`] }) },
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..'),
-  fields: [PURGE_PATHS_FIELD],
   parameters: CachePurgeParameters,
   async plan({ profile }, { paths }) {
     const site = requireProfileSite(profile);

@@ -9,7 +9,7 @@ import { appError } from '../../../../kit/app-error.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../../runbooks/engine/runbook.ts';
 import { check, journalledAct } from '../../../../steps/make-steps.ts';
 import { concludeWith, wordsIn } from '../../../../runbooks/parts.ts';
-import { PURGE_PATHS_FIELD, parseCachePurgeTargets, CachePurgeParameters } from '../purged.ts';
+import { parseCachePurgeTargets, CachePurgeParameters } from '../purged.ts';
 import { listNginxCacheFiles, matchesPurgePattern, type NginxCacheFile } from './cache-files.ts';
 import { journalKey } from '../../../../../shared/model/runs/journal-key.ts';
 import type en from './en.json';
@@ -53,7 +53,6 @@ export const cdnPurgeNginxRunbook = defineRunbook({
   needs: { ofPlan: ({ folder }: PurgeData) => ({ locks: [`nginx-cache.${hash('sha256', folder).slice(0, 12)}`] }) },
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..'),
-  fields: [PURGE_PATHS_FIELD],
   parameters: CachePurgeParameters,
   async plan(context, parameters) {
     const folder = folderOf(context);

@@ -1,0 +1,67 @@
+// A parameter is declared once, in the schema of its runbook. Its form field, help and reference follow from that.
+
+import { z } from 'zod';
+import type { ParameterField } from '../model/run.ts';
+import { text, type Catalogue } from '../text.ts';
+
+/** What a schema cannot say. `initial` is only for a form that begins with another value than a command does. */
+export interface ParameterForm extends Partial<
+  Pick<ParameterField, 'kind' | 'required' | 'initial' | 'mayBeEmpty' | 'isMoment' | 'section' | 'rare' | 'when'>
+> {
+  /** The words of its choices are under `<words>.<value>`, and not under `choice.<name>.<value>`. */
+  readonly words?: string;
+}
+
+const forms = z.registry<ParameterForm>();
+
+/** Adds to what `schema` already says about its form. Without a `kind`, it is a choice, a boolean, a number or a text, as the schema is. */
+export function parameter<Schema extends z.ZodType>(schema: Schema, form: ParameterForm): Schema {
+  const own = schema.clone();
+  forms.add(own, { ...forms.get(schema), ...form });
+  return own;
+}
+
+/** The schema and those that it wraps, the outermost first. */
+function layersOf(schema: z.ZodType): readonly z.ZodType[] {
+  const { innerType, in: input } = schema.def as { readonly innerType?: z.ZodType; readonly in?: z.ZodType };
+  const inner = innerType ?? input;
+  return inner ? [schema, ...layersOf(inner)] : [schema];
+}
+
+function fieldOf(name: string, schema: z.ZodType, texts: Catalogue): ParameterField {
+  const layers = layersOf(schema);
+  const { words = `choice.${name}`, ...form }: ParameterForm = Object.assign(
+    {},
+    ...layers.map((each) => forms.get(each)).reverse(),
+  );
+  const base = layers.at(-1);
+  const values = base instanceof z.ZodEnum ? base.options.map(String) : [];
+  const isBoolean = values.length === 2 && values.includes('true');
+  const kind =
+    form.kind ??
+    (isBoolean ? 'boolean' : values.length > 0 ? 'choice' : base instanceof z.ZodNumber ? 'number' : 'text');
+  // A default is the value that a schema returns, which may not be how a person writes it. Such a schema has a `prefault`.
+  const given = layers.find((each) => each instanceof z.ZodDefault || each instanceof z.ZodPrefault)?.def.defaultValue;
+  const initial = typeof given === 'string' || (kind === 'number' && typeof given === 'number') ? String(given) : '';
+  return {
+    name,
+    label: text(`field.${name}`),
+    ...(Object.hasOwn(texts, `field.${name}.help`) && { help: text(`field.${name}.help`) }),
+    kind,
+    required: !schema.safeParse(undefined).success,
+    ...(initial !== '' && { initial }),
+    ...(kind === 'choice' && { choices: values.map((value) => ({ value, label: text(`${words}.${value}`) })) }),
+    ...form,
+  };
+}
+
+/** The fields are in the order of the schema. Their words are `field.<name>` and, if there is one, `field.<name>.help`. */
+export function fieldsOf(parameters: z.ZodType, texts: Catalogue): readonly ParameterField[] {
+  const { shape } = layersOf(parameters).at(-1) as z.ZodObject;
+  return Object.entries(shape).map(([name, schema]) => fieldOf(name, schema, texts));
+}
+
+/** A heading of the form. Its words are under `section.<name>`. */
+export function formSection(position: number, name: string): NonNullable<ParameterField['section']> {
+  return { position, title: text(`section.${name}`) };
+}
