@@ -191,7 +191,6 @@ async function runBeside(
     area: target.mongo ? 'mongo' : 'redis',
     effect: 'write',
     texts: { en: { title: 'Beside', summary: 'A test' } },
-    fields: [],
     parameters: z.object({}),
     plan: async () => ({ title, changes: [], warnings: [], wayBack: null, data: {} }),
     steps: () => [journalledAct('acted', { id: 'act', title, cancellable: false, act })],

@@ -24,7 +24,6 @@ function fillingRunbook(filler: string, told: string[]) {
     area: 'redis',
     effect: 'write',
     texts: { en: { title: 'Fill', summary: 's', act: 'Act' } },
-    fields: [],
     parameters: z.strictObject({}),
     plan: async () => ({ title: text('title'), changes: [], warnings: [], wayBack: null, data: {} }),
     steps: () => [
