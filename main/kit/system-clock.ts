@@ -1,4 +1,4 @@
-// The real clock. Only composition roots import it; everything else takes a Clock.
+// The real clocks. Only composition roots import the time of day; everything else takes a Clock.
 
 import type { Clock } from '../../shared/clock.ts';
 
@@ -51,3 +51,6 @@ export const systemClock: Clock = {
       else signal?.addEventListener('abort', giveUp, { once: true });
     }),
 };
+
+/** For waits on real processes. It does not jump when the time of day is set. */
+export const monotonicClock: Pick<Clock, 'now' | 'sleep'> = { now: () => performance.now(), sleep: systemClock.sleep };

@@ -4,7 +4,6 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import type { Log } from '../../kit/log.ts';
 import { replaceRegularFile } from '../../kit/files/plain-file.ts';
@@ -12,6 +11,8 @@ import { mayProcessBeAlive, ownProcessIdentity, ProcessIdentity } from '../../ki
 import { appError } from '../../kit/app-error.ts';
 import { removePath } from '../../kit/platform/files.ts';
 import { machineName } from '../../kit/platform/process-table.ts';
+import { waitUntil } from '../../../shared/errors/retry.ts';
+import { monotonicClock } from '../../kit/system-clock.ts';
 
 const LOOK_EVERY_MS = 500;
 const ANSWERS_WITHIN_MS = 10_000;
@@ -81,9 +82,12 @@ async function askOne(folder: string): Promise<ConsoleLoginUrl | null> {
   const id = randomUUID();
   await writeFile(join(folder, id + ASKED), '', { mode: 0o600 });
   const answer = join(folder, id + ANSWER);
-  for (const untilMs = performance.now() + ANSWERS_WITHIN_MS; performance.now() < untilMs; await delay(100)) {
-    const address = await readFile(answer, 'utf8').catch(() => null); // not yet
-    if (address === null) continue;
+  const address = await waitUntil(() => readFile(answer, 'utf8').catch(() => null), {
+    clock: monotonicClock,
+    withinMs: ANSWERS_WITHIN_MS,
+    pauseMs: 100,
+  });
+  if (address !== undefined) {
     await rm(answer);
     return { port: served.port, address };
   }

@@ -16,10 +16,11 @@ import type { DelegateCollectionDump } from '../mongo/copy/dump-mongo.ts';
 import { idRangeCoverage, splitIntoIdRanges } from '../mongo/copy/id-ranges.ts';
 import { readIdRange, type SegmentReadOptions } from '../mongo/copy/read-segments.ts';
 import { CollectionDroppedError, MongoSnapshotReader, type DumpSource } from '../mongo/copy/snapshots.ts';
-import { isPerItemMongoError, retryOnTransientError } from '../../servers/mongo/transient-errors.ts';
+import { afterTransientError, isPerItemMongoError } from '../../servers/mongo/transient-errors.ts';
 import { BACKUP_JOURNAL_SCHEMAS } from '../unfinished/journal.ts';
 import { decodeListedCollection, encodeListedCollection } from '../unfinished/kept-dump.ts';
 import { limits } from '../../../shared/limits.ts';
+import { retry } from '../../../shared/errors/retry.ts';
 
 /** A smaller collection is not worth a process. */
 const MIN_SHARED_BYTES = 1024 * 1024;
@@ -62,10 +63,9 @@ export function distributeMongoDump(
     for (const [index, found] of candidates.entries()) {
       const { size = 0, avgObjSize = 0 } = stats[index]!;
       if (Number(size) < MIN_SHARED_BYTES) continue;
-      const bounds = await retryOnTransientError(
+      const bounds = await retry(
         () => splitIntoIdRanges(source.client(), found, count),
-        source,
-        signal,
+        afterTransientError(signal, source),
       );
       boundsOf.set(stableCollectionKey(found), bounds);
       for (const range of idRangeCoverage([], bounds).gaps)

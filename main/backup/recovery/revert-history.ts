@@ -4,7 +4,7 @@ import type { InheritedOplogRange } from '../../../shared/backups/branches.ts';
 import { clusterTimeToMs, compareClusterTimes, minClusterTime } from '../../../shared/backups/moment.ts';
 import type { RedisPitrCoverage } from '../../../shared/model/redis-coverage.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
-import { retryReadAfterElection } from '../../servers/mongo/transient-errors.ts';
+import { afterTransientError } from '../../servers/mongo/transient-errors.ts';
 import { isContinuousBackupOn } from '../continuous/heartbeat.ts';
 import { canReadOplog, oldestOplogEntry } from '../mongo/oplog/find-entry.ts';
 import { openOplogSlice, type PlannedOplogSlice } from '../mongo/oplog/open-slice.ts';
@@ -24,6 +24,7 @@ import { CONTINUOUS_BACKUP_WAIT_MS, waitForContinuousBackup } from './until-save
 import type { OplogSlice } from '../../../shared/model/coverage.ts';
 import { mongoTimeMs } from '../../servers/mongo/clock.ts';
 import { redisClock } from '../../servers/redis/clock.ts';
+import { retry } from '../../../shared/errors/retry.ts';
 
 const SLICES_AT_ONCE = 8;
 
@@ -41,9 +42,9 @@ export async function planMongoRevertHistory(
 ): Promise<PlannedRevertHistory> {
   const client = mongo!.client();
   const coverage = await withOplogRolloverCheck(await readPartialMongoCoverage(backups, profile.id), mongo, clock);
-  const oldest = await retryReadAfterElection(
+  const oldest = await retry(
     async () => ((await canReadOplog(client)) ? (await oldestOplogEntry(client)).at : null),
-    signal,
+    afterTransientError(signal),
   );
   const continuesInOplog = ({ slices, to, sharedUpTo }: InheritedOplogRange): boolean => {
     const end = slices.at(-1)?.upTo ?? to;

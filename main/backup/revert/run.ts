@@ -3,7 +3,7 @@
 import { DATABASE_KINDS } from '../../../shared/backups/marks.ts';
 import type { UnrevertedSchemaChange, RevertCounts, RevertLedger } from '../../../shared/model/revert.ts';
 import type { TimelineDatabaseKind } from '../../../shared/model/timeline.ts';
-import { retryReadAfterElection } from '../../servers/mongo/transient-errors.ts';
+import { afterTransientError } from '../../servers/mongo/transient-errors.ts';
 import { keyFamilyPattern } from '../../servers/redis/keys/key-family.ts';
 import type { RunContext } from '../context.ts';
 import { createRateLimiter } from '../workers/pace.ts';
@@ -18,6 +18,7 @@ import { journalKey } from '../../../shared/model/runs/journal-key.ts';
 import { prepareDefinitions } from './redis/lost-definitions.ts';
 import { watchRedisRestarts } from './redis/restarts.ts';
 import type { RevertedQueue } from '../affected/reverted-queues.ts';
+import { retry } from '../../../shared/errors/retry.ts';
 
 const SUMMARY_AHEAD_MS = 3000;
 
@@ -95,7 +96,7 @@ async function apply<Value>(
   await skip(open.skipped());
   for (const each of definitions)
     await skip(
-      await retryReadAfterElection(() => beginCollectionRecreate(context.mongo!.client(), each, signal), signal),
+      await retry(() => beginCollectionRecreate(context.mongo!.client(), each, signal), afterTransientError(signal)),
     );
   const createDefinitions = database === 'redis' ? await prepareDefinitions(context, lost) : null;
 
@@ -145,7 +146,7 @@ async function apply<Value>(
 
   for (const each of definitions)
     await skip(
-      await retryReadAfterElection(() => finishCollectionRecreate(context.mongo!.client(), each, signal), signal),
+      await retry(() => finishCollectionRecreate(context.mongo!.client(), each, signal), afterTransientError(signal)),
     );
   if (createDefinitions) await skip(await createDefinitions());
   const isPartial =

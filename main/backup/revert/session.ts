@@ -7,7 +7,7 @@ import { AppError } from '../../../shared/errors.ts';
 import { splitCommaList } from '../../../shared/name-patterns.ts';
 import { namespaceOf } from '../../servers/mongo/collections/names.ts';
 import { withMongoErrors } from '../../servers/mongo/errors.ts';
-import { retryReadAfterElection } from '../../servers/mongo/transient-errors.ts';
+import { afterTransientError } from '../../servers/mongo/transient-errors.ts';
 import type { PreviewProgressCallback, ReplayContext } from '../context.ts';
 import {
   lazyReplayServer,
@@ -51,6 +51,7 @@ import {
   withWholeQueues,
   type RevertedQueue,
 } from '../affected/reverted-queues.ts';
+import { retry } from '../../../shared/errors/retry.ts';
 
 export interface RevertSession<Value> {
   readonly mistake: RevertChangeSet<Value>;
@@ -161,7 +162,7 @@ export async function withRevertSession<Result>(
     const definitions = await mapConcurrently(
       mistake.dropped,
       4,
-      (each) => retryReadAfterElection(() => planCollectionRecreate(client, each, signal), signal),
+      (each) => retry(() => planCollectionRecreate(client, each, signal), afterTransientError(signal)),
       signal,
     );
     if (!isRun)
@@ -202,7 +203,7 @@ export async function withTemporaryMongo<Result>(
   let version: Promise<string | null> | undefined;
   const server: TemporaryMongo = async (work, options) => {
     const isInstalled = (await (version ??= installedMongoVersion(scratch))) !== null;
-    if (!isInstalled && !options?.stores) return retryReadAfterElection(() => work(mongo!.client()), signal);
+    if (!isInstalled && !options?.stores) return retry(() => work(mongo!.client()), afterTransientError(signal));
     const target = await (opening ??= scratch.open({ mongo: true, redis: false, signal, onWaiting }));
     return withMongoErrors(errorPart('server.temporary'), () => work(target.mongo!.client()));
   };

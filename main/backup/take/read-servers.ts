@@ -38,9 +38,10 @@ import { appError } from '../../kit/app-error.ts';
 import { readRedisWithRetry } from '../../servers/redis/reading/read-with-retry.ts';
 import { pitrBaseBackups, readOplogSlices } from '../recovery/read-coverage.ts';
 import { readBackupLineage } from '../mongo/oplog/lineage.ts';
-import { retryOnTransientError } from '../../servers/mongo/transient-errors.ts';
+import { afterTransientError } from '../../servers/mongo/transient-errors.ts';
 import { verifyShardBackupSources } from '../redis/copy/trusted-sources.ts';
 import { hasSnapshotReads } from '../../servers/mongo/withheld.ts';
+import { retry } from '../../../shared/errors/retry.ts';
 
 interface BackupObserver {
   progressOf(totalBytes: number, room: DiskSpaceGuard): PartsProgress;
@@ -231,7 +232,7 @@ async function lineageOf(
   };
   backups.expire(); // a bucket would remember that this set is being written, also after the run has failed
   const ask = () => readBackupLineage(source.client(), saved, { moment, databases });
-  return withMongoErrors(member, () => retryOnTransientError(ask, source, signal));
+  return withMongoErrors(member, () => retry(ask, afterTransientError(signal, source)));
 }
 
 /** What an earlier run has finished. Null if everything has to be read again. */

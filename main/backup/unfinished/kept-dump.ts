@@ -12,11 +12,12 @@ import type { DumpCheckpoint, DumpStartCatalog, DumpResumeState } from '../mongo
 import { FULL_ID_RANGE, namespaceToRead, type CollectionSegment } from '../mongo/copy/read-segments.ts';
 import { type DumpSource, isCollectionDropped, isSnapshotRefused } from '../mongo/copy/snapshots.ts';
 import type { OplogPart } from '../mongo/oplog/save-writes.ts';
-import { retryOnTransientError } from '../../servers/mongo/transient-errors.ts';
+import { afterTransientError } from '../../servers/mongo/transient-errors.ts';
 import type { ServerDocumentCount, ManifestFileEntry } from '../set/manifest.ts';
 import type { BackupJournalLineContents, BackupJournalWriter } from './journal.ts';
 import type { ResumableMongoJournal } from './take-over.ts';
 import { formatClusterTime, canReadOplog, findOplogEntry, toBsonTimestamp } from '../mongo/oplog/find-entry.ts';
+import { retry } from '../../../shared/errors/retry.ts';
 
 export function appendDumpCheckpoint(
   append: BackupJournalWriter['append'],
@@ -118,7 +119,7 @@ export function canResumeDump(kept: DumpResumeState, source: DumpSource, signal:
     const segments = [...collections.values()].flatMap((each) => each.segments);
     return segments.some(({ clusterTime }) => clusterTime !== start) || isStartServed(kept, source, signal);
   };
-  return retryOnTransientError(ask, source, signal);
+  return retry(ask, afterTransientError(signal, source));
 }
 
 async function isStartServed({ found, collections }: DumpResumeState, source: DumpSource, signal: AbortSignal) {

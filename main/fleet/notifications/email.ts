@@ -8,7 +8,8 @@ import { readPem } from '../../kit/files/user-file.ts';
 import { trustSystemAuthorities } from '../../servers/connect/tls-files.ts';
 import type { NotificationMessage } from './message.ts';
 import { appError } from '../../kit/app-error.ts';
-import { retryWithBackoff, type RetryPolicy } from './tries.ts';
+import { withBackoff, type Backoff } from './tries.ts';
+import { retry } from '../../../shared/errors/retry.ts';
 
 export interface EmailAttachment {
   readonly fileName: string;
@@ -24,7 +25,7 @@ export interface EmailOptions {
   readonly settings: EmailSettings;
   readonly password: string | undefined;
   /** Absent: it is tried once. */
-  readonly tries?: RetryPolicy;
+  readonly tries?: Backoff;
   /** Called when the server has taken the mail for some recipients, while others may still be tried again. */
   readonly onAccepted?: () => void;
 }
@@ -58,7 +59,7 @@ export async function sendEmail(message: Mail, options: EmailOptions): Promise<v
   }
 
   try {
-    await (tries === undefined ? sendToPending() : retryWithBackoff(sendToPending, tries));
+    await (tries === undefined ? sendToPending() : retry(sendToPending, withBackoff(tries)));
   } catch (error) {
     throw isAccepted ? notReached() : error; // whatever ended the tries, what matters now is who has not got it
   }

@@ -1,9 +1,10 @@
 // A few tries with growing pauses, for what may pass: a server that starts again, a line that is cut.
 
 import type { Clock } from '../../../shared/clock.ts';
-import { AppError } from '../../../shared/errors.ts';
+import type { AppError } from '../../../shared/errors.ts';
+import type { RetryPolicy } from '../../../shared/errors/retry.ts';
 
-export interface RetryPolicy {
+export interface Backoff {
   readonly pausesMs: readonly number[];
   readonly clock: Clock;
   /** Ends the pauses: what was not taken by then is given up. */
@@ -13,19 +14,13 @@ export interface RetryPolicy {
 /** Later messages wait behind this one, so a longer `Retry-After` is not followed. */
 const MAX_RETRY_AFTER_MS = 60_000;
 
-/** Throws what the last try failed with. */
-export async function retryWithBackoff(
-  work: () => Promise<void>,
-  { pausesMs, clock, signal }: RetryPolicy,
-): Promise<void> {
-  for (let attempt = 0; ; attempt += 1) {
-    try {
-      return await work();
-    } catch (error) {
-      const pauseMs = pausesMs[attempt];
-      if (pauseMs === undefined || !(error instanceof AppError) || !error.retryable) throw error;
-      const askedMs = Math.min(Number(error.details?.['retryAfterMs'] ?? 0), MAX_RETRY_AFTER_MS);
-      await clock.sleep(Math.max(pauseMs, askedMs), signal);
-    }
-  }
-}
+export const withBackoff = ({ pausesMs, clock, signal }: Backoff): RetryPolicy => ({
+  clock,
+  signal,
+  tries: pausesMs.length + 1,
+  mayRepeat: true,
+  pauseMs(tries, error) {
+    const askedMs = Number((error as AppError).details?.['retryAfterMs'] ?? 0);
+    return Math.max(pausesMs[tries - 1]!, Math.min(askedMs, MAX_RETRY_AFTER_MS));
+  },
+});

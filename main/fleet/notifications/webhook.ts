@@ -10,8 +10,9 @@ import { appError, errorPart } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { buildWebhookRequest, type WebhookRequest } from './chats.ts';
 import { oneLine, type NotificationMessage } from './message.ts';
-import { retryWithBackoff } from './tries.ts';
+import { withBackoff } from './tries.ts';
 import { credentialsInUrl, MASKED_URL_CREDENTIALS, missingUrlCredentialsError } from './url-logins.ts';
+import { retry } from '../../../shared/errors/retry.ts';
 
 export interface WebhookOptions {
   readonly settings: WebhookSettings;
@@ -43,7 +44,7 @@ export async function postWebhook(document: object, options: WebhookOptions): Pr
     const answer = await post(request, options);
     if (!answer.ok) throw refusalOf(answer, request, options);
   }
-  return retryWithBackoff(postOnce, { pausesMs: PAUSES_MS, ...options });
+  return retry(postOnce, withBackoff({ pausesMs: PAUSES_MS, ...options }));
 }
 
 async function post(

@@ -1,10 +1,11 @@
 // Waiting for something outside this process (a port, a vote, a child) by looking, never by sleeping for luck.
 // Real processes live in real time, so this takes no Clock.
 
-import { setTimeout as delay } from 'node:timers/promises';
 import { AppError } from '../../../shared/errors.ts';
 import { inBothLanguages, bidiIsolate, type Wording } from '../../../shared/text.ts';
 import { appError, localiseError } from '../../kit/app-error.ts';
+import { waitUntil, mayPass } from '../../../shared/errors/retry.ts';
+import { monotonicClock } from '../../kit/system-clock.ts';
 
 /** For servers that have to agree with each other. A machine that is busy with something else takes a minute for seconds of work. */
 export const LAB_CONVERGE_TIMEOUT_MS = 120_000;
@@ -26,30 +27,25 @@ export async function pollUntil<T>(
   options: PollUntilOptions,
 ): Promise<Exclude<T, undefined | false>> {
   const { what, timeoutMs, intervalMs = 25, signal } = options;
-  const deadline = performance.now() + timeoutMs;
   let lastError: unknown;
-  for (;;) {
+  const goesOnAfter = (error: unknown): boolean => !((lastError = error) instanceof AppError) || mayPass(error);
+  const lookAgain = async () => {
     signal?.throwIfAborted();
-    try {
-      const seen = await look();
-      if (seen !== undefined && seen !== false) return seen as Exclude<T, undefined | false>;
-      lastError = undefined;
-    } catch (error) {
-      if (error instanceof AppError && !error.retryable) throw error;
-      lastError = error;
-    }
-    if (performance.now() >= deadline) {
-      const error = lastError instanceof Error ? lastError : undefined;
-      const reason = inBothLanguages((language) =>
-        error === undefined ? '' : ` (${bidiIsolate(localiseError(error, language).message, language)})`,
-      );
-      throw appError(
-        'timeout',
-        'lab.not-within-s',
-        { what, timeoutMs: timeoutMs / 1000, reason },
-        { cause: lastError },
-      );
-    }
-    await delay(intervalMs);
-  }
+    const seen = await look();
+    lastError = undefined;
+    return seen !== undefined && seen !== false && { seen: seen as Exclude<T, undefined | false> };
+  };
+  const found = await waitUntil(lookAgain, {
+    clock: monotonicClock,
+    signal,
+    withinMs: timeoutMs,
+    pauseMs: intervalMs,
+    goesOnAfter,
+  });
+  if (found) return found.seen;
+  const error = lastError instanceof Error ? lastError : undefined;
+  const reason = inBothLanguages((language) =>
+    error === undefined ? '' : ` (${bidiIsolate(localiseError(error, language).message, language)})`,
+  );
+  throw appError('timeout', 'lab.not-within-s', { what, timeoutMs: timeoutMs / 1000, reason }, { cause: lastError });
 }

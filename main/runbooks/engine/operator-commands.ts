@@ -17,6 +17,7 @@ import type { RunExecutionContext } from './step-context.ts';
 import type { TargetLocks } from './target-locks.ts';
 import { appError, type ErrorKey } from '../../kit/app-error.ts';
 import { renamePath } from '../../kit/platform/files.ts';
+import { waitUntil } from '../../../shared/errors/retry.ts';
 
 const Note = z.strictObject({ kind: z.literal('note'), stepId: z.string().nullable(), text: z.string() });
 const HandOver = z.strictObject({ kind: z.literal('handOver'), to: z.string(), note: z.string() });
@@ -249,14 +250,11 @@ async function askOwner(
   const name = join(folder, randomUUID());
   await mkdir(folder, { recursive: true, mode: 0o700 });
   await writeWhole(name + COMMAND, { by, request });
-  const deadlineMs = clock.now() + REPLY_PATIENCE_MS;
   try {
-    while (clock.now() < deadlineMs) {
-      const reply = (await readJson(name + REPLY)) as { readonly error: ErrorData | null } | null;
-      if (reply?.error) throw AppError.from(reply.error);
-      if (reply) return;
-      await clock.sleep(REPLY_EVERY_MS);
-    }
+    const readReply = async () => (await readJson(name + REPLY)) as { readonly error: ErrorData | null } | null;
+    const reply = await waitUntil(readReply, { clock, withinMs: REPLY_PATIENCE_MS, pauseMs: REPLY_EVERY_MS });
+    if (reply?.error) throw AppError.from(reply.error);
+    if (reply) return;
   } finally {
     for (const end of [COMMAND, REPLY]) await rm(name + end, { force: true });
   }

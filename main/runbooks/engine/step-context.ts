@@ -11,6 +11,7 @@ import type { RunView } from './records/run-list.ts';
 import type { Runbook, RunbookContext, Step, StepContext } from './runbook.ts';
 import { appError } from '../../kit/app-error.ts';
 import { stepJournalOver } from '../../../shared/model/runs/journal-key.ts';
+import { retry, mayPass } from '../../../shared/errors/retry.ts';
 
 /** A run while this process runs it. */
 export interface RunExecutionContext {
@@ -87,17 +88,9 @@ export async function untilLeasesHeld(
   signal: AbortSignal = NEVER_ABORTED_SIGNAL,
 ): Promise<void> {
   const { clock } = opened.context;
-  const deadlineMs = clock.now() + LEASE_PATIENCE_MS;
-  for (;;) {
-    try {
-      await opened.verify();
-      return opened.assertHeld();
-    } catch (thrown) {
-      const mayPass = thrown instanceof AppError && thrown.code === 'unreachable' && thrown.retryable;
-      if (!mayPass || clock.now() >= deadlineMs) throw thrown;
-      await clock.sleep(LEASE_PAUSE_MS, signal);
-    }
-  }
+  const mayRepeat = (error: unknown): boolean => mayPass(error) && error.code === 'unreachable';
+  const confirm = () => opened.verify().then(() => opened.assertHeld());
+  return retry(confirm, { clock, signal, withinMs: LEASE_PATIENCE_MS, pauseMs: LEASE_PAUSE_MS, mayRepeat });
 }
 
 export function englishStepTitle({ runbook }: Pick<RunExecutionContext, 'runbook'>, step: Step): string {

@@ -31,6 +31,7 @@ import { appError } from '../../kit/app-error.ts';
 import { stepOutcome, toStepOutcome } from '../../steps/outcome.ts';
 import type { StepOutcome } from '../../steps/step.ts';
 import type { JournalEvent } from './records/journal.ts';
+import { retry, waitUntil, mayPass } from '../../../shared/errors/retry.ts';
 
 export async function runStep(execution: RunExecutionContext, step: Step): Promise<void> {
   if (step.when && !(await step.when(createStepContext(execution, step, execution.signal)))) {
@@ -150,17 +151,21 @@ async function actWithRetries(
   const { tries, firstPauseMs } = step.retry ?? { tries: 1, firstPauseMs: 0 };
   const anyEnd = AbortSignal.any([execution.signal, limit]);
   const signal = step.cancellable ? anyEnd : NEVER_ABORTED_SIGNAL;
-  for (let attempt = 1; ; attempt += 1) {
+  const act = async (attempt: number) => {
     if (attempt > 1) await write({ type: 'attempt', step: step.id, attempt });
-    try {
-      return await actOnce(execution, step, signal);
-    } catch (thrown) {
-      if (attempt >= tries || anyEnd.aborted || isCancelled(thrown)) throw thrown;
+    return actOnce(execution, step, signal);
+  };
+  return retry(act, {
+    clock: opened.context.clock,
+    signal: anyEnd,
+    tries,
+    mayRepeat: (thrown) => !anyEnd.aborted && !isCancelled(thrown),
+    pauseMs(attempt, thrown) {
       const { message } = toRunError(thrown, report);
       view.note(step.id, text('engine.retry', { message, attempt: attempt + 1, tries }));
-      await opened.context.clock.sleep(firstPauseMs * 2 ** (attempt - 1), anyEnd);
-    }
-  }
+      return firstPauseMs * 2 ** (attempt - 1);
+    },
+  });
 }
 
 async function actOnce(
@@ -199,11 +204,8 @@ export async function pollStepCompletion(
   clock: Clock,
   tries = OBSERVE_TRIES,
 ): Promise<StepCompletionVerdict> {
-  for (let attempt = 1; ; attempt += 1) {
-    const verdict = await step.observe(context());
-    if (verdict !== 'unknown' || attempt === tries) return verdict;
-    await clock.sleep(OBSERVE_PAUSE_MS);
-  }
+  const look = () => step.observe(context()).then((verdict) => verdict !== 'unknown' && verdict);
+  return (await waitUntil(look, { clock, tries, pauseMs: OBSERVE_PAUSE_MS })) ?? 'unknown';
 }
 
 /** An act was broken off, and the servers cannot tell whether it happened. It has not failed, and only a person can find out. */
@@ -250,7 +252,7 @@ async function readVerification(step: VerifyStep, context: StepContext): Promise
   try {
     return await step.read(context);
   } catch (thrown) {
-    if (!(thrown instanceof AppError) || !thrown.retryable || step.timeoutMs === 0) throw thrown;
+    if (!mayPass(thrown) || step.timeoutMs === 0) throw thrown;
     return { ok: false, text: errorText(thrown) };
   }
 }

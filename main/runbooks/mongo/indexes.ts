@@ -17,6 +17,7 @@ import type { RunbookContext, StepContext } from '../engine/runbook.ts';
 import type { IndexSpec } from './reindex/shield.ts';
 import { COMMIT_QUORUM_WAIT_MS, watchIndexBuild, type Namespace } from './watch-build.ts';
 import { precededBy } from '../../servers/mongo/wire/bulk-connection.ts';
+import { retry } from '../../../shared/errors/retry.ts';
 
 export type { Namespace } from './watch-build.ts';
 
@@ -140,22 +141,21 @@ export async function buildIndexes(
   const names = specs.map(({ name }) => name);
   const watch = watchIndexBuild(context, namespace, { names, leaveOutMs, signal: watching.signal });
   try {
-    let deadlineMs = context.clock.now() + RETRY_FOR_MS;
-    for (;;) {
-      const beganMs = context.clock.now();
-      try {
-        // A server outside a set refuses a quorum.
-        const quorum = (await isStandaloneMongod(context, namespace)) ? {} : { commitQuorum: 'votingMembers' };
-        const command = { createIndexes: namespace.collection, indexes, ...quorum };
-        await runMongoCommand(context, namespace, command);
-        return;
-      } catch (error) {
-        const nowMs = context.clock.now();
-        if (nowMs - beganMs > WORKED_MS) deadlineMs = nowMs + RETRY_FOR_MS;
-        if (!isPassing(error) || nowMs > deadlineMs) throw error;
-        await context.clock.sleep(RETRY_PAUSE_MS, context.signal); // an election: the new primary goes on with the build
-      }
-    }
+    const build = async (): Promise<void> => {
+      // A server outside a set refuses a quorum.
+      const quorum = (await isStandaloneMongod(context, namespace)) ? {} : { commitQuorum: 'votingMembers' };
+      await runMongoCommand(context, namespace, { createIndexes: namespace.collection, indexes, ...quorum });
+    };
+    // After an election, the new primary goes on with the build.
+    const { clock, signal } = context;
+    await retry(build, {
+      clock,
+      signal,
+      withinMs: RETRY_FOR_MS,
+      progressMs: WORKED_MS,
+      pauseMs: RETRY_PAUSE_MS,
+      mayRepeat: isPassing,
+    });
   } finally {
     watching.abort();
     await watch;

@@ -21,6 +21,7 @@ import { journalKey } from '../../../shared/model/runs/journal-key.ts';
 import type en from './en.json';
 import type restartNodesEn from '../redis/restart-nodes/en.json';
 import { parameter } from '../../../shared/input/parameter-form.ts';
+import { waitUntil } from '../../../shared/errors/retry.ts';
 
 const text = textsOf<typeof en & typeof restartNodesEn>();
 
@@ -172,22 +173,19 @@ async function begin(
   { id, readFacts, canSpare }: Around,
 ): Promise<Progress> {
   // A budget waits for the readiness probe of the pod before. That may take long, so it comes before the other checks.
-  const budgetEndMs = context.clock.now() + BUDGET_MS;
-  for (; !(await machines.allowsStop(service)); await context.clock.sleep(BUDGET_PAUSE_MS)) {
-    context.note(text('own.budget', { name: service.name }));
-    if (context.clock.now() > budgetEndMs) throw appError('blocked', 'machines.budget', { name: service.name });
-  }
+  const allowsStop = async () =>
+    (await machines.allowsStop(service)) || void context.note(text('own.budget', { name: service.name }));
+  if (!(await waitUntil(allowsStop, { clock: context.clock, withinMs: BUDGET_MS, pauseMs: BUDGET_PAUSE_MS })))
+    throw appError('blocked', 'machines.budget', { name: service.name });
   const all = await readFacts({ ...context });
   const server = all.find((each) => each.label === label);
   if (server === undefined || !isJsonEqual((await machines.identify([server], all))[0]!, service))
     throw appError('blocked', 'machines.no-longer-that-service', { label, ...service });
   const { instance } = await machines.stateOf(service);
-  const deadlineMs = context.clock.now() + SPARE_MS;
   // Readings are shared by their context, so each look needs a new one.
-  for (let spare; !(spare = await canSpare({ ...context })).ok; await context.clock.sleep(SPARE_PAUSE_MS)) {
-    context.note(spare.text);
-    if (context.clock.now() > deadlineMs) throw appError('blocked', 'machines.cannot-be-spared', { label });
-  }
+  const isSpared = () => canSpare({ ...context }).then((spare) => spare.ok || void context.note(spare.text));
+  if (!(await waitUntil(isSpared, { clock: context.clock, withinMs: SPARE_MS, pauseMs: SPARE_PAUSE_MS })))
+    throw appError('blocked', 'machines.cannot-be-spared', { label });
   const progress = { process: server.process, instance, done: 0 };
   await context.record(progressKey(id), progress);
   return progress;

@@ -2,7 +2,6 @@
 // so it can never hit the pod or the claim that follows.
 
 import { isIP } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { V1Pod, V1PodSpec } from '@kubernetes/client-node';
 import { parseAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
@@ -12,6 +11,8 @@ import { resolveAddressToPod } from '../kubernetes/pod-addresses.ts';
 import type { ServiceCandidate, ServiceCommand, ServiceManager } from './machine-control.ts';
 import { statefulSetOf } from './pod-owners.ts';
 import { VOLUME_CLAIM_RESOURCE, findDataVolumeClaim, requireReplaceablePvc, serverContainers } from './pod-volumes.ts';
+import { waitUntil } from '../../../shared/errors/retry.ts';
+import { monotonicClock } from '../../kit/system-clock.ts';
 
 /** For a grace period, a volume that moves to another node, and an image that is pulled. */
 const REPLACE_MS = 15 * 60_000;
@@ -120,7 +121,5 @@ function newImage(now: V1PodSpec, next: V1PodSpec, port: number): string | undef
 }
 
 async function eventually(withinMs: number, holds: () => Promise<boolean>): Promise<boolean> {
-  for (const endMs = performance.now() + withinMs; performance.now() < endMs; await delay(PAUSE_MS))
-    if (await holds()) return true;
-  return false;
+  return (await waitUntil(holds, { clock: monotonicClock, withinMs, pauseMs: PAUSE_MS })) ?? false;
 }

@@ -1,8 +1,9 @@
 // Waits until a majority of a replica set has a member's last write.
 
 import type { Document, MongoClient, Timestamp } from 'mongodb';
-import { pauseBeforeNextTry } from './transient-errors.ts';
+import { memberWait } from './transient-errors.ts';
 import { appError } from '../../kit/app-error.ts';
+import { waitUntil } from '../../../shared/errors/retry.ts';
 
 const MAJORITY_WAIT_MS = 10_000;
 
@@ -34,16 +35,13 @@ export async function awaitMajorityCommitTime(
   waitMs = MAJORITY_WAIT_MS,
 ): Promise<Timestamp | null> {
   let wanted: Timestamp | undefined;
-  const deadlineMs = performance.now() + waitMs;
-  for (let tries = 1; ; tries += 1) {
+  const look = async (tries: number) => {
     signal.throwIfAborted();
     const lastWrite = requireLastWrite((tries === 1 && hello) || (await readHello(client)));
     wanted ??= lastWrite['opTime'].ts as Timestamp;
-    const confirmed = lastWrite['majorityOpTime']?.ts as Timestamp | undefined;
-    if (confirmed !== undefined && confirmed.greaterThanOrEqual(wanted)) return wanted;
-    if (performance.now() > deadlineMs) return null;
-    await pauseBeforeNextTry(signal, tries);
-  }
+    return (lastWrite['majorityOpTime']?.ts as Timestamp | undefined)?.greaterThanOrEqual(wanted) && wanted;
+  };
+  return (await waitUntil(look, memberWait(signal, waitMs))) ?? null;
 }
 
 /** The field `lastWrite` of a reply to `hello`. DocumentDB calls itself a replica set, and has no oplog. */

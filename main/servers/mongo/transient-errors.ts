@@ -2,17 +2,18 @@
 // indexes or collections, and from a server that cannot work now. Work that only reads, or can be repeated, waits for the set and
 // continues.
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { MongoNetworkError, MongoServerError, MongoServerSelectionError } from 'mongodb';
 import { AppError } from '../../../shared/errors.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import { isWithheld, mongoErrorKind } from './errors.ts';
 import { isNotSentError, isOutageError } from '../connect/server-error.ts';
+import type { RetryPolicy } from '../../../shared/errors/retry.ts';
+import { monotonicClock } from '../../kit/system-clock.ts';
 
 /** How long work waits for the member it needs. */
 export const MEMBER_RECONNECT_TIMEOUT_MS = 60_000;
-const PAUSE_MS = 200;
+export const MEMBER_PAUSE_MS = 200;
 
 export function isElectionError(error: unknown): boolean {
   if (error instanceof MongoServerError) return mongoErrorKind(error) === 'election';
@@ -24,29 +25,32 @@ export function isTransientMongoError(error: unknown): boolean {
   return isElectionError(error) || (error instanceof MongoServerError && mongoErrorKind(error) === 'interrupted');
 }
 
-/** `tries`: how often it was tried, for a state that mostly comes within milliseconds. The pause grows with it. */
-export function pauseBeforeNextTry(signal?: AbortSignal, tries = Infinity): Promise<void> {
-  return sleep(Math.min(2 ** tries, PAUSE_MS), undefined, signal ? { signal } : {});
-}
+/** For a state that mostly comes within milliseconds, so the pauses begin short. */
+export const memberWait = (signal: AbortSignal | undefined, withinMs = MEMBER_RECONNECT_TIMEOUT_MS) => ({
+  clock: monotonicClock,
+  signal,
+  withinMs,
+  pauseMs: (tries: number) => Math.min(2 ** tries, MEMBER_PAUSE_MS),
+});
 
-/** Repeats work that only reads while it is broken off. */
-export async function retryOnTransientError<Result>(
-  work: () => Promise<Result>,
-  source: { renew(): Promise<void> },
-  signal: AbortSignal,
-): Promise<Result> {
-  for (let lostAtMs: number | undefined; ;) {
-    try {
-      return await work();
-    } catch (error) {
-      signal.throwIfAborted();
-      lostAtMs ??= performance.now();
-      if (!isTransientMongoError(error) || performance.now() - lostAtMs > MEMBER_RECONNECT_TIMEOUT_MS) throw error;
-      await pauseBeforeNextTry(signal);
-      await source.renew();
-    }
-  }
-}
+/** For work that only reads. A client that follows the primary by itself has no `source` to renew. */
+export const afterTransientError = (signal: AbortSignal, source?: { renew(): Promise<void> }): RetryPolicy => ({
+  ...memberWait(signal),
+  pauseMs: MEMBER_PAUSE_MS,
+  renew: source && (() => source.renew()),
+  mayRepeat(error) {
+    signal.throwIfAborted();
+    return isTransientMongoError(error);
+  },
+});
+
+/** For a change that reads the servers again and does what is missing. A try that outlasts the wait has had a primary meanwhile. */
+export const afterElection = (signal?: AbortSignal): RetryPolicy => ({
+  ...memberWait(signal),
+  pauseMs: MEMBER_PAUSE_MS,
+  progressMs: MEMBER_RECONNECT_TIMEOUT_MS,
+  mayRepeat: isElectionError,
+});
 
 const OF_CONTENT: ReadonlySet<string> = new Set(['damaged', 'conflict', 'unsupported']);
 
@@ -75,26 +79,4 @@ export interface RejectedDocumentsSummary {
   readonly documents: number;
   readonly contentHash: string;
   readonly reason: string;
-}
-
-/** An election must not leave a collection without its name. So the names are read again, and what is missing is done. */
-export async function retryAfterElection<Result>(work: () => Promise<Result>, signal?: AbortSignal): Promise<Result> {
-  for (let deadlineMs: number | undefined; ;) {
-    const begunMs = performance.now();
-    try {
-      return await work();
-    } catch (error) {
-      const now = performance.now();
-      // Work that took so long had a primary meanwhile.
-      if (deadlineMs === undefined || now - begunMs > MEMBER_RECONNECT_TIMEOUT_MS)
-        deadlineMs = now + MEMBER_RECONNECT_TIMEOUT_MS;
-      if (!isElectionError(error) || now > deadlineMs) throw error;
-      await pauseBeforeNextTry(signal);
-    }
-  }
-}
-
-/** The client follows the primary by itself, so there is nothing to renew. */
-export function retryReadAfterElection<Result>(work: () => Promise<Result>, signal: AbortSignal): Promise<Result> {
-  return retryOnTransientError(work, { renew: () => Promise.resolve() }, signal);
 }

@@ -27,7 +27,7 @@ import { readCollectionsByName } from '../../../servers/mongo/collections/list-c
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
-import { retryAfterElection, isPerItemMongoError, mongoErrorReason } from '../../../servers/mongo/transient-errors.ts';
+import { afterElection, isPerItemMongoError, mongoErrorReason } from '../../../servers/mongo/transient-errors.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
 import { type ActStep, type Step, type VerifyStep, defineJob } from '../job.ts';
 import {
@@ -53,6 +53,7 @@ import { mapConcurrently } from '../../../kit/at-once.ts';
 import { addedCollectionsWarnings } from '../../../inventory/affected/words.ts';
 import { companionsOf } from '../../../inventory/collection-groups.ts';
 import { parameter } from '../../../../shared/input/parameter-form.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 const text = textsOf<CutOverWords>();
 
@@ -170,7 +171,7 @@ const bringBeside = ({ id, entries }: CutOverPlanData): ActStep => {
     cancellable: true,
     act: withPrimaryClient(async (context, client) => {
       if (context.recorded('bringing') !== true) {
-        await retryAfterElection(() => requireFreeStagingNames(context, id, away), context.signal);
+        await retry(() => requireFreeStagingNames(context, id, away), afterElection(context.signal));
         await context.record('bringing', true);
       }
       let done = 0;
@@ -180,7 +181,7 @@ const bringBeside = ({ id, entries }: CutOverPlanData): ActStep => {
         context.progress({ done, total: away.length, unit: 'collections', detail });
         const side = { database: entry.database, name: stagingCollectionName(id, entry) };
         const move = () => moveToTargetDatabase(context, id, entry);
-        await retryAfterElection(() => keepSearchIndexes(context, entry, side, move), context.signal);
+        await retry(() => keepSearchIndexes(context, entry, side, move), afterElection(context.signal));
         done += 1;
       });
       return text('bring.done', { collections: away.length });
@@ -213,7 +214,7 @@ const placeBeside = (data: CutOverPlanData): ActStep => {
     cleanUp: withPrimaryClient((context) => rollBackCutOver(context)),
     act: withPrimaryClient(async (context) => {
       const wasBegun = recordedCutOverRenames(context) !== undefined;
-      if (!wasBegun) await retryAfterElection(() => loadRestoreRecord(context, id));
+      if (!wasBegun) await retry(() => loadRestoreRecord(context, id), afterElection());
       for (const where of data.incomplete ?? []) await context.missing(where, text('missing.restore', { where }));
       for (const where of data.left ?? []) await context.missing(where, text('missing.left', { where }));
       const placed = await cutOverCollections(
@@ -277,9 +278,9 @@ const copyBeside = ({ copies = [] }: CutOverPlanData): ActStep =>
       let collections = 0;
       for (const entry of copies) {
         try {
-          await retryAfterElection(
+          await retry(
             () => copyToFinalNamespace(context, entry, (faults) => reportIndexFaults(context, entry, faults)),
-            context.signal,
+            afterElection(context.signal),
           );
           collections += 1;
         } catch (error) {
@@ -319,7 +320,7 @@ const letExpire = ({ entries }: CutOverPlanData): ActStep => {
       let collections = 0;
       for (const { expiry, ...place } of expiring) {
         try {
-          await retryAfterElection(() => enableCollectionTtl(client, place, expiry), context.signal);
+          await retry(() => enableCollectionTtl(client, place, expiry), afterElection(context.signal));
           collections += 1;
         } catch (error) {
           if (!isPerItemMongoError(error)) throw error;

@@ -31,9 +31,10 @@ import { check } from '../../../steps/make-steps.ts';
 import { encryptionKeyCheck, backupStoreCheck } from './new-set.ts';
 import { copyTargetStoreCheck, createByteProgress } from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { readWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
+import { WHILE_LATE } from '../../../servers/redis/reading/read-with-retry.ts';
 import type { OplogSliceWords } from '../word-keys.ts';
 import { parameter } from '../../../../shared/input/parameter-form.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 const text = textsOf<OplogSliceWords>();
 
@@ -46,7 +47,7 @@ const Parameters = z.strictObject({
 export const oplogSliceJob = defineJob({
   parameters: Parameters,
   async plan(context, { store, mongoFrom, compression }) {
-    const { summary } = await readWithRetry(() => mongoOf(context).read());
+    const { summary } = await retry(() => mongoOf(context).read(), WHILE_LATE);
     if (summary.mode === 'standalone') {
       throw appError('unsupported', 'backup.standalone-mongodb-no-oplog-could');
     }

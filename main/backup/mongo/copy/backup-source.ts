@@ -7,10 +7,11 @@ import { AppError } from '../../../../shared/errors.ts';
 import { mongoFigure, type MongoMember } from '../../../../shared/model/mongo.ts';
 import type { DumpSource } from './snapshots.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
-import { readWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
+import { WHILE_LATE } from '../../../servers/redis/reading/read-with-retry.ts';
 import type { MongoAccess, MongoReading } from '../../../servers/mongo/mongo-access.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { joinWordings, type Wording } from '../../../../shared/text.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 export interface MongoBackupSource {
   readonly reading: MongoReading;
@@ -48,7 +49,7 @@ export async function chooseMongoBackupSource(
   return { reading, member, client: mongo.member(member.key), instead };
 }
 
-const readMembers = (mongo: MongoAccess): Promise<MongoReading> => readWithRetry(() => mongo.read());
+const readMembers = (mongo: MongoAccess): Promise<MongoReading> => retry(() => mongo.read(), WHILE_LATE);
 const readings = new WeakMap<object, Promise<MongoReading>>();
 
 /** The same from one reading for all who share the context: a plan and its checks, or one step. */

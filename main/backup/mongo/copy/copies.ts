@@ -9,11 +9,7 @@ import type { UnreadableNamespace } from '../../set/manifest.ts';
 import { NO_RATE_LIMIT } from '../../workers/pace.ts';
 import type { ListedCollection } from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
-import {
-  isPerItemMongoError,
-  mongoErrorReason,
-  retryOnTransientError,
-} from '../../../servers/mongo/transient-errors.ts';
+import { afterTransientError, isPerItemMongoError, mongoErrorReason } from '../../../servers/mongo/transient-errors.ts';
 import {
   type CopiedCollection,
   type DumpCollectionOptions,
@@ -26,6 +22,7 @@ import { CollectionDroppedError } from './snapshots.ts';
 import { EMPTY_COLLECTION_TOTALS } from './write-documents.ts';
 import { ByteBudget, LARGE_COLLECTIONS_AT_ONCE, CursorBudget } from '../collections/byte-budget.ts';
 import { collectionsAtOnce, isFarAway } from '../../../servers/mongo/wire/distance.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 export interface CollectionCopierOptions
   extends
@@ -151,7 +148,7 @@ export class CollectionCopier {
     const { source } = this.#options;
     const isListed = () =>
       source.client().db(found.database).listCollections({ name: found.name }, { nameOnly: true }).toArray();
-    return (await retryOnTransientError(isListed, source, signal)).length === 0;
+    return (await retry(isListed, afterTransientError(signal, source))).length === 0;
   }
 }
 

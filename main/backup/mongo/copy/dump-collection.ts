@@ -16,7 +16,7 @@ import {
   storageNamespaceOf,
 } from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
-import { retryOnTransientError } from '../../../servers/mongo/transient-errors.ts';
+import { afterTransientError } from '../../../servers/mongo/transient-errors.ts';
 import { collectionDataPath, newCollectionSegmentPath } from '../collections/file-names.ts';
 import { countDuringCopy, type DocumentCountOptions, verifyDocumentCountAt } from './count-documents.ts';
 import { idRangeCoverage, splitIntoIdRanges } from './id-ranges.ts';
@@ -30,6 +30,7 @@ import {
 import type { DumpSource, SnapshotReadConcern, MongoSnapshotReader } from './snapshots.ts';
 import { withholdsFindOption } from '../../../servers/mongo/withheld.ts';
 import { type ByteBudget, CursorBudget, RANGE_CURSORS } from '../collections/byte-budget.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 /** All documents of a collection. */
 export interface CopiedCollection {
@@ -170,7 +171,7 @@ async function copyDocuments(
       // With the same number of ranges for each cursor, none is left to read alone at the end.
       const ranges = cursors * Math.round(sizeBytes / rangeBytes / cursors);
       const split = () => splitIntoIdRanges(source.client(), found, ranges);
-      const bounds = kept?.bounds ?? (await retryOnTransientError(split, source, signal));
+      const bounds = kept?.bounds ?? (await retry(split, afterTransientError(signal, source)));
       if (kept?.bounds === undefined) await onNote({ kind: 'ranges', key, bounds });
       const before = idRangeCoverage(kept?.segments ?? [], bounds);
       const segments = [...before.segments];
@@ -195,7 +196,7 @@ async function copyDocuments(
 
   const lacksBounds = () => withholdsFindOption(options.source.client(), 'indexBounds');
   const maySplit =
-    canSplitCollection(found) && !(await retryOnTransientError(lacksBounds, options.source, options.signal));
+    canSplitCollection(found) && !(await retry(lacksBounds, afterTransientError(options.signal, options.source)));
   const isLarge =
     sizeBytes >= Math.min(2 * rangeBytes, ((bytesPerSecond ?? Infinity) * DUMP_SEGMENT_DURATION_MS) / 1000);
   const isBegun = kept?.bounds !== undefined || idRangeCoverage(kept?.segments ?? [], []).gaps.length === 0;
@@ -226,7 +227,7 @@ export function readStatsForDump(
   { source, signal }: Pick<DumpCollectionOptions, 'source' | 'signal'>,
 ): Promise<Document> {
   const ask = () => storageStatsOf(source.client(), storageNamespaceOf(found));
-  return retryOnTransientError(ask, source, signal).catch((error: unknown) => {
+  return retry(ask, afterTransientError(signal, source)).catch((error: unknown) => {
     if (isRefused(error) || (error instanceof MongoServerError && NOT_THERE_CODES.has(error.code))) return {};
     throw error;
   });
@@ -269,7 +270,10 @@ async function counting(
       return { segments, counted: last && meanwhile !== null ? { clusterTime: last.at, documents: meanwhile } : null };
     const documents = sumOfSegments(segments, 'documents');
     const scan = () => verifyDocumentCountAt(ask(at), documents);
-    if ((last?.at === at && meanwhile === documents) || (await retryOnTransientError(scan, source, signal)) !== false)
+    if (
+      (last?.at === at && meanwhile === documents) ||
+      (await retry(scan, afterTransientError(signal, source))) !== false
+    )
       return { segments, counted: { clusterTime: at, documents } };
     for (const { file } of segments) if (file) await format.files.remove(file.path);
     return false;

@@ -19,7 +19,7 @@ import { isInAdminDatabase, namespaceOf } from '../../../servers/mongo/collectio
 import { MONGO_BACKUP_FOLDER } from '../collections/file-names.ts';
 import { OPLOG_FOLDER } from '../oplog/dump-oplog.ts';
 import { type OplogPart, OplogCapture } from '../oplog/save-writes.ts';
-import { retryOnTransientError } from '../../../servers/mongo/transient-errors.ts';
+import { afterTransientError } from '../../../servers/mongo/transient-errors.ts';
 import { CollectionCopier, type CollectionCopierOptions, missingCollectionEntry } from './copies.ts';
 import { collectionManifestEntry, segmentFileEntries } from './describe-collection.ts';
 import {
@@ -40,6 +40,7 @@ import { writeCollectionMetadata } from './write-documents.ts';
 import { formatClusterTime, canReadOplog } from '../oplog/find-entry.ts';
 import { readSearchIndexSpecs } from '../../../servers/mongo/collections/search-indexes.ts';
 import { mapSideBySide, collectionsAtOnce } from '../../../servers/mongo/wire/distance.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 export interface DumpMongoOptions extends Omit<CollectionCopierOptions, 'snapshots' | 'kept' | 'onNote'> {
   /** Default: every user database. */
@@ -117,7 +118,7 @@ export async function dumpMongo(options: DumpMongoOptions): Promise<MongoDumpRes
   const { source, level, signal } = options;
   // The client remembers how many connections are free, so that no later listing waits for that answer.
   const [hasOplog] = await Promise.all([
-    level === 'snapshot' && retryOnTransientError(() => canReadOplog(source.client()), source, signal),
+    level === 'snapshot' && retry(() => canReadOplog(source.client()), afterTransientError(signal, source)),
     collectionsAtOnce(source.client(), 1),
   ]);
   for (let { kept } = options, attempt = 1; ; attempt += 1) {
@@ -168,7 +169,7 @@ function look(
     const found = await ask({ client, primary: source.primary?.(), only, without, clock, signal });
     return { ...found, accounts: await findUsersAndRoles(client, found.databases, accounts) };
   };
-  return retryOnTransientError(once, source, signal);
+  return retry(once, afterTransientError(signal, source));
 }
 
 async function findStart(options: DumpMongoOptions, hasOplog: boolean): Promise<DumpStartCatalog> {
@@ -192,7 +193,7 @@ async function followOplog(
   kept: readonly OplogPart[],
   onNote: (note: DumpCheckpoint) => Promise<void>,
 ): Promise<OplogCapture> {
-  const own = await retryOnTransientError(() => readInternalNamespaces(source.client()), source, signal);
+  const own = await retry(() => readInternalNamespaces(source.client()), afterTransientError(signal, source));
   const isWanted = (database: string): boolean =>
     (databases?.includes(database) ?? !own.hasDatabase(database)) && !without?.has(database);
   return new OplogCapture({ source, format, start, kept, isWanted, onPart: (part) => onNote({ kind: 'oplog', part }) });
@@ -321,7 +322,7 @@ async function describe({ options, copies, oplog, start }: Dump, outcome: Outcom
     signal.throwIfAborted();
     const maySearch = found.type === 'collection' && found.database !== 'admin';
     const searchIndexes = maySearch
-      ? await retryOnTransientError(() => readSearchIndexSpecs(source.client(), found), source, signal)
+      ? await retry(() => readSearchIndexSpecs(source.client(), found), afterTransientError(signal, source))
       : [];
     const metadata = await writeCollectionMetadata(format, { ...found, searchIndexes });
     const collection = collectionManifestEntry(
@@ -333,7 +334,7 @@ async function describe({ options, copies, oplog, start }: Dump, outcome: Outcom
     if (searchIndexes.length > 0) collection.searchIndexNames = searchIndexes.map(({ name }) => String(name));
     return [{ collection, files: [...copied.segments.flatMap(({ file }) => file ?? []), metadata] }];
   };
-  const ofAdmin = retryOnTransientError(() => findAdminCollections(source.client()), source, signal);
+  const ofAdmin = retry(() => findAdminCollections(source.client()), afterTransientError(signal, source));
   ofAdmin.catch(() => undefined); // awaited below
   const written = (await mapSideBySide(source.client(), all, METADATA_AT_ONCE, describeOne, signal))
     .flat()

@@ -12,7 +12,7 @@ import {
   listUserDatabases,
 } from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf, parseNamespace } from '../../../servers/mongo/collections/names.ts';
-import { pauseBeforeNextTry } from '../../../servers/mongo/transient-errors.ts';
+import { memberWait } from '../../../servers/mongo/transient-errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { limits } from '../../../../shared/limits.ts';
 import { SYSTEM_DATABASES } from '../../../servers/mongo/mongo-access.ts';
@@ -22,6 +22,7 @@ import { OPLOG_NAMESPACE } from '../oplog/find-entry.ts';
 import { decodeOplogEntry } from '../oplog/model/decode.ts';
 import { OplogEntry } from '../oplog/model/oplog-entry.ts';
 import { mapSideBySide } from '../../../servers/mongo/wire/distance.ts';
+import { waitUntil } from '../../../../shared/errors/retry.ts';
 
 export interface CollectionsAtSnapshot {
   /** A majority has confirmed it, so no election takes it back. Null if no majority confirms anything now. */
@@ -160,12 +161,12 @@ async function catchUp(
   newest: LastWrite,
   { client, signal }: SnapshotTimeOptions,
 ): Promise<{ readonly own: LastWrite; readonly behindMs: number }> {
-  const deadlineMs = performance.now() + CATCH_UP_MS;
-  for (let own = first, tries = 1; ; own = await lastWriteOf(client), tries += 1) {
-    if (own.at.greaterThanOrEqual(newest.at)) return { own, behindMs: 0 };
-    if (performance.now() > deadlineMs) return { own, behindMs: Math.max(0, newest.wallMs - own.wallMs) };
-    if (tries > 1) await pauseBeforeNextTry(signal, tries - 1);
-  }
+  let own = first;
+  const hasCaughtUp = await waitUntil(
+    async (tries) => (tries > 1 ? (own = await lastWriteOf(client)) : own).at.greaterThanOrEqual(newest.at),
+    memberWait(signal, CATCH_UP_MS),
+  );
+  return { own, behindMs: hasCaughtUp ? 0 : Math.max(0, newest.wallMs - own.wallMs) };
 }
 
 /** Without a primary nobody can tell. */

@@ -7,12 +7,15 @@ import { appError } from '../../../kit/app-error.ts';
 import { awaitMajorityCommitTime } from '../../../servers/mongo/majority.ts';
 import type { DumpReadConcern } from '../../../servers/mongo/raw/raw-batches.ts';
 import {
+  afterTransientError,
+  MEMBER_PAUSE_MS,
+  memberWait,
   isTransientMongoError,
   MEMBER_RECONNECT_TIMEOUT_MS,
-  pauseBeforeNextTry,
-  retryOnTransientError,
 } from '../../../servers/mongo/transient-errors.ts';
 import { formatClusterTime } from '../oplog/find-entry.ts';
+import { retry, waitUntil } from '../../../../shared/errors/retry.ts';
+import { monotonicClock } from '../../../kit/system-clock.ts';
 
 /** The member that is read. It may change. */
 export interface DumpSource {
@@ -82,19 +85,17 @@ export class MongoSnapshotReader {
   /** Goes on to the member's last write, once a majority has it and it is not before `earliest`. Throws `blocked` if that takes too long. */
   async advance(signal: AbortSignal, earliest: ClusterTime = '0.0'): Promise<ClusterTime> {
     const { source } = this.#options;
-    const deadlineMs = performance.now() + MEMBER_RECONNECT_TIMEOUT_MS;
-    do {
-      const found = await retryOnTransientError(
+    const look = async (tries: number): Promise<string | false> => {
+      if (tries > 1) await source.renew();
+      const found = await retry(
         () => awaitMajorityCommitTime({ client: source.client(), signal }),
-        source,
-        signal,
+        afterTransientError(signal, source),
       );
       const time = found && formatClusterTime(found);
-      if (time !== null && [earliest, this.#time!].every((each) => compareClusterTimes(time, each) >= 0))
-        return (this.#time = time);
-      await pauseBeforeNextTry(signal);
-      await source.renew();
-    } while (performance.now() < deadlineMs);
+      return time !== null && [earliest, this.#time!].every((each) => compareClusterTimes(time, each) >= 0) && time;
+    };
+    const time = await waitUntil(look, { ...memberWait(signal), pauseMs: MEMBER_PAUSE_MS });
+    if (time !== undefined) return (this.#time = time);
     throw appError('blocked', 'backup.majority-set-does-not-confirm');
   }
 
@@ -126,7 +127,7 @@ export class MongoSnapshotReader {
         if (lostAtMs === undefined || performance.now() - begunMs > MEMBER_RECONNECT_TIMEOUT_MS)
           lostAtMs = performance.now();
         if (!isTransientMongoError(error) || performance.now() - lostAtMs > MEMBER_RECONNECT_TIMEOUT_MS) throw error;
-        await pauseBeforeNextTry(signal);
+        await monotonicClock.sleep(MEMBER_PAUSE_MS, signal);
         await source.renew();
       }
     }

@@ -8,7 +8,7 @@ import {
   readCollectionsOfDatabases,
 } from '../../../servers/mongo/collections/list-collections.ts';
 import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/names.ts';
-import { retryAfterElection } from '../../../servers/mongo/transient-errors.ts';
+import { afterElection } from '../../../servers/mongo/transient-errors.ts';
 import type { RunContext } from '../../context.ts';
 import { copyCollection } from './copy-collection.ts';
 import {
@@ -32,6 +32,7 @@ import type { IndexBuildFailures } from '../restore/build-indexes.ts';
 import { dropCollection } from '../restore/load-collection.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 const RECORD = journalKey<RestoredRecord>('restored');
 const PLACEMENTS = journalKey<readonly CollectionPlacement[]>('placements');
@@ -65,7 +66,7 @@ export async function cutOverCollections(
 ): Promise<Placed> {
   const client = context.mongo!.client();
   const placements =
-    recordedCutOverRenames(context) ?? (await retryAfterElection(() => beginPlacing(context, isChosen)));
+    recordedCutOverRenames(context) ?? (await retry(() => beginPlacing(context, isChosen), afterElection()));
   const { id } = recordOf(context);
   const exchanged = await swapInRestoredCollections({
     client,

@@ -12,12 +12,13 @@ import {
 import { documentFromBase64, documentToBase64 } from '../../../servers/mongo/values/documents.ts';
 import { parseMetadataEjson, withoutIcuVersion } from '../../../servers/mongo/collections/metadata.ts';
 import { namespaceOf, type Namespace } from '../../../servers/mongo/collections/names.ts';
-import { retryAfterElection } from '../../../servers/mongo/transient-errors.ts';
+import { afterElection } from '../../../servers/mongo/transient-errors.ts';
 import { preRestoreCollectionName, stagingCollectionName } from './restore-names.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { collectionsAtOnce, roundTripMsOf } from '../../../servers/mongo/wire/distance.ts';
 import { precededBy } from '../../../servers/mongo/wire/bulk-connection.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 const NAMESPACE_NOT_FOUND = 26;
 const NAMESPACE_EXISTS = 48;
@@ -151,7 +152,7 @@ async function exchange(
   );
   const watch = new GapWatch();
   let renamed = 0;
-  await retryAfterElection(async () => {
+  await retry(async () => {
     for (let isQuiet = false; !isQuiet;) {
       const before = renamed;
       const all = await readCollectionsOfDatabases(
@@ -169,7 +170,7 @@ async function exchange(
       await settle();
       isQuiet = renamed === before;
     }
-  });
+  }, afterElection());
   const { longestGapMs, tookMs, latecomers } = watch;
   return { renamed, longestGapMs, tookMs, latecomers: latecomers.size };
 }

@@ -17,11 +17,12 @@ import {
 } from '../../../servers/mongo/raw/bson.ts';
 import { readRawBatches } from '../../../servers/mongo/raw/raw-batches.ts';
 import type { DumpSource } from '../copy/snapshots.ts';
-import { retryOnTransientError } from '../../../servers/mongo/transient-errors.ts';
+import { afterTransientError } from '../../../servers/mongo/transient-errors.ts';
 import { BsonFileWriter } from '../copy/write-documents.ts';
 import { OPLOG_NAMESPACE, type OpTime, toBsonTimestamp } from './find-entry.ts';
 import { OplogEntry } from './model/oplog-entry.ts';
 import { originOf } from './model/transactions.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 export const OPLOG_FOLDER = 'oplog';
 
@@ -57,7 +58,7 @@ export class OplogGap extends Error {
 const CAPPED_POSITION_LOST = 136;
 
 export function dumpOplog(options: DumpOplogOptions): Promise<DumpedOplog> {
-  return retryOnTransientError(() => dumpOnce(options), options.source, options.signal);
+  return retry(() => dumpOnce(options), afterTransientError(options.signal, options.source));
 }
 
 async function dumpOnce(options: DumpOplogOptions): Promise<DumpedOplog> {

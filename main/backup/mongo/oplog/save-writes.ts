@@ -14,15 +14,17 @@ import { isServerCollection, parseNamespace } from '../../../servers/mongo/colle
 import type { DumpSource } from '../copy/snapshots.ts';
 import { BsonFileWriter, EMPTY_COLLECTION_TOTALS } from '../copy/write-documents.ts';
 import {
+  memberWait,
+  MEMBER_PAUSE_MS,
   isTransientMongoError,
   MEMBER_RECONNECT_TIMEOUT_MS,
-  pauseBeforeNextTry,
 } from '../../../servers/mongo/transient-errors.ts';
 import { type CommittedWrite, writesCommittedByEntry } from './committed-writes.ts';
 import { OPLOG_FOLDER, OplogGap } from './dump-oplog.ts';
 import { OPLOG_NAMESPACE, toBsonTimestamp } from './find-entry.ts';
 import { collectionUuidOf } from './model/decode.ts';
 import { OplogEntry } from './model/oplog-entry.ts';
+import { monotonicClock } from '../../../kit/system-clock.ts';
 
 /** The writes between two entries of the oplog. */
 export interface OplogPart {
@@ -119,7 +121,7 @@ export class OplogCapture {
       if (reached !== this.#position)
         [reached, deadlineMs] = [this.#position, performance.now() + MEMBER_RECONNECT_TIMEOUT_MS];
       if (performance.now() > deadlineMs) throw appError('blocked', 'backup.majority-set-does-not-confirm');
-      if (tries > 0) await pauseBeforeNextTry(signal, tries);
+      if (tries > 0) await monotonicClock.sleep(memberWait(signal).pauseMs(tries), signal);
       await this.#read(time, signal);
     }
     const changed = this.#changed;
@@ -157,7 +159,7 @@ export class OplogCapture {
         if (this.#isOutrun) return;
         if (lostAtMs === undefined || before !== this.#position) lostAtMs = performance.now();
         if (!isTransientMongoError(error) || performance.now() - lostAtMs > MEMBER_RECONNECT_TIMEOUT_MS) throw error;
-        await pauseBeforeNextTry(signal);
+        await monotonicClock.sleep(MEMBER_PAUSE_MS, signal);
         await this.#options.source.renew();
       }
     }

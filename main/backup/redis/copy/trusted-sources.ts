@@ -8,6 +8,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { LazyRedisInfo, totalKeyspaceCounts, numericInfoField } from '../../../servers/redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import type { RedisBackupSourceRole, ShardBackupSource } from './shard-sources.ts';
+import { waitUntil } from '../../../../shared/errors/retry.ts';
 
 interface Asking {
   readonly redis: RedisAccess;
@@ -80,10 +81,12 @@ async function caughtUp(
 ): Promise<LazyRedisInfo> {
   const { clock, signal } = asking;
   const wanted = numericInfoField(primary, 'master_repl_offset') ?? 0;
-  for (const untilMs = clock.now() + CATCH_UP_MS; clock.now() <= untilMs; await clock.sleep(LOOK_AGAIN_MS, signal)) {
+  const look = async () => {
     const info = await infoOf(node.id, asking);
-    if ((numericInfoField(info, 'slave_repl_offset') ?? wanted) >= wanted) return info;
-  }
+    return (numericInfoField(info, 'slave_repl_offset') ?? wanted) >= wanted && info;
+  };
+  const caughtUp = await waitUntil(look, { clock, signal, withinMs: CATCH_UP_MS, pauseMs: LOOK_AGAIN_MS });
+  if (caughtUp) return caughtUp;
   throw appError('blocked', 'backup.shard-no-replica-step-with', { primary: formatAddress(shard.primary) });
 }
 

@@ -4,9 +4,10 @@
 import type { Clock } from '../../../../shared/clock.ts';
 import type { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
 import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
-import { readWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
+import { WHILE_LATE } from '../../../servers/redis/reading/read-with-retry.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import type { KeyCommandBatcher } from './key-batches.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 const READING_AGE_MS = 2000;
 const ASK_TIMEOUT_MS = 2000;
@@ -63,8 +64,9 @@ export class FailoverWatch {
 
   /** `live` has the replicas of each primary now. `named` is the primary that the Sentinels name, and `rivals` are the other primaries that they know. */
   async #read() {
-    const { summary, nodes } = await readWithRetry(() =>
-      this.#watched.redis.read({ isExact: true, maxAgeMs: READING_AGE_MS }),
+    const { summary, nodes } = await retry(
+      () => this.#watched.redis.read({ isExact: true, maxAgeMs: READING_AGE_MS }),
+      WHILE_LATE,
     );
     const answering = Object.values(nodes).filter(({ presence }) => presence === 'live');
     const live = Map.groupBy(

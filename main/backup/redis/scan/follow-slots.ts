@@ -9,8 +9,9 @@ import { limits } from '../../../../shared/limits.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { PackedKeyNames } from '../../../servers/redis/keys/key-names.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
-import { readWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
+import { WHILE_LATE } from '../../../servers/redis/reading/read-with-retry.ts';
 import type { KeyCopier } from './key-copier.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 /** By the nodes' own word. A slot has two owners, or none, for the moment in which it is handed over. */
 type HoldersOf = (slot: number) => { readonly owners: readonly string[]; readonly importers: readonly string[] };
@@ -35,7 +36,7 @@ export const expandSlotRanges = (ranges: readonly SlotRange[]): number[] =>
   ranges.flatMap(({ from, to }) => Array.from({ length: to - from + 1 }, (_, index) => from + index));
 
 export async function readSlotHolders(redis: RedisAccess): Promise<HoldersOf> {
-  const primaries = Object.values((await readWithRetry(() => redis.read())).nodes).filter(
+  const primaries = Object.values((await retry(() => redis.read(), WHILE_LATE)).nodes).filter(
     ({ role }) => role === 'primary',
   );
   const lines = await Promise.all(

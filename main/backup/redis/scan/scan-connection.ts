@@ -3,7 +3,6 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import type { Clock } from '../../../../shared/clock.ts';
-import { AppError } from '../../../../shared/errors.ts';
 import type { Lifetime } from '../../../../shared/lifetime.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toRedisError } from '../../../servers/redis/errors.ts';
@@ -14,6 +13,7 @@ import { openPipelineSocket } from '../../../servers/redis/wire/command-pipe.ts'
 import { type KeyScanReply, KeyScanReplyReader } from '../../../servers/redis/wire/key-replies.ts';
 import { encodeRespCommands, RespErrorReply } from '../../../servers/redis/wire/resp.ts';
 import { type StreamedBulkReply, withStreamedBulkReply } from '../../../servers/redis/wire/stream-reply.ts';
+import { retry, isUnanswered } from '../../../../shared/errors/retry.ts';
 
 export interface ScanConnectionOptions {
   readonly socket: RedisSocketOptions;
@@ -54,22 +54,26 @@ export class ScanConnection {
   async ask(commands: readonly RedisCommand[]): Promise<readonly KeyScanReply[]> {
     const { clock, signal, isAsking } = this.#options;
     const sent = commands.flatMap((command) => this.#asking(command));
-    for (let untilMs: number | undefined; ; await clock.sleep(RETRY_MS, signal)) {
+    const exchange = async () => {
       signal.throwIfAborted();
-      try {
-        const pipe = this.#pipe ?? (await this.#open());
-        const replies = await pipe.exchange(encodeRespCommands(sent), sent.length);
-        for (const reply of replies)
-          if (reply instanceof RespErrorReply && TRANSIENT.test(reply.word)) this.accepted(reply);
-        return isAsking ? replies.filter((_, index) => index % 2 === 1) : replies;
-      } catch (error) {
-        signal.throwIfAborted();
-        this.#close();
-        untilMs ??= clock.now() + PATIENCE_MS;
-        const mayPass = error instanceof AppError && ['unreachable', 'timeout'].includes(error.code);
-        if (!mayPass || clock.now() > untilMs) throw error;
-      }
-    }
+      const pipe = this.#pipe ?? (await this.#open());
+      const replies = await pipe.exchange(encodeRespCommands(sent), sent.length);
+      for (const reply of replies)
+        if (reply instanceof RespErrorReply && TRANSIENT.test(reply.word)) this.accepted(reply);
+      return isAsking ? replies.filter((_, index) => index % 2 === 1) : replies;
+    };
+    const closeAfter = (error: unknown): never => {
+      signal.throwIfAborted();
+      this.#close();
+      throw error;
+    };
+    return retry(() => exchange().catch(closeAfter), {
+      clock,
+      signal,
+      withinMs: PATIENCE_MS,
+      pauseMs: RETRY_MS,
+      mayRepeat: isUnanswered,
+    });
   }
 
   /** Throws if the reply is a refusal. */

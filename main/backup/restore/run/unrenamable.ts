@@ -3,7 +3,7 @@
 import { collectionExpiryOf, enableCollectionTtl } from '../../../servers/mongo/collections/expiry.ts';
 import { readCollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
 import type { Namespace } from '../../../servers/mongo/collections/names.ts';
-import { retryAfterElection } from '../../../servers/mongo/transient-errors.ts';
+import { afterElection } from '../../../servers/mongo/transient-errors.ts';
 import { copyToFinalNamespace } from '../../mongo/in-place/cut-over.ts';
 import { buildIndexes } from '../../mongo/restore/build-indexes.ts';
 import {
@@ -23,6 +23,7 @@ import {
   skipFailedCollection,
 } from './left-out.ts';
 import { type MongoRestoreContext, openMongoRestoreContext } from './staging.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 /** Resolves with the number that were made. */
 export async function restoreUnrenamableCollections(context: MongoRestoreRun, data: RestorePlanData): Promise<number> {
@@ -45,9 +46,9 @@ async function copyReplayed(
   const to = work.targetOf(collection);
   const expiry = collectionExpiryOf(await collection.metadata());
   const entry = { ...to, at: work.sideOf(collection), ...(expiry && { expiry }) };
-  await retryAfterElection(
+  await retry(
     () => copyToFinalNamespace(context, entry, (faults) => reportIndexBuildFailures(context, to, faults)),
-    context.signal,
+    afterElection(context.signal),
   );
   return true;
 }

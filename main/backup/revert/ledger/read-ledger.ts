@@ -7,7 +7,7 @@ import type { RevertLedger } from '../../../../shared/model/revert.ts';
 import { EVENT_MERGE_WINDOW_MS } from '../../../../shared/timeline/activity.ts';
 import { dataLossEventId, type DataLossEventKey } from '../../../../shared/timeline/marks.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { retryReadAfterElection } from '../../../servers/mongo/transient-errors.ts';
+import { afterTransientError } from '../../../servers/mongo/transient-errors.ts';
 import type { RecoveryContext } from '../../context.ts';
 import { planMongoRevertHistory, planRedisRevertHistory } from '../../recovery/revert-history.ts';
 import type { MongoRevertWindow, RedisRevertWindow } from '../../recovery/revert-window.ts';
@@ -17,6 +17,7 @@ import { eventsOfMark, type CountedLog } from './events.ts';
 import { ledgerOf, type JudgedLedger, type LedgerChoice } from './ledger.ts';
 import { hullOf } from './traffic.ts';
 import { readRevertSummaries } from '../undo/undo-log.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 /** A screen asks for its plan every few seconds. The log is counted again after this time, or after ten times what counting took. */
 const REMEMBERED_MS = 10_000;
@@ -59,7 +60,9 @@ async function countOnce(...given: Parameters<typeof countLog>): Promise<Counted
 }
 
 export const primaryTimeMs = async ({ mongo, signal }: RecoveryContext): Promise<number> =>
-  Number((await retryReadAfterElection(() => mongo!.client().db('admin').command({ hello: 1 }), signal))['localTime']);
+  Number(
+    (await retry(() => mongo!.client().db('admin').command({ hello: 1 }), afterTransientError(signal)))['localTime'],
+  );
 
 /** Throws what the planner says if the window is not covered. It waits until the writes just after the window can be read. */
 async function countLog(

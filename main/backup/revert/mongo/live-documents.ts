@@ -13,13 +13,14 @@ import { expiresAtMs, ttlRulesOf } from '../../../servers/mongo/collections/expi
 import { listCollections, type ListedCollection } from '../../../servers/mongo/collections/list-collections.ts';
 import type { CollectionMetadata } from '../../../servers/mongo/collections/metadata.ts';
 import { parseNamespace, type Namespace } from '../../../servers/mongo/collections/names.ts';
-import { retryReadAfterElection } from '../../../servers/mongo/transient-errors.ts';
+import { afterTransientError } from '../../../servers/mongo/transient-errors.ts';
 import { allItems, splitList, type LazyList } from '../lazy-list.ts';
 import type { LiveValueAccess, RevertWriteResult } from '../write-batch.ts';
 import { documentMergeStrategy, packDocumentId, unpackDocumentId } from './document-model.ts';
 import { matchingDocuments } from './replay-documents.ts';
 import { insertAll, sendBypassingIfOld, type WriteTarget } from './send-statements.ts';
 import { buildRevertStatements, type DocumentRevert } from './statements.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 /** Deletes come first and inserts last, so that unique values are free when they are needed. */
 const COMMANDS = ['delete', 'update', 'insert'] as const;
@@ -36,7 +37,7 @@ export interface LiveDocumentAccess extends LiveValueAccess<Buffer> {
 export function createLiveDocumentAccess(client: MongoClient, signal: AbortSignal): LiveDocumentAccess {
   const [skipped, planned] = [[] as UnrevertedSchemaChange[], new Map<string, CollectionMetadata>()];
   const definitions = new Map<string, ListedCollection | undefined>();
-  const reading = <Result>(work: () => Promise<Result>): Promise<Result> => retryReadAfterElection(work, signal);
+  const reading = <Result>(work: () => Promise<Result>): Promise<Result> => retry(work, afterTransientError(signal));
   const definitionOf = async (namespace: string): Promise<ListedCollection | undefined> => {
     if (!definitions.has(namespace))
       definitions.set(namespace, await reading(() => readLiveCollectionDefinition(client, parseNamespace(namespace))));

@@ -23,9 +23,10 @@ import {
 import { OplogEntry } from '../../mongo/oplog/model/oplog-entry.ts';
 import { originOf, TransactionAssembler, type OplogOrigin } from '../../mongo/oplog/model/transactions.ts';
 import type { OpenOplogSlice } from '../../mongo/oplog/open-slice.ts';
-import { retryReadAfterElection } from '../../../servers/mongo/transient-errors.ts';
+import { afterTransientError } from '../../../servers/mongo/transient-errors.ts';
 import { ROOT_FIELD_PATH, type FieldPath } from '../paths.ts';
 import { isTurnOver, nextTurn } from '../../continuous/turns.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 export type Committed<Operation extends OplogOperation> = Operation & {
   /** Counts the operations since the reader began. */
@@ -95,7 +96,7 @@ export class OplogReader {
       if (compareClusterTimes((await oldestOplogEntry(client)).at, from) > 0)
         throw appError('conflict', 'revert.oplog-outrun');
     };
-    await retryReadAfterElection(readLive, signal);
+    await retry(readLive, afterTransientError(signal));
   }
 
   #take(entry: OplogEntry, onOperation: (operation: CommittedOperation) => void): void {

@@ -12,14 +12,15 @@ import {
   type WriteReply,
 } from '../../../servers/mongo/raw/write-commands.ts';
 import {
+  MEMBER_PAUSE_MS,
   MEMBER_RECONNECT_TIMEOUT_MS,
   isTransientMongoError,
-  pauseBeforeNextTry,
 } from '../../../servers/mongo/transient-errors.ts';
 import { rawBsonValue } from '../../../servers/mongo/values/documents.ts';
 import type { RevertWriteResult } from '../write-batch.ts';
 import { unpackDocumentId } from './document-model.ts';
 import type { DocumentRevert, WriteStatement } from './statements.ts';
+import { monotonicClock } from '../../../kit/system-clock.ts';
 
 /** WriteConflict in a transaction, and CollectionUUIDMismatch: a client has changed the document, or dropped or renamed the collection. */
 const OVERTAKEN: ReadonlySet<unknown> = new Set([112, 361]);
@@ -117,7 +118,7 @@ export async function insertAll(
 async function pauseIfPassing(error: unknown, signal: AbortSignal): Promise<void> {
   const isOvertaken = error instanceof MongoServerError && OVERTAKEN.has(error.code);
   if (!isOvertaken && ![error, (error as Error).cause].some(isTransientMongoError)) throw error;
-  await pauseBeforeNextTry(signal);
+  await monotonicClock.sleep(MEMBER_PAUSE_MS, signal);
 }
 
 /** The transaction fails if a client changes the document between the comparison and the write. */

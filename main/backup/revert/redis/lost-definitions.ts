@@ -23,6 +23,7 @@ import { DefinitionHistory } from '../../redis/definitions/definition-history.ts
 import type { RevertKeyCollector } from './key-survey.ts';
 import { withSampleTime } from '../../redis/replay/own-scripts.ts';
 import { isPassing, PATIENCE_MS, PAUSE_MS } from './live-keys.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 const RULES_BEFORE = journalKey<readonly RedisDefinition[]>('redis-rules');
 
@@ -114,14 +115,11 @@ export async function prepareDefinitions(
 /** Waits out a failover, as the reading of keys does. */
 async function readLiveRules({ redis, clock, signal }: RunContext): Promise<readonly RedisDefinition[]> {
   const owners = new SlotOwners(redis!);
-  for (const deadlineMs = clock.now() + PATIENCE_MS; ; await clock.sleep(PAUSE_MS, signal)) {
-    try {
-      await owners.refresh();
-      return (await Promise.all(owners.nodes.map((node) => readCompactionRules(redis!, node, signal)))).flat();
-    } catch (error) {
-      if (!isPassing(error) || clock.now() > deadlineMs) throw error;
-    }
-  }
+  const read = async () => {
+    await owners.refresh();
+    return (await Promise.all(owners.nodes.map((node) => readCompactionRules(redis!, node, signal)))).flat();
+  };
+  return retry(read, { clock, signal, withinMs: PATIENCE_MS, pauseMs: PAUSE_MS, mayRepeat: isPassing });
 }
 
 function asUnreverted(name: string, missing: readonly MissingDefinition[]): readonly UnrevertedSchemaChange[] {

@@ -2,9 +2,10 @@
 
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
-import { readWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
+import { WHILE_LATE } from '../../../servers/redis/reading/read-with-retry.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import type { RunContext } from '../../context.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 const RUN_IDS = journalKey<Readonly<Record<string, string>>>('redis-run-ids');
 
@@ -17,7 +18,7 @@ export async function watchRedisRestarts(context: RunContext): Promise<() => Pro
 }
 
 async function readRunIds(redis: RedisAccess): Promise<Readonly<Record<string, string>>> {
-  const { nodes } = await readWithRetry(() => redis.read({ maxAgeMs: 2000 }));
+  const { nodes } = await retry(() => redis.read({ maxAgeMs: 2000 }), WHILE_LATE);
   const primaries = Object.values(nodes).filter(({ role }) => role === 'primary');
   const asking = primaries.map(async ({ id }) => {
     // A primary that has failed keeps its role in the map.

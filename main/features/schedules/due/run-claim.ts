@@ -21,6 +21,7 @@ import {
   unschedulableReason,
 } from '../schedule-rules.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { retry, mayPass } from '../../../../shared/errors/retry.ts';
 
 export interface RunClaimedScheduleOptions {
   readonly fleet: Pick<Fleet, 'profile' | 'newestProfile' | 'connect'>;
@@ -135,16 +136,8 @@ async function allowChanges(
 
 /** The plan is made anew each time: what is confirmed is what runs. */
 async function whilePatient<Result>(clock: Clock, signal: AbortSignal, work: () => Promise<Result>): Promise<Result> {
-  const untilMs = clock.now() + PATIENCE_MS;
-  for (;;) {
-    try {
-      return await work();
-    } catch (error) {
-      const mayPass = error instanceof AppError && error.code === 'conflict' && error.retryable;
-      if (!mayPass || clock.now() >= untilMs) throw error;
-    }
-    await clock.sleep(PAUSE_MS, signal);
-  }
+  const mayRepeat = (error: unknown): boolean => mayPass(error) && error.code === 'conflict';
+  return retry(work, { clock, signal, withinMs: PATIENCE_MS, pauseMs: PAUSE_MS, mayRepeat });
 }
 
 /** An incomplete run has no error, but its notification has to say what is missing. */

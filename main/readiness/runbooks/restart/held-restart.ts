@@ -25,6 +25,7 @@ import {
   type LoadBalancedAppTier,
 } from './hold-requests.ts';
 import type en from './en.json';
+import { waitUntil, isUnanswered } from '../../../../shared/errors/retry.ts';
 
 const text = textsOf<typeof en>();
 
@@ -216,10 +217,8 @@ async function hasChanged(
 ): Promise<boolean> {
   const { clock } = context;
   if (context.recorded('restarting') !== true) return (await lookAt(context, restart))?.isChanged === true;
-  for (const untilMs = clock.now() + SERVES_MS; clock.now() < untilMs; await clock.sleep(LOOK_MS)) {
-    const now = await lookAt(context, restart);
-    if (now !== null) return now.isChanged;
-  }
+  const now = await waitUntil(() => lookAt(context, restart), { clock, withinMs: SERVES_MS, pauseMs: LOOK_MS });
+  if (now) return now.isChanged;
   throw appError('timeout', 'road.not-back', { server });
 }
 
@@ -285,17 +284,18 @@ async function untilRestarted(
   old: { readonly process: string; tooLate(): AppError | null },
 ): Promise<void> {
   const { clock } = context;
-  for (const untilMs = clock.now() + BACK_MS; clock.now() < untilMs; await clock.sleep(LOOK_MS)) {
+  const isChanged = async (): Promise<boolean> => {
     const now = await lookAt(context, restart);
-    if (now?.isChanged) return;
-    if (now === null) continue;
+    if (now === null || now.isChanged) return now !== null;
     if (now.process !== old.process) {
       await clock.sleep(RECONNECT_MS);
       throw appError('blocked', 'road.same-settings', { server });
     }
     const tooLate = old.tooLate();
     if (tooLate !== null) throw tooLate;
-  }
+    return false;
+  };
+  if (await waitUntil(isChanged, { clock, withinMs: BACK_MS, pauseMs: LOOK_MS })) return;
   throw appError('timeout', 'road.not-back', { server });
 }
 
@@ -305,14 +305,8 @@ async function makeServe(
   restart: ModeChangeRestart,
 ): Promise<void> {
   const { clock } = context;
-  for (const untilMs = clock.now() + SERVES_MS; ; await clock.sleep(LOOK_MS)) {
-    try {
-      await restart.finish(context);
-      if (await restart.serves(context)) return;
-    } catch (error) {
-      // The first command after a restart may still meet a connection of before.
-      if (!(error instanceof AppError) || !['unreachable', 'timeout'].includes(error.code)) throw error;
-    }
-    if (clock.now() > untilMs) throw appError('timeout', 'road.not-back', { server });
-  }
+  const serves = () => restart.finish(context).then(() => restart.serves(context));
+  // The first command after a restart may still meet a connection of before.
+  if (!(await waitUntil(serves, { clock, withinMs: SERVES_MS, pauseMs: LOOK_MS, goesOnAfter: isUnanswered })))
+    throw appError('timeout', 'road.not-back', { server });
 }

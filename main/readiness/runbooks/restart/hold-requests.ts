@@ -20,6 +20,7 @@ import {
   writeNginxFile,
   type NginxAppTier,
 } from '../../../web/runbooks/apps/nginx.ts';
+import { waitUntil } from '../../../../shared/errors/retry.ts';
 
 export type LoadBalancedAppTier = NginxAppTier & { readonly balancer: string };
 
@@ -101,11 +102,15 @@ export async function installNginxRequestGate(
     await writeNginxFile(nginxHoldFilePath(tier), holdRules((server.address() as AddressInfo).port, limitMs));
     await reloadNginx(tier.nginx);
     const probe = { url: tier.balancer, method: 'HEAD', timeoutMs: 2000, direct: true } as const;
-    const isAsked = (): boolean => wasAsked;
-    for (const untilMs = clock.now() + ASKED_WITHIN_MS; !isAsked(); await clock.sleep(100)) {
-      if (clock.now() > untilMs) throw appError('blocked', 'road.gate-not-asked', { line: nginxHoldIncludeLine(tier) });
-      await sendHttp(probe).catch(() => undefined); // only the gate tells
-    }
+    // Only the gate tells whether a request came to it.
+    const isAsked = async () =>
+      wasAsked ||
+      sendHttp(probe).then(
+        () => wasAsked,
+        () => wasAsked,
+      );
+    if (!(await waitUntil(isAsked, { clock, withinMs: ASKED_WITHIN_MS, pauseMs: 100 })))
+      throw appError('blocked', 'road.gate-not-asked', { line: nginxHoldIncludeLine(tier) });
     await clock.sleep(OLD_WORKERS_MS);
     return gate;
   } catch (error) {

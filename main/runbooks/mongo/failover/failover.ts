@@ -22,6 +22,8 @@ import { dropWriteProbeCollection, startMongoWriteProbe, findWritablePrimary } f
 import { appError } from '../../../kit/app-error.ts';
 import type en from './en.json';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
+import { waitUntil } from '../../../../shared/errors/retry.ts';
+import { monotonicClock } from '../../../kit/system-clock.ts';
 
 const text = textsOf<typeof en>();
 const ELECTED = journalKey<string>('elected');
@@ -216,13 +218,12 @@ async function awaitElection(context: StepContext, data: StepDownPlanData): Prom
 }
 
 async function awaitAgreement(context: StepContext, data: StepDownPlanData): Promise<void> {
-  const deadlineMs = performance.now() + ELECTION_TIMEOUT_MS;
-  while (performance.now() < deadlineMs) {
+  const isAgreed = async (): Promise<boolean> => {
     const { agreed, needed } = await agreement(context, data);
-    if (agreed >= needed) return;
-    context.note(text('majority.is', { agreed, members: data.members.length, needed }));
-    await context.clock.sleep(POLL_MS);
-  }
+    if (agreed < needed) context.note(text('majority.is', { agreed, members: data.members.length, needed }));
+    return agreed >= needed;
+  };
+  await waitUntil(isAgreed, { clock: monotonicClock, withinMs: ELECTION_TIMEOUT_MS, pauseMs: POLL_MS });
 }
 
 /** How many members name one and the same primary, other than the old one: `host:port` as the set is configured. */

@@ -15,10 +15,11 @@ import { concludeWith, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
 import { runLongMemberCommand } from '../long-command.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
-import { readWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
+import { WHILE_LATE } from '../../../servers/redis/reading/read-with-retry.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import type en from './en.json';
 import { parameter } from '../../../../shared/input/parameter-form.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 const text = textsOf<typeof en>();
 
@@ -91,7 +92,7 @@ export const mongoValidateRunbook = defineRunbook({
             detail: text('at', { name }),
           });
           // Somebody may have made it the primary meanwhile, whose clients would wait.
-          if (isSet && (await readWithRetry(() => mongoOf(context).read())).summary.primary === member.key)
+          if (isSet && (await retry(() => mongoOf(context).read(), WHILE_LATE)).summary.primary === member.key)
             throw appError('blocked', 'mongo.became-primary', { label: member.label });
           const reported = await runLongMemberCommand(context, member, { validate: collection, full }, database);
           if (reported['valid'] !== true) {

@@ -10,6 +10,7 @@ import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { serversBlockedByScript, isBlockedByScript, isBusyError } from './busy-servers.ts';
 import type en from './en.json';
+import { waitUntil } from '../../../../shared/errors/retry.ts';
 
 const text = textsOf<typeof en>();
 
@@ -56,9 +57,8 @@ const killAct = (server: ServerName, index: number): ActStep => ({
     const reply = isBusyError(first) ? await kill('FUNCTION') : first;
     if (!(reply instanceof AppError) || reply.details?.['reply'] === 'NOTBUSY') {
       // OK only means that the script is marked. It ends a moment later.
-      const untilMs = context.clock.now() + END_TIMEOUT_MS;
-      while ((await isBlockedByScript(context, server)) && context.clock.now() < untilMs)
-        await context.clock.sleep(END_POLL_MS);
+      const hasEnded = async () => !(await isBlockedByScript(context, server));
+      await waitUntil(hasEnded, { clock: context.clock, withinMs: END_TIMEOUT_MS, pauseMs: END_POLL_MS });
       return undefined;
     }
     if (reply.details?.['reply'] !== 'UNKILLABLE') throw reply;

@@ -2,7 +2,6 @@
 // meanwhile, makes it go through all keys again: what was done already is not found, or does no harm a second time.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { AppError } from '../../../../shared/errors.ts';
 import { isReplicaLinkUp, type RedisNode } from '../../../../shared/model/redis.ts';
 import { formatSlotRanges, toSlotRanges } from '../../../../shared/slots.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
@@ -22,6 +21,7 @@ import {
   type KeyCommandSender,
 } from './where-keys-are.ts';
 import type en from './en.json';
+import { mayPass } from '../../../../shared/errors/retry.ts';
 
 const text = textsOf<typeof en>();
 
@@ -109,7 +109,7 @@ export async function changeMatchingKeys(context: StepContext, change: BulkKeyCh
         };
       }
     } catch (error) {
-      if (!(error instanceof AppError) || !error.retryable || signal.aborted) throw error;
+      if (!mayPass(error) || signal.aborted) throw error;
       giveUp = () => {
         throw error;
       };

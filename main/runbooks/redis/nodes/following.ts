@@ -1,7 +1,6 @@
 // Replicas and the primaries they follow: which one would be best, the act that makes them follow, and the proof that they copy.
 
 import { formatAddress } from '../../../../shared/address.ts';
-import { AppError } from '../../../../shared/errors.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { countSlots } from '../../../../shared/slots.ts';
 import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
@@ -16,6 +15,7 @@ import { stepCompletionVerdict } from '../../parts.ts';
 import { liveClusterNodes, nodeIdOf, readClusterNodesFrom, type ServerName } from './meeting.ts';
 import { formatRedisCliCommand } from './redis-cli.ts';
 import type en from './en.json';
+import { mayPass } from '../../../../shared/errors/retry.ts';
 
 const text = textsOf<typeof en>();
 
@@ -137,7 +137,7 @@ export async function checkReplicationLink(context: RunbookContext, { id, label 
       return { ok: false, text: text('link.copying', { node: label, left }) };
     return { ok: false, text: text('link.down', { node: label }) };
   } catch (error) {
-    if (!(error instanceof AppError) || !error.retryable) throw error;
+    if (!mayPass(error)) throw error;
     return { ok: false, text: text('link.silent', { node: label }) };
   }
 }

@@ -16,6 +16,8 @@ import {
 import type { StepContext } from '../../engine/runbook.ts';
 import type { SentinelFailoverPlanData } from './plan.ts';
 import type en from './en.json';
+import { retry, waitUntil } from '../../../../shared/errors/retry.ts';
+import { monotonicClock } from '../../../kit/system-clock.ts';
 
 const text = textsOf<typeof en>();
 
@@ -83,15 +85,7 @@ export async function pausePrimaryWrites(
 
 /** A connection may break at this very moment: what matters is tried again. */
 async function persistently(context: StepContext, send: () => Promise<unknown>): Promise<void> {
-  for (let tries = 1; ; tries += 1) {
-    try {
-      await send();
-      return;
-    } catch (error) {
-      if (!(error instanceof AppError) || !error.retryable || tries === MAX_TRIES) throw error;
-      await context.clock.sleep(POLL_MS * 10);
-    }
-  }
+  await retry(send, { clock: context.clock, tries: MAX_TRIES, pauseMs: POLL_MS * 10, mayRepeat: true });
 }
 
 /** A port that is no number is refused, but only where the command exists, and to those who may send it. */
@@ -105,8 +99,7 @@ async function requireRight(probe: () => Promise<unknown>): Promise<void> {
 
 /** What replicas say of themselves is exact; the primary hears it from them only once a second. */
 async function haveCaughtUp(context: StepContext, { primary, replicas }: SentinelFailoverPlanData): Promise<void> {
-  const deadlineMs = performance.now() + CATCH_UP_MS;
-  for (;;) {
+  const haveCaughtUp = async (): Promise<boolean> => {
     const info = await replicationOf(context, primary.id);
     const offset = numericInfoField(info, 'master_repl_offset') ?? 0;
     const online = attachedReplicas(info).filter(({ state }) => state === 'online');
@@ -117,10 +110,10 @@ async function haveCaughtUp(context: StepContext, { primary, replicas }: Sentine
       (own) => own.get('master_link_status') === 'up' && (numericInfoField(own, 'slave_repl_offset') ?? 0) >= offset,
     );
     const isRestToo = reported.length >= online.length || online.every((replica) => replica.offset >= offset);
-    if (online.length > 0 && haveAll && isRestToo) return;
-    if (performance.now() > deadlineMs) throw appError('timeout', 'redis.replicas-do-not-catch-up');
-    await context.clock.sleep(POLL_MS, context.signal);
-  }
+    return online.length > 0 && haveAll && isRestToo;
+  };
+  const patience = { clock: monotonicClock, signal: context.signal, withinMs: CATCH_UP_MS, pauseMs: POLL_MS };
+  if (!(await waitUntil(haveCaughtUp, patience))) throw appError('timeout', 'redis.replicas-do-not-catch-up');
 }
 
 async function replicationOf(context: StepContext, id: string): Promise<RedisInfo> {

@@ -10,6 +10,7 @@ import { numericInfoField, parseInfo } from '../../../servers/redis/reading/pars
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import { readClusterSlotViews } from './cluster-views.ts';
 import type { SlotMigrationRoute } from './migrate-keys.ts';
+import { waitUntil } from '../../../../shared/errors/retry.ts';
 
 const LOOK_AGAIN_MS = 20;
 /** Then the move asks all nodes again: the roles may have changed. */
@@ -20,13 +21,13 @@ export async function waitForReceiverEpoch(
   { redis, clock, from, to }: Pick<SlotMigrationRoute, 'redis' | 'clock' | 'from' | 'to'>,
   signal: AbortSignal,
 ): Promise<void> {
-  for (const untilMs = clock.now() + PATIENCE_MS; ; await clock.sleep(LOOK_AGAIN_MS, signal)) {
+  const hasHeard = async (): Promise<boolean> => {
     const [owner, receiver] = await Promise.all([epochsOf(redis, from), epochsOf(redis, to)]);
-    if (raised(receiver) > owner.own) return;
-    if (clock.now() < untilMs) continue;
-    const names = { from: formatAddress(redis.endpoint(from)), to: formatAddress(redis.endpoint(to)) };
-    throw appError('conflict', 'redis.epoch-not-heard', names);
-  }
+    return raised(receiver) > owner.own;
+  };
+  if (await waitUntil(hasHeard, { clock, signal, withinMs: PATIENCE_MS, pauseMs: LOOK_AGAIN_MS })) return;
+  const names = { from: formatAddress(redis.endpoint(from)), to: formatAddress(redis.endpoint(to)) };
+  throw appError('conflict', 'redis.epoch-not-heard', names);
 }
 
 interface Epochs {

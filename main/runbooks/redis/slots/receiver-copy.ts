@@ -8,6 +8,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { numericInfoField, parseInfo, type RedisInfo } from '../../../servers/redis/reading/parse-info.ts';
 import type { NodeSlotView } from './cluster-views.ts';
 import type { SlotMigrationRoute } from './migrate-keys.ts';
+import { waitUntil } from '../../../../shared/errors/retry.ts';
 
 const ANSWER_MS = 2000;
 const LOOK_AGAIN_MS = 5;
@@ -29,14 +30,14 @@ export function createReplicaSyncWaiter(
   return async () => {
     if (replicas.length === 0) return;
     const wanted = numericInfoField(await ask(receiver.id), 'master_repl_offset') ?? 0;
-    for (const untilMs = clock.now() + PATIENCE_MS; ; await clock.sleep(LOOK_AGAIN_MS, signal)) {
+    const hasCopy = async (): Promise<boolean> => {
       const infos = await Promise.all(replicas.map(({ id }) => ask(id).catch(() => null)));
       replicas = replicas.filter((_, index) => couldTakeOver(infos[index] ?? null));
-      if (replicas.length === 0 || infos.some((info) => info !== null && hasAll(info, wanted))) return;
-      if (clock.now() < untilMs) continue;
-      const names = { to: formatAddress(receiver.self), replicas: replicas.map(formatAddress).join(', ') };
-      throw appError('conflict', 'redis.receiver-has-no-copy', names);
-    }
+      return replicas.length === 0 || infos.some((info) => info !== null && hasAll(info, wanted));
+    };
+    if (await waitUntil(hasCopy, { clock, signal, withinMs: PATIENCE_MS, pauseMs: LOOK_AGAIN_MS })) return;
+    const names = { to: formatAddress(receiver.self), replicas: replicas.map(formatAddress).join(', ') };
+    throw appError('conflict', 'redis.receiver-has-no-copy', names);
   };
 }
 

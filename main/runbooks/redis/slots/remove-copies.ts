@@ -14,6 +14,7 @@ import { countHeldKeys } from './safety/held-keys.ts';
 import type { LosingKeys, RescueKeys } from './safety/rescue-keys.ts';
 import { usedDatabaseNumbers, keysInSlot } from './slot-keys.ts';
 import { isRedisError } from '../../../servers/redis/errors.ts';
+import { waitUntil } from '../../../../shared/errors/retry.ts';
 
 export async function removeStrayKeyCopies(
   { redis, rescueKeys }: { readonly redis: RedisAccess; readonly rescueKeys: RescueKeys },
@@ -107,8 +108,7 @@ export async function rewriteAofAfterSlotMove(
 }
 
 async function tryAWhile({ clock, signal }: Reach, isOver: () => Promise<boolean>): Promise<void> {
-  const untilMs = clock.now() + NEWS_MS;
-  while (!(await isOver()) && clock.now() < untilMs) await clock.sleep(LOOK_AGAIN_MS, signal);
+  await waitUntil(isOver, { clock, signal, withinMs: NEWS_MS, pauseMs: LOOK_AGAIN_MS });
 }
 
 /** A node deletes the keys when it hears that their slots are another node's. */

@@ -5,7 +5,6 @@ import { z } from 'zod';
 import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { formatAddress } from '../../../../shared/address.ts';
-import { AppError } from '../../../../shared/errors.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { requireDatabase } from '../../../servers/redis/keys/databases.ts';
@@ -19,6 +18,7 @@ import { journalledAct } from '../../../steps/make-steps.ts';
 import { RedisDatabaseParameter, type WithRedisDatabase } from '../matching-keys/database.ts';
 import { keyOwnersReachableCheck } from '../matching-keys/parts.ts';
 import type en from './en.json';
+import { mayPass } from '../../../../shared/errors/retry.ts';
 
 const text = textsOf<typeof en>();
 
@@ -137,7 +137,7 @@ async function watch(context: StepContext, { database, forMs, nodes }: Required<
     for (const [label, listener] of listeners)
       if (!listener.isOpen) await context.missing(`deaf ${label}`, text('missing.deaf', { node: label }));
     for (const { node, error } of await putBack(context, nodes)) {
-      if (!(error instanceof AppError) || !error.retryable) throw error;
+      if (!mayPass(error)) throw error;
       const { label, before: value } = node;
       await context.missing(`setting ${label}`, text('missing.setting', { node: label, value: shown(value) }));
     }

@@ -7,6 +7,8 @@ import type { BackupPartRunner } from '../../../backup/context.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { KUBE_JOBS_RESOURCE, KubeClient } from '../../../servers/kubernetes/client.ts';
 import type { BackupPartJobSettings } from './parts-file.ts';
+import { retry, isUnanswered } from '../../../../shared/errors/retry.ts';
+import { monotonicClock } from '../../../kit/system-clock.ts';
 
 type Work = Parameters<BackupPartRunner['run']>[0];
 
@@ -63,14 +65,8 @@ function jobOf({ count, job }: BackupPartJobSettings, { ticket, indexes }: Work,
 
 /** An API server that is starting denies requests until it has read its roles, so a refusal counts only before an outage. */
 async function throughOutages<Answer>(ask: () => Promise<Answer>, signal: AbortSignal): Promise<Answer> {
-  const untilMs = performance.now() + MAX_OUTAGE_MS;
-  for (let wasAway = false; ; wasAway = true) {
-    try {
-      return await ask();
-    } catch (error) {
-      const isAway = error instanceof AppError && (wasAway || error.code === 'unreachable' || error.code === 'timeout');
-      if (!isAway || performance.now() > untilMs) throw error;
-    }
-    await sleep(POLL_MS, undefined, { signal });
-  }
+  let isAway = false;
+  // An API server that returns may refuse at first.
+  const mayRepeat = (error: unknown): boolean => error instanceof AppError && (isAway ||= isUnanswered(error));
+  return retry(ask, { clock: monotonicClock, signal, withinMs: MAX_OUTAGE_MS, pauseMs: POLL_MS, mayRepeat });
 }

@@ -3,7 +3,8 @@
 import { SLOT_COUNT, slotOfKey } from '../../../../shared/slots.ts';
 import type { RedisAccess } from '../redis-access.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { readWithRetry } from '../reading/read-with-retry.ts';
+import { WHILE_LATE } from '../reading/read-with-retry.ts';
+import { retry } from '../../../../shared/errors/retry.ts';
 
 export class SlotOwners {
   readonly #redis: RedisAccess;
@@ -15,7 +16,7 @@ export class SlotOwners {
   }
 
   async refresh(): Promise<void> {
-    const { summary, nodes } = await readWithRetry(() => this.#redis.read());
+    const { summary, nodes } = await retry(() => this.#redis.read(), WHILE_LATE);
     this.isCluster = summary.mode === 'cluster';
     const primaries = Object.values(nodes).filter(({ role }) => role === 'primary');
     if (!this.isCluster) {

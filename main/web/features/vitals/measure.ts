@@ -27,6 +27,7 @@ import {
   WAIT_FOR_PAINT_SCRIPT,
   WEB_VITALS_REPORT_SCRIPT,
 } from './page-script.ts';
+import { waitUntil } from '../../../../shared/errors/retry.ts';
 
 export interface MeasureWebVitalsOptions {
   readonly site: WebsiteConfig;
@@ -159,6 +160,10 @@ async function loadOnce(browser: Browser, script: string, order: MeasureWebVital
 
 /** Not `waitForFunction`: it evaluates its text inside the page, which a content security policy forbids. */
 async function until(page: Page, condition: string, { clock, signal }: MeasureWebVitalsOptions): Promise<void> {
-  const endMs = clock.now() + QUIET_MS;
-  while (!(await page.evaluate(condition)) && clock.now() < endMs) await clock.sleep(100, signal);
+  await waitUntil(async () => Boolean(await page.evaluate(condition)), {
+    clock,
+    signal,
+    withinMs: QUIET_MS,
+    pauseMs: 100,
+  });
 }

@@ -19,6 +19,7 @@ import {
 } from '../traffic.ts';
 import type en from './en.json';
 import type appsEn from '../en.json';
+import { waitUntil } from '../../../../../shared/errors/retry.ts';
 
 const text = textsOf<typeof en & typeof appsEn>();
 
@@ -136,11 +137,8 @@ async function goBack(
   await send(context, turn, url, former).catch(async (error: unknown) => {
     if (!(await checkDeployedVersion(context, turn, former)).ok) throw error;
   });
-  for (
-    const untilMs = clock.now() + Math.max(withinMs, BACK_MS);
-    !(await checkDeployedVersion(context, turn, former)).ok;
-    await clock.sleep(APP_POLL_INTERVAL_MS)
-  )
-    if (clock.now() >= untilMs) throw appError('timeout', 'apps.not-back', { name: turn.name, version: former });
+  const isBack = async () => (await checkDeployedVersion(context, turn, former)).ok;
+  if (!(await waitUntil(isBack, { clock, withinMs: Math.max(withinMs, BACK_MS), pauseMs: APP_POLL_INTERVAL_MS })))
+    throw appError('timeout', 'apps.not-back', { name: turn.name, version: former });
   await context.record(`back-${turn.name}`, true);
 }
