@@ -1,6 +1,6 @@
 // A parameter is declared once, in the schema of its runbook. Its form field, help and reference follow from that.
 
-import { z } from 'zod';
+import type { z } from 'zod'; // every command loads this file, and few load a schema
 import type { ParameterField } from '../model/run.ts';
 import { text, type Catalogue } from '../text.ts';
 
@@ -12,12 +12,12 @@ export interface ParameterForm extends Partial<
   readonly words?: string;
 }
 
-const forms = z.registry<ParameterForm>();
+const forms = new WeakMap<z.ZodType, ParameterForm>();
 
 /** Adds to what `schema` already says about its form. Without a `kind`, it is a choice, a boolean, a number or a text, as the schema is. */
 export function parameter<Schema extends z.ZodType>(schema: Schema, form: ParameterForm): Schema {
   const own = schema.clone();
-  forms.add(own, { ...forms.get(schema), ...form });
+  forms.set(own, { ...forms.get(schema), ...form });
   return own;
 }
 
@@ -35,13 +35,15 @@ function fieldOf(name: string, schema: z.ZodType, texts: Catalogue): ParameterFi
     ...layers.map((each) => forms.get(each)).reverse(),
   );
   const base = layers.at(-1);
-  const values = base instanceof z.ZodEnum ? base.options.map(String) : [];
+  const values = base?.def.type === 'enum' ? (base as z.ZodEnum).options.map(String) : [];
   const isBoolean = values.length === 2 && values.includes('true');
   const kind =
     form.kind ??
-    (isBoolean ? 'boolean' : values.length > 0 ? 'choice' : base instanceof z.ZodNumber ? 'number' : 'text');
+    (isBoolean ? 'boolean' : values.length > 0 ? 'choice' : base?.def.type === 'number' ? 'number' : 'text');
   // A default is the value that a schema returns, which may not be how a person writes it. Such a schema has a `prefault`.
-  const given = layers.find((each) => each instanceof z.ZodDefault || each instanceof z.ZodPrefault)?.def.defaultValue;
+  const given: unknown = layers
+    .map(({ def }) => (def as { defaultValue?: unknown }).defaultValue)
+    .find((each) => each !== undefined);
   const initial = typeof given === 'string' || (kind === 'number' && typeof given === 'number') ? String(given) : '';
   return {
     name,
