@@ -41,12 +41,14 @@ const BRINGS_JOBS_BACK: ReadonlySet<ChangeEffect> = new Set(['replaces', 'overwr
 export function planLines(affected: Affected, isChecked = false): readonly Wording[] {
   const { system, effect, groups, isPartial } = affected;
   const queues = groups.filter(isQueue);
-  const ofRevert = system === 'mongo' ? '.documents' : queues.every(({ isPlain }) => isPlain) ? '.plain' : '';
-  const key = effect === 'reverts' ? (`plan.reverts${ofRevert}` as const) : (`plan.${effect}` as const);
+  // A plain queue has no keys that could be mixed, and none that lock a job.
+  const isPlain = system === 'redis' && queues.every((each) => each.isPlain);
+  const ofKind = effect === 'reverts' && system === 'mongo' ? 'plan.reverts.documents' : (`plan.${effect}` as const);
+  const key = isPlain && (effect === 'reverts' || effect === 'fills') ? (`plan.${effect}.plain` as const) : ofKind;
   return [
     ...(isChecked ? [] : inUseLines(affected)),
     ...(queues.length > 0 ? [affectedWords(key, { names: namesOf(queues) })] : []),
-    ...(queues.length > 0 && BRINGS_JOBS_BACK.has(effect) && key !== 'plan.reverts.plain'
+    ...(queues.length > 0 && BRINGS_JOBS_BACK.has(effect) && key === ofKind
       ? [affectedWords('locked', { names: namesOf(queues) })]
       : []),
     ...partLines(affected),

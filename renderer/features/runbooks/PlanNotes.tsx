@@ -23,20 +23,25 @@ export function PlanWarnings({ plan, fields, texts }: RunbookFormInfo & { readon
   const t = useWords(en);
   const warnings = plan.warnings.filter((_, position) => !plan.generalWarnings?.includes(position));
   if (warnings.length === 0) return null;
+  const list = (
+    <ul className="stack gap-6">
+      {warnings.map((warning, index) => (
+        <li key={index} className="flex gap-10 [&>svg]:mt-4">
+          <HealthIcon health="attention" />
+          <span>
+            <Advice>{translateWithFieldLabels(warning, { fields, texts })}</Advice>{' '}
+            <RunLink runId={warning.values?.['runId']} />
+          </span>
+        </li>
+      ))}
+    </ul>
+  );
+  // One line needs no heading, and the plan then still fits a small window.
+  if (warnings.length > 1) return <Panel title={t('plan.warnings')}>{list}</Panel>;
   return (
-    <Panel title={t('plan.warnings')}>
-      <ul className="stack gap-6">
-        {warnings.map((warning, index) => (
-          <li key={index} className="flex gap-10 [&>svg]:mt-4">
-            <HealthIcon health="attention" />
-            <span>
-              <Advice>{translateWithFieldLabels(warning, { fields, texts })}</Advice>{' '}
-              <RunLink runId={warning.values?.['runId']} />
-            </span>
-          </li>
-        ))}
-      </ul>
-    </Panel>
+    <section className="px-16" aria-label={t('plan.warnings')}>
+      {list}
+    </section>
   );
 }
 

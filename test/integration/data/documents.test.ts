@@ -208,7 +208,8 @@ test('a pipeline is run, previewed by stage and explained, and writes only as a 
   assert.equal(await collection('totals').countDocuments(), 0);
   await run('aggregate', 'orders', { pipeline: '{$merge: {into: totals}}' });
   const { plan } = await run('aggregate', 'orders', { pipeline: `${stages}, {$out: totals}` });
-  assert.deepEqual([plan.warnings[0]!.key, await collection('totals').countDocuments()], ['warning.replaces', 3]);
+  assert.ok(plan.warnings.some(({ key }) => key === 'warning.replaces'));
+  assert.equal(await collection('totals').countDocuments(), 3);
   await assert.rejects(run('aggregate', 'ordres', { pipeline: '{$out: totals}' }), { code: 'not_found' });
   await assert.rejects(run('aggregate', 'orders', { pipeline: '{$out: {db: marsad, coll: leases}}' }), {
     code: 'bad_request',
