@@ -237,7 +237,9 @@ export function replacingQueue({ database }: Queue, pattern: string): Readonly<R
 }
 
 export function unrevertedQueues(queues: readonly RevertedQueue[]): readonly UnrevertedSchemaChange[] {
-  return queues.flatMap(({ verdict, name, database, command }) => {
+  // `queues=merge` reaches every queue that still lacks its old jobs, so the commands that replace one come first.
+  const ordered = queues.toSorted((a, b) => Number(b.verdict === 'mixed') - Number(a.verdict === 'mixed'));
+  return ordered.flatMap(({ verdict, name, database, command }) => {
     if (verdict === 'merged') return [];
     const what = affectedWords(verdict === 'doubt' ? 'doubt.held' : `left.${verdict}`, { names: name, command });
     return [{ namespace: `db${database}`, name, reason: 'queue', what }];
