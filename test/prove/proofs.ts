@@ -45,7 +45,7 @@ export const PROOFS: Readonly<Record<string, ProofEntry>> = {
     shows:
       'through a DBA’s month under real libraries, acknowledged work is there once and goes on, or the plan said otherwise (months)',
     fullCount: 4,
-    small: { group: 'recovery-4', count: 1, seed: 1, only: 'inventory' },
+    small: { group: 'recovery-4', count: 1, seed: 1, only: 'inventory|restore' },
     load: () => import('./applications/main.ts'),
   },
   'any-second': {

@@ -55,6 +55,8 @@ export interface Application extends Traits {
 
 const PROGRAMS = join(import.meta.dirname, 'programs');
 const WORK_EVERY_MS = 500;
+/** Jobs take these in turn. So at any time some wait, and some are about to run. */
+const DELAYS_MS = [0, 3000, 0, 30 * 86_400_000];
 
 /** `addresses` is read at each start, as a configuration file would be. */
 export function applicationOf(name: Name, folder: string, libraries: string, addresses: () => object): Application {
@@ -105,7 +107,10 @@ export function applicationOf(name: Name, folder: string, libraries: string, add
       child.on('close', () => waiting.splice(0).forEach((answer) => answer('')));
       child.stdin!.on('error', () => clearInterval(timer));
       await nextAnswer();
-      timer = setInterval(() => send({ id: `${name}-${++submitted}`, isLater: submitted % 4 === 0 }), WORK_EVERY_MS);
+      timer = setInterval(
+        () => send({ id: `${name}-${++submitted}`, delayMs: DELAYS_MS[submitted % DELAYS_MS.length] }),
+        WORK_EVERY_MS,
+      );
     },
     async stop() {
       clearInterval(timer);

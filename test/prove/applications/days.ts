@@ -9,6 +9,8 @@ import { carryOut, commandsIn, notify, restartAll, valueOf, type Shop } from './
 export interface Day {
   /** The board may speak of it afterwards. */
   readonly isAccident?: true;
+  /** The kind of problem that the board rightly shows from then on. */
+  readonly raises?: string;
   play(shop: Shop, replaceServers: () => Promise<void>): Promise<unknown>;
 }
 
@@ -38,6 +40,9 @@ async function revert(shop: Shop, mistake: () => Promise<unknown>, ...typed: str
     typed.length > 0
       ? ['backup.revert', ...window, ...typed]
       : await waitFor(offered, { what: 'the timeline to offer a revert', intervalMs: 2000 });
+  // The mistake itself may have taken a lock away.
+  const lockHolders = shop.applications.filter(({ name }) => name === 'redlock');
+  notify(shop, lockHolders, 'repeated', fromMs, toMs);
   await carryOut(shop, command, { mistake: [fromMs, toMs] });
 }
 
@@ -93,6 +98,8 @@ export const DAYS: Readonly<Record<string, Day>> = {
   },
 
   'redis rotation': {
+    // Continuous backup is restarted with the new password.
+    raises: 'backup.stream-gap',
     async play(shop) {
       const { site, desk, applications, complaints } = shop;
       const [old, next] = [site.logins.redis, `${site.logins.redis}-next`];

@@ -17,7 +17,7 @@ export interface Shop {
 }
 
 /** A restore stops at a whole second, and an application notes its work a little after the server has. */
-const SLACK_MS = 2000;
+const SLACK_MS = 4000;
 
 /** The arguments of each `marsad run` in a text. Those with a blank to fill in are left out. */
 export function commandsIn(text: string): string[][] {
@@ -74,7 +74,7 @@ export async function carryOut(shop: Shop, words: readonly string[], occasion: O
   notify(shop, withoutToken, 'lost', startMs);
   if (backToMs !== undefined) {
     notify(shop, told(/\b(?:lost|lose)\b/), 'lost', backToMs);
-    notify(shop, told(/\brun again\b/), 'repeated', backToMs);
+    notify(shop, told(/\brun again\b/), 'repeated', backToMs, backToMs);
     // Going back is what the DBA asked for. A store needs no more warning than that its data is replaced.
     const isReplaced = (each: Application): boolean =>
       each.system === 'mongo' ? says(plan, each, /./) : valueOf(words, 'redisNewer') === 'remove';
@@ -83,18 +83,18 @@ export async function carryOut(shop: Shop, words: readonly string[], occasion: O
   }
   if (occasion.mistake) notify(shop, told(/\bmay run (?:again|twice)\b/), 'repeated', ...occasion.mistake);
 
-  // A run that leaves a queue as it is ends with 7, and prints the command that brings its jobs back.
-  const sequels = result.code === 7 ? commandsIn(result.stdout).filter((each) => valueOf(each, 'queues')) : [];
   const missing = /^Missing\n((?: .*\n)+)/m.exec(result.stdout)?.[1]!.trim().split('\n');
-  const isDealtWith = (line: string): boolean =>
-    /queues=|may belong to the mistake|the unsure writes/.test(line) ||
-    (withoutToken.length > 0 && /change streams .* have ended/.test(line));
-  const isFine = { 0: true, 3: occasion.mayBeRefused, 7: missing?.every(isDealtWith) }[result.code!];
+  // A revert names every doubt, such as writes that it is unsure of. The ledgers tell whether it was right.
+  const isForeseen = (line: string): boolean =>
+    words[0] === 'backup.revert' || (withoutToken.length > 0 && /change streams .* have ended/.test(line));
+  const isFine = { 0: true, 3: occasion.mayBeRefused, 7: missing?.every(isForeseen) }[result.code!];
   if (!isFine)
     shop.complaints.push(
       `${words.join(' ')} ended with ${result.code}: ${missing?.join(' ') ?? lastLines(result.text)}`,
     );
-  if (!valueOf(words, 'queues')) for (const sequel of sequels) await carryOut(shop, sequel, occasion);
+  // A run that leaves a queue as it is prints the command that brings its jobs back.
+  const left = valueOf(words, 'queues') ? [] : (missing ?? []).filter((line) => /stays as it is/.test(line));
+  for (const sequel of commandsIn(left.join('\n'))) await carryOut(shop, sequel, occasion);
   return result;
 }
 

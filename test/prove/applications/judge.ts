@@ -5,7 +5,7 @@ import type { Entry, Traits } from './application.ts';
 
 /** What a plan said before its run. It covers only the work of that time. */
 export interface Notice {
-  /** `lost`: work acknowledged in this time may be gone. `repeated`: work done in this time may be done once more. */
+  /** `lost`: work acknowledged in this time may be gone. `repeated`: work under way in this time may be done once more. */
   readonly of: 'lost' | 'repeated';
   readonly fromMs: number;
   readonly toMs: number;
@@ -25,16 +25,19 @@ export function findingsOf(
   notices: readonly Notice[],
   untilMs: number,
 ): Finding[] {
-  const covering = (of: Notice['of'], entries: readonly Entry[]): number =>
-    notices.filter((each) => each.of === of && entries.some(({ atMs }) => atMs >= each.fromMs && atMs <= each.toMs))
-      .length;
+  const covering = (of: Notice['of'], entries: readonly Entry[]): number => {
+    const times = entries.map(({ atMs }) => atMs);
+    const [firstMs, lastMs] = [Math.min(...times), Math.max(...times)];
+    return notices.filter((each) => each.of === of && firstMs <= each.toMs && lastMs >= each.fromMs).length;
+  };
   const copies = Map.groupBy(stored, (id) => id);
   return [...Map.groupBy(ledger, ({ id }) => id)].flatMap(([id, entries]): Finding[] => {
     const [acknowledged, done, broken] = (['acknowledged', 'done', 'broken'] as const).map((event) =>
       entries.filter((entry) => entry.event === event),
     ) as [Entry[], Entry[], Entry[]];
     const times = done.length + (copies.get(id)?.length ?? 0);
-    if (times > 1) return [{ id, fault: 'repeated', isAnnounced: times - 1 <= covering('repeated', done) }];
+    const life = [...acknowledged, ...done.slice(0, 1)];
+    if (times > 1) return [{ id, fault: 'repeated', isAnnounced: times - 1 <= covering('repeated', life) }];
     // No notice covers half a file.
     if (broken.length > 0) return [{ id, fault: 'broken', isAnnounced: false }];
     const isOwed = kind !== 'fleeting' && acknowledged.some(({ atMs }) => atMs <= untilMs);

@@ -87,6 +87,7 @@ async function playMonth(seed: number, only: RegExp, program: readonly string[])
       await day?.play(shop, replaceServers).catch((error: unknown) => shop.complaints.push(String(error)));
       const verdicts = await Promise.all(applications.map((each) => judge(shop, each, seen)));
       const wrong = [...shop.complaints.splice(0), ...verdicts.flatMap(({ complaints }) => complaints)];
+      if (day?.raises) seen.add(day.raises);
       if (!day?.isAccident) wrong.push(...(await alarmsOf(shop, seen)));
       const announced = verdicts.flatMap((verdict) => verdict.announced).join(', ');
       rows.push([name, String(shop.runs.splice(0).length), announced, String(wrong.length)]);
@@ -140,15 +141,12 @@ async function judge(shop: Shop, application: Application, seen: Set<string>) {
 }
 
 async function alarmsOf({ desk }: Shop, seen: Set<string>): Promise<string[]> {
-  const alarms = await lastingComplaints(PATIENCE_MS / 2, async () => {
-    const problems: { kind: string; title: string }[] = JSON.parse(
-      (await desk.marsad('fleet', '--json')).stdout,
-    ).problems;
-    return problems
-      .filter(({ kind }) => !OF_THE_MACHINE.test(kind))
-      .map(({ kind, title }) => `false alarm ${kind}: ${title}`)
-      .filter((alarm) => !seen.has(alarm.split(':')[0]!));
+  let problems: { kind: string; title: string }[] = [];
+  const alarms = await lastingComplaints(PATIENCE_MS, async () => {
+    problems = JSON.parse((await desk.marsad('fleet', '--json')).stdout).problems;
+    const unexplained = problems.filter(({ kind }) => !OF_THE_MACHINE.test(kind) && !seen.has(kind));
+    return unexplained.map(({ kind, title }) => `false alarm ${kind}: ${title}`);
   });
-  for (const alarm of alarms) seen.add(alarm.split(':')[0]!);
+  for (const { kind } of problems) seen.add(kind);
   return alarms;
 }

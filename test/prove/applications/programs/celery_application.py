@@ -41,8 +41,10 @@ if __name__ == "__main__":
         request = json.loads(line)
         try:
             if "id" in request:
-                # No worker takes from month-end, so its tasks wait.
-                charge.apply_async([request["id"]], queue="month-end" if request["isLater"] else None)
+                # Celery's manual advises against a countdown of more than minutes. Those tasks wait in a queue of their own.
+                seconds = request["delayMs"] / 1000
+                options = {"queue": "month-end"} if seconds > 60 else {"countdown": seconds or None}
+                charge.apply_async([request["id"]], **options)
                 note("acknowledged", request["id"])
             else:
                 print(json.dumps(stored()), flush=True)

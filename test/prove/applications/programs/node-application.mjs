@@ -13,7 +13,6 @@ import { promisify } from 'node:util';
 const name = process.argv[2];
 const settings = JSON.parse(process.env.SETTINGS);
 const require = createRequire(`${settings.libraries}/`);
-const MONTH_MS = 30 * 86_400_000;
 
 const note = (event, id, receipt) =>
   appendFileSync(settings.ledger, `${JSON.stringify({ event, id, receipt, atMs: Date.now() })}\n`);
@@ -80,7 +79,7 @@ const APPLICATIONS = {
     const worker = new Worker(queueName, work, { connection }).on('error', log);
     await queue.upsertJobScheduler('tick', { every: 3000 });
     return {
-      submit: async (id, isLater) => void (await queue.add('send', { id }, isLater ? { delay: MONTH_MS } : {})),
+      submit: async (id, delay) => void (await queue.add('send', { id }, { delay })),
       stored: async () => (await queue.getJobs(['wait', 'active', 'delayed'])).map((job) => job?.data.id),
       close: () => worker.close(),
     };
@@ -94,8 +93,7 @@ const APPLICATIONS = {
     await agenda.every('3 seconds', 'tick');
     const unfinished = { name: 'remind', $or: [{ nextRunAt: { $ne: null } }, { lockedAt: { $ne: null } }] };
     return {
-      submit: async (id, isLater) =>
-        void (await agenda.schedule(new Date(Date.now() + (isLater ? MONTH_MS : 0)), 'remind', { id })),
+      submit: async (id, delayMs) => void (await agenda.schedule(new Date(Date.now() + delayMs), 'remind', { id })),
       stored: async () => (await agenda.jobs(unfinished)).map((job) => job.attrs.data.id),
       // `stop` unlocks the jobs that were fetched, and does not wait for those that have begun.
       close: () => agenda.stop().then(() => sleep(1000)),
@@ -189,9 +187,9 @@ const application = await APPLICATIONS[name]();
 const underWay = new Set();
 console.log('[]');
 for await (const line of createInterface({ input: process.stdin })) {
-  const { id, isLater, receipts } = JSON.parse(line);
+  const { id, delayMs, receipts } = JSON.parse(line);
   const answer = async () => {
-    if (id !== undefined) note('acknowledged', id, await application.submit(id, isLater));
+    if (id !== undefined) note('acknowledged', id, await application.submit(id, delayMs));
     else console.log(JSON.stringify((await application.stored?.(receipts).catch((error) => (log(error), 0))) ?? []));
   };
   const work = answer()
