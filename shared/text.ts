@@ -97,7 +97,11 @@ function withUnbrokenDate(value: string): string {
   return /^\d{4}-\d\d-\d\d \d/.test(value) ? value.replaceAll('-', '-\u2060').replaceAll(' ', '\u00a0') : value;
 }
 
-function inZone(value: string, { zoned }: TextFormatOptions): string {
+/** The id of a backup or a run begins with its time. A terminal shows the id, because commands take it. */
+const DATED_ID = /^(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d)Z-\w+$/;
+
+function formatString(value: string, format: string | undefined, { zoned, when }: TextFormatOptions): string {
+  if (format === 'dated' && when && DATED_ID.test(value)) return when(Date.parse(value.replace(DATED_ID, '$1:$2:$3Z')));
   const [, day, time] = (zoned && UTC_TIME.exec(value)) || [];
   const atMs = day === undefined ? Number.NaN : Date.parse(`${day}T${time}Z`);
   return zoned && !Number.isNaN(atMs) ? zoned(atMs) : value;
@@ -125,7 +129,8 @@ export function say(
     if (format === 'words') return String(value);
     if (typeof value === 'number' && isCountableNoun(format))
       return formatCountWithNoun(value, format, language, manner);
-    const said = typeof value === 'number' ? formatFigure(value, format, language, manner) : inZone(value, manner);
+    const said =
+      typeof value === 'number' ? formatFigure(value, format, language, manner) : formatString(value, format, manner);
     return bidiIsolate(language === 'ar' && manner.joinsDates ? withUnbrokenDate(said) : said, language);
   });
 }

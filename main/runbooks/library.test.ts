@@ -38,6 +38,13 @@ test('ids are unique and named after their files', () => {
   for (const id of ids) assert.match(id, /^[a-z]+\.[a-z-]+$/);
 });
 
+test('every runbook names its button in at most three words', () => {
+  for (const { id, texts } of builtInRunbooks) {
+    const buttons = Object.entries(texts.en).filter(([key]) => /^button\b/.test(key));
+    assert.ok('button' in texts.en && buttons.every(([, words]) => words.split(' ').length <= 3), id);
+  }
+});
+
 test('shared steps need no texts from the runbook that uses them', () => {
   assert.equal(say({}, failedCheckResult('nothing listens').text), 'nothing listens');
   const keys = keysIn(readFileSync(new URL('parts.ts', import.meta.url), 'utf8'));

@@ -29,7 +29,7 @@ for (const path of scopes) {
     for (const [key, words] of Object.entries(english)) {
       if (arabic[key] !== undefined) assert.equal(arabic[key] === '', words === '', key);
       for (const [, format] of words.matchAll(/\{\w+:(\w+)\}/g))
-        assert.ok([...DISPLAY_FORMATS, 'words'].includes(format!) || isCountableNoun(format), words);
+        assert.ok([...DISPLAY_FORMATS, 'words', 'dated'].includes(format!) || isCountableNoun(format), words);
       if (!FORM.test(key)) assert.deepEqual(placesOf(arabic[key]!), placesOf(words), key);
     }
     for (const [key, words] of Object.entries(arabic)) {

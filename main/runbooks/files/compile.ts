@@ -162,7 +162,12 @@ function effectOf(file: RunbookFile, called: readonly Runbook[]): RunbookInfo['e
 }
 
 function textsOf(file: RunbookFile, called: readonly Runbook[]): RunbookInfo['texts'] {
-  const words = [['title', file.title], ['summary', file.summary], ...fieldWords(file.parameters ?? [])] as const;
+  const words = [
+    ['title', file.title],
+    ['summary', file.summary],
+    ...(file.button ? [['button', file.button] as const] : []),
+    ...fieldWords(file.parameters ?? []),
+  ] as const;
   const own = words.map(([key, each]) => [key, toBilingualWording(each)] as const);
   const textsIn = (language: 'en' | 'ar'): Catalogue => ({
     ...PASSTHROUGH_TEXT_TEMPLATES[language],

@@ -296,6 +296,8 @@ export const RunbookFile = z
     runbook: RunbookId,
     title: BilingualMarkdown,
     summary: BilingualMarkdown,
+    /** Two or three words for the button that starts it. */
+    button: BilingualMarkdown.optional(),
     area: z.enum(['redis', 'mongo', 'backup', 'operations']),
     /** A second person must approve every plan of it. */
     approval: z.boolean().optional(),

@@ -17,7 +17,6 @@ import type { DetailScreenProps } from '../../screens.ts';
 import { RelativeTime } from '../../components/RelativeTime.tsx';
 import { useUi } from '../../stores/ui-store.ts';
 import { AllowChangesDialog } from '../shell/ReadOnlyControl.tsx';
-import { nonBreakingRanges } from '../run/PlanChangesPanel.tsx';
 import { WorkerLocationPicker } from '../run/worker/WorkerParts.tsx';
 import { MenuButton } from '../../components/Menu.tsx';
 import { showToast } from '../../components/toasts.ts';
@@ -28,7 +27,7 @@ import { ConfirmRunPanel, RunStartNotices } from './ConfirmRunPanel.tsx';
 import { errorWithFieldLabels } from './form/advice.ts';
 import { findInvalidField, RunbookFieldList } from './form/RunbookFieldList.tsx';
 import { PlanDetails } from './outcome/PlanDetails.tsx';
-import { isBriefPlan, PlanOutcome } from './outcome/PlanOutcome.tsx';
+import { PlanOutcome } from './outcome/PlanOutcome.tsx';
 import {
   PlanParentRunNote,
   PlanBlockingChecks,
@@ -98,10 +97,7 @@ function PlanWorkspace({ runbook, profile, asked, opensForm }: PlanWorkspaceProp
   useStartRunShortcut(desk.start);
   const isRevert = runbook.id === 'backup.revert' && runbook.origin === 'code';
   const title = sayText(plan === null ? { key: 'title' } : plan.title, texts);
-  // These titles hold a time or a backup's id, which would push the button to a second line.
-  const hasShortButton = isRevert
-    ? !desk.values['undo']
-    : runbook.id === 'backup.restore' && plan !== null && isBriefPlan(plan);
+  const buttonKey = [`button.${plan?.title.key}`, 'button'].find((key) => Object.hasOwn(texts.en, key));
   return (
     <LayoutRows>
       <ScreenHeader
@@ -180,9 +176,7 @@ function PlanWorkspace({ runbook, profile, asked, opensForm }: PlanWorkspaceProp
         desk={desk}
         profile={profile}
         act={
-          runbook.origin === 'code'
-            ? nonBreakingRanges(hasShortButton ? sayText({ key: 'title' }, texts) : title)
-            : t('confirm.startOf', { title: nonBreakingRanges(title) })
+          buttonKey ? sayText({ key: buttonKey }, texts) : t(runbook.guided ? 'confirm.beginSteps' : 'confirm.runSteps')
         }
         isGuided={runbook.guided}
         onAllowChanges={() => setIsAllowing(true)}
@@ -203,6 +197,11 @@ function isOld({ live }: PlanScreenState): boolean {
   return !live.isCurrent || live.error !== null;
 }
 
+/** True if the form only lacks an answer. Nobody has made a mistake in a form that is as it opened. */
+function isQuestion({ live: { error }, isUntouched }: PlanScreenState): boolean {
+  return Boolean(error?.details?.['isUnanswered']) || (isUntouched && error?.code === 'bad_request');
+}
+
 function Form({ runbook, desk }: { readonly runbook: RunbookInfo; readonly desk: PlanScreenState }) {
   const t = useWords(en);
   if (runbook.fields.length === 0) return null;
@@ -214,7 +213,7 @@ function Form({ runbook, desk }: { readonly runbook: RunbookInfo; readonly desk:
           values={desk.values}
           onChange={desk.change}
           offers={desk.offers}
-          error={desk.live.error}
+          error={isQuestion(desk) ? null : desk.live.error}
         />
       </Panel>
     </section>
@@ -239,7 +238,7 @@ function NoPlan({
     if (missing.length > 0)
       return t('plan.incomplete', { fields: list.format(missing.map((field) => sayText(field.label, texts))) });
     if (live.error === null) return <Skeleton lines={4} height={36} />;
-    if (live.error.details?.['isUnanswered']) return translateError(live.error).message;
+    if (isQuestion(desk)) return translateError(errorWithFieldLabels(live.error, { fields, texts })).message;
     if (faulty) return t('plan.faulty', { field: sayText(faulty.label, texts) });
     return (
       <ErrorState
@@ -248,7 +247,7 @@ function NoPlan({
         action={
           <>
             <AdvisedChoices advice={live.error.hint ?? ''} fields={fields} texts={texts} onChange={desk.change} />
-            <EditConnectionButton />
+            {live.error.code !== 'bad_request' && <EditConnectionButton />}
           </>
         }
       />

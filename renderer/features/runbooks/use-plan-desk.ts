@@ -35,6 +35,7 @@ import { DAILY_FORMS } from './form/daily-forms.ts';
 export interface PlanScreenState {
   readonly offers: RunbookFieldChoices;
   readonly values: RunbookFormValues;
+  readonly isUntouched: boolean;
   readonly change: (name: string, value: string) => void;
   /** Where else this runbook can run on this connection, and where it will; null: in this console. */
   readonly place: WorkerLocation | null;
@@ -118,6 +119,7 @@ export function usePlanScreenState(runbook: RunbookInfo, profile: ProfileRow, as
   return {
     offers,
     values,
+    isUntouched: Object.keys(entered).length === 0,
     change(name, value) {
       starter.forgetError();
       setEntered((before) => ({ ...before, [name]: value }));

@@ -41,7 +41,7 @@ async function writeOwnRunbook(demo: Demo): Promise<void> {
 }
 
 async function startStory(page: Page): Promise<void> {
-  const start = page.getByRole('button', { name: 'Start: Follow me' });
+  const start = page.getByRole('button', { name: 'Begin the steps' });
   await expect(async () => {
     await page.reload();
     await start.or(page.getByText('There is no runbook')).waitFor();
