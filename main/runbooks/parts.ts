@@ -1,4 +1,4 @@
-// What runbooks share: the loading of their words, the fields of their forms, common parameters, and their conclusion.
+// What runbooks share: their definition, the loading of their words, common parameters, and their conclusion.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,9 +8,23 @@ import type { RunConclusion } from '../../shared/model/run.ts';
 import type { ResultScreen } from '../../shared/model/runs/conclusion.ts';
 import { judgeRun } from '../../shared/model/runs/verdict.ts';
 import { text, type Catalogue, type Language } from '../../shared/text.ts';
-import type { CheckStep, RunbookContext } from './engine/runbook.ts';
+import type { CheckStep, RunbookContext, Runbook } from './engine/runbook.ts';
 import type { EndedRun, Reading } from '../steps/step.ts';
 import { parseDuration } from '../../shared/input/numbers.ts';
+import { fieldsOf } from '../../shared/input/parameter-form.ts';
+
+type InCode<Parameters extends z.ZodType, Data> = Omit<
+  Runbook<Parameters, Data>,
+  'origin' | 'guided' | 'asksApproval' | 'fields'
+>;
+
+/** Hides a runbook's own types, so that the library can hold all runbooks in one list. */
+export function defineRunbook<Parameters extends z.ZodType, Data>(
+  runbook: InCode<Parameters, Data> & { readonly asksApproval?: boolean; readonly guided?: boolean },
+): Runbook {
+  const fields = fieldsOf(runbook.parameters, runbook.texts.en);
+  return { origin: 'code', guided: false, asksApproval: false, fields, ...runbook } as unknown as Runbook;
+}
 
 /** The words of `folder`, with those of the `lenders` (folders, relative to it) where it has none of its own. */
 export function wordsIn(folder: string, ...lenders: readonly string[]): Readonly<Record<Language, Catalogue>> {

@@ -1,6 +1,6 @@
 // A parameter is declared once, in the schema of its runbook. Its form field, help and reference follow from that.
 
-import type { z } from 'zod'; // every command loads this file, and few load a schema
+import type { z } from 'zod';
 import type { ParameterField } from '../model/run.ts';
 import { text, type Catalogue } from '../text.ts';
 

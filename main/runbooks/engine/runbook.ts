@@ -19,7 +19,6 @@ import { errorPart, appError } from '../../kit/app-error.ts';
 import type { DataImportFileStore } from '../../kit/files/import-files.ts';
 import type { PasswordFiles } from '../../kit/files/password-files.ts';
 import type { Recollection } from '../../fleet/diagnosis/recollection.ts';
-import { fieldsOf } from '../../../shared/input/parameter-form.ts';
 
 /** What only the class lab can do in place of a person: change how servers and applications are set up, and start new ones. */
 export interface LabControl {
@@ -104,19 +103,6 @@ export interface Runbook<Parameters extends z.ZodType = z.ZodType, Data = unknow
   readonly needsApps?: boolean;
   /** True if it is given servers that are not the connection's yet: a rehearsal needs others in their place, or is refused. */
   readonly namesNewServers?: boolean;
-}
-
-type InCode<Parameters extends z.ZodType, Data> = Omit<
-  Runbook<Parameters, Data>,
-  'origin' | 'guided' | 'asksApproval' | 'fields'
->;
-
-/** Hides a runbook's own types, so that the library can hold all runbooks in one list. */
-export function defineRunbook<Parameters extends z.ZodType, Data>(
-  runbook: InCode<Parameters, Data> & { readonly asksApproval?: boolean; readonly guided?: boolean },
-): Runbook {
-  const fields = fieldsOf(runbook.parameters, runbook.texts.en);
-  return { origin: 'code', guided: false, asksApproval: false, fields, ...runbook } as unknown as Runbook;
 }
 
 /** Describes the runbooks at once, and loads their code when it is needed. */

@@ -11,7 +11,7 @@ import {
   withUpstreamServer,
 } from '../../../fleet/areas/apps/upstream-file.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { defineRunbook, type RunbookContext, type Step } from '../../../runbooks/engine/runbook.ts';
+import type { RunbookContext, Step } from '../../../runbooks/engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import {
   editNginxUpstreams,
@@ -24,7 +24,7 @@ import {
 } from '../../../web/runbooks/apps/nginx.ts';
 import { nginxCheck, verifyDrainStateStep } from '../../../web/runbooks/apps/traffic.ts';
 import { checkStep, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../../runbooks/parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../../runbooks/parts.ts';
 import { serverAddressListSchema } from '../../../runbooks/server-address.ts';
 import { updateConnectionStep, scopeStepsToServer, requireLabControl } from '../road-parts.ts';
 import type en from './en.json';

@@ -7,10 +7,10 @@ import { appError } from '../../../kit/app-error.ts';
 import { redisReading } from '../../../steps/shared-reading.ts';
 import { parseClusterNodes } from '../../../servers/redis/reading/parse-cluster-nodes.ts';
 import { attachedReplicas } from '../../../servers/redis/reading/parse-info.ts';
-import { defineRunbook, type RunbookContext, type Step } from '../../../runbooks/engine/runbook.ts';
+import type { RunbookContext, Step } from '../../../runbooks/engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../../runbooks/parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../../runbooks/parts.ts';
 import { formatRedisCliCommand } from '../../../runbooks/redis/nodes/redis-cli.ts';
 import {
   requestHoldChecks,

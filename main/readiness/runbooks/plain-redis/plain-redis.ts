@@ -4,9 +4,9 @@ import { z } from 'zod';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisReading } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type Step } from '../../../runbooks/engine/runbook.ts';
+import type { Step } from '../../../runbooks/engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../../runbooks/parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../../runbooks/parts.ts';
 import { readUnjoinedNode } from '../../../runbooks/redis/nodes/outsider.ts';
 import {
   requestHoldChecks,

@@ -10,9 +10,9 @@ import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { DEFAULT_MONGO_PORT, newServerKey, SYSTEM_DATABASES } from '../../../servers/mongo/mongo-access.ts';
 import { STANDALONE_MEMBER_KEY } from '../../../servers/mongo/reading/compose-set.ts';
 import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbooks/engine/runbook.ts';
+import type { RunbookContext, Step, StepContext } from '../../../runbooks/engine/runbook.ts';
 import { withPrimaryClient, checkStepOnPrimary } from '../../../steps/mongo-primary.ts';
-import { concludeWith, wordsIn } from '../../../runbooks/parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../../runbooks/parts.ts';
 import { serverAddressSchema } from '../../../runbooks/server-address.ts';
 import {
   requestHoldChecks,

@@ -3,9 +3,9 @@
 
 import { z } from 'zod';
 import { someOf, textsOf } from '../../../../shared/text.ts';
-import { defineRunbook, type Step } from '../../../runbooks/engine/runbook.ts';
+import type { Step } from '../../../runbooks/engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../../runbooks/parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../../runbooks/parts.ts';
 import { redisRebalanceRunbook } from '../../../runbooks/redis/rebalance/rebalance.ts';
 import { recentBackupCheck, appsByRedisClientMode, YES_OR_STOP_ANSWERS } from '../road-parts.ts';
 import { ClientImpactPolicy } from '../../../runbooks/redis/parity/findings.ts';

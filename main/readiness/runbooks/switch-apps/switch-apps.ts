@@ -8,7 +8,7 @@ import { someOf, textsOf } from '../../../../shared/text.ts';
 import { readAppServers, readAppServerHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mongoReading, redisReading } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type RunbookContext, type Step } from '../../../runbooks/engine/runbook.ts';
+import type { RunbookContext, Step } from '../../../runbooks/engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import {
   nginxLocks,
@@ -23,7 +23,7 @@ import {
   waitForAppIdleStep,
   drainOrUndrainStep,
 } from '../../../web/runbooks/apps/traffic.ts';
-import { concludeWith, DurationUpToFiveMinutes, wordsIn } from '../../../runbooks/parts.ts';
+import { defineRunbook, concludeWith, DurationUpToFiveMinutes, wordsIn } from '../../../runbooks/parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import { requireLabControl, readAppDriverModes, YES_OR_STOP_ANSWERS, type AppDriverModes } from '../road-parts.ts';
 import type en from './en.json';

@@ -1,7 +1,6 @@
 // The name and form of `backup.accept-size`. Its plan and steps are in main/backup/jobs/sets/accept-size.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { acceptBackupSizeJob } from '../../../backup/sets.ts';
 
 export const acceptBackupSizeRunbook = defineRunbook({

@@ -3,8 +3,7 @@
 import { ALL_BACKUP_STORES } from '../../../../shared/backups/stores/store-ids.ts';
 import { acceptStoreJob } from '../../../backup/sets.ts';
 import { runbookOffer } from '../../../steps/make-steps.ts';
-import { wordsIn, concludeWith } from '../../parts.ts';
-import { defineRunbook } from '../../engine/runbook.ts';
+import { wordsIn, concludeWith, defineRunbook } from '../../parts.ts';
 
 export const acceptStoreRunbook = defineRunbook({
   id: 'backup.accept-store',

@@ -1,7 +1,6 @@
 // The name and form of `backup.adopt-dump`. Its plan and steps are in main/backup/jobs/adopt/adopt-dump.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { importMongodumpJob } from '../../../backup/adopt.ts';
 
 export const importMongodumpRunbook = defineRunbook({

@@ -1,7 +1,6 @@
 // The name and form of `backup.adopt-rdb`. Its plan and steps are in main/backup/jobs/adopt/adopt-rdb.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { importRdbJob } from '../../../backup/adopt.ts';
 
 export const importRdbRunbook = defineRunbook({

@@ -1,8 +1,7 @@
 // The name and form of `backup.claim`. Its plan and steps are in main/backup/jobs/sets/claim.ts.
 
 import { claimBackupsJob } from '../../../backup/sets.ts';
-import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 
 export const claimBackupsRunbook = defineRunbook({
   id: 'backup.claim',

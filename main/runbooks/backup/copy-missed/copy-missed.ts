@@ -1,8 +1,7 @@
 // The name and form of `backup.copy-missed`. Its plan and steps are in main/backup/jobs/sets/copy-missed.ts.
 
 import { copyMissedBackupsJob } from '../../../backup/sets.ts';
-import { wordsIn, concludeWith } from '../../parts.ts';
-import { defineRunbook } from '../../engine/runbook.ts';
+import { wordsIn, concludeWith, defineRunbook } from '../../parts.ts';
 
 export const copyMissedBackupsRunbook = defineRunbook({
   id: 'backup.copy-missed',

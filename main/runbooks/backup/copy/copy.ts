@@ -1,7 +1,6 @@
 // The name and form of `backup.copy`. Its plan and steps are in main/backup/jobs/sets/copy.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { backupCopyJob } from '../../../backup/sets.ts';
 
 export const backupCopyRunbook = defineRunbook({

@@ -1,7 +1,6 @@
 // The name and form of `backup.cut-over`. Its plan and steps are in main/backup/jobs/cut-over/cut-over.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { wordsIn } from '../../parts.ts';
+import { defineRunbook, wordsIn } from '../../parts.ts';
 import { cutOverChange, cutOverJob } from '../../../backup/cut-over.ts';
 import { namingApplications } from '../../applications/affected-runbook.ts';
 

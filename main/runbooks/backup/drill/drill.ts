@@ -1,7 +1,6 @@
 // The name and form of `backup.drill`. Its plan and steps are in main/backup/jobs/drill/drill.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { wordsIn } from '../../parts.ts';
+import { defineRunbook, wordsIn } from '../../parts.ts';
 import { drillJob } from '../../../backup/drill.ts';
 
 export const backupDrillRunbook = defineRunbook({

@@ -1,7 +1,6 @@
 // The name and form of `backup.import`. Its plan and steps are in main/backup/jobs/sets/import.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { backupImportJob } from '../../../backup/sets.ts';
 
 export const backupImportRunbook = defineRunbook({

@@ -1,8 +1,7 @@
 // The name and form of `backup.oplog-slice`. Its plan and steps are in main/backup/jobs/take/oplog-slice.ts.
 
 import { oplogSliceJob } from '../../../backup/take.ts';
-import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 
 export const backupOplogSliceRunbook = defineRunbook({
   id: 'backup.oplog-slice',

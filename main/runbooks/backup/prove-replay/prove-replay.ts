@@ -1,7 +1,6 @@
 // The name and form of `backup.prove-replay`. Its plan and steps are in main/backup/jobs/drill/prove-replay.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { proveReplayJob } from '../../../backup/drill.ts';
 
 export const backupProveReplayRunbook = defineRunbook({

@@ -1,7 +1,6 @@
 // The name and form of `backup.release`. Its plan and steps are in main/backup/jobs/cut-over/release.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { dropRestoreLeftoversJob } from '../../../backup/cut-over.ts';
 
 export const dropRestoreLeftoversRunbook = defineRunbook({

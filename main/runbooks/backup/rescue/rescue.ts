@@ -5,8 +5,8 @@ import { DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { rescueChecks, rescueSteps, rescueStoreOf, type RescuePlan } from '../../copies/rescue.ts';
 import { copyText, readServerCopy } from '../../copies/server-copy.ts';
-import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import type { Step } from '../../engine/runbook.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { serverAddressSchema } from '../../server-address.ts';
 import type en from './en.json';
 

@@ -1,7 +1,6 @@
 // The name and form of `backup.restore`. Its plan and steps are in main/backup/jobs/restore/restore.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { wordsIn } from '../../parts.ts';
+import { defineRunbook, wordsIn } from '../../parts.ts';
 import { restoreChange, restoreJob } from '../../../backup/restore.ts';
 import { namingApplications } from '../../applications/affected-runbook.ts';
 

@@ -1,7 +1,6 @@
 // The name and form of `backup.resume`. Its plan and steps are in main/backup/jobs/take/resume.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { backupResumeJob } from '../../../backup/take.ts';
 
 export const backupResumeRunbook = defineRunbook({

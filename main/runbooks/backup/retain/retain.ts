@@ -1,7 +1,6 @@
 // The name and form of `backup.retain`. Its plan and steps are in main/backup/jobs/sets/retain.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { backupRetentionJob } from '../../../backup/sets.ts';
 
 export const backupRetentionRunbook = defineRunbook({

@@ -1,7 +1,6 @@
 // The name and form of `backup.revert`. Its plan and steps are in main/backup/jobs/revert/revert.ts.
 
-import { wordsIn } from '../../parts.ts';
-import { defineRunbook } from '../../engine/runbook.ts';
+import { wordsIn, defineRunbook } from '../../parts.ts';
 import { revertChange, revertJob } from '../../../backup/revert.ts';
 import { namingApplications } from '../../applications/affected-runbook.ts';
 

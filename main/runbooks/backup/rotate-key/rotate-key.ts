@@ -1,7 +1,6 @@
 // The name and form of `backup.rotate-key`. Its plan and steps are in main/backup/jobs/sets/rotate-key.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { backupRotateKeyJob } from '../../../backup/sets.ts';
 
 export const backupRotateKeyRunbook = defineRunbook({

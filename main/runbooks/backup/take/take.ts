@@ -1,7 +1,6 @@
 // The name and form of `backup.take`. Its plan and steps are in main/backup/jobs/take/take.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { wordsIn } from '../../parts.ts';
+import { defineRunbook, wordsIn } from '../../parts.ts';
 import { takeBackupJob } from '../../../backup/take.ts';
 
 export const takeBackupRunbook = defineRunbook({

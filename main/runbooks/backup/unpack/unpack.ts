@@ -1,7 +1,6 @@
 // The name and form of `backup.unpack`. Its plan and steps are in main/backup/jobs/sets/unpack.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { backupUnpackJob } from '../../../backup/sets.ts';
 
 export const backupUnpackRunbook = defineRunbook({

@@ -1,7 +1,6 @@
 // The name and form of `backup.verify`. Its plan and steps are in main/backup/jobs/sets/verify.ts.
 
-import { defineRunbook } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { backupVerifyJob } from '../../../backup/sets.ts';
 
 export const backupVerifyRunbook = defineRunbook({

@@ -10,17 +10,10 @@ import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMongoError } from '../../../servers/mongo/errors.ts';
 import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
-import {
-  defineRunbook,
-  type ActStep,
-  type RunbookContext,
-  type Step,
-  type StepContext,
-  type VerifyStep,
-} from '../../engine/runbook.ts';
+import type { ActStep, RunbookContext, Step, StepContext, VerifyStep } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import {
   isReconfigApplied,
   verifyConfigCommittedStep,

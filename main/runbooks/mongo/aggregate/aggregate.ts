@@ -18,7 +18,7 @@ import {
 } from '../../../servers/mongo/values/documents.ts';
 import { formatMongosh } from '../../../servers/mongo/values/print.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type Step } from '../../engine/runbook.ts';
+import type { Step } from '../../engine/runbook.ts';
 import {
   collectionExists,
   COLLECTION_RUNBOOK_DEFAULTS,
@@ -26,7 +26,7 @@ import {
   runMajorityWrite,
 } from '../../data-edits/documents.ts';
 import { truncateWithEllipsis, nonIdempotentStep } from '../../data-edits/parts.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { mongoCollectionHandle, queryCaughtUpSecondary, withNamespaceErrors, type Namespace } from '../indexes.ts';
 import { withKillOpOnCancel } from '../long-command.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';

@@ -17,10 +17,10 @@ import {
 import { countFilterTypeMismatches } from '../../../servers/mongo/values/other-types.ts';
 import { parseDocument, parseDocumentFields } from '../../../servers/mongo/values/parse.ts';
 import { formatFieldsForPlan, formatMongosh } from '../../../servers/mongo/values/print.ts';
-import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn, DurationParameter } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn, DurationParameter } from '../../parts.ts';
 import { type Namespace, mongoCollectionHandle, queryCaughtUpSecondary } from '../indexes.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';

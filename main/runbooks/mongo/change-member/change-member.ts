@@ -6,8 +6,8 @@ import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { findMember, toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type CheckStep, type Step } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import type { CheckStep, Step } from '../../engine/runbook.ts';
+import { defineRunbook, concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import {
   secondaryDelaySeconds,
   isReconfigApplied,

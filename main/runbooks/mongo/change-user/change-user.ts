@@ -6,9 +6,9 @@ import { appError } from '../../../kit/app-error.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type Step, type RunbookContext } from '../../engine/runbook.ts';
+import type { Step, RunbookContext } from '../../engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
   mongoUserId,
   dropMongoUser,

@@ -9,10 +9,10 @@ import { SIMPLE_COLLATION } from '../../../servers/mongo/queries/ask-planner.ts'
 import { supersedingIndexes, formatIndexKey, parseLiveIndex } from '../../../servers/mongo/queries/live-index.ts';
 import { differsOnlyInTtl, findIndexMatches } from '../../../servers/mongo/queries/same-index.ts';
 import { documentEntries } from '../../../servers/mongo/values/documents.ts';
-import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, DurationParameter, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, DurationParameter, wordsIn } from '../../parts.ts';
 import {
   buildIndexesCancellable,
   dropIndexes,

@@ -3,8 +3,8 @@
 import { z } from 'zod';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import type { Step } from '../../engine/runbook.ts';
+import { defineRunbook, concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
   mongoUserId,
   createdUsers,

@@ -6,7 +6,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { documentFromBase64, rawBsonDocument, documentToBase64 } from '../../../servers/mongo/values/documents.ts';
 import { documentVersionHash } from '../../../servers/mongo/values/edits.ts';
 import { formatMongoshIndented, formatMongosh } from '../../../servers/mongo/values/print.ts';
-import { defineRunbook, type ActStep, type Step } from '../../engine/runbook.ts';
+import type { ActStep, Step } from '../../engine/runbook.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
 import {
   findDocumentById,
@@ -24,7 +24,7 @@ import {
   type DocumentSelection,
 } from '../../data-edits/matching-documents.ts';
 import { plannedValueChange } from '../../data-edits/parts.ts';
-import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import type { Namespace } from '../indexes.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';

@@ -7,9 +7,9 @@ import { appError } from '../../../kit/app-error.ts';
 import { parseLiveIndex, type LiveIndex } from '../../../servers/mongo/queries/live-index.ts';
 import { withExplicitCollation, defaultCollationIn } from '../../../servers/mongo/queries/same-index.ts';
 import { formatMongosh } from '../../../servers/mongo/values/print.ts';
-import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import {
   dropIndexes,
   listIndexes,

@@ -20,7 +20,7 @@ import {
 } from '../../../servers/mongo/values/documents.ts';
 import { documentVersionHash } from '../../../servers/mongo/values/edits.ts';
 import { formatFieldsForPlan, formatMongosh } from '../../../servers/mongo/values/print.ts';
-import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
+import type { Step, StepContext } from '../../engine/runbook.ts';
 import {
   findDocumentById,
   rawDocumentId,
@@ -31,7 +31,7 @@ import {
   writeIfUnchanged,
 } from '../../data-edits/documents.ts';
 import { plannedValueChange } from '../../data-edits/parts.ts';
-import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';

@@ -6,8 +6,8 @@ import { AppError } from '../../../../shared/errors.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import type { MemberName } from '../../../servers/mongo/member-name.ts';
 import { runMemberCommand } from '../../../steps/mongo-command.ts';
-import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
-import { majorityOf, wordsIn } from '../../parts.ts';
+import type { Step, StepContext } from '../../engine/runbook.ts';
+import { defineRunbook, majorityOf, wordsIn } from '../../parts.ts';
 import { recordStepDurationMs } from '../../write-probe.ts';
 import { stepDownChecks } from './checks.ts';
 import {

@@ -12,7 +12,7 @@ import {
 } from '../../../servers/mongo/values/documents.ts';
 import { parseDocumentFields } from '../../../servers/mongo/values/parse.ts';
 import { formatFieldsForPlan, formatMongosh } from '../../../servers/mongo/values/print.ts';
-import { defineRunbook, type Step } from '../../engine/runbook.ts';
+import type { Step } from '../../engine/runbook.ts';
 import {
   findDocumentById,
   MAX_DOCUMENT_TEXT_LENGTH,
@@ -21,7 +21,7 @@ import {
   runMajorityWrite,
 } from '../../data-edits/documents.ts';
 import { plannedValueChange } from '../../data-edits/parts.ts';
-import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';

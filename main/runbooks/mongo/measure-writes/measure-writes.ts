@@ -6,9 +6,9 @@ import { textsOf } from '../../../../shared/text.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { MARSAD_DATABASE } from '../../../servers/mongo/mongo-access.ts';
 import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
+import type { Step, StepContext } from '../../engine/runbook.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();

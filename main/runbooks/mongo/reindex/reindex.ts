@@ -4,15 +4,8 @@
 import { AppError } from '../../../../shared/errors.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { awaitMajorityCommitTime } from '../../../servers/mongo/majority.ts';
-import {
-  defineRunbook,
-  type ActStep,
-  type Step,
-  type StepContext,
-  type VerifyStep,
-  type RunbookContext,
-} from '../../engine/runbook.ts';
-import { wordsIn } from '../../parts.ts';
+import type { ActStep, Step, StepContext, VerifyStep, RunbookContext } from '../../engine/runbook.ts';
+import { defineRunbook, wordsIn } from '../../parts.ts';
 import { reindexChecks } from './checks.ts';
 import {
   buildIndexes,

@@ -5,8 +5,8 @@ import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { findMember, toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import type { Step } from '../../engine/runbook.ts';
+import { defineRunbook, concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import {
   isReconfigApplied,
   verifyConfigCommittedStep,

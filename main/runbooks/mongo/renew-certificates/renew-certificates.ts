@@ -7,10 +7,10 @@ import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import { runMemberCommand } from '../../../steps/mongo-command.ts';
 import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
+import type { RunbookContext, Step, StepContext } from '../../engine/runbook.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
 import { formatUtcTime } from '../../../../shared/backups/moment.ts';
-import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import {
   membersWithExpiredCerts,

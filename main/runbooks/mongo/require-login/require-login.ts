@@ -11,9 +11,9 @@ import { someOf, inBothLanguages, say, textsOf, type Text } from '../../../../sh
 import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
   createdUsers,
   createMongoUser,

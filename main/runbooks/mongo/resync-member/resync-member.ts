@@ -11,10 +11,10 @@ import { findMember, toMemberName, type MemberName } from '../../../servers/mong
 import type { MongoReading } from '../../../servers/mongo/mongo-access.ts';
 import { runMemberCommand, nullIfDenied } from '../../../steps/mongo-command.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check, runbookOffer } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { RestartMethod, planAutomatedRestarts } from '../../restarts/own-restart.ts';
 import { readMongoProcessInfo } from '../../restarts/server-facts.ts';
 import { readMemberDbPath } from '../members/start-options.ts';

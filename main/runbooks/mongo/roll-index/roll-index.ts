@@ -9,9 +9,9 @@ import { toMemberName, type MemberName } from '../../../servers/mongo/member-nam
 import { formatIndexKey, listLiveIndexes, parseLiveIndex } from '../../../servers/mongo/queries/live-index.ts';
 import { findIndexMatches, withEffectiveCollation } from '../../../servers/mongo/queries/same-index.ts';
 import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type RunbookContext, type Step, type VerifyStep } from '../../engine/runbook.ts';
+import type { RunbookContext, Step, VerifyStep } from '../../engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { parseIndexSpec } from '../create-index/definition.ts';
 import { formatMongoshCommand, readyIndexes, deserialiseIndexSpec, serialiseIndexSpec } from '../indexes.ts';
 import {

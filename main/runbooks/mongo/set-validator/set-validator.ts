@@ -17,10 +17,10 @@ import {
 import { parseDocumentFields } from '../../../servers/mongo/values/parse.ts';
 import { formatMongosh } from '../../../servers/mongo/values/print.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
   mongoCollectionHandle,
   queryCaughtUpSecondary,

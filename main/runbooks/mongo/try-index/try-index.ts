@@ -12,9 +12,9 @@ import { withExplicitCollation, defaultCollationIn } from '../../../servers/mong
 import { fillQueryShape, parseQueryShape } from '../../../servers/mongo/queries/typed-shape.ts';
 import { decodeDocument } from '../../../servers/mongo/values/documents.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
+import type { Step, StepContext } from '../../engine/runbook.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { compareWithExistingIndexes, parseIndexSpec } from '../create-index/definition.ts';
 import { readyIndexes, type Namespace } from '../indexes.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';

@@ -3,10 +3,10 @@
 import { z } from 'zod';
 import { textsOf } from '../../../../shared/text.ts';
 import { findMember, toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
-import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { runMemberCommand } from '../../../steps/mongo-command.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import { COUNTED_BLOCKS, MEMBER_BLOCKS, nextUnblockCommand, type MemberBlock } from './blocks.ts';

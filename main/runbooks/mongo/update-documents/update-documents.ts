@@ -13,7 +13,7 @@ import {
 } from '../../../servers/mongo/values/documents.ts';
 import { parseDocumentFields } from '../../../servers/mongo/values/parse.ts';
 import { formatFieldsForPlan } from '../../../servers/mongo/values/print.ts';
-import { defineRunbook, type Step } from '../../engine/runbook.ts';
+import type { Step } from '../../engine/runbook.ts';
 import { COLLECTION_RUNBOOK_DEFAULTS, plannedMongoshCommand, runMajorityWrite } from '../../data-edits/documents.ts';
 import {
   changeDocumentsInBatches,
@@ -22,7 +22,7 @@ import {
   type DocumentSelection,
 } from '../../data-edits/matching-documents.ts';
 import { nonIdempotentStep } from '../../data-edits/parts.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { mongoCollectionHandle, COLLECTION_SCAN_OPTIONS, withNamespaceErrors } from '../indexes.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';

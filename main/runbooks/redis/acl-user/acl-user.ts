@@ -3,8 +3,8 @@
 
 import { textsOf } from '../../../../shared/text.ts';
 import { splitAclRules } from '../../../servers/redis/acl/acl-rules.ts';
-import { defineRunbook, type Step } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import type { Step } from '../../engine/runbook.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { changeAclUserOnAllNodes, observeAclUserChange, rollBackAclUser, saveAclOnAllNodes } from './change-user.ts';

@@ -5,9 +5,9 @@ import { textsOf } from '../../../../shared/text.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { numericInfoField, parseInfo } from '../../../servers/redis/reading/parse-info.ts';
-import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { ActStep, RunbookContext, Step } from '../../engine/runbook.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import { slotOwners } from '../failover/plan.ts';
 import { verifyReplicasSyncedStep, clusterReplicateStep, verifyNodeListedStep } from '../nodes/following.ts';
 import {

@@ -18,8 +18,8 @@ import { BAD_SECONDS, exceededGuardRail, stagesParameter } from '../../../lab/lo
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
 import { createOwnTrafficMarker, OWN_TRAFFIC_MARKER_COMMAND } from '../../../servers/redis/wire/work-mark.ts';
-import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
-import { concludeWith, DurationUpToFiveMinutes, wordsIn } from '../../parts.ts';
+import type { Step, StepContext } from '../../engine/runbook.ts';
+import { defineRunbook, concludeWith, DurationUpToFiveMinutes, wordsIn } from '../../parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import { keyOwnersReachableCheck } from '../matching-keys/parts.ts';
 import type en from './en.json';

@@ -3,9 +3,9 @@
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
+import type { Step, StepContext } from '../../engine/runbook.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { testFreshNodeLogins } from '../nodes/passwords.ts';
 import {

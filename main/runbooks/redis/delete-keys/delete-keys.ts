@@ -3,9 +3,9 @@
 import { z } from 'zod';
 import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
 import { textsOf } from '../../../../shared/text.ts';
-import { defineRunbook, type Step } from '../../engine/runbook.ts';
+import type { Step } from '../../engine/runbook.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { changeMatchingKeys } from '../matching-keys/change-matching.ts';
 import { RedisDatabaseParameter, type WithRedisDatabase } from '../matching-keys/database.ts';
 import {

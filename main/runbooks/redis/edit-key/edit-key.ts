@@ -10,9 +10,9 @@ import { escapeKeyName, unescapeKeyName, keyName, printableBytes } from '../../.
 import { exactKeyPattern } from '../../../servers/redis/keys/key-pattern.ts';
 import type { RedisBufferReply, RedisCommand } from '../../../servers/redis/redis-access.ts';
 import { replyVersionHash, insertKeyArgument, type SendKeyCommand } from '../../../servers/redis/values/versions.ts';
-import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import { versionConflictError, nonIdempotentStep } from '../../data-edits/parts.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { keyOwningPrimaries } from '../matching-keys/preview.ts';
 import { createKeyCommandSender, isRetryableClusterError, nodesOfKey } from '../matching-keys/where-keys-are.ts';
 import { compareAndSetCommand } from './compare-and-write.ts';

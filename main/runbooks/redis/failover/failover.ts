@@ -4,8 +4,8 @@
 import { AppError } from '../../../../shared/errors.ts';
 import { textsOf, type Text } from '../../../../shared/text.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
-import { wordsIn } from '../../parts.ts';
+import type { Step, StepContext } from '../../engine/runbook.ts';
+import { defineRunbook, wordsIn } from '../../parts.ts';
 import { recordStepDurationMs } from '../../write-probe.ts';
 import { verifyNodesAgreeStep } from '../agreement/agreement.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';

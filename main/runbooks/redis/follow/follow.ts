@@ -8,10 +8,10 @@ import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import type { RedisReading } from '../../../servers/redis/redis-access.ts';
-import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import type { PlanDraft, Reading } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { findNode, isNodeConfirmedDown } from '../failover/plan.ts';
 import { checkMembershipStable, type ServerName } from '../nodes/meeting.ts';
 import {

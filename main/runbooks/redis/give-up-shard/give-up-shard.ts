@@ -9,17 +9,10 @@ import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import type { RedisAccess, RedisNodeView } from '../../../servers/redis/redis-access.ts';
-import {
-  defineRunbook,
-  type ActStep,
-  type RunbookContext,
-  type Step,
-  type StepContext,
-  type VerifyStep,
-} from '../../engine/runbook.ts';
+import type { ActStep, RunbookContext, Step, StepContext, VerifyStep } from '../../engine/runbook.ts';
 import type { Reading } from '../../../steps/step.ts';
 import { check, runbookOffer } from '../../../steps/make-steps.ts';
-import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import { verifyNodesAgreeStep } from '../agreement/agreement.ts';
 import { isNodeConfirmedDown } from '../failover/plan.ts';
 import { nodesAtNewAddresses } from '../meet-nodes/whereabouts.ts';

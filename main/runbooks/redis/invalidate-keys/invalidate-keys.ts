@@ -5,9 +5,9 @@ import { z } from 'zod';
 import { resolveRedisDatabase } from '../../../../shared/model/profile.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import type { RedisCommand } from '../../../servers/redis/redis-access.ts';
-import { defineRunbook, type Step } from '../../engine/runbook.ts';
+import type { Step } from '../../engine/runbook.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn, DurationParameter } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn, DurationParameter } from '../../parts.ts';
 import { changeMatchingKeys, type KeyBatchContext } from '../matching-keys/change-matching.ts';
 import { RedisDatabaseParameter, type WithRedisDatabase } from '../matching-keys/database.ts';
 import {

@@ -11,9 +11,9 @@ import { clusterReading } from '../../readings/cluster-reading.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { parseInfo } from '../../../servers/redis/reading/parse-info.ts';
 import type { RedisNodeView } from '../../../servers/redis/redis-access.ts';
-import { defineRunbook, type ActStep, type RunbookContext, type Step, type VerifyStep } from '../../engine/runbook.ts';
+import type { ActStep, RunbookContext, Step, VerifyStep } from '../../engine/runbook.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
-import { concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import { readClusterNodesFrom } from '../nodes/meeting.ts';
 import {
   nodesAtNewAddresses,

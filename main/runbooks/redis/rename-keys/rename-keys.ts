@@ -7,9 +7,9 @@ import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { keyName } from '../../../servers/redis/keys/key-name.ts';
-import { defineRunbook, type Step, type StepContext } from '../../engine/runbook.ts';
+import type { Step, StepContext } from '../../engine/runbook.ts';
 import { check, journalledAct } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../parts.ts';
 import { changeMatchingKeys, type KeyBatchContext } from '../matching-keys/change-matching.ts';
 import { RedisDatabaseParameter, type WithRedisDatabase } from '../matching-keys/database.ts';
 import {

@@ -13,10 +13,10 @@ import {
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type RunbookContext, type Step } from '../../engine/runbook.ts';
+import type { RunbookContext, Step } from '../../engine/runbook.ts';
 import type { PlanDraft, Reading } from '../../../steps/step.ts';
 import { check, journalledAct, runbookOffer } from '../../../steps/make-steps.ts';
-import { concludeWith, majorityOf, wordsIn } from '../../parts.ts';
+import { defineRunbook, concludeWith, majorityOf, wordsIn } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import {

@@ -11,10 +11,10 @@ import {
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
-import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
+import type { RunbookContext, Step, StepContext } from '../../engine/runbook.ts';
 import type { PlanDraft } from '../../../steps/step.ts';
 import { check } from '../../../steps/make-steps.ts';
-import { concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { defineRunbook, concludeWith, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import {

@@ -12,8 +12,8 @@ import { keyFamilyPattern, topLevelKeyFamily } from '../../../servers/redis/keys
 import { hitsAndMissesBetween } from '../../../servers/redis/traffic/own-traffic.ts';
 import { parseInfo, type RedisInfo } from '../../../servers/redis/reading/parse-info.ts';
 import type { KeyspaceEvent, KeyspaceSubscription, OnKeyspaceEvent } from '../../../servers/redis/redis-access.ts';
-import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../engine/runbook.ts';
-import { concludeWith, wordsIn, DurationParameter } from '../../parts.ts';
+import type { RunbookContext, Step, StepContext } from '../../engine/runbook.ts';
+import { defineRunbook, concludeWith, wordsIn, DurationParameter } from '../../parts.ts';
 import { journalledAct } from '../../../steps/make-steps.ts';
 import { RedisDatabaseParameter, type WithRedisDatabase } from '../matching-keys/database.ts';
 import { keyOwnersReachableCheck } from '../matching-keys/parts.ts';

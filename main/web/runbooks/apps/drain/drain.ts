@@ -2,8 +2,8 @@
 
 import { z } from 'zod';
 import { textsOf } from '../../../../../shared/text.ts';
-import { defineRunbook, type Step } from '../../../../runbooks/engine/runbook.ts';
-import { concludeWith, DurationUpToFiveMinutes, wordsIn } from '../../../../runbooks/parts.ts';
+import type { Step } from '../../../../runbooks/engine/runbook.ts';
+import { defineRunbook, concludeWith, DurationUpToFiveMinutes, wordsIn } from '../../../../runbooks/parts.ts';
 import {
   isUpstreamDrained,
   nginxLocks,

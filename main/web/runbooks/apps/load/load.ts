@@ -11,14 +11,9 @@ import { startLoadGenerator } from '../../../../lab/load-generator/generator.ts'
 import { BAD_SECONDS, stagesParameter } from '../../../../lab/load-generator/guard-rails.ts';
 import { createZipfSampler } from '../../../../lab/load-generator/zipf.ts';
 import { requireAppServers, appsReading } from '../../../../runbooks/readings/app-servers.ts';
-import {
-  defineRunbook,
-  type RunbookContext,
-  type Step,
-  type StepContext,
-} from '../../../../runbooks/engine/runbook.ts';
+import type { RunbookContext, Step, StepContext } from '../../../../runbooks/engine/runbook.ts';
 import type { PlanDraft, Reading } from '../../../../steps/step.ts';
-import { concludeWith, DurationUpToFiveMinutes, wordsIn } from '../../../../runbooks/parts.ts';
+import { defineRunbook, concludeWith, DurationUpToFiveMinutes, wordsIn } from '../../../../runbooks/parts.ts';
 import { check, journalledAct } from '../../../../steps/make-steps.ts';
 import { numberParameterSchema } from '../../../../../shared/input/number-parameter.ts';
 import type en from './en.json';

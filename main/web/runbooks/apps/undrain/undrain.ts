@@ -3,9 +3,9 @@
 import { z } from 'zod';
 import { textsOf } from '../../../../../shared/text.ts';
 import { readAppServerHealth } from '../../../../fleet/areas/apps/read-apps.ts';
-import { defineRunbook, type Step } from '../../../../runbooks/engine/runbook.ts';
+import type { Step } from '../../../../runbooks/engine/runbook.ts';
 import { check } from '../../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../../../runbooks/parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../../../runbooks/parts.ts';
 import {
   isUpstreamDrained,
   nginxLocks,

@@ -3,14 +3,9 @@
 import { someOf, textsOf } from '../../../../../shared/text.ts';
 import { requireProfileSite } from '../../../../fleet/profiles/site-of.ts';
 import { appError } from '../../../../kit/app-error.ts';
-import {
-  defineRunbook,
-  type RunbookContext,
-  type Step,
-  type StepContext,
-} from '../../../../runbooks/engine/runbook.ts';
+import type { RunbookContext, Step, StepContext } from '../../../../runbooks/engine/runbook.ts';
 import { check } from '../../../../steps/make-steps.ts';
-import { concludeWith, wordsIn } from '../../../../runbooks/parts.ts';
+import { defineRunbook, concludeWith, wordsIn } from '../../../../runbooks/parts.ts';
 import { parseCachePurgeTargets, CachePurgeParameters } from '../purged.ts';
 import { cloudflarePurgeBatches, isUnsupportedPurgeWildcard, type CloudflarePurgeBatch } from './batches.ts';
 import { journalKey } from '../../../../../shared/model/runs/journal-key.ts';
