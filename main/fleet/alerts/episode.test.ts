@@ -6,6 +6,7 @@ import type { ProblemKind } from '../../../shared/texts/texts.ts';
 import {
   initialAlertState,
   advanceAlertEpisodes,
+  beginEpisode,
   type AlertEpisode,
   type AlertEpisodeEvent,
   type AlertObservation,
@@ -357,4 +358,20 @@ test('after a restart, a replica that its primary no longer lists is still down,
       seen: { isUnlisted: () => isUnlisted },
     }).news.map(([, news]) => news);
   assert.deepEqual([newsOf(true, null), newsOf(false, null), newsOf(true, 'dba')], [[], ['over'], ['over']]);
+});
+
+test('a single reading ends an alert at once, and dates the end to itself', () => {
+  const nowMs = 3 * MINUTE_MS;
+  const open = beginEpisode(problem('schedule.failed'), [], 0);
+  const [, [message]] = advanceAlertEpisodes(initialAlertState(nowMs, [open]), {
+    problems: {},
+    nowMs,
+    isSingleReading: true,
+    shardOf,
+    isUnlisted: () => false,
+    isExpected: () => false,
+    mayTell: () => true,
+    answerMs: null,
+  });
+  assert.deepEqual([message?.news, message?.episode.told[0]?.goneMs], ['over', nowMs]);
 });

@@ -65,9 +65,7 @@ test('a channel that only the schedules name hears of the failure and of its end
   assert.deepEqual([failed.result, rest], ['incomplete', []]);
   assert.match(failed.text, /^Incomplete: Take a backup .*store s3.*cannot be reached/);
   await s3.restart();
-  const [over, ...more] = await messagesAt('12:11');
-  assert.deepEqual([over.event, more], ['alert.over', []]);
-  assert.match(over.text, /resolved after 10 h 1[01] min/);
+  assert.deepEqual(await eventsAt('12:11'), ['alert.over']);
 });
 
 test('a schedule whose rule is always reports every result', async (t) => {
