@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MongoClient } from 'mongodb';
-import { suggestedIndexParameters } from '../../../shared/views/mongo/insight.ts';
+import { suggestedIndexAdvice } from '../../../shared/advice/indexes.ts';
 import { STEADY_SET } from '../../fixtures/clocks/election-timeout.ts';
 import { startConsole, runRunbook } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -131,7 +131,7 @@ test('the index for a query with a collation has it too, and is built beside one
   const { index, indexNow, namespace, shape } = await row();
   assert.equal(indexNow, null);
   assert.equal((await app.call('mongo.explain', { profileId, namespace, shape })).plan, 'COLLSCAN');
-  await runRunbook(console, 'mongo.create-index', suggestedIndexParameters(namespace, index!));
+  await runRunbook(console, 'mongo.create-index', suggestedIndexAdvice(namespace, index!).parameters);
   const explained = await people.find({ mail: 'u1@X' }, { collation, enableUtf8Validation: false }).explain();
   assert.equal(explained['queryPlanner'].winningPlan.inputStage?.indexName, 'mail_1_en');
   assert.equal((await app.call('mongo.explain', { profileId, namespace, shape })).documentsRead, 1);

@@ -3,7 +3,6 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { MongoServerError, type ClientSession, type MongoClient, type Timestamp } from 'mongodb';
-import { pauseBeforeNextTry } from '../../../main/servers/mongo/transient-errors.ts';
 
 const ACCOUNTS = 40;
 const BALANCE = 1000;
@@ -58,7 +57,7 @@ export async function openBank(client: MongoClient, database: string): Promise<B
         await delay(PAUSE_MS);
       } catch (error) {
         if (error instanceof MongoServerError && error.code === DUPLICATE_KEY) throw error;
-        await pauseBeforeNextTry(); // an election, a member that went away: clients try again
+        await delay(200); // an election, a member that went away: clients try again
       }
     }
   };

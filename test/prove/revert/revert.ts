@@ -104,7 +104,9 @@ async function round(site: Site, seeds: readonly number[], options: Options) {
     });
     return (await Promise.all([work.finally(() => (isOver = true)), ...clients]))[0];
   };
-  const parameters = { from, to, rate: String(Math.ceil((wrong + 1) / 4)) };
+  // Its clients pop from their lists, which makes those queues. The twin judges each key alone; the proof of applications judges queues.
+  const window = { from, to, queues: 'merge' };
+  const parameters = { ...window, rate: String(Math.ceil((wrong + 1) / 4)) };
   const child = fork(new URL('child.ts', import.meta.url), [JSON.stringify({ options, parameters })], { execArgv: [] });
   const exited = once(child, 'exit');
   const [runId] = await Promise.race([once(child, 'message'), exited]);
@@ -128,7 +130,7 @@ async function round(site: Site, seeds: readonly number[], options: Options) {
     await Promise.race([writing.promise, resuming]);
     await underLoad(Promise.all([resuming, delay(1000 * random()).then(site.failover)]));
     const afterFirst = await compare();
-    const second = await untilEnded(desk.app, await beginRun(desk, 'backup.revert', { from, to }));
+    const second = await untilEnded(desk.app, await beginRun(desk, 'backup.revert', window));
     const ofRuns = [state, second].flatMap(({ run }) =>
       ['done', 'incomplete'].includes(run.status) ? [] : [`a run ended ${run.status}: ${run.error?.message}`],
     );
