@@ -11,8 +11,8 @@ steps:
   - en: 'Open **Change an ACL user on all Redis nodes**, name the user, and press **Generate**. Copy the password: it is shown once.'
     ar: افتح **تغيير مستخدم ACL على كل عقد Redis**، وحدّد المستخدم، ثم اضغط **إنشاء كلمة مرور**. انسخ كلمة المرور، فهي تظهر مرة واحدة.
     go: '#/runbooks/redis.acl-user'
-  - en: Start the run. Both passwords now work. Switch every application to the new one.
-    ar: ابدأ التنفيذ. تعمل الكلمتان الآن. أعطِ الجديدة لكل التطبيقات.
+  - en: Start the run. Both passwords now work. Switch every application to the new one, and this connection too if it signs in as that user.
+    ar: ابدأ التنفيذ. تعمل الكلمتان الآن. أعطِ الجديدة لكل التطبيقات، ولملف الاتصال هذا إن كان يدخل بذلك المستخدم.
   - en: Run it again to remove all but the newest password. Replicas and Sentinels get a valid one first.
     ar: نفّذه مرة أخرى لحذف كل كلمات المرور إلا الأحدث. تحصل عقد replica والـ Sentinels أولًا على كلمة صالحة.
     go: '#/runbooks/redis.acl-user?change=retire'

@@ -89,6 +89,14 @@ test('a mark comes before what Marsad proposes', () => {
   assert.deepEqual([of('order:1').purpose, of('order:1').items], ['unknown', 2]);
 });
 
+test('the word "cache" makes no cache of a list, or of a key that stands alone', () => {
+  const { of } = groupsOf('hy.redis.cache_warm list, hy.out.cache_warm hash, cache:feed:1 list, cache:page:1 string');
+  assert.deepEqual(
+    ['hy.redis.cache_warm', 'hy.out.cache_warm', 'cache:feed:1', 'cache:page:1'].map((name) => of(name).purpose),
+    ['unknown', 'unknown', 'unknown', 'cache'],
+  );
+});
+
 test('a wide mark makes no cache of a queue that has consumers, and a mark that names the queue does', () => {
   const keys = 'bull:{mail}:meta hash, bull:{mail}:7 hash, outbox list !, warm:queue list, page:1 string';
   const purposes = (...members) => {

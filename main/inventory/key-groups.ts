@@ -57,13 +57,16 @@ export function groupKeys(
   const groupOf = keyGroupFinder(groups);
   const counts = new Map<KeyGroup, readonly [items: number, withTtl: number]>();
   const families = new Map(ofFamily);
-  for (const { name, weight, hasTtl } of keys) {
+  /** A cache is a family of values. A list, or a key that stands alone, may be a queue that somebody named "cache_warm". */
+  const unlikeCaches = new Set<KeyGroup>();
+  for (const { name, type, weight, hasTtl } of keys) {
     let group = groupOf(database, name);
     if (group === undefined) {
       const pattern = keyFamilyPattern(name);
       if (!families.has(pattern) && families.size < MAX_FAMILIES && weight > 0)
         families.set(pattern, { ...place, members: [pattern], ...purposeByName(pattern) });
       group = families.get(pattern);
+      if (group && (holdsEntries(type) || !pattern.includes('*'))) unlikeCaches.add(group);
     }
     const [items, withTtl] = (group && counts.get(group)) ?? [0, 0];
     if (group) counts.set(group, [items + weight, withTtl + (hasTtl ? weight : 0)]);
@@ -71,7 +74,9 @@ export function groupKeys(
   const narrowestFirst = [...families].toSorted(([a], [b]) => b.length - a.length).map(([, group]) => group);
   return [...groups, ...narrowestFirst].map((group) => {
     const [items, withTtl] = counts.get(group) ?? [0, 0];
-    return { ...group, items: Math.round(items), itemsWithTtl: Math.round(withTtl) };
+    const isOnlyNamed = group.purpose === 'cache' && group.evidence.every(({ kind }) => kind === 'name');
+    const doubted = isOnlyNamed && unlikeCaches.has(group) && ({ purpose: 'unknown', evidence: [] } as const);
+    return { ...group, ...doubted, items: Math.round(items), itemsWithTtl: Math.round(withTtl) };
   });
 }
 

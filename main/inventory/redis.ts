@@ -116,7 +116,11 @@ function withUses(
       workerNames?.some((name) => `${connection.name}:`.startsWith(`${name}:`)),
     );
     if (named) add(named, connection, 'consumer', true);
-    if (!placed.has(connection) && connection.held.includes('blocking-read'))
+    // A worker that is busy with a job no longer waits, but its last command still shows what it is.
+    if (
+      !placed.has(connection) &&
+      (connection.held.includes('blocking-read') || CONSUMING_COMMAND.test(connection.command))
+    )
       for (const queue of queues) add(queue, connection, 'consumer', false);
   }
   return [...uses].map(([{ workerNames: _names, ...group }, own]) => ({ ...group, usedBy: joinUses(own) }));

@@ -17,7 +17,7 @@ import { beginUndoLog } from './undo/undo-log.ts';
 import { journalKey } from '../../../shared/model/runs/journal-key.ts';
 import { prepareDefinitions } from './redis/lost-definitions.ts';
 import { watchRedisRestarts } from './redis/restarts.ts';
-import type { RevertedQueue } from '../affected/reverted-queues.ts';
+import { isQueueLeft, type RevertedQueue } from '../affected/reverted-queues.ts';
 import { retry } from '../../../shared/errors/retry.ts';
 
 const SUMMARY_AHEAD_MS = 3000;
@@ -151,6 +151,7 @@ async function apply<Value>(
   if (createDefinitions) await skip(await createDefinitions());
   const isPartial =
     counts.refused + lostKeys > 0 ||
+    open.queues?.some(isQueueLeft) ||
     [asked.id, asked.filter, asked.fields, asked.redisDatabase].some((each) => each !== undefined);
   const taken = [
     ...(asked.redisKeys === undefined ? rules : []),

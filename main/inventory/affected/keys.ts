@@ -55,7 +55,7 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
     });
     const changed = change.old && !change.reachesNewer ? old : keys;
     const groups = reachedQueues(inventory, change, keys, changed, isChosen).map((queue) => ({
-      ...usedBy(inventory, queue),
+      ...usedBy(inventory, queue, hasHeldJobs(queue, keys, old)),
       isPlain: isPlain(queue, keys),
     }));
     const isUnsure =
@@ -155,10 +155,22 @@ function isPlain(queue: Queue & DataGroup, keys: SampledKeys): boolean {
   return new Set(own.map(({ name }) => keyFamilyPattern(name))).size === 1;
 }
 
-function usedBy(inventory: Inventory, { usedBy: uses, ...group }: Queue & DataGroup): AffectedGroup {
+/** A worker that is busy with a long job sends nothing, but the live queue shows that the job is taken. */
+function hasHeldJobs(queue: Queue, keys: SampledKeys, old: SampledKeys): boolean {
+  const [queueOf, ofBackup] = [keyGroupFinder([queue]), new Set(old.get(queue.database))];
+  return (keys.get(queue.database) ?? []).some(
+    (key) =>
+      !ofBackup.has(key) &&
+      key.weight > 0 &&
+      queueOf(queue.database, key.name) &&
+      roleInQueue(queue, key.name) === 'held',
+  );
+}
+
+function usedBy(inventory: Inventory, { usedBy: uses, ...group }: Queue & DataGroup, isHeld: boolean): AffectedGroup {
   const { system, database, members, purpose, name, isLinked } = group;
   const seen = uses.filter(({ isSeen }) => isSeen);
-  const isHidden = hasApplications(inventory) && inventory.gaps.some(({ part }) => part !== 'holds');
+  const isHidden = hasApplications(inventory) && (isHeld || inventory.gaps.some(({ part }) => part !== 'holds'));
   const consumers = seen.filter(({ as }) => as === 'consumer');
   const named = seen.length > 0 ? seen : uses;
   return {

@@ -48,7 +48,7 @@ export function planLines(affected: Affected, isChecked = false): readonly Wordi
   return [
     ...(isChecked ? [] : inUseLines(affected)),
     ...(queues.length > 0 ? [affectedWords(key, { names: namesOf(queues) })] : []),
-    ...(queues.length > 0 && BRINGS_JOBS_BACK.has(effect) && key === ofKind
+    ...(queues.length > 0 && BRINGS_JOBS_BACK.has(effect) && !isPlain
       ? [affectedWords('locked', { names: namesOf(queues) })]
       : []),
     ...partLines(affected),

@@ -32,3 +32,13 @@ test('a link keeps its command where the sentence calls it one', () => {
   assert.equal(commandOf('Run `marsad audit verify` first.'), 'marsad audit verify');
   assert.equal(commandOf('The run has ended. To see them: marsad runs'), undefined);
 });
+
+test('a command with a quoted pattern leads to its plan, also before the last line', () => {
+  const said =
+    "Replace it: marsad run backup.restore redisKeys='rq:job *' queues=replace --profile shop\nRestart the workers.";
+  const [, link] = splitAdvice(said, (id) => id === 'backup.restore');
+  assert.deepEqual(Object.fromEntries(new URLSearchParams(link.href.split('?')[1])), {
+    redisKeys: 'rq:job *',
+    queues: 'replace',
+  });
+});

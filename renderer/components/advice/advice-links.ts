@@ -26,22 +26,23 @@ export type AdviceLink = { readonly href: string } & (
   | { readonly runbookId: string }
 );
 
-/** A command in backticks, a command that ends its text, or a runbook's id with its parameters. */
+/** A command in backticks, a command that ends its line, or a runbook's id with its parameters. */
 const MENTION =
-  /(`marsad [^`]+`|marsad [a-z](?:(?!\. )[ -~\u2066-\u2069])*$|(?<![\w./-])[a-z]+\.[a-z-]+(?![\w/-]|\.\w)(?: \w+=[\w\u2066-\u2069-]+)*)/;
+  /(`marsad [^`]+`|marsad [a-z](?:(?!\. )[ -~\u2066-\u2069])*$|(?<![\w./-])[a-z]+\.[a-z-]+(?![\w/-]|\.\w)(?: \w+=[\w\u2066-\u2069-]+)*)/m;
 
 /** A screen's name cannot follow these words, so the link keeps the command as its text. */
 const INTRODUCES_COMMAND = /(?:\b(?:run|with|command[^.:]*)|(?:نفّذ|الأمر)[^.:]*):?[ \u2066]*$/i;
 
 /** No screen does what these do: a service of the system, work on another machine, a file. */
-const TERMINAL_ONLY = /continuous run|schedule run|audit accept|--on\b|--log\b|['"]/;
+const TERMINAL_ONLY = /continuous run|schedule run|audit accept|--on\b|--log\b|"|'\\'/;
 
 export function linkOfCommand(command: string, isRunbook: (id: string) => boolean): AdviceLink | undefined {
   if (TERMINAL_ONLY.test(command)) return undefined;
   const [first = '', ...rest] = command
     .replaceAll(/[`\u2066-\u2069]/g, '')
     .replace(/^marsad (?:run|plan) /, '')
-    .split(' ');
+    .match(/(?:'[^']*'|\S)+/g)!
+    .map((word) => word.replaceAll("'", ''));
   if (isRunbook(first)) {
     const parameters = rest.map((word) => word.split(/=(.*)/, 2)).filter((pair) => pair.length === 2);
     return { runbookId: first, href: href('runbooks', first, Object.fromEntries(parameters)) };

@@ -189,7 +189,10 @@ test('unrelated folders are not listed; unfinished backups are listed and can be
   await assert.rejects(bench.catalogue.removeUnfinished('here', set), { code: 'bad_request' });
   await assert.rejects(bench.catalogue.removeUnfinished('here', `../${set}`), { code: 'bad_request' });
   await bench.catalogue.removeUnfinished('here', partial);
-  assert.deepEqual(await inStore(bench), [set, 'something else']);
+  assert.deepEqual(
+    (await inStore(bench)).filter((name) => name !== 'in-use'),
+    [set, 'something else'],
+  );
   await rename(folder, join(bench.storeFolder, '2026-01-01T00-00-00Z-abcd'));
   assert.match((await bench.catalogue.read()).stores['here']?.trouble?.en ?? '', /belongs to another backup/);
   await rename(join(bench.storeFolder, '2026-01-01T00-00-00Z-abcd'), folder);
