@@ -2,30 +2,32 @@
 // that needs it is then skipped by name. Only without the servers themselves there is no run.
 
 import { findLabMongod } from '../../main/lab/programs/lab-mongod.ts';
-import { sourcesOf, type LabProgramName } from '../../main/lab/programs/program-sources.ts';
-import { findProgram } from '../../main/lab/programs/programs.ts';
+import type { LabProgramName } from '../../main/lab/programs/program-sources.ts';
 import { findPrometheusPrograms } from '../../main/lab/servers/monitoring.ts';
 import type { Wording } from '../../shared/text.ts';
 import { findNssWrapper, findOpenSsh } from '../fixtures/network/ssh-host.ts';
 import { electronRuntime } from '../fixtures/page/electron-runtime.ts';
 import { findCompose, findLogrotate, findSystemd } from '../fixtures/readiness/kit.ts';
-import { findMinio, findRedisModule, findTestServer, SERVER_VERSIONS } from '../fixtures/test-servers.ts';
+import {
+  findMinio,
+  findRedisModule,
+  findTestProgram,
+  findTestServer,
+  SERVER_VERSIONS,
+} from '../fixtures/test-servers.ts';
 import type { Job, Suite } from './suites.ts';
 
 type Finders = Readonly<Record<string, () => Promise<unknown>>>;
 
-/** The distribution's package goes first: the tests run on Debian's Redis 7.0, so that nothing comes to depend on a newer one. */
-async function bring(name: LabProgramName): Promise<unknown> {
-  const onProgress = (line: Wording): void => console.log(`      ${line.en}`);
-  if (name === 'mongod') return findLabMongod({ onProgress });
-  const sources = sourcesOf(name);
-  const ofApt = sources.filter(({ kind }) => kind === 'apt');
-  const find = (from: typeof sources) => findProgram(name, { onProgress, sources: from });
-  return ofApt.length > 0 && ofApt.length < sources.length ? find(ofApt).catch(() => find(sources)) : find(sources);
-}
+const onProgress = (line: Wording): void => console.log(`      ${line.en}`);
 
 const ofLab = (...names: LabProgramName[]): Finders =>
-  Object.fromEntries(names.map((name) => [name, () => bring(name)]));
+  Object.fromEntries(
+    names.map((name) => [
+      name,
+      () => (name === 'mongod' ? findLabMongod({ onProgress }) : findTestProgram(name, onProgress)),
+    ]),
+  );
 
 const SERVERS = ofLab('redis-server', 'redis-cli', 'redis-check-rdb', 'mongod');
 
