@@ -54,6 +54,7 @@ test('the short help fits a terminal of 80 by 24, and begins every group', async
   }
   setTerminalLanguage('en');
   const help = shortHelp(program);
+  assert.match(help, /^ +applications +who/m);
   assert.deepEqual(
     help.split('\n').filter((line) => line.length > 80),
     [],

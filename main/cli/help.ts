@@ -37,7 +37,7 @@ export function shortHelp(program: Command): string {
     .visibleCommands(program)
     .filter((command) => command.name() !== 'help');
   const { Daily: daily = [], ...groups } = Object.groupBy(commands, (command) => command.helpGroup());
-  const row = (name: string, words: string): string => `  ${name.padEnd(NAMES_WIDTH)}${words}`;
+  const row = (name: string, words: string): string => `  ${name.padEnd(NAMES_WIDTH)} ${words}`;
   const groupRow = ([group, members = []]: [string, Command[] | undefined]): string => {
     const names = members.map((command) => command.name());
     const fitting = names.filter((_, at) => row('', names.slice(0, at + 1).join(', ')).length + ', …'.length <= WIDTH);
