@@ -11,7 +11,7 @@ const plurals = Object.entries(nouns).flatMap(([key, words]) =>
   key.endsWith('_other') ? [words.replace('{count:number} ', '')] : [],
 );
 /** A place whose value may be one: no constant in capitals, and no name of something. */
-const PLACE = String.raw`(?<!\$)\{\w+(?::number)?\}|\$\{(?!where\}|(?:count\()?[A-Z_]+\)?\})[^{}]*\}`;
+const PLACE = String.raw`(?<!\$)\{(?!server\})\w+(?::number)?\}|\$\{(?!where\}|(?:count\()?[A-Z_]+\)?\})[^{}]*\}`;
 /** Also behind one more word, `{kept} old collections`, unless that is a verb. */
 const COUNTED = new RegExp(
   `(?:${PLACE}) (?!(?:names|has|changes|expires|serves) |steps down)(?:[a-z]+ )?(?:${plurals.join('|')}|sets)\\b`,
@@ -32,7 +32,7 @@ test('no text writes a plural behind a count by itself', () => {
       .filter((line) => !HAS_FORMS.test(line) && !/^\s*(\/\/|\*|\/\*)|[\u0600-\u06ff]/.test(line))
       .flatMap((line) => (line.match(COUNTED) ?? []).map((words) => `${file}: ${words}`)),
   );
-  assert.deepEqual(found, []);
+  assert.deepEqual(found, [], `Write a count as {count:keys}, or reword if it is no count:\n${found.join('\n')}`);
 });
 
 test('a count and its noun agree, in English and in Arabic', () => {

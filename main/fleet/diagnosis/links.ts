@@ -19,6 +19,7 @@ import { LEADING_ROWS, SYMPTOM_ROWS } from './symptoms/table.ts';
 import { PLAIN_ROWS } from './plain-rows.ts';
 import { PROBLEM_PRIORITIES } from './evidence.ts';
 
+/** Every `problem.<kind>.title` needs a row. One without a cure or effects goes into plain-rows.ts. */
 export const DIAGNOSIS_TABLE: Required<DiagnosisTable> = {
   ...LEADING_ROWS,
   ...REDIS_ROWS,
