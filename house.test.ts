@@ -285,6 +285,7 @@ const TEXT_READERS: Readonly<Record<string, readonly string[]>> = {
     'renderer/features/fleet/FleetScreen.tsx',
     'renderer/features/incidents/IncidentTimeline.tsx',
     'renderer/features/runbooks/PlanNotes.tsx',
+    'renderer/features/runbooks/PlanScreen.tsx',
     'renderer/features/slots/SlotsScreen.tsx',
     'renderer/views/view-words.ts',
     'renderer/words/words.ts',

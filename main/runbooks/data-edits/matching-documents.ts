@@ -79,7 +79,10 @@ export async function selectDocuments(
   return {
     selection: { ...namespace, filter: documentToBase64(filter), shownFilter: formatFieldsForPlan(fields), count },
     sample: sample ?? [],
-    outcome: { sentence, figures: [] },
+    outcome: {
+      sentence,
+      figures: count === null ? [] : [{ label: text('figure.documents'), value: count, unit: 'count' }],
+    },
     warnings: fields.length === 0 ? [text('warning.all')] : [],
   };
 }

@@ -1,6 +1,6 @@
 // The last thing before anything happens: why, on production the typed name, and the button, with what it does or why it cannot be pressed.
 
-import { useEffect, useId, useRef } from 'react';
+import { useEffect, useEffectEvent, useState, useId, useRef } from 'react';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
@@ -30,6 +30,13 @@ export function RunStartNotices({ desk, running }: RunStartNoticesProps) {
   useEffect(() => {
     if (starter.error) refusal.current?.scrollIntoView({ block: 'center' });
   }, [starter.error]);
+  /** The hash of the plan that starts when the other run has ended. No other plan does. */
+  const [waitsFor, setWaitsFor] = useState<string | null>(null);
+  const start = useEffectEvent(() => desk.start());
+  const isWaiting = waitsFor === plan?.hash;
+  const isDue = isWaiting && running === null;
+  // The start is refused, as any other, if that run has changed what this plan says.
+  useEffect(() => void (isDue && start()), [isDue]);
   if (plan?.needsApproval !== true && !starter.error && !running) return null;
   return (
     <Panel className="gap-12">
@@ -53,8 +60,16 @@ export function RunStartNotices({ desk, running }: RunStartNoticesProps) {
       )}
       {running && (
         <p className="row justify-between gap-12">
-          {t('confirm.running', { title: running.title })}{' '}
-          <ButtonLink href={href('runs', running.run.id)}>{t('confirm.runningOpen')}</ButtonLink>
+          {t(!isWaiting ? 'confirm.running' : 'confirm.waiting', { title: running.title })}{' '}
+          <span className="row gap-8">
+            <ButtonLink href={href('runs', running.run.id)}>{t('confirm.runningOpen')}</ButtonLink>
+            <Button
+              isDisabled={!isWaiting && desk.obstacle !== null}
+              onPress={() => setWaitsFor(isWaiting ? null : plan!.hash)}
+            >
+              {t(!isWaiting ? 'confirm.startAfter' : 'confirm.stopWaiting')}
+            </Button>
+          </span>
         </p>
       )}
     </Panel>

@@ -197,9 +197,12 @@ function isOld({ live }: PlanScreenState): boolean {
   return !live.isCurrent || live.error !== null;
 }
 
+/** Its runbook lacks a value, has nothing to do, or does not apply to these servers. */
+const QUESTIONS: ReadonlySet<string> = new Set(['bad_request', 'not_found', 'unsupported', 'blocked']);
+
 /** True if the form only lacks an answer. Nobody has made a mistake in a form that is as it opened. */
 function isQuestion({ live: { error }, isUntouched }: PlanScreenState): boolean {
-  return Boolean(error?.details?.['isUnanswered']) || (isUntouched && error?.code === 'bad_request');
+  return Boolean(error?.details?.['isUnanswered']) || (isUntouched && error !== null && QUESTIONS.has(error.code));
 }
 
 function Form({ runbook, desk }: { readonly runbook: RunbookInfo; readonly desk: PlanScreenState }) {
@@ -238,7 +241,19 @@ function NoPlan({
     if (missing.length > 0)
       return t('plan.incomplete', { fields: list.format(missing.map((field) => sayText(field.label, texts))) });
     if (live.error === null) return <Skeleton lines={4} height={36} />;
-    if (isQuestion(desk)) return translateError(errorWithFieldLabels(live.error, { fields, texts })).message;
+    const { message, hint } = translateError(errorWithFieldLabels(live.error, { fields, texts }));
+    if (isQuestion(desk))
+      return (
+        <>
+          <p>{message}</p>
+          <p>
+            <Advice>{live.error.details?.['isUnanswered'] ? undefined : hint}</Advice>
+          </p>
+          <div className="row flex-wrap gap-8 mt-8 empty:hidden">
+            <AdvisedChoices advice={live.error.hint ?? ''} fields={fields} texts={texts} onChange={desk.change} />
+          </div>
+        </>
+      );
     if (faulty) return t('plan.faulty', { field: sayText(faulty.label, texts) });
     return (
       <ErrorState

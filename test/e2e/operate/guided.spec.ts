@@ -159,6 +159,19 @@ test('an offered runbook is linked to the run whose step offered it', async ({ d
   await expect(page.getByRole('region', { name: 'Steps' })).not.toContainText('Restart web-1');
 });
 
+test('a plan can start after the run that is in progress', async ({ demo, open }) => {
+  await writeOwnRunbook(demo);
+  const first = await open('#/runbooks/story.guided');
+  await startStory(first);
+  const second = await open('#/runbooks/performance.hourly');
+  await second.getByRole('button', { name: 'Start after it' }).click();
+  await expect(second.getByText('This plan starts when that run has ended')).toBeVisible();
+  await expect(second).toHaveURL(/#\/runbooks\//);
+  await first.getByRole('button', { name: 'Stop here' }).click();
+  await first.getByRole('alertdialog').getByRole('button', { name: 'Stop here' }).click();
+  await expect(second).toHaveURL(/#\/runs\//);
+});
+
 test('a dry run reads everything, changes nothing, and says so', async ({ demo, open }) => {
   const ports = (await demo.servers()).filter(({ kind }) => kind === 'redis').map(({ port }) => port);
   const replica = String(await demo.redis(ports[0]!, 'CLUSTER', 'NODES'))

@@ -14,7 +14,7 @@ import {
   keyOwnersReachableCheck,
   KeyPatternParameter,
 } from '../matching-keys/parts.ts';
-import { previewMatchingKeys, describeShardKeyCount } from '../matching-keys/preview.ts';
+import { matchingKeysOutcome, previewMatchingKeys, describeShardKeyCount } from '../matching-keys/preview.ts';
 import type en from './en.json';
 import type matchingKeysEn from '../matching-keys/en.json';
 import { namingApplications, changingKeys } from '../../applications/affected-runbook.ts';
@@ -38,10 +38,11 @@ const runbook = defineRunbook({
   parameters: z.strictObject({ pattern: KeyPatternParameter, database: RedisDatabaseParameter }),
   async plan(context, { pattern, database: wanted }) {
     const database = resolveRedisDatabase(context.profile, wanted);
-    const { keys, shards } = await previewMatchingKeys(context, { database, pattern });
+    const { keys, shards, isWhole } = await previewMatchingKeys(context, { database, pattern });
     const data: DeleteData = { database, pattern, expected: keys.value, nodes: shards.map(({ label }) => label) };
     return {
       title: text('plan.inDatabase', { pattern, database }),
+      outcome: matchingKeysOutcome(text('outcome', { pattern }), keys, isWhole),
       changes: shards.map((shard) => ({
         where: shard.label,
         now: text('change.now', { pattern }),

@@ -20,7 +20,12 @@ import {
   KeyPatternParameter,
   keyHashFraction,
 } from '../matching-keys/parts.ts';
-import { previewMatchingKeys, describeShardKeyCount, type ShardKeysPreview } from '../matching-keys/preview.ts';
+import {
+  matchingKeysOutcome,
+  previewMatchingKeys,
+  describeShardKeyCount,
+  type ShardKeysPreview,
+} from '../matching-keys/preview.ts';
 import type en from './en.json';
 import type matchingKeysEn from '../matching-keys/en.json';
 import { namingApplications, changingKeys } from '../../applications/affected-runbook.ts';
@@ -85,6 +90,11 @@ const runbook = defineRunbook({
       title: isRemoved
         ? text('plan.removeInDatabase', { pattern, database })
         : text('plan.inDatabase', { pattern, after, database }),
+      outcome: matchingKeysOutcome(
+        text(`outcome.${change}`, { pattern, after }),
+        concerned(preview, change),
+        preview.isWhole,
+      ),
       changes: preview.shards.map((shard) => ({
         where: shard.label,
         now: nowText(change, pattern),

@@ -18,7 +18,7 @@ import {
   KeyPatternParameter,
   keyHashFraction,
 } from '../matching-keys/parts.ts';
-import { previewMatchingKeys, describeShardKeyCount } from '../matching-keys/preview.ts';
+import { matchingKeysOutcome, previewMatchingKeys, describeShardKeyCount } from '../matching-keys/preview.ts';
 import type en from './en.json';
 import type matchingKeysEn from '../matching-keys/en.json';
 import { KeyFamiliesParameter, keysOfSelection, selectionOf } from '../matching-keys/families.ts';
@@ -52,11 +52,15 @@ const runbook = defineRunbook({
   async plan(context, { pattern, within, database: wanted, families }) {
     const database = resolveRedisDatabase(context.profile, wanted);
     const isOfFamilies = families === 'true';
-    const { keys, shards } = await previewMatchingKeys(context, ...selectionOf(database, pattern, isOfFamilies));
+    const { keys, shards, isWhole } = await previewMatchingKeys(
+      context,
+      ...selectionOf(database, pattern, isOfFamilies),
+    );
     const nodes = shards.map(({ label }) => label);
     const data: InvalidateData = { database, pattern, isOfFamilies, withinMs: within, expected: keys.value, nodes };
     return {
       title: text('plan.inDatabase', { pattern, within, database }),
+      outcome: matchingKeysOutcome(text('outcome', { pattern, within }), keys, isWhole),
       changes: shards.map((shard) => ({
         where: shard.label,
         now: text('change.now', { pattern }),

@@ -17,6 +17,7 @@ import type { RunbookContext } from '../../engine/runbook.ts';
 import { createKeyCommandSender, isRetryableClusterError, nodesOfKey } from './where-keys-are.ts';
 import { PackedKeyNames } from '../../../servers/redis/keys/key-names.ts';
 import type en from './en.json';
+import type { PlanOutcome } from '../../../../shared/model/run.ts';
 
 const text = textsOf<typeof en>();
 
@@ -203,4 +204,11 @@ export function describeMatchingKeys(preview: MatchingKeysPreview, count: Sample
 export function describeShardKeyCount({ value }: SampledEstimate, isWhole: boolean): Text {
   if (isWhole) return text('seen.counted', { count: value });
   return value === 0 ? text('seen.unseen') : text('seen.about', { count: value });
+}
+
+export function matchingKeysOutcome(sentence: Text, { value }: SampledEstimate, isWhole: boolean): PlanOutcome {
+  return {
+    sentence,
+    figures: [{ label: text(isWhole ? 'figure.counted' : 'figure.about'), value: Math.round(value), unit: 'count' }],
+  };
 }

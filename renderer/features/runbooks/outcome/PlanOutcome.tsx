@@ -11,8 +11,6 @@ import { PlanRollbackNote } from '../PlanNotes.tsx';
 import en from '../en.json';
 import { DAILY_FORMS } from '../form/daily-forms.ts';
 
-/** So many changes can be told in a sentence. */
-const MAX_TOLD = 2;
 /** How the command line chooses a group of a revert's writes. The screen has check boxes. */
 const GROUP_ARGUMENT = /, (?:take|keep)=\w+(?=\))/g;
 
@@ -30,7 +28,7 @@ export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomePro
     <section className="stack gap-12 p-16 border border-line rounded-panel bg-panel" aria-label={t('outcome.title')}>
       <div className="flex flex-wrap items-baseline justify-between gap-x-16 gap-y-4">
         <p className="flex-[1_1_300px] text-[15px] wrap-break-word">
-          <Sentence plan={plan} texts={texts} />
+          {sayText(plan.outcome?.sentence ?? { key: 'summary' }, texts)}
         </p>
         <RunbookEffectLabel
           effect={
@@ -52,8 +50,8 @@ export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomePro
             tone={figure.isLoss ? 'attention' : 'plain'}
           />
         ))}
-        {figures.length === 0 && plan.changes.length > MAX_TOLD && (
-          <MetricTile parts={count(plan.changes.length)} label={t('outcome.changes')} />
+        {figures.length === 0 && plan.changes.length > 1 && Object.hasOwn(texts.en, 'figure') && (
+          <MetricTile parts={count(plan.changes.length)} label={sayText({ key: 'figure' }, texts)} />
         )}
         {all > 0 && (
           <MetricTile
@@ -67,23 +65,6 @@ export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomePro
       {!isBriefPlan(plan) && <PlanRollbackNote plan={plan} texts={texts} />}
     </section>
   );
-}
-
-/** The runbook's own sentence, or else what its few changes come to, or else what the runbook does in general. */
-function Sentence({
-  plan: { outcome, changes },
-  texts,
-}: {
-  readonly plan: Plan;
-  readonly texts: RunbookInfo['texts'];
-}) {
-  if (outcome || changes.length === 0 || changes.length > MAX_TOLD)
-    return sayText(outcome?.sentence ?? { key: 'summary' }, texts);
-  return changes.map(({ where, after }, index) => (
-    <span key={index} className="block">
-      <bdi className="font-semibold">{where}</bdi>: {sayText(after, texts)}
-    </span>
-  ));
 }
 
 /** A daily plan that puts no data at risk: its own sentence says enough. A revert shows its changes in its own preview. */
