@@ -275,7 +275,12 @@ test('slow commands, clients and errors of all nodes, the worst first', async ()
   const { rows } = await app.call('redis.slowLog', { profileId });
   assert.ok(rows.length > 2);
   assert.ok(rows.some(({ firstArgument }) => firstArgument === 'my cart:7'));
-  for (const [index, row] of rows.entries()) assert.ok(row.tookMs <= (rows[index - 1]?.tookMs ?? Infinity));
+  const isOwn = ({ clientName }: { clientName: string }) => Number(clientName.startsWith('marsad'));
+  assert.deepEqual(
+    rows,
+    rows.toSorted((a, b) => isOwn(a) - isOwn(b) || b.tookMs - a.tookMs),
+    "the applications' commands come first, the slowest at the top",
+  );
   assert.ok(rows.some(({ command }) => /^ECHO \\x00\\u202e\\n$/i.test(command)));
 
   const waiting = new Redis({ port: one!.options.port!, connectionName: 'worker', retryStrategy: null });
