@@ -21,6 +21,7 @@ import { AuditInspector } from './AuditInspector.tsx';
 import { AuditTable } from './AuditTable.tsx';
 import { useAuditEntries } from './use-entries.ts';
 import en from './en.json';
+import { actionsOf } from './actions.ts';
 
 export function AuditScreen() {
   const t = useWords(en);
@@ -57,7 +58,8 @@ function Entries({ state, filter, onAll }: EntriesProps) {
   const t = useWords(en);
   const { id } = useRoute();
   const { entries, hasMore, isLoading, error, more, retry } = useAuditEntries(state.entries, filter);
-  const selected = entries.find(({ number }) => String(number) === id) ?? entries[0];
+  const actions = actionsOf(entries);
+  const selected = entries.find(({ number }) => String(number) === id) ?? actions[0]?.entry;
   if (error !== undefined && entries.length === 0) return <ErrorState error={error} onRetry={retry} />;
   if (entries.length === 0 && isLoading) return <Skeleton lines={8} height={20} />;
   if (entries.length === 0) {
@@ -77,8 +79,8 @@ function Entries({ state, filter, onAll }: EntriesProps) {
     <LayoutColumns className="grid-cols-[minmax(0,2.1fr)_minmax(320px,1fr)] @max-[960px]/screen:flex-none @max-[960px]/screen:grid-cols-1">
       <Panel title={t('entries')} className="min-h-240 [&>button]:self-start [&>button]:mt-10">
         <AuditTable
-          entries={entries}
-          selected={selected?.number}
+          actions={actions}
+          selected={actions.find(({ numbers }) => numbers.includes(selected?.number ?? 0))?.entry.number}
           onSelect={(number) => goTo('audit', String(number))}
         />
         {hasMore && (

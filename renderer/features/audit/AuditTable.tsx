@@ -1,34 +1,36 @@
-// The entries, newest first: when, who, what, where, how it ended.
+// One sentence for each action, the newest first, with its reason and its result.
 
 import type { AuditEntry } from '../../../shared/model/audit.ts';
-import { Code } from '../../components/Code.tsx';
 import { DataTable } from '../../components/DataTable.tsx';
-import { formatDateTime, formatNumber } from '../../words/format.ts';
-import { useWords } from '../../words/words.ts';
+import { formatDateTime } from '../../words/format.ts';
+import { sayText, useWords } from '../../words/words.ts';
 import { Tag, type ColourTone } from '../../components/Health.tsx';
 import en from './en.json';
+import { useRunbook } from '../../stores/runbooks-store.ts';
+import { useStream } from '../../stores/use-stream.ts';
+import { profileDisplayName } from '../profiles/profile-name.ts';
+import type { LoggedAction } from './actions.ts';
 
 export interface AuditTableProps {
-  readonly entries: readonly AuditEntry[];
+  readonly actions: readonly LoggedAction[];
   readonly selected: number | undefined;
   readonly onSelect: (number: number) => void;
 }
 
-export function AuditTable({ entries, selected, onSelect }: AuditTableProps) {
+export function AuditTable({ actions, selected, onSelect }: AuditTableProps) {
   const t = useWords(en);
   return (
     <DataTable
       caption={t('entries')}
-      rows={entries}
-      rowKey={({ hash }) => hash}
-      selectedKey={entries.find(({ number }) => number === selected)?.hash}
+      rows={actions}
+      rowKey={({ entry }) => entry.hash}
+      selectedKey={actions.find(({ entry }) => entry.number === selected)?.entry.hash}
       columns={[
-        { id: 'number', header: t('column.number'), numeric: true, cell: ({ number }) => formatNumber(number) },
         {
           id: 'when',
           header: t('column.when'),
           isRowHeader: true,
-          cell: ({ at, number }) => (
+          cell: ({ entry: { at, number } }) => (
             <button
               type="button"
               className="px-0 py-2 border-0 bg-transparent font-medium whitespace-nowrap cursor-pointer hover:underline"
@@ -40,26 +42,30 @@ export function AuditTable({ entries, selected, onSelect }: AuditTableProps) {
             </button>
           ),
         },
-        { id: 'who', header: t('column.who'), cell: ({ who }) => <bdi>{who}</bdi> },
-        {
-          id: 'what',
-          header: t('column.what'),
-          cell: ({ action, subject }) => (
-            <span className="stack items-start">
-              <Code>{action}</Code>
-              <bdi className="small">{subject}</bdi>
-            </span>
-          ),
-        },
-        { id: 'where', header: t('column.where'), cell: ({ target }) => target !== '' && <Code>{target}</Code> },
-        {
-          id: 'why',
-          header: t('column.why'),
-          cell: ({ why }) => <bdi className="line-clamp-2 max-w-[34ch]">{why}</bdi>,
-        },
+        { id: 'what', header: t('column.what'), cell: ({ entry }) => <Sentence entry={entry} /> },
         { id: 'result', header: t('column.result'), cell: ({ result }) => <AuditResultTag result={result} /> },
       ]}
     />
+  );
+}
+
+/** An action of a later release has no sentence, and is shown as the log names it. */
+function Sentence({ entry: { action, who, target, subject, why } }: { readonly entry: AuditEntry }) {
+  const t = useWords(en);
+  const profile = useStream('profiles.watch', {}, ({ data }) => data?.profiles[target]?.profile);
+  const runbook = useRunbook(subject);
+  const values = {
+    who,
+    action,
+    connection: profile ? profileDisplayName(profile) : target,
+    subject: runbook ? sayText({ key: 'title' }, runbook.texts) : subject,
+  };
+  const key = `did.${action}`;
+  return (
+    <span className="stack items-start">
+      <span>{t(Object.hasOwn(en, key) ? (key as 'did.other') : 'did.other', values)}</span>
+      {why !== '' && <bdi className="small line-clamp-2">{why}</bdi>}
+    </span>
   );
 }
 

@@ -27,8 +27,9 @@ test('a run is found in the audit log with what was before and after, and taken 
     const verdict = page.getByRole('status', { name: 'Log integrity' });
     await expect(verdict).toContainText('the hash chain is intact');
     const entries = page.getByRole('table', { name: 'Entries' });
-    await expect(entries.getByRole('row').filter({ hasText: 'mongo.profiler' })).toHaveCount(2);
-    await entries.getByRole('row').filter({ hasText: 'run.start' }).getByRole('button').click();
+    const ofRun = entries.getByRole('row').filter({ hasText: 'ran “Set the profiler” on Lab' });
+    await expect(ofRun).toContainText('done');
+    await ofRun.getByRole('button').click();
     const entry = page.getByRole('region', { name: /^Entry \d+$/ });
     for (const words of ['slow since noon', 'Before', 'off', 'After', '250']) await expect(entry).toContainText(words);
     await expect(entry.getByRole('link', { name: 'Open the run' })).toHaveAttribute('href', new URL(run).hash);
@@ -38,7 +39,7 @@ test('a run is found in the audit log with what was before and after, and taken 
     await expect(page.getByText('No entry matches')).toBeVisible();
     await page.getByRole('button', { name: 'Show everything' }).click();
     await page.getByLabel('Words').fill('noon run.end');
-    await expect(entries.getByRole('row').filter({ hasText: 'mongo.profiler' })).toHaveCount(1);
+    await expect(ofRun).toHaveCount(1);
 
     const csv = (await saved(page, 'CSV')).toString();
     expect(csv).toContain('slow since noon');

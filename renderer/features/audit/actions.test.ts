@@ -1,0 +1,32 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { actionsOf } from './actions.ts';
+
+function rowsOf(...lines) {
+  const entries = lines.map((line, index) => {
+    const [action, result, runId = null] = line.split(' ');
+    return { number: index + 1, action, result, runId, who: 'dba', target: 'shop', subject: 'any' };
+  });
+  return actionsOf(entries.reverse()).map(({ entry, result, numbers }) => `${entry.action} ${result} ${numbers}`);
+}
+
+test('an action and its result are one row, also with others between them', () => {
+  assert.deepEqual(
+    rowsOf(
+      'run.start started a',
+      'profile.lock started',
+      'run.start started b',
+      'profile.lock done',
+      'run.end failed a',
+    ),
+    ['run.start started 3', 'profile.lock done 2,4', 'run.start failed 1,5'],
+  );
+});
+
+test('no entry is hidden: neither an action that never ended, nor a result whose start was not loaded', () => {
+  assert.deepEqual(rowsOf('run.end done a', 'profile.save started', 'profile.save started', 'profile.save done'), [
+    'profile.save done 3,4',
+    'profile.save started 2',
+    'run.end done 1',
+  ]);
+});
