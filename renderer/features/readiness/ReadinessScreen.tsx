@@ -2,12 +2,11 @@
 // opened, and brings its own `ScreenHeader`.
 
 import { lazy, Suspense, type ComponentType } from 'react';
-import { NavigationTabs, ScreenBody } from '../../components/Screen.tsx';
+import { ScreenBody } from '../../components/Screen.tsx';
 import { Skeleton } from '../../components/States.tsx';
-import { href, useRoute } from '../../route.ts';
-import { useWords } from '../../words/words.ts';
-import en from './en.json';
+import { useRoute } from '../../route.ts';
 import { READINESS_TABS } from './tabs.ts';
+import { ReadinessTabs } from './ReadinessTabs.tsx';
 
 const part = (load: () => Promise<ComponentType>) => lazy(async () => ({ default: await load() }));
 
@@ -20,20 +19,12 @@ const PARTS: Readonly<Partial<Record<(typeof READINESS_TABS)[number], ComponentT
 };
 
 export function ReadinessScreen() {
-  const t = useWords(en);
   const { parameters } = useRoute();
   const here = READINESS_TABS.find((name) => name === parameters['tab']) ?? 'scorecard';
   const Shown = PARTS[here];
   return (
     <ScreenBody>
-      <NavigationTabs
-        label={t('tabs')}
-        tabs={READINESS_TABS.filter((tab) => tab in PARTS).map((tab) => ({
-          name: t(`tab.${tab}`),
-          href: href('readiness', undefined, { tab }),
-          isHere: tab === here,
-        }))}
-      />
+      <ReadinessTabs here={here} />
       <Suspense key={here} fallback={<Skeleton lines={3} height={22} />}>
         {Shown && <Shown />}
       </Suspense>
