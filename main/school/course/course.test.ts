@@ -11,6 +11,7 @@ import {
 import { ADDRESS_PLACEHOLDER_PATTERN, fillAddressPlaceholders } from '../../../shared/model/school/lesson.ts';
 import {
   layOutLessonPicture,
+  layOutSlidePicture,
   PICTURE_FONT_SIZE,
   LESSON_PICTURE_WIDTH,
 } from '../../../shared/model/school/picture-layout.ts';
@@ -101,11 +102,16 @@ test('an example has a name of its own, names only servers of its lab, and its r
 test('in the widths of a real font, the words of every picture stay in it, in their boxes, and off each other', async () => {
   const faces = await loadFontFaces();
   const wrong = sessions.flatMap((one) =>
-    allLessonSections(one).flatMap(({ id, parts }) =>
+    [
+      ...allLessonSections(one).map(({ id, parts }) => ({ id, parts, layOut: layOutLessonPicture })),
+      ...one.sections.map(({ id, slides }) => ({
+        id,
+        parts: slides.map(({ figure }) => figure),
+        layOut: layOutSlidePicture,
+      })),
+    ].flatMap(({ id, parts, layOut }) =>
       parts
-        .flatMap((part) =>
-          'picture' in part ? [layOutLessonPicture(part.picture, 'en'), layOutLessonPicture(part.picture, 'ar')] : [],
-        )
+        .flatMap((part) => ('picture' in part ? [layOut(part.picture, 'en'), layOut(part.picture, 'ar')] : []))
         .flatMap(({ marks }) => {
           const boxes = marks.filter((mark) => mark.type === 'box');
           const lines = marks

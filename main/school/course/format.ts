@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { LAB_TOPOLOGY_NAMES } from '../../../shared/model/school/class-lab.ts';
 import { DIAGRAM_PARTS, COURSE_SESSION_COUNT } from '../../../shared/model/school/course.ts';
 import {
+  LAB_VIEWS,
   LESSON_EXAMPLE_KINDS,
   LESSON_PICTURE_TONES,
   type LessonPictureArrow,
@@ -38,10 +39,11 @@ const boxes = z
   })
   .refine(({ rows, arrows }) => arrows.every((one) => joins(rows.flatMap(Object.keys), one)));
 const bar = z.strictObject({ label: say.optional(), parts: z.array(label.extend({ size: z.number().positive() })) });
+const bars = z.array(bar).min(1);
 const picture = z.union([
   z.strictObject({ caption: words, sequence }),
   z.strictObject({ caption: words, boxes }),
-  z.strictObject({ caption: words, bars: z.array(bar).min(1) }),
+  z.strictObject({ caption: words, bars }),
 ]);
 
 export const LessonExampleFile = z
@@ -101,8 +103,28 @@ function checkPlaces({ text, examples, pictures }: StudySectionFile, context: z.
     if (one !== other) context.addIssue({ code: 'custom', path: ['text'], message: `${one} ≠ ${other}` });
 }
 
+const slideWords = z.strictObject({ title: words.optional(), say: words });
+const slide = z.union([
+  slideWords.extend({ picture: id }),
+  slideWords.extend({ example: id }),
+  slideWords.extend({ lab: z.enum(LAB_VIEWS) }),
+  slideWords.extend({ sequence }),
+  slideWords.extend({ boxes }),
+  slideWords.extend({ bars }),
+]);
+const presented = section.extend({ minutes, notes: words, slides: z.array(slide).min(1).optional() });
+export type LessonSectionFile = z.infer<typeof presented>;
+
+function checkSlides({ slides = [], pictures, examples }: LessonSectionFile, context: z.RefinementCtx): void {
+  for (const [index, one] of slides.entries()) {
+    const [name, known] = 'picture' in one ? [one.picture, pictures] : 'example' in one ? [one.example, examples] : [];
+    if (name !== undefined && !Object.hasOwn(known!, name))
+      context.addIssue({ code: 'custom', path: ['slides', index], message: `${name} ∉ ${Object.keys(known!)}` });
+  }
+}
+
 export const StudySectionFile = section.superRefine(checkPlaces);
-export const LessonSectionFile = section.extend({ minutes, notes: words }).superRefine(checkPlaces);
+export const LessonSectionFile = presented.superRefine(checkPlaces).superRefine(checkSlides);
 export const ExampleOutputsFile = z.record(id, z.string());
 
 export const CourseSessionFile = z.strictObject({

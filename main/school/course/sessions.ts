@@ -26,6 +26,7 @@ import {
   StudySectionFile,
 } from './format.ts';
 import { lessonSectionMarkdown } from './section-markdown.ts';
+import { lessonSlides } from './slides.ts';
 
 export const COURSE_SESSIONS_FOLDER = fileURLToPath(new URL('../../../assets/school/sessions', import.meta.url));
 
@@ -80,11 +81,10 @@ export async function readLesson(number: number): Promise<Lesson> {
   const study = await Promise.all(file.study.map((id) => read(StudySectionFile, folder, id)));
   const session = {
     ...file,
-    sections: main.map((one, at) => ({
-      ...sectionOf(file.sections[at]!, one),
-      minutes: one.minutes,
-      notes: one.notes,
-    })),
+    sections: main.map((one, at) => {
+      const section = sectionOf(file.sections[at]!, one);
+      return { ...section, minutes: one.minutes, notes: one.notes, slides: lessonSlides(one, section.parts) };
+    }),
     study: study.map((one, at) => sectionOf(file.study[at]!, one)),
     servers: plannedServers(CLASS_LAB_TOPOLOGIES[file.shape]),
   };

@@ -3,7 +3,7 @@
 import type { Wording } from '../../text.ts';
 import type { ClassLabServerKind, LabTopologyName } from './class-lab.ts';
 import type { ExerciseSummary } from './exercise.ts';
-import type { LessonPart } from './lesson.ts';
+import type { LessonPart, LessonSlide } from './lesson.ts';
 import type { ExerciseAttempt } from './progress.ts';
 import type { QuestionSource } from './questions.ts';
 
@@ -40,6 +40,8 @@ export interface StudySection {
 export interface PresentedLessonSection extends StudySection {
   /** For the presenter. */
   readonly notes: Wording;
+  /** At least one. */
+  readonly slides: readonly LessonSlide[];
   readonly minutes: number;
 }
 

@@ -79,11 +79,28 @@ export interface LessonPictureBar {
   readonly parts: readonly (LessonPictureLabel & { readonly size: number })[];
 }
 
-export type LessonPictureSpec = { readonly caption: Wording } & (
+export type LessonDrawing =
   | { readonly sequence: LessonSequenceDiagram }
   | { readonly boxes: LessonBoxDiagram }
-  | { readonly bars: readonly LessonPictureBar[] }
-);
+  | { readonly bars: readonly LessonPictureBar[] };
+
+export type LessonPictureSpec = LessonDrawing & { readonly caption: Wording };
+
+/** What a slide can show of the running class lab. */
+export const LAB_VIEWS = ['platform', 'shards', 'slots', 'replica-set'] as const;
+export type LabView = (typeof LAB_VIEWS)[number];
+
+export type SlideFigure =
+  | { readonly picture: LessonDrawing & { readonly caption?: Wording } }
+  | { readonly example: LessonCodeExample }
+  | { readonly lab: LabView };
+
+export interface LessonSlide {
+  readonly title: Wording;
+  /** One idea, in Markdown. */
+  readonly say: Wording | null;
+  readonly figure: SlideFigure;
+}
 
 /** `text` is Markdown. */
 export type LessonPart =

@@ -6,7 +6,7 @@ import type {
   LessonPictureBar,
   LessonBoxDiagram,
   LessonPictureLabel,
-  LessonPictureSpec,
+  LessonDrawing,
   LessonSequenceDiagram,
   LessonPictureTone,
 } from './lesson.ts';
@@ -43,14 +43,33 @@ export type LessonPictureShape = { readonly tone?: LessonPictureTone | undefined
 /** Each function below adds its marks from left to right, and returns the height. */
 interface Sheet {
   readonly marks: LessonPictureShape[];
+  /** Added to the height of each bar, and of each row of boxes. */
+  readonly stretch: number;
   wrap(label: LessonPictureLabel, width: number): readonly string[];
 }
 
-export function layOutLessonPicture(
-  picture: LessonPictureSpec,
-  language: Language,
-): { readonly height: number; readonly marks: readonly LessonPictureShape[] } {
-  const sheet: Sheet = { marks: [], wrap: ({ say }, width) => wrapped(say?.[language] ?? '', width) };
+interface PictureLayout {
+  readonly height: number;
+  readonly marks: readonly LessonPictureShape[];
+}
+
+/** The height that fills a slide at the picture's width. */
+const SLIDE_HEIGHT = 190;
+const MAX_STRETCH = 56;
+
+/** A flat picture would be a strip on a slide, so its bars and boxes grow. */
+export function layOutSlidePicture(picture: LessonDrawing, language: Language): PictureLayout {
+  const rows = 'bars' in picture ? picture.bars.length : 'boxes' in picture ? picture.boxes.rows.length : 1;
+  const spare = Math.max(0, SLIDE_HEIGHT - layOutLessonPicture(picture, language).height);
+  return layOutLessonPicture(picture, language, Math.min(MAX_STRETCH, spare / rows));
+}
+
+export function layOutLessonPicture(picture: LessonDrawing, language: Language, stretch = 0): PictureLayout {
+  const sheet: Sheet = {
+    marks: [],
+    stretch,
+    wrap: ({ say }, width) => (say?.[language] ?? '').split('\n').flatMap((line) => wrapped(line, width)),
+  };
   const height =
     'bars' in picture
       ? addBars(sheet, picture.bars)
@@ -83,7 +102,7 @@ function widthOf(...lines: readonly string[]): number {
 function wrapped(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   // An isolated figure stays with its unit, and the Arabic article with its Latin word.
-  for (const word of text.match(/(?:\u2068.*?\u2069|ـ |[^ \n])+/g) ?? []) {
+  for (const word of text.match(/(?:\u2068.*?\u2069|ـ |[^ ])+/g) ?? []) {
     const longer = `${lines.at(-1)} ${word}`;
     if (lines.length > 0 && widthOf(longer) <= width) lines[lines.length - 1] = longer;
     else lines.push(word);
@@ -169,7 +188,7 @@ function addBoxes(sheet: Sheet, { rows, arrows }: LessonBoxDiagram): number {
   let top = 1;
   for (const [at, row] of rows.entries()) {
     const texts = Object.values(row).map((label) => sheet.wrap(label, width - PADDING));
-    const height = heightOf(...texts) + 2 * PADDING + 4;
+    const height = heightOf(...texts) + 2 * PADDING + 4 + sheet.stretch;
     const beside = across.filter(({ from }) => rowOf(from) === at).map(wordsOf);
     const overhang = Math.max(0, heightOf(...beside) + 10 - height / 2) * Number(beside.flat().length > 0);
     top += overhang;
@@ -222,7 +241,10 @@ function addBars(sheet: Sheet, bars: readonly LessonPictureBar[]): number {
       end += width;
       return { part, width, x: end - width / 2, lines, fits: lines.length <= 2 && widthOf(...lines) <= width - 4 };
     });
-    const height = heightOf(titles[at]!, ...pieces.filter(({ fits }) => fits).map(({ lines }) => lines)) + 2 * PADDING;
+    const height =
+      heightOf(titles[at]!, ...pieces.filter(({ fits }) => fits).map(({ lines }) => lines)) +
+      2 * PADDING +
+      sheet.stretch;
     addWords(sheet, titles[at]!, [titleWidth / 2, top + height / 2]);
     /** Where the words end in each line below the bar. */
     const below: number[] = [];

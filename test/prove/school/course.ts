@@ -134,7 +134,7 @@ async function throughSessions({ app, page, open, press, look }: Walk): Promise<
     await page.keyboard.press('KeyN');
     await page.getByRole('region', { name: 'ملاحظات المدرّب' }).waitFor();
     await look(`${session} presented`);
-    await page.keyboard.press('ArrowLeft');
+    for (const _ of sections.at(-1)!.slides) await page.keyboard.press('ArrowLeft');
     await page.getByRole('dialog').getByRole('heading', { name: 'المراجعة' }).waitFor();
     await page.keyboard.press('Escape');
     await press(/التالي: .?تمرين موجَّه/);

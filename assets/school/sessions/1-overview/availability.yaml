@@ -47,6 +47,25 @@ mistake:
     Counting two servers as independent when they share a machine, a power supply or a faulty release. They will fail together.
   ar: |
     اعتبار خادمين مستقلين وهما يتشاركان جهازًا أو مصدر كهرباء أو إصدارًا معيبًا. سيتعطلان معًا.
+slides:
+  - boxes:
+      rows:
+        - a: { say: { en: "99 %\n7.2 hours a month", ar: "99 %\n7.2 ساعات في الشهر" }, tone: bad }
+          b: { say: { en: "99.9 %\n43 minutes a month", ar: "99.9 %\n43 دقيقة في الشهر" }, tone: warn }
+          c: { say: { en: "99.99 %\n4.3 minutes a month", ar: "99.99 %\n4.3 دقائق في الشهر" }, tone: good }
+    say:
+      en: Each nine leaves a tenth of the downtime. Nobody repairs a server in four minutes, so failover must be automatic.
+      ar: كل تسعة تُبقي عُشر مدة التوقف. ولا أحد يصلح خادمًا في أربع دقائق، فلا بد من failover تلقائي.
+  - picture: downtime
+    title: { en: Chains and stand-ins, ar: السلاسل والبدائل }
+    say:
+      en: Parts that are **all needed** lower availability. Parts that can **replace each other** raise it.
+      ar: الأجزاء التي **تلزم كلها** تخفض التوافر. والتي **ينوب بعضها عن بعض** ترفعه.
+  - example: nines
+    title: { en: Do the arithmetic, ar: احسبها بنفسك }
+    say:
+      en: Each server is available 99.9 % of the time. How long is a chain of three down, and how long with two of each?
+      ar: توافر كل خادم 99.9 %. كم تتوقف سلسلة من ثلاثة خوادم؟ وكم تتوقف مع خادمين من كل نوع؟
 notes:
   en: |
     Ask how long the last outage in the trainees' own company lasted, and find it in the table. Then ask how many failovers of 15 seconds fit into a month at 99.99 %. About 17 do, but not one repair by hand.

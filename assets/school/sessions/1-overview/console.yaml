@@ -41,6 +41,21 @@ mistake:
     Working on the wrong connection. Before you change anything, check which connection is selected. During this course it should always be the class lab.
   ar: |
     العمل على ملف الاتصال الخطأ. قبل أن تغيّر أي شيء تحقق من ملف الاتصال المختار، وينبغي أن يكون طوال هذه الدورة مختبر الصف.
+slides:
+  - lab: platform
+    say:
+      en: Marsad asks every server continuously. **Overview** shows what is wrong now, and each database server with its role.
+      ar: يسأل مرصد كل الخوادم باستمرار. وتعرض شاشة **نظرة عامة** ما تعطّل الآن، وكل خادم بيانات مع دوره.
+  - example: health
+    title: { en: A health check, ar: فحص السلامة }
+    say:
+      en: Each application server says whether it can work. Kill `app-2` in **Class lab**, and run this again.
+      ar: يخبرك كل خادم تطبيق هل يستطيع العمل. أنهِ `app-2` في **مختبر الصف**، ثم أعد التشغيل.
+  - picture: runbook
+    title: { en: Runbooks change the servers, ar: الـ runbooks تغيّر الخوادم }
+    say:
+      en: A **runbook** shows its plan, checks that it is safe, acts, and verifies the result.
+      ar: يعرض الـ **runbook** خطته، ويتأكد من سلامتها، ثم ينفّذ ويتحقق من النتيجة.
 notes:
   en: |
     Do the experiment on the projector first, then let the class repeat it. Ask why no visitor noticed. nginx passed the requests to the three other servers, and those need nothing that was in the memory of the stopped one. Make sure that everybody has started the server again.

@@ -49,6 +49,21 @@ mistake:
     Treating replication as a backup. A deletion by mistake is a change like any other, and it reaches every copy within moments. Replication protects against a failed server, and a backup protects against a wrong command.
   ar: |
     اعتبار الـ replication نسخة احتياطية. الحذف الخاطئ تغيير كغيره، يصل إلى كل النسخ في لحظات. الـ replication يحميك من تعطل خادم، والنسخة الاحتياطية تحميك من أمر خاطئ.
+slides:
+  - picture: roles
+    say:
+      en: 'The **primary** accepts writes, and others copy them. When it stops, a copy is promoted: that is a **failover**.'
+      ar: يقبل خادم **primary** الكتابة، وينسخها غيره. فإذا توقف رُقّيت إحدى نسخه، وهذا هو الـ **failover**.
+  - example: redis-roles
+    title: { en: Ask Redis for its roles, ar: اسأل Redis عن الأدوار }
+    say:
+      en: 'Redis still prints the older words: `master` means primary, and `slave` means replica.'
+      ar: 'ما زال Redis يطبع الاسمين القديمين: `master` يعني primary، و`slave` يعني replica.'
+  - example: mongo-roles
+    title: { en: Ask MongoDB for its roles, ar: اسأل MongoDB عن الأدوار }
+    say:
+      en: Exactly one member is `PRIMARY`. It is a role, and it can move to another member.
+      ar: عضو واحد فقط هو `PRIMARY`. وهذا دور يمكن أن ينتقل إلى عضو آخر.
 notes:
   en: |
     Match both outputs with the diagram of the lab. Ask how many servers hold one particular cached page, and how many hold one particular order. The answers are two of the six Redis nodes, and all three MongoDB members.

@@ -35,6 +35,16 @@ mistake:
     Reading an empty result as "the data is gone". MongoDB reports no error for a collection or field that does not exist, so `db.product` in place of `db.products` simply finds nothing. Check the spelling first.
   ar: |
     فهم النتيجة الفارغة على أن البيانات ضاعت. لا تعطي MongoDB خطأ إذا ذكرت collection أو حقلًا غير موجود، فإذا كتبت `db.product` بدل `db.products` لم تجد شيئًا. تحقق من الاسم أولًا.
+slides:
+  - picture: nesting
+    say:
+      en: MongoDB keeps products, customers and orders on disk, as **documents**. What is lost here is really lost.
+      ar: تحفظ MongoDB المنتجات والزبائن وطلبات الشراء على القرص في **مستندات**. وما يضيع هنا يضيع فعلًا.
+  - example: first-query
+    title: { en: Search by any field, ar: ابحث بأي حقل }
+    say:
+      en: A **filter** chooses documents, and a **projection** chooses fields. Without an **index**, MongoDB reads the whole collection.
+      ar: يختار **الشرط** المستندات، ويختار **projection** الحقول. ومن دون **فهرس** تقرأ MongoDB الـ collection كلها.
 notes:
   en: |
     Read the first statement aloud from left to right: database, collection, method, filter, projection. Ask how to count the toys with more than 100 in stock. The filter is `{category: "toys", stock: {$gt: 100}}`.

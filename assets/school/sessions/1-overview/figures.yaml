@@ -49,6 +49,26 @@ mistake:
     Quoting a figure such as "50,000 requests a second" as a property of the architecture. A figure holds for particular machines, data and requests. Until you have measured it on yours, it is a target.
   ar: |
     ذكر رقم مثل «خمسون ألف طلب في الثانية» كأنه صفة للبنية. كل رقم يصحّ لأجهزة وبيانات وطلبات معيّنة، ويبقى مجرد هدف حتى تقيسه عندك.
+slides:
+  - boxes:
+      rows:
+        - a: { en: "Latency\ntime to a response", ar: "زمن الاستجابة\nالوقت حتى الرد" }
+          b: { en: "Throughput\nrequests a second", ar: "الإنتاجية\nالطلبات في الثانية" }
+        - c: { en: "Error rate\nshare that fails", ar: "نسبة الأخطاء\nحصة ما يفشل" }
+          d: { en: "Hit rate\nshare from the cache", ar: "نسبة hit rate\nحصة الـ cache" }
+    say:
+      en: '"The shop is slow" is a complaint. To act on it, you need numbers.'
+      ar: «المتجر بطيء» شكوى. ولكي تعالجها تحتاج إلى أرقام.
+  - picture: percentiles
+    title: { en: An average hides who waits, ar: المتوسط يخفي من ينتظر }
+    say:
+      en: Sort 100 responses by their time. The 50th is **p50**, the typical one. The 95th is **p95**, which shows the slow ones.
+      ar: رتّب 100 رد بحسب الزمن. الخمسون هو **p50**، أي الرد المعتاد. والخامس والتسعون هو **p95**، ويكشف البطيء.
+  - example: measure-shop
+    title: { en: Measure your own lab, ar: قِس مختبرك }
+    say:
+      en: Compare p50 with the slowest response. Then run it again, and watch the hit rate.
+      ar: قارن p50 بأبطأ رد. ثم أعد التشغيل وراقب نسبة hit rate.
 notes:
   en: |
     Have everybody run the example and call out their p95. The numbers differ although the software is the same, which is the point of the mistake. Ask: a page needs 20 requests, so how many visitors meet at least one that is slower than p95? About two in three, because 0.95 to the power of 20 is 0.36.

@@ -47,6 +47,20 @@ mistake:
     Drawing an arrow from Redis to MongoDB. They never talk to each other. Both arrows begin at the application servers.
   ar: |
     رسم سهم من Redis إلى MongoDB. لا يتصل أحدهما بالآخر أبدًا، والسهمان كلاهما يبدآن من خوادم التطبيق.
+slides:
+  - boxes:
+      rows:
+        - a: { en: 'Every kind of server, and how many', ar: كل نوع من الخوادم وعدده }
+          b: { en: 'The way of a read, and of an order', ar: طريق القراءة وطريق طلب الشراء }
+          c: { en: What a visitor notices when one stops, ar: ما يلاحظه الزائر إذا توقف أحدها }
+    say:
+      en: In an incident there is no time to look up the architecture. Take five minutes, and draw these on paper.
+      ar: لا وقت أثناء الحادثة للبحث عن البنية. خذ خمس دقائق وارسم هذه على ورقة.
+  - lab: platform
+    title: { en: Compare your drawing, ar: قارن رسمك }
+    say:
+      en: Which failures does no visitor notice? A lost replica or secondary. They are dangerous, because the next failure is an outage.
+      ar: أي الأعطال لا يلاحظها الزائر؟ فقدان replica أو secondary. وهي خطرة، لأن العطل التالي يقطع الخدمة.
 notes:
   en: |
     Read out the three tasks, then blank the projector for five minutes. Have one pair draw their result on the board while the others correct it. Ask which single change would improve availability most. It is a second load balancer.

@@ -49,6 +49,16 @@ mistake:
     Testing a page by reloading it, and concluding that it is fast. Every request after the first is a hit. The visitors who miss the cache may wait a hundred times as long.
   ar: |
     اختبار صفحة بإعادة تحميلها ثم الحكم بأنها سريعة. كل طلب بعد الأول هو hit، أما الزائر الذي لا يجد نسخة فقد ينتظر مئة ضعف.
+slides:
+  - picture: way
+    say:
+      en: "The cheapest source is tried first: the server's memory (**L1**), Redis (**L2**), then MongoDB. Finding a copy is a **hit**; finding none, a **miss**."
+      ar: 'يُجرَّب الأرخص أولًا: ذاكرة الخادم (**L1**)، ثم Redis (**L2**)، ثم MongoDB. وجود النسخة **hit**، وغيابها **miss**.'
+  - example: three-levels
+    title: { en: 'Three requests, one load', ar: ثلاثة طلبات وتحميل واحد }
+    say:
+      en: We ask one server twice, and another one once. Which level answers each time?
+      ar: نسأل خادمًا مرتين، وخادمًا آخر مرة. أي مستوى يجيب في كل مرة؟
 notes:
   en: |
     Let four trainees play nginx, an application server, Redis and MongoDB. Pass a slip of paper through them twice, and count the hands that it passes. Before you run the example, ask which level will answer the third request. It is L2, because each server has its own L1. If all three say "database", Caching is switched off in the Shop tab.

@@ -39,6 +39,16 @@ mistake:
     Expecting Redis to notice a change in MongoDB. The two know nothing of each other. A copy stays as it is until its TTL ends or the application deletes it.
   ar: |
     توقّع أن يلاحظ Redis تغييرًا في MongoDB. لا يعرف أحدهما شيئًا عن الآخر، وتبقى النسخة كما هي حتى تنتهي مدتها أو يحذفها التطبيق.
+slides:
+  - picture: life
+    say:
+      en: Redis keeps **values** in memory, each under a **key**. A copy must not live for ever, so Redis deletes it after its **TTL**.
+      ar: يحفظ Redis **القيم** في الذاكرة، ولكل قيمة **مفتاح**. ولا ينبغي أن تدوم النسخة، فيحذفها بعد مدة **TTL**.
+  - example: first-key
+    title: { en: 'Store, read, delete', ar: احفظ واقرأ واحذف }
+    say:
+      en: '`(nil)` is not an error. It means that there is no such key, so the application fetches the original.'
+      ar: الرد `(nil)` ليس خطأ. معناه أن المفتاح غير موجود، فيجلب التطبيق الأصل.
 notes:
   en: |
     Compare MongoDB to the warehouse and Redis to the shelf beside the checkout. Let the class predict each reply before you run the example. Ask what is lost when each of the two burns down: speed with Redis, and the business with MongoDB.

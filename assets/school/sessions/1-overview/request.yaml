@@ -35,6 +35,21 @@ mistake:
     Confusing a server with a machine. In the lab, fourteen servers share one machine and differ only in their ports. In production they must run on different machines, or one power cut stops them all.
   ar: |
     الخلط بين الخادم والجهاز. في المختبر يتشارك أربعة عشر خادمًا جهازًا واحدًا ولا تختلف إلا بمنافذها. أما في الإنتاج فيجب أن تعمل على أجهزة مختلفة، وإلا أوقفها كلها انقطاع واحد للكهرباء.
+slides:
+  - picture: platform
+    say:
+      en: One server can do only so much, and when it stops, the shop stops. So five kinds of servers share the work.
+      ar: للخادم الواحد طاقة محدودة، وإذا توقف توقف المتجر. لذلك تتقاسم العمل خمسة أنواع من الخوادم.
+  - lab: platform
+    title: { en: Your class lab, ar: مختبر الصف عندك }
+    say:
+      en: Except for the CDN, all of these run on your machine. They are real programs, and you may break any of them.
+      ar: كل هذه الخوادم تعمل على جهازك، ما عدا CDN. وهي برامج حقيقية، ولك أن تعطّل أيًّا منها.
+  - example: first-request
+    title: { en: Ask as a browser would, ar: اطلب كما يطلب المتصفح }
+    say:
+      en: A response has a **status code**, **headers** and a body. 200 means success, 4xx a wrong request, and 5xx a failed server.
+      ar: للرد **رمز حالة** و**ترويسات** ومحتوى. الرمز 200 نجاح، و4xx خطأ في الطلب، و5xx فشل في الخادم.
 notes:
   en: |
     Have everybody start the lab now, because it builds while you talk. Run the example twice and point at the header that names the server. Ask: does the visitor know which server answered? No. The visitor knows only one address, which is why we can replace the servers behind it.

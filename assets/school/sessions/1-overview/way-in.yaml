@@ -39,6 +39,16 @@ mistake:
     Running four application servers behind one load balancer and calling the result redundant. The load balancer is then a **single point of failure**: one part whose loss stops everything. In production, run two behind one address, or use a managed one.
   ar: |
     تشغيل أربعة خوادم تطبيق خلف load balancer واحد والظن أن لكل جزء بديلًا. فالـ load balancer عندئذ **نقطة فشل وحيدة**، أي جزء يتوقف كل شيء بتوقفه. شغّل في الإنتاج اثنين خلف عنوان واحد، أو استخدم خدمة مُدارة.
+slides:
+  - picture: balancer
+    say:
+      en: The **load balancer** is the one public address. Application servers are **stateless**, so any of them can serve any visitor.
+      ar: الـ **load balancer** هو العنوان العام الوحيد. وخوادم التطبيق **عديمة الحالة**، فأيٌّ منها يخدم أي زائر.
+  - example: balance
+    title: { en: 'One address, several servers', ar: عنوان واحد وعدة خوادم }
+    say:
+      en: '`upstream` names a group of servers, and `proxy_pass` forwards to it. Who answers six requests?'
+      ar: يسمّي `upstream` مجموعة خوادم، ويمرّر `proxy_pass` الطلبات إليها. من يرد على ستة طلبات؟
 notes:
   en: |
     Run the example, then compare the two methods with the checkouts of a supermarket: would you go to the next one in turn, or to the shortest queue? Ask which part of the lab runs only once. It is nginx.

@@ -35,6 +35,16 @@ mistake:
     Testing with one application server. Sessions and counters in its memory work perfectly until the day on which a second server is added.
   ar: |
     الاختبار بخادم تطبيق واحد. تعمل الجلسات والعدّادات في ذاكرته بلا مشكلة إلى اليوم الذي يُضاف فيه خادم ثانٍ.
+slides:
+  - picture: shared
+    say:
+      en: Cache what is read often and changes seldom. A cache may drop any entry, so it never holds the only copy.
+      ar: ضع في الـ cache ما تكثر قراءته ويندر تغيّره. وقد يُسقط أي قيمة، فلا تضع فيه النسخة الوحيدة.
+  - example: shared-limit
+    title: { en: What servers must agree on, ar: ما يجب أن تتفق عليه الخوادم }
+    say:
+      en: Sessions and rate limits belong in Redis. With four servers and a limit of 5, how many requests get through?
+      ar: مكان الجلسات وحدود الطلبات هو Redis. مع أربعة خوادم وحدّ قدره 5، كم طلبًا يمر؟
 notes:
   en: |
     Name four things and let the class place each: the list of countries (L1 and L2), a session (Redis), a payment (MongoDB), a report that one person opens once a year (no cache). Then ask how many requests four servers let through if each counts up to 100. The answer is 400.

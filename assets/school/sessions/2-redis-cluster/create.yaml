@@ -39,6 +39,16 @@ mistake:
     Leaving out `--cluster-replicas 1`. The command succeeds and makes six primaries without any replica, so the loss of any one node takes the cluster down.
   ar: |
     نسيان الخيار `--cluster-replicas 1`. ينجح الأمر وينشئ ست عقد primary بلا أي replica، فيتوقف الـ cluster بفقدان أي عقدة.
+slides:
+  - picture: creation
+    say:
+      en: Six new nodes are not yet a cluster. Divide the slots, introduce the nodes, and give each primary a replica.
+      ar: ست عقد جديدة ليست cluster بعد. اقسم الـ slots، وعرّف العقد ببعضها، وأعطِ كل عقدة primary عقدة replica.
+  - example: create-cluster
+    title: { en: One command does all three, ar: أمر واحد للخطوات الثلاث }
+    say:
+      en: 'The tool prints its plan first. Look for the last line: all slots are covered.'
+      ar: 'تطبع الأداة خطتها أولًا. ابحث عن السطر الأخير: لكل slot مالك.'
 notes:
   en: |
     Go through the recorded output line by line. Ask how many nodes three shards with two replicas each would need: nine. Mention two traps: the nodes must be empty, and the addresses must be ones that clients can reach, because the nodes hand them out in every redirection.

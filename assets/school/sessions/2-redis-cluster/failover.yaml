@@ -47,6 +47,21 @@ mistake:
     Lowering the timeout to a second to get faster failovers. A slow command or a brief network delay then looks like a dead node, and each needless failover can lose writes.
   ar: |
     خفض المهلة إلى ثانية واحدة لتسريع الـ failover. يبدو عندئذ الأمر البطيء أو التأخر العابر في الشبكة كأنه تعطل عقدة، وكل failover بلا داعٍ قد يضيّع كتابات.
+slides:
+  - picture: timeline
+    say:
+      en: A silent node may be dead, or only cut off. So its replica takes over only when a **majority of the primaries** agrees.
+      ar: قد تكون العقدة الصامتة متوقفة أو معزولة فقط. لذلك لا تتولى عقدة replica الدور إلا بموافقة **أغلبية عقد primary**.
+  - lab: shards
+    title: { en: Watch a failover, ar: شاهد الـ failover }
+    say:
+      en: 'Kill a primary, and count the seconds until its replica takes over. Then start it again: which role does it get?'
+      ar: 'أنهِ عقدة primary، وعُدّ الثواني حتى تتولى عقدة replica دورها. ثم شغّلها من جديد: أي دور تأخذ؟'
+  - example: crash
+    title: { en: 'How long does it take?', ar: كم يستغرق؟ }
+    say:
+      en: The timeout, plus a few seconds for agreeing and voting. Until then, the keys of that shard are unavailable.
+      ar: مدة المهلة، وثوانٍ قليلة للاتفاق والتصويت. وحتى ذلك الحين لا تتاح مفاتيح ذلك الـ shard.
 notes:
   en: |
     Kill a primary in the Class lab tab, and let the room count the seconds until the roles change in the diagram. Before you start it again, ask which role it will have. It returns as a replica, and roles never switch back by themselves. Ask whether a failover takes "5 to 10 seconds". Only with a timeout of about 5 seconds, as here.

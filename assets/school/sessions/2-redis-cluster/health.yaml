@@ -39,6 +39,21 @@ mistake:
     Stopping at `cluster_state:ok`. A cluster that has lost all of its replicas still says so. Also check that every primary has a connected replica.
   ar: |
     الاكتفاء بـ `cluster_state:ok`. فالـ cluster الذي فقد كل عقد replica يقول ذلك أيضًا. تحقق كذلك من أن لكل عقدة primary عقدة replica متصلة.
+slides:
+  - example: cluster-info
+    say:
+      en: First ask whether all slots are served. `cluster_state:ok` means that this node is ready.
+      ar: 'اسأل أولًا: هل كل الـ slots مخدومة؟ يعني `cluster_state:ok` أن هذه العقدة جاهزة.'
+  - example: cluster-nodes
+    title: { en: 'Who has which role?', ar: ما دور كل عقدة؟ }
+    say:
+      en: Each line is a node. A primary shows its slots, and a replica shows the id of its primary.
+      ar: كل سطر عقدة. تعرض عقدة primary ما تملكه من slots، وتعرض عقدة replica معرّف العقدة التي تتبعها.
+  - picture: states
+    title: { en: From suspicion to failure, ar: من الشك إلى العطل }
+    say:
+      en: Each node has its own view, and in a network fault the views can differ. Ask more than one.
+      ar: لكل عقدة رؤيتها، وقد تختلف الرؤى عند عطل الشبكة. فاسأل أكثر من عقدة.
 notes:
   en: |
     Let the class pair each replica with its primary from the ids alone, then check against the diagram. Ask what cluster_size would be after you add a seventh, empty node. It stays 3, while the known nodes become 7.

@@ -31,6 +31,16 @@ mistake:
     Choosing a cluster only to get failover. It also restricts commands with several keys, and it has only database 0. If your data fits into one node, a primary with replicas and Sentinel is simpler.
   ar: |
     اختيار الـ cluster من أجل الـ failover وحده. فهو يقيّد أيضًا الأوامر التي تذكر عدة مفاتيح، وليس فيه إلا قاعدة البيانات 0. فإذا اتسعت عقدة واحدة لبياناتك فالأبسط عقدة primary مع عقد replica وSentinel.
+slides:
+  - example: cart
+    say:
+      en: A **node** runs one command at a time, so every command is **atomic**. Each type, such as this **hash**, has its own commands.
+      ar: تنفّذ **العقدة** أمرًا واحدًا في كل مرة، فكل أمر **ذرّي**. ولكل نوع أوامره، مثل هذا الـ **hash**.
+  - picture: capacity
+    title: { en: A cluster divides the keys, ar: الـ cluster يقسم المفاتيح }
+    say:
+      en: One node has one memory, one core and no stand-in. **Redis Cluster** divides the keys among primaries, and replaces one that fails.
+      ar: للعقدة الواحدة ذاكرة واحدة ونواة واحدة ولا بديل لها. يقسم **Redis Cluster** المفاتيح على عقد primary، ويستبدل ما يتعطل منها.
 notes:
   en: |
     Run the example and let the class explain the error. Ask what the other clients do while one command takes five seconds. They wait, however many cores the machine has. Session 8 comes back to this.

@@ -35,6 +35,21 @@ mistake:
     Silencing `CROSSSLOT` by beginning every key with one tag, such as `{shop}`. All keys then share one slot, and a slot cannot be divided, so one primary fills up while the others stay empty. A tag should name a small group, such as one customer.
   ar: |
     التخلص من الخطأ `CROSSSLOT` ببدء كل المفاتيح بوسم واحد، مثل `{shop}`. تقع المفاتيح كلها عندئذ في slot واحد، والـ slot لا ينقسم، فتمتلئ عقدة primary واحدة وتبقى الأخريات فارغة. اجعل الوسم لمجموعة صغيرة، كزبون واحد.
+slides:
+  - picture: trips
+    say:
+      en: The network takes far longer than the command. In a **pipeline**, many commands share one **round trip**.
+      ar: تستغرق الشبكة أطول بكثير من الأمر. وفي الـ **pipeline** تتشارك الأوامر **رحلة ذهاب وإياب** واحدة.
+  - example: pipeline
+    title: { en: 'How much faster is a pipeline?', ar: كم يسرّع الـ pipeline العمل؟ }
+    say:
+      en: Both halves do the same work. One pipeline goes to one node, so these keys share a hash tag.
+      ar: ينجز النصفان العمل نفسه. والـ pipeline يذهب إلى عقدة واحدة، لذلك تشترك المفاتيح في hash tag.
+  - example: transaction
+    title: { en: A transaction has no rollback, ar: لا تراجع في المعاملة }
+    say:
+      en: Nothing runs between the commands of a **transaction**. But if one of them fails, the others still take effect.
+      ar: لا يُنفَّذ شيء بين أوامر **المعاملة**. لكن إذا فشل أحدها بقي أثر الأوامر الأخرى.
 notes:
   en: |
     Ask how long 200 commands take at 1 ms for each round trip, and whether a faster Redis would help. They take 200 ms, and it would not. Before the transaction, take a vote on the final value of the counter. Those who know SQL will say 0.

@@ -43,6 +43,21 @@ mistake:
     Trusting the message of the tool. A plain `redis-cli --cluster rebalance` ends successfully and leaves the new node empty. After any change, look at who owns the slots.
   ar: |
     الوثوق برسالة الأداة. ينتهي الأمر `redis-cli --cluster rebalance` وحده بنجاح ويترك العقدة الجديدة فارغة. بعد كل تغيير انظر من يملك الـ slots.
+slides:
+  - picture: shares
+    say:
+      en: 'A new primary joins **without slots**, so it gets no requests. Slots never move by themselves: you must **rebalance**.'
+      ar: تنضم عقدة primary الجديدة **بلا slots**، فلا تصلها طلبات. والـ slots لا تنتقل وحدها، فلا بد من **الموازنة**.
+  - example: grow
+    title: { en: Include the empty primary, ar: أدخل العقدة الفارغة في الموازنة }
+    say:
+      en: By default, a rebalance ignores primaries that own nothing. Add `--cluster-use-empty-masters`.
+      ar: تتجاهل الموازنة افتراضيًا العقد التي لا تملك شيئًا. أضف الخيار `--cluster-use-empty-masters`.
+  - lab: slots
+    title: { en: Watch slots move, ar: شاهد انتقال الـ slots }
+    say:
+      en: A slot moves a few keys at a time, so clients keep working. `ASK` sends them to a key that has already moved.
+      ar: ينتقل الـ slot بضعة مفاتيح كل مرة، فيواصل العملاء عملهم. ويوجّههم الرد `ASK` إلى المفتاح الذي انتقل.
 notes:
   en: |
     Ask what share of the keys has to move when three primaries become four. A quarter moves, and the rest stays in place. Then ask how to remove a node: the same steps in reverse, first moving its slots away. The seventh node exists only in the lab of the exercise.

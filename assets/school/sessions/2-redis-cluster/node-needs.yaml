@@ -37,6 +37,27 @@ mistake:
     Starting six nodes from one folder and changing only the port. They need different cluster configuration files, and even then they overwrite each other's `dump.rdb`. Give each node its own folder.
   ar: |
     تشغيل ست عقد من مجلد واحد مع تغيير المنفذ فقط. تحتاج كل عقدة إلى ملف إعدادات cluster مختلف، وحتى مع ذلك تكتب كل منها فوق ملف `dump.rdb` للأخرى. أعطِ كل عقدة مجلدها.
+slides:
+  - example: node-conf
+    say:
+      en: A cluster node is an ordinary `redis-server` with a few more settings, and a folder of its own.
+      ar: عقدة الـ cluster هي `redis-server` عادي مع بضعة إعدادات إضافية ومجلد خاص بها.
+  - picture: ports
+    title: { en: A node has two ports, ar: للعقدة منفذان }
+    say:
+      en: If nodes answer `PING` but cannot join each other, a firewall is usually blocking the **cluster bus**.
+      ar: إذا ردّت العقد على `PING` ولم تتصل ببعضها، فالغالب أن جدار حماية يحجب الـ **cluster bus**.
+  - boxes:
+      rows:
+        - a: { en: "RDB\na snapshot of all data", ar: "RDB\nلقطة لكل البيانات" }
+          b: { en: "AOF\na log of every write", ar: "AOF\nسجل بكل كتابة" }
+        - c: { say: { en: A crash may lose minutes of writes, ar: قد تضيع دقائق عند الانهيار }, tone: bad }
+          d: { say: { en: 'With everysec, about a second is lost', ar: مع everysec تضيع نحو ثانية }, tone: good }
+      arrows: [{ from: a, to: c }, { from: b, to: d }]
+    title: { en: Two ways to survive a restart, ar: طريقتان لحفظ البيانات }
+    say:
+      en: Memory is empty after a restart. Keeping the data on disk is called **persistence**.
+      ar: تفرغ الذاكرة بعد إعادة التشغيل. ولا تبقى البيانات إلا **بالحفظ على القرص**.
 notes:
   en: |
     Ask which ports a firewall must open for a node on 6379. They are 6379 for clients and the other nodes, and 16379 between the nodes. Add that a node on a real network also needs a bind address and a password, which the lab leaves out.

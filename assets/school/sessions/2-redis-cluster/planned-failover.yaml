@@ -35,6 +35,16 @@ mistake:
     Restarting a primary for maintenance and relying on the automatic failover. That costs seconds of errors and possibly writes. Hand the role over first, and then restart what is now a replica.
   ar: |
     إعادة تشغيل عقدة primary للصيانة اعتمادًا على الـ failover التلقائي. يكلّف ذلك ثوانيَ من الأخطاء، وربما بعض الكتابات. انقل الدور أولًا، ثم أعد تشغيل العقدة بعد أن صارت replica.
+slides:
+  - picture: handover
+    say:
+      en: For maintenance, send `CLUSTER FAILOVER` to the **replica**. There is no timeout to wait for, and no confirmed write is lost.
+      ar: للصيانة أرسل `CLUSTER FAILOVER` إلى عقدة **replica**. فلا مهلة تنتظرها، ولا تضيع كتابة مؤكَّدة.
+  - example: hand-over
+    title: { en: Check the roles afterwards, ar: افحص الأدوار بعده }
+    say:
+      en: '`OK` only says that the failover has begun. Here the roles changed, and no node stopped.'
+      ar: الرد `OK` يعني فقط أن الـ failover بدأ. وهنا تبدّلت الأدوار ولم تتوقف أي عقدة.
 notes:
   en: |
     Use the runbook to give the node that you killed its role back, and compare the time with the count from before. Ask in which order to upgrade a shard: first the replica, then a planned failover, then the old primary.

@@ -35,6 +35,21 @@ mistake:
     Running a replica on the same machine as its primary. The topology looks complete, but one failed machine takes both copies of the shard.
   ar: |
     تشغيل عقدة replica على جهاز عقدة primary التي تتبعها. تبدو البنية كاملة، لكن تعطل جهاز واحد يُفقدك نسختَي الـ shard معًا.
+slides:
+  - lab: shards
+    say:
+      en: A replica receives every change, and stands ready to take over. A primary with its replicas is a **shard**.
+      ar: تتلقى عقدة replica كل تغيير، وتبقى جاهزة لتولّي الدور. وعقدة primary مع توابعها تسمى **shard**.
+  - example: role
+    title: { en: Ask a replica about itself, ar: اسأل عقدة replica عن نفسها }
+    say:
+      en: 'It names its primary, the state of the link, and its **offset**: how much of the stream of changes it has processed.'
+      ar: 'تذكر عقدة primary التي تتبعها، وحالة الاتصال، والـ **offset**: أي مقدار ما عالجته من التغييرات.'
+  - picture: lost-write
+    title: { en: Replication is asynchronous, ar: الـ replication غير متزامن }
+    say:
+      en: The primary replies without waiting for its replica. A cache can live with that. An order cannot.
+      ar: ترد عقدة primary دون أن تنتظر عقدة replica. يحتمل الـ cache ذلك، ولا يحتمله طلب الشراء.
 notes:
   en: |
     Ask the class to place six nodes on three machines. Each machine gets one primary and the replica of another shard. Then ask whether a client that got OK can be sure that the value survives a failover. It cannot.

@@ -43,6 +43,26 @@ mistake:
     Connecting to a cluster with a client that is not in cluster mode. About a third of the commands work and the rest fail with `MOVED`, which looks like a random fault.
   ar: |
     الاتصال بالـ cluster بعميل لا يعمل في وضع cluster. ينجح نحو ثلث الأوامر ويفشل الباقي بالخطأ `MOVED`، فيبدو العطل عشوائيًا.
+slides:
+  - picture: ranges
+    say:
+      en: The name of a key decides its **slot**, one of 16,384. Each slot belongs to exactly one primary.
+      ar: اسم المفتاح يحدد الـ **slot** الذي يقع فيه، وهو واحد من 16384. ولكل slot عقدة primary واحدة تملكه.
+  - lab: slots
+    title: { en: 'Who owns the slots now?', ar: من يملك الـ slots الآن؟ }
+    say:
+      en: A key keeps its slot for ever. When the cluster grows, only the owner of some slots changes.
+      ar: يبقى المفتاح في الـ slot نفسه دائمًا. وحين يكبر الـ cluster لا يتغير إلا مالك بعض الـ slots.
+  - example: moved
+    title: { en: The wrong node answers MOVED, ar: العقدة الخطأ ترد بـ MOVED }
+    say:
+      en: A node never forwards a command. It names the owner, and the client asks there and updates its map.
+      ar: العقدة لا تمرّر الأمر. بل تذكر المالك، فيسأله العميل ويحدّث خريطته.
+  - example: tags
+    title: { en: Hash tags keep keys together, ar: الـ hash tag يجمع المفاتيح }
+    say:
+      en: The keys of one command must share a slot. If a name has a part in braces, only that part is hashed.
+      ar: يجب أن تقع مفاتيح الأمر الواحد في slot واحد. وإذا كان في الاسم جزء بين قوسين معقوفين حُسب الـ slot منه وحده.
 notes:
   en: |
     Open the slot map under Redis, where each colour is a primary, and look up a key that a trainee invents. Before the first example, ask who owns slot 935 and who owns 12963: the first and the third primary. Ask whether MOVED means that something is broken. It does not; it is how clients learn the map.

@@ -47,6 +47,16 @@ mistake:
     Running `KEYS *` to see what a busy node holds. It walks through every key while all other clients wait. `SCAN` does the same in small steps.
   ar: |
     تنفيذ `KEYS *` لمعرفة ما في عقدة مشغولة. يمر هذا الأمر على كل المفاتيح وبقية العملاء ينتظرون. أما `SCAN` فيفعل الشيء نفسه على دفعات صغيرة.
+slides:
+  - example: info
+    say:
+      en: A healthy cluster can still be slow or nearly full. Counters run from the node's start, so read them twice and subtract.
+      ar: قد يكون الـ cluster سليمًا وهو بطيء أو شبه ممتلئ. والعدّادات تبدأ مع تشغيل العقدة، فاقرأها مرتين واطرح.
+  - picture: hot
+    title: { en: Compare all primaries, ar: قارن كل عقد primary }
+    say:
+      en: Equal shares of slots do not mean equal work. A **hot key** loads one primary, and more nodes do not spread it.
+      ar: تساوي الـ slots لا يعني تساوي العمل. **المفتاح الساخن** يثقل عقدة واحدة، وزيادة العقد لا توزّعه.
 notes:
   en: |
     Start load in the Shop tab, run the example twice, and let the class compute the hit rate between the two readings. Ask why the figure since the start can mislead. A month of good numbers hides a bad last hour.

@@ -51,6 +51,16 @@ mistake:
     Adding seconds to milliseconds. `Date.now() + ttl` makes an entry of one hour expire after 3.6 seconds. Nothing fails, so the only symptom is a poor hit rate.
   ar: |
     جمع الثواني مع الملّي ثواني. يجعل `Date.now() + ttl` العنصر الذي مدته ساعة ينتهي بعد 3.6 ثانية. ولا يظهر أي خطأ، فالعَرَض الوحيد هو انخفاض نسبة hit rate.
+slides:
+  - picture: expiry
+    say:
+      en: A `Map` forgets nothing by itself. Store with each value the moment at which it ends.
+      ar: لا ينسى `Map` شيئًا من تلقاء نفسه. فاحفظ مع كل قيمة لحظة انتهائها.
+  - example: coupons
+    title: { en: Expiry needs no timer, ar: الانتهاء لا يحتاج إلى مؤقّت }
+    say:
+      en: The read itself notices that the entry has expired, and removes it.
+      ar: القراءة نفسها تلاحظ أن القيمة انتهت، فتحذفها.
 notes:
   en: |
     Find out who has never written JavaScript, and seat them beside somebody who has. Ask what happens to an expired entry that nobody reads again. It stays in memory for ever, which is why a cache also needs a limit.

@@ -35,6 +35,16 @@ mistake:
     Removing the promise only after a success. One failed load then stays in the `Map`, and every later request gets the same old error, long after the database has recovered.
   ar: |
     حذف الـ promise بعد النجاح فقط. يبقى عندئذ تحميل فاشل واحد في `Map`، فيتلقى كل طلب لاحق الخطأ القديم نفسه، حتى بعد تعافي قاعدة البيانات.
+slides:
+  - picture: share
+    say:
+      en: 'When a popular key expires, every request starts the same query: a **stampede**. With **single flight**, only the first one loads.'
+      ar: حين ينتهي مفتاح رائج تبدأ كل الطلبات الاستعلام نفسه، وهذا هو **التدافع**. ومع **single flight** يحمّل الأول وحده.
+  - example: single-flight
+    title: { en: '100 visitors, one call', ar: مئة زائر واستدعاء واحد }
+    say:
+      en: Put the promise into the `Map` before any `await`, and remove it when the load has ended.
+      ar: ضع الـ promise في `Map` قبل أي `await`، واحذفه حين ينتهي التحميل.
 notes:
   en: |
     Ask how many queries one expiry causes at 2,000 requests a second and 50 ms for a load. It causes 100. Ask how many remain with single flight on four application servers: four, one for each. Finally ask whether the trainees' own database would survive its busiest hour with an empty cache.

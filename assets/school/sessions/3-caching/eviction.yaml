@@ -49,6 +49,26 @@ mistake:
     Running a cache with the default settings. On a 64-bit system there is no limit at all, so Redis grows until the operating system ends it. Set both the limit and the policy.
   ar: |
     تشغيل cache بالإعدادات الافتراضية. ففي أنظمة 64 بت لا يوجد أي حد، فينمو Redis حتى ينهيه نظام التشغيل. اضبط الحد والسياسة معًا.
+slides:
+  - boxes:
+      rows:
+        - a: { say: { en: "noeviction\nwrites fail", ar: "noeviction\nتفشل الكتابة" }, tone: bad }
+          b: { say: { en: "allkeys-lru\nleast recently used", ar: "allkeys-lru\nالأقدم استخدامًا" }, tone: good }
+        - c: { en: "allkeys-lfu\nleast often used", ar: "allkeys-lfu\nالأقل استخدامًا" }
+          d: { en: "volatile-lru\nonly keys with a TTL", ar: "volatile-lru\nما له TTL فقط" }
+    say:
+      en: At `maxmemory`, the policy decides which keys go. It applies to the whole server, so data that must stay needs its own Redis.
+      ar: عند بلوغ `maxmemory` تقرر السياسة أي المفاتيح يُحذف. وهي تشمل الخادم كله، فما يجب أن يبقى يحتاج إلى Redis مستقل.
+  - example: policies
+    title: { en: 'Two policies, one full server', ar: سياستان وخادم ممتلئ }
+    say:
+      en: We write 5 MB into a Redis of 3 MB. How many writes does each policy refuse?
+      ar: نكتب 5 MB في خادم Redis سعته 3 MB. كم كتابة ترفضها كل سياسة؟
+  - picture: headroom
+    title: { en: Leave room on the host, ar: اترك متسعًا على الجهاز }
+    say:
+      en: The buffers for replicas and for the AOF come on top of `maxmemory`.
+      ar: الذاكرة المؤقتة لعقد replica ولملف AOF تُضاف فوق `maxmemory`.
 notes:
   en: |
     Ask the class to predict both lines of the example. Then ask for the difference between an expired key and an evicted one. The first reached its TTL, which is planned. The second was removed for lack of room, and many of those mean that the cache is too small.

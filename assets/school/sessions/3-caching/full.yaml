@@ -41,6 +41,16 @@ mistake:
     Evicting before storing whenever the cache is full. If the key was already there, the cache does not grow, and another entry has been thrown out for nothing.
   ar: |
     الحذف قبل التخزين كلما كان الـ cache ممتلئًا. فإن كان المفتاح موجودًا أصلًا لم يكبر الـ cache، وتكون قد أخرجت عنصرًا آخر بلا سبب.
+slides:
+  - picture: lru
+    say:
+      en: A new entry pushes an old one out, which is **eviction**. **LRU** evicts the one that was unused for the longest time.
+      ar: القيمة الجديدة تُخرج قيمة قديمة، وهذا هو **eviction**. وتُخرج قاعدة **LRU** أطول القيم بقاءً بلا استخدام.
+  - example: recently-viewed
+    title: { en: A Map remembers the order, ar: الـ Map يتذكر الترتيب }
+    say:
+      en: The first key is the oldest. To move a key to the end, delete it and set it again.
+      ar: المفتاح الأول هو الأقدم. ولنقل مفتاح إلى الآخر احذفه ثم أضفه من جديد.
 notes:
   en: |
     Play it with cards and room for three. Write A, B and C, read A, then write D, and ask which card goes. It is B. Then ask which would go if reads did not count. That would be A, the one that was just needed. The class can now do the exercise "A cache in memory".

@@ -47,6 +47,16 @@ mistake:
     Writing `if (value) return value`. JavaScript treats `0`, `false` and an empty text as "no", so those values count as misses, and every read of a sold-out product goes to the database.
   ar: |
     كتابة `if (value) return value`. تعامل JavaScript القيم `0` و`false` والنص الفارغ على أنها «لا»، فتُحسب غير موجودة، وتذهب كل قراءة لمنتج نافد إلى قاعدة البيانات.
+slides:
+  - picture: fill
+    say:
+      en: "Each level is larger and slower than the one before: the server's memory, then Redis, then MongoDB."
+      ar: 'كل مستوى أكبر وأبطأ مما قبله: ذاكرة الخادم، ثم Redis، ثم MongoDB.'
+  - example: stock
+    title: { en: Zero is not a miss, ar: الصفر ليس miss }
+    say:
+      en: A stock of 0 is a good cached value. Ask whether the key is there, and not whether its value is true.
+      ar: المخزون 0 قيمة صالحة في الـ cache. اسأل عن وجود المفتاح، لا عن قيمته.
 notes:
   en: |
     Walk through the function once for each of the three reads. Ask which of its lines would run on a second application server that asks for the same product: it misses in memory and hits in Redis. Ask what this L1 still lacks. It has neither an expiry nor a limit, and those are the next two pages.

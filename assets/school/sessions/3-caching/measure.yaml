@@ -35,6 +35,16 @@ mistake:
     Judging the cache by the hit rate of Redis alone. When L1 works well, it takes the easy hits, and the hit rate of Redis falls although the whole has improved.
   ar: |
     الحكم على الـ cache من نسبة hit rate في Redis وحدها. فحين يعمل L1 جيدًا يأخذ القراءات السهلة، فتنخفض النسبة في Redis مع أن المجموع تحسّن.
+slides:
+  - picture: funnel
+    say:
+      en: A level's hit rate is its hits, divided by the reads that **reached** it.
+      ar: نسبة hit rate لمستوى هي ما أجاب عنه، مقسومًا على القراءات التي **وصلت** إليه.
+  - example: hit-rates
+    title: { en: The database feels the misses, ar: قاعدة البيانات تتحمل كل miss }
+    say:
+      en: Going from 90 % to 95 % sounds small, but it halves the reads of the database.
+      ar: يبدو الارتفاع من 90 % إلى 95 % صغيرًا، لكنه يخفض قراءات قاعدة البيانات إلى النصف.
 notes:
   en: |
     Let the class compute the hit rate of L2 from the picture before you run the example. Then compare the switch Caching in the Shop tab, with other load stopped, and let the class guess p95 for both sides while it runs.

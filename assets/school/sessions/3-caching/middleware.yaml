@@ -43,6 +43,16 @@ mistake:
     Deleting from memory first and from Redis afterwards. While you wait for Redis, a reader can copy the old value from there back into memory. Delete from Redis first, and then from memory.
   ar: |
     الحذف من الذاكرة أولًا ثم من Redis. فبينما تنتظر Redis قد ينسخ قارئ القيمة القديمة منه إلى الذاكرة. احذف من Redis أولًا، ثم من الذاكرة.
+slides:
+  - picture: parts
+    say:
+      en: 'One class, the **middleware**, does it all. Build it in five steps: levels, invalidation, metrics, single flight, and the race.'
+      ar: 'يجمع ذلك كله class واحد هو الـ **middleware**. ابنِه في خمس خطوات: المستويات، والإبطال، والمقاييس، وsingle flight، والسباق.'
+  - example: in-a-class
+    title: { en: From functions to a class, ar: من الدوال إلى class }
+    say:
+      en: Variables become fields of `this`. An arrow function keeps the `this` of the method around it.
+      ar: تصبح المتغيرات حقولًا في `this`. والدالة السهمية تحتفظ بقيمة `this` من الدالة المحيطة بها.
 notes:
   en: |
     Leave the five steps on the projector during the project. When somebody is stuck, ask which test is the first to fail and which page covers it. At the end, have two pairs present their invalidation, and ask the room what happens at each await. The shop's own version is cache.ts, in the Shop tab.

@@ -39,6 +39,16 @@ mistake:
     Forgetting `await`. The variable then holds a promise instead of the value, the function ends before the work is done, and a `catch` around the call never sees its error.
   ar: |
     نسيان `await`. يحمل المتغير عندئذ promise بدل القيمة، وتنتهي الدالة قبل أن يتم العمل، ولا تلتقط `catch` المحيطة بالاستدعاء خطأه.
+slides:
+  - picture: overlap
+    say:
+      en: A **promise** stands for a result that is still to come. `await` pauses this function, and lets other code run.
+      ar: يمثّل الـ **promise** نتيجة لم تصل بعد. ويوقف `await` هذه الدالة، ويترك غيرها يعمل.
+  - example: waiting
+    title: { en: 'At every await, anything can happen', ar: عند كل await قد يحدث أي شيء }
+    say:
+      en: Other requests run meanwhile, and may change the cache. How long do three loads take in turn, and together?
+      ar: تعمل طلبات أخرى أثناء الانتظار، وقد تغيّر الـ cache. كم تستغرق ثلاثة تحميلات متتابعة؟ وكم تستغرق معًا؟
 notes:
   en: |
     Compare a promise to the numbered receipt in a restaurant: you get it at once, and the meal comes later. Let the class predict the two times. Ask how long a thousand loads would take with Promise.all. Here it would be 100 ms, but a real database would be overwhelmed.

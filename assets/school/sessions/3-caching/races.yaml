@@ -43,6 +43,16 @@ mistake:
     Checking the version before the load instead of after it. The invalidation happens during the `await`, so the check must stand between the load and the store.
   ar: |
     فحص رقم الإصدار قبل التحميل لا بعده. يحدث الإبطال أثناء `await`، فيجب أن يقع الفحص بين التحميل والحفظ.
+slides:
+  - picture: race
+    say:
+      en: Change the original first, then delete the copy. Even then, a slow reader can put the old value back.
+      ar: غيّر الأصل أولًا، ثم احذف النسخة. ومع ذلك قد يعيد قارئ بطيء القيمة القديمة.
+  - example: late-reader
+    title: { en: Let the reader notice that it is late, ar: دع القارئ يلاحظ تأخّره }
+    say:
+      en: Note the key's **version** before loading, and store only if it is unchanged.
+      ar: سجّل **رقم إصدار** المفتاح قبل التحميل، ولا تحفظ إلا إذا لم يتغير.
 notes:
   en: |
     Act it out: one trainee reads a price from the board and walks slowly to the cache, while you change the price and empty the cache. Ask why tests seldom find this. The gap lasts milliseconds, so it shows only under load. Add that this version lives in one process; across servers it has to be shared, or travel with the value.

@@ -39,6 +39,25 @@ mistake:
     Invalidating Redis and forgetting L1. Reloading the page then shows the new price and the old one in turn, depending on which server responds.
   ar: |
     إبطال النسخة في Redis ونسيان L1. تعرض إعادة تحميل الصفحة عندئذ السعر الجديد مرة والقديم مرة، بحسب الخادم الذي يرد.
+slides:
+  - boxes:
+      rows:
+        - a: { en: "By time\nthe copy expires", ar: "بالوقت\nتنتهي النسخة" }
+          b: { en: "By event\nthe writer deletes it", ar: "بالحدث\nيحذفها الكاتب" }
+          c: { en: "By dependency\nits lists go too", ar: "بالتبعية\nتُحذف قوائمها أيضًا" }
+    say:
+      en: After a change, the copy is **stale**. Removing it is **invalidation**, and most systems use all three ways.
+      ar: بعد التغيير تصبح النسخة **قديمة**. وإزالتها هي **الإبطال**، ومعظم الأنظمة تستخدم الطرق الثلاث.
+  - example: dependents
+    title: { en: Remember what depends on a product, ar: تذكّر ما يعتمد على المنتج }
+    say:
+      en: "`DEL` takes names, not patterns. Keep the keys of a product's pages in a set, and delete what it names."
+      ar: يأخذ `DEL` أسماء لا أنماطًا. احفظ مفاتيح صفحات المنتج في set، واحذف ما فيها.
+  - picture: announce
+    title: { en: Tell every server, ar: أبلغ كل الخوادم }
+    say:
+      en: Each application server has its own copy in L1. **Pub/Sub** tells all of them to delete it.
+      ar: لكل خادم تطبيق نسخته في L1. ويبلغها **Pub/Sub** جميعًا أن تحذفها.
 notes:
   en: |
     Before you run the example, ask what the first DEL returns. Many expect 2. If there is time, start load in the Shop tab, turn on "L1 ignores other instances", watch the stale responses rise, and turn it off again. Point out that the keys share a hash tag, so that one DEL can remove them in a cluster.

@@ -35,6 +35,16 @@ mistake:
     Keeping the base values in a plain object, and looking them up with a name that comes from outside. Every object inherits names such as `constructor`, so the lookup returns a function and the default is skipped. A `Map` holds only what you put into it.
   ar: |
     حفظ المدد الأولية في كائن عادي والبحث فيه باسم يأتي من الخارج. كل كائن يرث أسماء مثل `constructor`، فيعيد البحث دالة ولا تُستخدم القيمة الافتراضية. أما `Map` فليس فيه إلا ما وضعته أنت.
+slides:
+  - picture: wave
+    say:
+      en: Choose a TTL just below the time that a wrong answer is acceptable. Add random **jitter**, so that keys do not expire together.
+      ar: اختر مدة TTL أقل قليلًا من المدة التي تقبل فيها جوابًا خاطئًا. وأضف **jitter** عشوائيًا كي لا تنتهي المفاتيح معًا.
+  - example: page-ttl
+    title: { en: A TTL for each value, ar: مدة TTL لكل قيمة }
+    say:
+      en: Begin with a base for its kind, apply the rules, add jitter, and round to a whole number.
+      ar: ابدأ بمدة أساسية لنوعها، وطبّق القواعد، وأضف jitter، ثم قرّب إلى عدد صحيح.
 notes:
   en: |
     Let the class propose TTLs for a price, an exchange rate and the terms of sale, and ask each time who is harmed by an old value. Ask how the factor must change for a jitter of one tenth: it begins at 0.9 and has a width of 0.2. The class can now do the exercise "A TTL that fits the data".

@@ -43,6 +43,16 @@ mistake:
     Writing `await Promise.all(items.map(load))`. It looks tidy, but it starts every load at the same moment, and the first failure rejects the whole.
   ar: |
     كتابة `await Promise.all(items.map(load))`. يبدو السطر أنيقًا، لكنه يبدأ كل عمليات التحميل في لحظة واحدة، وأول فشل يُفشل المجموع.
+slides:
+  - picture: pool
+    say:
+      en: '**Warming** loads the most important values before the visitors come. A **worker pool** keeps it from overloading the database.'
+      ar: يحمّل **التسخين** أهم القيم قبل وصول الزوار. ويمنعه الـ **worker pool** من إرهاق قاعدة البيانات.
+  - example: receipts
+    title: { en: 'Filter, sort, and two at a time', ar: رشّح ورتّب ونفّذ اثنين معًا }
+    say:
+      en: Each worker takes the next item until the list is empty.
+      ar: يأخذ كل عامل العنصر التالي حتى تفرغ القائمة.
 notes:
   en: |
     Let the class write down the order of the four paid orders before you run the example: C, B, A, E. Ask whether two workers can take the same order. They cannot, because there is no await between checking the list and taking from it. The exercise on warming is for after class.

@@ -31,6 +31,16 @@ mistake:
     Adding an arbiter to three data members "for safety". That makes four votes and a majority of three, so no more members may fail than before, and majority writes now need all three data members.
   ar: |
     إضافة arbiter إلى ثلاثة أعضاء بيانات «للاحتياط». تصير الأصوات أربعة والأغلبية ثلاثة، فلا يزيد عدد الأعطال المحتملة، وتحتاج الكتابة بالأغلبية إلى أعضاء البيانات الثلاثة كلهم.
+slides:
+  - example: with-arbiter
+    say:
+      en: An **arbiter** votes but holds no data, so it cannot confirm a write.
+      ar: يصوّت الـ **arbiter** ولا يحمل بيانات، فلا يستطيع تأكيد كتابة.
+  - picture: one-down
+    title: { en: Prefer three members with data, ar: الأفضل ثلاثة أعضاء ببيانات }
+    say:
+      en: With an arbiter, one lost member stops every majority write, although there is a healthy primary.
+      ar: مع الـ arbiter يوقف فقدان عضو واحد كل كتابة تطلب الأغلبية، مع أن عضو primary سليم.
 notes:
   en: |
     Ask what the arbiter saves and what it costs. It saves one disk, and it costs safe writes whenever a data member is down, which includes every upgrade. In the first exercise, the class should leave the arbiter out.

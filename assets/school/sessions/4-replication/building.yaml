@@ -43,6 +43,21 @@ mistake:
     Running `rs.initiate()` without a list on each of the three servers. You get three separate replica sets of the same name, each with a primary of its own.
   ar: |
     تنفيذ `rs.initiate()` بلا قائمة على كل خادم من الثلاثة. تحصل عندئذ على ثلاثة replica sets منفصلة تحمل الاسم نفسه، لكل منها primary خاص به.
+slides:
+  - example: start-members
+    say:
+      en: First, start each `mongod` with the same name after `--replSet`, and with its own port and folder.
+      ar: أولًا شغّل كل `mongod` بالاسم نفسه بعد `--replSet`، وبمنفذ ومجلد خاصين به.
+  - picture: initiation
+    title: { en: Introduce the members, ar: عرّف الأعضاء ببعضهم }
+    say:
+      en: Second, give **one** of them the list of members with `rs.initiate()`. They then elect a primary.
+      ar: ثانيًا أعطِ **واحدًا** منهم قائمة الأعضاء بالأمر `rs.initiate()`. فينتخبون عضو primary.
+  - example: initiate
+    title: { en: Wait for the first election, ar: انتظر الانتخاب الأول }
+    say:
+      en: The command returns at once. Some seconds later, one member is `PRIMARY` and two are `SECONDARY`.
+      ar: يعود الأمر فورًا. وبعد ثوانٍ يصبح عضو `PRIMARY` واثنان `SECONDARY`.
 notes:
   en: |
     Ask why the addresses must not say localhost on real machines. Members and clients all use the addresses in this list, and each would look on its own machine. Use DNS names there. Mention that a member is added later with rs.add on the primary, and then performs an initial sync.

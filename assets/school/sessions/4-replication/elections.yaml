@@ -61,6 +61,36 @@ mistake:
     Spreading three members over two sites and expecting to survive the loss of either. One site has two of the votes, and when it fails, the member in the other stays a secondary.
   ar: |
     توزيع ثلاثة أعضاء على موقعين وتوقّع الصمود عند فقدان أي منهما. في أحد الموقعين صوتان، فإذا تعطل بقي العضو الذي في الموقع الآخر secondary.
+slides:
+  - boxes:
+      rows:
+        - a: { en: "2 members\nmajority 2", ar: "عضوان\nالأغلبية 2" }
+          b: { en: "3 members\nmajority 2", ar: "3 أعضاء\nالأغلبية 2" }
+          c: { en: "4 members\nmajority 3", ar: "4 أعضاء\nالأغلبية 3" }
+          d: { en: "5 members\nmajority 3", ar: "5 أعضاء\nالأغلبية 3" }
+        - e: { say: { en: none may fail, ar: لا يُحتمل عطل }, tone: bad }
+          f: { say: { en: one may fail, ar: يُحتمل عطل واحد }, tone: good }
+          g: { say: { en: one may fail, ar: يُحتمل عطل واحد }, tone: warn }
+          h: { say: { en: two may fail, ar: يُحتمل عطلان }, tone: good }
+      arrows: [{ from: a, to: e }, { from: b, to: f }, { from: c, to: g }, { from: d, to: h }]
+    say:
+      en: When **heartbeats** stop, a secondary calls an **election**. It needs a majority of **all** voting members, including those that are down.
+      ar: حين تنقطع **النبضات** يدعو عضو secondary إلى **انتخاب**. ويحتاج إلى أغلبية **كل** المصوّتين، ومنهم المتوقفون.
+  - example: election-settings
+    title: { en: The timeout and the term, ar: المهلة والـ term }
+    say:
+      en: 'The lab waits less than the default of 10 seconds. The **term** counts the elections: run this again after the next one.'
+      ar: 'ينتظر المختبر أقل من المهلة الافتراضية، وهي 10 ثوانٍ. ويعدّ الـ **term** الانتخابات: أعد التشغيل بعد الانتخاب التالي.'
+  - lab: replica-set
+    title: { en: Watch an election, ar: شاهد الانتخاب }
+    say:
+      en: 'Kill the primary, and see who wins. Kill a second member: can the last one stay primary? Then start both again.'
+      ar: 'أنهِ عضو primary وانظر من يفوز. ثم أنهِ عضوًا ثانيًا: هل يكون الأخير primary؟ ثم شغّلهما من جديد.'
+  - picture: sites
+    title: { en: Where the members run matters, ar: مكان الأعضاء مهم }
+    say:
+      en: Members in one site fail together. Spread the votes, so that no site holds a majority.
+      ar: أعضاء الموقع الواحد يتعطلون معًا. فوزّع الأصوات حتى لا يملك موقع واحد الأغلبية.
 notes:
   en: |
     Kill the primary and let the room count the seconds. Then kill the remaining secondary, and ask why the new primary gives up its role although it is healthy. It cannot tell whether the others are dead, or have elected a primary behind a broken network. Start both members again before you go on.

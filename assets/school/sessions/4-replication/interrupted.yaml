@@ -35,6 +35,16 @@ mistake:
     Repeating an insert blindly after a timeout, and charging the customer twice. Give the document an `_id` that the application chooses, such as the order number. A repeat then fails as a duplicate and does no harm.
   ar: |
     إعادة الإضافة دون تحقق بعد انتهاء المهلة، فيُخصم المبلغ من الزبون مرتين. أعطِ المستند قيمة `_id` يختارها التطبيق، كرقم طلب الشراء. فتفشل الإعادة عندئذ لأنها مكررة، ولا تضر.
+slides:
+  - picture: retry
+    say:
+      en: During an election, writes wait. With **retryable writes**, the driver sends an interrupted write again, and it counts only once.
+      ar: أثناء الانتخاب تنتظر الكتابات. ومع **retryable writes** يعيد الـ driver إرسال الكتابة المنقطعة، ولا تُحسب إلا مرة.
+  - example: unconfirmed
+    title: { en: 'Not confirmed, and still written', ar: غير مؤكَّدة لكنها مكتوبة }
+    say:
+      en: 'An error about the write concern undoes nothing. The insert reports an error: is the document there?'
+      ar: خطأ الـ write concern لا يلغي شيئًا. تنتهي الإضافة بخطأ، فهل المستند موجود؟
 notes:
   en: |
     Stop after the error in the example, and take a vote on whether the document exists. Most will say no. Compare it to a bank transfer whose confirmation page never loaded: you check the account before you send the money again.

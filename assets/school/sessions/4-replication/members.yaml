@@ -35,6 +35,16 @@ mistake:
     Treating the window as a fixed time. It is a size divided by the rate of writes, so a large import can shrink it from days to minutes. Check it before you take a member down for maintenance.
   ar: |
     اعتبار نافذة الـ oplog مدة ثابتة. إنها حجم مقسوم على معدل الكتابة، فقد يقلّصها استيراد كبير من أيام إلى دقائق. تحقق منها قبل أن توقف عضوًا للصيانة.
+slides:
+  - example: oplog-entry
+    say:
+      en: Secondaries replay the primary's **oplog**. An entry says "the stock is now 7", so applying it twice does no harm.
+      ar: يطبّق أعضاء secondary سجل **oplog**. ويقول القيد «المخزون الآن 7»، فلا يضر تطبيقه مرتين.
+  - picture: window
+    title: { en: The oplog window, ar: نافذة الـ oplog }
+    say:
+      en: 'A member that was away for longer than the window cannot catch up. It must copy all data again: an **initial sync**.'
+      ar: العضو الذي غاب أطول من النافذة لا يستطيع اللحاق. وعليه نسخ كل البيانات من جديد، وهذه هي **المزامنة الأولى**.
 notes:
   en: |
     Before you run the example, ask which number will be in the entry, 3 or 7. Ask what the counterpart of the oplog is in Redis: the backlog. Then ask whether a window of one day is enough for a member that fails on Thursday evening and is repaired on Sunday. It is not.

@@ -51,6 +51,16 @@ mistake:
     Counting on the secondaries for capacity. They apply every write too, and if all three members are needed for the normal load, the loss of one overloads the other two.
   ar: |
     الاعتماد على أعضاء secondary لزيادة السعة. فهم يطبّقون كل كتابة أيضًا، وإذا احتاج الحمل المعتاد إلى الأعضاء الثلاثة كلهم أرهق فقدان أحدهم العضوين الآخرين.
+slides:
+  - example: who-answers
+    say:
+      en: By default, the primary answers every read. The **read preference** lets a query go elsewhere. Who answers for each of the five?
+      ar: يجيب عضو primary عن كل قراءة افتراضيًا. ويتيح **read preference** توجيهها إلى غيره. من يجيب في كل من الخيارات الخمسة؟
+  - picture: old-read
+    title: { en: A secondary can be behind, ar: قد يتأخر عضو secondary }
+    say:
+      en: A customer saves an address, and the next page shows the old one. Read that page from the primary.
+      ar: يحفظ الزبون عنوانًا، فتعرض الصفحة التالية العنوان القديم. اقرأ تلك الصفحة من عضو primary.
 notes:
   en: |
     Run the example twice and compare the last three lines. Let the class choose a preference for the confirmation page of an order, and for the monthly sales report: primary and secondary. Some guides call a method setReadPreference on the query, which mongosh does not have.

@@ -45,6 +45,16 @@ mistake:
     Adding members to handle more writes or more data. Every member stores everything and applies every write. A replica set gives you availability, and dividing the data is a separate feature of MongoDB, called sharding.
   ar: |
     إضافة أعضاء لاستيعاب كتابات أو بيانات أكثر. كل عضو يخزّن كل شيء ويطبّق كل كتابة. الـ replica set يمنحك التوافر، أما تقسيم البيانات فميزة أخرى في MongoDB اسمها sharding.
+slides:
+  - picture: set
+    say:
+      en: The **members** of a **replica set** all hold the same data. When the primary fails, the others elect a new one.
+      ar: يحمل **أعضاء** الـ **replica set** البيانات نفسها. وإذا تعطّل عضو primary انتخب الباقون غيره.
+  - example: refused
+    title: { en: A secondary refuses writes, ar: عضو secondary يرفض الكتابة }
+    say:
+      en: '`NotWritablePrimary` in a log means that the application is talking to the wrong member.'
+      ar: ظهور `NotWritablePrimary` في السجل يعني أن التطبيق يخاطب العضو الخطأ.
 notes:
   en: |
     Let the class fill in the Redis column from memory. Point at the prompt in the example, which always shows the role of the member. Ask how much disk three members need for 100 GB of data: 100 GB each.

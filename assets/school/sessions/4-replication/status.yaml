@@ -39,6 +39,21 @@ mistake:
     Listing only one member in the connection string. It works until the application has to start while that very member is down.
   ar: |
     ذكر عضو واحد فقط في نص الاتصال. يعمل ذلك إلى أن يحتاج التطبيق إلى الإقلاع وذلك العضو نفسه متوقف.
+slides:
+  - example: lag
+    say:
+      en: Begin with `rs.status()`. A healthy set has one `PRIMARY`, and secondaries with a lag near zero.
+      ar: ابدأ بالأمر `rs.status()`. في الحالة السليمة عضو `PRIMARY` واحد، وتأخّر الباقين قريب من الصفر.
+  - example: connection-string
+    title: { en: Name several members, ar: اذكر عدة أعضاء }
+    say:
+      en: The primary changes. So the **connection string** names several members, and the replica set.
+      ar: عضو primary يتغير. لذلك يذكر **نص الاتصال** عدة أعضاء واسم الـ replica set.
+  - picture: discovery
+    title: { en: The driver finds the primary, ar: الـ driver يجد عضو primary }
+    say:
+      en: The **driver** keeps watching the members. After an election, it moves to the new primary without a restart.
+      ar: يراقب الـ **driver** الأعضاء باستمرار. وبعد الانتخاب ينتقل إلى عضو primary الجديد دون إعادة تشغيل.
 notes:
   en: |
     Run the example, and open Members beside it. Ask whether a load balancer should stand in front of the members. It should not: the driver has to know each member and its role, and chooses by itself.

@@ -31,6 +31,16 @@ mistake:
     Testing failover only with `db.shutdownServer()`. A clean shutdown hands the role over first, so it is much faster than a crash. To learn what your application will go through, kill the process.
   ar: |
     اختبار الـ failover بالأمر `db.shutdownServer()` وحده. فالإيقاف المنظّم يسلّم الدور أولًا، فيكون أسرع بكثير من العطل. ولتعرف ما سيمر به تطبيقك أنهِ العملية قسرًا.
+slides:
+  - picture: durations
+    say:
+      en: For maintenance, `rs.stepDown()` hands the role to a secondary that has caught up. It takes a second or two, and loses nothing.
+      ar: للصيانة يسلّم `rs.stepDown()` الدور إلى عضو secondary لحق بكل الكتابات. يستغرق ثانية أو اثنتين، ولا يضيع شيء.
+  - example: step-down
+    title: { en: 'A new primary, and nothing stopped', ar: عضو primary جديد دون توقف }
+    say:
+      en: To upgrade, restart the secondaries one at a time. Then step the primary down, and restart it last.
+      ar: للترقية أعد تشغيل أعضاء secondary واحدًا واحدًا. ثم انقل دور primary، وأعد تشغيل صاحبه السابق أخيرًا.
 notes:
   en: |
     Run "MongoDB failover" to give the member that you killed its role back, and compare the time with the election from before. Ask to which server you send the command, here and in Redis. In MongoDB it goes to the primary, and in Redis to the replica.

@@ -39,6 +39,16 @@ mistake:
     Choosing `w: 3` in a replica set of three because it sounds safest. A number means exactly that many members, so every write hangs as soon as one of them is down, even for planned maintenance.
   ar: |
     اختيار `w: 3` في replica set من ثلاثة أعضاء لأنه يبدو الأكثر أمانًا. الرقم يعني هذا العدد بعينه، فتتعلق كل كتابة بمجرد توقف عضو واحد، ولو لصيانة مخطط لها.
+slides:
+  - picture: majority
+    say:
+      en: 'With `w: 1`, a failover can undo a confirmed write. With `w: "majority"`, the write survives every failover.'
+      ar: 'مع `w: 1` قد يلغي الـ failover كتابة مؤكَّدة. ومع `w: "majority"` تبقى الكتابة بعد أي failover.'
+  - example: two-concerns
+    title: { en: What safety costs, ar: ثمن الأمان }
+    say:
+      en: A majority costs a round trip to a secondary. Pay it for orders and payments.
+      ar: تكلّف الأغلبية رحلة ذهاب وإياب إلى عضو secondary. ادفع هذا الثمن في طلبات الشراء والمدفوعات.
 notes:
   en: |
     Draw three circles, mark two as having the write, and ask the class to find two voters without a mark. There are none, and that is the whole proof. Then let them choose a write concern for a payment, a page view and a new password: majority, 1 and majority.

@@ -47,6 +47,16 @@ mistake:
     Taking `acknowledged: true` to mean that something changed. An update that matches no document is acknowledged too. Check `matchedCount`.
   ar: |
     فهم `acknowledged: true` على أن شيئًا قد تغيّر. فالتحديث الذي لا يطابق أي مستند يُؤكَّد أيضًا. افحص `matchedCount`.
+slides:
+  - example: sell
+    say:
+      en: We create a stock of 10, and try to sell 7 twice. What does the second update match?
+      ar: ننشئ مخزونًا من 10، ونحاول بيع 7 مرتين. ماذا يطابق التحديث الثاني؟
+  - picture: last-item
+    title: { en: A write to one document is atomic, ar: الكتابة في مستند واحد ذرّية }
+    say:
+      en: The check and the change are one step, so two customers can never both buy the last item.
+      ar: الفحص والتغيير خطوة واحدة، فلا يشتري زبونان القطعة الأخيرة معًا.
 notes:
   en: |
     Let the class predict the final stock before you run the example. It is 3, and not minus 4. Ask what would go wrong if the application first read the stock and then wrote the new value. It is yesterday's race: both customers read 10, and both buy.

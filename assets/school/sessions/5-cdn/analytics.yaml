@@ -43,6 +43,16 @@ text:
 mistake:
   en: Testing with a single request. The first request to an edge is a miss even under a perfect rule, so always ask twice.
   ar: الاختبار بطلب واحد. أول طلب يصل إلى خادم edge نتيجته miss ولو كانت القاعدة سليمة، فاطلب مرتين دائمًا.
+slides:
+  - example: count-statuses
+    say:
+      en: A broken cache rule causes no errors, so measure. Judge the hit rate for each kind of URL.
+      ar: قاعدة الـ cache المعطلة لا تسبب أخطاء، فلا بد من القياس. واحكم على نسبة hit rate لكل نوع من العناوين.
+  - picture: origin-load
+    title: { en: The origin feels the misses, ar: المصدر يتحمل كل miss }
+    say:
+      en: Watch the hit rate, the origin's `5xx` errors, and what the WAF blocked.
+      ar: راقب نسبة hit rate، وأخطاء `5xx` في المصدر، وما حجبه WAF.
 notes:
   en: Ask what a fall in the hit rate from 95 % to 90 % means for the origin. Its load doubles, from 5 to 10 of every 100 requests. Then start the exercise.
   ar: اسأل ماذا يعني للمصدر انخفاض نسبة hit rate من 95 إلى 90 في المئة. يتضاعف حمله من 5 طلبات إلى 10 من كل مئة. ثم ابدأ التمرين.

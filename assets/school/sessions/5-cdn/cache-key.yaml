@@ -37,6 +37,16 @@ text:
 mistake:
   en: Dropping the whole query string from the key. The hit rate rises, and every page of a list shows the same products.
   ar: إسقاط كل المعاملات من المفتاح. ترتفع نسبة hit rate، وتعرض كل صفحات القائمة المنتجات نفسها.
+slides:
+  - picture: keys
+    say:
+      en: A good **cache key** contains everything that changes the response, and nothing else.
+      ar: يحوي **مفتاح الـ cache** الجيد كل ما يغيّر الرد، ولا شيء غيره.
+  - example: tracking
+    title: { en: 'Too much in the key, or too little', ar: زيادة في المفتاح أو نقص }
+    say:
+      en: Too much makes every visit a miss. Too little gives a visitor somebody else's response.
+      ar: الزيادة تجعل كل زيارة miss. والنقص يعطي الزائر ردًّا أُعدّ لغيره.
 notes:
   en: Ask which is worse, a key with too much or with too little. Too much costs speed, while too little sends wrong data. Then ask why an image might never be a hit. Often a session middleware sets a cookie on every response.
   ar: اسأل أيهما أسوأ، مفتاح فيه زيادة أم مفتاح فيه نقص. الزيادة تكلّف سرعة، والنقص يرسل بيانات خاطئة. ثم اسأل لماذا قد لا تُحفظ صورة أبدًا. غالبًا لأن كود الجلسات يضع cookie في كل رد.

@@ -41,6 +41,16 @@ text:
 mistake:
   en: Choosing the mode Flexible. The browser shows a padlock, but Cloudflare talks to the origin without encryption. If the origin redirects HTTP to HTTPS, visitors end up in a redirect loop.
   ar: اختيار الوضع Flexible. يعرض المتصفح رمز القفل، لكن Cloudflare تتصل بالمصدر دون تشفير. وإن كان المصدر يحوّل HTTP إلى HTTPS دار الزوار في حلقة تحويل لا تنتهي.
+slides:
+  - picture: proxied
+    say:
+      en: Cloudflare gets in front of your site through **DNS**. Choose the encryption mode **Full (strict)**, then add cache rules.
+      ar: تقف Cloudflare أمام موقعك عن طريق **DNS**. اختر وضع التشفير **Full (strict)**، ثم أضف قواعد الـ cache.
+  - example: real-address
+    title: { en: Keep the visitor's address, ar: احتفظ بعنوان الزائر }
+    say:
+      en: It now arrives in `CF-Connecting-IP`. Trust that header only from Cloudflare's addresses, because any client can send it.
+      ar: يصل الآن في `CF-Connecting-IP`. لا تثق بهذه الترويسة إلا من عناوين Cloudflare، فأي عميل يستطيع إرسالها.
 notes:
   en: The lab has no Cloudflare account, so walk through the list, and check the menu names in Cloudflare's documentation before a real move. Ask what a rate limit per address does without the real address. It treats all visitors of one edge as a single client.
   ar: ليس في المختبر حساب Cloudflare، فاشرح الخطوات، وراجع أسماء القوائم في وثائقها قبل أي نقل حقيقي. اسأل ماذا يفعل حدّ الطلبات لكل عنوان إن غاب العنوان الحقيقي. يعامل كل زوار خادم edge واحد كأنهم عميل واحد.

@@ -33,6 +33,16 @@ text:
 mistake:
   en: Expecting a CDN to speed up everything. An order or a basket cannot be shared, so those requests still travel to the origin and wait for the database.
   ar: أن تتوقع من شبكة CDN تسريع كل شيء. طلب الشراء وسلة المشتريات لا يُشارَكان بين الزوار، فتظل طلباتهما تصل إلى المصدر وتنتظر قاعدة البيانات.
+slides:
+  - picture: hit-and-miss
+    say:
+      en: A fast server cannot make up for distance. A **CDN** keeps copies on **edges** near the visitors, and asks your **origin** only after a miss.
+      ar: سرعة الخادم لا تعوّض المسافة. تحفظ شبكة **CDN** نسخًا على خوادم **edge** قرب الزوار، ولا تسأل **المصدر** إلا عند miss.
+  - example: first-edge
+    title: { en: nginx as an edge, ar: nginx في دور edge }
+    say:
+      en: We request the logo three times. How many requests reach the application?
+      ar: نطلب الشعار ثلاث مرات. كم طلبًا يصل إلى التطبيق؟
 notes:
   en: Before you run the example, ask how many of the three requests reach the application. One does. Then ask what the first visitor in another city gets. A miss, because each edge has its own cache.
   ar: قبل تشغيل المثال اسأل كم طلبًا من الثلاثة يصل إلى التطبيق. يصل واحد. ثم اسأل ماذا يحدث لأول زائر من مدينة أخرى. نتيجته miss، لأن لكل خادم edge نسخه الخاصة.

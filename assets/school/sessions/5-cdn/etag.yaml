@@ -33,6 +33,16 @@ text:
 mistake:
   en: Deriving the ETag from something that differs between servers, such as the time at which a file was copied. Behind a load balancer, revalidation then often fails. Derive it from the content.
   ar: اشتقاق ETag من شيء يختلف بين الخوادم، كوقت نسخ الملف، فتفشل إعادة التحقق كثيرًا خلف الـ load balancer. اشتقّه من المحتوى.
+slides:
+  - picture: revalidate
+    say:
+      en: An **ETag** changes whenever the content does. A cache sends it back to ask whether its stale copy is still right.
+      ar: 'يتغير **ETag** كلما تغيّر المحتوى. ويعيده الـ cache ليسأل: هل ما زالت نسخته المنتهية صحيحة؟'
+  - example: not-modified
+    title: { en: 304 has no body, ar: الرد 304 بلا محتوى }
+    say:
+      en: '**Revalidation** saves the transfer, but not the round trip. Only a fresh copy saves both.'
+      ar: توفّر **إعادة التحقق** نقل المحتوى، لا رحلة الذهاب والإياب. والنسخة الصالحة وحدها توفّر الاثنين.
 notes:
   en: Point out that the ETag comes from app-1 and is checked by app-2. Ask why that works. The shop computes it from the content, so every server arrives at the same value.
   ar: نبّه إلى أن قيمة ETag أُخذت من الخادم الأول وفحصها الخادم الثاني، واسأل لماذا نجح ذلك. لأن المتجر يحسبها من المحتوى، فتصل كل الخوادم إلى القيمة نفسها.

@@ -39,6 +39,26 @@ text:
 mistake:
   en: Deleting the old assets during a release. Cached pages ask for them for up to another hour, and break when they are gone.
   ar: حذف الملفات القديمة عند نشر إصدار. فالصفحات المحفوظة تظل تطلبها مدة تصل إلى ساعة، وتتعطل إن لم تجدها.
+slides:
+  - boxes:
+      rows:
+        - a: { say: { en: "Scripts and styles\na year", ar: "السكربتات والأنماط\nسنة" }, tone: good }
+          b: { say: { en: "Images\n30 days", ar: "الصور\n30 يومًا" }, tone: good }
+        - c: { say: { en: "Pages\nat most an hour", ar: "الصفحات\nساعة على الأكثر" }, tone: warn }
+          d: { en: "The API\nno-cache", ar: "واجهة API\nno-cache" }
+    say:
+      en: To choose a lifetime, ask how long a visitor may see the old version after you change it.
+      ar: 'لاختيار مدة الصلاحية اسأل: كم يجوز أن يرى الزائر النسخة القديمة بعد تغييرها؟'
+  - example: four-headers
+    title: { en: Read the rules from the lab, ar: اقرأ القواعد من المختبر }
+    say:
+      en: Each kind of URL has its own `Cache-Control`. Personal responses also need `private` or `no-store`.
+      ar: لكل نوع من العناوين قيمة `Cache-Control` خاصة. وتحتاج الردود الشخصية أيضًا إلى `private` أو `no-store`.
+  - picture: new-name
+    title: { en: A new version gets a new name, ar: لكل إصدار اسم جديد }
+    say:
+      en: A year is safe only because the file's name holds a hash of its content.
+      ar: مدة السنة آمنة فقط لأن في اسم الملف بصمة محتواه.
 notes:
   en: Ask how long after a release the last visitor gets the new script. Up to an hour, the lifetime of the page, and not a year. If the headers differ from the table, somebody has edited the cache rules in the Shop tab.
   ar: اسأل متى يصل السكربت الجديد إلى آخر زائر بعد الإصدار. خلال ساعة، وهي مدة الصفحة، وليس بعد سنة. وإن خالفت الترويسات الجدول فقد عدّل أحدهم قواعد الـ cache في تبويب «المتجر».

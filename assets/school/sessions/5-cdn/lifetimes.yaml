@@ -43,6 +43,16 @@ text:
 mistake:
   en: Assuming that a response without a rule is not cached. A cache may then estimate a lifetime, usually from `Last-Modified`. Give every response a rule.
   ar: افتراض أن الرد الذي بلا قاعدة لا يُحفظ. يجوز للـ cache عندئذ أن يقدّر له مدة، ويعتمد عادة على `Last-Modified`. أعطِ كل رد قاعدة.
+slides:
+  - picture: age
+    say:
+      en: A lifetime counts from the origin's response. The header `Age` says how many seconds are already used.
+      ar: تُحسب مدة الصلاحية من لحظة رد المصدر. وتذكر الترويسة `Age` كم ثانية مضت منها.
+  - example: stale-if-error
+    title: { en: Old data instead of an outage, ar: بيانات قديمة بدل الانقطاع }
+    say:
+      en: With `stale-if-error`, the edge sends its expired copy when the origin fails.
+      ar: مع `stale-if-error` يرسل خادم edge نسخته المنتهية إذا تعطّل المصدر.
 notes:
   en: Ask for which responses stale data is better than an error. It is for the catalogue and help pages, but not for stock at checkout or an account balance.
   ar: اسأل في أي الردود تكون البيانات القديمة خيرًا من الخطأ. هي كذلك في قائمة المنتجات وصفحات المساعدة، وليست كذلك في المخزون عند الدفع أو في رصيد الحساب.

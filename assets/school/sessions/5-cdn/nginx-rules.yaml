@@ -33,6 +33,16 @@ text:
 mistake:
   en: Setting only `proxy_cache_valid`. nginx then caches the response, but the browser receives no rule at all.
   ar: الاكتفاء بـ `proxy_cache_valid`. عندئذ يحفظ nginx الرد، ولا تصل إلى المتصفح أي قاعدة.
+slides:
+  - picture: two-lifetimes
+    say:
+      en: '`expires` instructs the caches in front of nginx, such as the browser. `proxy_cache_valid` instructs the cache of nginx itself.'
+      ar: يوجّه `expires` ما يقع أمام nginx، مثل المتصفح. ويوجّه `proxy_cache_valid` الـ cache الخاص بـ nginx نفسه.
+  - example: locations
+    title: { en: One location handles a request, ar: كتلة location واحدة لكل طلب }
+    say:
+      en: A regular expression wins over a plain prefix, unless the prefix is marked with `^~`.
+      ar: يغلب التعبير النمطي البادئة العادية، إلا إذا وُسمت البادئة بالعلامة `^~`.
 notes:
   en: Ask which rule the second URL would get without the marker before the prefix. It would get 12 hours, from the regular expression. Then show where the cache rules are in the Shop tab.
   ar: اسأل أي قاعدة يأخذها العنوان الثاني لو حُذفت العلامة التي قبل البادئة. يأخذ 12 ساعة من التعبير النمطي. ثم اعرض مكان قواعد الـ cache في تبويب «المتجر».

@@ -29,6 +29,16 @@ text:
 mistake:
   en: Purging everything after each release. All visitors then reach the origin at once, which is the cold cache of session 3 on a larger scale. Purge only the URLs that changed.
   ar: تفريغ كل شيء بعد كل إصدار. يصل الزوار جميعًا عندئذ إلى المصدر دفعة واحدة، وهذا هو الـ cache البارد من الجلسة 3 على نطاق أكبر. فرّغ العناوين التي تغيرت فقط.
+slides:
+  - picture: reach
+    say:
+      en: A **purge** makes the CDN discard its copy. Correct the origin first, or the edge fetches the wrong page again.
+      ar: يجعل **التفريغ** شبكة CDN تحذف نسختها. صحّح المصدر أولًا، وإلا جُلبت الصفحة الخاطئة من جديد.
+  - example: purge-one
+    title: { en: Purge one URL, ar: فرّغ عنوانًا واحدًا }
+    say:
+      en: 'nginx stores each copy as a file. We delete one of two: which URL is still a `HIT`?'
+      ar: 'يحفظ nginx كل نسخة في ملف. نحذف واحدًا من اثنين: أي العنوانين يبقى `HIT`؟'
 notes:
   en: Describe a broken script that was sent with a lifetime of a year and no hash in its name, and ask for the way out. Publish it under a new name, link that from the page, and purge the page.
   ar: اذكر سكربتًا معطوبًا أُرسل بمدة سنة وليس في اسمه بصمة، واسأل عن المخرج. انشره باسم جديد، واجعل الصفحة تشير إليه، ثم فرّغ الصفحة.

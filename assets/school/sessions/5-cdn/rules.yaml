@@ -43,6 +43,16 @@ text:
 mistake:
   en: Reading `no-cache` as "do not cache". It allows a copy. The directive that forbids one is `no-store`.
   ar: أن تفهم `no-cache` على أنه «لا تحفظ». فهو يسمح بحفظ نسخة، والذي يمنعها هو `no-store`.
+slides:
+  - picture: who-stores
+    say:
+      en: A cache cannot tell a logo from a bank statement. The origin tells it, in the header `Cache-Control`.
+      ar: لا يميّز الـ cache الشعار من كشف الحساب. المصدر هو من يخبره، في الترويسة `Cache-Control`.
+  - example: leak
+    title: { en: 'Whose page does customer B get?', ar: صفحة من تصل إلى الزبون B؟ }
+    say:
+      en: With `max-age` alone, the edge shares a personal page. Use `private` or `no-store`.
+      ar: مع `max-age` وحده يشارك خادم edge الصفحة الشخصية. استخدم `private` أو `no-store`.
 notes:
   en: Let the class vote on what no-cache means before you show the table. After the example, ask whether fixing the header is enough. It is not, because the leaked copy stays at the edge until it is purged or expires.
   ar: دع المتدربين يصوّتون على معنى no-cache قبل عرض الجدول. وبعد المثال اسأل هل يكفي تصحيح الترويسة. لا يكفي، فالنسخة المسرَّبة تبقى في خادم edge حتى تُفرَّغ أو تنتهي مدتها.

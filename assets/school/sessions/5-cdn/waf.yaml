@@ -45,6 +45,21 @@ text:
 mistake:
   en: Leaving the origin open to the whole internet. Anybody who knows its address bypasses the WAF. Let the origin's firewall accept web traffic from the CDN only.
   ar: ترك المصدر مفتوحًا للإنترنت كله، فيتجاوز الـ WAF كلُّ من يعرف عنوانه. اجعل جدار الحماية عند المصدر لا يقبل حركة الويب إلا من شبكة CDN.
+slides:
+  - picture: layers
+    say:
+      en: The edge is the cheapest place to reject a request. A **WAF** allows, blocks or challenges each one.
+      ar: خادم edge أرخص مكان لرفض الطلب. ويسمح **WAF** بالطلب أو يحجبه أو يختبره بتحدٍّ.
+  - example: custom-rule
+    title: { en: A custom rule, ar: قاعدة مخصصة }
+    say:
+      en: This one closes the admin pages to everybody outside one network. A rule can block customers too, so log before you block.
+      ar: تغلق هذه القاعدة صفحات الإدارة أمام من هم خارج شبكة واحدة. وقد تحجب القاعدة زبائن حقيقيين، فسجّل قبل أن تحجب.
+  - example: limits
+    title: { en: Block and limit, ar: احجب وحدّد المعدل }
+    say:
+      en: A closed page gets `403`, and too many searches get `429`. Neither costs the database anything.
+      ar: الصفحة المغلقة ترد بـ `403`، والبحث الزائد بـ `429`. ولا يكلّف أيٌّ منهما قاعدة البيانات شيئًا.
 notes:
   en: Let the class predict how many searches pass. Three do, the first one and the burst of two. Then ask who suffers from a strict limit per address. An office or a mobile network does, where many people share one address.
   ar: دع المتدربين يتوقعون كم عملية بحث تمر. تمر ثلاث، الأولى ومعها دفعة من اثنتين. ثم اسأل من يتضرر من حدّ صارم لكل عنوان. يتضرر مكتب أو شبكة جوال يتشارك فيها كثيرون عنوانًا واحدًا.

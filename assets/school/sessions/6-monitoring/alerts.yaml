@@ -41,6 +41,16 @@ text:
 mistake:
   en: Setting the threshold so close to the usual value that the rule fires every day. People learn to ignore it, and then ignore the real alert too.
   ar: وضع الحد قريبًا من القيمة المعتادة حتى تنطلق القاعدة كل يوم. فيتعلم الناس تجاهلها، ثم يتجاهلون التنبيه الحقيقي أيضًا.
+slides:
+  - picture: pending
+    say:
+      en: 'An **alert** rule has four parts: a metric, a **threshold**, a duration, and who is told.'
+      ar: 'لقاعدة **التنبيه** أربعة أجزاء: مقياس، و**حدّ**، ومدة، ومن يُبلَّغ.'
+  - example: duration
+    title: { en: A duration filters out spikes, ar: المدة تستبعد القفزات العابرة }
+    say:
+      en: The rule then pages only for the real fault. The price is that it does so later.
+      ar: فلا تستدعي القاعدة أحدًا إلا للعطل الحقيقي. والثمن أنها تتأخر قليلًا.
 notes:
   en: Write one rule for the number of Redis clients on the Alerts screen. For each alert that the class proposes, ask what the person who is woken would do. If the answer is nothing, it must not page. The exercise uses a duration of 0 only because its faults last seconds.
   ar: اكتب في شاشة «التنبيهات» قاعدة لعدد عملاء Redis. وعن كل تنبيه يقترحه المتدربون اسأل ماذا سيفعل من يوقظه. فإن لم يكن هناك ما يفعله فلا يجوز أن يوقظه. والمدة في التمرين صفر لأن أعطاله تدوم ثواني فقط.

@@ -33,6 +33,16 @@ text:
 mistake:
   en: Recording only the requests that complete. During an outage the worst requests never finish, so the chart looks better exactly when the shop is worse.
   ar: تسجيل الطلبات المكتملة وحدها. فأسوأ الطلبات أثناء الانقطاع لا تكتمل أبدًا، فيتحسن المخطط في اللحظة التي يسوء فيها المتجر.
+slides:
+  - picture: five-metrics
+    say:
+      en: The databases know nothing about your visitors. The application records each request's time, its status, and whether the cache served it.
+      ar: لا تعرف قواعد البيانات شيئًا عن زوارك. فيسجّل التطبيق زمن كل طلب وحالته، وهل خدمه الـ cache.
+  - example: summarize
+    title: { en: Summarize a window of time, ar: لخّص نافذة من الوقت }
+    say:
+      en: A timeout or a status from `500` is a failure. A `404` for a missing product is not.
+      ar: انتهاء المهلة فشل، وكذلك الحالة `500` فما فوق. أما `404` لمنتج غير موجود فليست فشلًا.
 notes:
   en: Run the example twice and compare the hit rates. Ask what an application server reports after it has crashed. Nothing, which is why you also count errors at the load balancer or with a probe.
   ar: شغّل المثال مرتين وقارن نسبة hit rate. اسأل بماذا يبلّغ خادم التطبيق بعد انهياره. لا يبلّغ بشيء، ولهذا تُعدّ الأخطاء أيضًا عند الـ load balancer أو بفحص خارجي.

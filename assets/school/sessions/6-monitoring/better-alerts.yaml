@@ -37,6 +37,16 @@ text:
 mistake:
   en: Taking a month without alerts as proof that all is well. Only a test alert that reaches the phone of the person on call proves that the whole path works.
   ar: اعتبار مرور شهر بلا تنبيهات إثباتًا على أن كل شيء بخير. لا يثبت سلامة الطريق كله إلا تنبيه تجريبي يصل إلى هاتف المناوب.
+slides:
+  - picture: one-page
+    say:
+      en: Page for the symptom, and leave the causes to the dashboard. Warn days ahead of a resource that is running out.
+      ar: استدعِ المناوب للعَرَض، واترك الأسباب للوحة المراقبة. ونبّه قبل أيام من نفاد أي مورد.
+  - example: share-or-count
+    title: { en: 'Alert on shares, not on counts', ar: نبّه على النسب لا الأعداد }
+    say:
+      en: Which rule is right at a busy noon, and which at night, when every request fails?
+      ar: أي القاعدتين تصيب في زحام الظهر؟ وأيهما تصيب ليلًا حين تفشل كل الطلبات؟
 notes:
   en: Read out four alerts and let the class vote on which may wake somebody. CPU at 90 %, a disk that is full in three days, a low hit rate, and 5 % failed checkouts. Only the last one may, and the disk is a task for the morning.
   ar: اقرأ أربعة تنبيهات ودع المتدربين يصوّتون أيها يجوز أن يوقظ أحدًا. معالج مشغول بنسبة 90 %، وقرص يمتلئ بعد ثلاثة أيام، وانخفاض hit rate، وفشل 5 % من عمليات الدفع. الأخير وحده يجوز، والقرص مهمة للصباح.

@@ -33,6 +33,16 @@ text:
 mistake:
   en: Adding a chart after every incident and never removing one. During an outage nobody scrolls through forty charts.
   ar: إضافة مخطط بعد كل حادثة دون حذف شيء. فلا أحد يتصفح أربعين مخططًا أثناء الانقطاع.
+slides:
+  - picture: layout
+    say:
+      en: 'A **dashboard** answers two questions on one screen: are visitors affected, and where should I look?'
+      ar: 'تجيب **لوحة المراقبة** عن سؤالين في شاشة واحدة: هل تأثر الزوار؟ وأين أبحث؟'
+  - example: worst-node
+    title: { en: Look at the worst server, ar: انظر إلى أسوأ خادم }
+    say:
+      en: The average hides it. The fullest node reaches `maxmemory` first, and the others' free memory does not help.
+      ar: المتوسط يخفيه. أكثر العقد امتلاءً تبلغ `maxmemory` أولًا، ولا تنفعها ذاكرة غيرها.
 notes:
   en: Open the Recorder, which by now shows the load from the start of the session, and add two charts. Ask where the hit rate belongs. After latency and errors, because no visitor feels a hit rate.
   ar: افتح «سجل الأحداث»، وفيه الآن أثر الحمل منذ بداية الجلسة، وأضف مخططين. اسأل أين توضع نسبة hit rate. بعد زمن الاستجابة والأخطاء، لأن الزائر لا يشعر بها.

@@ -41,6 +41,21 @@ text:
 mistake:
   en: Monitoring only the primary. A secondary can be hours behind without any visitor noticing, until the day on which it has to take over.
   ar: مراقبة الـ primary وحده. فقد يتأخر عضو secondary ساعات دون أن يلاحظ أي زائر، إلى أن يأتي يوم يلزمه فيه أن يتسلم الدور.
+slides:
+  - example: lag
+    say:
+      en: '**Replication lag** is how far a secondary is behind. A lagging member serves old data, and can delay majority writes.'
+      ar: '**تأخّر الـ replication** هو مقدار تخلّف عضو secondary. والعضو المتأخر يقدّم بيانات قديمة، وقد يؤخر كتابات الأغلبية.'
+  - picture: window
+    title: { en: 'More writes, a shorter window', ar: كتابات أكثر ونافذة أقصر }
+    say:
+      en: The oplog has a fixed size. Alert before its **window** gets shorter than your longest maintenance.
+      ar: حجم الـ oplog ثابت. اضبط تنبيهًا قبل أن تصبح **نافذته** أقصر من أطول صيانة عندك.
+  - example: oplog-entries
+    title: { en: 'One command, how many entries?', ar: أمر واحد، فكم قيدًا؟ }
+    say:
+      en: Each changed document is logged separately. A mass update can shrink a window of days to hours.
+      ar: يُسجَّل كل مستند تغيّر على حدة. وقد يقلّص تحديث جماعي النافذة من أيام إلى ساعات.
 notes:
   en: Before the second example, ask how many oplog entries one updateMany writes. Most say one. Afterwards, show where the MongoDB screen gives the lag and the oplog window.
   ar: قبل المثال الثاني اسأل كم مدخلًا يكتب أمر updateMany واحد في الـ oplog. يقول أكثرهم واحدًا. وبعده اعرض مكان التأخّر ونافذة الـ oplog في شاشة MongoDB.

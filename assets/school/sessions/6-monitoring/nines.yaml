@@ -29,6 +29,16 @@ text:
 mistake:
   en: Promising 99.99 % because it sounds good, while the platform has a single load balancer. One restart of that machine can spend the whole month's budget.
   ar: الوعد بتوافر 99.99 % لأنه رقم جميل، وليس في المنصة إلا load balancer واحد. فإعادة تشغيل ذلك الجهاز مرة واحدة قد تستهلك ميزانية الشهر كلها.
+slides:
+  - example: budget
+    say:
+      en: An **SLO** is the target that a team agrees on. The failures that it still allows are the **error budget**.
+      ar: '**SLO** هو الهدف الذي يتفق عليه الفريق. وما يسمح به من فشل هو **ميزانية الأخطاء**.'
+  - picture: one-outage
+    title: { en: One outage can spend the budget, ar: انقطاع واحد قد يستنفد الميزانية }
+    say:
+      en: While some budget is left, deploy and experiment. When it is spent, reliability comes first.
+      ar: ما دام في الميزانية بقية فانشر وجرّب. وإذا نفدت فالموثوقية أولًا.
 notes:
   en: Let the class guess the minutes for each target before you run the example. Then ask how long their last outage lasted, and which target that month still met.
   ar: دع المتدربين يخمّنون دقائق كل هدف قبل تشغيل المثال. ثم اسألهم كم دام آخر انقطاع عندهم، وأي هدف بقي محقَّقًا في ذلك الشهر.

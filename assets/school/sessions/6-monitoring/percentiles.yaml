@@ -33,6 +33,16 @@ text:
 mistake:
   en: Reporting "the response time" without saying which percentile and which period you mean. Two people then compare numbers that measure different things.
   ar: ذكر «زمن الاستجابة» دون تحديد المئين والفترة، فيقارن شخصان رقمين يقيسان شيئين مختلفين.
+slides:
+  - picture: sorted
+    say:
+      en: The mean describes nobody's experience. **p50** is the typical response, and **p95** is the time that 95 % do not exceed.
+      ar: المتوسط لا يصف تجربة أحد. **p50** هو الرد المعتاد، و**p95** هو الزمن الذي لا تتجاوزه 95 % من الردود.
+  - example: mean-and-p95
+    title: { en: Percentiles cannot be averaged, ar: لا يؤخذ متوسط المئينات }
+    say:
+      en: Compute them from the responses of all servers together. Compare the last line with the real p95.
+      ar: احسبها من ردود كل الخوادم معًا. قارن السطر الأخير بقيمة p95 الحقيقية.
 notes:
   en: Let the class compute the mean first, and ask whether this shop is fast. Then run the example. Ask what the p95 would be if only 3 of 100 requests were slow. It would be 10 ms, and only the p99 would show them.
   ar: دع المتدربين يحسبون المتوسط أولًا واسألهم هل هذا المتجر سريع، ثم شغّل المثال. اسأل كم يكون p95 لو كانت الطلبات البطيئة 3 من مئة فقط. يكون 10 ms، ولا يكشفها إلا p99.

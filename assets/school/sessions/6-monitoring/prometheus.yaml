@@ -37,6 +37,16 @@ text:
 mistake:
   en: Using a label such as `user_id` or the full URL. Every user then creates new time series, until Prometheus runs out of memory.
   ar: استخدام وسم مثل `user_id` أو العنوان الكامل. فينشئ كل مستخدم سلاسل زمنية جديدة حتى تنفد ذاكرة Prometheus.
+slides:
+  - picture: stack
+    say:
+      en: '**Prometheus** fetches metrics from applications and **exporters**, and evaluates the rules. Alertmanager notifies, and Grafana draws.'
+      ar: يجلب **Prometheus** المقاييس من التطبيقات ومن برامج **exporter**، ويقيّم القواعد. ويرسل Alertmanager الإشعارات، وترسم Grafana المخططات.
+  - example: rules
+    title: { en: Today's rules in PromQL, ar: قواعد اليوم بلغة PromQL }
+    say:
+      en: '`rate()` turns a counter into a value per second, `for` is the duration, and `absent()` catches a series that has disappeared.'
+      ar: تحوّل `rate()` العدّاد إلى قيمة في الثانية، و`for` هي المدة، وتكشف `absent()` السلسلة التي اختفت.
 notes:
   en: Let the class find the metric, the threshold, the duration and the urgency in the first rule. Ask what the first two rules do when all application servers are down. They stay silent, and only the third fires. Stop the load before the exercises.
   ar: دع المتدربين يجدون في القاعدة الأولى المقياس والحد والمدة ودرجة الاستعجال. اسأل ماذا تفعل القاعدتان الأوليان إذا توقفت كل خوادم التطبيق. تصمتان، ولا تنطلق إلا الثالثة. أوقف الحمل قبل التمارين.

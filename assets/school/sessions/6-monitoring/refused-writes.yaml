@@ -37,6 +37,16 @@ text:
 mistake:
   en: Making the error go away with `FLUSHALL`, or with an eviction policy that may remove any key. That is acceptable for a pure cache, but destroys sessions, queues and anything else that exists only in Redis.
   ar: إسكات الخطأ بالأمر `FLUSHALL`، أو بسياسة eviction تحذف أي مفتاح. هذا مقبول إن لم يكن في الخادم إلا cache، لكنه يتلف الجلسات والطوابير وكل ما لا يوجد إلا في Redis.
+slides:
+  - picture: three-causes
+    say:
+      en: A primary can serve reads and still reject every write. No failover follows, because the other nodes can reach it.
+      ar: قد تخدم عقدة primary القراءة وترفض كل كتابة. ولا يحدث failover، لأن العقد الأخرى تصل إليها.
+  - example: two-refusals
+    title: { en: 'PING works, and SET fails', ar: ينجح PING ويفشل SET }
+    say:
+      en: Monitor the errors of commands, and not only whether the node responds.
+      ar: راقب أخطاء الأوامر، ولا تكتفِ بأن العقدة ترد.
 notes:
   en: Ask what share of the writes fails when one of three primaries refuses them. About a third. Then ask whether a restart helps against a full disk. It does not, and writes that were not yet saved would be lost. The second exercise hides one of these three causes.
   ar: اسأل ما نسبة الكتابات التي تفشل إذا رفضتها عقدة primary واحدة من ثلاث. نحو الثلث. ثم اسأل هل تنفع إعادة التشغيل مع قرص ممتلئ. لا تنفع، وتضيع بها الكتابات التي لم تُحفظ بعد. وفي التمرين الثاني واحد من هذه الأسباب الثلاثة مخفيًا.

@@ -33,6 +33,21 @@ text:
 mistake:
   en: Leaving `MONITOR` running to see what Redis does. It copies every command to you and can halve the throughput. `INFO commandstats` counts the commands at almost no cost.
   ar: ترك `MONITOR` يعمل لمعرفة ما يفعله Redis. فهو ينسخ إليك كل أمر، وقد يخفض الإنتاجية إلى النصف. أما `INFO commandstats` فيعدّ الأوامر دون كلفة تُذكر.
+slides:
+  - example: info
+    say:
+      en: 'A **gauge** describes this moment: compare it with its limit. A **counter** only grows: look at its growth.'
+      ar: يصف **المقياس اللحظي** هذه اللحظة، فقارنه بحدّه. أما **العدّاد** فيزيد دائمًا، فانظر إلى زيادته.
+  - example: hit-rate
+    title: { en: 'Read twice, and subtract', ar: اقرأ مرتين واطرح }
+    say:
+      en: We read the counters before and after three hits and one miss. What is the hit rate?
+      ar: نقرأ العدّادات قبل ثلاث قراءات hit وقراءة miss واحدة، ثم بعدها. ما نسبة hit rate؟
+  - picture: why-misses
+    title: { en: 'Why does the hit rate fall?', ar: لماذا تنخفض نسبة hit rate؟ }
+    say:
+      en: '`expired_keys` counts keys whose TTL ran out. `evicted_keys` counts keys that were removed to free memory.'
+      ar: يعدّ `expired_keys` المفاتيح التي انتهت مدتها. ويعدّ `evicted_keys` ما حُذف لتحرير الذاكرة.
 notes:
   en: Ask for the hit rate if hits grew by 600 and misses by 200 in a minute. It is 75 %. Point out that the lab's RSS is several times its used memory only because the node is nearly empty. With load running, the second example also counts the shop's reads.
   ar: اسأل عن نسبة hit rate إذا زادت hits في دقيقة 600 وزادت misses مئتين. النسبة 75 %. ونبّه إلى أن RSS في المختبر أضعاف الذاكرة المستخدمة لأن العقدة شبه فارغة فقط. وإن كان الحمل يعمل دخلت قراءات المتجر في حساب المثال الثاني.

@@ -39,6 +39,26 @@ text:
 mistake:
   en: Monitoring only whether the processes run. Every process can be up while no customer can place an order.
   ar: الاكتفاء بمراقبة بقاء العمليات قيد التشغيل. فقد تعمل كلها ولا يستطيع أي زبون أن يشتري.
+slides:
+  - boxes:
+      rows:
+        - a: { say: { en: "Latency\nhow long?", ar: "زمن الاستجابة\nكم يطول؟" }, tone: bad }
+          b: { say: { en: "Errors\nwhat share fails?", ar: "الأخطاء\nما نسبة الفشل؟" }, tone: bad }
+        - c: { en: "Traffic\nhow many requests?", ar: "الحركة\nكم عدد الطلبات؟" }
+          d: { en: "Saturation\nhow full?", ar: "التشبّع\nما مقدار الامتلاء؟" }
+    say:
+      en: Servers offer hundreds of **metrics**. Four questions cover the health of almost any service.
+      ar: تقدّم الخوادم مئات **المقاييس**. وتكفي أربعة أسئلة لمعرفة حال أي خدمة تقريبًا.
+  - picture: symptom-and-causes
+    title: { en: Symptoms and causes, ar: الأعراض والأسباب }
+    say:
+      en: Visitors feel **symptoms**, which tell you that you must act. **Causes** tell you where.
+      ar: يشعر الزوار **بالأعراض**، وهي تخبرك أن عليك التصرف. أما **الأسباب** فتخبرك أين.
+  - example: probe
+    title: { en: Ask what a visitor would ask, ar: اطلب ما يطلبه الزائر }
+    say:
+      en: A **probe** records the status and the time. Which of these three would notice a failed database?
+      ar: يسجّل **الفحص الخارجي** الحالة والزمن. أي هذه الثلاثة يكشف تعطّل قاعدة البيانات؟
 notes:
   en: Start a light load in the Shop tab now, so that the charts have a history later. Collect metrics from the class and sort them. CPU usage and hit rate are causes, while failed checkouts and p95 are symptoms.
   ar: شغّل الآن حملًا خفيفًا من تبويب «المتجر» ليكون للمخططات تاريخ لاحقًا. اجمع مقاييس من المتدربين وصنّفها. استهلاك المعالج ونسبة hit rate سببان، وفشل الدفع وp95 عَرَضان.

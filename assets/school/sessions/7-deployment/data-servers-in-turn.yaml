@@ -33,6 +33,16 @@ text:
 mistake:
   en: Restarting the next member as soon as the previous process runs. Until that member is a secondary again and has caught up, a second restart leaves the set without a majority for writes.
   ar: إعادة تشغيل العضو التالي بمجرد أن تعمل عملية سابقه. فما لم يعد ذلك العضو secondary ويلحق بالبيانات، تترك إعادةُ التشغيل الثانية الـ replica set بلا أغلبية للكتابة.
+slides:
+  - picture: order
+    say:
+      en: Restart a server only while it is not a primary. Do the copies first, hand the role over, and restart the former primary last.
+      ar: لا تُعد تشغيل خادم وهو primary. ابدأ بالنسخ، ثم سلّم الدور، وأعد تشغيل صاحبه السابق أخيرًا.
+  - example: hide-index
+    title: { en: Hide an index before you drop it, ar: أخفِ الفهرس قبل حذفه }
+    say:
+      en: Queries then run as they would after the drop. A hidden index stays up to date, so it comes back at once.
+      ar: تعمل الاستعلامات عندئذ كما لو حُذف. ويبقى الفهرس المخفي محدَّثًا، فيعود فورًا.
 notes:
   en: Ask how many elections can happen if you always restart the current primary. Up to three instead of one. Then ask how long to leave an index hidden. Long enough for the rare queries to run, such as the monthly report.
   ar: اسأل كم انتخابًا قد يقع إذا أعدت كل مرة تشغيل الـ primary الحالي. حتى ثلاثة بدل واحد. ثم اسأل كم يُترك الفهرس مخفيًا. مدة تكفي لتنفيذ الاستعلامات النادرة، كالتقرير الشهري.

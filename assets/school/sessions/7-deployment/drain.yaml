@@ -41,6 +41,16 @@ text:
 mistake:
   en: Stopping the server immediately after the reload. The reload only stops new requests, and a slow one that began earlier is still running.
   ar: إيقاف الخادم فور إعادة التحميل. فهي لا تمنع إلا الطلبات الجديدة، والطلب البطيء الذي بدأ قبلها ما زال جاريًا.
+slides:
+  - picture: draining
+    say:
+      en: Mark the server `down`, reload nginx, and wait for its requests to finish. Only then stop it.
+      ar: ضع على الخادم العلامة `down`، وأعد تحميل nginx، وانتظر انتهاء طلباته. ثم أوقفه.
+  - example: mark-down
+    title: { en: A reload interrupts nothing, ar: إعادة التحميل لا تقطع شيئًا }
+    say:
+      en: Before the reload, two servers take turns. Afterwards `app-2` gets every request, and none fails.
+      ar: قبل إعادة التحميل يتناوب خادمان. وبعدها تصل كل الطلبات إلى `app-2`، ولا يفشل أي منها.
 notes:
   en: Ask how long step 3 must last. Until the server reports no open requests, or else as long as the slowest request can take. Connections that stay open for hours, such as WebSockets, need a deadline.
   ar: اسأل كم يجب أن تدوم الخطوة الثالثة. حتى يبلّغ الخادم أنه بلا طلبات مفتوحة، وإلا فبقدر أطول طلب ممكن. والاتصالات التي تبقى ساعات، مثل WebSocket، تحتاج إلى مهلة قصوى.

@@ -29,6 +29,16 @@ text:
 mistake:
   en: Leaving the grace period shorter than the slowest request. pm2 waits only 1.6 seconds by default, so raise its `kill_timeout`.
   ar: ترك المهلة أقصر من أبطأ طلب. فبرنامج pm2 لا ينتظر افتراضيًا إلا 1.6 ثانية، فارفع `kill_timeout` فيه.
+slides:
+  - picture: grace
+    say:
+      en: At the first **signal**, stop accepting connections, finish the requests in flight, close the database connections, and exit.
+      ar: عند أول **إشارة** توقف عن قبول الاتصالات، وأكمل الطلبات الجارية، وأغلق اتصالات قواعد البيانات، ثم اخرج.
+  - example: two-endings
+    title: { en: Two ways to stop, ar: طريقتان للإيقاف }
+    say:
+      en: A server is stopped in the middle of an order. `server.close()` waits for it, and a kill does not.
+      ar: يُوقَف خادم وهو يعالج طلب شراء. ينتظره `server.close()`، ولا ينتظره الإنهاء القسري.
 notes:
   en: Ask why the database connections are closed last. The requests in flight still need them. Then ask whether a program can handle SIGKILL. It cannot.
   ar: اسأل لماذا تُغلق اتصالات قواعد البيانات في النهاية. لأن الطلبات الجارية ما زالت تحتاج إليها. ثم اسأل هل يستطيع البرنامج معالجة SIGKILL. لا يستطيع.

@@ -37,6 +37,16 @@ text:
 mistake:
   en: Using `curl` without `-f` in a script. It then exits successfully on a `503`, and the script puts a broken server back.
   ar: استخدام `curl` في سكربت دون الخيار `-f`. فينتهي بنجاح حتى مع الحالة `503`، ويعيد السكربت خادمًا معطوبًا إلى الخدمة.
+slides:
+  - picture: ask-directly
+    say:
+      en: Before you put a server back, ask its **health check** at its own address. Through nginx, another server answers.
+      ar: قبل إعادة الخادم إلى الخدمة اطلب **فحص السلامة** من عنوانه هو. فعبر nginx يجيب خادم آخر.
+  - example: health
+    title: { en: Check the version too, ar: افحص الإصدار أيضًا }
+    say:
+      en: A restart that kept the old code is healthy too. `open` counts the requests in flight.
+      ar: الخادم الذي عاد بالكود القديم سليم أيضًا. ويعدّ الحقل `open` الطلبات الجارية.
 notes:
   en: Show the health and version of each application server in Topology. Ask why a server that is healthy may still be slow in its first minute. Its L1 cache is empty after the restart.
   ar: اعرض في «البنية» سلامة كل خادم تطبيق وإصداره. اسأل لماذا قد يكون الخادم السليم بطيئًا في دقيقته الأولى. لأن L1 عنده فارغ بعد إعادة التشغيل.

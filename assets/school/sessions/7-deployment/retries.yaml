@@ -29,6 +29,16 @@ text:
 mistake:
   en: Adding `non_idempotent` to `proxy_next_upstream` to hide these errors. That trades a visible error for duplicate orders, unless the application recognizes a repeated request.
   ar: إضافة `non_idempotent` إلى `proxy_next_upstream` لإخفاء هذه الأخطاء. فتستبدل بخطأ ظاهر طلباتِ شراء مكررة، إلا إذا كان التطبيق يتعرف على الطلب المعاد.
+slides:
+  - picture: lost-post
+    say:
+      en: Requests **in flight** break. nginx retries a `GET`, but not a `POST`, which might charge the customer twice.
+      ar: تنقطع **الطلبات الجارية**. يعيد nginx طلب `GET`، ولا يعيد `POST` لأنه قد يخصم المبلغ مرتين.
+  - example: retry
+    title: { en: 'Browsing works, and paying fails', ar: ينجح التصفح ويفشل الدفع }
+    say:
+      en: A careless deployment looks fine when you click through the shop. It fails for the customers who are paying.
+      ar: يبدو النشر المتسرع سليمًا حين تتصفح المتجر. لكنه يفشل عند الزبائن الذين يدفعون.
 notes:
   en: Many deployment scripts begin by stopping the process. Ask what the customer who got the 502 knows about the order. Nothing, because it may or may not have been saved.
   ar: تبدأ سكربتات نشر كثيرة بإيقاف العملية. اسأل ماذا يعرف الزبون الذي تلقى الخطأ 502 عن طلبه. لا شيء، فربما حُفظ وربما لم يُحفظ.

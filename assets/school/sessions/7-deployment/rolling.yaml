@@ -29,6 +29,16 @@ text:
 mistake:
   en: Deploying at peak time without checking the spare capacity. The remaining servers are overloaded, and the new version is blamed for it.
   ar: النشر في وقت الذروة دون التحقق من السعة الفائضة. فيزيد الحمل على طاقة الخوادم الباقية، ويُتَّهم الإصدار الجديد بذلك.
+slides:
+  - example: who-serves
+    say:
+      en: In a **rolling deployment**, you change one server while the others carry the load. A visitor cannot tell which one responded.
+      ar: في **النشر المتدرّج** تغيّر خادمًا واحدًا ويحمل الباقون الحمل. ولا يعرف الزائر أيها ردّ عليه.
+  - picture: capacity
+    title: { en: The others need spare capacity, ar: يحتاج الباقون إلى سعة فائضة }
+    say:
+      en: Four servers at 60 % become three at 80 %. Four at 80 % would not fit into three.
+      ar: أربعة خوادم بحمل 60 % تصبح ثلاثة بحمل 80 %. أما أربعة بحمل 80 % فلا تكفي مكانها ثلاثة.
 notes:
   en: Ask who deploys at night, and why. The aim of this session is a deployment that is uneventful at noon. Then ask how busy two servers may be if one must be able to leave. Less than 50 % each.
   ar: اسأل من ينشر ليلًا ولماذا. هدف هذه الجلسة نشر يمر بهدوء في منتصف النهار. ثم اسأل ما أقصى انشغال لخادمين إذا وجب أن يستطيع أحدهما الخروج. أقل من 50 % لكل منهما.

@@ -29,6 +29,16 @@ text:
 mistake:
   en: Running `pm2 stop`, `git pull` and `npm install` in the live folder. Requests in flight are cut, the server is away for the whole installation, and no previous release is left to return to.
   ar: تنفيذ `pm2 stop` ثم `git pull` ثم `npm install` في المجلد العامل. فتنقطع الطلبات الجارية، ويغيب الخادم طوال التثبيت، ولا يبقى إصدار سابق ترجع إليه.
+slides:
+  - picture: loop
+    say:
+      en: Repeat one loop for each server. Do everything slow, or likely to fail, before the first one leaves the service.
+      ar: كرّر الحلقة نفسها لكل خادم. وأنجز كل ما هو بطيء أو معرّض للفشل قبل إخراج أول خادم.
+  - example: deploy-script
+    title: { en: The loop as a script, ar: الحلقة في سكربت }
+    say:
+      en: 'Find the three safeguards: a new folder, a check of the version, and `set -e`.'
+      ar: 'ابحث عن الاحتياطات الثلاثة: مجلد جديد، وفحص للإصدار، و`set -e`.'
 notes:
   en: Open the plan of the deployment runbook with version 1.1.0, without running it, and let the class match its steps to the script. Ask what state the script leaves if the second server fails. One runs the new version, one is drained, and two run the old version.
   ar: افتح خطة runbook النشر بالإصدار 1.1.0 دون تنفيذها، ودع المتدربين يطابقون خطواتها مع السكربت. اسأل في أي حال يترك السكربت الخوادم إذا فشل الثاني. واحد على الإصدار الجديد، وواحد خارج الخدمة، واثنان على القديم.

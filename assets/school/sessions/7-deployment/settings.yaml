@@ -29,6 +29,16 @@ text:
 mistake:
   en: Changing a setting on the primaries only. Everything works until a failover promotes a replica that still has the old value.
   ar: تغيير الإعداد في عقد primary وحدها. فيعمل كل شيء إلى أن يرقّي failover عقدة replica ما زالت على القيمة القديمة.
+slides:
+  - picture: two-places
+    say:
+      en: '`CONFIG SET` changes the running server, and `CONFIG REWRITE` writes the file. Settings are not replicated, so change every node.'
+      ar: يغيّر `CONFIG SET` الخادم العامل، ويكتب `CONFIG REWRITE` الملف. والإعدادات لا تُنسخ بين العقد، فغيّرها على كل عقدة.
+  - example: rewrite
+    title: { en: The file still has the old value, ar: القيمة القديمة باقية في الملف }
+    say:
+      en: Without the rewrite, the old limit returns at the next restart, perhaps months later.
+      ar: من دون كتابة الملف يعود الحد القديم عند إعادة التشغيل التالية، ولو بعد شهور.
 notes:
   en: Ask who has seen a fix disappear after a restart. Mention that where a tool generates the file, as in Kubernetes, the change belongs in that tool's source. Then start the exercise.
   ar: اسأل من رأى إصلاحًا يختفي بعد إعادة تشغيل. واذكر أن الملف إذا كانت تولّده أداة، كما في Kubernetes، فمكان التغيير هو مصدر تلك الأداة. ثم ابدأ التمرين.

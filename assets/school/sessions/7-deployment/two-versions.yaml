@@ -37,6 +37,16 @@ text:
 mistake:
   en: Testing only the new version on migrated data. Test the old version on it too, because that is what runs during the deployment and after a rollback.
   ar: اختبار الإصدار الجديد وحده على البيانات المرحَّلة. اختبر القديم عليها أيضًا، فهو الذي يعمل أثناء النشر وبعد التراجع.
+slides:
+  - example: rename-field
+    say:
+      en: The old and the new version share one database. If the new one renames a field, what does the old one read?
+      ar: يتشارك الإصداران القديم والجديد قاعدة بيانات واحدة. فإذا غيّر الجديد اسم حقل، ماذا يقرأ القديم؟
+  - picture: expand-contract
+    title: { en: Expand and contract, ar: التوسيع ثم التقليص }
+    say:
+      en: 'It takes three releases: write both fields, then read the new one, then remove the old one.'
+      ar: 'تحتاج إلى ثلاثة إصدارات: اكتب الحقلين، ثم اقرأ الجديد، ثم احذف القديم.'
 notes:
   en: Ask why the values are copied only after release 1 is on every server. A server that does not yet write both fields would change the old one and leave the copy outdated.
   ar: اسأل لماذا لا تُنسخ القيم إلا بعد وصول الإصدار الأول إلى كل الخوادم. لأن الخادم الذي لا يكتب الحقلين بعدُ سيغيّر القديم ويترك النسخة متقادمة.

@@ -33,6 +33,16 @@ text:
 mistake:
   en: Debugging the new version while it serves visitors. Roll back first, and then study the fault without time pressure.
   ar: البحث عن خطأ الإصدار الجديد وهو يخدم الزوار. تراجع أولًا، ثم ادرس العطل دون ضغط الوقت.
+slides:
+  - example: canary
+    say:
+      en: Only real traffic reveals some faults. A **canary** tries the new version on a small share of the requests.
+      ar: بعض الأعطال لا تكشفه إلا الطلبات الحقيقية. يجرّب خادم **canary** الإصدار الجديد على حصة صغيرة منها.
+  - picture: diluted
+    title: { en: Watch the canary's own metrics, ar: راقب مقاييس خادم canary نفسه }
+    say:
+      en: Decide beforehand at which figure you stop. A **rollback** restores the code, but not the data.
+      ar: قرّر مسبقًا عند أي رقم تتوقف. و**التراجع** يعيد الكود، ولا يعيد البيانات.
 notes:
   en: If there is time after the exercise, deploy version 2.0.0, which is broken, and let the class watch Marsad roll back the first server. Ask how many visitors saw it. None, because it never passed the health check.
   ar: إن بقي وقت بعد التمرين فانشر الإصدار 2.0.0 المعطوب، ودع المتدربين يشاهدون مرصد يتراجع في الخادم الأول. اسأل كم زائرًا رآه. لا أحد، لأنه لم يجتز فحص السلامة.

@@ -37,6 +37,21 @@ text:
 mistake:
   en: Ending a scan at the first empty step. The script then reports that no keys match, although it has seen only a few of them.
   ar: إنهاء المسح عند أول خطوة فارغة. فيبلّغ السكربت أن لا مفاتيح مطابقة، وهو لم يرَ إلا قليلًا منها.
+slides:
+  - picture: queue
+    say:
+      en: A node runs one command at a time. While a long one runs, every other client waits, and more cores do not help.
+      ar: تنفّذ العقدة أمرًا واحدًا في كل مرة. وأثناء الأمر الطويل ينتظر كل العملاء، ولا تنفع زيادة الأنوية.
+  - example: blocked-ping
+    title: { en: The slow log names the culprit, ar: سجل الأوامر البطيئة يكشف السبب }
+    say:
+      en: It counts execution, and not waiting. So the script is in it, and the delayed `PING` is not.
+      ar: يحسب السجل زمن التنفيذ لا الانتظار. فيظهر فيه السكربت، ولا يظهر أمر `PING` المتأخر.
+  - example: scan-step
+    title: { en: SCAN instead of KEYS, ar: استخدم SCAN بدل KEYS }
+    say:
+      en: '`SCAN` works in small steps. A step may return no keys: go on until the **cursor** is 0 again.'
+      ar: يعمل `SCAN` بخطوات صغيرة. وقد لا تعيد الخطوة أي مفتاح، فتابع حتى يعود **المؤشر** إلى 0.
 notes:
   en: After the first example, open the Slow log tab of the Redis screen and find the script there. Ask what stalls that recur exactly once a minute suggest. A scheduled job, and the entry names its client.
   ar: بعد المثال الأول افتح تبويب «الأوامر البطيئة» في شاشة Redis وابحث فيه عن السكربت. اسأل علامَ يدل توقف يتكرر كل دقيقة بالضبط. على مهمة دورية، والسجل يذكر عميلها.

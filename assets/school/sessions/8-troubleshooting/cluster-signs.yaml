@@ -33,6 +33,16 @@ text:
 mistake:
   en: Closing an open slot with `CLUSTER SETSLOT` and `STABLE`. That only removes the marks, and the keys that had already moved become unreachable.
   ar: إغلاق slot مفتوح بالأمر `CLUSTER SETSLOT` مع `STABLE`. فهذا يمحو العلامات فقط، ويتعذر بعده الوصول إلى المفاتيح التي سبق نقلها.
+slides:
+  - picture: suspicion
+    say:
+      en: "`fail?` is one node's suspicion. `fail` is the verdict of a majority of the primaries, and only that starts a failover."
+      ar: العلامة `fail?` شكّ عقدة واحدة. أما `fail` فحكم أغلبية عقد primary، وهو وحده يبدأ الـ failover.
+  - example: cluster-check
+    title: { en: Compare the views of all nodes, ar: قارن رؤى كل العقد }
+    say:
+      en: Do they agree, is a slot left open, and has every slot an owner? **Repair slots** finishes an interrupted move.
+      ar: هل تتفق العقد؟ هل بقي slot مفتوحًا؟ هل لكل slot مالك؟ ويعالج **إصلاح الـ slots** النقل المنقطع.
 notes:
   en: In the Class lab tab, cause a stuck slot migration and run the example again. Let the class find the open slot in the output, and then undo the fault.
   ar: أحدِث من تبويب «مختبر الصف» عطل نقل slot عالق، وشغّل المثال ثانية. دع المتدربين يجدون الـ slot المفتوح في الرد، ثم تراجع عن العطل.

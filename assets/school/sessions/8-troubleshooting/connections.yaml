@@ -29,6 +29,16 @@ text:
 mistake:
   en: Raising the limit and calling the problem solved. A higher limit or a restart only buys time, because a leak reaches any limit.
   ar: رفع الحد واعتبار المشكلة محلولة. رفع الحد وإعادة التشغيل يكسبان وقتًا فقط، فالتسرّب يبلغ أي حد.
+slides:
+  - picture: growth
+    say:
+      en: A program needs one client for its whole life. Creating one for each request, and never closing it, is a **connection leak**.
+      ar: يكفي البرنامج عميل واحد طوال عمله. وإنشاء عميل لكل طلب دون إغلاقه هو **تسرّب الاتصالات**.
+  - example: leaking-client
+    title: { en: Give every client a name, ar: أعطِ كل عميل اسمًا }
+    say:
+      en: Group `CLIENT LIST` by name. The one that stands out is the program to fix.
+      ar: اجمع أسطر `CLIENT LIST` بحسب الاسم. والاسم البارز هو البرنامج الذي يحتاج إلى إصلاح.
 notes:
   en: Ask who gets the error when Redis reaches its limit. Whoever connects next, which is often an innocent server that has just restarted, and not the program that leaks.
   ar: اسأل من يتلقى الخطأ حين يبلغ Redis حدّه. أول من يتصل بعد ذلك، وكثيرًا ما يكون خادمًا بريئًا أُعيد تشغيله للتو، لا البرنامج المسرِّب.

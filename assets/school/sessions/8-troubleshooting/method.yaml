@@ -45,6 +45,27 @@ text:
 mistake:
   en: Beginning with a restart. It erases the slow log and the counters that would have shown the cause, and it can empty the cache as well.
   ar: البدء بإعادة التشغيل. فهي تمحو سجل الأوامر البطيئة والعدّادات التي كانت ستكشف السبب، وقد تفرغ الـ cache أيضًا.
+slides:
+  - boxes:
+      rows:
+        - a: { en: 1. State the symptom, ar: 1. حدّد العَرَض }
+          b: { en: 2. Ask what changed, ar: 2. اسأل ماذا تغيّر }
+          c: { en: 3. Follow the request, ar: 3. تتبّع الطلب }
+        - d: { en: 4. Test one cause, ar: 4. اختبر سببًا واحدًا }
+          e: { say: { en: '5. Change one thing, and measure', ar: 5. غيّر شيئًا واحدًا وقِس }, tone: good }
+    say:
+      en: Under pressure, people try whatever helped last time. A method is faster, because each step rules something out.
+      ar: تحت الضغط يجرّب الناس ما نفع آخر مرة. والمنهج أسرع، لأن كل خطوة تستبعد احتمالًا.
+  - picture: suspects
+    title: { en: Four usual suspects, ar: أربعة أسباب معتادة }
+    say:
+      en: Check the hit rate first. A cache that stops working makes a healthy database look guilty.
+      ar: افحص نسبة hit rate أولًا. فتعطّل الـ cache يجعل قاعدة البيانات السليمة تبدو هي السبب.
+  - example: layers
+    title: { en: 'Where is the time lost?', ar: أين يضيع الوقت؟ }
+    say:
+      en: Time each layer while the lab is healthy, and note the values. Later, compare with them.
+      ar: قِس زمن كل طبقة والمختبر سليم، وسجّل القيم. ثم قارن بها لاحقًا.
 notes:
   en: Ask the class to turn "the shop is slow" into an exact symptom. A good one is "since 10:40 the p95 of the order history is 900 ms instead of 30, and other pages are normal". Ask what that already rules out. nginx and the visitors' network.
   ar: اطلب من المتدربين تحويل عبارة «المتجر بطيء» إلى عَرَض دقيق، مثل «منذ العاشرة وأربعين دقيقة صار p95 لصفحة الطلبات السابقة 900 ms بدل 30، وبقية الصفحات طبيعية». اسأل ماذا يستبعد هذا الوصف وحده. يستبعد nginx وشبكة الزوار.

@@ -33,6 +33,16 @@ text:
 mistake:
   en: Indexing every field just in case. Each index takes memory and must be updated by writes, so build those that real queries need.
   ar: فهرسة كل الحقول احتياطًا. فكل فهرس يستهلك ذاكرة ويجب تحديثه مع الكتابة، فلا تبنِ إلا ما تحتاج إليه استعلامات حقيقية.
+slides:
+  - picture: examined
+    say:
+      en: 'Either there are more queries, or each costs more. Without an **index**, a query reads the whole collection: a `COLLSCAN`.'
+      ar: إما أن الاستعلامات زادت، وإما أن كلفتها زادت. ومن دون **فهرس** يقرأ الاستعلام الـ collection كلها، وهذا هو `COLLSCAN`.
+  - example: explain
+    title: { en: Compare examined with returned, ar: قارن المفحوص بالمُعاد }
+    say:
+      en: This ratio reveals a missing index even on a small database, where the time still looks harmless.
+      ar: تكشف هذه النسبة غياب الفهرس حتى في قاعدة صغيرة يبدو الزمن فيها مقبولًا.
 notes:
   en: Let the class guess how many documents the second query examines. Then ask what happens to each query when the shop has ten times as many customers. The first costs about the same, and the second ten times as much.
   ar: دع المتدربين يخمّنون كم مستندًا يفحص الاستعلام الثاني. ثم اسأل ماذا يحدث لكل استعلام إذا صار الزبائن عشرة أضعاف. تبقى كلفة الأول كما هي تقريبًا، وتصير كلفة الثاني عشرة أضعاف.

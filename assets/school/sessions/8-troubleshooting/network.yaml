@@ -29,6 +29,16 @@ text:
 mistake:
   en: Measuring from your own laptop. Its path to the server is not the application's path, so measure from the machine that has the problem.
   ar: القياس من حاسوبك الشخصي. فطريقه إلى الخادم غير طريق التطبيق، فقِس من الجهاز الذي فيه المشكلة.
+slides:
+  - example: both-sides
+    say:
+      en: If the client waits long and the slow log is empty, the time goes into the network, or into the client itself.
+      ar: إذا طال انتظار العميل وسجل الأوامر البطيئة فارغ، فالوقت يضيع في الشبكة أو في العميل نفسه.
+  - picture: round-trips
+    title: { en: Delay counts for each round trip, ar: التأخير يتكرر مع كل رحلة }
+    say:
+      en: With 20 ms of delay, five reads in a row take 100 ms. In one pipeline, they take about 20 ms.
+      ar: مع تأخير 20 ms تستغرق خمس قراءات متتابعة 100 ms. وفي pipeline واحد تستغرق نحو 20 ms.
 notes:
   en: In the Class lab tab, slow down the network of redis-1 and run the example again. Ask beforehand which line will change. Only the client's. Undo the fault afterwards.
   ar: أبطئ شبكة العقدة الأولى من تبويب «مختبر الصف» وشغّل المثال ثانية. واسأل قبل ذلك أي سطر سيتغير. سطر العميل وحده. ثم تراجع عن العطل.

@@ -33,6 +33,16 @@ text:
 mistake:
   en: Deleting `nodes.conf`, or running `CLUSTER RESET`, to start afresh. That discards the record of who owns each slot, and creating a new cluster requires empty nodes. A problem of addresses becomes a loss of data.
   ar: حذف `nodes.conf` أو تنفيذ `CLUSTER RESET` للبدء من جديد. فبذلك يضيع سجل مالكي الـ slots، وإنشاء cluster جديد يشترط عقدًا فارغة. فتتحول مشكلة عناوين إلى فقدان بيانات.
+slides:
+  - example: nodes-conf
+    say:
+      en: Each node saves the addresses of the others. If all move at once, each calls only addresses at which nobody listens.
+      ar: تحفظ كل عقدة عناوين الأخريات. فإذا انتقلت كلها معًا اتصلت كل واحدة بعناوين لا يرد عليها أحد.
+  - picture: meet
+    title: { en: Introduce them again, ar: عرّفها ببعضها من جديد }
+    say:
+      en: Send `CLUSTER MEET` with each new address. Nodes know each other by **node ID**, so no slot or key moves.
+      ar: أرسل `CLUSTER MEET` مع كل عنوان جديد. تتعارف العقد **بمعرّفاتها**، فلا ينتقل slot ولا مفتاح.
 notes:
   en: Point out the line marked myself, and the bus port after the @ sign. Ask why the flag stays at PFAIL and never becomes FAIL. A verdict needs a majority, and no node can reach any other.
   ar: أشر إلى السطر الذي فيه myself، وإلى منفذ الـ bus بعد العلامة @. اسأل لماذا تبقى العلامة PFAIL ولا تصير FAIL. لأن الحكم يحتاج إلى أغلبية، ولا تصل أي عقدة إلى غيرها.

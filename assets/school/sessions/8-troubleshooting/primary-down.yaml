@@ -41,6 +41,21 @@ text:
 mistake:
   en: Stopping work when the errors stop. Until step 5, the shard has no second copy, and the next failure there is an outage.
   ar: التوقف عن العمل حين تتوقف الأخطاء. فقبل الخطوة الخامسة ليس للـ shard نسخة ثانية، والعطل التالي فيه يعني انقطاع الخدمة.
+slides:
+  - picture: exposed
+    say:
+      en: The cluster repairs the service by itself. You confirm that, find the cause, and restore the redundancy.
+      ar: يعيد الـ cluster الخدمة بنفسه. وعليك أن تتأكد من ذلك، وتجد السبب، وتعيد النسخة الرديفة.
+  - lab: shards
+    title: { en: Follow it in the lab, ar: تابعه في المختبر }
+    say:
+      en: Kill a primary. Has its replica taken over, and are all slots served? Start the node, and wait until it has caught up.
+      ar: أنهِ عقدة primary. هل تولّت عقدة replica دورها؟ وهل كل الـ slots مخدومة؟ شغّل العقدة وانتظر حتى تلحق.
+  - example: frozen-or-dead
+    title: { en: 'Frozen, or dead?', ar: متجمدة أم متوقفة؟ }
+    say:
+      en: A dead process refuses connections at once. A frozen one says nothing, so its clients wait for their timeouts.
+      ar: العملية المتوقفة ترفض الاتصال فورًا. أما المتجمدة فتصمت، فينتظر عملاؤها حتى تنتهي مهلهم.
 notes:
   en: Ask why you read the log before starting the node. If it died of a full disk or too little memory, it will die again, perhaps in the middle of a resync. In the exercise the cause differs by seed, so a neighbour's answer may be wrong.
   ar: اسأل لماذا نقرأ السجل قبل تشغيل العقدة. لأنها إن توقفت لامتلاء القرص أو نقص الذاكرة فستتوقف ثانية، وربما في منتصف المزامنة. والسبب في التمرين يختلف باختلاف البذرة، فقد لا يصلح لك حلّ جارك.

@@ -43,6 +43,26 @@ text:
 mistake:
   en: Adding nodes to cure a hot key. Resharding can move the key, but cannot divide it, so another node becomes the busy one.
   ar: إضافة عقد لعلاج مفتاح ساخن. فنقل الـ slots قد ينقل المفتاح لكنه لا يقسمه، فتصير عقدة أخرى هي المشغولة.
+slides:
+  - boxes:
+      rows:
+        - a: { en: "Evictions rise\nmemory is full", ar: "يزيد eviction\nالذاكرة ممتلئة" }
+          b: { en: "One busy node\na hot key", ar: "عقدة واحدة مشغولة\nمفتاح ساخن" }
+        - c: { en: "All clients stall\na slow command", ar: "يتعطل كل العملاء\nأمر بطيء" }
+          d: { en: "Connections refused\na leak", ar: "تُرفض الاتصالات\nتسرّب" }
+    say:
+      en: Redis normally responds in under a millisecond, so each fault leaves its own pattern.
+      ar: يرد Redis عادة في أقل من جزء من ألف من الثانية، فلكل عطل أثر يميّزه.
+  - example: hot-key
+    title: { en: 'Many keys, or one', ar: مفاتيح كثيرة أو مفتاح واحد }
+    say:
+      en: We read 300 different keys, and then one key 300 times. Which primaries do the work?
+      ar: نقرأ 300 مفتاح مختلف، ثم مفتاحًا واحدًا 300 مرة. أي عقد primary تنجز العمل؟
+  - picture: one-node
+    title: { en: Cure a hot key in L1, ar: علاج المفتاح الساخن في L1 }
+    say:
+      en: Keep a copy in the memory of each application server, even if only for a second.
+      ar: احفظ نسخة في ذاكرة كل خادم تطبيق، ولو لثانية واحدة.
 notes:
   en: Cover the second column, read out each symptom, and let the class name the suspect. Ask how many reads of the hot key reach Redis if four servers each keep it for one second. Four a second, whatever the traffic.
   ar: غطِّ العمود الثاني، واقرأ كل عَرَض، ودع المتدربين يسمّون السبب. اسأل كم قراءة للمفتاح الساخن تصل إلى Redis إذا حفظه كل من الخوادم الأربعة ثانية واحدة. أربع في الثانية مهما بلغت الحركة.

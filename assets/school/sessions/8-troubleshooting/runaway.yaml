@@ -29,6 +29,16 @@ text:
 mistake:
   en: Killing whatever has run longest. Replication keeps long operations open on purpose, and a killed update leaves the documents that it has already changed. Read the command and its client first.
   ar: إنهاء أطول العمليات أيًا كانت. فالـ replication يبقي عمليات طويلة مفتوحة عمدًا، والتحديث الذي تنهيه يترك ما غيّره من مستندات على حاله. اقرأ الأمر واعرف عميله أولًا.
+slides:
+  - picture: find-and-kill
+    say:
+      en: A slow query is logged only when it finishes. Find a running one with `db.currentOp()`, and end it with `db.killOp()`.
+      ar: لا يُسجَّل الاستعلام البطيء إلا حين ينتهي. ابحث عن الجاري بالأمر `db.currentOp()`، وأنهِه بالأمر `db.killOp()`.
+  - example: kill-report
+    title: { en: 'Kill it, then set a limit', ar: أنهِها ثم ضع حدًّا }
+    say:
+      en: The client may simply try again. The lasting protection is `maxTimeMS`.
+      ar: قد يعيد العميل المحاولة. والحماية الدائمة هي `maxTimeMS`.
 notes:
   en: Ask why not restart the primary instead. That would also end the report, but it causes an election and interrupts every other client.
   ar: اسأل لماذا لا نعيد تشغيل الـ primary بدل ذلك. سينهي هذا التقرير أيضًا، لكنه يسبب انتخابًا ويقطع عمل كل العملاء الآخرين.

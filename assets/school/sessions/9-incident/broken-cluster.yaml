@@ -41,6 +41,29 @@ text:
 mistake:
   en: Using `TAKEOVER` because you cannot reach the old primaries. They may still be serving clients on the other side of a partition, so first make sure that they are really stopped.
   ar: استخدام `TAKEOVER` لأنك لا تصل إلى عقد primary القديمة. فربما كانت تخدم عملاء في الجانب الآخر من الانقسام، فتأكد أولًا أنها متوقفة فعلًا.
+slides:
+  - picture: partition
+    say:
+      en: In a **network partition**, the larger side promotes a replica while the old primary still accepts writes. Nothing is merged afterwards.
+      ar: عند **انقسام الشبكة** يرقّي الجانب الأكبر عقدة replica، وعقدة primary القديمة ما زالت تقبل الكتابة. ولا يُدمج شيء بعدها.
+  - example: failure-settings
+    title: { en: Three settings decide, ar: ثلاثة إعدادات تحسم الأمر }
+    say:
+      en: They say how long an isolated primary accepts writes, and whether one lost shard stops the others.
+      ar: تحدد إلى متى تقبل العقدة المعزولة الكتابة، وهل يوقف فقدان shard واحد البقية.
+  - boxes:
+      rows:
+        - a: { say: CLUSTER FAILOVER, tone: good }
+          b: { say: FORCE, tone: warn }
+          c: { say: TAKEOVER, tone: bad }
+        - d: { say: { en: loses nothing, ar: لا يضيع شيء }, tone: good }
+          e: { say: { en: may lose the last writes, ar: قد تضيع آخر الكتابات }, tone: warn }
+          f: { say: { en: may leave two primaries, ar: قد تبقى عقدتا primary }, tone: bad }
+      arrows: [{ from: a, to: d }, { from: b, to: e }, { from: c, to: f }]
+    title: { en: Use the mildest command, ar: استخدم أخفّ الأوامر }
+    say:
+      en: '`FORCE` does without the old primary. `TAKEOVER` also does without the vote.'
+      ar: يستغني `FORCE` عن عقدة primary القديمة. ويستغني `TAKEOVER` عن التصويت أيضًا.
 notes:
   en: Ask which command works when two of three primaries are gone for good and their replicas are alive. Only TAKEOVER, because one primary is no majority. Then ask what helps when a primary and its replica are both down. No failover does; start one of them.
   ar: اسأل أي أمر ينجح إذا فُقدت عقدتا primary من ثلاث نهائيًا وبقيت عقد replica التابعة لهما. TAKEOVER وحده، لأن عقدة واحدة ليست أغلبية. ثم اسأل ما الحل إذا توقفت عقدة primary وتابعتها معًا. لا ينفع أي failover، بل شغّل إحداهما.

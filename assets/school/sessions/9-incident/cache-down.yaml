@@ -29,6 +29,16 @@ text:
 mistake:
   en: Calling the cache optional because the code has a fallback. It is optional only if the database can carry the full load, and only a test shows that.
   ar: اعتبار الـ cache اختياريًا لأن في الكود بديلًا عنه. فهو لا يكون اختياريًا إلا إذا احتملت قاعدة البيانات الحمل كاملًا، ولا يثبت ذلك إلا اختبار.
+slides:
+  - picture: tenfold
+    say:
+      en: The better the cache, the harder the fall. If the database would not survive, prepare **load shedding**.
+      ar: كلما كان الـ cache أفضل كان غيابه أقسى. فإن كانت قاعدة البيانات لا تحتمله فجهّز **تخفيف الحمل**.
+  - example: offline-queue
+    title: { en: Fail fast without the cache, ar: افشل سريعًا عند غياب الـ cache }
+    say:
+      en: An **offline queue** keeps the visitor waiting. Turn it off, and set a short `commandTimeout`.
+      ar: '**طابور الانتظار** يُبقي الزائر منتظرًا. عطّله، واضبط `commandTimeout` على مدة قصيرة.'
 notes:
   en: Ask what is demanded of a database that is half busy at a hit rate of 95 % when the cache fails. Twenty times a half, so ten times its capacity.
   ar: اسأل ماذا يُطلب من قاعدة بيانات مشغولة بنصف طاقتها عند نسبة hit rate قدرها 95 % إذا تعطل الـ cache. عشرون ضعف النصف، أي عشرة أضعاف طاقتها.

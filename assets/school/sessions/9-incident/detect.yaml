@@ -47,6 +47,26 @@ text:
 mistake:
   en: Trying a quick fix before declaring. Half an hour later the fix has not worked, nobody else knows, and nothing has been written down.
   ar: تجربة إصلاح سريع قبل الإعلان. فتمر نصف ساعة والإصلاح لم ينجح، ولا أحد غيرك يعلم، ولم يُدوَّن شيء.
+slides:
+  - picture: phases
+    say:
+      en: An **incident** is a fault that harms users and cannot wait. Each goes through the same five phases.
+      ar: '**الحادثة** عطل يضر المستخدمين ولا يحتمل الانتظار. وتمر كل حادثة بالمراحل الخمس نفسها.'
+  - example: triage
+    title: { en: 'Is it real, and how far does it reach?', ar: هل العطل حقيقي؟ وما مداه؟ }
+    say:
+      en: Try what a visitor would, and check each layer once. The lines that fail mark the extent.
+      ar: جرّب ما يفعله الزائر، وافحص كل طبقة مرة. والأسطر التي تفشل تحدد المدى.
+  - boxes:
+      rows:
+        - a: { say: { en: "SEV1\nan outage, or data at risk", ar: "SEV1\nانقطاع كامل أو خطر على البيانات" }, tone: bad }
+          b: { say: { en: "SEV2\na major feature is down", ar: "SEV2\nتعطّل ميزة رئيسية" }, tone: warn }
+        - c: { en: "SEV3\ndegraded for some users", ar: "SEV3\nتراجع الخدمة عند البعض" }
+          d: { say: { en: "SEV4\nno impact yet", ar: "SEV4\nلا أثر بعد" }, tone: muted }
+    title: { en: Impact decides the severity, ar: الأثر يحدد درجة الخطورة }
+    say:
+      en: Count the users who are harmed, and not the broken servers. If unsure, choose the higher severity.
+      ar: عُدّ المستخدمين المتضررين، لا الخوادم المعطلة. وإذا ترددت فاختر الدرجة الأعلى.
 notes:
   en: Let the class rate three cases. One of four application servers is down and nobody notices (SEV4). Orders fail for everybody (SEV1). The shop works, but a script is deleting customers (SEV1, because data is at risk).
   ar: دع المتدربين يقدّرون ثلاث حالات. توقف خادم تطبيق من أربعة ولم يلاحظ أحد (SEV4). الشراء يفشل عند الجميع (SEV1). المتجر يعمل لكن سكربتًا يحذف الزبائن (SEV1، لأن البيانات في خطر).

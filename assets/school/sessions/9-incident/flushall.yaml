@@ -45,6 +45,16 @@ text:
 mistake:
   en: Restoring the newest full backup and stopping there. The keys look familiar, but everything that was written between that backup and the flush is still missing.
   ar: استعادة أحدث نسخة كاملة والاكتفاء بها. فتبدو المفاتيح مألوفة، وكل ما كُتب بين تلك النسخة والمسح ما زال مفقودًا.
+slides:
+  - picture: replay
+    say:
+      en: Replicas repeat the flush, so a failover cannot help. A **point-in-time restore** loads a backup, and replays the later writes.
+      ar: تكرر عقد replica المسح، فلا ينفع الـ failover. أما **الاستعادة إلى لحظة محددة** فتحمّل نسخة وتعيد ما كُتب بعدها.
+  - example: replay-writes
+    title: { en: Replay everything but the mistake, ar: أعد كل شيء إلا الخطأ }
+    say:
+      en: In production, **continuous backup** keeps these writes. It must be on before the accident.
+      ar: في الإنتاج يحفظ **النسخ المستمر** هذه الكتابات. ويجب أن يكون مفعّلًا قبل الحادثة.
 notes:
   en: Ask first whether six nodes protect against this. They do not, because replication copies mistakes too. Then ask what a restore to a moment after the flush would give. The flush would be replayed as well, and the old keys would stay lost.
   ar: اسأل أولًا هل تحمي ست عقد من هذا الخطأ. لا تحمي، لأن الـ replication ينسخ الأخطاء أيضًا. ثم اسأل ماذا تعطي استعادة إلى لحظة بعد المسح. سيُعاد تطبيق المسح أيضًا، وتبقى المفاتيح القديمة مفقودة.

@@ -37,6 +37,16 @@ text:
 mistake:
   en: Verifying only what you repaired. A server that failed while you were busy elsewhere then becomes the start of the next incident.
   ar: التحقق مما أصلحته فقط. فالخادم الذي تعطل وأنت مشغول بغيره يصير بداية الحادثة التالية.
+slides:
+  - picture: three-endings
+    say:
+      en: The first successful request is not the end. Check the **service**, the **redundancy** and the **data**.
+      ar: أول طلب ناجح ليس النهاية. افحص **الخدمة** و**النسخ الرديفة** و**البيانات**.
+  - example: whole-again
+    title: { en: Check the whole platform, ar: افحص المنصة كلها }
+    say:
+      en: A second fault may hide behind the first. Afterwards, undo what was meant only for the emergency.
+      ar: قد يختبئ عطل ثانٍ خلف الأول. وبعد الفحص ألغِ ما كان للطوارئ فقط.
 notes:
   en: Ask what one more failure would do just after two of three MongoDB members are up again. It would cause the same outage. During the exercise, play a manager who asks for news every five minutes.
   ar: اسأل ماذا يفعل عطل آخر يقع بعد عودة عضوين من ثلاثة في MongoDB مباشرة. يسبب الانقطاع نفسه. وأثناء التمرين مثّل دور مدير يسأل عن الأخبار كل خمس دقائق.

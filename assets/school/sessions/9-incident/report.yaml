@@ -33,6 +33,16 @@ text:
 mistake:
   en: Listing twenty action items and completing none. Choose the few that matter most, and review them until they are done.
   ar: كتابة عشرين إجراءً دون إنجاز أي منها. اختر القليل الأهم، وتابعه حتى يكتمل.
+slides:
+  - picture: whys
+    say:
+      en: A **post-mortem** is **blameless**. Keep asking why, until you reach the **root cause** in the system.
+      ar: '**تقرير ما بعد الحادثة** لا يلوم أحدًا. كرّر السؤال «لماذا» حتى تصل إلى **السبب الجذري** في النظام.'
+  - example: deny-flush
+    title: { en: An action that you can verify, ar: إجراء يمكن التحقق منه }
+    say:
+      en: '"Be more careful" is no **action item**. A user that cannot run `FLUSHALL` is one.'
+      ar: «كن أكثر حذرًا» ليس **إجراءً**. أما إنشاء مستخدم لا يستطيع تنفيذ `FLUSHALL` فإجراء.
 notes:
   en: After the exercises, let each team read its report to another, whose members ask why until an action item comes out. Mention that the ACL helps only if the default user is disabled or has a password that scripts do not know. Then point to the exam.
   ar: بعد التمارين دع كل فريق يقرأ تقريره على فريق آخر يسأل «لماذا؟» حتى يخرج بإجراء. واذكر أن الـ ACL لا تنفع إلا إذا عُطّل المستخدم الافتراضي أو كانت له كلمة مرور لا تعرفها السكربتات. ثم وجّههم إلى الامتحان.

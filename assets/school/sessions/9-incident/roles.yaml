@@ -31,6 +31,11 @@ text:
 mistake:
   en: The commander thinks of a fix and starts typing. From that moment nobody leads. Hand the idea to a responder, or hand over the command first.
   ar: أن يخطر للقائد حل فيبدأ بكتابة الأوامر، فيبقى الفريق من تلك اللحظة بلا قائد. أعطِ الفكرة لمنفّذ، أو سلّم القيادة أولًا.
+slides:
+  - picture: one-change
+    say:
+      en: The **commander** decides, the **responder** repairs, the **communicator** informs, and the **scribe** writes the timeline.
+      ar: '**القائد** يقرر، و**المنفّذ** يصلح، و**مسؤول التواصل** يبلّغ، و**المدوّن** يكتب التسلسل الزمني.'
 notes:
   en: Form teams of three or four now, and let each team act out the exchange in the picture once. Ask whether the best engineer should command. Usually not, because that person is needed as a responder.
   ar: كوّن الآن فرقًا من ثلاثة أو أربعة، ودع كل فريق يمثّل الحوار الذي في الرسم مرة. اسأل هل ينبغي أن يقود أمهر المهندسين. في الغالب لا، لأن الحاجة إليه منفّذًا أكبر.

@@ -33,6 +33,16 @@ text:
 mistake:
   en: Forcing a new configuration on the surviving member when the others only need to be started. If the survivor lacks the latest writes, even acknowledged orders are lost.
   ar: فرض إعدادات جديدة على العضو الباقي، والعضوان الآخران لا يحتاجان إلا إلى تشغيل. فإن كانت آخر الكتابات لم تصل إليه ضاعت حتى الطلبات المؤكَّدة.
+slides:
+  - picture: bottom-up
+    say:
+      en: You need not understand a fault to limit its harm. Prefer actions that you can undo, and work upwards from the data.
+      ar: لا يلزم أن تفهم العطل لتحدّ من ضرره. فضّل ما يمكن التراجع عنه، وابدأ من البيانات صعودًا.
+  - example: majority
+    title: { en: 'What comes first?', ar: بماذا تبدأ؟ }
+    say:
+      en: Suppose that a Redis shard and two MongoDB members are down. Orders need a primary, so start one member first.
+      ar: افترض توقف shard في Redis وعضوين في MongoDB. تحتاج طلبات الشراء إلى عضو primary، فشغّل أحد العضوين أولًا.
 notes:
   en: Open the runbook Complete system failure and walk through its order. Ask what restarting the application servers would achieve while MongoDB has no primary. Nothing, except that their L1 caches are lost too.
   ar: افتح runbook «توقف كامل للنظام» واستعرض ترتيبه. اسأل ماذا تحقق إعادة تشغيل خوادم التطبيق وMongoDB بلا primary. لا شيء، سوى أن تفقد ما في L1 أيضًا.

@@ -33,6 +33,20 @@ text:
 mistake:
   en: Promising when the service will be back, or naming a cause that is still a guess. Promise only the time of the next update.
   ar: الوعد بموعد لعودة الخدمة، أو ذكر سبب ما زال تخمينًا. لا تعِد إلا بموعد التحديث التالي.
+slides:
+  - picture: durations
+    say:
+      en: 'Write the **timeline** during the incident: what you saw, what you decided, and why.'
+      ar: 'اكتب **التسلسل الزمني** أثناء الحادثة: ماذا رأيت، وماذا قررت، ولماذا.'
+  - boxes:
+      rows:
+        - a: { say: { en: "What is affected\norders, since 14:02", ar: "ما تأثر\nطلبات الشراء، منذ 14:02" }, tone: bad }
+          b: { en: "What we do\nrestart the database servers", ar: "ما نفعله\nنعيد تشغيل خوادم البيانات" }
+          c: { say: { en: "Next update\nat 14:30", ar: "التحديث التالي\nفي 14:30" }, tone: good }
+    title: { en: A status update has three parts, ar: لتحديث الحالة ثلاثة أجزاء }
+    say:
+      en: Send the next update on time, even if nothing has changed.
+      ar: أرسل التحديث التالي في موعده، ولو لم يتغير شيء.
 notes:
   en: Give each team two minutes to write the update for 14:30, and have one read aloud. It should say that orders have worked since 14:20, that the team is still watching, and what customers should do about a failed order.
   ar: أعطِ كل فريق دقيقتين لكتابة التحديث التالي، واطلب قراءة واحد منها. ينبغي أن يذكر متى عاد الشراء، وأن الفريق ما زال يراقب، وماذا يفعل الزبون الذي فشل طلبه.

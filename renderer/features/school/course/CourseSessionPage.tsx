@@ -108,7 +108,7 @@ export function CourseSessionPage({ session: shown, stage, section, learning }: 
       {isPresenting && (
         <CourseSlideshow
           session={shown}
-          first={stage === 'text' ? Math.min(section, sections.length) : 0}
+          firstSection={stage === 'text' ? Math.min(section, sections.length) : 0}
           onClose={() => setPresenting(false)}
         />
       )}

@@ -24,6 +24,9 @@ export interface LessonExampleProps {
   readonly isPresented: boolean;
 }
 
+/** On a slide, which is wide and low, more lines than these stand in two columns. */
+const ONE_COLUMN_LINES = 13;
+
 export function LessonExample({ session, example, isPresented }: LessonExampleProps) {
   const t = useWords(en);
   const { id, shape, heading, code, commands, recorded, hasButton } = example;
@@ -48,6 +51,10 @@ export function LessonExample({ session, example, isPresented }: LessonExamplePr
     fillAddressPlaceholders(text, run?.addresses ?? { ...example.addresses, ...own });
   const answer = run?.answer ?? (isPresented && hasButton && (hasLab || !wasPressed) ? null : recorded);
   const isMerged = answer !== null && isReplTranscriptExample(example);
+  const lineCount = [isMerged ? null : code, commands, answer]
+    .filter((text) => text !== null)
+    .join('\n')
+    .split('\n').length;
   const standing = run ? (run.isExpected ? 'live' : 'differs') : hasButton ? 'recorded' : 'shown';
   return (
     <div className="stack border border-line rounded-small bg-raised" role="group" aria-label={t('example', { id })}>
@@ -63,24 +70,38 @@ export function LessonExample({ session, example, isPresented }: LessonExamplePr
           </Button>
         )}
       </div>
-      {!isMerged && <Lines text={fill(code)} />}
-      {commands !== null && (
-        <div className="border-t border-dashed border-line">
-          <Lines text={fill(commands)} />
-        </div>
-      )}
-      {answer !== null && (
-        <div
-          className={`rounded-b-small bg-background ${isMerged ? '' : 'border-t border-line'} ${isPending ? 'opacity-50' : ''}`}
-        >
-          <Lines text={answer} isTyped={(line) => isMerged && PROMPT.test(line)} />
-          <p className={`px-12 pb-6 text-[0.85em] ${standing === 'differs' ? 'text-attention' : 'text-muted'}`}>
-            {t(`example.${standing}`)}
-          </p>
-        </div>
-      )}
+      <div
+        dir="ltr"
+        className={
+          isPresented && lineCount > ONE_COLUMN_LINES
+            ? 'min-w-920 columns-2 gap-0 [column-rule:1px_solid_var(--line)]'
+            : undefined
+        }
+      >
+        {!isMerged && <Lines text={fill(code)} />}
+        {commands !== null && (
+          <div className="border-t border-dashed border-line break-inside-avoid">
+            <Lines text={fill(commands)} />
+          </div>
+        )}
+        {answer !== null && (
+          <div
+            className={`rounded-b-small bg-background ${isMerged ? '' : 'border-t border-line break-inside-avoid'} ${isPending ? 'opacity-50' : ''}`}
+          >
+            <Lines text={answer} isTyped={(line) => isMerged && PROMPT.test(line)} />
+            <p
+              dir="auto"
+              className={`px-12 pb-6 text-[0.85em] ${standing === 'differs' ? 'text-attention' : 'text-muted'}`}
+            >
+              {t(`example.${standing}`)}
+            </p>
+          </div>
+        )}
+      </div>
       {(error || (wasPressed && lab && !hasLab)) && (
-        <div className="stack gap-8 p-12 border-t border-line text-body">
+        <div
+          className={`border-t border-line text-body ${isPresented ? 'row flex-wrap gap-x-12 px-12 py-4' : 'stack gap-8 p-12'}`}
+        >
           {error && <ErrorNote error={error} />}
           {lab && !hasLab && <StartLabPrompt lab={lab} shape={shape} why={t('example.needsLab', { shape })} />}
         </div>
@@ -98,7 +119,7 @@ function Lines({ text, isTyped }: { readonly text: string; readonly isTyped?: (l
       {text.split('\n').map((line, index) => (
         <span
           key={index}
-          className={`block ps-[4ch] -indent-[4ch] ${isTyped?.(line) ? 'font-semibold text-information' : ''}`}
+          className={`block break-inside-avoid ps-[4ch] -indent-[4ch] ${isTyped?.(line) ? 'font-semibold text-information' : ''}`}
         >
           {`${line}\n`}
         </span>

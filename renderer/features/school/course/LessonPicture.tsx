@@ -1,12 +1,14 @@
 // A picture of a lesson, as the shared layout has placed it. It scales with the text around it.
 
-import type { LessonPictureSpec, LessonPictureTone } from '../../../../shared/model/school/lesson.ts';
+import type { LessonDrawing, LessonPictureSpec, LessonPictureTone } from '../../../../shared/model/school/lesson.ts';
 import {
   layOutLessonPicture,
+  layOutSlidePicture,
   PICTURE_FONT_SIZE,
   LESSON_PICTURE_WIDTH,
   type LessonPictureShape,
 } from '../../../../shared/model/school/picture-layout.ts';
+import type { Wording } from '../../../../shared/text.ts';
 import { Markdown } from '../../../components/Markdown.tsx';
 import { useUi } from '../../../stores/ui-store.ts';
 
@@ -34,11 +36,32 @@ export function LessonPicture({ picture }: { readonly picture: LessonPictureSpec
   );
 }
 
+/** As large as its frame allows. */
+export function SlidePicture({ picture }: { readonly picture: LessonDrawing & { readonly caption?: Wording } }) {
+  const language = useUi((state) => state.language);
+  const { height, marks } = layOutSlidePicture(picture, language);
+  return (
+    <figure className="stack items-center justify-center gap-[0.5em] h-full m-0">
+      <svg className="w-full min-h-0 overflow-visible" viewBox={`0 0 ${LESSON_PICTURE_WIDTH} ${height}`}>
+        {marks.map((mark, index) => (
+          <Drawn key={index} mark={mark} />
+        ))}
+      </svg>
+      {picture.caption && (
+        <figcaption className="text-[0.72em] text-center text-muted">
+          <Markdown>{picture.caption[language]}</Markdown>
+        </figcaption>
+      )}
+    </figure>
+  );
+}
+
 function Drawn({ mark }: { readonly mark: LessonPictureShape }) {
   const colour = mark.tone && COLOURS[mark.tone];
   if (mark.type === 'box') {
     const { x, top, width, height } = mark;
-    const stroke = colour ?? 'var(--information)';
+    // The colour of a muted line is too faint for an area on a projector.
+    const stroke = mark.tone === 'muted' ? 'var(--muted)' : (colour ?? 'var(--information)');
     const fill = `color-mix(in srgb, ${stroke} 14%, var(--panel))`;
     return <rect x={x - width / 2} y={top} width={width} height={height} rx={5} style={{ stroke, fill }} />;
   }

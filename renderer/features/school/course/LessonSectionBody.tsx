@@ -1,4 +1,4 @@
-// What a section says, on the page and before a class: paragraphs, pictures and examples, then the usual mistake.
+// What a section says: paragraphs, pictures and examples, then the usual mistake.
 
 import type { StudySection } from '../../../../shared/model/school/course.ts';
 import { Markdown } from '../../../components/Markdown.tsx';
@@ -10,20 +10,15 @@ import { LessonPicture } from './LessonPicture.tsx';
 export interface LessonSectionBodyProps {
   readonly session: number;
   readonly section: StudySection;
-  readonly isPresented?: boolean;
 }
 
-export function LessonSectionBody({
-  session,
-  section: { id, parts, mistake },
-  isPresented = false,
-}: LessonSectionBodyProps) {
+export function LessonSectionBody({ session, section: { id, parts, mistake } }: LessonSectionBodyProps) {
   const t = useWords(en);
   return (
     <div key={id} className="stack gap-[1em]">
       {parts.map((part, index) =>
         'example' in part ? (
-          <LessonExample key={index} session={session} example={part.example} isPresented={isPresented} />
+          <LessonExample key={index} session={session} example={part.example} isPresented={false} />
         ) : 'picture' in part ? (
           <LessonPicture key={index} picture={part.picture} />
         ) : (

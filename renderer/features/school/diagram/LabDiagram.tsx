@@ -1,6 +1,6 @@
 // The class lab as it is now. While none runs, it shows a plain drawing of the lab that is meant, and says that it is only that.
 
-import { useEffect, useState } from 'react';
+import { useEffect, useState, type ReactNode } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
 import type { ClassLabState, ClassLabServer, LabTopologyName } from '../../../../shared/model/school/class-lab.ts';
 import type { CourseSession, DiagramPart } from '../../../../shared/model/school/course.ts';
@@ -124,8 +124,8 @@ interface LiveProps {
   readonly lights: readonly DiagramPart[];
 }
 
-/** The lab is read whichever connection the other screens show. Until it is, the roles are drawn as unknown. */
-function LiveDrawing(props: LiveProps) {
+/** The lab is read whichever connection the other screens show. Until it is, the roles are drawn as unknown. `children` then replace the platform. */
+export function LiveDrawing(props: LiveProps & { readonly children?: ReactNode }) {
   const connection = useStream('profiles.watch', {}, ({ data }) => data?.profiles[CLASS_LAB_PROFILE]?.connection);
   const [error, setError] = useState<AppError>();
   useEffect(() => {
@@ -134,7 +134,7 @@ function LiveDrawing(props: LiveProps) {
       setError(toAppError(failure)),
     );
   }, [connection]);
-  if (connection !== undefined && connection !== 'idle') return <ReadDrawing {...props} />;
+  if (connection !== undefined && connection !== 'idle') return props.children ?? <ReadDrawing {...props} />;
   return (
     <>
       <PlatformDiagram nodes={liveDiagramNodes(props.servers, undefined)} lights={props.lights} />
