@@ -66,3 +66,24 @@ test('every slide fits a projector without scrolling, in both languages', async 
     expect(faults).toEqual([]);
   });
 });
+
+test('a class watches an election on a slide', async ({ demo }) => {
+  await withOwnConsole(demo, { seesLab: false }, async ({ page, open, marsad }) => {
+    await page.setViewportSize({ width: 1366, height: 768 });
+    try {
+      expect((await marsad('class-lab', 'start', 'set')).code).toBe(0);
+      await open('#/school?tab=course&session=4&stage=text&section=elections');
+      await page.getByRole('button', { name: 'Present', exact: true }).click();
+      const slide = page.getByRole('dialog');
+      for (const _ of [1, 2]) await slide.getByRole('button', { name: 'Next' }).click();
+      const primary = slide.locator('[data-presence="live"]').filter({ hasText: 'primary' });
+      const [port = ''] = /:\d+/.exec(await primary.innerText()) ?? [];
+      await slide.getByRole('button', { name: new RegExp(`^Kill .*${port}`) }).click();
+      await expect(primary.filter({ hasNotText: port })).toBeVisible();
+      await expect(slide.getByRole('button', { name: new RegExp(`^Start .*${port}`) })).toBeVisible();
+      expect(await faultsOfSlide(page, undefined)).toEqual([]);
+    } finally {
+      await marsad('class-lab', 'stop');
+    }
+  });
+});

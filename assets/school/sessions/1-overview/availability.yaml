@@ -50,9 +50,13 @@ mistake:
 slides:
   - boxes:
       rows:
-        - a: { say: { en: "99 %\n7.2 hours a month", ar: "99 %\n7.2 ساعات في الشهر" }, tone: bad }
-          b: { say: { en: "99.9 %\n43 minutes a month", ar: "99.9 %\n43 دقيقة في الشهر" }, tone: warn }
-          c: { say: { en: "99.99 %\n4.3 minutes a month", ar: "99.99 %\n4.3 دقائق في الشهر" }, tone: good }
+        - a: 99 %
+          b: 99.9 %
+          c: 99.99 %
+        - d: { say: { en: 7.2 hours down in 30 days, ar: توقف 7.2 ساعات في 30 يومًا }, tone: bad }
+          e: { say: { en: 43 minutes, ar: 43 دقيقة }, tone: warn }
+          f: { say: { en: 4.3 minutes, ar: 4.3 دقائق }, tone: good }
+      arrows: [{ from: a, to: d }, { from: b, to: e }, { from: c, to: f }]
     say:
       en: Each nine leaves a tenth of the downtime. Nobody repairs a server in four minutes, so failover must be automatic.
       ar: كل تسعة تُبقي عُشر مدة التوقف. ولا أحد يصلح خادمًا في أربع دقائق، فلا بد من failover تلقائي.

@@ -61,8 +61,8 @@ slides:
   - example: tags
     title: { en: Hash tags keep keys together, ar: الـ hash tag يجمع المفاتيح }
     say:
-      en: The keys of one command must share a slot. If a name has a part in braces, only that part is hashed.
-      ar: يجب أن تقع مفاتيح الأمر الواحد في slot واحد. وإذا كان في الاسم جزء بين قوسين معقوفين حُسب الـ slot منه وحده.
+      en: The keys of one command must share a slot. If a name has a part between `{` and `}`, only that part is hashed.
+      ar: يجب أن تقع مفاتيح الأمر الواحد في slot واحد. وإذا كان في الاسم جزء بين `{` و`}` حُسب الـ slot منه وحده.
 notes:
   en: |
     Open the slot map under Redis, where each colour is a primary, and look up a key that a trainee invents. Before the first example, ask who owns slot 935 and who owns 12963: the first and the third primary. Ask whether MOVED means that something is broken. It does not; it is how clients learn the map.

@@ -39,12 +39,12 @@ slides:
   - picture: wave
     say:
       en: Choose a TTL just below the time that a wrong answer is acceptable. Add random **jitter**, so that keys do not expire together.
-      ar: اختر مدة TTL أقل قليلًا من المدة التي تقبل فيها جوابًا خاطئًا. وأضف **jitter** عشوائيًا كي لا تنتهي المفاتيح معًا.
+      ar: اختر مدة TTL أقل قليلًا من المدة التي تقبل فيها ردًّا خاطئًا. وأضف **jitter** عشوائيًا كي لا تنتهي المفاتيح معًا.
   - example: page-ttl
     title: { en: A TTL for each value, ar: مدة TTL لكل قيمة }
     say:
       en: Begin with a base for its kind, apply the rules, add jitter, and round to a whole number.
-      ar: ابدأ بمدة أساسية لنوعها، وطبّق القواعد، وأضف jitter، ثم قرّب إلى عدد صحيح.
+      ar: ابدأ بمدة أولية لنوعها، وطبّق القواعد، وأضف jitter، ثم قرّب إلى عدد صحيح.
 notes:
   en: |
     Let the class propose TTLs for a price, an exchange rate and the terms of sale, and ask each time who is harmed by an old value. Ask how the factor must change for a jitter of one tenth: it begins at 0.9 and has a width of 0.2. The class can now do the exercise "A TTL that fits the data".

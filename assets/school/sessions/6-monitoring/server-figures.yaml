@@ -47,7 +47,7 @@ slides:
     title: { en: 'Why does the hit rate fall?', ar: لماذا تنخفض نسبة hit rate؟ }
     say:
       en: '`expired_keys` counts keys whose TTL ran out. `evicted_keys` counts keys that were removed to free memory.'
-      ar: يعدّ `expired_keys` المفاتيح التي انتهت مدتها. ويعدّ `evicted_keys` ما حُذف لتحرير الذاكرة.
+      ar: يعدّ `expired_keys` المفاتيح التي انتهت مدتها. ويعدّ `evicted_keys` ما حُذف لتوفير الذاكرة.
 notes:
   en: Ask for the hit rate if hits grew by 600 and misses by 200 in a minute. It is 75 %. Point out that the lab's RSS is several times its used memory only because the node is nearly empty. With load running, the second example also counts the shop's reads.
   ar: اسأل عن نسبة hit rate إذا زادت hits في دقيقة 600 وزادت misses مئتين. النسبة 75 %. ونبّه إلى أن RSS في المختبر أضعاف الذاكرة المستخدمة لأن العقدة شبه فارغة فقط. وإن كان الحمل يعمل دخلت قراءات المتجر في حساب المثال الثاني.
