@@ -56,7 +56,7 @@ describe('SENTINEL FAILOVER', { concurrency: true }, () => {
     };
     hook.meanwhile = async () => (assert.equal(await primary.dbsize(), 6), failOver());
     const { run, missing } = await bench.run('backup.revert', window);
-    assert.deepEqual([run.status, 'Redis failover' in missing], ['incomplete', true]);
+    assert.deepEqual([run.status, 'Redis failover' in missing], ['incomplete', true], JSON.stringify(run));
   });
 
   test('the keys of a restore reach the new primary', async () => {
