@@ -97,6 +97,15 @@ test('the word "cache" makes no cache of a list, or of a key that stands alone',
   );
 });
 
+test('a name that also speaks of jobs is no cache, and "queued" names a queue', () => {
+  assert.equal(groupsOf('app:job:cache-warm:7 string').of('app:job:cache-warm:7').purpose, 'unknown');
+  const { of } = groupsOf('t:queued set, t:queued:mail zset, t:task:7 string');
+  assert.deepEqual(
+    new Set(['t:queued', 't:queued:mail', 't:task:7'].map((name) => of(name).purpose)),
+    new Set(['queue']),
+  );
+});
+
 test('a wide mark makes no cache of a queue that has consumers, and a mark that names the queue does', () => {
   const keys = 'bull:{mail}:meta hash, bull:{mail}:7 hash, outbox list !, warm:queue list, page:1 string';
   const purposes = (...members) => {

@@ -13,7 +13,8 @@ const vocabulary = (words: string): ((name: string) => string | undefined) => {
   return (name) => wordsOf(name).find((word) => known.has(word));
 };
 
-const WAITING = 'queue job task wait waiting pending processing delayed schedule scheduled retry unacked outbox dlq';
+const WAITING =
+  'queue queued job task wait waiting pending processing delayed schedule scheduled retry unacked outbox dlq';
 /** Each returns the word that it has found. This one is enough to take a list or a sorted set for a queue. */
 export const waitingWord = vocabulary(WAITING);
 /** These also occur in other data, such as `users:active`, so they count only beside a queue. */
@@ -53,7 +54,9 @@ const NAMED_PURPOSES = [
 export function purposeByName(name: string): Pick<DataGroup, 'purpose' | 'evidence'> {
   for (const [purpose, wordIn] of NAMED_PURPOSES) {
     const detail = wordIn(name);
-    if (detail !== undefined) return { purpose, evidence: [{ kind: 'name', detail }] };
+    // `job:cache-warm:7` is a job of the queue that warms a cache.
+    if (detail !== undefined && !(purpose === 'cache' && waitingWord(name)))
+      return { purpose, evidence: [{ kind: 'name', detail }] };
   }
   return { purpose: 'unknown', evidence: [] };
 }

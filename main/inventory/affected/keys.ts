@@ -19,6 +19,7 @@ import {
   type AffectedGroup,
   type KeysChange,
 } from './affected.ts';
+import { hasConsumers, readCommandCalls } from '../lookups.ts';
 
 const FIRST_WATCH_MS = 1200;
 /** Redis counts the idle time of a client in whole seconds. */
@@ -60,7 +61,7 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
     }));
     const isUnsure =
       groups.some((group) => group.use !== 'seen' && mustStopFor(change, group)) ||
-      (watchMs === 0 && hasEntries(changed, isChosen, groups));
+      (hasEntries(changed, isChosen, groups) && (watchMs === 0 || (await hidesQueue(context, inventory))));
     const isRefused = inventory.gaps.some(({ command }) => command === 'MONITOR');
     const mayWatch = needsWorkersStopped(change) && hasApplications(inventory) && !isRefused;
     if (isUnsure && mayWatch && watchMs < LONGEST_POLL_MS) continue;
@@ -69,6 +70,12 @@ export async function readAffectedKeys(context: ServerContext, change: KeysChang
 }
 
 type IsChosen = NonNullable<KeysChange['isChosen']>;
+
+/** The servers have served pops that no known queue explains. Its worker may be busy with a job during a short watch. */
+async function hidesQueue({ redis, signal }: ServerContext, { groups }: Inventory): Promise<boolean> {
+  if (groups.some(({ purpose }) => purpose === 'queue')) return false;
+  return hasConsumers(await readCommandCalls(redis!, await primariesOf(redis!), signal));
+}
 
 /** Only the traffic shows whether such a key is a queue. Those with ids in their names are each one user's. */
 function hasEntries(keys: SampledKeys, isChosen: IsChosen, known: readonly Queue[] = []): boolean {

@@ -7,6 +7,7 @@ import { applicationNotesKey } from '../../../shared/model/runs/conclusion.ts';
 import { inBothLanguages, textsOf, wordingToText } from '../../../shared/text.ts';
 import {
   affectedKey,
+  mustStopFor,
   queueId,
   readAffected,
   UNCHANGED_QUEUES,
@@ -121,7 +122,10 @@ function stoppedCheck(
   return check<RunbookContext>('applications', async (context) => {
     const affected = await read(context);
     const uses = affected.flatMap(groupsInUse).map(({ use }) => use);
-    if (uses.length === 0 && !affected.some(isUnread)) return { ok: true, text: text('applications.none') };
+    if (uses.length === 0 && !affected.some(isUnread)) {
+      const isSkipped = affected.some((each) => each.groups.some((group) => !mustStopFor(each, group)));
+      return { ok: true, text: text(isSkipped ? 'applications.needless' : 'applications.none') };
+    }
     const isSeen = uses.includes('seen');
     if (!isSeen && answer === 'stopped') return { ok: true, text: text('applications.confirmed') };
     const lines = affected.flatMap(inUseLines);
