@@ -122,3 +122,31 @@ test('the plan and the outcome name who keeps the old password', async (t) => {
   );
   assert.equal(await accepts(setup.nodes[0], OLD), false);
 });
+
+test('the outcome names a client that keeps reconnecting with the old password', async (t) => {
+  const setup = await servers.redisSentinel({ password: OLD, replicas: 1, downAfterMs: 60_000 });
+  const [primary] = setup.nodes;
+  const marsad = await startConsole({
+    lifetime: servers.lifetime,
+    folder: await servers.newFolder('console'),
+    profile: { redis: { seeds: setup.seeds, sentinel: { master: setup.name } } },
+    secrets: { redisPassword: OLD },
+  });
+  await runRunbook(marsad, 'redis.acl-user', { user: 'default', password: aclPasswordHash(NEW) });
+  await marsad.app.call('profiles.connect', { profileId: marsad.profileId, secrets: { redisPassword: NEW } });
+  const worker = setInterval(() => send(primary, OLD, 'BLPOP', 'jobs', 2).catch(() => undefined), 1000);
+  t.after(() => clearInterval(worker));
+  await waitFor(async () => /cmd=blpop/.test(await send(primary, NEW, 'CLIENT', 'LIST')));
+  const web = new Redis({ port: primary.port, host: '127.0.0.1', password: NEW });
+  t.after(() => web.disconnect());
+  await web.ping();
+
+  let ended;
+  const parameters = { user: 'default', change: 'retire' };
+  await assert.rejects(
+    runRunbook(marsad, 'redis.acl-user', parameters, (state) => (ended = state)),
+    /ended incomplete/,
+  );
+  assert.deepEqual(Object.keys(ended.missing), ['rejected']);
+  assert.equal(ended.missing.rejected.values.hosts, '127.0.0.1');
+});

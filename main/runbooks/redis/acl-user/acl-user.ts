@@ -61,7 +61,7 @@ export const redisAclUserRunbook = defineRunbook({
             kind: 'verify',
             id: 'refused',
             title: text('verify.refused'),
-            timeoutMs: 10_000,
+            timeoutMs: 30_000,
             pollMs: 500,
             read: (context) => checkOldPasswordsRefused(context, data),
           } satisfies Step,
