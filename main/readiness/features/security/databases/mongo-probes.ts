@@ -57,7 +57,7 @@ function optionEvidence(name: string, given: unknown, byDefault: unknown): Probe
 export function mongoMemberSecurityProbes(
   mongo: MongoAccess,
   member: MongoMember,
-  isInSet: boolean,
+  { isInSet, voters }: { readonly isInSet: boolean; readonly voters: number },
   probing: ProbeContext,
 ): SecurityProbes {
   const { signal } = probing;
@@ -70,8 +70,9 @@ export function mongoMemberSecurityProbes(
     }
   };
   const started = memoiseAsync(async (): Promise<Document> => (await send({ getCmdLineOpts: 1 }))['parsed'] ?? {});
-  /** The runbooks restart members one by one, which a single server cannot do. */
-  const rolling = (advice: Advice): Pick<SecurityFix, 'runbook'> => (isInSet ? { runbook: adviceById(advice) } : {});
+  /** The runbooks restart members one by one, which leaves a primary only if three or more vote. */
+  const rolling = (advice: Advice): Pick<SecurityFix, 'runbook'> =>
+    isInSet && voters >= 3 ? { runbook: adviceById(advice) } : {};
   const restart = rolling(advise('mongo.restart'));
 
   async function judgeReply({ ok, code }: Document, evidence: readonly ProbeRequestResponse[]): Promise<ProbeOutcome> {

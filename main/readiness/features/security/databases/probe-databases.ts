@@ -76,13 +76,14 @@ function mongoJobs(session: Session, fleet: FleetState, probing: ProbeContext): 
   if (fleet.mongo === null || why !== null)
     return [{ kind, target: profile.mongo.seeds.join(', '), probes: unreadable(OF_NODES, hasTls, why) }];
   const isInSet = fleet.mongo.mode === 'replica-set';
+  const voters = presentIn(fleet.mongoMembers).filter(({ votes }) => votes !== 0).length;
   const members = presentIn(fleet.mongoMembers).map((member) => ({
     kind,
     target: formatAddress(member),
     probes:
       member.presence === 'down'
         ? unreadable(OF_MEMBERS, hasTls, member.trouble)
-        : mongoMemberSecurityProbes(mongo, member, isInSet, probing),
+        : mongoMemberSecurityProbes(mongo, member, { isInSet, voters }, probing),
   }));
   const target = fleet.mongo.name || (members[0]?.target ?? '');
   return [...members, { kind, target, probes: mongoUserSecurityProbes(session, probing) }];
