@@ -1,7 +1,14 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import type { ParameterField } from '../../../../shared/model/run.ts';
-import { changedAdvancedFields, formSections, initialParameters, missingFields, parametersToSubmit } from './form.ts';
+import {
+  changedAdvancedFields,
+  formSections,
+  initialParameters,
+  missingFields,
+  parametersToSubmit,
+  substituteFieldLabels,
+} from './form.ts';
 
 const field = (name: string, more: Partial<ParameterField> = {}): ParameterField => ({
   name,
@@ -80,4 +87,12 @@ test('fields are grouped by section, in the order of the sections, after those w
       ['when', ['set', 'until']],
     ],
   );
+});
+
+test('advice names a field by its label, but a whole command stays a command', () => {
+  const fields = [field('queues', { choices: [{ value: 'merge', label: { key: 'Merge' } }] })];
+  const shown = (sentence: string) => substituteFieldLabels(sentence, fields, ({ key }) => key);
+  assert.equal(shown('Choose queues=merge.'), 'Choose “queues: Merge”.');
+  const command = 'To merge: marsad run backup.revert queues=merge --profile shop';
+  assert.equal(shown(command), command);
 });

@@ -87,9 +87,10 @@ export function substituteFieldLabels(
   fields: readonly ParameterField[],
   say: (text: Text) => string,
 ): string {
-  // Arabic sentences hold such advice in a left-to-right isolate.
-  return sentence.replace(/\u2066(\w+=[\w-]+)\u2069|(\w+=[\w-]+)/g, (whole, isolated?: string, bare?: string) => {
-    const [name, value] = (isolated ?? bare)!.split('=');
+  // Arabic sentences hold such advice in a left-to-right isolate. A whole command stays as it is, so that it can still be followed.
+  const advice = /marsad run (?:(?!\. )[ -~\u2066-\u2069])*$|\u2066(\w+=[\w-]+)\u2069|(\w+=[\w-]+)/gm;
+  return sentence.replace(advice, (whole, isolated?: string, bare?: string) => {
+    const [name, value] = (isolated ?? bare ?? '').split('=');
     const field = fields.find((each) => each.name === name);
     const choice = field?.choices?.find((each) => each.value === value);
     if (field && choice) return `“${say(field.label)}: ${say(choice.label)}”`;
