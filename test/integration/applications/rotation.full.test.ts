@@ -123,7 +123,7 @@ test('the plan and the outcome name who keeps the old password', async (t) => {
   assert.equal(await accepts(setup.nodes[0], OLD), false);
 });
 
-test('the outcome names a client that keeps reconnecting with the old password', async (t) => {
+test('a client that keeps reconnecting with the old password stops the run', async (t) => {
   const setup = await servers.redisSentinel({ password: OLD, replicas: 1, downAfterMs: 60_000 });
   const [primary] = setup.nodes;
   const marsad = await startConsole({
@@ -141,12 +141,7 @@ test('the outcome names a client that keeps reconnecting with the old password',
   t.after(() => web.disconnect());
   await web.ping();
 
-  let ended;
-  const parameters = { user: 'default', change: 'retire' };
-  await assert.rejects(
-    runRunbook(marsad, 'redis.acl-user', parameters, (state) => (ended = state)),
-    /ended incomplete/,
-  );
-  assert.deepEqual(Object.keys(ended.missing), ['rejected']);
-  assert.equal(ended.missing.rejected.values.hosts, '127.0.0.1');
+  const retire = runRunbook(marsad, 'redis.acl-user', { user: 'default', change: 'retire' });
+  await assert.rejects(retire, /The harm check stopped the run: Clients were rejected with WRONGPASS/);
+  assert.equal(await accepts(primary, OLD), true);
 });

@@ -17,10 +17,8 @@ import type en from './en.json';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { redisOf } from '../../../steps/shared-reading.ts';
 import { readStartOrigins, reportStartOrigins, type StartOrigins } from '../nodes/lasting-change.ts';
-import { AppError } from '../../../../shared/errors.ts';
 import { LONGEST_POLL_MS } from '../../../inventory/affected/affected.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
-import { replyFields } from '../../../servers/redis/reading/parse-info.ts';
 
 const text = textsOf<typeof en>();
 
@@ -165,30 +163,8 @@ export async function checkOldPasswordsRefused(context: StepContext, data: Rotat
   if (lost.length > 0)
     return { ok: false, text: text('replication.lost', { user, nodes: someOf(lost.map(({ label }) => label)) }) };
   for (const [name, said] of await leftWithOldPassword(context, data, nodes)) await context.missing(name, said);
-  const hosts = await watchRejectedHosts(context, nodes, user);
-  if (hosts.length > 0) await context.missing('rejected', text('left.rejected', { user, hosts: someOf(hosts, 5) }));
+  // A client that reconnects every few seconds looks new, whichever password it has. The harm check needs time to see it rejected.
+  if ((await clientsOfAclUser(context, nodes, user)).some(isApplication))
+    await systemClock.sleep(LONGEST_POLL_MS, context.signal);
   return { ok: true, text: text('refused.ok', { nodes: nodes.length }) };
-}
-
-/** A client that reconnects every few seconds always looks new, whichever password it has. ACL LOG shows it once that is refused. */
-async function watchRejectedHosts(
-  context: StepContext,
-  nodes: readonly NodeAclState[],
-  user: string,
-): Promise<readonly string[]> {
-  if (!(await clientsOfAclUser(context, nodes, user)).some(isApplication)) return [];
-  await systemClock.sleep(LONGEST_POLL_MS, context.signal);
-  const unlessAppError = (error: unknown): null => {
-    // The old passwords are gone by now, so a user who may not read the log must not fail the run.
-    if (error instanceof AppError && !context.signal.aborted) return null;
-    throw error;
-  };
-  const logs = await Promise.all(
-    nodes.map(({ id }) => redisOf(context).command(id, ['ACL', 'LOG', '128']).catch(unlessAppError)),
-  );
-  const rejections = logs
-    .flatMap((log) => (Array.isArray(log) ? log.map(replyFields) : []))
-    .filter((entry) => entry.get('reason') === 'auth' && entry.get('username') === user)
-    .filter((entry) => Number(entry.get('age-seconds')) * 1000 <= LONGEST_POLL_MS);
-  return [...new Set(rejections.map((entry) => hostOf(entry.get('client-info') ?? '')))].toSorted();
 }
