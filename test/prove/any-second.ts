@@ -78,7 +78,7 @@ const proveFaults: Prove = async (count, { seed: first = 0, only = '' } = {}) =>
       await trySite(site, seededRandom(seed), new RegExp(only), outcome);
     } catch (error) {
       if (error instanceof Unavailable) notRun.add(`seed ${seed}: ${error.message}`);
-      else outcome.wrong.push(String(error));
+      else outcome.wrong.push(`${String(error)} ${(error as AppError).details?.['differences'] ?? ''}`.trim());
     }
     await lifetime.dispose();
     all.push(outcome);

@@ -202,7 +202,9 @@ async function tryOffers(world: World): Promise<void> {
 async function tryRevert(world: World, side: Side, from: Moment, to: Moment): Promise<void> {
   const compare = async ({ facts }: Moment): Promise<Difference[]> =>
     differencesOf(facts.get(side)!, await side.read('live')).filter(({ subject }) => subject !== undefined);
-  const window = [`what=${side.name}`, `from=${from.at}`, `to=${to.at}`];
+  // The window holds the ordinary work of a queue's workers, which a revert leaves alone unless it is told to merge.
+  const merging = side.name === 'redis' ? ['queues=merge'] : [];
+  const window = [`what=${side.name}`, `from=${from.at}`, `to=${to.at}`, ...merging];
   const result = await world.marsad('live', 'run', 'backup.revert', ...window, '--yes');
   const runId = /\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ-\w{4}/.exec(result.stdout + result.stderr)?.[0] ?? '';
   // Only the preview reads the log, and a run with --yes has none.
