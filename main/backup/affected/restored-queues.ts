@@ -17,7 +17,7 @@ export interface RestoredQueue extends Queue {
   readonly verdict: 'whole' | 'keys' | 'same' | 'mixed' | 'part';
   /** Selects the queue in a later restore. */
   readonly pattern: string;
-  /** Workers may change it at once, so it cannot be compared with the backup. */
+  /** Workers may change it at once, so a difference from the backup is no fault. */
   readonly isInUse: boolean;
 }
 

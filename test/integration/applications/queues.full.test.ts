@@ -166,3 +166,16 @@ test('the worker of a plain list has to stop only for a run that deletes keys', 
   const removing = await bench.plan('backup.restore', { ...asked, redisNewer: 'remove' });
   assert.deepEqual([plan.blocked, removing.blocked], [false, true]);
 });
+
+test('an idle client whose last command was a pop does not keep a restore from proving its backup', async (t) => {
+  const { lifetime, connection, bench, send } = await openSite(t);
+  await send('rpush queue:mail a b c', 'set cart:1 x');
+  const idle = new Redis(connection);
+  lifetime.add(() => idle.disconnect());
+  await idle.rpop('queue:mail');
+  await bench.take();
+  await send('del cart:1');
+  const restore = await bench.run('backup.restore', { set: 'newest', redisConflict: 'replace' });
+  assertDone(restore);
+  assert.match(JSON.stringify(restore.steps), /prove\.(?:done|sampled)"/);
+});

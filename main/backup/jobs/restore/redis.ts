@@ -169,9 +169,13 @@ export const compareRedisRestoreStep = (data: RestorePlanData): ActStep =>
     cancellable: true,
     async act(context) {
       const queues = context.recorded(RESTORED_QUEUES) ?? [];
-      const inUse = queues.filter(({ isInUse }) => isInUse);
-      const chosen = withoutQueues(await keyRestoreOptions(context, data), inUse);
-      const found = await compareRestoredKeys(chosen);
+      const all = await keyRestoreOptions(context, data);
+      const ofAll = await compareRestoredKeys(all);
+      // A queue whose workers are only presumed may be unchanged, and the backup is then proven with it.
+      const inUse =
+        ofAll.missing + ofAll.otherTtl + ofAll.otherValue > 0 ? queues.filter(({ isInUse }) => isInUse) : [];
+      const chosen = withoutQueues(all, inUse);
+      const found = inUse.length > 0 ? await compareRestoredKeys(chosen) : ofAll;
       for (const what of await redatedSeriesWords(chosen))
         await context.missing('redis-redated', text('redis.left.definitions', { what }));
       const skipped = context.recorded(SKIPPED) ?? 0;
