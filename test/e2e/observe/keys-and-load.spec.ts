@@ -23,6 +23,8 @@ test('families of keys with their memory, and one key with its value', async ({ 
     .getByRole('row', { name: /story:\*/ })
     .getByRole('link', { name: 'Delete…' })
     .click();
+  await expect(page.getByText('Every key that matches story:* is deleted.')).toBeVisible();
+  await page.getByText('Checks', { exact: true }).click();
   await expect(page.getByText(/1 key, .* Families: story:\*/)).toBeVisible();
   await demo.redis(owner.port, 'DEL', 'story:17');
 });
@@ -56,7 +58,8 @@ test('slow log and commands of all nodes', async ({ open }) => {
     await settled(page);
     expect(await violations(page)).toEqual([]);
   }
-  await expect(page.getByRole('rowheader', { name: 'CLUSTER NODES' })).toBeVisible();
+  // The applications' commands come before Marsad's own.
+  await expect(page.getByRole('rowheader', { name: 'HSET', exact: true })).toBeVisible();
 });
 
 test('a user that only one node has goes to all of them', async ({ demo, open }) => {

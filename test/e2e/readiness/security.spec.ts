@@ -50,7 +50,6 @@ test('the security probes run when asked, show their evidence, lead to a runbook
     await expect(page).toHaveURL(/#\/runbooks\/redis\.acl-user/);
     // Only the hash of a typed password may reach the address and the plan.
     const password = 'typed-by-a-person-and-long';
-    await page.getByRole('button', { name: 'Options' }).click();
     await page.getByLabel('New password').fill(password);
     await expect(page).toHaveURL(new RegExp(`password=${createHash('sha256').update(password).digest('hex')}`));
   }).finally(() => site.close());
