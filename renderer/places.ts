@@ -9,6 +9,8 @@ export interface NavigationItem {
   /** `place.<name>` in the words of the shell. Without one, it has the name of its first screen. */
   readonly name?: 'overview' | 'history';
   readonly screens: readonly [Screen, ...Screen[]];
+  /** Screens that a button of the first one opens. They have no tab. */
+  readonly untabbed?: readonly Screen[];
   /** Its screens draw the tabs, among those of their own. */
   readonly hasOwnTabs?: true;
 }
@@ -19,7 +21,7 @@ export const NAVIGATION_ITEMS: readonly NavigationItem[] = [
   { group: 'observe', screens: ['mongo'] },
   { group: 'observe', name: 'history', screens: ['recorder', 'audit'] },
   { group: 'operate', screens: ['backups'] },
-  { group: 'operate', screens: ['runbooks', 'runs', 'schedules', 'approvals', 'editor'] },
+  { group: 'operate', screens: ['runbooks', 'runs', 'schedules', 'approvals', 'editor'], untabbed: ['editor'] },
   { group: 'operate', screens: ['alerts', 'incidents'] },
   { group: 'improve', screens: ['readiness', 'edge'], hasOwnTabs: true },
   { group: 'improve', screens: ['school'] },

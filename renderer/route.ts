@@ -60,7 +60,11 @@ export function updateRouteParams(changes: Readonly<Record<string, string | unde
 }
 
 /** Addresses of earlier releases, and where they lead now. */
-const MOVED: Readonly<Record<string, string>> = { 'redis?tab=clients': 'applications?list=redis' };
+const MOVED: Readonly<Record<string, string>> = {
+  'redis?tab=clients': 'applications?list=redis',
+  'redis?tab=commands': 'redis?tab=slowlog',
+  'mongo?tab=operations': 'mongo?tab=queries&show=operations',
+};
 
 export function parseRoute(hash: string): Route {
   const address = hash.replace(/^#\/?/, '');

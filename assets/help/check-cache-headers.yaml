@@ -8,8 +8,8 @@ when:
   en: After you change a cache rule, or when visitors see stale pages or too many requests reach your servers.
   ar: بعد تغيير قاعدة cache، وكلما رأى الزوّار صفحات قديمة أو كثرت الطلبات على خوادمك.
 steps:
-  - en: Open **Readiness**, and there **CDN**. If the connection has no site, list a page, a script, an image and an API call, and press **Save addresses**.
-    ar: افتح **الجاهزية**، ثم **CDN**. إن لم يكن في ملف الاتصال موقع فاذكر صفحة وسكربتًا وصورة وطلبًا للـ API، ثم اضغط **حفظ العناوين**.
+  - en: Open **Readiness**, then **Web site**. If the connection has no site, list a page, a script, an image and an API call, and press **Save addresses**.
+    ar: افتح **الجاهزية**، ثم **الموقع**. إن لم يكن في ملف الاتصال موقع فاذكر صفحة وسكربتًا وصورة وطلبًا للـ API، ثم اضغط **حفظ العناوين**.
     go: '#/edge?tab=cdn'
   - en: Press **Check the headers**. For each address that breaks a rule, Marsad shows the header to send.
     ar: اضغط **فحص الترويسات**. كل عنوان مخالف يذكر الترويسة التي ينبغي إرسالها.

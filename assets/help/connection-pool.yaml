@@ -1,6 +1,6 @@
 chapter: mongo
 order: 61
-screens: [mongo?tab=operations, redis?tab=settings]
+screens: [mongo?tab=queries, redis?tab=settings]
 title:
   en: Set the connection pool of an application
   ar: ضبط مجمّع الاتصالات في تطبيق
@@ -8,9 +8,9 @@ when:
   en: An application opens too many connections, or waits for one. Marsad writes the settings for its MongoDB driver and its Redis client.
   ar: يفتح تطبيق اتصالات أكثر من اللازم، أو ينتظر اتصالًا. يكتب مرصد الإعدادات لمشغّل MongoDB ولعميل Redis فيه.
 steps:
-  - en: Open **MongoDB**, then **Operations**. It writes the settings for an application’s driver.
-    ar: افتح **MongoDB** ثم **العمليات**. تجد الإعدادات المناسبة لمشغّل التطبيق.
-    go: '#/mongo?tab=operations'
+  - en: Open **MongoDB**, then **Queries**, and unfold **Connection pool settings**.
+    ar: افتح **MongoDB** ثم **الاستعلامات**، وافتح **إعدادات لتطبيق**.
+    go: '#/mongo?tab=queries&show=operations'
   - en: For ioredis and node-redis, open **Redis**, then **Settings**.
     ar: لإعدادات ioredis وnode-redis افتح **Redis** ثم **الإعدادات**.
     go: '#/redis?tab=settings'

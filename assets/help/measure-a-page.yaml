@@ -8,8 +8,8 @@ when:
   en: Before and after a change to the site. These are lab measurements, so compare only results from the same machine.
   ar: قبل تغيير الموقع وبعده. الأرقام أرقام مختبر، فلا تقارن إلا ما قيس على جهاز واحد.
 steps:
-  - en: Choose the **Page**, and **Desktop** or **Phone**. Press **Measure**.
-    ar: اختر **الصفحة**، ثم **حاسوب** أو **هاتف**. اضغط **قياس**.
+  - en: Under **Readiness**, **Web site**, open **Web Vitals**. Choose the **Page**, and **Desktop** or **Phone**. Press **Measure**.
+    ar: من **الجاهزية** ثم **الموقع** افتح **Web Vitals**. اختر **الصفحة**، ثم **حاسوب** أو **هاتف**. اضغط **قياس**.
     go: '#/edge?tab=vitals'
   - en: Read **What to change**. It names the element or file behind each metric that is not rated good.
     ar: اقرأ **ما ينبغي تغييره**. تجد فيه العنصر أو الملف وراء كل رقم غير جيد.

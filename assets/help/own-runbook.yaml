@@ -8,8 +8,8 @@ when:
   en: Your team has a written procedure. As a runbook, it checks the servers, guides you through the steps and keeps a record.
   ar: لدى فريقك إجراء مكتوب في مستند. عندما يصير runbook يفحص الخوادم ويقود عبر الخطوات ويحفظ سجلًا.
 steps:
-  - en: Open **Runbooks**, then the tab **Your own runbooks**. Start from a template or a copy.
-    ar: افتح **الـ runbooks** ثم تبويب **الـ runbooks الخاصة بك**. ابدأ من قالب أو من نسخة.
+  - en: Open **Runbooks**, and press **Write your own**. Start from a template or a copy.
+    ar: افتح **الـ runbooks** واضغط **كتابة runbook خاص**. ابدأ من قالب أو من نسخة.
     go: '#/editor'
   - en: Edit the text. Errors and a preview appear beside it.
     ar: عدّل النص. ترى بجانبه أخطاءه وكيف يراه القارئ.

@@ -11,8 +11,8 @@ steps:
   - en: Open **Recorder**. **Server logs** shows the lines of the chosen period.
     ar: افتح **سجل الأحداث**. يعرض قسم **سجلات الخوادم** أسطر المدة المختارة.
     go: '#/recorder'
-  - en: To ship the logs, write a kit under **Configuration**. Its `logs/filebeat.yml` is the configuration of Filebeat.
-    ar: لإرسال السجلات أنشئ حزمة من **ملفات الإعداد**. الملف `logs/filebeat.yml` فيها هو إعداد Filebeat.
+  - en: To ship the logs, write a **Provisioning kit**. Its `logs/filebeat.yml` is the configuration of Filebeat.
+    ar: لإرسال السجلات أنشئ حزمة من **حزمة التجهيز**. الملف `logs/filebeat.yml` فيها هو إعداد Filebeat.
     go: '#/readiness?tab=provisioning'
 commands:
   - run: marsad logs --follow

@@ -13,8 +13,8 @@ steps:
     go: '#/fleet'
   - en: Read the plan, and start the run. The plain mode loses no writes.
     ar: اقرأ الخطة وابدأ. لا يضيع شيء في النمط العادي.
-  - en: Watch the **Stopwatch**. The run ends when the cluster agrees on the new primary.
-    ar: راقب **قياس الوقت**. ينتهي التنفيذ عندما يتفق الـ cluster على عقدة primary الجديدة.
+  - en: Watch the **Measurements**. The run ends when the cluster agrees on the new primary.
+    ar: راقب **القياسات**. ينتهي التنفيذ عندما يتفق الـ cluster على عقدة primary الجديدة.
 commands:
   - run: marsad plan redis.failover replica=<host:port>
     en: Shows the plan, and changes nothing.

@@ -8,8 +8,8 @@ when:
   en: A password is old, or somebody who knew it has left. Two runs change it, so that no application is locked out.
   ar: كلمة المرور قديمة، أو غادر من يعرفها. تتغير في تنفيذين حتى لا يُمنع أي تطبيق من الدخول.
 steps:
-  - en: 'Open **Change an ACL user on all Redis nodes**, name the user, and press **Generate**. Copy the password: it is shown once.'
-    ar: افتح **تغيير مستخدم ACL على كل عقد Redis**، وحدّد المستخدم، ثم اضغط **إنشاء كلمة مرور**. انسخ كلمة المرور، فهي تظهر مرة واحدة.
+  - en: 'Open **Change a Redis ACL user**, name the user, and press **Generate**. Copy the password: it is shown once.'
+    ar: افتح **تغيير مستخدم ACL في Redis**، وحدّد المستخدم، ثم اضغط **إنشاء كلمة مرور**. انسخ كلمة المرور، فهي تظهر مرة واحدة.
     go: '#/runbooks/redis.acl-user'
   - en: Start the run. Both passwords now work. Switch every application to the new one, and this connection too if it signs in as that user.
     ar: ابدأ التنفيذ. تعمل الكلمتان الآن. أعطِ الجديدة لكل التطبيقات، ولملف الاتصال هذا إن كان يدخل بذلك المستخدم.

@@ -2,8 +2,8 @@ chapter: redis
 order: 8
 screens: [redis?tab=settings]
 title:
-  en: Change a configuration parameter on all Redis nodes
-  ar: تغيير إعداد على كل عقد Redis
+  en: Change a Redis configuration parameter
+  ar: تغيير إعداد في Redis
 when:
   en: The nodes have different values, or all need a new one.
   ar: تختلف العقد في إعداد، أو تحتاج كلها إلى قيمة أخرى.

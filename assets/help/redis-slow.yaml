@@ -1,6 +1,6 @@
 chapter: redis
 order: 7
-screens: [redis?tab=slowlog, redis?tab=commands]
+screens: [redis?tab=slowlog]
 title:
   en: Find out why Redis is slow
   ar: معرفة سبب بطء Redis
@@ -8,11 +8,11 @@ when:
   en: Latency is high. A node runs one command at a time, so one slow command blocks all its clients.
   ar: تتأخر الردود. تنفّذ العقدة أمرًا واحدًا في كل مرة، فيعطّل الأمر البطيء كل عملائها.
 steps:
-  - en: Open **Redis**, then **Slow log**. The slowest commands of all nodes come first.
-    ar: افتح **Redis** ثم **الأوامر البطيئة**. تظهر أسوأ الأوامر في كل العقد أولًا.
+  - en: Open **Redis**, then **Slow commands**. The slow logs of all nodes are grouped by application.
+    ar: افتح **Redis** ثم **الأوامر البطيئة**. تُجمع سجلات كل العقد حسب التطبيق.
     go: '#/redis?tab=slowlog'
-  - en: In **Applications**, press **List the connections** to find out which client sends them.
-    ar: في **التطبيقات** اضغط **سرد الاتصالات** لتعرف من يرسلها.
+  - en: In **Applications**, press **List the connections** to find that client’s connections.
+    ar: في **التطبيقات** اضغط **سرد الاتصالات** لتجد اتصالات ذلك العميل.
     go: '#/applications?list=redis'
   - en: Have the application fixed. Until then, you can press **Disconnect…**
     ar: اطلب تعديل التطبيق. وحتى ذلك الحين يمكنك الضغط على **قطع الاتصال…**

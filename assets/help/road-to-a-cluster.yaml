@@ -13,8 +13,8 @@ steps:
     go: '#/school?tab=lab'
   - en: On your own servers, enter your application server and nginx in the connection. nginx holds the requests while a database restarts.
     ar: على خوادمك، أدخل خادم التطبيق وnginx في ملف الاتصال. يحجز nginx الطلبات أثناء إعادة تشغيل قاعدة البيانات.
-  - en: Open **Road to a cluster**. It shows which stations you have reached, and how the next one affects users.
-    ar: افتح **الطريق إلى cluster**. ترى المحطات المنجزة وما سيلاحظه المستخدمون من المحطة التالية.
+  - en: Open **Road to a cluster**. It shows which stages are done, and how the next one affects users.
+    ar: افتح **الطريق إلى cluster**. ترى المراحل المنجزة وما سيلاحظه المستخدمون من المرحلة التالية.
     go: '#/readiness?tab=road'
   - en: Press **Read the score** now, and again at the end. The page shows both.
     ar: اضغط **قراءة الدرجة** الآن، ثم مرة أخرى في النهاية. تعرض الصفحة الدرجتين.
@@ -22,8 +22,8 @@ steps:
     ar: اضغط **فتح runbook** واقرأ خطته. يخبرك التنفيذ بما تفعله على الأجهزة. عد بعد كل تنفيذ.
 commands:
   - run: marsad scale-out
-    en: Shows the stations, and the next command.
-    ar: يعرض المحطات والأمر التالي.
+    en: Shows the stages, and the next command.
+    ar: يعرض المراحل والأمر التالي.
   - run: marsad run road.plain-redis
     en: Disables cluster mode again, as long as Redis is the only node.
     ar: يخرج Redis من وضع cluster ما دام العقدة الوحيدة.

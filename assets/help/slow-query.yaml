@@ -1,6 +1,6 @@
 chapter: mongo
 order: 3
-screens: [mongo?tab=queries, mongo?tab=operations]
+screens: [mongo?tab=queries]
 title:
   en: Find a slow query
   ar: العثور على استعلام بطيء
@@ -8,14 +8,13 @@ when:
   en: Pages load slowly, or MongoDB's CPU usage is high.
   ar: تتأخر الصفحات، أو يستهلك MongoDB المعالج بشدة.
 steps:
-  - en: Open **MongoDB**, then **Slow queries**. Queries of the same shape share one row.
-    ar: افتح **MongoDB** ثم **الاستعلامات البطيئة**. تُجمع الاستعلامات التي لا تختلف إلا في قيمها في سطر واحد.
+  - en: Open **MongoDB**, then **Queries**. Slow queries of the same shape share one bar, under their application.
+    ar: افتح **MongoDB** ثم **الاستعلامات**. تُجمع الاستعلامات البطيئة التي لا تختلف إلا في قيمها في شريط واحد تحت تطبيقها.
     go: '#/mongo?tab=queries'
   - en: Press **Explain** to see the current query plan. Marsad suggests an index where one would help.
     ar: اضغط **شرح** لترى كيف يجده الخادم الآن. يقترح مرصد فهرسًا إن كان سيفيد.
   - en: If one query is blocking everything right now, find it among the running operations and press **Kill…**
     ar: إن كان استعلام يعطّل كل شيء الآن فابحث عنه بين العمليات الجارية واضغط **إنهاؤها…**
-    go: '#/mongo?tab=operations'
 commands:
   - run: marsad queries
     en: Lists the slow queries of all members.

@@ -8,8 +8,8 @@ when:
   en: Before photographs go on your site, or when a page is slow because of a large image. Your originals stay as they are.
   ar: قبل نشر الصور في موقعك، أو حين تبطئ صورة كبيرة الصفحة. تبقى صورك الأصلية كما هي.
 steps:
-  - en: Open **Images**. Drop the originals on the page, or press **Choose images…**.
-    ar: افتح **الصور**. أفلت الصور الأصلية في الصفحة، أو اضغط **اختيار صور…**.
+  - en: Open **Readiness**, **Web site**, and choose **Images**. Drop the originals on the page, or press **Choose images…**.
+    ar: افتح **الجاهزية** ثم **الموقع**، واختر **الصور**. أفلت الصور الأصلية في الصفحة، أو اضغط **اختيار صور…**.
     go: '#/edge?tab=images'
   - en: Read both reports. The first compares the results with the originals. The second shows what the format alone saves.
     ar: اقرأ التقريرين. يقارن الأول بالأصول، ويبيّن الثاني ما توفّره الصيغة وحدها.

@@ -1,6 +1,12 @@
 // Joins single connections into applications, and what they hold into a short list.
 
-import type { Application, DataUse, Hold, InventorySystem } from '../../shared/model/apps/inventory.ts';
+import {
+  withoutIds,
+  type Application,
+  type DataUse,
+  type Hold,
+  type InventorySystem,
+} from '../../shared/model/apps/inventory.ts';
 
 export interface ClientConnection extends Pick<Application, 'role' | 'name' | 'driver' | 'user'> {
   readonly server: string;
@@ -8,9 +14,6 @@ export interface ClientConnection extends Pick<Application, 'role' | 'name' | 'd
   /** True for the one connection that stands for its client on this server. */
   readonly isClient: boolean;
 }
-
-/** `worker-3` and `worker-12` are one application, and so are names that end in a hash. */
-const withoutIds = (name: string): string => name.replaceAll(/\b[\da-f-]{16,}\b|(?<![A-Za-z\d])\d+\b/g, '*');
 
 export function applicationId(system: InventorySystem, { role, name, driver, user }: ClientConnection): string {
   return [system, role, ...(role === 'application' ? [withoutIds(name), driver] : []), user].join('|');

@@ -2,7 +2,7 @@
 
 import { isMarked, mayBeCache, type KeyFamilyUse, type KeyUses } from '../../shared/advice/key-uses.ts';
 import { AppError } from '../../shared/errors.ts';
-import type { DataGroup } from '../../shared/model/apps/inventory.ts';
+import { groupCovers, type DataGroup } from '../../shared/model/apps/inventory.ts';
 import { isDataBearingPrimary } from '../../shared/model/redis.ts';
 import { databasesInUse } from '../servers/redis/keys/databases.ts';
 import type { ServerContext } from '../steps/step.ts';
@@ -39,14 +39,13 @@ export async function readKeyUses(context: ServerContext): Promise<KeyUses> {
   }
 }
 
-const covers = ({ members }: DataGroup, pattern: string): boolean =>
-  members.some((member) => member === pattern || (member.endsWith('*') && pattern.startsWith(member.slice(0, -1))));
-
 export function useOfKeyFamily({ groups, isWhole }: KeyUses, database: number, pattern: string): KeyFamilyUse {
   const touched = groupsMatching(groups, database, pattern);
   // The pattern of a wider family matches these keys too, but that family does not hold them.
   const isFamily = (group: DataGroup): boolean => group.items > 0 && !isMarked(group) && group.purpose !== 'queue';
-  const own = touched.find((group) => group.members.includes(pattern) || (!isFamily(group) && covers(group, pattern)));
+  const own = touched.find(
+    (group) => group.members.includes(pattern) || (!isFamily(group) && groupCovers(group, pattern)),
+  );
   const others = touched.slice(0, own && touched.indexOf(own)).filter(({ purpose }) => purpose !== 'cache');
   if (others.some(({ purpose }) => purpose === 'queue')) return { purpose: 'queue', standing: 'kept' };
   const { purpose } = own ?? purposeByName(pattern);

@@ -55,7 +55,11 @@ export const ChartFrame = memo(function ChartFrame({
             x2={unseenToMs}
             fill="var(--raised)"
             fillOpacity={0.55}
-            label={{ value: t('notWatchedYet'), position: 'center', ...SMALL }}
+            label={{
+              value: unseenToMs - startMs > (endMs - startMs) / 2 ? t('notWatchedYet') : '',
+              position: 'center',
+              ...SMALL,
+            }}
           />
         )}
         <XAxis

@@ -109,14 +109,16 @@ export const LONG_CHART_WINDOWS_MS = { '1d': DAY_MS, '7d': 7 * DAY_MS, '30d': 30
 type LongWindow = keyof typeof LONG_CHART_WINDOWS_MS;
 export type ChartTimeWindow = HistoryWindow | LongWindow;
 
-const WINDOWS: readonly ChartTimeWindow[] = ['5m', '30m', '2h', '1d', '7d', '30d'];
+/** Every chart of the console offers these. */
+const WINDOWS_MS = { '5m': 300_000, '30m': 1_800_000, '2h': 7_200_000, ...LONG_CHART_WINDOWS_MS } as const;
+const WINDOWS = Object.keys(WINDOWS_MS) as readonly ChartTimeWindow[];
 
 export function isLongChartWindow(window: ChartTimeWindow): window is LongWindow {
   return window in LONG_CHART_WINDOWS_MS;
 }
 
 export interface TimeWindowPickerProps {
-  readonly value: ChartTimeWindow;
+  readonly value: ChartTimeWindow | undefined;
   readonly onChange: (value: ChartTimeWindow) => void;
 }
 
@@ -125,9 +127,24 @@ export function TimeWindowPicker({ value, onChange }: TimeWindowPickerProps) {
   return (
     <SegmentedControl
       label={t('window')}
-      value={value}
+      value={value ?? ('' as ChartTimeWindow)}
       onChange={onChange}
       choices={WINDOWS.map((window) => ({ value: window, label: t(`window${window}`) }))}
+    />
+  );
+}
+
+export interface TimeSpanPickerProps {
+  /** Null, or a length that zooming has made: no choice is selected. */
+  readonly lengthMs: number | null;
+  readonly onChange: (lengthMs: number) => void;
+}
+
+export function TimeSpanPicker({ lengthMs, onChange }: TimeSpanPickerProps) {
+  return (
+    <TimeWindowPicker
+      value={WINDOWS.find((each) => WINDOWS_MS[each] === lengthMs)}
+      onChange={(window) => onChange(WINDOWS_MS[window])}
     />
   );
 }

@@ -71,10 +71,12 @@ export interface RunbookEffectLabelProps {
   readonly effect: RunbookInfo['effect'];
   /** Steps by hand may change what the runbook itself does not. */
   readonly byHand?: boolean;
+  /** The list warns that its runbook could lose data, and this plan cannot. */
+  readonly keepsData?: boolean;
 }
 
 /** What a runbook may do to the servers: a shape, a colour and the same three sentences everywhere. */
-export function RunbookEffectLabel({ effect, byHand = false }: RunbookEffectLabelProps) {
+export function RunbookEffectLabel({ effect, byHand = false, keepsData = false }: RunbookEffectLabelProps) {
   const t = useWords(runbooksEn);
   const { tone, shape } = EFFECTS[effect];
   return (
@@ -84,7 +86,7 @@ export function RunbookEffectLabel({ effect, byHand = false }: RunbookEffectLabe
       <svg viewBox="0 0 12 12" width="12" height="12" fill="none" stroke="currentcolor" aria-hidden>
         <path d={shape} strokeWidth={1.2} strokeLinecap="round" strokeLinejoin="round" />
       </svg>
-      {t(byHand && effect === 'read' ? 'effect.byHand' : `effect.${effect}`)}
+      {t(keepsData ? 'effect.keepsData' : byHand && effect === 'read' ? 'effect.byHand' : `effect.${effect}`)}
     </span>
   );
 }

@@ -6,7 +6,7 @@ import { incompleteListNotes, NODE_READ_FAILURE_COLUMNS } from '../../shared/vie
 import type { NamedColumn, ViewTextKey } from '../../shared/views/view.ts';
 import { RelativeTime } from '../components/RelativeTime.tsx';
 import { Button } from '../components/Button.tsx';
-import { Panel } from '../components/Screen.tsx';
+import { Disclosure, Panel } from '../components/Screen.tsx';
 import { EmptyState, ErrorState, Notice, Skeleton } from '../components/States.tsx';
 import type { Answer } from '../rpc/use-answer.ts';
 import { useWords, translateError } from '../words/words.ts';
@@ -26,6 +26,8 @@ export interface MultiServerListPanelProps<Row> extends Pick<
   /** False: it ends where its rows end, beside other lists. */
   readonly fill?: boolean;
   readonly aside?: ReactNode;
+  /** Draws the rows. The table is then folded below it. */
+  readonly chart?: (rows: readonly Row[]) => ReactNode;
 }
 
 export function MultiServerListPanel<Row>({
@@ -35,6 +37,7 @@ export function MultiServerListPanel<Row>({
   none,
   fill = true,
   aside,
+  chart,
   ...table
 }: MultiServerListPanelProps<Row>) {
   const t = useWords(en);
@@ -80,6 +83,13 @@ export function MultiServerListPanel<Row>({
           ) : (
             <EmptyState title={t('list.nobodyAnswered')} />
           )
+        ) : chart ? (
+          <div className="stack gap-12">
+            {chart(data.rows)}
+            <Disclosure summary={t('list.table', { rows: data.rows.length })}>
+              <ViewTable title={title} columns={columns} rows={data.rows} {...table} />
+            </Disclosure>
+          </div>
         ) : (
           <ViewTable title={title} columns={columns} rows={data.rows} {...table} />
         )}

@@ -15,7 +15,10 @@ export const applicationsContract = {
   /** Takes a few seconds. `isWatched` lets it sample MONITOR, which alone shows who uses which Redis keys. */
   'applications.read': defineRpcCall<Inventory>()(
     'read',
-    ProfileIdInput.extend({ isWatched: z.boolean().default(true) }),
+    ProfileIdInput.extend({
+      isWatched: z.boolean().default(true),
+      systems: z.array(DataMarkSchema.shape.system).optional(),
+    }),
   ),
   /** Changes no server, so a read-only connection remembers it too. Without a purpose, Marsad proposes one again. */
   'applications.mark': defineRpcCall<null>()(

@@ -170,6 +170,8 @@ export interface PlannedChange {
 /** What a plan comes to. It sums up the rest of the plan and may hold live figures, so it is not part of what is confirmed. */
 export interface PlanOutcome {
   readonly sentence: Text;
+  /** What the sentence reaches on the servers now, such as the key families that match a pattern. */
+  readonly reach?: Text;
   /** Its runbook could lose data, but this plan cannot. It changes the label, and no safeguard. */
   readonly keepsData?: boolean;
   /** The opposite: this plan can lose data, although its runbook usually does not. */

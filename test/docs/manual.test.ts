@@ -50,8 +50,7 @@ function addressFaults(address: string): string[] {
   if (screen === 'runbooks' && id !== undefined) return runbookFaults(id, [...parameters]);
   const tab = parameters.get('tab');
   const hasTab =
-    tab === null ||
-    read(`renderer/features/${screen === 'edge' ? 'readiness' : screen}/en.json`).includes(`"tab.${tab}"`);
+    tab === null || read(`renderer/features/${screen === 'edge' ? 'web' : screen}/en.json`).includes(`"tab.${tab}"`);
   return hasTab ? [] : [`no tab ${tab} in ${screen}`];
 }
 

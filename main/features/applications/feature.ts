@@ -8,9 +8,12 @@ import type { Feature, Services } from '../feature.ts';
 export const feature: Feature<typeof applicationsContract, Services<'fleet' | 'dataMarks' | 'contextOf'>> = {
   contract: applicationsContract,
   start: ({ fleet, dataMarks, contextOf }) => ({
-    'applications.read': async ({ profileId, isWatched }, { signal }) => {
+    'applications.read': async ({ profileId, isWatched, systems }, { signal }) => {
       await fleet.connect(profileId, {});
-      return readInventory(await contextOf(profileId, signal), { depth: isWatched ? 'usage' : 'data' });
+      return readInventory(await contextOf(profileId, signal), {
+        depth: isWatched ? 'usage' : 'data',
+        ...(systems && { systems }),
+      });
     },
     async 'applications.mark'({ onProfile, purpose, ...mark }) {
       const name = mark.members.find((member) => mark.system === 'mongo' && !/^[^.\s*]+\.[^*]+$/.test(member));

@@ -22,22 +22,23 @@ export async function readSlowLog(
   const rows = asked.answered.flatMap(({ node, server, replies: [log] }) =>
     entriesOf(log).map((entry): SlowCommand => {
       const [id, at, micros, command, client, clientName] = entry;
+      const sent = { command: wordsOf(command), clientName: textOf(clientName) };
       return {
         id: `${node.id} ${String(id)}`,
         server,
         atMs: Number(at) * 1000,
         tookMs: Number(micros) / 1000,
-        command: wordsOf(command),
+        ...sent,
         firstArgument: Array.isArray(command) ? textOf(command[1]).replace(CUT_OFF, '') : '',
         client: textOf(client),
-        clientName: textOf(clientName),
+        isOfTools: isOfTools(sent),
       };
     }),
   );
   return buildRankedList(asked, rows, ({ tookMs }) => tookMs, { atMs, most: MAX_ROWS, isOfTools });
 }
 
-const isOfTools = ({ clientName, command }: SlowCommand): boolean =>
+const isOfTools = ({ clientName, command }: Pick<SlowCommand, 'clientName' | 'command'>): boolean =>
   isMarsadClientName(clientName) || /^(?:P?SYNC|REPLCONF)\b/i.test(command);
 
 function entriesOf(log: NodeReply | undefined): readonly (readonly NodeReply[])[] {

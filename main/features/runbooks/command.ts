@@ -8,7 +8,7 @@ import {
   runbookTemplate,
   RUNBOOK_TEMPLATE_NAMES,
   type RunbookTemplateName,
-} from '../../../shared/runbook-templates.ts';
+} from '../../../shared/model/runs/runbook-templates.ts';
 import { userRunbooksFolder } from '../../runbooks/files/lazy-library.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { escapeForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';

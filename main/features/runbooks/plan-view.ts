@@ -38,7 +38,10 @@ export function planView(plan: Plan, { texts }: Pick<RunbookInfo, 'texts'>) {
       plan.outcome === undefined
         ? null
         : {
-            sentence: words(plan.outcome.sentence),
+            sentence: [plan.outcome.sentence, plan.outcome.reach ?? []]
+              .flat()
+              .map((each) => words(each))
+              .join(' '),
             figures: plan.outcome.figures.map(({ label, value, unit }) => ({ label: words(label), value, unit })),
           },
     effect: plan.effect,

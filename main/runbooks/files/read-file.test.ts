@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { describe, test } from 'node:test';
-import { runbookTemplate, RUNBOOK_TEMPLATE_NAMES } from '../../../shared/runbook-templates.ts';
+import { runbookTemplate, RUNBOOK_TEMPLATE_NAMES } from '../../../shared/model/runs/runbook-templates.ts';
 import { DIAGNOSIS_TABLE } from '../../fleet/diagnosis/links.ts';
 import { parseQuantity } from '../readings/reading.ts';
 import { readRunbookFolder, shippedRunbooksFolder } from './file-library.ts';

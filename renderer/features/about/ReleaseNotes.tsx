@@ -4,7 +4,7 @@ import english from '../../../CHANGELOG.md?raw';
 import arabic from '../../../docs/changelog.ar.md?raw';
 import { parseChangelog } from '../../../shared/manual/releases.ts';
 import { Markdown } from '../../components/Markdown.tsx';
-import { Disclosure, Panel } from '../../components/Screen.tsx';
+import { Disclosure, Fold, FoldList } from '../../components/Screen.tsx';
 import { useUi } from '../../stores/ui-store.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
@@ -14,16 +14,22 @@ const RELEASES = { en: parseChangelog(english), ar: parseChangelog(arabic) };
 export function ReleaseNotes() {
   const t = useWords(en);
   const releases = RELEASES[useUi((state) => state.language)];
-  return releases.map(({ title, lead, sections }, index) => (
-    <Panel key={title} className="max-w-920" title={t('notes', { version: title })}>
-      <div className="stack gap-10">
-        <Markdown>{lead}</Markdown>
-        {sections.map((section) => (
-          <Disclosure key={section.title} summary={section.title} isOpen={index === 0}>
-            <Markdown>{section.text}</Markdown>
-          </Disclosure>
+  return (
+    <div className="max-w-920">
+      <FoldList>
+        {releases.map(({ title, lead, sections }) => (
+          <Fold key={title} title={t('notes', { version: title })}>
+            <div className="stack gap-10">
+              <Markdown>{lead}</Markdown>
+              {sections.map((section) => (
+                <Disclosure key={section.title} summary={section.title}>
+                  <Markdown>{section.text}</Markdown>
+                </Disclosure>
+              ))}
+            </div>
+          </Fold>
         ))}
-      </div>
-    </Panel>
-  ));
+      </FoldList>
+    </div>
+  );
 }

@@ -4,11 +4,12 @@ import type { AuditDetail, AuditEntry } from '../../../shared/model/audit.ts';
 import { ButtonLink, CopyButton } from '../../components/Button.tsx';
 import { Code, CodeBlock } from '../../components/Code.tsx';
 import { NameValueList } from '../../components/MetricTile.tsx';
-import { Panel } from '../../components/Screen.tsx';
+import { Disclosure, Panel } from '../../components/Screen.tsx';
 import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { AuditResultTag } from './AuditTable.tsx';
 import en from './en.json';
+import { formatZonedTime } from '../../words/format.ts';
 
 export function AuditInspector({ entry }: { readonly entry: AuditEntry }) {
   const t = useWords(en);
@@ -20,14 +21,11 @@ export function AuditInspector({ entry }: { readonly entry: AuditEntry }) {
       <div className="stack gap-14">
         <NameValueList
           facts={[
-            [t('column.when'), <Code key="at">{at.replace('T', ' ')}</Code>],
+            [t('column.when'), formatZonedTime(Date.parse(at))],
             [t('column.who'), who],
-            [t('entry.action'), <Code key="action">{action}</Code>],
-            [t('entry.subject'), subject],
             ...(target === '' ? [] : [[t('column.where'), <Code key="target">{target}</Code>] as const]),
             [t('column.why'), why === '' ? t('entry.noReason') : why],
             ...(approvedBy === null ? [] : [[t('entry.approvedBy'), approvedBy] as const]),
-            ...(planHash === null ? [] : [[t('entry.plan'), <Code key="plan">{planHash.slice(0, 16)}</Code>] as const]),
           ]}
         />
         {about !== null && <Detail title={t('entry.about')} detail={about} />}
@@ -37,23 +35,29 @@ export function AuditInspector({ entry }: { readonly entry: AuditEntry }) {
             <Detail title={t('entry.after')} detail={after} />
           </div>
         )}
-        <NameValueList
-          title={t('entry.chain')}
-          facts={[
-            [
-              t('entry.hash'),
-              <Code key="hash" className="wrap-anywhere whitespace-normal!">
-                {hash}
-              </Code>,
-            ],
-            [
-              t('entry.prevHash'),
-              <Code key="prev" className="wrap-anywhere whitespace-normal!">
-                {prevHash}
-              </Code>,
-            ],
-          ]}
-        />
+        <Disclosure summary={t('entry.chain')}>
+          <NameValueList
+            facts={[
+              [t('entry.action'), <Code key="action">{action}</Code>],
+              [t('entry.subject'), subject],
+              ...(planHash === null
+                ? []
+                : [[t('entry.plan'), <Code key="plan">{planHash.slice(0, 16)}</Code>] as const]),
+              [
+                t('entry.hash'),
+                <Code key="hash" className="wrap-anywhere whitespace-normal!">
+                  {hash}
+                </Code>,
+              ],
+              [
+                t('entry.prevHash'),
+                <Code key="prev" className="wrap-anywhere whitespace-normal!">
+                  {prevHash}
+                </Code>,
+              ],
+            ]}
+          />
+        </Disclosure>
         <div className="flex flex-wrap gap-8">
           {runId !== null && <ButtonLink href={href('runs', runId)}>{t('entry.openRun')}</ButtonLink>}
           <CopyButton kind="quiet" label={t('entry.copy')} text={JSON.stringify(entry, null, 2)} />
@@ -63,6 +67,11 @@ export function AuditInspector({ entry }: { readonly entry: AuditEntry }) {
   );
 }
 
+const isFlat = (detail: AuditDetail): detail is Readonly<Record<string, string | number | boolean>> =>
+  typeof detail === 'object' &&
+  !Array.isArray(detail) &&
+  Object.values(detail!).every((value) => typeof value !== 'object');
+
 function Detail({ title, detail }: { readonly title: string; readonly detail: AuditDetail }) {
   const t = useWords(en);
   return (
@@ -70,6 +79,15 @@ function Detail({ title, detail }: { readonly title: string; readonly detail: Au
       <h3 className="small mb-4 font-medium">{title}</h3>
       {detail === null ? (
         <p className="text-muted">{t('entry.nothing')}</p>
+      ) : isFlat(detail) ? (
+        <NameValueList
+          facts={Object.entries(detail).map(([name, value]) => [
+            name,
+            <bdi key={name} className="wrap-anywhere">
+              {String(value)}
+            </bdi>,
+          ])}
+        />
       ) : (
         <CodeBlock>{typeof detail === 'string' ? detail : JSON.stringify(detail, null, 2)}</CodeBlock>
       )}

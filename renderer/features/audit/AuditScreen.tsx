@@ -123,7 +123,9 @@ function VerdictStrip({ log }: { readonly log: AuditState['log'] }) {
         {log.status === 'checking' && <strong className="text-text">{t('verdict.checking')}</strong>}
         {log.status === 'whole' && (
           <>
-            <strong className="text-text">{t('verdict.whole', { count: log.entries })}</strong>
+            <strong className="text-text" title={t(log.sealedNumber === null ? 'verdict.noSeal' : 'verdict.sealed')}>
+              {t('verdict.whole', { count: log.entries })}
+            </strong>
             <span>
               {log.anchoredMs === null ? (
                 t('verdict.empty')
@@ -133,7 +135,6 @@ function VerdictStrip({ log }: { readonly log: AuditState['log'] }) {
                 </>
               )}
             </span>
-            <span>{log.sealedNumber === null ? t('verdict.noSeal') : t('verdict.sealed')}</span>
           </>
         )}
         {log.status === 'damaged' && log.fault && (

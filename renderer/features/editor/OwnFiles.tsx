@@ -5,7 +5,7 @@ import { useState } from 'react';
 import { FilePlus2, Trash2 } from 'lucide-react';
 import type { AppError } from '../../../shared/errors.ts';
 import type { CustomRunbookFileRow } from '../../../shared/model/runbook-file.ts';
-import { RUNBOOK_TEMPLATE_NAMES } from '../../../shared/runbook-templates.ts';
+import { RUNBOOK_TEMPLATE_NAMES } from '../../../shared/model/runs/runbook-templates.ts';
 import { Button } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { EmptyState, ErrorNote, Notice, StreamLoader } from '../../components/States.tsx';

@@ -3,7 +3,7 @@
 import { useEffect, useState } from 'react';
 import type { AppError } from '../../../shared/errors.ts';
 import type { CheckedRunbookFile } from '../../../shared/model/runbook-file.ts';
-import { runbookTemplate, RUNBOOK_TEMPLATE_NAMES } from '../../../shared/runbook-templates.ts';
+import { runbookTemplate, RUNBOOK_TEMPLATE_NAMES } from '../../../shared/model/runs/runbook-templates.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { discardRunbookDraft, storeRunbookDraft, useRunbookDrafts, type RunbookFileDraft } from './drafts.ts';
 

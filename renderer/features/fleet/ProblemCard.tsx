@@ -25,6 +25,8 @@ export interface ProblemCardProps {
   readonly problem: Problem;
   /** It does not stand any more; only its place is kept. */
   readonly isOver: boolean;
+  /** Its system has other problems, one of which may be the same fault under a new title. */
+  readonly hasOthers: boolean;
   /** The first that a runbook helps with has the accent. */
   readonly isFirst: boolean;
   /** Names the others that share this row. Empty if there are none. */
@@ -34,17 +36,26 @@ export interface ProblemCardProps {
 
 const MOST_OPEN_EFFECTS = 3;
 
-export const ProblemCard = memo(function ProblemCard({ problem, isOver, isFirst, alike, effects }: ProblemCardProps) {
+export const ProblemCard = memo(function ProblemCard({
+  problem,
+  isOver,
+  hasOthers,
+  isFirst,
+  alike,
+  effects,
+}: ProblemCardProps) {
   const t = useWords(en);
   const { health, title, sinceMs, runbook, runId, cure, clues = [] } = problem;
   const cause = useTextWithRunbookTitle(problem.cause);
   const steps = cureStepsOf(problem);
   if (isOver) {
+    const now = hasOthers ? 'unknown' : 'healthy';
     return (
-      <li className={styles.problem} data-health="healthy">
-        <HealthIcon health="healthy" />
+      <li className={styles.problem} data-health={now}>
+        <HealthIcon health={now} />
         <div className={styles.words}>
-          <p className={styles.title}>{sayText(title)}</p> <p className={styles.cause}>{t('problemOver')}</p>
+          <p className={`${styles.title} line-through`}>{sayText(title)}</p>{' '}
+          <p className={styles.cause}>{t(hasOthers ? 'problemChanged' : 'problemOver')}</p>
         </div>
       </li>
     );

@@ -37,7 +37,7 @@ export function ProblemList({ groups }: { readonly groups: readonly ProblemGroup
                 key={problem.id}
                 problem={problem}
                 isOver={isOver}
-
+                hasOthers={isOver && problems.some(({ area }) => area === problem.area)}
                 effects={groups.find((group) => group.problem === problem)?.effects ?? []}
                 isFirst={problem.id === firstWithRunbook}
                 alike={alike.length > 0 ? t('alike', { more: alike.length, names: someOf(alike, MOST_NAMES) }) : ''}

@@ -13,7 +13,7 @@ import {
 import { CopyButton } from '../../components/Button.tsx';
 import { CodeBlock } from '../../components/Code.tsx';
 import { SelectField } from '../../components/Field.tsx';
-import { Panel } from '../../components/Screen.tsx';
+import { Fold, FoldList } from '../../components/Screen.tsx';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
@@ -21,7 +21,7 @@ import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 
-export function DriverPoolSettings() {
+export function DriverPoolSettings({ isOpen }: { readonly isOpen: boolean }) {
   const t = useWords(en);
   const [driver, setDriver] = useState<MongoDriverName>('node');
   const [size, setSize] = useState<PoolSizePreset>('usual');
@@ -31,24 +31,29 @@ export function DriverPoolSettings() {
   const room = fittingPoolSize(pools.data?.rows ?? [], size);
   const settings = poolSettingsSnippet(driver, size, room);
   return (
-    <Panel title={t('poolSettings')} aside={<CopyButton text={settings} kind="quiet" />}>
-      <p className="small mb-10">{t('poolSettingsText')}</p>
-      <div className="grid grid-cols-2 gap-16 mb-12 max-w-640">
-        <SelectField
-          label={t('driver')}
-          value={driver}
-          onChange={(value) => setDriver(value as MongoDriverName)}
-          choices={MONGO_DRIVER_NAMES.map((value) => ({ value, label: t(`driver.${value}`) }))}
-        />
-        <SelectField
-          label={t('poolSize')}
-          value={size}
-          onChange={(value) => setSize(value as PoolSizePreset)}
-          choices={POOL_SIZE_PRESETS.map((value) => ({ value, label: t(`poolSize.${value}`) }))}
-        />
-      </div>
-      {room !== undefined && <p className="mb-10">{say(viewText('mongo.pool.fitting', { room }))}</p>}
-      <CodeBlock>{settings}</CodeBlock>
-    </Panel>
+    <FoldList>
+      <Fold title={t('poolSettings')} opens={isOpen}>
+        <p className="small">{t('poolSettingsText')}</p>
+        <div className="grid grid-cols-2 gap-16 max-w-640">
+          <SelectField
+            label={t('driver')}
+            value={driver}
+            onChange={(value) => setDriver(value as MongoDriverName)}
+            choices={MONGO_DRIVER_NAMES.map((value) => ({ value, label: t(`driver.${value}`) }))}
+          />
+          <SelectField
+            label={t('poolSize')}
+            value={size}
+            onChange={(value) => setSize(value as PoolSizePreset)}
+            choices={POOL_SIZE_PRESETS.map((value) => ({ value, label: t(`poolSize.${value}`) }))}
+          />
+        </div>
+        {room !== undefined && <p>{say(viewText('mongo.pool.fitting', { room }))}</p>}
+        <CodeBlock>{settings}</CodeBlock>
+        <div>
+          <CopyButton text={settings} />
+        </div>
+      </Fold>
+    </FoldList>
   );
 }

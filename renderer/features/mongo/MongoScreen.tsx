@@ -11,7 +11,6 @@ import en from './en.json';
 import { MongoUsersTab } from './MongoUsersTab.tsx';
 import { IndexesTab } from './IndexesTab.tsx';
 import { MongoMembersTab } from './MongoMembersTab.tsx';
-import { MongoCurrentOpsTab } from './MongoCurrentOpsTab.tsx';
 import { SlowQueriesTab } from './SlowQueriesTab.tsx';
 
 const ROOMS = {
@@ -20,7 +19,6 @@ const ROOMS = {
   indexes: IndexesTab,
   data: lazyComponent(async () => (await import('./DataTab.tsx')).DataTab),
   users: MongoUsersTab,
-  operations: MongoCurrentOpsTab,
 } as const;
 type Tab = keyof typeof ROOMS;
 const TABS = Object.keys(ROOMS) as readonly Tab[];

@@ -1,7 +1,7 @@
-// Slow queries by what they cost all together, and above them the indexes that are worth trying.
+// What runs now, the indexes that are worth trying, and the slow queries of each application by what they cost together.
 
 import { suggestedIndexAdvice } from '../../../shared/advice/indexes.ts';
-import { useState } from 'react';
+import { useState, type ReactNode } from 'react';
 import type { SlowQuery } from '../../../shared/contract/mongo/insight.ts';
 import {
   describeExplainResult,
@@ -17,7 +17,7 @@ import { Code } from '../../components/Code.tsx';
 import { Dialog } from '../../components/Dialog.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
-import { href } from '../../route.ts';
+import { href, useRoute } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
@@ -26,6 +26,10 @@ import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import { adviceHref } from '../runbooks/plan-address.ts';
 import en from './en.json';
+import { ShareBars } from '../../charts/ShareBars.tsx';
+import { formatLocalisedDuration } from '../../words/format.ts';
+import { DriverPoolSettings } from './DriverPoolSettings.tsx';
+import { RunningOperations } from './RunningOperations.tsx';
 
 export function SlowQueriesTab() {
   const t = useWords(en);
@@ -37,8 +41,24 @@ export function SlowQueriesTab() {
   // With all its columns the table is wider than a laptop's screen. The applications stand below the collection.
   const isAnyRunning = answer.data?.rows.some(({ running }) => running > 0);
   const columns = SLOW_QUERY_COLUMNS.filter(({ id }) => id !== 'applications' && (id !== 'running' || isAnyRunning));
+  const { show } = useRoute().parameters;
+  const explain = (query: SlowQuery) => (
+    <Button kind="quiet" aria-haspopup="dialog" onPress={() => setExplained(query)}>
+      {t('explain')}
+    </Button>
+  );
+  const linkToData = ({ namespace: collection, shape }: SlowQuery, label: ReactNode) => (
+    <a
+      className="underline decoration-line-strong"
+      title={t('openQuery')}
+      href={href('mongo', undefined, { tab: 'data', collection, ...(shape.startsWith('{') && { shape }) })}
+    >
+      {label}
+    </a>
+  );
   return (
     <>
+      <RunningOperations />
       {suggested.length > 0 && (
         <Panel title={t('worthAnIndex')} aside={<HelpLink task="index" />}>
           <ul className="stack gap-14">
@@ -60,21 +80,16 @@ export function SlowQueriesTab() {
         </div>
       )}
       <MultiServerListPanel
+        fill={false}
         answer={answer}
         title="mongo.slowQueries"
         columns={columns}
         rowKey={({ id }) => id}
         around={{
-          namespace: ({ namespace: collection, shape, applications }, cell) => (
+          namespace: (query, cell) => (
             <>
-              <a
-                className="underline decoration-line-strong"
-                title={t('openQuery')}
-                href={href('mongo', undefined, { tab: 'data', collection, ...(shape.startsWith('{') && { shape }) })}
-              >
-                {cell}
-              </a>
-              <p className="small whitespace-normal">{applications.join(', ')}</p>
+              {linkToData(query, cell)}
+              <p className="small whitespace-normal">{query.applications.join(', ')}</p>
             </>
           ),
           shape: ({ shape }) => (
@@ -84,16 +99,33 @@ export function SlowQueriesTab() {
           ),
           plans: (_, cell) => <div className="whitespace-normal">{cell}</div>,
         }}
-        actions={{
-          title: t('actions'),
-          of: (query) => (
-            <Button kind="quiet" aria-haspopup="dialog" onPress={() => setExplained(query)}>
-              {t('explain')}
-            </Button>
-          ),
-        }}
+        actions={{ title: t('actions'), of: explain }}
+        chart={(rows) => (
+          <ShareBars
+            rows={rows}
+            rowKey={({ id }) => id}
+            amountOf={({ totalMs }) => totalMs}
+            format={formatLocalisedDuration}
+            ownerOf={({ applications }) => applications.join(', ') || say('inventory.unnamed')}
+            labelOf={(query) => (
+              <span dir="ltr" className="inline-flex flex-wrap gap-x-10">
+                {linkToData(query, <Code>{query.namespace}</Code>)}
+                <Code className="whitespace-normal!">{`${query.operation} ${query.shape}`}</Code>
+              </span>
+            )}
+            detailOf={({ count, meanMs, examined, returned, plans }) =>
+              [
+                t('slow.runs', { count, meanMs }),
+                ...(examined === null || returned === null ? [] : [t('slow.reads', { examined, returned })]),
+                ...plans.map((value) => say({ key: 'value.name', values: { value } })),
+              ].join(' · ')
+            }
+            actionsOf={explain}
+          />
+        )}
         none={<EmptyState title={say('mongo.noSlow')} text={t('noSlowText')} />}
       />
+      <DriverPoolSettings isOpen={show === 'operations'} />
     </>
   );
 }

@@ -1,4 +1,3 @@
 // The tabs of the Readiness screen, as its address names them.
 
 export const READINESS_TABS = ['scorecard', 'security', 'roadmap', 'provisioning', 'road'] as const;
-export const WEB_TABS = ['cdn', 'images', 'vitals'] as const;

@@ -30,7 +30,7 @@ export function RecordedCharts({ figures, told: reported, toolsOf, ...props }: R
       health === 'critical' || health === 'attention' || area === 'operations' || runId !== undefined,
   );
   return (
-    <div className="grid gap-14 grid-cols-[repeat(auto-fit,minmax(min(100%,440px),1fr))]">
+    <div className="grid gap-14 grid-cols-[repeat(auto-fit,minmax(min(100%,340px),1fr))]">
       {figures.map((figure, place) => (
         <RecordedChart
           {...props}

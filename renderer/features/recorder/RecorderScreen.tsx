@@ -28,7 +28,6 @@ import { ServerLogPanel } from './ServerLogPanel.tsx';
 import {
   timeRangeAround,
   timeRangeRefreshKey,
-  TIME_RANGE_PRESETS_MS,
   panTimeRange,
   timeRangeToParams,
   parseTimeRangeParams,
@@ -38,6 +37,7 @@ import {
 } from './range.ts';
 import { RecordedCharts, useChartServers } from './RecordedCharts.tsx';
 import { SlowOperationsPanel } from './SlowOperationsPanel.tsx';
+import { TimeSpanPicker } from '../../charts/LiveChart.tsx';
 
 const USUAL: readonly RecordedFigure[] = [
   'redis.opsPerSecond',
@@ -96,7 +96,6 @@ export function RecorderScreen() {
   const takeReport = (): Promise<void> =>
     call('reports.make', { profileId, fromMs, toMs, format: 'pdf', language }).then(downloadDocument, showErrorToast);
   const isNewest = 'lastMs' in range;
-  const length = TIME_RANGE_PRESETS_MS.find((each) => isNewest && each === range.lastMs);
   return (
     <ScreenBody>
       <ScreenHeader
@@ -128,12 +127,7 @@ export function RecorderScreen() {
             <Button icon aria-label={t('wider')} onPress={() => show(zoomTimeRange(span, 2, nowMs))}>
               <ZoomOut size={15} aria-hidden />
             </Button>
-            <SegmentedControl
-              label={t('range')}
-              value={String(length ?? '')}
-              onChange={(value) => show({ lastMs: Number(value) })}
-              choices={TIME_RANGE_PRESETS_MS.map((each) => ({ value: String(each), label: t(`range.${each}`) }))}
-            />
+            <TimeSpanPicker lengthMs={isNewest ? range.lastMs : null} onChange={(lastMs) => show({ lastMs })} />
           </>
         }
       />

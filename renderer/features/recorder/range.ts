@@ -14,10 +14,6 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 
-/** A quarter of an hour to 90 days. */
-export const TIME_RANGE_PRESETS_MS = [
-  900_000, 3_600_000, 21_600_000, 86_400_000, 604_800_000, 2_592_000_000, 7_776_000_000,
-] as const;
 const SHORTEST_MS = MINUTE_MS;
 const LONGEST_MS = 730 * DAY_MS;
 /** How often the newest time moves on, as a part of it: a chart that moves all the time cannot be read. */

@@ -1,9 +1,8 @@
 // The key browser, and beside it a scan as it goes on: families first, for millions of small keys weigh more than one large one; then the largest keys.
 
 import { useState } from 'react';
-import type { KeyScanState, LargeKey, ScannedKeyFamily } from '../../../shared/contract/redis/insight.ts';
+import type { KeyScanState, LargeKey } from '../../../shared/contract/redis/insight.ts';
 import {
-  KEY_FAMILY_COLUMNS,
   keyScanFacts,
   keyScanSummary,
   keyScanView,
@@ -15,13 +14,13 @@ import {
 import type { Text } from '../../../shared/text.ts';
 import { viewText, type NamedColumn, type ViewTextKey } from '../../../shared/views/view.ts';
 import { RelativeTime } from '../../components/RelativeTime.tsx';
-import { Button, ButtonLink } from '../../components/Button.tsx';
+import { Button } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
 import { ProgressBar } from '../../components/ProgressIndicator.tsx';
-import { Panel } from '../../components/Screen.tsx';
+import { Fold, FoldList, Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorNote, ErrorState, Notice, StreamLoader } from '../../components/States.tsx';
 import type { AppError } from '../../../shared/errors.ts';
-import { updateRouteParams, href } from '../../route.ts';
+import { updateRouteParams } from '../../route.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
@@ -31,7 +30,7 @@ import { useWords } from '../../words/words.ts';
 import { lazyComponent } from '../data/on-demand.tsx';
 import { RedisDatabasePicker, useSelectedRedisDatabase } from './RedisDatabasePicker.tsx';
 import en from './en.json';
-import { planFormHref } from '../runbooks/plan-address.ts';
+import { KeyFamilies } from './KeyFamilies.tsx';
 
 export const KeyBrowser = lazyComponent(async () => (await import('../data/keys/KeyBrowser.tsx')).KeyBrowser);
 
@@ -155,36 +154,24 @@ function Found({ view, start, profileId }: FoundProps) {
           />
         </Notice>
       )}
+      {view.seen > 0 && (
+        <FoldList>
+          <KeyTable title="keys.largest" columns={LARGE_KEY_COLUMNS} rows={view.largest} />
+          <KeyTable {...hotKeysView(view)} />
+        </FoldList>
+      )}
       <Panel title={say('keys.families')} aside={t('familiesHint')}>
         {view.families.length === 0 ? (
           <p className="text-muted">
             {isRunning ? t('soon') : view.total === 0 && failed.length === 0 ? t('noKeys') : t('noneSeen')}
           </p>
         ) : (
-          <ViewTable
-            title="keys.families"
-            columns={KEY_FAMILY_COLUMNS}
-            rows={view.families}
-            rowKey={({ pattern }) => pattern}
-            around={{
-              pattern: ({ pattern }, cell) => (
-                <a className="hover:underline" href={href('redis', undefined, { tab: 'keys', pattern })}>
-                  {cell}
-                </a>
-              ),
-            }}
-            actions={{
-              title: t('actions'),
-              of: (family) => <FamilyActions family={family} database={String(database)} />,
-            }}
-          />
+          <KeyFamilies view={view} profileId={profileId} />
         )}
         {view.moreFamilies > 0 && (
           <p className="small mt-8">{say(viewText('keys.moreFamilies', { count: view.moreFamilies }))}</p>
         )}
       </Panel>
-      <KeyTable {...hotKeysView(view)} />
-      <KeyTable title="keys.largest" columns={LARGE_KEY_COLUMNS} rows={view.largest} />
     </>
   );
 }
@@ -204,9 +191,9 @@ function KeyTable<Row extends Pick<LargeKey, 'key' | 'server'>>({
   note = null,
 }: KeyTableProps<Row>) {
   const say = useViewWords();
-  if (rows.length === 0) return note && <p className="small text-muted">{say(note)}</p>;
+  if (rows.length === 0) return note && <p className="small text-muted py-8">{say(note)}</p>;
   return (
-    <Panel title={say(title)}>
+    <Fold title={say(title)}>
       {note && <p className="small text-muted mb-8">{say(note)}</p>}
       <ViewTable
         title={title}
@@ -224,29 +211,6 @@ function KeyTable<Row extends Pick<LargeKey, 'key' | 'server'>>({
             ),
         }}
       />
-    </Panel>
-  );
-}
-
-function FamilyActions({ family, database }: { readonly family: ScannedKeyFamily; readonly database: string }) {
-  const { pattern, types, withoutExpiry } = family;
-  const t = useWords(en);
-  const change = withoutExpiry.value > 0 || types.length === 0 ? 'missing' : 'all';
-  const wildcards = pattern.replaceAll(/\\./g, '').replaceAll(/[^*?]/g, '');
-  return (
-    <span className="row justify-end gap-4">
-      <ButtonLink kind="quiet" href={planFormHref('redis.expire-keys', { pattern, change, database })}>
-        {t('expire')}
-      </ButtonLink>
-      {/* Which part of the name stays can be said of one star. */}
-      {wildcards === '*' && (
-        <ButtonLink kind="quiet" href={href('runbooks', 'redis.rename-keys', { from: pattern, database })}>
-          {t('rename')}
-        </ButtonLink>
-      )}
-      <ButtonLink kind="quiet" href={href('runbooks', 'redis.delete-keys', { pattern, database })}>
-        {t('delete')}
-      </ButtonLink>
-    </span>
+    </Fold>
   );
 }

@@ -9,7 +9,7 @@ import {
 import { CopyButton } from '../../components/Button.tsx';
 import { CodeBlock } from '../../components/Code.tsx';
 import { SelectField } from '../../components/Field.tsx';
-import { Panel } from '../../components/Screen.tsx';
+import { Fold, FoldList } from '../../components/Screen.tsx';
 import { useFleet } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
@@ -21,16 +21,21 @@ export function RedisClientSettings() {
   if (mode === undefined) return null;
   const settings = redisClientSnippet(client, mode);
   return (
-    <Panel title={t('clientSettings')} aside={<CopyButton text={settings} kind="quiet" />}>
-      <div className="grid grid-cols-2 gap-16 mb-12 max-w-640">
-        <SelectField
-          label={t('clientSettings.client')}
-          value={client}
-          onChange={(value) => setClient(value as RedisClientName)}
-          choices={REDIS_CLIENT_NAMES.map((value) => ({ value, label: value }))}
-        />
-      </div>
-      <CodeBlock>{settings}</CodeBlock>
-    </Panel>
+    <FoldList>
+      <Fold title={t('clientSettings')}>
+        <div className="grid grid-cols-2 gap-16 max-w-640">
+          <SelectField
+            label={t('clientSettings.client')}
+            value={client}
+            onChange={(value) => setClient(value as RedisClientName)}
+            choices={REDIS_CLIENT_NAMES.map((value) => ({ value, label: value }))}
+          />
+        </div>
+        <CodeBlock>{settings}</CodeBlock>
+        <div>
+          <CopyButton text={settings} />
+        </div>
+      </Fold>
+    </FoldList>
   );
 }

@@ -1,8 +1,8 @@
-// How the nodes are set up, compared: settings, then ACL users. Where nodes differ, only the differences are shown at first.
+// How the nodes are set up, compared: settings, then ACL users. At first it shows the differences, and the ten parameters that matter most.
 
 import { type ReactNode, useState } from 'react';
 import type { MultiServerList } from '../../../shared/contract/redis/insight.ts';
-import type { RedisConfigList, AclUserList } from '../../../shared/contract/redis/settings.ts';
+import type { RedisConfigList, RedisConfigRow, AclUserList } from '../../../shared/contract/redis/settings.ts';
 import type { Text } from '../../../shared/text.ts';
 import { incompleteListNotes, NODE_READ_FAILURE_COLUMNS } from '../../../shared/views/redis/load.ts';
 import {
@@ -25,33 +25,65 @@ import { Panel } from '../../components/Screen.tsx';
 import { ErrorState, Notice, Skeleton } from '../../components/States.tsx';
 import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
-import { useShownProfileId } from '../../stores/profile-store.ts';
+import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { ViewTable, type ViewTableProps } from '../../views/ViewTable.tsx';
+import { formatSize } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 import { RedisClientSettings } from './RedisClientSettings.tsx';
 import { useAnswer, type Answer } from '../../rpc/use-answer.ts';
 import { planFormHref } from '../runbooks/plan-address.ts';
 
+const KEY_PARAMETERS = [
+  'maxmemory',
+  'maxmemory-policy',
+  'appendonly',
+  'appendfsync',
+  'save',
+  'maxclients',
+  'timeout',
+  'repl-backlog-size',
+  'min-replicas-to-write',
+  'cluster-node-timeout',
+  'slowlog-log-slower-than',
+] as const;
+
+function leadingRows(rows: readonly RedisConfigRow[], isCluster: boolean): readonly RedisConfigRow[] {
+  const names = KEY_PARAMETERS.filter((name) => isCluster || !name.startsWith('cluster-')).slice(0, 10);
+  const key = names.flatMap((name) => rows.filter((row) => row.name === name));
+  return [...new Set([...rows.filter(hasConfigDrift), ...key])];
+}
+
+function withSize({ row, value }: RedisConfigTableLine, cell: ReactNode): ReactNode {
+  const isSize = (row.name === 'maxmemory' || row.name === 'repl-backlog-size') && Number(value) > 0;
+  return isSize ? <span title={value!}>{formatSize(Number(value))}</span> : cell;
+}
+
 export function RedisConfigTab() {
   const t = useWords(en);
   const profileId = useShownProfileId();
   const settings = useAnswer(profileId, (signal) => call('redis.settings', { profileId }, { signal }));
   const users = useAnswer(profileId, (signal) => call('redis.users', { profileId }, { signal }));
+  const isCluster = useFleet(({ data }) => data?.redis?.mode === 'cluster');
+  const withMeaning = ({ row }: RedisConfigTableLine, cell: ReactNode): ReactNode => {
+    const name = KEY_PARAMETERS.find((each) => each === row.name);
+    return (
+      <>
+        {cell}
+        {name && <p className="small font-text font-normal whitespace-normal">{t(`meaning.${name}`)}</p>}
+      </>
+    );
+  };
   return (
     <>
-      <Compared
-        answer={settings}
-        title="settings.title"
-        summary={redisConfigSummary}
-        differs={settings.data?.rows.some(hasConfigDrift)}
-      >
+      <Compared answer={settings} title="settings.title" summary={redisConfigSummary} showsSome>
         {(list: RedisConfigList, isAll) => (
           <Rows
             title="settings.title"
             columns={REDIS_CONFIG_COLUMNS}
-            rows={redisConfigTableLines(isAll ? list.rows : list.rows.filter(hasConfigDrift))}
+            rows={redisConfigTableLines(isAll ? list.rows : leadingRows(list.rows, isCluster))}
+            around={{ name: withMeaning, value: withSize }}
             actions={{ title: t('actions'), of: (line) => <SettingAction line={line} /> }}
           />
         )}
@@ -60,7 +92,7 @@ export function RedisConfigTab() {
         answer={users}
         title="users.title"
         summary={aclUsersSummary}
-        differs={users.data?.rows.some(isAclUserInconsistent)}
+        showsSome={users.data?.rows.some(isAclUserInconsistent)}
       >
         {(list: AclUserList, isAll) => (
           <>
@@ -118,7 +150,8 @@ function UserAction({ line: { user, version, servers } }: { readonly line: AclUs
 
 interface ComparedProps<List> {
   readonly answer: Answer<List>;
-  readonly differs: boolean | undefined;
+  /** It begins with a choice of its rows. */
+  readonly showsSome: boolean | undefined;
   readonly title: ViewTextKey;
   readonly summary: (list: List) => readonly Text[];
   readonly children: (list: List, isAll: boolean) => ReactNode;
@@ -128,12 +161,12 @@ function Compared<List extends MultiServerList<unknown>>({
   answer,
   title,
   summary,
-  differs,
+  showsSome,
   children,
 }: ComparedProps<List>) {
   const t = useWords(en);
   const say = useViewWords();
-  const [isAll = !differs, setIsAll] = useState<boolean>();
+  const [isAll = !showsSome, setIsAll] = useState<boolean>();
   const { data, error, isAsking, ask } = answer;
   return (
     <Panel

@@ -14,12 +14,11 @@ import { RedisTabs, useRedisTabs } from './RedisTabs.tsx';
 import { SlotsScreen } from '../slots/SlotsScreen.tsx';
 import { SentinelTab } from './SentinelTab.tsx';
 import { RedisConfigTab } from './RedisConfigTab.tsx';
-import { RedisCommandStatsTab, SlowLogTab } from './LoadTabs.tsx';
+import { CommandsTab } from './CommandsTab.tsx';
 
 const ROOMS = {
   keys: KeysTab,
-  slowlog: SlowLogTab,
-  commands: RedisCommandStatsTab,
+  slowlog: CommandsTab,
   settings: RedisConfigTab,
   ask: RedisCommandLineTab,
   sentinel: SentinelTab,

@@ -1,4 +1,4 @@
-// The rooms of Redis, side by side. The slot map and the cache are screens of their own folders, and stand among them.
+// The tabs of Redis. The slot map and the cache are screens of their own folders, and stand among them.
 
 import { NavigationTabs } from '../../components/Screen.tsx';
 import { href } from '../../route.ts';
@@ -6,7 +6,7 @@ import { useFleet, useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 
-const TABS = ['slots', 'cache', 'keys', 'slowlog', 'commands', 'settings', 'ask', 'sentinel'] as const;
+const TABS = ['slots', 'cache', 'keys', 'slowlog', 'settings', 'ask', 'sentinel'] as const;
 export type RedisTab = (typeof TABS)[number];
 
 export function RedisTabs({ here }: { readonly here: RedisTab }) {

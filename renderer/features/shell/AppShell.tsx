@@ -37,6 +37,11 @@ export function AppShell({ children }: { readonly children: ReactNode }) {
     document.title = `${waiting}${name} · ${t('brand')}`;
   }, [waiting, name, t]);
   useLayoutEffect(() => void document.getElementById('screen')?.scrollTo(0, 0), [screen]);
+  // The button that led here has left the page, and the keyboard would begin again at the top bar.
+  useEffect(() => {
+    if (visit > 1 && document.activeElement === document.body)
+      document.getElementById('screen')?.focus({ preventScroll: true });
+  }, [visit]);
 
   return (
     <div className="stack h-full overflow-hidden bg-panel">

@@ -22,7 +22,7 @@ import { FORM_FIELD_CLASSES } from '../../components/Field.tsx';
 import { MENU_CLASSES } from '../../components/Menu.tsx';
 import { formatTimeOrDateTime } from '../../words/format.ts';
 import { sayText, sayWording, useWords, getUiTranslator } from '../../words/words.ts';
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../../shared/group-by.ts';
 import { navigationItemOfScreen } from '../../places.ts';
 import { href } from '../../route.ts';
 import { useSelectedProfileRow } from '../../stores/profile-store.ts';

@@ -101,11 +101,13 @@ export function NavigationItemTabs() {
     <div className="flex-none px-20 pt-8 -mb-6">
       <NavigationTabs
         label={name}
-        tabs={place.screens.map((each) => ({
-          name: getUiTranslator(screenDefinition(each).words)('screen'),
-          href: href(each),
-          isHere: each === screen,
-        }))}
+        tabs={place.screens
+          .filter((each) => each === screen || !place.untabbed?.includes(each))
+          .map((each) => ({
+            name: getUiTranslator(screenDefinition(each).words)('screen'),
+            href: href(each),
+            isHere: each === screen,
+          }))}
       />
     </div>
   );

@@ -18,7 +18,7 @@ import {
 } from '../../../shared/model/redis.ts';
 import { isBehind } from '../../../shared/readings/reading.ts';
 import { rowsOfTable } from '../../../shared/wire/table.ts';
-import { groupBy } from '../../group-by.ts';
+import { groupBy } from '../../../shared/group-by.ts';
 
 export type ReplicationLinkStatus = 'close' | 'behind' | 'down' | 'syncing' | 'unknown';
 

@@ -1,12 +1,16 @@
-// What lies between the servers and a visitor, one tab for each part. The address knows the tab, so that it can be linked to. A tab is
+// What lies between the servers and a visitor, one tool for each part. The address names the tool, so that it can be linked to. A tool is
 // loaded when it is opened, and brings its own `ScreenHeader`.
 
 import { lazy, Suspense, type ComponentType } from 'react';
 import { ScreenBody } from '../../components/Screen.tsx';
 import { Skeleton } from '../../components/States.tsx';
-import { useRoute } from '../../route.ts';
+import { goTo, useRoute } from '../../route.ts';
 import { ReadinessTabs } from '../readiness/ReadinessTabs.tsx';
-import { WEB_TABS } from '../readiness/tabs.ts';
+import { SegmentedControl } from '../../components/Field.tsx';
+import { useWords } from '../../words/words.ts';
+import en from './en.json';
+
+const TOOLS = ['cdn', 'images', 'vitals'] as const;
 
 const room = (load: () => Promise<ComponentType>) => lazy(async () => ({ default: await load() }));
 
@@ -17,12 +21,21 @@ const ROOMS = {
 };
 
 export function EdgeScreen() {
+  const t = useWords(en);
   const { parameters } = useRoute();
-  const here = WEB_TABS.find((name) => name === parameters['tab']) ?? 'cdn';
+  const here = TOOLS.find((name) => name === parameters['tab']) ?? 'cdn';
   const Shown = ROOMS[here];
   return (
     <ScreenBody>
-      <ReadinessTabs here={here} />
+      <ReadinessTabs here="site" />
+      <div className="row">
+        <SegmentedControl
+          label={t('tools')}
+          value={here}
+          onChange={(tab) => goTo('edge', undefined, { tab })}
+          choices={TOOLS.map((value) => ({ value, label: t(`tab.${value}`) }))}
+        />
+      </div>
       <Suspense key={here} fallback={<Skeleton lines={3} height={22} />}>
         <Shown />
       </Suspense>

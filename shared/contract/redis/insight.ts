@@ -149,6 +149,8 @@ export interface SlowCommand {
   readonly firstArgument: string;
   readonly client: string;
   readonly clientName: string;
+  /** Marsad or a replica sent it. */
+  readonly isOfTools: boolean;
 }
 
 export interface RedisClientListRow {

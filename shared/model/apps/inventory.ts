@@ -95,6 +95,12 @@ export function belongsTogether({ purpose, members, evidence }: DataGroup): bool
   return purpose === 'queue' || (members.length > 1 && evidence.length > 0);
 }
 
+export const groupCovers = ({ members }: DataGroup, pattern: string): boolean =>
+  members.some((member) => member === pattern || (member.endsWith('*') && pattern.startsWith(member.slice(0, -1))));
+
+/** `worker-3` and `worker-12` are one application, and so are names that end in a hash. */
+export const withoutIds = (name: string): string => name.replaceAll(/\b[\da-f-]{16,}\b|(?<![A-Za-z\d])\d+\b/g, '*');
+
 export function applicationLabel({ name, driver, user, hosts }: Application): string {
   return name || [driver, user === 'default' ? '' : user].filter(Boolean).join(', ') || hosts.slice(0, 3).join(', ');
 }

@@ -2,6 +2,8 @@
 
 import {
   applicationLabel,
+  groupCovers,
+  withoutIds,
   type Application,
   type DataGroup,
   type Hold,
@@ -12,6 +14,7 @@ import { someOf, wordingsOf, joinWordings, type Text } from '../../text.ts';
 import ar from '../ar.json' with { type: 'json' };
 import en from '../en.json' with { type: 'json' };
 import { countWithNounText, viewText, type NamedColumn, type ViewTextKey } from '../view.ts';
+import { groupBy } from '../../group-by.ts';
 
 const words = wordingsOf(en, ar);
 
@@ -73,7 +76,17 @@ const listOf = (texts: readonly Text[]) =>
   joinWordings(texts.map(({ key, values }) => words(key as ViewTextKey, values)));
 
 export function unattributedHoldsText({ holds }: SystemInventory): readonly Text[] {
-  const open = holds.filter(({ application }) => application === null).map(holdText);
+  const nameless = holds.filter(({ application }) => application === null);
+  // Sixteen streams `events:N` with a consumer group each are one entry.
+  const alike = groupBy(nameless, ({ kind, on }) => `${kind} ${withoutIds(on ?? '')}`);
+  const open = [...alike.values()].map(([first, ...more]) => {
+    const count = more.reduce((sum, each) => sum + each.count, first!.count);
+    return holdText({
+      ...first!,
+      count,
+      on: more.length > 0 && first!.on !== null ? withoutIds(first!.on) : first!.on,
+    });
+  });
   return open.length === 0 ? [] : [viewText('inventory.alsoOpen', { holds: listOf(open) })];
 }
 
@@ -103,6 +116,18 @@ export function usesOf({ applications }: SystemInventory, { usedBy }: DataGroup)
     const values = { name: user ? applicationLabel(user) : '', count: connections };
     return user ? [viewText(`inventory.use.${isSeen ? as : 'possible'}`, values)] : [];
   });
+}
+
+/** The applications that were seen using a key family. Where several groups cover it, the first one holds its keys. */
+export function applicationsOfFamily(
+  { applications, groups }: Inventory,
+  database: number,
+  pattern: string,
+): readonly string[] {
+  const own = groups.filter((group) => group.system === 'redis' && group.database === database);
+  const group = own.find(({ members }) => members.includes(pattern)) ?? own.find((each) => groupCovers(each, pattern));
+  const users = applications.filter(({ id }) => group?.usedBy.some((use) => use.isSeen && use.application === id));
+  return [...new Set(users.map(applicationLabel))].sort();
 }
 
 const orNothing = <Value>(values: readonly Value[]): readonly Value[] | null => (values.length > 0 ? values : null);

@@ -108,6 +108,19 @@ export const KEY_FAMILY_COLUMNS: readonly NamedColumn<ScannedKeyFamily>[] = [
   { id: 'types', title: 'keys.type', value: ({ types }) => types.join(', ') || null },
 ];
 
+/** The line below a family's bar. */
+export function keyFamilyFacts({ keys, bytes, types, withoutExpiry, expiries }: ScannedKeyFamily): readonly Text[] {
+  const spans = expirySpans(expiries);
+  const share = Math.min(1, withoutExpiry.value / keys.value);
+  return [
+    viewText(keys.margin === 0 ? 'keys.family.count' : 'keys.family.about', { keys: keys.value }),
+    ...(bytes && keys.value > 0 ? [viewText('keys.family.each', { bytes: bytes.value / keys.value })] : []),
+    ...(types.length > 0 ? [{ key: 'value.name', values: { value: types.join(', ') } }] : []),
+    ...(types.length > 0 && share > 0 ? [viewText('keys.family.noTtl', { share })] : []),
+    ...(spans ? [spans] : []),
+  ];
+}
+
 /** Says when half of those that expire are gone, and when nine of ten are. */
 function expirySpans(expiries: readonly number[]): Text | null {
   const [half, most] = [ttlQuantileMs(expiries, 0.5), ttlQuantileMs(expiries, 0.9)];

@@ -9,8 +9,10 @@ import type {
   SlowCommand,
   NodeReadFailure,
 } from '../../contract/redis/insight.ts';
+import { withoutIds } from '../../model/apps/inventory.ts';
 import { text, type Text } from '../../text.ts';
 import { viewText, type NamedColumn } from '../view.ts';
+import { groupBy } from '../../group-by.ts';
 
 /** What a list is without, where it is. */
 export function incompleteListNotes({ nodes, unread, more, rows }: MultiServerList<unknown>): readonly Text[] {
@@ -32,6 +34,31 @@ export const SLOWLOG_COLUMNS: readonly NamedColumn<SlowCommand>[] = [
   { id: 'server', title: 'server' },
   { id: 'client', title: 'load.client', value: ({ client, clientName }) => (clientName === '' ? client : clientName) },
 ];
+
+/** The entries of the slow log that one application made with one command, on keys of one family. */
+export interface SlowCommandGroup {
+  readonly id: string;
+  /** The client's name, or else its host. */
+  readonly application: string;
+  readonly slowest: SlowCommand;
+  readonly count: number;
+  readonly totalMs: number;
+}
+
+export function groupSlowCommands(rows: readonly SlowCommand[]): readonly SlowCommandGroup[] {
+  const applicationOf = ({ clientName, client }: SlowCommand): string =>
+    withoutIds(clientName) || client.replace(/:\d+$/, '');
+  const groups = groupBy(rows, (row) =>
+    JSON.stringify([applicationOf(row), row.command.split(' ', 1)[0]!.toUpperCase(), withoutIds(row.firstArgument)]),
+  );
+  return [...groups].map(([id, own]) => ({
+    id,
+    application: applicationOf(own[0]!),
+    slowest: own.reduce((a, b) => (b.tookMs > a.tookMs ? b : a)),
+    count: own.length,
+    totalMs: own.reduce((sum, { tookMs }) => sum + tookMs, 0),
+  }));
+}
 
 /** Waiting replies of this size are what `client-output-buffer-limit` is for. */
 const MUCH_WAITING_BYTES = 1_000_000;
@@ -58,8 +85,8 @@ export const COMMAND_STATS_COLUMNS: readonly NamedColumn<RedisCommandStats>[] = 
   { id: 'share', title: 'load.share', as: 'percent' },
   { id: 'totalMs', title: 'load.total', as: 'ms' },
   { id: 'calls', title: 'load.calls', as: 'number' },
-  { id: 'meanMs', title: 'load.mean', as: 'ms', value: ({ meanMs }) => short(meanMs) },
-  { id: 'p99Ms', title: 'load.p99', as: 'ms', value: ({ p99Ms }) => (p99Ms === null ? null : short(p99Ms)) },
+  { id: 'meanMs', title: 'load.mean', as: 'ms', value: ({ meanMs }) => commandTimeValue(meanMs) },
+  { id: 'p99Ms', title: 'load.p99', as: 'ms', value: ({ p99Ms }) => (p99Ms === null ? null : commandTimeValue(p99Ms)) },
   {
     id: 'failed',
     title: 'load.failed',
@@ -70,7 +97,7 @@ export const COMMAND_STATS_COLUMNS: readonly NamedColumn<RedisCommandStats>[] = 
 ];
 
 /** Most commands take a few microseconds. */
-function short(ms: number): number | Text {
+export function commandTimeValue(ms: number): number | Text {
   return ms < 1 ? viewText('load.micros', { micros: Math.round(ms * 1000) }) : ms;
 }
 

@@ -64,7 +64,7 @@ test('the help offers the tasks of the screen, and stays open while one is follo
   await help.getByRole('searchbox').fill('slow query');
   await help.getByRole('button', { name: /^Find a slow query/ }).click();
   await help.getByRole('link', { name: 'Go there' }).first().click();
-  await expect(page.getByRole('heading', { name: 'Slow queries', level: 1 })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'Queries', level: 1 })).toBeVisible();
   await expect(help.getByText('marsad queries')).toBeVisible();
   expect(await violations(page, 'all but contrast')).toEqual([]);
   await page.keyboard.press('Escape');

@@ -1,5 +1,6 @@
 // Stories about what Redis is filled and busy with: a scan that is watched, one key, and a family that goes.
 
+import { Redis } from 'ioredis';
 import { expect, test } from '../demo.ts';
 import { settled, violations } from '../page-checks.ts';
 
@@ -11,7 +12,7 @@ test('families of keys with their memory, and one key with its value', async ({ 
   const page = await open('#/redis?tab=keys');
   await page.getByRole('button', { name: 'Scan all keys' }).click();
   await expect(page.getByText(/All keys were seen/)).toBeVisible();
-  await expect(page.getByRole('rowheader', { name: 'story:*' })).toBeVisible();
+  await expect(page.getByRole('link', { name: 'session:*' })).toBeVisible();
   await page.getByLabel('Name, part of a name, or pattern').fill('story:17');
   await page.getByRole('button', { name: 'Search', exact: true }).click();
   const panel = page.getByRole('region', { name: 'story:17' });
@@ -19,10 +20,12 @@ test('families of keys with their memory, and one key with its value', async ({ 
   expect(await violations(page)).toEqual([]);
   await panel.getByRole('button', { name: 'Close the key' }).click();
 
-  await page
-    .getByRole('row', { name: /story:\*/ })
-    .getByRole('link', { name: 'Delete…' })
-    .click();
+  await page.getByText(/All families as a table/).click();
+  const actions = page.getByRole('row', { name: /story:\*/ }).getByRole('button', { name: 'Actions' });
+  await actions.click();
+  await expect(actions).toBeInViewport({ ratio: 1 });
+  await page.getByRole('menuitem', { name: 'Delete…' }).click();
+  await expect(page.getByText('It matches these key families: story:*')).toBeVisible();
   await expect(page.getByText('Every key that matches story:* is deleted.')).toBeVisible();
   await page.getByText('Checks', { exact: true }).click();
   await expect(page.getByText(/1 key, .* Families: story:\*/)).toBeVisible();
@@ -47,19 +50,31 @@ test('the pages of a value are gone through with the keyboard alone', async ({ d
   await demo.redis(owner.port, 'DEL', 'story:pages');
 });
 
-test('slow log and commands of all nodes', async ({ open }) => {
-  const page = await open('#/redis?tab=keys');
-  for (const [tab, title] of [
-    ['Slow log', 'Slow log'],
-    ['Commands', 'Commands'],
-  ] as const) {
-    await page.getByRole('link', { name: tab, exact: true }).click();
-    await expect(page.getByRole('region', { name: title, exact: true })).toBeVisible();
-    await settled(page);
-    expect(await violations(page)).toEqual([]);
+test('slow commands stand under the application that sent them', async ({ demo, open }) => {
+  const { port } = (await demo.servers()).find(({ kind }) => kind === 'redis')!;
+  const busy = 'local n = 0 for i = 1, 20000000 do n = n + i end return 1';
+  for (const connectionName of ['reports-1', 'reports-2']) {
+    const client = new Redis({ host: '127.0.0.1', port, connectionName });
+    await client.eval(busy, 0).finally(() => client.disconnect());
   }
-  // The applications' commands come before Marsad's own.
-  await expect(page.getByRole('rowheader', { name: 'HSET', exact: true })).toBeVisible();
+  // The address of 0.3.0's Commands tab.
+  const page = await open('#/redis?tab=commands');
+  const reports = page.getByRole('list', { name: 'reports-*' }).getByRole('listitem');
+  await expect(reports).toHaveCount(1);
+  await expect(reports).toContainText('Entries: 2');
+  await expect(page.getByRole('list', { name: 'Applications', exact: true }).getByRole('listitem')).toHaveCount(4);
+  await settled(page);
+  expect(await violations(page)).toEqual([]);
+  await demo.redis(port, 'SLOWLOG', 'RESET');
+});
+
+test('settings begin with the ten that matter, and the others are one click away', async ({ open }) => {
+  const page = await open('#/redis?tab=settings');
+  const settings = page.getByRole('region', { name: 'Configuration', exact: true });
+  await expect(settings.getByRole('rowheader')).toHaveCount(10);
+  await expect(settings.getByRole('rowheader').first()).toContainText('The memory limit');
+  await settings.getByText('Show all').click();
+  await expect(settings.getByRole('rowheader', { name: 'acl-pubsub-default' })).toBeVisible();
 });
 
 test('a user that only one node has goes to all of them', async ({ demo, open }) => {

@@ -34,7 +34,7 @@ test('a slow query is seen, gets the index that is advised, and reads only what 
     await site.command({ profile: 2 }); // a fast machine reads them all in less than the limit of the log
     for (let visitor = 0; visitor < 10; visitor += 1) await visits.find({ visitor }).toArray();
     const page = await open('#/mongo');
-    await page.getByRole('link', { name: 'Slow queries' }).click();
+    await page.getByRole('link', { name: 'Queries' }).click();
     const row = page.getByRole('row').filter({ hasText: '{visitor: ?}' });
     await expect(row).toContainText('COLLSCAN');
     const advice = page.getByRole('listitem').filter({ hasText: 'site.visits has no index' });

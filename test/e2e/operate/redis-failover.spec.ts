@@ -20,7 +20,7 @@ test('a replica becomes primary: planned, started, seen on the slot map, and tru
   await expect(page.getByRole('region', { name: 'What will change' })).toContainText(String(primaryPort));
   await startAndFinish(page);
 
-  await expect(page.getByRole('region', { name: 'Stopwatch' })).toContainText(/ms/);
+  await expect(page.getByRole('region', { name: 'Measurements' })).toContainText(/ms/);
   expect(String(await demo.redis(port, 'ROLE'))).toMatch(/^master/);
   await expect.poll(async () => String(await demo.redis(primaryPort, 'ROLE'))).toMatch(/^slave/);
 

@@ -6,7 +6,7 @@ test('the road tells which stations a connection has reached, on the page and in
   const settings = { 'profiles.json': await labProfile(demo, { id: 'grown', name: 'Grown' }) };
   await withOwnConsole(demo, { settings, seesLab: false }, async ({ page, open, marsad }) => {
     await open('#/readiness?tab=road');
-    const stations = page.getByRole('list', { name: 'Stations' }).getByRole('listitem');
+    const stations = page.getByRole('list', { name: 'Stages' }).getByRole('listitem');
     await expect(stations.filter({ hasText: 'Turn MongoDB into a replica set' })).toContainText('almashooq-rs');
     await expect(stations.filter({ hasText: 'Spread the slots' })).toContainText('reached');
     expect(await violations(page)).toEqual([]);

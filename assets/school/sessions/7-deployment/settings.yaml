@@ -11,7 +11,7 @@ text:
 
     ::example rewrite
 
-    After `CONFIG SET`, the server has the new limit while the file still has the old one, which would return at the next restart, perhaps months later. Settings are not replicated either, so change every node, including the replicas. Marsad's runbook **Change a configuration parameter on all Redis nodes** sets and saves the value everywhere.
+    After `CONFIG SET`, the server has the new limit while the file still has the old one, which would return at the next restart, perhaps months later. Settings are not replicated either, so change every node, including the replicas. Marsad's runbook **Change a Redis configuration parameter** sets and saves the value everywhere.
 
     For one setting the order is critical. Redis can save its data as a snapshot (RDB), and as a log of every write (AOF). A server that starts with `appendonly yes` loads only the AOF, and if there is none yet, it starts empty although the snapshot is there. So take a backup, and run `CONFIG SET appendonly yes` on the running server, which writes all its data into a new AOF. Wait until `INFO persistence` shows that this has finished, and then save the setting.
   ar: |
@@ -23,7 +23,7 @@ text:
 
     ::example rewrite
 
-    بعد `CONFIG SET` صار للخادم الحد الجديد وبقي في الملف الحد القديم، وكان سيعود عند إعادة التشغيل التالية، ربما بعد أشهر. والإعدادات لا تنتقل بالـ replication أيضًا، فغيّرها في كل عقدة، ومنها عقد replica. وفي مرصد يضبط runbook **تغيير إعداد على كل عقد Redis** القيمة ويحفظها في كل العقد.
+    بعد `CONFIG SET` صار للخادم الحد الجديد وبقي في الملف الحد القديم، وكان سيعود عند إعادة التشغيل التالية، ربما بعد أشهر. والإعدادات لا تنتقل بالـ replication أيضًا، فغيّرها في كل عقدة، ومنها عقد replica. وفي مرصد يضبط runbook **تغيير إعداد في Redis** القيمة ويحفظها في كل العقد.
 
     وهناك إعداد واحد يكون الترتيب فيه حاسمًا. يحفظ Redis بياناته في لقطة (RDB)، وفي سجل لكل الكتابات (AOF). والخادم الذي يبدأ مع `appendonly yes` لا يحمّل إلا ملف AOF، فإن لم يوجد بعدُ بدأ فارغًا مع أن اللقطة موجودة. لذلك خذ نسخة احتياطية، ونفّذ `CONFIG SET appendonly yes` على الخادم العامل، فيكتب كل بياناته في ملف AOF جديد. وانتظر حتى يبيّن `INFO persistence` اكتمال ذلك، ثم احفظ الإعداد.
 mistake:

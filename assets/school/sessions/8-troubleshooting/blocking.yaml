@@ -53,7 +53,7 @@ slides:
       en: '`SCAN` works in small steps. A step may return no keys: go on until the **cursor** is 0 again.'
       ar: يعمل `SCAN` بخطوات صغيرة. وقد لا تعيد الخطوة أي مفتاح، فتابع حتى يعود **المؤشر** إلى 0.
 notes:
-  en: After the first example, open the Slow log tab of the Redis screen and find the script there. Ask what stalls that recur exactly once a minute suggest. A scheduled job, and the entry names its client.
+  en: After the first example, open the Slow commands tab of the Redis screen and find the script there. Ask what stalls that recur exactly once a minute suggest. A scheduled job, and the entry names its client.
   ar: بعد المثال الأول افتح تبويب «الأوامر البطيئة» في شاشة Redis وابحث فيه عن السكربت. اسأل علامَ يدل توقف يتكرر كل دقيقة بالضبط. على مهمة دورية، والسجل يذكر عميلها.
 pictures:
   queue:

@@ -15,7 +15,7 @@ text:
 
     Both return the same orders. The first examines only those, and the second examines every order in the shop. This ratio of examined to returned documents is the figure to look for: it reveals the problem even on a small test database, where the time still looks harmless.
 
-    MongoDB logs operations that take more than 100 ms. Marsad groups them under **MongoDB → Slow queries**, where **Explain** shows the plan. The runbook **Build an index** takes the collection, such as `almashooq.orders`, and the keys, such as `{ "customerId": 1 }`. The field that the query filters by must come first in the index.
+    MongoDB logs operations that take more than 100 ms. Marsad groups them under **MongoDB → Queries**, where **Explain** shows the plan. The runbook **Build an index** takes the collection, such as `almashooq.orders`, and the keys, such as `{ "customerId": 1 }`. The field that the query filters by must come first in the index.
   ar: |
     تبطؤ قاعدة البيانات لأحد سببين: أن تصلها استعلامات أكثر من المعتاد، أو أن ترتفع كلفة الاستعلام الواحد. فإن كانت نسبة hit rate قد انخفضت أولًا فقاعدة البيانات ضحية فقط. وإلا فابحث عن استعلام ليس له فهرس مناسب.
 

@@ -38,18 +38,18 @@ const runbook = defineRunbook({
   parameters: z.strictObject({ pattern: KeyPatternParameter, database: RedisDatabaseParameter }),
   async plan(context, { pattern, database: wanted }) {
     const database = resolveRedisDatabase(context.profile, wanted);
-    const { keys, shards, isWhole } = await previewMatchingKeys(context, { database, pattern });
+    const { keys, shards, ...matched } = await previewMatchingKeys(context, { database, pattern });
     const data: DeleteData = { database, pattern, expected: keys.value, nodes: shards.map(({ label }) => label) };
     return {
       title: text('plan.inDatabase', { pattern, database }),
-      outcome: matchingKeysOutcome(text('outcome', { pattern }), keys, isWhole),
+      outcome: matchingKeysOutcome(text('outcome', { pattern }), keys, matched),
       changes: shards.map((shard) => ({
         where: shard.label,
         now: text('change.now', { pattern }),
         after: text('change.after'),
         seen: describeShardKeyCount(shard.keys, shard.isWhole),
       })),
-      warnings: [text('warning.gone'), text('warning.pattern')],
+      warnings: [text('warning.gone')],
       wayBack: text('wayBack'),
       data,
     };

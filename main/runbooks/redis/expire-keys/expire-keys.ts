@@ -90,21 +90,14 @@ const runbook = defineRunbook({
       title: isRemoved
         ? text('plan.removeInDatabase', { pattern, database })
         : text('plan.inDatabase', { pattern, after, database }),
-      outcome: matchingKeysOutcome(
-        text(`outcome.${change}`, { pattern, after }),
-        concerned(preview, change),
-        preview.isWhole,
-      ),
+      outcome: matchingKeysOutcome(text(`outcome.${change}`, { pattern, after }), concerned(preview, change), preview),
       changes: preview.shards.map((shard) => ({
         where: shard.label,
         now: nowText(change, pattern),
         after: isRemoved ? text('change.stay') : text('change.after', { after, latest }),
         seen: describeShardKeyCount(concerned(shard, change), shard.isWhole),
       })),
-      warnings: [
-        isRemoved ? text('warning.stay') : text('warning.gone', { after }),
-        ...(isOfFamilies ? [] : [text('warning.pattern')]),
-      ],
+      warnings: [isRemoved ? text('warning.stay') : text('warning.gone', { after })],
       wayBack: text(change === 'missing' ? 'wayBack' : 'wayBack.forgotten'),
       data,
     };

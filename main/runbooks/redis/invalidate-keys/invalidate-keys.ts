@@ -52,7 +52,7 @@ const runbook = defineRunbook({
   async plan(context, { pattern, within, database: wanted, families }) {
     const database = resolveRedisDatabase(context.profile, wanted);
     const isOfFamilies = families === 'true';
-    const { keys, shards, isWhole } = await previewMatchingKeys(
+    const { keys, shards, ...matched } = await previewMatchingKeys(
       context,
       ...selectionOf(database, pattern, isOfFamilies),
     );
@@ -60,14 +60,14 @@ const runbook = defineRunbook({
     const data: InvalidateData = { database, pattern, isOfFamilies, withinMs: within, expected: keys.value, nodes };
     return {
       title: text('plan.inDatabase', { pattern, within, database }),
-      outcome: matchingKeysOutcome(text('outcome', { pattern, within }), keys, isWhole),
+      outcome: matchingKeysOutcome(text('outcome', { pattern, within }), keys, matched),
       changes: shards.map((shard) => ({
         where: shard.label,
         now: text('change.now', { pattern }),
         after: text('change.after', { within }),
         seen: describeShardKeyCount(shard.keys, shard.isWhole),
       })),
-      warnings: isOfFamilies ? [] : [text('warning.pattern')],
+      warnings: [],
       wayBack: text('wayBack'),
       data,
     };

@@ -206,9 +206,15 @@ export function describeShardKeyCount({ value }: SampledEstimate, isWhole: boole
   return value === 0 ? text('seen.unseen') : text('seen.about', { count: value });
 }
 
-export function matchingKeysOutcome(sentence: Text, { value }: SampledEstimate, isWhole: boolean): PlanOutcome {
+export function matchingKeysOutcome(
+  sentence: Text,
+  { value }: SampledEstimate,
+  { isWhole, families }: Pick<MatchingKeysPreview, 'isWhole' | 'families'>,
+): PlanOutcome {
+  const reach = isWhole && families.length < FAMILIES ? 'reach.all' : 'reach.some';
   return {
     sentence,
+    ...(families.length > 0 && { reach: text(reach, { families: families.join(', ') }) }),
     figures: [{ label: text(isWhole ? 'figure.counted' : 'figure.about'), value: Math.round(value), unit: 'count' }],
   };
 }

@@ -58,7 +58,7 @@ const runbook = defineRunbook({
     const database = resolveRedisDatabase(context.profile, wanted);
     const names = namesOf({ from, to });
     const { summary } = await clusterReading(context);
-    const { keys, shards, isWhole } = await previewMatchingKeys(context, { database, pattern: from }, names.isOld);
+    const { keys, shards, ...matched } = await previewMatchingKeys(context, { database, pattern: from }, names.isOld);
     const isCluster = summary.mode === 'cluster';
     const data: RenameData = {
       database,
@@ -70,7 +70,7 @@ const runbook = defineRunbook({
     };
     return {
       title: text('plan.inDatabase', { from, to, database }),
-      outcome: matchingKeysOutcome(text('outcome', { from, to }), keys, isWhole),
+      outcome: matchingKeysOutcome(text('outcome', { from, to }), keys, matched),
       changes: shards.map((shard) => ({
         where: shard.label,
         now: text('change.now', { from }),

@@ -33,7 +33,7 @@ function OpenButton({ id, onOpen }: Pick<DocumentViewProps, 'onOpen'> & { readon
 function OneLine({ text, className = '' }: { readonly text: string; readonly className?: string }) {
   const start = text.length > MAX_LINE_LENGTH ? `${text.slice(0, MAX_LINE_LENGTH)}…` : text;
   return (
-    <code dir="ltr" className={`rtl:text-end block truncate ${className}`} title={start}>
+    <code dir="ltr" className={`rtl:in-[td]:text-end block truncate ${className}`} title={start}>
       <HighlightedMongoshValue text={start} />
     </code>
   );
@@ -105,22 +105,24 @@ export function DocumentTree({ documents, onOpen }: DocumentViewProps) {
     [documents, t],
   );
   return (
-    <VirtualTree
-      label={t('documents')}
-      nodes={nodes}
-      initiallyOpen={['0']}
-      className="h-[max(320px,calc(100vh-440px))]"
-    >
-      {({ label, text, type, document }) => (
-        <>
-          <code dir="ltr" className="flex-none min-w-120 max-w-[50%] truncate font-semibold rtl:text-end">
-            {label}
-          </code>
-          <OneLine text={text} className="flex-1 mx-8 group-data-expanded:invisible" />
-          {document ? <OpenButton id={document.shellId} onOpen={onOpen} /> : <span className="small">{type}</span>}
-        </>
-      )}
-    </VirtualTree>
+    <div dir="ltr">
+      <VirtualTree
+        label={t('documents')}
+        nodes={nodes}
+        initiallyOpen={['0']}
+        className="h-[max(320px,calc(100vh-440px))]"
+      >
+        {({ label, text, type, document }) => (
+          <>
+            <code dir="ltr" className="flex-none min-w-120 max-w-[50%] truncate font-semibold">
+              {label}
+            </code>
+            <OneLine text={text} className="flex-1 mx-8 group-data-expanded:invisible" />
+            {document ? <OpenButton id={document.shellId} onOpen={onOpen} /> : <span className="small">{type}</span>}
+          </>
+        )}
+      </VirtualTree>
+    </div>
   );
 }
 

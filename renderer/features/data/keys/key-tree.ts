@@ -1,7 +1,7 @@
 // Sorts the keys that were found into folders, by a separator in their names.
 
 import type { ListedKey } from '../../../../shared/contract/redis/insight.ts';
-import { groupBy } from '../../../group-by.ts';
+import { groupBy } from '../../../../shared/group-by.ts';
 
 export interface KeyTreeNode {
   readonly id: string;

@@ -5,7 +5,7 @@ import { CheckboxField, SearchBox, TextField } from '../../../components/Field.t
 import { Code } from '../../../components/Code.tsx';
 import { Scrollable } from '../../../components/Screen.tsx';
 import { Skeleton } from '../../../components/States.tsx';
-import { groupBy } from '../../../group-by.ts';
+import { groupBy } from '../../../../shared/group-by.ts';
 import { useWords } from '../../../words/words.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';

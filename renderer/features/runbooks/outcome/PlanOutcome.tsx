@@ -19,10 +19,12 @@ export interface PlanOutcomeProps {
   readonly runbook: RunbookInfo;
 }
 
-export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomeProps) {
+export function PlanOutcome({ plan, runbook: { texts, guided, effect: usualEffect } }: PlanOutcomeProps) {
   const t = useWords(en);
   const tookMs = useLastDuration(plan);
   const { passed, all } = countPlanChecks(plan);
+  const effect =
+    plan.writesElsewhere || plan.outcome?.keepsData ? 'write' : plan.outcome?.mayLoseData ? 'destroy' : plan.effect;
   const figures = plan.outcome?.figures ?? [];
   return (
     <section className="stack gap-12 p-16 border border-line rounded-panel bg-panel" aria-label={t('outcome.title')}>
@@ -31,16 +33,12 @@ export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomePro
           {sayText(plan.outcome?.sentence ?? { key: 'summary' }, texts)}
         </p>
         <RunbookEffectLabel
-          effect={
-            plan.writesElsewhere || plan.outcome?.keepsData
-              ? 'write'
-              : plan.outcome?.mayLoseData
-                ? 'destroy'
-                : plan.effect
-          }
+          effect={effect}
           byHand={guided}
+          keepsData={usualEffect === 'destroy' && effect === 'write' && !plan.writesElsewhere}
         />
       </div>
+      {plan.outcome?.reach && <p className="wrap-anywhere">{sayText(plan.outcome.reach, texts)}</p>}
       <div className="flex flex-wrap gap-x-44 gap-y-10 empty:hidden [--size-figure:24px]">
         {figures.map((figure) => (
           <MetricTile
