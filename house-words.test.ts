@@ -32,7 +32,7 @@ const IN_ENGLISH: Readonly<Record<string, string>> = {
   'main/api/browser/guard.ts': 'reasons for the log; the browser gets a page in both languages',
   'shared/views/redis/client-settings.ts': 'code for applications, with its comments',
   'main/inventory/names.ts': 'the words to look for in the names of keys and fields',
-  'shared/runbook-templates.ts': 'files that begin in both languages',
+  'shared/model/runs/runbook-templates.ts': 'files that begin in both languages',
 };
 
 /** Single lines of other files, and why. */

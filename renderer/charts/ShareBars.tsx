@@ -3,7 +3,7 @@
 import type { ReactNode } from 'react';
 import { formatPercent } from '../words/format.ts';
 import { shardColour } from './shard-colour.ts';
-import { groupBy } from '../../shared/views/group-by.ts';
+import { groupBy } from '../../shared/group-by.ts';
 
 export interface ShareBarsProps<Row> {
   readonly rows: readonly Row[];
