@@ -92,6 +92,8 @@ export const LIMIT_VALUES = {
   ledgerShapes: [2000, 50],
   /** Beyond this many documents or keys, a ledger looks for second writes in a sample of them. */
   ledgerSampledSubjects: [100_000, 4000],
+  /** A search among deleted keys replays at most this many keys, and as many of their removals, at a time. */
+  deletedSearchKeys: [20_000, 200],
   revertBatchSubjects: [1000, 4],
   /** Those that come straight from the backup cost so little that the waits of a batch would take most of the time. */
   revertGoneSubjects: [10_000, 6],

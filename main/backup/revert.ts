@@ -2,6 +2,7 @@
 
 export { revertChange } from './affected/revert-change.ts';
 export { revertJob } from './jobs/revert/revert.ts';
+export { deletedValues } from './revert/deleted-values.ts';
 export { ledgersOfRequest } from './revert/ledger/request-ledgers.ts';
 export type { RevertRequest } from './revert/parameters.ts';
 export { previewRevertRequest } from './revert/session.ts';

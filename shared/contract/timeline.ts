@@ -1,7 +1,14 @@
 import { z } from 'zod';
 import { defineRpcCall, ProfileIdInput, defineRpcStream } from './define.ts';
 import type { EventOffers, RunningWrite, TimelineMark, BackupPreviewState, BackupTimeline } from '../model/timeline.ts';
-import type { RevertedFamily, RevertLedger, RevertPreview, RevertRow, ValueHistory } from '../model/revert.ts';
+import type {
+  DeletedValues,
+  RevertedFamily,
+  RevertLedger,
+  RevertPreview,
+  RevertRow,
+  ValueHistory,
+} from '../model/revert.ts';
 
 export const PointInTimePreviewRequest = ProfileIdInput.extend({
   database: z.enum(['mongo', 'redis']),
@@ -40,6 +47,21 @@ const ValueHistoryRequest = ProfileIdInput.extend({
 });
 export type ValueHistoryRequest = z.infer<typeof ValueHistoryRequest>;
 
+const DeletedValuesTarget = z.union([
+  /** As MATCH of SCAN takes it. */
+  z.strictObject({ pattern: z.string().min(1).max(4000), redisDatabase: z.number().int().min(0).optional() }),
+  /** A query as mongosh takes it, which the last value of a document has to match. */
+  z.strictObject({ collection: z.string().min(1).max(300), filter: z.string().max(10_000) }),
+]);
+export type DeletedValuesTarget = z.infer<typeof DeletedValuesTarget>;
+
+const DeletedValuesRequest = ValueHistoryRequest.extend({
+  of: DeletedValuesTarget,
+  /** After this time it answers with what it has found. Default: 120. */
+  seconds: z.number().int().min(1).max(3600).optional(),
+});
+export type DeletedValuesRequest = z.infer<typeof DeletedValuesRequest>;
+
 const RevertRun = ProfileIdInput.extend({ runId: z.string().regex(/^[\w-]{1,100}$/) });
 const RevertRequest = ProfileIdInput.extend({ parameters: z.record(z.string().max(100), z.string().max(20_000)) });
 
@@ -70,6 +92,8 @@ export const timelineContract = {
   'timeline.preview': defineRpcStream<BackupPreviewState>()(PointInTimePreviewRequest, []),
   /** The saved changes of one document or key. */
   'timeline.history': defineRpcStream<BackupPreviewState<ValueHistory>>()(ValueHistoryRequest, []),
+  /** The deleted documents that matched a filter, or the deleted keys that match a pattern, with their last values. */
+  'timeline.deleted': defineRpcStream<BackupPreviewState<DeletedValues>>()(DeletedValuesRequest, []),
   /** What `backup.revert` would do with these parameters, for each database. It only reads. */
   'timeline.revert': defineRpcStream<BackupPreviewState<readonly RevertPreview[]>>()(RevertRequest, []),
   /** The writes in the window of that revert, in groups that are taken back, kept or unsure. It needs no replay. */

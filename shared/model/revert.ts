@@ -175,3 +175,32 @@ export interface ValueHistory {
   /** Periods since `fromMs` whose writes are not saved. */
   readonly gaps: readonly TimePeriod[];
 }
+
+/** The last deletion of one document or key. */
+export interface DeletedValue {
+  /** An `_id` or a key. */
+  readonly id: string;
+  readonly atMs: number;
+  /** `delete`, `drop`, `expiry`, or the name of a Redis command. */
+  readonly operation: string;
+  /** What it held just before. A long value is cut. */
+  readonly value: string;
+  /** The server has a document with this `_id`, or a key of this name, again. Null if it could not be asked. */
+  readonly existsNow: boolean | null;
+  /** The parameters of `backup.revert` that bring it back. Empty if its TTL has run out. */
+  readonly revert: Readonly<Record<string, string>>;
+}
+
+export interface DeletedValues {
+  /** How far back the search came. */
+  readonly fromMs: number;
+  /** Newest first. */
+  readonly found: readonly DeletedValue[];
+  /**
+   * Why there may be others. `limit`: more match than are listed. `time`: its time ran out. `size`: too many keys match to replay them all.
+   * `unreadable`: the last values of some documents cannot be computed.
+   */
+  readonly cutShort: 'limit' | 'time' | 'size' | 'unreadable' | null;
+  /** Periods since `fromMs` whose writes are not saved. */
+  readonly gaps: readonly TimePeriod[];
+}

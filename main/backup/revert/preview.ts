@@ -29,13 +29,19 @@ const ROWS_OF_ONE = 10;
 const SHOWN_FIELDS = 100;
 const SHOWN_CHARACTERS = 2000;
 
-const cut = (value: string | null): string | null =>
+export const cutValueText = (value: string | null): string | null =>
   value !== null && value.length > SHOWN_CHARACTERS ? `${value.slice(0, SHOWN_CHARACTERS)}…` : value;
 
 function* firstRows(rows: Iterable<RevertRow>, most: number): Generator<RevertRow> {
   for (const row of rows) {
     if ((most -= 1) < 0) return;
-    yield { ...row, before: cut(row.before), after: cut(row.after), now: cut(row.now), result: cut(row.result) };
+    yield {
+      ...row,
+      before: cutValueText(row.before),
+      after: cutValueText(row.after),
+      now: cutValueText(row.now),
+      result: cutValueText(row.result),
+    };
   }
 }
 
@@ -96,8 +102,8 @@ export function changedFields<Value>(
   const paths = model.differences(before, after);
   const fields = paths.slice(0, SHOWN_FIELDS).map((path) => ({
     field: model.fieldText(path),
-    before: cut(model.valueText(before, path)),
-    after: cut(model.valueText(after, path)),
+    before: cutValueText(model.valueText(before, path)),
+    after: cutValueText(model.valueText(after, path)),
   }));
   return { fields, moreFields: paths.length - fields.length };
 }

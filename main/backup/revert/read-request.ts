@@ -130,15 +130,19 @@ export function mongoSelectionOf(asked: RevertRequest, ofMarks: readonly GroupRu
   const known = new Map<string, boolean>();
   const isAsked = (namespace: string): boolean =>
     isUserNamespace(namespace) && splitCommaList(collections).some((pattern) => matchesWildcard(pattern, namespace));
-  const selection: MongoRevertSelection = {
+  return {
     rules: asked.mark ? (ofMarks as readonly MongoRevertRule[]) : forEachGroup(asked, windowRule()),
     hasCollection: (namespace) => known.get(namespace) ?? known.set(namespace, isAsked(namespace)).get(namespace)!,
     ids: id === undefined ? undefined : idsToRevert(id).map((each) => toBsonElement(parseMongoshValue(each, 'id'))),
     fields: fields === undefined ? undefined : splitCommaList(fields).map((name) => toFieldPath(...name.split('.'))),
-    filter: filter === undefined ? undefined : parseDocument(filter, 'filter'),
+    filter: filter === undefined ? undefined : parseRevertFilter(filter),
   };
-  if (!isReadOnlyCommand({ find: '', filter: selection.filter })) refuse('revert.no-javascript', 'filter');
-  return selection;
+}
+
+export function parseRevertFilter(typed: string): NonNullable<MongoRevertSelection['filter']> {
+  const filter = parseDocument(typed, 'filter');
+  if (!isReadOnlyCommand({ find: '', filter })) refuse('revert.no-javascript', 'filter');
+  return filter;
 }
 
 export function redisSelectionOf(

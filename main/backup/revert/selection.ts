@@ -44,6 +44,8 @@ export interface RedisRevertSelection {
   /** Without `database`: in any of them. */
   readonly hasKey: (key: Buffer, database?: number) => boolean;
   readonly fields?: readonly FieldPath[] | undefined;
+  /** Only the commands whose names match. */
+  readonly commands?: RegExp;
 }
 
 export interface RevertCandidateWrite {

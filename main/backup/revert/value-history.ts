@@ -18,13 +18,18 @@ import {
   msToClusterTime,
   previousClusterTime,
   clusterTimeToMs,
+  type ClusterTime,
 } from '../../../shared/backups/moment.ts';
 import type { ValueHistoryTarget, ValueHistoryRequest } from '../../../shared/contract/timeline.ts';
 import { WRITE_KINDS, type ValueChange, type ValueHistory } from '../../../shared/model/revert.ts';
-import type { TimePeriod } from '../../../shared/model/timeline.ts';
+import type { OfferedParameters, TimePeriod } from '../../../shared/model/timeline.ts';
 import { readPartialMongoCoverage, withOplogRolloverCheck } from '../recovery/read-coverage.ts';
 import type { PreviewProgressCallback, ReplayContext } from '../context.ts';
-import { planMongoRevertHistory, planRedisRevertHistory } from '../recovery/revert-history.ts';
+import {
+  planMongoRevertHistory,
+  planRedisRevertHistory,
+  type PlannedRevertHistory,
+} from '../recovery/revert-history.ts';
 import { redisStretches } from '../recovery/revert-window.ts';
 import { readRedisPitrCoverage } from '../redis/stream/read-stream.ts';
 import { documentMergeStrategy } from './mongo/document-model.ts';
@@ -34,16 +39,15 @@ import type { TemporaryMongo } from './mongo/replay-documents.ts';
 import { changedFields } from './preview.ts';
 import { keyMergeStrategy } from './redis/key-model.ts';
 import { REVERT_KEY_TABLES_SQL } from './redis/key-survey.ts';
-import { RedisRevertChangeSet } from './redis/change-set.ts';
-import type { RedisRevertSelection } from './selection.ts';
-import { RevertWriteIndex } from './write-index.ts';
+import { RedisRevertChangeSet, type KeyChange, type RedisRevertSource } from './redis/change-set.ts';
+import type { RevertRule } from './selection.ts';
+import { RevertWriteIndex, type IndexedWrite } from './write-index.ts';
 import { appError } from '../../kit/app-error.ts';
 import { toBsonElement } from '../../servers/mongo/values/documents.ts';
 import { exactKeyPattern } from '../../servers/redis/keys/key-pattern.ts';
 import { withRedisReplay, withTemporaryMongo } from './session.ts';
 
 const DAY_MS = 86_400_000;
-const ANY_WRITE = { fromMs: 0, toMs: Infinity, kinds: WRITE_KINDS };
 
 export function valueHistory(
   context: ReplayContext,
@@ -73,17 +77,60 @@ interface Stretch extends TimePeriod {
   readonly more: number;
 }
 
+export function gapsBetween(stretches: readonly TimePeriod[]): readonly TimePeriod[] {
+  return stretches
+    .slice(1)
+    .map(({ fromMs }, index) => ({ fromMs: stretches[index]!.toMs, toMs: fromMs }))
+    .filter(({ fromMs, toMs }) => fromMs < toMs);
+}
+
 function joinStretches(stretches: readonly Stretch[], limit: number): ValueHistory {
   const all = stretches.flatMap(({ changes }) => changes).reverse();
   return {
     fromMs: stretches[0]!.fromMs,
     changes: all.slice(0, limit),
     moreChanges: stretches.reduce((sum, { more }) => sum + more, Math.max(0, all.length - limit)),
-    gaps: stretches
-      .slice(1)
-      .map(({ fromMs }, index) => ({ fromMs: stretches[index]!.toMs, toMs: fromMs }))
-      .filter(({ fromMs, toMs }) => fromMs < toMs),
+    gaps: gapsBetween(stretches),
   };
+}
+
+/** Its `toMs` is Infinity if it reaches the present. */
+interface MongoStretch extends TimePeriod {
+  readonly history: PlannedRevertHistory;
+  readonly after: ClusterTime;
+  readonly upTo: ClusterTime;
+}
+
+/** The stretches of saved writes that begin before `untilMs`, oldest first. The newest one always counts as reaching `sinceMs`. */
+export async function* mongoStretchesSince(
+  context: ReplayContext,
+  sinceMs: number,
+  untilMs = Infinity,
+): AsyncGenerator<MongoStretch> {
+  const { backups, profile, mongo, clock } = context;
+  if (mongo === null) throw appError('not_found', 'readings.profile-no-mongodb', { name: profile.name });
+  const coverage = await withOplogRolloverCheck(await readPartialMongoCoverage(backups, profile.id), mongo, clock);
+  const since = msToClusterTime(sinceMs);
+  const spans = mongoSpansAlong(coverage, liveMongoBranch(coverage)).filter(
+    ({ slices, to }, index, all) =>
+      index === all.length - 1 || (slices.length > 0 && compareClusterTimes(to, since) > 0),
+  );
+  if (spans.length === 0) throw appError('not_found', 'revert.never-saved', { database: DATABASE_KIND_LABELS.mongo });
+  for (const span of spans) {
+    const after = minClusterTime(span.to, maxClusterTime(span.from, since));
+    const fromMs = clusterTimeToMs(after);
+    if (fromMs >= untilMs) return;
+    const history = await planMongoRevertHistory(context, { after, upTo: after });
+    // The server's oplog supplies all that follows.
+    if (history.isComplete) return yield { history, after, upTo: END_OF_OPLOG, fromMs, toMs: Infinity };
+    yield { history, after, upTo: span.to, fromMs, toMs: clusterTimeToMs(span.to) };
+  }
+}
+
+/** The parameters of `backup.revert` for one write to a document. */
+export function documentRevert({ moment, offset }: IndexedWrite, collection: string, id: string): OfferedParameters {
+  const from = previousClusterTime(moment);
+  return { from, to: moment, offset: String(offset), collections: exactNamePattern(collection), id };
 }
 
 async function documentHistory(
@@ -93,46 +140,71 @@ async function documentHistory(
   limit: number,
   server: TemporaryMongo,
 ): Promise<ValueHistory> {
-  const { backups, profile, mongo, clock } = context;
-  if (mongo === null) throw appError('not_found', 'readings.profile-no-mongodb', { name: profile.name });
   const wanted = toBsonElement(parseMongoshValue(id, 'id'));
-  const coverage = await withOplogRolloverCheck(await readPartialMongoCoverage(backups, profile.id), mongo, clock);
-  const since = msToClusterTime(sinceMs);
-  const spans = mongoSpansAlong(coverage, liveMongoBranch(coverage)).filter(
-    ({ slices, to }, index, all) =>
-      index === all.length - 1 || (slices.length > 0 && compareClusterTimes(to, since) > 0),
-  );
-  if (spans.length === 0) throw appError('not_found', 'revert.never-saved', { database: DATABASE_KIND_LABELS.mongo });
   const stretches: Stretch[] = [];
   let isKnown = false;
-  for (const span of spans) {
-    const after = minClusterTime(span.to, maxClusterTime(span.from, since));
-    const history = await planMongoRevertHistory(context, { after, upTo: after });
-    const asked = {
-      namespace: collection,
-      id: wanted,
-      after,
-      upTo: history.isComplete ? END_OF_OPLOG : span.to,
-      limit,
-    };
+  for await (const { history, after, upTo, fromMs, toMs } of mongoStretchesSince(context, sinceMs)) {
+    const asked = { namespace: collection, id: wanted, after, upTo, limit };
     const { changes, more, ...found } = await readDocumentHistory(await history.open(), asked, server);
     isKnown ||= found.isKnown;
-    const listed = changes.map((change): ValueChange => {
-      const { atMs, moment, offset, operation } = change.write;
-      const from = previousClusterTime(moment);
-      const revert = { from, to: moment, offset: String(offset), collections: exactNamePattern(collection), id };
-      return {
-        atMs,
-        operation,
-        ...changedFields(documentMergeStrategy, change),
-        revert: change.isRevertible ? revert : {},
-      };
-    });
-    stretches.push({ fromMs: clusterTimeToMs(after), toMs: clusterTimeToMs(span.to), changes: listed, more });
-    if (history.isComplete) break; // the server's oplog has supplied all that follows
+    const listed = changes.map((change): ValueChange => ({
+      atMs: change.write.atMs,
+      operation: change.write.operation,
+      ...changedFields(documentMergeStrategy, change),
+      revert: change.isRevertible ? documentRevert(change.write, collection, id) : {},
+    }));
+    stretches.push({ fromMs, toMs, changes: listed, more });
   }
   if (!isKnown) throw appError('not_found', 'revert.no-such-collection', { name: collection });
   return joinStretches(stretches, limit);
+}
+
+/** Its `toMs` is Infinity if it reaches the present. */
+interface RedisStretch extends TimePeriod {
+  readonly source: RedisRevertSource;
+  /** Selects every write of it. */
+  readonly rule: RevertRule;
+}
+
+/** As `mongoStretchesSince`. The temporary servers of a stretch end when the next is asked for. */
+export async function* redisStretchesSince(
+  context: ReplayContext,
+  sinceMs: number,
+  untilMs = Infinity,
+): AsyncGenerator<RedisStretch> {
+  const { backups, profile, clock, redis } = context;
+  if (redis === null) throw appError('not_found', 'readings.profile-no-redis', { name: profile.name });
+  const coverage = await readRedisPitrCoverage(backups, profile.id);
+  const reaches = redisStretches(redisReachesAlong(coverage, liveRedisBranch(coverage)));
+  let lastMs = -1;
+  for (const reach of reaches) {
+    const isLast = reach === reaches.at(-1);
+    const wantedMs = Math.max(isLast ? Math.min(reach.toMs, sinceMs) : sinceMs, lastMs + 1);
+    const period = redisPeriodsOf([reach]).find(({ toMs }) => toMs >= wantedMs);
+    if (period === undefined) continue;
+    const fromMs = Math.max(wantedMs, period.fromMs);
+    if (fromMs >= untilMs) return;
+    const isLive = isLast && reach.branch === liveRedisBranch(coverage);
+    const window = { fromMs, toMs: fromMs, isPosition: false };
+    const seenUpToMs = isLive ? Math.min(untilMs, Math.floor(clock.now())) : fromMs;
+    await using source = withRedisReplay(context, await planRedisRevertHistory(context, window, seenUpToMs));
+    const rule = { fromMs, toMs: Math.min(untilMs, isLive ? Infinity : reach.toMs + 1), kinds: WRITE_KINDS };
+    yield { source, rule, fromMs, toMs: isLive && source.isComplete ? Infinity : reach.toMs };
+    lastMs = reach.toMs;
+  }
+  if (lastMs < 0) throw appError('not_found', 'revert.never-saved', { database: DATABASE_KIND_LABELS.redis });
+}
+
+/** The parameters of `backup.revert` for one change of a key. */
+export function keyRevert({ atMs, offset, command }: KeyChange, key: Buffer, database: number): OfferedParameters {
+  if (command === 'SWAPDB') return {};
+  return {
+    from: new Date(atMs).toISOString(),
+    to: new Date(atMs + 1).toISOString(),
+    offset: String(offset),
+    redisKeys: exactKeyPattern(key),
+    redisDatabase: String(database),
+  };
 }
 
 async function keyHistory(
@@ -141,48 +213,20 @@ async function keyHistory(
   sinceMs: number,
   limit: number,
 ): Promise<ValueHistory> {
-  const { backups, profile, clock, redis } = context;
-  if (redis === null) throw appError('not_found', 'readings.profile-no-redis', { name: profile.name });
-  const [key, database] = [Buffer.from(of.key, 'base64'), resolveRedisDatabase(profile, of.redisDatabase)];
-  const coverage = await readRedisPitrCoverage(backups, profile.id);
-  const reaches = redisStretches(redisReachesAlong(coverage, liveRedisBranch(coverage)));
+  const [key, database] = [Buffer.from(of.key, 'base64'), resolveRedisDatabase(context.profile, of.redisDatabase)];
+  const hasKey = (name: Buffer, db = database): boolean => db === database && name.equals(key);
   const stretches: Stretch[] = [];
-  for (const reach of reaches) {
-    const isLast = reach === reaches.at(-1);
-    const wantedMs = Math.max(isLast ? Math.min(reach.toMs, sinceMs) : sinceMs, (stretches.at(-1)?.toMs ?? -1) + 1);
-    const period = redisPeriodsOf([reach]).find(({ toMs }) => toMs >= wantedMs);
-    if (period === undefined) continue;
-    const fromMs = Math.max(wantedMs, period.fromMs);
-    const isLive = isLast && reach.branch === liveRedisBranch(coverage);
-    const selection: RedisRevertSelection = {
-      rules: [{ ...ANY_WRITE, fromMs, toMs: isLive ? Infinity : reach.toMs + 1 }],
-      hasKey: (name, db = database) => db === database && name.equals(key),
-    };
-    const window = { fromMs, toMs: fromMs, isPosition: false };
-    const history = await planRedisRevertHistory(context, window, isLive ? Math.floor(clock.now()) : fromMs);
+  for await (const { source, rule, fromMs, toMs } of redisStretchesSince(context, sinceMs)) {
     using index = new RevertWriteIndex(REVERT_KEY_TABLES_SQL);
-    const writes = new RedisRevertChangeSet(withRedisReplay(context, history), selection, index);
+    const writes = new RedisRevertChangeSet(source, { rules: [rule], hasKey }, index);
     await writes.load(limit);
-    const { changes, more } = writes.lastChanges();
-    const listed = changes.map((change): ValueChange => {
-      const { atMs, offset, command } = change;
-      const revert = {
-        from: new Date(atMs).toISOString(),
-        to: new Date(atMs + 1).toISOString(),
-        offset: String(offset),
-        redisKeys: exactKeyPattern(key),
-        redisDatabase: String(database),
-      };
-      return {
-        atMs,
-        operation: command,
-        ...changedFields(keyMergeStrategy(clock, 0), change),
-        revert: command === 'SWAPDB' ? {} : revert,
-      };
-    });
-    stretches.push({ fromMs, toMs: reach.toMs, changes: listed, more });
+    const listed = (writes.changesAfter(0)[0]?.changes ?? []).map((change): ValueChange => ({
+      atMs: change.atMs,
+      operation: change.command,
+      ...changedFields(keyMergeStrategy(context.clock, 0), change),
+      revert: keyRevert(change, key, database),
+    }));
+    stretches.push({ fromMs, toMs, changes: listed, more: writes.leftOut });
   }
-  if (stretches.length === 0)
-    throw appError('not_found', 'revert.never-saved', { database: DATABASE_KIND_LABELS.redis });
   return joinStretches(stretches, limit);
 }

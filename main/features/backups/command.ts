@@ -36,7 +36,7 @@ import { registerPreview, registerRecover, registerTimeline } from './timeline-c
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { registerConflicts, registerValueHistory } from './revert-commands.ts';
+import { registerConflicts, registerDeletedValues, registerValueHistory } from './revert-commands.ts';
 import { FILL_IN, marsadCommand, runbookCommand } from '../../../shared/writers/marsad-command.ts';
 import { BACKUP_OWNERSHIPS } from '../../../shared/model/deployment.ts';
 import { describeOwnershipDoubt } from '../../../shared/views/backup-ownership.ts';
@@ -219,6 +219,7 @@ export function registerBackups(program: Command): void {
   registerTimeline(backups);
   registerPreview(backups);
   registerValueHistory(backups);
+  registerDeletedValues(backups);
   registerConflicts(backups);
   registerRecover(backups);
   registerRemove(backups);

@@ -1,5 +1,5 @@
-// `marsad backups history` lists the changes of one document or key, and `marsad backups conflicts` what a revert left as it was.
-// `marsad plan backup.revert` gets its counts and its sample here.
+// `marsad backups history` lists the changes of one document or key, `marsad backups deleted` finds those that were deleted, and
+// `marsad backups conflicts` lists what a revert left as it was. `marsad plan backup.revert` gets its counts and its sample here.
 
 import type { Command } from 'commander';
 import { viewText } from '../../../shared/views/view.ts';
@@ -8,7 +8,12 @@ import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { formatExactUtcTime } from '../../../shared/backups/moment.ts';
-import type { ValueHistoryTarget, ValueHistoryRequest } from '../../../shared/contract/timeline.ts';
+import type {
+  DeletedValuesRequest,
+  DeletedValuesTarget,
+  ValueHistoryTarget,
+  ValueHistoryRequest,
+} from '../../../shared/contract/timeline.ts';
 import type { RevertLedger, RevertPreview, RevertRow } from '../../../shared/model/revert.ts';
 import type { Plan } from '../../../shared/model/run.ts';
 import {
@@ -20,6 +25,12 @@ import {
   revertFacts,
   revertNotes,
 } from '../../../shared/timeline/revert-view.ts';
+import {
+  deletedValuesWarnings,
+  describeDeletedValues,
+  describeDeletion,
+  whyNotBroughtBack,
+} from '../../../shared/timeline/deleted-view.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { createTerminalRenderer, type TerminalRenderer } from '../../terminal/draw.ts';
@@ -120,6 +131,66 @@ export function registerValueHistory(backups: Command): void {
     .option('--id <id>', t('help.backups.history.id'))
     .option('--days <days>', t('help.backups.timeline.days'), integerOptionParser(1))
     .option('--limit <count>', t('help.backups.history.limit'), integerOptionParser(1));
+}
+
+interface DeletedOptions extends ViewCommandOptions, Pick<DeletedValuesRequest, 'days' | 'limit' | 'seconds'> {
+  readonly pattern?: string;
+  readonly redisDatabase?: number;
+  readonly collection?: string;
+  readonly filter?: string;
+}
+
+function deletedTargetOf({ pattern, redisDatabase, collection, filter }: DeletedOptions): DeletedValuesTarget {
+  if (pattern !== undefined && (collection ?? filter) === undefined) return { pattern, redisDatabase };
+  if (collection !== undefined && (pattern ?? redisDatabase) === undefined) return { collection, filter: filter ?? '' };
+  throw appError('bad_request', 'revert.deleted-usage');
+}
+
+export function registerDeletedValues(backups: Command): void {
+  addView(backups, {
+    name: 'deleted',
+    description: t('help.backups.deleted'),
+    json: {
+      ...jsonOutputFields('fromMs'),
+      cutShort: 'limit, time, size, unreadable, null',
+      gaps: [jsonOutputFields('fromMs', 'toMs')],
+      found: [{ ...jsonOutputFields('id', 'atMs', 'operation', 'value', 'existsNow'), revert: t('json.revert') }],
+    },
+    async read(session, options: DeletedOptions) {
+      const [of, { days, limit, seconds }] = [deletedTargetOf(options), options];
+      const profileId = (await connectProfile(session)).profile.id;
+      const { result } = await awaitStreamState(
+        session,
+        'timeline.deleted',
+        { profileId, of, days, limit, seconds },
+        previewStagePrinter(session),
+        RESTORE_PREVIEW_TIMEOUT_MS,
+      );
+      return { ...result!, of, profileId };
+    },
+    lines: (deleted, draw) => [
+      draw.say(describeDeletedValues(deleted, deleted.of)),
+      ...deletedValuesWarnings(deleted).map((warning) => draw.health('attention', warning)),
+      ...deleted.found.flatMap((each) => {
+        const obstacle = whyNotBroughtBack(each);
+        return [
+          '',
+          `${formatExactUtcTime(each.atMs)}  ${styleTerminalText('bold', escapeForTerminal(each.id))}  ${draw.say(describeDeletion(each))}`,
+          `  ${escapeForTerminal(each.value)}`,
+          obstacle
+            ? `  ${draw.say(obstacle)}`
+            : draw.command(runbookCommand('run', 'backup.revert', each.revert, deleted.profileId)),
+        ];
+      }),
+    ],
+  })
+    .option('--pattern <pattern>', t('help.backups.deleted.pattern'))
+    .option('--redis-database <number>', t('help.backups.preview.database'), integerOptionParser(0))
+    .option('--collection <name>', t('help.backups.deleted.collection'))
+    .option('--filter <query>', t('help.backups.deleted.filter'))
+    .option('--days <days>', t('help.backups.timeline.days'), integerOptionParser(1))
+    .option('--limit <count>', t('help.backups.deleted.limit'), integerOptionParser(1))
+    .option('--seconds <seconds>', t('help.backups.deleted.seconds'), integerOptionParser(1));
 }
 
 export function registerConflicts(backups: Command): void {

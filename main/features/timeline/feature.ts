@@ -37,6 +37,10 @@ export const feature: Feature<typeof timelineContract, TimelineServices> = {
         openBackupPreviewStream(engine, request, async (context, report) =>
           (await import('../../backup/revert.ts')).valueHistory(context, request, report),
         ),
+      'timeline.deleted': (request) =>
+        openBackupPreviewStream(engine, request, async (context, report) =>
+          (await import('../../backup/revert.ts')).deletedValues(context, request, report),
+        ),
       'timeline.revert': (request) =>
         openBackupPreviewStream(engine, request, async (context, report) =>
           (await import('./revert.ts')).previewOfRevert(context, request.parameters, report),

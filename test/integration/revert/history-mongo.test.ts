@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { previewMongoAtTime } from '../../../main/features/timeline/preview-mongo.ts';
+import { deletedValues } from '../../../main/backup/revert/deleted-values.ts';
 import { valueHistory } from '../../../main/backup/revert/value-history.ts';
 import { assertDone } from '../../fixtures/bench/start-bench.ts';
 import { openShop } from './mongo-shop.ts';
@@ -91,4 +92,40 @@ test('a preview counts the measurements of a time series, and refuses a document
     previewMongoAtTime(bench.context, { ...asked, collections: 'sensors.warm', id: '1' }, quiet),
     /is a view/,
   );
+});
+
+const deletedOf = (collection: string, filter: string, more = {}) =>
+  deletedValues(bench.context, { profileId: 'bench', of: { collection, filter }, ...more }, quiet);
+
+test('a deleted document is found by a field that it got after the backup, and comes back alone', async () => {
+  const products = named('products');
+  await products.updateMany({ _id: { $in: [7, 8] } }, { $set: { email: 'x' } });
+  await products.updateOne({ _id: 8 }, { $set: { email: 'y' } });
+  await products.deleteMany({ _id: { $in: [7, 8, 9] } });
+  const { found, cutShort, gaps } = await deletedOf('shop.products', "{email: 'x'}");
+  assert.deepEqual(
+    [cutShort, gaps, ...found.map(({ id, operation, value, existsNow }) => [id, operation, value, existsNow])],
+    [null, [], ['7', 'delete', "{ _id: 7, price: 'secret-7', stock: 10, email: 'x' }", false]],
+  );
+  assertDone(await bench.run('backup.revert', found[0]!.revert));
+  assert.deepEqual(await products.distinct('_id', { _id: { $in: [7, 8, 9] } }), [7]);
+  assert.equal((await deletedOf('shop.products', "{email: 'x'}")).found[0]!.existsNow, true);
+});
+
+test('a search among deleted documents follows a drop, and says when it was cut short @full', async () => {
+  const guests = named('guests');
+  await guests.insertMany([1, 2, 3, 4, 5].map((_id) => ({ _id, room: _id % 2 })));
+  await guests.drop();
+  const { found } = await deletedOf('shop.guests', '{room: 0}');
+  assert.deepEqual(found.map(({ id, operation }) => `${id} ${operation}`).sort(), ['2 drop', '4 drop']);
+  assertDone(await bench.run('backup.revert', found.find(({ id }) => id === '4')!.revert));
+  assert.deepEqual(await all('guests'), [{ _id: 4, room: 0 }]);
+
+  const few = await deletedOf('shop.guests', '', { limit: 2 });
+  assert.deepEqual([few.found.length, few.cutShort], [2, 'limit']);
+  const clock = { ...bench.context.clock, now: Date.now, sleep: () => Promise.resolve() };
+  const of = { collection: 'shop.guests', filter: '' };
+  const late = await deletedValues({ ...bench.context, clock }, { profileId: 'bench', of }, quiet);
+  assert.deepEqual([late.found, late.cutShort], [[], 'time']);
+  await assert.rejects(deletedOf('shop.guest', ''), /shop\.guest/);
 });

@@ -6,6 +6,7 @@ import { Redis } from 'ioredis';
 import { createLiveKeyAccess } from '../../../main/backup/revert/redis/live-keys.ts';
 import { readRevertConflicts } from '../../../main/backup/revert/undo/undo-summary.ts';
 import { createBackupTimelineReader } from '../../../main/backup/timeline/read-timeline.ts';
+import { deletedValues } from '../../../main/backup/revert/deleted-values.ts';
 import { valueHistory } from '../../../main/backup/revert/value-history.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -169,6 +170,31 @@ test('the history of a key follows a rename, and each change can be reverted @fu
   );
   assertDone(await bench.run('backup.revert', changes[1]!.revert));
   assert.deepEqual(await redis.hgetall('user*'), { name: 'a', visits: '1' });
+});
+
+test('deleted keys are found by a pattern with their last values, and an expired one is told apart', async () => {
+  await redis.mset('bag:420', 'first', 'bag:421', 'kept', 'bag:5', 'other');
+  await redis.multi().append('bag:420', '!').hset('bag:422', 'a', 1).set('bag:423', 'brief', 'PX', 1).exec();
+  await waitFor(async () => (await redis.get('bag:423')) === null);
+  await redis.multi().del('bag:420', 'bag:5').hdel('bag:422', 'a').exec();
+  const asked = { profileId: 'bench', of: { pattern: 'bag:42*' } };
+  const { found, cutShort, gaps } = await deletedValues(bench.context, asked, () => undefined);
+  assert.deepEqual(
+    [
+      cutShort,
+      gaps,
+      ...found.map(({ id, operation, value, revert }) => [id, operation, value, 'from' in revert]).sort(),
+    ],
+    [
+      null,
+      [],
+      ['bag:420', 'DEL', '"first!"', true],
+      ['bag:422', 'HDEL', '{ "a": "1" }', true],
+      ['bag:423', 'expiry', '"brief"', false],
+    ],
+  );
+  assertDone(await bench.run('backup.revert', found.find(({ id }) => id === 'bag:420')!.revert));
+  assert.deepEqual(await redis.mget('bag:420', 'bag:5'), ['first!', null]);
 });
 
 test('after SWAPDB the timeline offers no revert, and the plan refuses one', async () => {

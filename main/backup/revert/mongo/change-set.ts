@@ -176,6 +176,14 @@ export class MongoRevertChangeSet implements RevertChangeSet<Buffer>, AsyncDispo
   async batchAfter(after: number, most: number): Promise<LazyList<RevertSubject<Buffer>>> {
     // They come last, so that the unique values which the mistake has taken are free again.
     if (after >= this.#index.size) return this.#gone.subjects.batchAfter(after, most, this.#index.size);
+    return this.changesAfter(after, most);
+  }
+
+  /** The next documents of the index, with the writes that made their changes. With a filter, it has those of a drop too. */
+  async changesAfter(
+    after: number,
+    most: number,
+  ): Promise<readonly (Omit<RevertSubject<Buffer>, 'changes'> & { readonly changes: readonly DocumentChange[] })[]> {
     const { filter } = this.#selection;
     const batch = this.#index
       .batchAfter(after, most)

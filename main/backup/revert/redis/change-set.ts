@@ -315,10 +315,19 @@ export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpir
     });
   }
 
-  /** Of the only key that was selected, oldest first. */
-  lastChanges(): { readonly changes: readonly KeyChange[]; readonly more: number } {
-    const changes = changesIn(this.#index.batchAfter(0, 1)[0]?.writes ?? []);
-    return { changes: changes.filter(({ before, after }) => (before ?? after) !== null), more: this.#survey.leftOut };
+  /** After `load(most)`: the writes that it has left out. */
+  get leftOut(): number {
+    return this.#survey.leftOut;
+  }
+
+  /** After `load(most)`: the next keys after that number, each with its single changes, oldest first. */
+  changesAfter(after: number): readonly (Omit<KeySubject, 'changes'> & { readonly changes: readonly KeyChange[] })[] {
+    return this.#index.batchAfter(after, Infinity).map(({ number, container, id, writes }) => ({
+      number,
+      container: `db${container}`,
+      id,
+      changes: changesIn(writes).filter((change) => (change.before ?? change.after) !== null),
+    }));
   }
 
   async *#script(

@@ -21,7 +21,12 @@ export const REVERT_KEY_TABLES_SQL = `
   CREATE TABLE edits (subject INTEGER, position INTEGER, effect TEXT, command BLOB);
   CREATE INDEX edits_in_order ON edits (subject, position);`;
 
-export function meetsRevertRules({ rules }: RedisRevertSelection, command: ReplicatedCommand, own?: KeyWrite): boolean {
+export function meetsRevertRules(
+  { rules, commands }: RedisRevertSelection,
+  command: ReplicatedCommand,
+  own?: KeyWrite,
+): boolean {
+  if (commands?.test(command.name) === false) return false;
   const write = {
     atMs: command.atMs,
     offset: command.offset,

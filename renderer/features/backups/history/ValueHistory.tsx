@@ -13,10 +13,11 @@ import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { formatExactTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
+import { DeletedValues } from './DeletedValues.tsx';
 import { BackedUpValueCell } from '../revert/RevertValuesTable.tsx';
 import { BackupPreviewProgress, useBackupPreview } from '../timeline/BackupPreviewProgress.tsx';
 
-export function ValueHistory({ of }: { readonly of: ValueHistoryTarget }) {
+export function ValueHistory({ of, isTyped = false }: { readonly of: ValueHistoryTarget; readonly isTyped?: boolean }) {
   const t = useWords(en);
   const say = useViewWords();
   const profileId = useShownProfileId();
@@ -24,6 +25,9 @@ export function ValueHistory({ of }: { readonly of: ValueHistoryTarget }) {
   const request = useMemo(() => ({ profileId, of: JSON.parse(asked) as ValueHistoryTarget }), [profileId, asked]);
   const { state, error, retry } = useBackupPreview('timeline.history', request);
   const history = state?.result;
+  // What looks like an `_id` with fields, and has no history, was meant as a filter.
+  if (history?.changes.length === 0 && 'id' in of && of.id.startsWith('{') && isTyped)
+    return <DeletedValues of={{ collection: of.collection, filter: of.id }} />;
   return (
     <div className="stack gap-10 min-w-0">
       {error && <ErrorNote error={error} onRetry={retry} />}

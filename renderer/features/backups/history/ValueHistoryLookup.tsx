@@ -1,9 +1,9 @@
-// Asks for a key or a document by name, so that the history of a deleted one can be found, too.
+// Asks for a key or a document by its name, a pattern or a filter, so that a deleted one can be found, too.
 
-import { useState } from 'react';
+import { useState, type ReactNode } from 'react';
+import { DeletedValues } from './DeletedValues.tsx';
 import { ValueHistory } from './ValueHistory.tsx';
 import en from './en.json';
-import type { ValueHistoryTarget } from '../../../../shared/contract/timeline.ts';
 import { parseKeyName } from '../../../../shared/input/key-name.ts';
 import type { TimelineDatabaseKind } from '../../../../shared/model/timeline.ts';
 import { Button } from '../../../components/Button.tsx';
@@ -20,14 +20,20 @@ export function ValueHistoryLookup({ databases }: { readonly databases: readonly
   const [key, setKey] = useState('');
   const [collection, setCollection] = useState('');
   const [id, setId] = useState('');
-  const [asked, setAsked] = useState<{ readonly of: ValueHistoryTarget; readonly atMs: number }>();
-  const ask = (): void => {
-    const of =
-      database === 'redis'
-        ? { key: btoa(String.fromCharCode(...parseKeyName(key))) }
-        : { collection: collection.trim(), id: id.trim() };
-    setAsked({ of, atMs: Date.now() });
+  const [asked, setAsked] = useState<ReactNode>();
+  const [isRedis, typed] = [database === 'redis', id.trim()];
+  const showHistory = (): void => {
+    const of = isRedis
+      ? { key: btoa(String.fromCharCode(...parseKeyName(key))) }
+      : { collection: collection.trim(), id: typed };
+    setAsked(<ValueHistory key={Date.now()} of={of} isTyped />);
   };
+  const showDeleted = (): void => {
+    const filter = typed === '' || typed.startsWith('{') ? typed : `{_id: ${typed}}`;
+    const of = isRedis ? { pattern: key } : { collection: collection.trim(), filter };
+    setAsked(<DeletedValues key={Date.now()} of={of} />);
+  };
+  const isNamed = isRedis ? key !== '' : collection.trim() !== '';
   return (
     <Disclosure summary={t('lookup')}>
       <div className="stack gap-12">
@@ -51,17 +57,17 @@ export function ValueHistoryLookup({ databases }: { readonly databases: readonly
                 placeholder="shop.orders"
                 code
               />
-              <TextField label={t('id')} value={id} onChange={setId} placeholder="ObjectId('…')" code />
+              <TextField label={t('id')} value={id} onChange={setId} placeholder="{email: 'a@example.com'}" code />
             </>
           )}
-          <Button
-            onPress={ask}
-            isDisabled={database === 'redis' ? key === '' : collection.trim() === '' || id.trim() === ''}
-          >
+          <Button onPress={showDeleted} isDisabled={!isNamed}>
+            {t('deleted.search')}
+          </Button>
+          <Button onPress={showHistory} isDisabled={!isNamed || (!isRedis && typed === '')}>
             {t('show')}
           </Button>
         </div>
-        {asked && <ValueHistory key={asked.atMs} of={asked.of} />}
+        {asked}
       </div>
     </Disclosure>
   );

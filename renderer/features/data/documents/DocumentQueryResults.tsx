@@ -8,6 +8,7 @@ import { SegmentedControl } from '../../../components/Field.tsx';
 import { EmptyState, ErrorNote, Skeleton } from '../../../components/States.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
+import { DeletedValuesButton } from '../../backups/history/DeletedValues.tsx';
 import { DocumentTable, DocumentTextView, DocumentTree, type DocumentViewProps } from './DocumentViews.tsx';
 import { ExportDocumentsButton } from './ExportDocumentsButton.tsx';
 import type { DocumentQueryState } from './use-documents.ts';
@@ -61,7 +62,12 @@ export function DocumentQueryResults({ documents: { answer, sent, query, change 
         </span>
       </div>
       {end === skip ? (
-        <EmptyState title={say('mongo.noDocuments')} />
+        <EmptyState
+          title={say('mongo.noDocuments')}
+          action={
+            !query.pipeline && <DeletedValuesButton of={{ collection: query.namespace, filter: sent.texts.filter }} />
+          }
+        />
       ) : (
         <Shown documents={page.documents} onOpen={onOpen} />
       )}

@@ -14,6 +14,7 @@ import { showToast } from '../../../components/toasts.ts';
 import { updateRouteParams, useRoute } from '../../../route.ts';
 import { formatNumber } from '../../../words/format.ts';
 import { translateError, useWords } from '../../../words/words.ts';
+import { DeletedValuesButton } from '../../backups/history/DeletedValues.tsx';
 import { VirtualTree } from '../VirtualTree.tsx';
 import { AddKeyOrElementDialog } from './KeyDialogs.tsx';
 import { initiallyOpenKeyFolders, keyTree, escapeKeyGlob, keySearchPatterns } from './key-tree.ts';
@@ -191,6 +192,11 @@ function FoundKeys({ typed, search, separator, current, deleted }: FoundKeysProp
         <div className="row flex-wrap gap-8 ps-6">
           <ButtonLink href={planFormHref('redis.expire-keys', matches)}>{t('list.expire')}</ButtonLink>
           <ButtonLink href={planFormHref('redis.delete-keys', matches)}>{t('list.delete')}</ButtonLink>
+        </div>
+      )}
+      {typed !== '' && keys.length === 0 && !error && (
+        <div className="ps-6">
+          <DeletedValuesButton of={{ pattern: matches.pattern, redisDatabase: search.database }} />
         </div>
       )}
       {error && !isScanning && <ErrorNote error={error} />}
