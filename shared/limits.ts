@@ -89,6 +89,8 @@ export const LIMIT_VALUES = {
   /** The timeline, and the plan of a revert, read five minutes on each side of an event, or fewer if they hold this many writes. */
   ledgerBaselineWrites: [100_000, 2000],
   ledgerPeriodWrites: [1_000_000, 20_000],
+  /** To tell expiries from deletes, a ledger follows the TTLs of this many keys. */
+  ledgerDueKeys: [500_000, 5000],
   ledgerShapes: [2000, 50],
   /** Beyond this many documents or keys, a ledger looks for second writes in a sample of them. */
   ledgerSampledSubjects: [100_000, 4000],

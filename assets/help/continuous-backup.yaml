@@ -8,14 +8,14 @@ when:
   en: Losing the writes since last night's backup would be too much. Continuous backup saves the writes of Redis and MongoDB every few seconds, so that you can restore to any second.
   ar: لا تحتمل فقدان ما كُتب منذ نسخة الليلة الماضية. يحفظ النسخ المستمر كتابات Redis و MongoDB كل بضع ثوانٍ، فتستطيع الاستعادة إلى أي ثانية.
 steps:
-  - en: Open **Backups**. Under **Timeline**, select **Continuous backup**. It takes a full backup first if it needs one.
-    ar: افتح **النسخ الاحتياطية**. تحت **الخط الزمني** فعّل **النسخ المستمر**. يأخذ نسخة كاملة أولًا إذا احتاج إليها.
+  - en: Open **Backups**, and select **Continuous backup**. It takes a full backup first if it needs one.
+    ar: افتح **النسخ الاحتياطية** وفعّل **النسخ المستمر**. يأخذ نسخة كاملة أولًا إذا احتاج إليها.
     go: '#/backups'
   - en: Wait until each database shows an RPO of a few seconds. That is how much you could lose.
     ar: انتظر حتى تظهر لكل قاعدة بيانات قيمة RPO من بضع ثوانٍ. هذا مقدار ما قد تفقده.
   - en: Leave the desktop app or `marsad serve` running, or install the systemd service. Nothing is saved while none of them runs.
     ar: اترك تطبيق سطح المكتب أو `marsad serve` يعمل، أو ثبّت خدمة systemd. لا يُحفظ شيء ما لم يعمل أحدها.
-  - en: Run a **Restore drill**. It also restores to a random second.
+  - en: Run a **Restore test**. It also restores to a random second.
     ar: نفّذ **اختبار الاستعادة**، فهو يستعيد أيضًا إلى ثانية عشوائية.
     go: '#/runbooks/backup.drill?set=newest'
 commands:

@@ -2,7 +2,7 @@ chapter: begin
 order: 1
 screens: [start, fleet]
 title:
-  en: From the first connection to a proven backup
+  en: From the first connection to a tested backup
   ar: من أول اتصال إلى نسخة اختُبرت استعادتها
 when:
   en: You are new to Marsad, or have new servers. Five steps make sure that you can get their data back.
@@ -11,7 +11,7 @@ steps:
   - en: Open **First steps**, at the bottom of the navigation.
     ar: افتح **الخطوات الأولى** من أسفل قائمة التنقل.
     go: '#/start'
-  - en: 'Press the button of the next step: connect, choose a store, take a backup, prove it, schedule it.'
+  - en: 'Press the button of the next step: connect, choose a store, take a backup, test it, schedule it.'
     ar: 'اضغط زر الخطوة التالية: الاتصال، ثم اختيار المخزن، ثم أخذ النسخة، ثم اختبارها، ثم جدولتها.'
   - en: Come back after each step. Marsad ticks it once it has confirmed the result.
     ar: عُد بعد كل خطوة. تكتمل الخطوة عندما يقرأ مرصد نتيجتها.
@@ -23,8 +23,8 @@ commands:
     en: Takes the backup.
     ar: يأخذ النسخة.
   - run: marsad run backup.drill set=newest
-    en: Proves that it restores.
-    ar: يثبت أنها تُستعاد.
+    en: Tests that it restores.
+    ar: يختبر أنها تُستعاد.
   - run: marsad schedule add backup.take store=all --cron '0 2 * * *'
     en: Takes one every night.
     ar: يأخذ نسخة كل ليلة.

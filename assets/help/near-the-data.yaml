@@ -10,7 +10,7 @@ when:
 steps:
   - en: Install the same version of Marsad on the jump host, or its Helm chart in Kubernetes.
     ar: ثبّت الإصدار نفسه من مرصد على مضيف SSH، أو ثبّت الـ Helm chart الخاص به في Kubernetes.
-  - en: Open the plan of a backup, a restore or a drill. Under **Where to run**, choose **On the jump host** or **In Kubernetes**.
+  - en: Open the plan of a backup, a restore or a restore test. Under **Where to run**, choose **On the jump host** or **In Kubernetes**.
     ar: افتح خطة نسخ أو استعادة أو اختبار استعادة. في **مكان التنفيذ** اختر **على مضيف SSH** أو **في Kubernetes**.
     go: '#/runbooks/backup.take'
   - en: Read the plan and start it. From now on you can close the console.

@@ -30,7 +30,7 @@ commands:
 trouble:
   - en: A point is unknown. Its evidence names the missing privilege or server. It earns nothing until it can be checked.
     ar: أحد البنود غير معروف. يذكر نصّه الصلاحية الناقصة أو الخادم الذي لم يُجب. ولا يضيف شيئًا حتى يُقرأ.
-  - en: The score fell although nothing changed. Some evidence has expired. Read the scorecard again, then repeat the backup or drill that it names.
+  - en: The score fell although nothing changed. Some evidence has expired. Read the scorecard again, then repeat the backup or restore test that it names.
     ar: انخفضت الدرجة مع أن شيئًا لم يتغيّر. السبب أن بعض الإثباتات صار قديمًا. أعد قراءة البطاقة، ثم كرّر النسخ أو الاختبار الذي تذكره.
 more: [docs/readiness/scorecard.md]
 keywords: [scorecard]

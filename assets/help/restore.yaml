@@ -16,7 +16,7 @@ steps:
   - en: Press **Look at it** to inspect the copy. Its database has `__restore_` in its name.
     ar: اضغط **عرض البيانات** لتفحص المستعاد. في اسم قاعدة بياناته `__restore_`.
     go: '#/mongo?tab=data'
-  - en: Press **Make it live** in the result, or later **Cut over…** on **Backups**. The previous collections are kept.
+  - en: Press **Cut over** in the result, or later **Cut over…** on **Backups**. The previous collections are kept.
     ar: اضغط **اعتماد المستعاد…** في النتيجة، أو لاحقًا في **النسخ الاحتياطية**. تبقى الـ collections السابقة محفوظة.
     go: '#/backups'
   - en: When you are sure, press **Delete leftovers…**

@@ -23,7 +23,7 @@ commands:
     en: Deletes the expired backups.
     ar: يحذف النسخ التي انتهت مدتها.
 trouble:
-  - en: An expired backup is still there. The newest backup, the last verified one and the last proven one are always kept.
+  - en: An expired backup is still there. The newest backup, the last verified one and the last tested one are always kept.
     ar: بقيت نسخة انتهت مدتها. تبقى دائمًا أحدث نسخة، وآخر نسخة مفحوصة، وآخر نسخة اختُبرت استعادتها.
   - en: Older backups are not expired. A policy applies only to the backups that its own connection took.
     ar: لم تنتهِ مدة نسخ أقدم. لا تنطبق السياسة إلا على النسخ التي أخذها ملف الاتصال نفسه.

@@ -5,7 +5,7 @@ title:
   en: Run something on a schedule
   ar: جدولة مهمة
 when:
-  en: You want backups, drills and checks to run unattended.
+  en: You want backups, restore tests and checks to run unattended.
   ar: تريد أن يجري النسخ والاختبار والفحص من دونك.
 steps:
   - en: Open **Runbooks**, then the tab **Schedules**, and press **New schedule**.
@@ -19,7 +19,7 @@ steps:
     ar: اضغط **التشغيل دون نافذة** لتحصل على الملفات التي تتيح لـ cron أو systemd تنفيذها.
 commands:
   - run: marsad backups policy --at 02:00
-    en: Schedules a nightly backup into all stores, their retention and a weekly restore drill, and says who hears of a failure.
+    en: Schedules a nightly backup into all stores, their retention and a weekly restore test, and says who hears of a failure.
     ar: يجدول نسخًا ليليًا إلى كل المخازن وسياسة الاحتفاظ فيها واختبار استعادة أسبوعيًا، ويبيّن من يُبلَّغ بالفشل.
   - run: marsad schedule add backup.take store=all --cron '0 2 * * *'
     en: Takes a backup every night at 02:00.

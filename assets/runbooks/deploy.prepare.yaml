@@ -109,12 +109,12 @@ steps:
           - { reading: scorecard.point, of: data.second-store, is: earned }
         report: true
       - id: restore
-        title: { en: A restore has been proven, ar: اختُبرت الاستعادة }
+        title: { en: A restore has been tested, ar: اختُبرت الاستعادة }
         why:
           en: It also shows how long recovery takes (RTO). Put that in the recovery plan.
           ar: يقيس الاختبار أيضًا مدة الاستعادة. اكتبها في خطة التعافي.
         otherwise:
-          en: Run a restore drill on the newest backup (`backup.drill`). It restores into temporary empty servers, compares everything, and marks the backup as proven.
+          en: Run a restore test on the newest backup (`backup.drill`). It restores into temporary empty servers, compares everything, and marks the backup as tested.
           ar: نفّذ اختبار الاستعادة لأحدث نسخة احتياطية بالـ runbook `backup.drill`. يستعيدها إلى خوادم فارغة منفصلة، ويقارن كل شيء، ويحفظ النتيجة معها.
         check: { reading: scorecard.point, of: data.proven, is: earned }
         report: true

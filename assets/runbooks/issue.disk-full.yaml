@@ -92,7 +92,7 @@ steps:
         how:
           en: |
             1. Remove unfinished backups on the backups screen: they can never be restored.
-            2. List the backups older than 30 days. **Review the list.** Keep the newest verified backup, and any proven by a restore.
+            2. List the backups older than 30 days. **Review the list.** Keep the newest verified backup, and any whose restore was tested.
             3. Copy the rest to other storage if your retention policy requires it, then delete them.
           ar: |
             1. احذف النسخ الاحتياطية غير المكتملة من شاشة «النسخ الاحتياطية»: لا يمكن استعادتها.

@@ -52,6 +52,7 @@ export interface WriteGroup extends WriteShape, TimePeriod {
     | 'chosen'
     | 'usual'
     | 'refill'
+    | 'expired'
     | 'unusual'
     | 'outside'
     | 'reverted'

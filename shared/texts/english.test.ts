@@ -35,6 +35,7 @@ const REFUSED: readonly (readonly [RegExp, string])[] = [
   [/I see to it/, 'Acknowledge'],
   [/\bCopy (.* )?anew\b/, 'Resync'],
   [/slowest (hundredth|twentieth)/i, 'p99, p95'],
+  [/^\S+ .*\b(restore drill|proven backup|Make it live)/is, 'restore test, tested backup, Cut over'],
   [/\bin vain\b/, 'cache miss'],
 ];
 

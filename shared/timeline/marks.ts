@@ -154,3 +154,8 @@ export function describeEventNotes(event: DataLossEvent): readonly Text[] {
     ...(undoneBy ? [viewText('timeline.mark.undone', { run: undoneBy })] : []),
   ];
 }
+
+/** A flush or a drop takes everything at once. A bulk change is often meant. */
+export function healthOfDataLoss(events: readonly DataLossEvent[]): 'critical' | 'attention' {
+  return events.every((event) => isBulkWriteEvent(event)) ? 'attention' : 'critical';
+}

@@ -106,7 +106,7 @@ test('without a set there are reasons, not zeros', () => {
   assert.equal(words(last.missing), 'There is no backup yet.');
   assert.equal(words(backupFacts(backupsWith([], [], 'gone'), FINISHED_MS).last.missing), 'A store cannot be read.');
   const facts = factWords(Object.values(backupFacts(backupsWith([backupSet()]), FINISHED_MS + 60_000)));
-  assert.deepEqual([facts['since the last backup'], facts['verified'], facts['proven']], ['1 min', '1 / 1', '0 / 1']);
+  assert.deepEqual([facts['since the last backup'], facts['verified'], facts['tested']], ['1 min', '1 / 1', '0 / 1']);
 });
 
 test('a backup whose owner is in doubt is neither promised nor counted', () => {

@@ -69,7 +69,7 @@ interface Restorable {
 }
 
 /** Continuous backup renews each database's full backup daily, at a time of its own. The board warns at the same age. */
-const LEFT_BEHIND_MS = 26 * 3_600_000;
+export const LEFT_BEHIND_MS = 26 * 3_600_000;
 
 /** What may be promised of the newest backup of each database: proven when, in how long, up to which moment; or why not. */
 export function describeRestorability(

@@ -110,6 +110,7 @@ export function registerValueHistory(backups: Command): void {
     lines: ({ fromMs, changes, moreChanges, gaps, profileId }, draw) => [
       draw.say(viewText(changes.length === 0 ? 'revert.history.none' : 'revert.history.since', { fromMs })),
       ...gaps.map((gap) => draw.health('attention', viewText('revert.history.gap', { ...gap }))),
+      ...(changes.length === 0 ? [t('history.searchDeleted')] : []),
       ...changes.flatMap(({ atMs, operation, fields: changed, moreFields, revert }) => [
         '',
         `${formatExactUtcTime(atMs)}  ${styleTerminalText('bold', escapeForTerminal(operation))}`,

@@ -1,7 +1,7 @@
-// Which sets there are, whether they can be trusted, and where they lie; with the one action this screen is for.
+// What can be restored and what would be lost now; then the timeline and the list of backups. Stores and settings are folded.
 
 import { Archive } from 'lucide-react';
-import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { Fold, FoldList, Panel, ScreenBody, ScreenHeader, Scrollable } from '../../components/Screen.tsx';
 import { EmptyState, StreamLoader } from '../../components/States.tsx';
 import { sortBackupsNewestFirst, type BackupsState } from '../../../shared/model/backup.ts';
 import { ButtonLink } from '../../components/Button.tsx';
@@ -11,7 +11,10 @@ import { goTo, href, useRoute } from '../../route.ts';
 import { useShownProfileId, useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { BackupSummaryPanel } from './sets/BackupSummaryPanel.tsx';
-import { BackupReliabilityPanel } from './BackupReliabilityPanel.tsx';
+import { MenuButton } from '../../components/Menu.tsx';
+import { RestoreTestDaysSetting } from './BackupReliabilityLine.tsx';
+import { NoStoreAnswer, RestoreAnswerPanel } from './RestoreAnswerPanel.tsx';
+import { RtoSetting } from './timeline/Rto.tsx';
 import { RestoreLeftoversPanel } from './RestoreLeftoversPanel.tsx';
 import { RunningBackup } from './RunningBackup.tsx';
 import { BackupInspector } from './sets/BackupInspector.tsx';
@@ -22,10 +25,8 @@ import { BackupTimelinePanel } from './timeline/BackupTimelinePanel.tsx';
 import { useBackupRetention } from './use-retention.ts';
 import { hasUnreadStore } from '../../../shared/views/backups.ts';
 import en from './en.json';
-import styles from './BackupsScreen.module.css';
 import { OtherConnectionBackupsPanel } from './OtherConnectionBackupsPanel.tsx';
 import { EditConnectionButton, FirstStore } from '../profiles/first-store/FirstStore.tsx';
-import { BackupSchedules } from '../schedules/backups/BackupSchedules.tsx';
 import { isKnownOwn } from '../../../shared/backups/stores/own-sets.ts';
 import { OwnershipQuestions } from './OwnershipQuestions.tsx';
 
@@ -58,12 +59,13 @@ export function BackupsScreen() {
           )
         }
       />
-      {hasStore ? <BackupSchedules /> : <FirstStore />}
+      {hasStore ? stream.data && <RestoreAnswerPanel state={stream.data} /> : <NoStoreAnswer />}
+      {!hasStore && <FirstStore />}
+      <RecentDataLossNotice isOnTimeline />
       <RunningBackup />
       <RestoreLeftoversPanel />
-      <RecentDataLossNotice isOnTimeline />
       <StreamLoader stream={stream} onRetry={() => streamStore('backups.watch', { profileId }).retry()}>
-        {(state) => <Backups state={state} />}
+        {(state) => hasStore && <Backups state={state} />}
       </StreamLoader>
     </ScreenBody>
   );
@@ -85,17 +87,12 @@ function Backups({ state }: { readonly state: BackupsState }) {
   const isUnread = hasUnreadStore(state);
   const select = (id: string): void => goTo('backups', undefined, { set: id });
   return (
-    <div className={styles.screen}>
+    <div className="stack gap-14">
       <OwnershipQuestions sets={sets} />
       {!hasOwn && <OtherConnectionBackupsPanel sets={sets} />}
-      <BackupReliabilityPanel state={state} />
-      <BackupTimelinePanel sets={sets} ownSets={ownSets} />
-      <div className={styles.top}>
-        <BackupSummaryPanel state={state} sets={sets.filter(isKnownOwn)} selectedId={selected?.id} onSelect={select} />
-        <BackupStoreList stores={Object.values(state.stores)} retention={retention} />
-      </div>
+      {sets.length > 0 && <BackupTimelinePanel sets={sets} ownSets={ownSets} />}
       {sets.length === 0 && (
-        <Panel fill={rescued.length === 0}>
+        <Panel>
           <EmptyState
             icon={<Archive size={22} />}
             title={t(isUnread ? 'empty.unread' : 'empty.title')}
@@ -103,18 +100,20 @@ function Backups({ state }: { readonly state: BackupsState }) {
             action={
               <>
                 <ButtonLink href={href('runbooks', 'backup.take')}>{t('take')}</ButtonLink>
-                <ImportLinks />
+                <ImportMenu />
               </>
             }
           />
         </Panel>
       )}
       {sets.length + rescued.length > 0 && (
-        <div className={styles.sets}>
+        <div className="grid gap-14 grid-cols-[minmax(0,1fr)] @min-[960px]/screen:grid-cols-[minmax(0,1.9fr)_minmax(300px,1fr)]">
           <div className="stack gap-14">
             {sets.length > 0 && (
-              <Panel title={say('backup.sets')} aside={<ImportLinks />} className={styles.table}>
-                <BackupTable sets={sets} retention={retention} selectedId={selected?.id} onSelect={select} />
+              <Panel title={say('backup.sets')} aside={<ImportMenu />} className="flex-1 py-10!">
+                <Scrollable label={t('sets.all')} className="max-h-190">
+                  <BackupTable sets={sets} retention={retention} selectedId={selected?.id} onSelect={select} />
+                </Scrollable>
               </Panel>
             )}
             {rescued.length > 0 && (
@@ -123,24 +122,34 @@ function Backups({ state }: { readonly state: BackupsState }) {
               </Panel>
             )}
           </div>
-          <div className={styles.inspector}>
-            <BackupInspector set={selected} retention={retention} />
-          </div>
+          <BackupInspector set={selected} retention={retention} />
         </div>
       )}
+      <FoldList inRow>
+        <BackupStoreList stores={Object.values(state.stores)} retention={retention} />
+        <BackupSummaryPanel state={state} sets={sets.filter(isKnownOwn)} selectedId={selected?.id} onSelect={select} />
+        <Fold title={t('objectives')}>
+          <RtoSetting />
+          <RestoreTestDaysSetting />
+        </Fold>
+      </FoldList>
       {hasOwn && <OtherConnectionBackupsPanel sets={sets} />}
     </div>
   );
 }
 
 /** For what lies elsewhere: a set on a disk or in another machine's store, a dump of mongodump, the files of a Redis. */
-function ImportLinks() {
+function ImportMenu() {
   const t = useWords(en);
+  const runbooks = [
+    ['import', 'backup.import'],
+    ['adopt', 'backup.adopt-dump'],
+    ['adoptRdb', 'backup.adopt-rdb'],
+  ] as const;
   return (
-    <span className={styles.imports}>
-      <ButtonLink href={href('runbooks', 'backup.import')}>{t('import')}</ButtonLink>
-      <ButtonLink href={href('runbooks', 'backup.adopt-dump')}>{t('adopt')}</ButtonLink>
-      <ButtonLink href={href('runbooks', 'backup.adopt-rdb')}>{t('adoptRdb')}</ButtonLink>
-    </span>
+    <MenuButton
+      label={t('imports')}
+      actions={runbooks.map(([name, id]) => ({ id, label: t(name), onAction: () => goTo('runbooks', id) }))}
+    />
   );
 }

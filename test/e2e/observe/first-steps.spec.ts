@@ -6,7 +6,7 @@ import { withOwnConsole } from '../own-console.ts';
 import { violations } from '../page-checks.ts';
 import { startAndFinish } from '../runbook-page.ts';
 
-test('the first steps lead a newcomer from no connection to a proven backup on a schedule', async ({ demo }) => {
+test('the first steps lead a newcomer from no connection to a tested backup on a schedule', async ({ demo }) => {
   const { port } = (await demo.servers()).find(({ kind }) => kind === 'redis')!;
   await withOwnConsole(demo, { seesLab: false }, async ({ page, open, settingsFolder }) => {
     const navigation = page.getByRole('navigation', { name: 'Screens' });
@@ -33,7 +33,7 @@ test('the first steps lead a newcomer from no connection to a proven backup on a
     await page.getByRole('link', { name: 'Plan the backup…' }).click();
     await startAndFinish(page);
     await comeBack(3);
-    await page.getByRole('link', { name: 'Plan the drill…' }).click();
+    await page.getByRole('link', { name: 'Plan the test…' }).click();
     await startAndFinish(page);
     await comeBack(4);
     await page.getByRole('link', { name: 'Schedule it…' }).click();
@@ -51,7 +51,7 @@ test('the first steps lead a newcomer from no connection to a proven backup on a
       { runbookId: 'backup.take', cron: '15 3 * * *' },
     ]);
     await comeBack(5);
-    await expect(page.getByText('You have a proven backup, and a schedule for the next one.')).toBeVisible();
+    await expect(page.getByText('You have a tested backup, and a schedule for the next one.')).toBeVisible();
   });
 });
 

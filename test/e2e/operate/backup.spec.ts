@@ -1,5 +1,6 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { unfold } from '../controls.ts';
 import { expect, type Demo } from '../demo.ts';
 import { test } from '../desktop.ts';
 import { choose, startAndFinish, startButton } from '../runbook-page.ts';
@@ -13,6 +14,10 @@ test('take a set, lose a collection and keys, restore: everything is back', asyn
   await startAndFinish(page);
 
   await page.goto(page.url().replace(/#.*/, '#/backups'));
+  await expect(page.getByRole('region', { name: 'What can be restored' })).toContainText(
+    /You can restore the full backup of .+, and would lose the/,
+  );
+  await unfold(page, 'Contents and checks');
   await page.getByRole('button', { name: 'Users and configuration…' }).click();
   const settings = page.getByRole('dialog', { name: 'Redis users and configuration in this backup' });
   await expect(settings.getByText('user default').first()).toBeVisible();
@@ -35,7 +40,7 @@ test('take a set, lose a collection and keys, restore: everything is back', asyn
   expect(await demo.redis(port, 'GET', key)).toBe(value);
 
   await page.goto(page.url().replace(/#.*/, '#/backups'));
-  await expect(page.getByRole('table', { name: 'Backups' })).toContainText('proven');
+  await expect(page.getByRole('table', { name: 'Backups' })).toContainText('tested');
   await demo.marsad('lab', 'load', 'on');
 });
 

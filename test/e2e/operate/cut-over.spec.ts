@@ -35,7 +35,7 @@ test('restore beside, cut over, undo, release: the screen leads from one to the 
   const row = page.getByRole('table', { name: 'What earlier restores left on MongoDB' }).getByRole('row', { name: id });
   const back = (): Promise<unknown> => page.goto(page.url().replace(/#.*/, '#/backups'));
   await page.goto(outcome);
-  await page.getByRole('link', { name: 'Make it live…' }).click();
+  await page.getByRole('link', { name: 'Cut over…' }).click();
   await expect(page.getByText('Later writes remain only in the old collections')).toBeVisible();
   await startAndFinish(page);
   expect(await users.countDocuments()).toBe(then);

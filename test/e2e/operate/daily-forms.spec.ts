@@ -146,13 +146,13 @@ test('a nightly backup brings retention and a drill, and no removal leaves them 
 
     const question = page.getByRole('alertdialog');
     await page.getByRole('button', { name: 'Remove', exact: true }).click();
-    await question.getByText('Weekly restore drill').click();
+    await question.getByText('Weekly restore test').click();
     await question.getByRole('button', { name: 'Remove it' }).click();
     await expect.poll(scheduled).toEqual(['backup.drill']);
 
     await page.getByRole('button', { name: 'Stores and retention…' }).click();
     await page.getByRole('button', { name: 'Remove…' }).click();
-    await expect(question.getByRole('checkbox', { name: 'Weekly restore drill' })).toBeChecked();
+    await expect(question.getByRole('checkbox', { name: 'Weekly restore test' })).toBeChecked();
     await question.getByRole('button', { name: 'Remove' }).click();
     await expect.poll(scheduled).toEqual([]);
   });

@@ -48,7 +48,7 @@ test('a backup that was cut short is undone: nothing of it is left', async ({ de
     await undo.getByRole('button', { name: 'Undo and end the run' }).click();
     await expect(page.getByText('Marsad stopped during this run')).toBeHidden();
     await open('#/backups');
-    await expect(page.getByText('At a glance')).toBeVisible();
+    await expect(page.getByRole('heading', { name: 'Stores' })).toBeVisible();
     await expect(page.getByText(/unfinished backup/)).toHaveCount(0);
   });
 });

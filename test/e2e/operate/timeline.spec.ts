@@ -13,21 +13,25 @@ import { unfold } from '../controls.ts';
 const readme = await readFile(new URL('../../../README.md', import.meta.url), 'utf8');
 const ACCIDENT = /npm run marsad -- (.+?) {2}/.exec(readme)![1]!.split(' ');
 
+const answerOf = (page: Page) => page.getByRole('region', { name: 'What can be restored' });
+
 test('continuous backup is turned on, and two clicks undo a flush and a drop', async ({ demo, open }) => {
   const page = await open('#/backups');
   await dismissEarlierLosses(page);
   const panel = page.getByRole('region', { name: 'Timeline' });
-  const toggle = panel.getByText('Continuous backup', { exact: true });
+  const toggle = answerOf(page).getByText('Continuous backup', { exact: true });
   const orders = demo.mongo.db('almashooq').collection<{ _id: number; total: number }>('orders');
   const primaries = await primariesOf(demo);
   /** Only the owner of the key's slot takes it. */
   const redis = (...command: [string, ...string[]]) =>
     Promise.any(primaries.map((port) => demo.redis(port, ...command)));
   await redis('SET', 'session:42', 'open', 'EX', '3600'); // the plan speaks of TTLs only where there are some
-  await expect(panel.getByRole('checkbox')).toBeEnabled();
+  await expect(answerOf(page).getByRole('checkbox')).toBeEnabled();
   await toggle.click();
   try {
-    await expect(panel.getByText(/^(?:Redis|MongoDB): RPO/)).toHaveCount(2);
+    await expect(answerOf(page).getByText(/^(?:Redis|MongoDB): RPO/)).toHaveCount(2);
+    await expect(answerOf(page)).toContainText(/You can restore to any second since .+, and would lose \W?\d+\ss/);
+    await expectBriefBackups(page);
     // No full backup has these.
     await orders.insertOne({ _id: 42, total: 99 });
     await redis('SET', 'cart:42', 'three books');
@@ -72,6 +76,45 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
   }
 });
 
+test('a deleted document and key are found from Data and Keys, and come back @full', async ({ demo, open }) => {
+  const page = await open('#/backups');
+  const users = demo.mongo.db('almashooq').collection<{ _id: number; email: string }>('guests');
+  const primaries = await primariesOf(demo);
+  const redis = (...command: [string, ...string[]]) =>
+    Promise.any(primaries.map((port) => demo.redis(port, ...command)));
+  const bringBack = async (route: string, search: string, value: string): Promise<void> => {
+    await page.goto(page.url().replace(/#.*/, route));
+    await page.getByRole('button', { name: search }).click();
+    await expect(page.getByRole('dialog').getByRole('listitem')).toContainText([value]);
+    expect(await violations(page)).toEqual([]);
+    await page.getByRole('link', { name: 'Bring back…' }).click();
+    await startPlan(page);
+    await expectDone(page);
+  };
+  await expect(answerOf(page).getByRole('checkbox')).toBeEnabled();
+  await answerOf(page).getByText('Continuous backup', { exact: true }).click();
+  try {
+    await expect(answerOf(page)).toContainText('to any second since');
+    await users.insertMany([1, 2].map((_id) => ({ _id, email: `guest${_id}@example.com` })));
+    await users.deleteMany({});
+    await redis('SET', 'wish:421', 'a kettle');
+    await redis('DEL', 'wish:421');
+    const filter = encodeURIComponent("{email: 'guest2@example.com'}");
+    await bringBack(
+      `#/mongo?tab=data&collection=almashooq.guests&filter=${filter}`,
+      'Search deleted documents…',
+      'guest2@',
+    );
+    expect(await users.distinct('_id')).toEqual([2]);
+    await bringBack('#/redis?tab=keys&pattern=wish:42*', 'Search deleted keys…', 'a kettle');
+    expect(await redis('GET', 'wish:421')).toBe('a kettle');
+  } finally {
+    await demo.marsad('backups', 'continuous', 'off');
+    await Promise.all([users.drop(), redis('DEL', 'wish:421')]);
+    await tidy(demo);
+  }
+});
+
 test('two clicks revert the accident, and keep what was written since @full', async ({ demo, open }) => {
   const page = await open('#/backups');
   await dismissEarlierLosses(page);
@@ -79,10 +122,10 @@ test('two clicks revert the accident, and keep what was written since @full', as
   const shop = demo.mongo.db('almashooq');
   const [orders, products] = [shop.collection<{ _id: number }>('orders'), shop.collection('products')];
   const [product, ordered] = [(await products.findOne())!, await orders.countDocuments()];
-  await expect(panel.getByRole('checkbox')).toBeEnabled();
-  await panel.getByText('Continuous backup', { exact: true }).click();
+  await expect(answerOf(page).getByRole('checkbox')).toBeEnabled();
+  await answerOf(page).getByText('Continuous backup', { exact: true }).click();
   try {
-    await expect(panel.getByText(/^(?:Redis|MongoDB): RPO/)).toHaveCount(2);
+    await expect(answerOf(page).getByText(/^(?:Redis|MongoDB): RPO/)).toHaveCount(2);
     expect((await demo.marsad(...ACCIDENT)).code).toBe(0);
     await orders.insertOne({ _id: 43 });
     await products.updateOne({ _id: product._id }, { $set: { price: 77 } });
@@ -127,9 +170,9 @@ test('two clicks revert the accident, and keep what was written since @full', as
     await expect.poll(() => cachedPrices(demo)).not.toContain(0);
 
     await page.goto(page.url().replace(/#.*/, '#/backups'));
-    await panel.getByText('History of one document or key').click();
+    await panel.getByText('Find a deleted or changed document or key').click();
     await panel.getByLabel('Collection name').fill('almashooq.products');
-    await panel.getByLabel('The document’s _id').fill(`ObjectId('${product._id.toHexString()}')`);
+    await panel.getByLabel('Filter, or the document’s _id').fill(`ObjectId('${product._id.toHexString()}')`);
     await panel.getByRole('button', { name: 'Show the history' }).click();
     await expect(panel.getByRole('list', { name: 'Changes' }).getByRole('listitem').first()).toContainText(
       /price\s*Before 0\s*After 77/,
@@ -155,10 +198,10 @@ test('after an undo, the board repeats the revert of a flush @full', async ({ de
     return Promise.any(redis('GET', 'cart:44'));
   };
   await Promise.any(redis('SET', 'cart:44', 'a lamp'));
-  await expect(panel.getByRole('checkbox')).toBeEnabled();
-  await panel.getByText('Continuous backup', { exact: true }).click();
+  await expect(answerOf(page).getByRole('checkbox')).toBeEnabled();
+  await answerOf(page).getByText('Continuous backup', { exact: true }).click();
   try {
-    await expect(panel.getByText(/^(?:Redis|MongoDB): RPO/)).toHaveCount(2);
+    await expect(answerOf(page).getByText(/^(?:Redis|MongoDB): RPO/)).toHaveCount(2);
     await Promise.all(redis('FLUSHALL'));
     await showLosses(page, [/FLUSHALL on Redis/]);
     expect(await cartAfter(/^Revert.*…$/)).toBe('a lamp');
@@ -174,6 +217,22 @@ test('after an undo, the board repeats the revert of a flush @full', async ({ de
     await tidy(demo);
   }
 });
+
+/** The whole screen fits into a window and a half, in both languages. */
+async function expectBriefBackups(page: Page): Promise<void> {
+  const size = page.viewportSize()!;
+  await page.setViewportSize({ width: 1366, height: 768 });
+  for (const [timeline, other] of [
+    ['Timeline', 'العربية'],
+    ['الخط الزمني', 'English'],
+  ] as const) {
+    await expect(page.getByRole('region', { name: timeline }).getByRole('slider')).toBeVisible();
+    const bottom = () => page.locator('main').evaluate((main) => main.getBoundingClientRect().top + main.scrollHeight);
+    await expect.poll(bottom).toBeLessThanOrEqual(1.5 * 768);
+    await page.getByRole('button', { name: other }).click();
+  }
+  await page.setViewportSize(size);
+}
 
 /** Earlier stories on this lab have dropped collections, and restored them from other consoles. */
 async function dismissEarlierLosses(page: Page): Promise<void> {

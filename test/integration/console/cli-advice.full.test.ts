@@ -113,7 +113,7 @@ test('the go-live checklist takes its backup, asks only for what Marsad cannot r
   const { code, output, asked } = await answerAll('deploy.prepare', 'skip');
   assert.equal(code, 7, output);
   assert.match(output, /^done +There is a backup from the last day/m);
-  assert.match(output, /^not met +A restore has been proven/m);
+  assert.match(output, /^not met +A restore has been tested/m);
   assert.match(output, /Certificates: skipped by /);
   assert.deepEqual(
     asked.filter((step) => ['drill', 'automatic', 'restore'].includes(step)),

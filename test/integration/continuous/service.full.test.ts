@@ -43,7 +43,7 @@ test('the service takes its first backup, saves the last write on SIGTERM, and r
 
   assert.match((await continuous('rto', '15', ...consent)).stderr, /not a duration/);
   assert.notEqual((await continuous('rto', '15m')).code, 0, 'production asks for its name');
-  assert.match((await continuous('rto', '15m', ...consent)).stdout, /RTO of 15.min takes effect once a drill/);
+  assert.match((await continuous('rto', '15m', ...consent)).stdout, /RTO of 15.min takes effect once a restore test/);
   assert.equal((await json('backups', 'continuous', 'rto')).state, 'unknown');
   assert.equal((await json('backups', 'continuous', 'status')).rto.objectiveMs, 900_000);
 

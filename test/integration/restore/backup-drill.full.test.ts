@@ -211,7 +211,7 @@ test('a disk that fills up stops a drill, which says nothing of the set', async 
   const { run } = await full.engine.settled(runId);
   assert.equal(run.status, 'failed');
   assert.equal(run.error?.code, 'limited');
-  assert.match(run.error.message, /drill was stopped/);
+  assert.match(run.error.message, /test was stopped/);
   assert.deepEqual((await full.catalogue.list())[0], before);
   assert.deepEqual(await leftOf(full), []);
   await assert.rejects(full.run('backup.drill', { set: set.id }), { code: 'blocked', message: /are needed/ });

@@ -7,6 +7,8 @@ import { createLiveKeyAccess } from '../../../main/backup/revert/redis/live-keys
 import { readRevertConflicts } from '../../../main/backup/revert/undo/undo-summary.ts';
 import { createBackupTimelineReader } from '../../../main/backup/timeline/read-timeline.ts';
 import { deletedValues } from '../../../main/backup/revert/deleted-values.ts';
+import { ledgersOfRequest } from '../../../main/backup/revert/ledger/request-ledgers.ts';
+import { RevertParameters } from '../../../main/backup/revert/parameters.ts';
 import { valueHistory } from '../../../main/backup/revert/value-history.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -51,6 +53,27 @@ test('a bulk write is marked, and its revert says that a write in the middle of 
     [['missing.mixed', 1]],
   );
   assert.deepEqual(await redis.mget(prices), prices);
+});
+
+test('keys that expire beside a mistake are no doubt, and keys that a client deletes are @full', async () => {
+  const names = (family: string) => Array.from({ length: 60 }, (_, index) => `${family}:${index}`);
+  const read = createBackupTimelineReader({ ...bench.context, lifetime });
+  await redis.pipeline(names('token').map((key) => ['set', key, 'x', 'EX', 9000])).exec();
+  await redis.pipeline(names('code').map((key) => ['set', key, 'x', 'PX', 300])).exec();
+  await waitFor(async () => (await redis.mget(names('code'))).every((value) => value === null));
+  await redis.pipeline(names('token').map((key) => ['del', key])).exec();
+  await redis.pipeline(prices.map((key) => ['set', `old-${key}`, '0'])).exec();
+  const mark = await waitFor(async () =>
+    (await read(bench.catalogue, { profileId: 'bench', lengthMs: 3_600_000 })).marks.find(
+      ({ families }) => families?.[0] === 'old-price:*',
+    ),
+  );
+  const [ledger] = await ledgersOfRequest(bench.context, RevertParameters.parse(mark.revert));
+  const deletes = ledger!.groups.filter(({ kind }) => kind === 'delete');
+  assert.deepEqual(deletes.map(({ container, count, verdict, reason }) => [container, count, verdict, reason]).sort(), [
+    ['code:*', 60, 'kept', 'expired'],
+    ['token:*', 60, 'unsure', 'unusual'],
+  ]);
 });
 
 test('members are merged, and an expiry comes back unless it would take later writes with it', async () => {

@@ -110,7 +110,7 @@ export const PLACES: Readonly<Record<string, Place>> = {
   'edge-vitals': { address: '#/edge?tab=vitals' },
   start: { address: '#/start' },
   help: { address: '#/backups', act: press(/^Help$/) },
-  'help-task': { address: '#/backups', act: press('What is proven?') },
+  'help-task': { address: '#/backups', act: press('What is tested?') },
   about: { address: '#/about' },
   editor: { address: '#/editor' },
   'editor-copy': { address: '#/editor/new?copy=deploy.rolling' },

@@ -27,7 +27,10 @@ export function selectionFigures(
   const outside = ofWindow.filter(({ verdict }) => verdict === 'unsure');
   return [
     figure(text('figure.outsideWindow', { names: namesOf(outside, 'keep') }), outside.length),
-    figure(text('figure.unsure'), ofMarks.filter(({ verdict }) => verdict === 'unsure').length),
+    figure(
+      text('figure.unsure'),
+      ofMarks.reduce((sum, { verdict, count }) => sum + (verdict === 'unsure' ? count : 0), 0),
+    ),
     figure(text('figure.unusualKept', { names: namesOf(unusual, 'take') }), unusual.length),
     figure(text('figure.usualTaken', { names: namesOf(usual, 'keep') }), usualWrites),
   ].filter(({ value }) => value > 0);

@@ -25,6 +25,7 @@ import {
 import type { KeyWrite } from '../../redis/decoder/commands.ts';
 import type { OplogSource } from '../mongo/oplog-reader.ts';
 import type { CountedLog } from './events.ts';
+import { countExpiries } from './expiries.ts';
 import { loggedCommand } from './redis-writes.ts';
 import { isWithin, WriteTally } from './tally.ts';
 import { hullOf, STALL_MS, widened } from './traffic.ts';
@@ -192,8 +193,14 @@ export async function countStream(source: StreamToCount, periods: readonly TimeP
       for (const write of command.writes) tally.add(loggedCommand(command, write, isAsked?.(command, write) ?? true));
     }
   }
+  const series = tally.end();
+  let hasExpiries = false;
   return {
-    series: tally.end(),
+    series,
+    async countExpiries(own) {
+      if (reach && !hasExpiries) await countExpiries(backups, reach, series, own);
+      hasExpiries = true;
+    },
     sessions: null,
     covered,
     wanted: whole,

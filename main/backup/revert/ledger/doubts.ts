@@ -19,6 +19,13 @@ export const isRemoval = ({ kind, operation }: WriteShape): boolean =>
 /** The same writes, whoever sent them. */
 const isAlike = (a: WriteShape, b: WriteShape): boolean => shapeKeyOf({ ...a, origin: b.origin }) === shapeKeyOf(b);
 
+/** A key whose TTL has run out is nobody's mistake. */
+const withoutExpiries = (cells: readonly Cell[]): readonly Cell[] =>
+  cells.flatMap((cell) => {
+    const count = cell.count - (cell.expired ?? 0);
+    return count > 0 ? [cell.expired ? { ...cell, count } : cell] : [];
+  });
+
 /** Exit code 0 rests on this count: no deletes, and no writes like those of an event, are far above their usual count. */
 export function judgeRest(
   log: CountedLog,
@@ -28,7 +35,7 @@ export function judgeRest(
   suggested: Part,
 ) {
   const { shape } = series;
-  const [rest, period] = [withoutPart(series.cells, suggested), hullOf(log.covered)];
+  const [rest, period] = [withoutExpiries(withoutPart(series.cells, suggested)), hullOf(log.covered)];
   const bursts = events.flatMap((event) => event.bursts);
   const ofEvent = bursts.find((burst) => burst.series === series);
   const isCounted =
@@ -60,7 +67,7 @@ export function judgeRest(
   const doubted = [
     sameValues,
     ...open.filter((cells) => (isCounted && isMany) || events.some((event) => mayBelong(log, event, burstOf(cells)))),
-    ...events.map((event) => singleKeysOfScan(log, event, series)),
+    ...events.map((event) => withoutExpiries(singleKeysOfScan(log, event, series))),
   ];
   const refill = refills.filter((cells) => cells.at(-1)!.toMs > hullOf(events).fromMs).flat();
   return { doubted: doubted.flat(), refill, unusual, own, usualPerMs };

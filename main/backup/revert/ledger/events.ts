@@ -35,6 +35,8 @@ export interface CountedLog {
   /** Whether writes of this shape can make a mark of the kind `updates`. */
   overwrites(shape: WriteShape): boolean;
   subjectText(subject: Buffer): string;
+  /** Redis: sets `expired` in the cells. */
+  countExpiries?(signal: AbortSignal): Promise<void>;
 }
 
 export interface LoggedEvent extends TimePeriod {

@@ -86,6 +86,19 @@ export function ledgerOf(log: CountedLog, events: readonly LoggedEvent[], choice
   };
 }
 
+/** Call it before `ledgerOf`. What the user has chosen plays no part, so that a group keeps its id when it is chosen. */
+export async function settleExpiries(
+  log: CountedLog,
+  events: readonly LoggedEvent[],
+  choice: Pick<LedgerChoice, 'window' | 'reverts'>,
+  signal: AbortSignal,
+): Promise<void> {
+  const isInDoubt = (series: Series): boolean =>
+    series.shape.origin === 'expiry' &&
+    rowsOf(log, events, { ...choice, take: [], keep: [] }, series).some(({ verdict }) => verdict === 'unsure');
+  if (log.series.some(isInDoubt)) await log.countExpiries?.(signal);
+}
+
 /** Writes have stopped once they have rested for longer than between their last batches. With negated times it tells when they began. */
 function nextWriteDue(cells: Cell[]): number {
   if (cells[0] === undefined || cells[0].series.shape.kind === 'drop') return -Infinity;
@@ -140,6 +153,7 @@ function rowsOf(log: CountedLog, events: readonly LoggedEvent[], choice: LedgerC
   let firstId: string | undefined = rows.length > 0 || window ? shapeIdOf(`beside ${series.id}`) : series.id;
   const idOf = (name: string): string => shapeIdOf(`${name} ${series.id}`);
   add({ cells: own }, idOf('own'), 'kept', 'marsad');
+  add({ cells: rest.filter(({ count, expired = 0 }) => expired >= count) }, idOf('expired'), 'kept', 'expired');
   const near = cellsIn(series, window ?? widened(hullOf(events), EVENT_MERGE_WINDOW_MS));
   const others = {
     unusual: window ? [...doubted, ...suggested.cells] : doubted,
@@ -216,6 +230,7 @@ function groupOf(
       canTake(series.shape) &&
       (hasMark || id === series.id) &&
       reason !== 'marsad' &&
+      reason !== 'expired' &&
       reason !== 'reverted',
     mixed:
       hasMark && verdict === 'taken' && series.shape.origin !== 'expiry'

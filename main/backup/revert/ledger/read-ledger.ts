@@ -14,7 +14,7 @@ import type { MongoRevertWindow, RedisRevertWindow } from '../../recovery/revert
 import { readRedisPitrCoverage, readRedisSlices } from '../../redis/stream/read-stream.ts';
 import { clockSkewOf, countOplog, countStream, type OplogToCount, type StreamToCount } from './count-log.ts';
 import { eventsOfMark, type CountedLog } from './events.ts';
-import { ledgerOf, type JudgedLedger, type LedgerChoice } from './ledger.ts';
+import { ledgerOf, settleExpiries, type JudgedLedger, type LedgerChoice } from './ledger.ts';
 import { hullOf } from './traffic.ts';
 import { readRevertSummaries } from '../undo/undo-log.ts';
 import { retry } from '../../../../shared/errors/retry.ts';
@@ -116,6 +116,7 @@ export async function readMarkLedger(
     if (event) return event;
     throw appError('not_found', 'revert.no-such-mark', { mark: dataLossEventId(mark) }, { details: { field: 'mark' } });
   });
+  await settleExpiries(log, events, { ...request, reverts }, context.signal);
   const ledger = { database, ...ledgerOf(log, events, { ...request, reverts }) };
   lastLedgers.set(log, { choice, ledger });
   return ledger;
@@ -129,8 +130,7 @@ export async function readWindowLedger(
   const { fromMs, toMs } = window.database === 'mongo' ? window.period : window;
   const reverts = await readRevertSummaries(context.backups, context.profile.id, window.database);
   const choice = { ...request, reverts, window: { fromMs, toMs } };
-  return {
-    database: window.database,
-    ...ledgerOf(await countOnce(context, window, choice, [choice.window]), [], choice),
-  };
+  const log = await countOnce(context, window, choice, [choice.window]);
+  await settleExpiries(log, [], choice, context.signal);
+  return { database: window.database, ...ledgerOf(log, [], choice) };
 }

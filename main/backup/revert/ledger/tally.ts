@@ -37,6 +37,8 @@ export interface Cell extends TimePeriod {
   count: number;
   /** How many members its writes name, beyond one each. */
   moreMembers: number;
+  /** How many of its deletes are known to be expiries: see `expiries.ts`. */
+  expired?: number;
   readonly series: Series;
   readonly detail: CellDetail;
 }

@@ -1,8 +1,9 @@
-// Past events as problems: deleted or overwritten data, and primaries that keep changing. Most deletions are meant, so none is critical. Pure.
+// Past events as problems: deleted or overwritten data, and primaries that keep changing. Bulk changes are often meant, so only a flush
+// or a drop is critical. Pure.
 
 import { inBothLanguages, joinWordings, say, someOf } from '../../../../shared/text.ts';
 import { eventsOfLastAccident } from '../../../../shared/timeline/last-accident.ts';
-import { describeDataLossEvent } from '../../../../shared/timeline/marks.ts';
+import { describeDataLossEvent, healthOfDataLoss } from '../../../../shared/timeline/marks.ts';
 import ar from '../../../../shared/views/ar.json' with { type: 'json' };
 import en from '../../../../shared/views/en.json' with { type: 'json' };
 import { problemFinding } from '../../areas/finding.ts';
@@ -25,7 +26,7 @@ export const dataLossProblems: FindCause = ({ state: { losses = [], profile } })
       command: marsadCommand('backups timeline', [], { profile: profile.id }),
     };
     return {
-      ...problemFinding('attention', `${database}.data-lost`, {
+      ...problemFinding(healthOfDataLoss(marks), `${database}.data-lost`, {
         values: { events },
         ...(parameters ? { runbook: { id: 'backup.revert', parameters } } : { cure: [timeline] }),
       }),
@@ -51,19 +52,23 @@ export const countedLossProblems: FindCause = ({ state: { tallyEvents = [], loss
       someOf([...new Set(alike.flatMap((event) => event[field] ?? []))]),
     );
     return {
-      ...problemFinding('attention', `${area}.data-deleted`, {
-        cause: names ? 'named' : kind,
-        values: { servers: servers!, names: names!, amount: count, fromMs: alike[0]!.fromMs, atMs },
-        cure: [
-          // An earlier backup lacks these writes too.
-          kind === 'unreplicated'
-            ? { text: engineText('cure.repeat-writes') }
-            : {
-                text: engineText('cure.earlier-backup', { fromMs: alike[0]!.fromMs }),
-                command: marsadCommand('backups', [], { profile: profile.id }),
-              },
-        ],
-      }),
+      ...problemFinding(
+        all.some((event) => event.kind === 'flushed' || event.kind === 'dropped') ? 'critical' : 'attention',
+        `${area}.data-deleted`,
+        {
+          cause: names ? 'named' : kind,
+          values: { servers: servers!, names: names!, amount: count, fromMs: alike[0]!.fromMs, atMs },
+          cure: [
+            // An earlier backup lacks these writes too.
+            kind === 'unreplicated'
+              ? { text: engineText('cure.repeat-writes') }
+              : {
+                  text: engineText('cure.earlier-backup', { fromMs: alike[0]!.fromMs }),
+                  command: marsadCommand('backups', [], { profile: profile.id }),
+                },
+          ],
+        },
+      ),
       beganMs: all[0]!.atMs,
       isDismissible: true,
     };

@@ -306,13 +306,13 @@ test('a shard with far more keys than the others is a problem', () => {
   assert.deepEqual(problemsOf(withRedis(withFigures(0, { keys: 5e7 }))), [`redis.heavy-shard/${nodeId(0)}`]);
 });
 
-test('a flush is one problem with its effects, dates from the flush, and is not critical', () => {
+test('a flush is one problem with its effects, dates from the flush, and is critical', () => {
   const state = withRedis(withFigures(0, { keys: 5e7 }));
   const atMs = state.clock.atMs - 500;
   const losses = [{ database: 'redis', kind: 'flushall', count: 1, atMs, toMs: atMs, revert: { mark: 'm' } }];
   const board = withFleetProblems({ ...state, losses }, wellBackups);
   assert.partialDeepStrictEqual(board.problems, {
-    'redis.data-lost': { health: 'attention', sinceMs: atMs, runbook: { id: 'backup.revert' } },
+    'redis.data-lost': { health: 'critical', sinceMs: atMs, runbook: { id: 'backup.revert' } },
     [`redis.heavy-shard/${nodeId(0)}`]: { causedBy: 'redis.data-lost' },
   });
   assert.equal(fleetSummary(board)[0]!.values!['count'], 1);

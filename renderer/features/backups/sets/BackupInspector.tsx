@@ -7,7 +7,7 @@ import { RelativeTime } from '../../../components/RelativeTime.tsx';
 import { Button, ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { EmptyState } from '../../../components/States.tsx';
-import { Panel } from '../../../components/Screen.tsx';
+import { Disclosure, Panel } from '../../../components/Screen.tsx';
 import {
   formatDateTime,
   formatLocalisedDuration,
@@ -40,7 +40,7 @@ export function BackupInspector({ set, retention }: BackupInspectorProps) {
     );
   }
   return (
-    <Panel title={formatDateTime(set.finishedMs)} aside={<BackupStatusLabel set={set} />}>
+    <Panel title={formatDateTime(set.finishedMs)} aside={<BackupStatusLabel set={set} />} className="py-10!">
       <div className={styles.set}>
         <div className={styles.actions}>
           <ButtonLink href={href('runbooks', 'backup.verify', { set: set.id })}>{t('sets.verify')}</ButtonLink>
@@ -48,29 +48,36 @@ export function BackupInspector({ set, retention }: BackupInspectorProps) {
           <ButtonLink href={href('runbooks', 'backup.restore', { set: set.id })}>{t('sets.restore')}</ButtonLink>
           <ButtonLink href={href('runbooks', 'backup.copy', { set: set.id })}>{t('sets.copy')}</ButtonLink>
           <ButtonLink href={href('runbooks', 'backup.unpack', { set: set.id })}>{t('sets.unpack')}</ButtonLink>
-          <CopyButton kind="quiet" label={t('set.copyId')} text={set.id} />
         </div>
-        <BackupWarnings set={set} />
-        <NameValueList
-          facts={[
-            [t('set.id'), <Code key="id">{set.id}</Code>],
-            [t('set.store'), set.copies.map(({ store }) => store).join(', ') || set.store],
-            [t('set.taken'), <RelativeTime key="age" atMs={set.finishedMs} />],
-            [t('set.took'), formatLocalisedDuration(set.finishedMs - set.startedMs)],
-            [t('set.checkpoint'), <Checkpoint key="checkpoint" set={set} />],
-            [t('set.size'), formatSize(set.sizeBytes)],
-            [
-              t('set.encryption'),
-              set.keyId === null
-                ? t(set.isEncrypted ? 'set.encrypted' : 'set.notEncrypted')
-                : t('set.encryptedByKey', { id: set.keyId }),
-            ],
-          ]}
-        />
-        <BackupCheckResults set={set} />
-        <SetKeeping setId={set.id} retention={retention} />
-        <MongoPart set={set} />
-        <RedisPart set={set} />
+        <BackupWarnings set={set} isSerious />
+        <Disclosure summary={t('set.details')} isOpen={set.verified?.ok === false || set.drill?.ok === false}>
+          <div className={styles.set}>
+            <BackupCheckResults set={set} />
+            <BackupWarnings set={set} isSerious={false} />
+            <div>
+              <CopyButton kind="quiet" label={t('set.copyId')} text={set.id} />
+            </div>
+            <NameValueList
+              facts={[
+                [t('set.id'), <Code key="id">{set.id}</Code>],
+                [t('set.store'), set.copies.map(({ store }) => store).join(', ') || set.store],
+                [t('set.taken'), <RelativeTime key="age" atMs={set.finishedMs} />],
+                [t('set.took'), formatLocalisedDuration(set.finishedMs - set.startedMs)],
+                [t('set.checkpoint'), <Checkpoint key="checkpoint" set={set} />],
+                [t('set.size'), formatSize(set.sizeBytes)],
+                [
+                  t('set.encryption'),
+                  set.keyId === null
+                    ? t(set.isEncrypted ? 'set.encrypted' : 'set.notEncrypted')
+                    : t('set.encryptedByKey', { id: set.keyId }),
+                ],
+              ]}
+            />
+            <SetKeeping setId={set.id} retention={retention} />
+            <MongoPart set={set} />
+            <RedisPart set={set} />
+          </div>
+        </Disclosure>
       </div>
     </Panel>
   );

@@ -1,7 +1,7 @@
 // How well one could sleep: the newest set, the last one proven, how many are verified, and all of them over time.
 
 import type { BackupSet, BackupsState } from '../../../../shared/model/backup.ts';
-import { Panel } from '../../../components/Screen.tsx';
+import { Fold } from '../../../components/Screen.tsx';
 import { backupFacts, countBackupsByTrust } from '../../../../shared/views/backups.ts';
 import { useNow } from '../../../stores/now-store.ts';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -26,14 +26,14 @@ export function BackupSummaryPanel({ state, sets, selectedId, onSelect }: Backup
   const t = useWords(en);
   const { last, lastProven, verified, damaged, total } = backupFacts(state, useNow());
   return (
-    <Panel title={t('glance.title')}>
+    <Fold title={t('glance.title')}>
       <div className={styles.figures}>
         {[last, lastProven, verified, ...(damaged.value > 0 ? [damaged] : []), total].map((fact) => (
           <ViewMetricTile key={fact.title.key} fact={fact} />
         ))}
       </div>
       {sets.length > 0 && <Strip sets={sets} selectedId={selectedId} onSelect={onSelect} />}
-    </Panel>
+    </Fold>
   );
 }
 

@@ -11,26 +11,29 @@ import { useWords } from '../../../words/words.ts';
 import en from '../en.json';
 import styles from './BackupCheckResults.module.css';
 
-export function BackupWarnings({ set }: { readonly set: BackupSet }) {
+/** `isSerious`: those that make it less reliable, or else the others. */
+export function BackupWarnings({ set, isSerious }: { readonly set: BackupSet; readonly isSerious: boolean }) {
   const say = useViewWords();
-  return backupWarningSections(set).map(({ title, health, lines }) => (
-    <section key={title}>
-      <h3 className={styles.title}>{say(title)}</h3>
-      <ul className={styles.checks}>
-        {lines.map(say).map((line) => (
-          <li key={line}>
-            {health !== 'unknown' && <HealthIcon health={health} />}
-            <span>{line}</span>
-          </li>
-        ))}
-        {title === 'mark.shrunk.title' && unacceptedBackupShrinks(set).length > 0 && (
-          <li>
-            <AcceptBackupSizeLink setId={set.id} />
-          </li>
-        )}
-      </ul>
-    </section>
-  ));
+  return backupWarningSections(set)
+    .filter(({ health }) => (health !== 'unknown') === isSerious)
+    .map(({ title, health, lines }) => (
+      <section key={title}>
+        <h3 className={styles.title}>{say(title)}</h3>
+        <ul className={styles.checks}>
+          {lines.map(say).map((line) => (
+            <li key={line}>
+              {health !== 'unknown' && <HealthIcon health={health} />}
+              <span>{line}</span>
+            </li>
+          ))}
+          {title === 'mark.shrunk.title' && unacceptedBackupShrinks(set).length > 0 && (
+            <li>
+              <AcceptBackupSizeLink setId={set.id} />
+            </li>
+          )}
+        </ul>
+      </section>
+    ));
 }
 
 export function AcceptBackupSizeLink({ setId }: { readonly setId: string }) {

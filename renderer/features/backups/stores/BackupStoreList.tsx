@@ -1,7 +1,7 @@
 // Where sets lie: free space, what is wrong with a store, and what backups left unfinished there.
 
 import { useState } from 'react';
-import { Panel } from '../../../components/Screen.tsx';
+import { Fold } from '../../../components/Screen.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import type { BackupStoreState } from '../../../../shared/model/backup.ts';
 import { isBackupExpired, type StoreRetention } from '../../../../shared/backups/retention.ts';
@@ -30,9 +30,18 @@ export interface BackupStoreListProps {
 export function BackupStoreList({ stores, retention }: BackupStoreListProps) {
   const t = useWords(en);
   const [removing, setRemoving] = useState<UnfinishedBackupFolder | null>(null);
+  const profileId = useShownProfileId();
+  const isBehind = useStream('fleet.watch', { profileId }, ({ data }) =>
+    data?.backups?.stores?.some(
+      ({ state, lost }) => !['fresh', 'waiting', 'empty'].includes(state) || describeStoreHole(lost),
+    ),
+  );
+  const needsLook =
+    isBehind === true ||
+    stores.some(({ trouble, unfinished }) => trouble !== null || unfinished.length > 0) ||
+    retention.some(({ holds }) => holds.length > 0);
   return (
-    <Panel title={t('stores.title')} aside={<HelpLink task="backup-store" />}>
-      {stores.length === 0 && <p className={styles.muted}>{t('stores.none')}</p>}
+    <Fold title={t('stores.title')} aside={stores.map(({ id }) => id).join(', ')} opens={needsLook}>
       <ul className={styles.stores}>
         {stores.map((store) => (
           <li key={store.id}>
@@ -45,7 +54,10 @@ export function BackupStoreList({ stores, retention }: BackupStoreListProps) {
         ))}
       </ul>
       {removing !== null && <RemovePartialBackupDialog unfinished={removing} onClose={() => setRemoving(null)} />}
-    </Panel>
+      <p>
+        <HelpLink task="backup-store" />
+      </p>
+    </Fold>
   );
 }
 

@@ -15,7 +15,6 @@ import { fittedHistoryLengthMs } from '../../../views/fitted-length.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import { RestoreTimePanel, type SelectedRestoreTime } from './RestoreTimePanel.tsx';
-import { ContinuousBackupSwitch } from './ContinuousBackupSwitch.tsx';
 import { DataLossEventList } from './DataLossEventList.tsx';
 import { BackupTimelineChart } from './BackupTimelineChart.tsx';
 import { useBackupTimeline } from './use-timeline.ts';
@@ -71,41 +70,46 @@ export function BackupTimelinePanel({ sets, ownSets }: BackupTimelinePanelProps)
     choose({ atMs: mark.atMs, until: restoreTimeBeforeEvent(mark), mark });
   const hasLanes = timeline !== undefined && timeline.lanes.length > 0;
   return (
-    <Panel title={say('timeline.title')} aside={<HelpLink task="restore-to-a-moment" />}>
-      <div className="stack gap-14">
-        <div className="flex flex-wrap items-start justify-between gap-12">
-          <ContinuousBackupSwitch />
-          {hasLanes && (
-            <div className="row flex-wrap gap-8">
-              <div className="row" dir="ltr">
-                <Button kind="quiet" icon aria-label={t('earlier')} onPress={() => setView(moved(view, -lengthMs / 2))}>
-                  <ChevronLeft size={15} aria-hidden />
-                </Button>
-                <Button
-                  kind="quiet"
-                  icon
-                  aria-label={t('later')}
-                  isDisabled={view.toMs === undefined}
-                  onPress={() => setView(moved(view, lengthMs / 2))}
-                >
-                  <ChevronRight size={15} aria-hidden />
-                </Button>
-              </div>
-              {view.toMs !== undefined && (
-                <Button onPress={() => setView({ zoom: view.zoom })}>{say('timeline.now')}</Button>
-              )}
-              <SegmentedControl
-                label={t('zoom')}
-                value={view.zoom}
-                onChange={zoomTo}
-                choices={(['auto', ...Object.keys(ZOOMS)] as Zoom[]).map((value) => ({
-                  value,
-                  label: t(`zoom.${value}`),
-                }))}
-              />
+    <Panel
+      title={say('timeline.title')}
+      className="py-10!"
+      aside={
+        hasLanes ? (
+          <div className="row flex-wrap gap-8">
+            <HelpLink task="restore-to-a-moment" />
+            <div className="row" dir="ltr">
+              <Button kind="quiet" icon aria-label={t('earlier')} onPress={() => setView(moved(view, -lengthMs / 2))}>
+                <ChevronLeft size={15} aria-hidden />
+              </Button>
+              <Button
+                kind="quiet"
+                icon
+                aria-label={t('later')}
+                isDisabled={view.toMs === undefined}
+                onPress={() => setView(moved(view, lengthMs / 2))}
+              >
+                <ChevronRight size={15} aria-hidden />
+              </Button>
             </div>
-          )}
-        </div>
+            {view.toMs !== undefined && (
+              <Button onPress={() => setView({ zoom: view.zoom })}>{say('timeline.now')}</Button>
+            )}
+            <SegmentedControl
+              label={t('zoom')}
+              value={view.zoom}
+              onChange={zoomTo}
+              choices={(['auto', ...Object.keys(ZOOMS)] as Zoom[]).map((value) => ({
+                value,
+                label: t(`zoom.${value}`),
+              }))}
+            />
+          </div>
+        ) : (
+          <HelpLink task="restore-to-a-moment" />
+        )
+      }
+    >
+      <div className="stack gap-10">
         {timeline === undefined && <Skeleton lines={3} />}
         {timeline?.lanes.length === 0 && (
           <p className="text-muted">{sets.length > 0 && ownSets.length === 0 ? t('noOwn') : say('coverage.none')}</p>
@@ -118,12 +122,14 @@ export function BackupTimelinePanel({ sets, ownSets }: BackupTimelinePanelProps)
               chosenMs={chosen?.atMs}
               onChoose={(atMs) => setChosen({ atMs })}
             />
-            <Disclosure summary={t('parts')}>
-              <TimelineCoverageText lanes={timeline.lanes} />
-            </Disclosure>
             <DataLossEventList timeline={timeline} onLook={lookBefore} />
-            <ValueHistoryLookup databases={timeline.lanes.map(({ database }) => database)} />
             <RestoreTimePanel sets={sets} lanes={timeline.lanes} chosen={chosen} onChoose={choose} />
+            <div className="flex flex-wrap gap-x-24 gap-y-6 *:min-w-0 *:open:basis-full">
+              <ValueHistoryLookup databases={timeline.lanes.map(({ database }) => database)} />
+              <Disclosure summary={t('parts')}>
+                <TimelineCoverageText lanes={timeline.lanes} />
+              </Disclosure>
+            </div>
           </>
         )}
       </div>

@@ -12,7 +12,7 @@ import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { usePolledQuery } from '../../../stores/use-asked-again.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
-import { RtoSetting } from './Rto.tsx';
+import { RtoLine } from './Rto.tsx';
 import { TIMELINE_POLL_INTERVAL_MS } from './use-timeline.ts';
 import en from './en.json';
 
@@ -29,7 +29,7 @@ export function ContinuousBackupSwitch() {
   };
   const sides = status?.enabled ? status.sides : [];
   return (
-    <div className="stack flex-[1_1_320px] gap-8">
+    <div className="stack gap-8">
       <div className="row flex-wrap gap-x-20 gap-y-6 min-h-30">
         <CheckboxField
           label={t('continuous')}
@@ -48,7 +48,7 @@ export function ContinuousBackupSwitch() {
           ))}
         {status?.enabled === false && <HelpLink task="continuous-backup">{t('continuous.off')}</HelpLink>}
       </div>
-      {status?.enabled && <RtoSetting />}
+      {status?.enabled && <RtoLine ifMissed />}
       {refusal && <ErrorNote error={refusal} />}
       {sides.map(({ side, error }) => error && <ErrorNote key={side} error={error} />)}
     </div>

@@ -18,7 +18,7 @@ import { formatExactTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import en from './en.json';
 
-const AT_FIRST = 4;
+const AT_FIRST = 3;
 
 interface MarkListProps {
   readonly timeline: BackupTimeline;

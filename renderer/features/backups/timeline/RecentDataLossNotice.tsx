@@ -1,7 +1,12 @@
 // On the board and above the timeline: the last flush, drop and bulk change of each database, with their effects, a revert and a restore.
 
 import { useEffect, useState } from 'react';
-import { describeEventNotes, describeDataLossEvent, dataLossEventId } from '../../../../shared/timeline/marks.ts';
+import {
+  describeEventNotes,
+  describeDataLossEvent,
+  dataLossEventId,
+  healthOfDataLoss,
+} from '../../../../shared/timeline/marks.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Notice } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
@@ -77,7 +82,7 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
     <>
       <RunningWriteNotice collections={recent.flatMap(({ collections = [] }) => collections)} />
       <Notice
-        health="attention"
+        health={healthOfDataLoss(marks)}
         title={t('loss.title')}
         action={
           <>

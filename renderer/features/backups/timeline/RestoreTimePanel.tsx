@@ -55,8 +55,8 @@ export function RestoreTimePanel({ sets, lanes, chosen, onChoose }: ChosenTimePr
     onChoose(atMs === undefined ? null : { atMs, typed });
   };
   return (
-    <div className="flex flex-wrap items-start gap-x-24 gap-y-10 pt-12 border-t border-line">
-      <div className="w-240">
+    <div className="flex flex-wrap items-start gap-x-24 gap-y-10 pt-8 border-t border-line">
+      <div className="basis-full *:flex-row *:flex-wrap *:items-center *:gap-x-12 [&_input]:w-220">
         <TextField
           type="datetime-local"
           label={t('ask')}
@@ -105,7 +105,7 @@ function Answers({
     href('runbooks', 'backup.restore', parameters);
   return (
     <>
-      <output className="stack flex-[1_1_320px] gap-8 mt-20">
+      <output className="stack flex-[1_1_320px] gap-8">
         {mongo && coverage && (
           <div className="row flex-wrap gap-x-16 gap-y-8">
             <span className="w-64 font-semibold">{say('timeline.mongo')}</span>

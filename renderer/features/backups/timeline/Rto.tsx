@@ -1,4 +1,4 @@
-// How long a restore to the newest second would take, and the RTO that continuous backup is to keep.
+// How long a restore of the last saved state would take, and the RTO that continuous backup is to keep.
 
 import { useState } from 'react';
 import type { RtoStatus } from '../../../../shared/model/continuous.ts';
@@ -11,7 +11,6 @@ import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { usePolledQuery } from '../../../stores/use-asked-again.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
-import styles from '../BackupReliabilityPanel.module.css';
 import en from './en.json';
 
 const PERIOD_MS = 30_000;
@@ -23,9 +22,10 @@ function useRto(changes = 0): RtoStatus | undefined {
   return usePolledQuery(profileId, String(changes), read, PERIOD_MS);
 }
 
-export function RtoLine() {
+/** `ifMissed`: only while the RTO is not kept. */
+export function RtoLine({ ifMissed = false }: { readonly ifMissed?: boolean }) {
   const rto = useRto();
-  return rto && <RtoWords rto={rto} />;
+  return rto && (!ifMissed || rtoView(rto).health === 'attention') && <RtoWords rto={rto} />;
 }
 
 function RtoWords({ rto }: { readonly rto: RtoStatus }) {
@@ -51,11 +51,15 @@ export function RtoSetting() {
     .map((ms) => ({ value: String(ms), label: ms === 0 ? t('rto.none') : t('rto.choice', { ms }) }));
   return (
     <>
-      <div className="row gap-x-20">
-        <div className={styles.days}>
+      <div className="flex flex-wrap items-end gap-x-20 gap-y-6">
+        <div className="w-240">
           <SelectField label={t('rto')} value={String(chosenMs)} choices={choices} onChange={set} />
         </div>
-        {rto && <RtoWords rto={rto} />}
+        {rto && (
+          <p className="pb-6">
+            <RtoWords rto={rto} />
+          </p>
+        )}
       </div>
       {refusal && <ErrorNote error={refusal} />}
     </>

@@ -14,7 +14,7 @@ import { useViewWords } from '../../../views/view-words.ts';
 import { ViewCell, ViewMetricTile } from '../../../views/ViewTable.tsx';
 import { formatExactTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
-import { BackupReliabilityLine } from '../../backups/BackupReliabilityPanel.tsx';
+import { BackupReliabilityLine } from '../../backups/BackupReliabilityLine.tsx';
 import { RtoLine } from '../../backups/timeline/Rto.tsx';
 import { BackupTimelineChart } from '../../backups/timeline/BackupTimelineChart.tsx';
 import { useBackupTimeline } from '../../backups/timeline/use-timeline.ts';

@@ -104,7 +104,9 @@ function PointRow({ point }: { readonly point: ScorecardPointResult }) {
     <li className="stack gap-3 py-12 border-t border-line last:pb-0">
       <div className="row gap-8">
         <HealthIcon health={SCORECARD_POINT_HEALTH[state]} decorative />
-        <h3 className="flex-1 min-w-0 text-body font-semibold">{sayWording(title)}</h3>
+        <h3 className="flex-1 min-w-0 text-body font-semibold">
+          {sayWording(state === 'earned' ? title : scorecardWords('goal', { title }))}
+        </h3>
         <Tag tone={SCORECARD_POINT_HEALTH[state] === 'unknown' ? 'plain' : SCORECARD_POINT_HEALTH[state]}>
           {sayWording(scorecardWords(`state.${state}`))}
         </Tag>

@@ -6,7 +6,8 @@ import commonEn from '../../../words/en.json';
 import { useShownProfileId, useSelectedProfileRow } from '../../../stores/profile-store.ts';
 import { useBackupSchedules } from './use-backup-schedules.ts';
 import { useRoute, updateRouteParams, href } from '../../../route.ts';
-import { Notice, ErrorNote } from '../../../components/States.tsx';
+import { CalendarClock } from 'lucide-react';
+import { ErrorNote } from '../../../components/States.tsx';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { formatDueTime } from '../format-due.ts';
 import { type ScheduleEditorProps, ScheduleEditor } from '../ScheduleEditor.tsx';
@@ -31,34 +32,32 @@ export function BackupSchedules() {
   return (
     <>
       {rows.length === 0 && (
-        <Notice
-          title={t('backups.none')}
-          action={
-            <Button aria-haspopup="dialog" onPress={() => edit('new')}>
-              {t('backups.add')}
-            </Button>
-          }
-        />
+        <div className="row flex-wrap gap-8">
+          <CalendarClock size={14} className="text-muted" aria-hidden />
+          <p className="flex-[1_1_320px]">{t('backups.none')}</p>
+          <Button aria-haspopup="dialog" onPress={() => edit('new')}>
+            {t('backups.add')}
+          </Button>
+        </div>
       )}
       {rows.map(({ id, schedule, inWords, nextMs: [nextMs] }) => (
-        <Notice
-          key={id}
-          title={sayWording(inWords)}
-          action={
-            <>
-              <ButtonLink kind="quiet" href={href('schedules', id)}>
-                {t('backups.results')}
-              </ButtonLink>
-              <RemoveScheduleButton schedule={schedule} />
-              <Button aria-haspopup="dialog" onPress={() => edit(id)}>
-                {common('edit')}
-              </Button>
-            </>
-          }
-        >
-          {nextMs === undefined ? t('backups.notDue') : t('backups.next', { when: formatDueTime(nextMs) })}{' '}
-          {isRetaining && kept.join(' ')}
-        </Notice>
+        <div key={id} className="row flex-wrap gap-8">
+          <CalendarClock size={14} className="text-muted" aria-hidden />
+          <p className="flex-[1_1_320px]">
+            <span className="font-medium">{sayWording(inWords)}</span>{' '}
+            <span className="ms-8 text-muted">
+              {nextMs === undefined ? t('backups.notDue') : t('backups.next', { when: formatDueTime(nextMs) })}{' '}
+              {isRetaining && kept.join(' ')}
+            </span>
+          </p>
+          <ButtonLink kind="quiet" href={href('schedules', id)}>
+            {t('backups.results')}
+          </ButtonLink>
+          <RemoveScheduleButton schedule={schedule} />
+          <Button aria-haspopup="dialog" onPress={() => edit(id)}>
+            {common('edit')}
+          </Button>
+        </div>
       ))}
       {(asked === 'new' || edited) && <Editor profileId={profileId} schedule={edited} onClose={() => edit()} />}
     </>

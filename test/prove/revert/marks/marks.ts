@@ -108,7 +108,7 @@ async function tryScene(side: Side, scene: Scene, lifetime: Lifetime): Promise<O
       'wrong',
       `${unnamed.length} differences, such as ${unnamed[0]?.line}; ${endOf(result)}; ${missing} (${desk.folder})`,
     ];
-  const doubts = missing.split('\n').filter((line) => /may belong|good ones|still coming|unsure/.test(line));
+  const doubts = missing.split('\n').filter((line) => /may belong|good ones|still coming|back too, run/.test(line));
   if (left.length === 0 && doubts.length === 0) return [result.code === 0 ? 'done' : 'conflicts'];
   const [, addition] = /(marsad run .*)$/m.exec(missing) ?? [];
   if (addition === undefined || scene.hasUnusualGoodWrites || left.length === 0)
