@@ -10,11 +10,13 @@ import type { RedisAccess } from '../servers/redis/redis-access.ts';
 import type { Tunnel } from '../servers/connect/tunnel.ts';
 import type { KnownAddresses } from './profiles/known-servers.ts';
 import { loadSignIn, requireCompleteSignIn, type SignInSource } from './profiles/sign-ins.ts';
+import type { SettledCounterStore } from '../servers/connect/traffic/traffic-watch.ts';
 
 export interface DatabaseAccessOptions<Target> extends SignInSource {
   readonly target: Target;
   /** Servers that the seeds once led to, by id: asked when no seed answers. */
   readonly known?: Readonly<Record<string, string>>;
+  readonly settledCounters?: SettledCounterStore | undefined;
   readonly password?: string;
   readonly tunnel: Tunnel | null;
   readonly lifetime: Lifetime;
@@ -65,6 +67,7 @@ export type OpenDatabaseAccesses = (
   lifetime: Lifetime,
   clock: Clock,
   known?: KnownAddresses,
+  settledCounters?: SettledCounterStore,
 ) => DatabaseAccesses;
 
 /** Loads the drivers that the profile needs, and the passwords that it takes from Kubernetes. */
@@ -83,13 +86,13 @@ export async function loadDatabaseDrivers(
   const pods =
     profile.kubernetes &&
     (await (await import('../servers/kubernetes/pod-access.ts')).loadPodAccess(profile, factories.dataFolder));
-  return (typed, lifetime, clock, known) => {
+  return (typed, lifetime, clock, known, settledCounters) => {
     const secrets = pods?.withPasswords(typed) ?? typed;
     const tunnel =
       ssh && createTunnel
         ? createTunnel({ target: ssh, ...password(secrets.sshPassword), lifetime })
         : (pods?.tunnel(lifetime) ?? null);
-    const common = { tunnel, lifetime, clock };
+    const common = { tunnel, lifetime, clock, settledCounters };
     const [ofRedis, ofMongo] = [redisSignIn(clock, lifetime), mongoSignIn(clock, lifetime)];
     return {
       tunnel,

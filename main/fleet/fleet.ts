@@ -155,7 +155,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     const own = lifetime.child(`session ${one.id}`);
     let members: MemberAddresses | undefined;
     try {
-      const accesses = openAccesses(known, own, clock, servers);
+      const accesses = openAccesses(known, own, clock, servers, memory.settledCounters);
       const session = sessions.createSession({
         ...basicsOf(one, known, own, accesses),
         ...accesses,

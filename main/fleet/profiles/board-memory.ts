@@ -1,4 +1,4 @@
-// What the board remembers of a connection across restarts, in board-memory.json: the servers that it has seen, their last tallies, recent events,
+// What the board remembers of a connection across restarts, in board-memory.json: the servers that it has seen, their last tallies and settled counters, recent events,
 // and what people have dismissed.
 
 import { join } from 'node:path';
@@ -18,6 +18,7 @@ import { createJsonFileStore } from '../../kit/settings/stored-file.ts';
 import { originOf } from './known-servers.ts';
 import { ENGLISH_ENGINE_TEXTS } from '../../../shared/texts/texts.ts';
 import type { TallySample } from '../diagnosis/symptoms/tally-events.ts';
+import type { SettledCounterStore } from '../../servers/connect/traffic/traffic-watch.ts';
 
 const SeenServer = z.object({
   area: z.enum(['redis', 'mongo']),
@@ -75,6 +76,7 @@ const Remembered = z.object({
   dismissedMs: z.record(z.string(), z.number()).default({}),
   tallies: z.record(z.string(), StoredTally).optional(),
   events: z.array(StoredEvent).optional(),
+  settled: z.record(z.string(), z.object({ life: z.string(), counters: z.record(z.string(), z.number()) })).optional(),
   /** The symptoms that a running console sees. */
   shared: z.object({ atMs: z.number(), symptoms: z.array(StoredSymptom).readonly() }).optional(),
 });
@@ -99,6 +101,7 @@ export interface BoardMemory {
   tallyOf(area: TallyEvent['area']): TallySample | undefined;
   noteTally(area: TallyEvent['area'], sample: TallySample, events: readonly TallyEvent[]): void;
   events(): readonly TallyEvent[];
+  readonly settledCounters: SettledCounterStore;
   shared(): Remembered['shared'];
   share(shared: Remembered['shared']): void;
 }
@@ -177,6 +180,16 @@ export function createBoardMemories(folder: string, report: (error: unknown) => 
         }).catch(stopStoring);
       },
       events: () => known.events ?? [],
+      settledCounters: {
+        of: (server) => known.settled?.[server],
+        note(server, counters) {
+          const newest = ({ settled = {} }: Remembered) => [
+            ...Object.entries(settled).filter(([each]) => each !== server),
+            [server, counters] as const,
+          ];
+          change((before) => ({ settled: Object.fromEntries(newest(before).slice(-MAX_SERVERS)) })).catch(stopStoring);
+        },
+      },
       shared: () => known.shared,
       share: (shared) => void change(() => ({ shared })).catch(stopStoring),
     };

@@ -46,11 +46,13 @@ import { appError } from '../../kit/app-error.ts';
 import { withheldMongoCommands } from './withheld.ts';
 import { deniedMongoCommands } from './rights.ts';
 import { readUserPrivileges } from './user-privileges.ts';
+import type { SettledCounterStore } from '../connect/traffic/traffic-watch.ts';
 
 export interface MongoAccessOptions extends MongoAuthSecrets {
   readonly target: MongoTarget;
   /** Member key → `host:port` of the set that the seeds once led to: asked when no seed answers. */
   readonly known?: Readonly<Record<string, string>>;
+  readonly settledCounters?: SettledCounterStore | undefined;
   /** Null or absent: the members are reached from here. */
   readonly tunnel?: Tunnel | null;
   readonly lifetime: Lifetime;
@@ -102,6 +104,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   const poller: ReplicaSetPoller = new ReplicaSetPoller({
     target,
     known: target.replicaSet === undefined ? [] : Object.values(known),
+    settledCounters: options.settledCounters,
     settings,
     clock,
     addresses,

@@ -54,17 +54,18 @@ import { appError } from '../../kit/app-error.ts';
 import { redisTallies, RedisTraffic } from './traffic/redis-traffic.ts';
 import { rowsOfTable } from '../../../shared/wire/table.ts';
 import { sampleMonitor } from './wire/monitor.ts';
+import type { SettledCounterStore } from '../connect/traffic/traffic-watch.ts';
 
 export interface RedisAccessOptions {
   readonly target: RedisTarget;
   /** Node id → `host:port` of a cluster that the seeds once led to: asked when no seed answers. */
   readonly known?: Readonly<Record<string, string>>;
+  readonly settledCounters?: SettledCounterStore | undefined;
   readonly password?: string | undefined;
   /** Takes the place of `password`, and may name the user. */
   readonly credentials?: CredentialsProvider;
   /** The Sentinels ask for it, where the profile leads through them. */
   readonly sentinelPassword?: string | undefined;
-  /** Null or absent: the nodes are reached from here. */
   readonly tunnel?: Tunnel | null;
   readonly lifetime: Lifetime;
   readonly clock: Clock;
@@ -159,7 +160,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
   const unlisted = new UnlistedSeeds(target.seeds, (seed, commands) =>
     watchers.send(`seed ${seed}`, parseAddress(seed), commands, { timeoutMs: SEED_TIMEOUT_MS }),
   );
-  const traffic = new RedisTraffic();
+  const traffic = new RedisTraffic(options.settledCounters);
   const serverViews = createRedisViewReader(
     (address) => openNodeConnection(parseAddress(target.addressMap?.[address] ?? address), settings(), own),
     clock,

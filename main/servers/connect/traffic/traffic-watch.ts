@@ -22,7 +22,7 @@ export function hintsOf(
   return Object.entries(values).flatMap(([name, value]) => (value ? { id: `${server} ${name} ${value}`, nature } : []));
 }
 
-/** Where this counter is above 0, a new console always measures, because a long healthy past hides recent failures in the totals. */
+/** Where this counter has grown since it was last settled, a new console always measures, because a long healthy past hides recent failures in the totals. */
 export const EVER_FAILED = 'everFailed';
 
 export type Counters = ReadonlyMap<string, number>;
@@ -47,6 +47,18 @@ export interface TrafficRules {
   readonly intermittentMs?: Readonly<Partial<Record<Finding['kind'], number>>>;
   /** What only a probe can confirm. It is judged over half a minute, and by a new console over the server's whole life. */
   readonly suspicions?: (growth: Growth) => Readonly<Record<string, boolean>>;
+}
+
+/** A server's counters when a console last found that their suspicious totals had stopped growing. */
+export interface SettledCounters {
+  readonly life: string;
+  readonly counters: Readonly<Record<string, number>>;
+}
+
+/** Outlives the process, so that old errors make only the first `marsad fleet` wait. */
+export interface SettledCounterStore {
+  of(server: string): SettledCounters | undefined;
+  note(server: string, settled: SettledCounters): void;
 }
 
 interface Sample {
@@ -82,8 +94,11 @@ export class TrafficWatch {
   #events = new Map<Finding['kind'], readonly Sample[]>();
   #life = '';
 
-  constructor(rules: TrafficRules) {
+  readonly #settled: SettledCounterStore | undefined;
+
+  constructor(rules: TrafficRules, settled?: SettledCounterStore) {
     this.#rules = rules;
+    this.#settled = settled;
   }
 
   take({ server, atMs, life, counters }: Poll): TrafficReport {
@@ -102,12 +117,13 @@ export class TrafficWatch {
     const middles = samples.filter((each) => Math.min(each.atMs - first.atMs, atMs - each.atMs) >= HALF_MS.least);
     const middle = middles[middles.length >> 1];
     if (middle === undefined) {
+      const start = startBefore(now, this.#settled?.of(server), life);
       const wasSuspicious =
-        this.report.isMeasuring ||
-        Boolean(now.counters.get(EVER_FAILED)) ||
-        this.#judge(startBefore(now), now).length > 0;
+        this.report.isMeasuring || growthBetween(start, now).of(EVER_FAILED) > 0 || this.#judge(start, now).length > 0;
       // A first half without a finding settles it.
       const isDoubtful = this.#judge(first, now).length > 0 || (wasSuspicious && atMs - first.atMs < HALF_MS.least);
+      if (this.report.isMeasuring && !isDoubtful)
+        this.#settled?.note(server, { life, counters: Object.fromEntries(now.counters) });
       return (this.report = isDoubtful ? { isMeasuring: true } : {});
     }
     const before = [...(this.report.symptoms ?? []), ...this.#judge(first, middle)];
@@ -150,7 +166,14 @@ export class TrafficWatch {
   }
 }
 
-const startBefore = ({ atMs }: Sample): Sample => ({ atMs: atMs - SUSPICIOUS_SECONDS * 1000, counters: new Map() });
+/** The server's start, or its settled counters, as if that were a moment ago. A counter that is lower now was reset, and counts from zero. */
+function startBefore({ atMs, counters }: Sample, settled?: SettledCounters, life?: string): Sample {
+  const earlier = Object.entries(settled !== undefined && settled.life === life ? settled.counters : {});
+  return {
+    atMs: atMs - SUSPICIOUS_SECONDS * 1000,
+    counters: new Map(earlier.filter(([name, value]) => value <= (counters.get(name) ?? 0))),
+  };
+}
 
 function growthBetween(from: Sample, to: Sample, isOnePoll = false): Growth {
   return {

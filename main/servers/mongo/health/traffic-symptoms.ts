@@ -14,6 +14,7 @@ import {
   type Counters,
   type TrafficRule,
   EVER_FAILED,
+  type SettledCounterStore,
 } from '../../connect/traffic/traffic-watch.ts';
 import type { MongoHelloReply } from '../reading/set-status.ts';
 import type { OpcounterValues } from '../wire/own-operations.ts';
@@ -86,13 +87,10 @@ function countersIn({ serverStatus, hello, own }: MemberAnswer): Counters {
   counters.set('failures:getMore', Math.max(0, counters.get('failures:getMore')! - ofReplication));
   for (const [name, done] of Object.entries(WRITES))
     counters.set(`fruitless:${name}`, figure('opcounters', name) - figure('metrics', 'document', done));
+  const failed = ['failures:find', 'failures:getMore', 'failures:commitTransaction', 'fruitless:insert'];
   return counters.set(
     EVER_FAILED,
-    Math.max(
-      ...['failures:find', 'failures:getMore', 'failures:commitTransaction', 'fruitless:insert'].map((name) =>
-        counters.get(name)!,
-      ),
-    ),
+    failed.reduce((sum, name) => sum + Math.max(0, counters.get(name)!), 0),
   );
 }
 
@@ -188,8 +186,12 @@ const RULES: TrafficRules = {
 };
 
 export class MemberTraffic {
-  readonly #watch = new TrafficWatch(RULES);
+  readonly #watch: TrafficWatch;
   readonly #stalls = new StallWatch('mongo.stalls');
+
+  constructor(settled?: SettledCounterStore) {
+    this.#watch = new TrafficWatch(RULES, settled);
+  }
 
   get suspicions(): TrafficWatch['suspicions'] {
     return this.#watch.suspicions;

@@ -9,6 +9,7 @@ import { ZERO_OPCOUNTERS, OPCOUNTERS, type Opcounter, type OpcounterValues } fro
 import { OpcounterRateMeter } from './operation-meter.ts';
 import { bsonToNumber, subdocumentOf, type MemberStatus } from './set-status.ts';
 import { MemberTraffic } from '../health/traffic-symptoms.ts';
+import type { SettledCounterStore } from '../../connect/traffic/traffic-watch.ts';
 
 /** Sections of serverStatus that cost the server time and that nobody here reads. Unknown names are ignored by the server. */
 // prettier-ignore
@@ -57,11 +58,15 @@ const ANSWERED = ['reads', 'writes'];
 
 /** Remembers the last reading of one member. */
 export class MemberFiguresMeter {
-  readonly traffic = new MemberTraffic();
+  readonly traffic: MemberTraffic;
   readonly #operations = new OpcounterRateMeter();
   readonly #answers = new RateMeter<'micros' | 'count'>();
   readonly #errors = new RateMeter<'errors' | 'operations'>(ERRORS_WINDOW_MS);
   readonly #signIns = new RateMeter<'tried' | 'done'>(SIGN_INS_WINDOW_MS);
+
+  constructor(settled?: SettledCounterStore) {
+    this.traffic = new MemberTraffic(settled);
+  }
 
   /** Takes a reading in and returns the member's row. `known`: figures that serverStatus does not tell. `sent`: by this process. */
   row(status: Document, atMs: number, known: Partial<MongoFigures>, sent = ZERO_OPCOUNTERS): FiguresRow {

@@ -32,11 +32,13 @@ import { ReplicaSetMetadataCache } from './slow-reads.ts';
 import { appError, errorPart, errorWording } from '../../../kit/app-error.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { isError } from '../../../../shared/errors/kinds.ts';
+import type { SettledCounterStore } from '../../connect/traffic/traffic-watch.ts';
 
 export interface ReplicaSetPollerOptions {
   readonly target: MongoTarget;
   /** `host:port` of members that the seeds once led to. */
   readonly known: readonly string[];
+  readonly settledCounters?: SettledCounterStore | undefined;
   readonly settings: () => MongoClientSettings;
   readonly clock: Clock;
   readonly addresses: MemberAddresses;
@@ -370,7 +372,7 @@ export class ReplicaSetPoller {
   }
 
   #meterOf(key: string): MemberFiguresMeter {
-    const meter = this.#meters.get(key) ?? new MemberFiguresMeter();
+    const meter = this.#meters.get(key) ?? new MemberFiguresMeter(this.#options.settledCounters);
     this.#meters.set(key, meter);
     return meter;
   }

@@ -5,7 +5,13 @@ import type { TrafficReport } from '../../../../shared/model/health.ts';
 import { isDataBearingPrimary, type RedisNode } from '../../../../shared/model/redis.ts';
 import { DATA_CHANGE_MARKERS, type DataTally } from '../../connect/traffic/data-tally.ts';
 import { StallWatch } from '../../connect/traffic/stall-watch.ts';
-import { hintsOf, joinTrafficReports, TrafficWatch, type Hint } from '../../connect/traffic/traffic-watch.ts';
+import {
+  hintsOf,
+  joinTrafficReports,
+  TrafficWatch,
+  type Hint,
+  type SettledCounterStore,
+} from '../../connect/traffic/traffic-watch.ts';
 import type { NodePollResult } from '../reading/node-watch.ts';
 import { numericInfoField, totalKeyspaceCounts, type RedisInfo } from '../reading/parse-info.ts';
 import { DroppedSubscriberCounter, subscriberLimit } from './dropped-subscribers.ts';
@@ -33,6 +39,11 @@ export class RedisTraffic {
   >();
   readonly #shards = new TrafficWatch({ symptoms: [hotShard] });
   #turn = 0;
+  readonly #settled: SettledCounterStore | undefined;
+
+  constructor(settled?: SettledCounterStore) {
+    this.#settled = settled;
+  }
 
   /** `connectingMs`: how long this process was idle while it waited for the first reading. */
   read(nodes: readonly RedisNode[], answerOf: AnswerOf, connectingMs = 0): TrafficReport {
@@ -49,7 +60,7 @@ export class RedisTraffic {
         if (this.#nodes.get(node.id)?.server !== server)
           this.#nodes.set(node.id, {
             server,
-            counters: new TrafficWatch(NODE_RULES),
+            counters: new TrafficWatch(NODE_RULES, this.#settled),
             stalls: new StallWatch('redis.stalls', connectingMs),
             drops: new DroppedSubscriberCounter(),
           });
