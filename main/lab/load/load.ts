@@ -55,7 +55,7 @@ function connectCluster(seeds: readonly string[]): Cluster {
     enableAutoPipelining: true,
     clusterRetryStrategy: () => 500,
     retryDelayOnFailover: 250,
-    redisOptions: { commandTimeout: 4000, connectTimeout: 2000, ...QUIET_HANDSHAKE },
+    redisOptions: { commandTimeout: 4000, connectTimeout: 2000, connectionName: 'marsad-lab-load', ...QUIET_HANDSHAKE },
   });
   cluster.on('error', () => undefined); // the operation fails, too
   return cluster;

@@ -30,6 +30,7 @@ import { mergeNeeds, needsOf, type Needs } from '../../steps/needs.ts';
 import { isStepUnmet, judgeRun } from '../../../shared/model/runs/verdict.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
+import { generalWarning } from '../../steps/make-steps.ts';
 
 interface CompileOptions {
   readonly hash: string;
@@ -100,7 +101,7 @@ export function compileRunbookFile(file: RunbookFile, { hash, origin, find }: Co
       return {
         title: say(file.title),
         changes,
-        warnings: only === null ? [...warnings, ...waysBack] : warnings,
+        warnings: only === null ? [...warnings, ...waysBack.map(generalWarning)] : warnings,
         wayBack: own === undefined ? only : say(own),
         data: { format: 1, fileHash: hash, steps } satisfies RunbookFilePlanData,
       };

@@ -183,7 +183,9 @@ export async function planRunbookCall(
   return {
     does: { kind: 'call', runbook: call.runbook, fromFile: runbook.origin !== 'code', data: draft.data, passedOn },
     changes: draft.changes.map(({ where, now, after }) => ({ where, now: words(now), after: words(after) })),
-    warnings: draft.warnings.map((warning) => (warning.isLive ? warning : words(warning))),
+    warnings: draft.warnings.map((warning) =>
+      warning.isLive ? warning : { ...words(warning), ...(warning.isGeneral && { isGeneral: true }) },
+    ),
     wayBack: draft.wayBack && words(draft.wayBack),
   };
 }

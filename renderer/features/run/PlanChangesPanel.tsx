@@ -105,6 +105,8 @@ export interface PlannedChangeTableProps {
 /** Place by place what it is and what it will be: of a plan, and of a dry run's step. */
 export function PlannedChangeTable({ caption, changes, texts }: PlannedChangeTableProps) {
   const t = useWords(en);
+  const hasLongNames = changes.some(({ where }) => where.length > SHORT_NAME);
+  const hasSamples = !hasLongNames && changes.some(({ seen }) => seen);
   return (
     <DataTable
       caption={caption}
@@ -115,14 +117,18 @@ export function PlannedChangeTable({ caption, changes, texts }: PlannedChangeTab
           id: 'node',
           header: t('plan.node'),
           // An address stays in one piece; a short name leaves the room to the sentences beside it.
-          width: changes.some(({ where }) => where.length > SHORT_NAME) ? '42%' : '28%',
+          width: hasLongNames ? '42%' : hasSamples ? '10%' : '28%',
           cell: (row) => <WrappingName>{row.where}</WrappingName>,
           isRowHeader: true,
         },
         {
           id: 'now',
           header: t('plan.now'),
-          width: changes.every(({ now, seen }) => !seen && sayText(now, texts).length <= SHORT_NAME) ? '20%' : '29%',
+          width: hasSamples
+            ? '70%'
+            : changes.every(({ now, seen }) => !seen && sayText(now, texts).length <= SHORT_NAME)
+              ? '20%'
+              : '29%',
           cell: (row) => (
             <>
               {nonBreakingRanges(sayText(row.now, texts))}

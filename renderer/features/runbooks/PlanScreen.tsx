@@ -209,7 +209,7 @@ function Form({ runbook, desk }: { readonly runbook: RunbookInfo; readonly desk:
   const t = useWords(en);
   if (runbook.fields.length === 0) return null;
   return (
-    <section aria-label={t('form.title')}>
+    <section aria-label={t('form.title')} className="has-[section>:empty]:hidden">
       <Panel>
         <RunbookFieldList
           runbook={runbook}
@@ -239,7 +239,9 @@ function NoPlan({
   const faulty = findInvalidField(fields, desk.values, live.error);
   const why = (): ReactNode => {
     if (missing.length > 0)
-      return t('plan.incomplete', { fields: list.format(missing.map((field) => sayText(field.label, texts))) });
+      return t('plan.incomplete', {
+        fields: list.format(missing.map((field) => t('plan.field', { label: sayText(field.label, texts) }))),
+      });
     if (live.error === null) return <Skeleton lines={4} height={36} />;
     const { message, hint } = translateError(errorWithFieldLabels(live.error, { fields, texts }));
     if (isQuestion(desk))

@@ -79,6 +79,7 @@ const runbook = defineRunbook({
     await requireDatabase(redisOf(context), node.id, database);
     return {
       title,
+      outcome: { sentence: text('outcome', { command, node: label }), figures: [] },
       changes: [{ where: label, now: text('change.now'), after: text('change.after') }],
       warnings: [text('warning.unknown')],
       wayBack: text('wayBack'),

@@ -96,13 +96,15 @@ function Row({ row }: { readonly row: RadioListRow }) {
         className="flex-none size-14 border-[1.5px] border-muted rounded-full group-data-selected:border-[4.5px] group-data-selected:border-information"
         aria-hidden
       />
-      <span className="flex-[1_0_auto] max-w-[70%] wrap-break-word [&_code]:whitespace-normal">{row.name}</span>
-      <span className="flex flex-[0_1_auto] flex-wrap justify-end gap-x-16 min-w-0 text-[12px] text-muted group-data-selected:text-text">
-        {row.facts.map((fact, index) => (
-          <span key={index} className="not-has-[>svg]:min-w-84 text-end whitespace-nowrap">
-            {fact}
-          </span>
-        ))}
+      <span className="flex flex-1 flex-wrap justify-between gap-x-12 min-w-0 wrap-anywhere [&_code]:whitespace-normal">
+        <span>{row.name}</span>
+        <span className="row flex-wrap gap-x-10 text-[12px] text-muted group-data-selected:text-text">
+          {row.facts.map((fact, index) => (
+            <span key={index} className="empty:hidden">
+              {fact}
+            </span>
+          ))}
+        </span>
       </span>
     </Radio>
   );
