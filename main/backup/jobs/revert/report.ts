@@ -1,4 +1,4 @@
-// Reports the writes that a revert has left or is unsure of. Each report ends the run with exit code 7.
+// Reports the writes that a revert has left or is unsure of. What is reported as missing ends the run with exit code 7.
 
 import { DATABASE_KIND_LABELS } from '../../../../shared/backups/marks.ts';
 import type { RevertCounts, RevertLedger, WriteGroup } from '../../../../shared/model/revert.ts';
@@ -28,6 +28,7 @@ const text = textsOf<RevertWords>();
 
 const MOST_SENTENCES = 20;
 const MOST_FAMILIES = 10;
+const FEW_FAMILIES = 3;
 const LONGEST_WAIT_MS = 60_000;
 
 export async function reportLeftValues(
@@ -35,6 +36,7 @@ export async function reportLeftValues(
   database: TimelineDatabaseKind,
   counts: RevertCounts,
   families: Readonly<Record<string, RevertCounts>>,
+  ledgers: readonly RevertLedger[],
 ): Promise<void> {
   const leftOf = ({ conflict, deleted, refused }: RevertCounts): number => conflict + deleted + refused;
   if (leftOf(counts) === 0) return;
@@ -48,6 +50,15 @@ export async function reportLeftValues(
     run: context.runId,
     names: someOf(names, MOST_FAMILIES),
   };
+  // A running application always writes some keys again after a flush, and the plan has promised that those stay. The ledger of a mark has
+  // judged these writes, and `reportDoubts` names any that are unusual.
+  const taken = ledgers
+    .flatMap((ledger) => (ledger.database === database ? ledger.groups : []))
+    .filter(({ verdict }) => verdict === 'taken');
+  if (database === 'redis' && counts.refused === 0 && taken.length > 0 && taken.every(({ kind }) => kind === 'drop'))
+    return context.record(applicationNotesKey('newer keys'), [
+      viewWording(viewText('revert.newerKeys', { kept: leftOf(counts), names: someOf(names, FEW_FAMILIES) })),
+    ]);
   await context.missing(database, text(counts.refused > 0 ? 'missing' : 'missing.newer', values));
 }
 

@@ -144,7 +144,7 @@ function revertIn(database: TimelineDatabaseKind, data: RevertPlanData): ActStep
         onWriting: () => context.note(text('writing')),
       });
       context.measure(database, { label: text(`measure.${database}`), value: counts.reverted, unit: 'count' });
-      await reportLeftValues(context, database, counts, families);
+      await reportLeftValues(context, database, counts, families, ledgers);
       await reportQueues(context, data, database);
       if (database === 'mongo')
         await context.record(

@@ -109,22 +109,29 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
         }
       >
         {marks.some(({ mayGoOn }) => mayGoOn) && <p className="text-attention">{say('ledger.mayGoOn')}</p>}
-        {marks.map((mark) => (
-          <p key={dataLossEventId(mark)} className="wrap-anywhere">
-            <bdi>{formatTime(mark.atMs)}</bdi> · {say(describeDataLossEvent(mark))}
-            {/* Each of several events counts the others as unusual. */}
-            {(marks.length === 1 ||
-              mark.undoneBy ||
-              (mark.earlierMs &&
-                marks.every(({ database, atMs }) => database !== mark.database || atMs >= mark.atMs))) &&
-              describeEventNotes({ ...mark, mayGoOn: false }).map((note) => ` · ${say(note)}`)}
-          </p>
-        ))}
-        <ProblemEffects effects={groups.flatMap(({ effects }) => effects)} />
-        <p>
-          {t('loss.choice')}
-          {marks.length > 1 && marks.some(({ unsure }) => unsure) && ` ${t('loss.planLists')}`}
-        </p>
+        {/* The timeline below has the details. */}
+        {isOnTimeline ? (
+          <p className="wrap-anywhere">{marks.map((mark) => say(describeDataLossEvent(mark))).join(' · ')}</p>
+        ) : (
+          <>
+            {marks.map((mark) => (
+              <p key={dataLossEventId(mark)} className="wrap-anywhere">
+                <bdi>{formatTime(mark.atMs)}</bdi> · {say(describeDataLossEvent(mark))}
+                {/* Each of several events counts the others as unusual. */}
+                {(marks.length === 1 ||
+                  mark.undoneBy ||
+                  (mark.earlierMs &&
+                    marks.every(({ database, atMs }) => database !== mark.database || atMs >= mark.atMs))) &&
+                  describeEventNotes({ ...mark, mayGoOn: false }).map((note) => ` · ${say(note)}`)}
+              </p>
+            ))}
+            <ProblemEffects effects={groups.flatMap(({ effects }) => effects)} />
+            <p>
+              {t('loss.choice')}
+              {marks.length > 1 && marks.some(({ unsure }) => unsure) && ` ${t('loss.planLists')}`}
+            </p>
+          </>
+        )}
         {recent.length > marks.length && <p>{t('loss.earlier', { marks: recent.length - marks.length })}</p>}
       </Notice>
     </>
