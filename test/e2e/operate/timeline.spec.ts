@@ -205,6 +205,7 @@ test('after an undo, the board repeats the revert of a flush @full', async ({ de
     await Promise.all(redis('FLUSHALL'));
     await showLosses(page, [/FLUSHALL on Redis/]);
     expect(await cartAfter(/^Revert.*…$/)).toBe('a lamp');
+    await expectDone(page); // although the lab's application has written keys again
     expect(await cartAfter(/^Undo/)).toBeNull();
     await showLosses(page, [/Its revert was undone/]);
     const repeat = await page.getByRole('link', { name: 'Repeat the revert…' }).getAttribute('href');
