@@ -15,6 +15,7 @@ const FEATURES = {
   timeline: () => import('./features/timeline/feature.ts'),
   backups: () => import('./features/backups/feature.ts'),
   cacheAdvice: () => import('./features/cache-advice/feature.ts'),
+  compare: () => import('./features/compare/feature.ts'),
   console: () => import('./features/console/feature.ts'),
   continuous: () => import('./features/continuous/feature.ts'),
   exposedSecrets: () => import('./features/exposed-secrets/feature.ts'),

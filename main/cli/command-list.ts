@@ -9,6 +9,7 @@ const GROUPS: Readonly<Record<string, readonly CommandLoader[]>> = {
     async () => (await import('../features/fleet/command.ts')).registerFleet,
     async () => (await import('../features/fleet/lag-command.ts')).registerLag,
     async () => (await import('../features/applications/command.ts')).registerApplications,
+    async () => (await import('../features/compare/command.ts')).registerCompare,
     async () => (await import('../features/recorder/command.ts')).registerHistory,
     async () => (await import('../features/server-logs/command.ts')).registerLogs,
     async () => (await import('../features/incidents/command.ts')).registerIncident,

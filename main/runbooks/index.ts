@@ -63,6 +63,8 @@ import { redisAnnounceRunbook } from './redis/announce/announce.ts';
 import { redisCommandRunbook } from './redis/command/command.ts';
 import { redisConfigureRunbook } from './redis/configure/configure.ts';
 import { redisCreateClusterRunbook } from './redis/create-cluster/create-cluster.ts';
+import { mongoCopyFromRunbook } from './mongo/copy-from/copy-from.ts';
+import { redisCopyFromRunbook } from './redis/copy-from/copy-from.ts';
 import { redisDeleteKeysRunbook } from './redis/delete-keys/delete-keys.ts';
 import { redisDisconnectClientRunbook } from './redis/disconnect-client/disconnect-client.ts';
 import { redisEditKeyRunbook } from './redis/edit-key/edit-key.ts';
@@ -118,6 +120,7 @@ export const coreRunbooks: readonly Runbook[] = [
   redisInvalidateKeysRunbook,
   redisRenameKeysRunbook,
   redisDeleteKeysRunbook,
+  redisCopyFromRunbook,
   redisWatchMissesRunbook,
   redisBenchmarkRunbook,
   redisDisconnectClientRunbook,
@@ -171,6 +174,7 @@ export const coreRunbooks: readonly Runbook[] = [
   mongoDeleteDocumentsRunbook,
   mongoAggregateRunbook,
   mongoImportRunbook,
+  mongoCopyFromRunbook,
   mongoCreateUsersRunbook,
   mongoChangeUserRunbook,
   mongoRotatePasswordRunbook,

@@ -15,7 +15,7 @@ export const EXIT = {
   waiting: 6,
   /** Every step was done, but not for everything: the run names what is missing. */
   incomplete: 7,
-  /** `marsad fleet`, `marsad security` or `marsad exposed-passwords` did its work, and what it found is critical, or could not be read at all. `marsad scorecard`: below `--min`. */
+  /** `marsad fleet`, `marsad security` or `marsad exposed-passwords` did its work, and what it found is critical, or could not be read at all. `marsad scorecard`: below `--min`. `marsad compare`: the data differs. */
   critical: 8,
 } as const;
 

@@ -38,6 +38,7 @@ import { securityContract } from './readiness/security.ts';
 import { shopContract } from './school/shop.ts';
 import { classLabContract } from './school/class-lab.ts';
 import { applicationsContract } from './applications.ts';
+import { compareContract } from './compare.ts';
 
 export const contract = {
   ...alertsContract,
@@ -49,6 +50,7 @@ export const contract = {
   ...timelineContract,
   ...cacheAdviceContract,
   ...applicationsContract,
+  ...compareContract,
   ...cdnContract,
   ...vitalsContract,
   ...classLabContract,

@@ -85,16 +85,21 @@ export function rescueSteps(rescue: RescuePlan | null | undefined): readonly Act
   });
 }
 
-async function canRescue(context: RunbookContext, { servers, store: storeId }: RescuePlan): Promise<Reading> {
+function canRescue(context: RunbookContext, { servers, store }: RescuePlan): Promise<Reading> {
+  return hasRoomForRescue(context, store, async () => {
+    await Promise.all(servers.map((source) => requireRescuable(context, source)));
+    return (await Promise.all(servers.map((source) => bytesOf(context, source)))).reduce((a, b) => a + b);
+  });
+}
+
+export async function hasRoomForRescue(
+  { backups }: RunbookContext,
+  storeId: string | null,
+  readBytes: () => Promise<number>,
+): Promise<Reading> {
   if (storeId === null) return { ok: false, text: text('rescue.noStore') };
-  const { backups } = context;
   const store = await backups.find(storeId);
-  await Promise.all([
-    store.test(),
-    backups.keys.create('rescue'),
-    ...servers.map((source) => requireRescuable(context, source)),
-  ]);
-  const bytes = (await Promise.all(servers.map((source) => bytesOf(context, source)))).reduce((a, b) => a + b);
+  const [bytes] = await Promise.all([readBytes(), store.test(), backups.keys.create('rescue')]);
   const { freeBytes, reserveBytes } = await backups.store(storeId);
   const ok = store.kind !== 'local' || freeBytes - reserveBytes >= bytes;
   return { ok, text: text(ok ? 'rescue.ok' : 'rescue.noRoom', { bytes, place: store.place }) };

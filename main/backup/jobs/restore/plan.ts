@@ -1,5 +1,7 @@
 // What a restore would do, and what to know before: read from the set and the servers, and changing neither.
 
+import { splitKeyFamilies } from '../../../../shared/views/redis/stale-caches.ts';
+import { appError } from '../../../kit/app-error.ts';
 import type { Plan } from '../../../../shared/model/run.ts';
 import { formatClusterTimeUtc } from '../../../../shared/backups/moment.ts';
 import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
@@ -47,6 +49,8 @@ export async function planRestoreFromBackup(
   const mongo = ofMongo?.data ?? null;
   const keys =
     request.redis?.when.kind === 'backup' ? { ...request.redis.options, ...definitionLabelsOf(manifest) } : null;
+  if (keys?.removesNewer && !isSavedByCopy(manifest, keys))
+    throw appError('bad_request', 'backup.only-with-redis-time', {}, { details: { field: 'redisUntil' } });
   const redis = keys && (backupRedisFunctionCount(manifest) > 0 ? keys : withoutFunctions(keys));
   const allOfMongo = (request.mongo?.what.databases ?? request.mongo?.what.collections) === undefined;
   const data: RestorePlanData = {
@@ -75,6 +79,7 @@ export async function planRestoreFromBackup(
     warnings: [
       ...addedCollectionsWarnings(ofMongo?.added ?? []),
       ...(mongo && remarks.has('renames-some') ? notRenamed(manifest, mongo) : []),
+      ...(redis?.removesNewer ? [text('warning.time.removes')] : []),
       ...(redis && remarks.has('all-keys-too') ? [text('warning.redisToo')] : []),
       ...(await backupQualityWarnings(context, manifest, data, { ...expects, allOfMongo })),
       ...(await warnings(context, manifest, data)),
@@ -163,6 +168,12 @@ async function mongoChanges(
 function nullIfRefused(error: unknown): null {
   if (isRefused(error)) return null;
   throw error;
+}
+
+/** Another rescue backup may hold one server of many, or a few keys. What it lacks need not be newer. */
+function isSavedByCopy({ parameters }: Manifest, { keys = '', database }: RedisRestoreOptions): boolean {
+  const { savedKeys = '', savedDatabases = '' } = parameters;
+  return splitKeyFamilies(savedKeys).includes(keys) && savedDatabases.split(',').includes(String(database));
 }
 
 function withoutFunctions({ functions: _functions, ...options }: RedisRestoreOptions): RedisRestoreOptions {

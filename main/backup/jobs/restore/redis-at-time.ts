@@ -168,7 +168,7 @@ async function requireFitting(context: StepContext, data: RestorePlanData): Prom
   }
 }
 
-const removeNewer = (data: RestorePlanData): ActStep =>
+export const removeNewer = (data: RestorePlanData): ActStep =>
   journalledAct('redis-newer-removed', {
     id: 'redis-remove-newer',
     title: text('act.redisNewer'),

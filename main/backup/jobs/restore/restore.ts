@@ -30,7 +30,7 @@ import {
   restoreMongoUsersStep,
 } from './in-place.ts';
 import { planRestore } from './plan-time.ts';
-import { redisPointInTimeSteps, type RedisRestoreSteps } from './redis-at-time.ts';
+import { redisPointInTimeSteps, removeNewer, type RedisRestoreSteps } from './redis-at-time.ts';
 import {
   compareRedisRestoreStep,
   checkKeyConflicts,
@@ -123,13 +123,14 @@ export const restoreJob = defineJob({
 });
 
 function redisOfSet(data: RestorePlanData): RedisRestoreSteps {
-  const { conflict, functions } = data.redis!;
+  const { conflict, functions, removesNewer } = data.redis!;
   return {
     checks: redisRestoreChecks(data),
     preparing: conflict === 'fail' ? [checkKeyConflicts(data)] : [],
     writing: [
       restoreRedisKeysStep(data),
       compareRedisRestoreStep(data),
+      ...(removesNewer ? [removeNewer(data)] : []),
       ...(functions ? [restoreRedisFunctionsStep(data)] : []),
     ],
   };

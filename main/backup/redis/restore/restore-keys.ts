@@ -62,7 +62,7 @@ const MAX_ROUNDS = 3;
 /** Every later key would get the same answer. */
 const STOPPING: ReadonlySet<string> = new Set(['BUSYKEY', 'OOM', 'MISCONF', 'NOREPLICAS', 'NOAUTH']);
 /** A large value that must be rewritten is held in memory as a whole. */
-const MAX_REWRITTEN_BYTES = 64 * 1024 * 1024;
+export const MAX_REWRITTEN_BYTES = 64 * 1024 * 1024;
 const MODULE_ID_BYTES = 9;
 const MAX_REASONS = 20;
 

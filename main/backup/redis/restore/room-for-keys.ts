@@ -81,6 +81,11 @@ export class MemoryGuard {
     return guard;
   }
 
+  /** Of all primaries together, if keys spread evenly over them. Infinity without a limit. */
+  get freeBytes(): number {
+    return Math.max(0, Math.min(...this.#freeBytes.values())) * this.#owners.nodes.length;
+  }
+
   get hasLimit(): boolean {
     return this.#freeBytes.size > 0;
   }

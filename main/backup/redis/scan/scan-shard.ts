@@ -99,7 +99,11 @@ export async function scanShard(options: ScanShardOptions): Promise<ShardDumpRes
 
     if (only)
       return await writeRdb((writer) => {
-        const copier = new KeyCopier(options, new ScanConnection({ ...common, socket, isAsking: true }), writer);
+        const copier = new KeyCopier(
+          options,
+          new ScanConnection({ ...common, socket, isAsking: common.isCluster }),
+          writer,
+        );
         return only(async (database, keys) => {
           copier.connection.select(database);
           if ((await copier.copy(database, keys)).size > 0) throw slotsMovedError();

@@ -52,16 +52,20 @@ export function digestOfDump(dump: Buffer, asOfMs = 0): Buffer | null {
   return digestOfValue(new RedisValue(dump).encoding, asOfMs);
 }
 
-async function digestOfLongDump({ bytes, parts }: StreamedBulkReply, asOfMs: number): Promise<Buffer | null> {
+export async function digestOfLongDump(
+  { bytes, parts }: StreamedBulkReply,
+  asOfMs: number,
+  isOutline = false,
+): Promise<Buffer | null> {
   if (bytes <= DUMP_PAYLOAD_FOOTER_BYTES) throw noDump();
   const iterator = parts[Symbol.asyncIterator]();
   const { value: first } = (await iterator.next()) as { value: Buffer };
   const value = valueParts(first.subarray(1), iterator, bytes);
-  return digestOfLargeValue({ type: first[0]!, rdbVersion: versionOfDumpedType(first[0]!), asOfMs }, value);
+  return digestOfLargeValue({ type: first[0]!, rdbVersion: versionOfDumpedType(first[0]!), asOfMs, isOutline }, value);
 }
 
 /** Leaves out the type before the value, and the version and checksum behind it. */
-async function* valueParts(first: Buffer, rest: AsyncIterator<Buffer>, bytes: number): AsyncGenerator<Buffer> {
+export async function* valueParts(first: Buffer, rest: AsyncIterator<Buffer>, bytes: number): AsyncGenerator<Buffer> {
   let left = bytes - 1 - DUMP_PAYLOAD_FOOTER_BYTES;
   for (let part = first; left > 0; part = (await rest.next()).value as Buffer) {
     if (part.length > 0) yield part.subarray(0, left);

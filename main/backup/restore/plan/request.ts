@@ -143,7 +143,10 @@ export function resolveRestoreRequest(typed: RestoreParameters, setting: Restore
   const redisBranch = typed.redisBranch ?? (isOfMongo && until !== undefined ? undefined : typed.branch);
   const time = wantsRedis && has('redis') && redisTyped ? redisTimeOf(typed, redisTyped, redisBranch) : null;
   if (time === null) {
-    if ((redisUntil ?? typed.replayOn) !== undefined || typed.redisStop !== 'time' || typed.redisNewer === 'remove')
+    // The plan allows it only for the keys that a copy has saved.
+    const mayRemove = set !== undefined && typed.redisKeys !== undefined && typed.redisDatabase !== undefined;
+    const removes = typed.redisNewer === 'remove' && !mayRemove;
+    if ((redisUntil ?? typed.replayOn) !== undefined || typed.redisStop !== 'time' || removes)
       refuse('backup.only-with-redis-time', 'redisUntil');
     if (redisBranch !== undefined) refuse('backup.branch-needs-time', 'branch');
   }

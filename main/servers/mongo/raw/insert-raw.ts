@@ -7,7 +7,7 @@ import type { StorageNamespace } from '../collections/list-collections.ts';
 import { buildBsonDocument, eachBsonField, hasFieldOfType, type RawBsonField } from './bson.ts';
 import type { DocumentBatch } from './split-documents.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { sendWrites } from './write-commands.ts';
+import { sendWrites, type WriteOptions } from './write-commands.ts';
 
 export interface RefusedDocument {
   readonly document: Buffer;
@@ -19,8 +19,9 @@ export async function insertRawDocuments(
   client: MongoClient,
   to: StorageNamespace,
   { documents, parts }: DocumentBatch,
+  options: Pick<WriteOptions, 'validates'> = {},
 ): Promise<readonly RefusedDocument[]> {
-  const { count, refused: errors } = await sendWrites(client, to, 'insert', parts);
+  const { count, refused: errors } = await sendWrites(client, to, 'insert', parts, options);
   if (count + errors.length !== documents)
     throw appError('internal', 'backup.went', { database: to.database, collection: to.name, n: count, documents });
   const codes = new Map(errors.map(({ index, code }) => [index, code]));

@@ -72,7 +72,7 @@ export function readRawBatches({
 }: ReadRawBatchesOptions): AsyncGenerator<RawBsonBatch> {
   const time = at && (level === 'snapshot' ? { atClusterTime: at } : { afterClusterTime: at });
   const boundOf = (bound: string): Document => rawBsonDocument(Buffer.from(bound, 'base64'));
-  return rawBatchesOf(
+  return readRawCursorBatches(
     {
       find: options.collection,
       ...(options.rawData && { rawData: true }),
@@ -88,13 +88,15 @@ export function readRawBatches({
 
 interface CursorOptions extends Pick<ReadRawBatchesOptions, 'client' | 'database' | 'orByName'> {
   readonly batchSize?: number;
+  /** A smaller size to begin with, where the documents may be large. */
+  readonly firstBatchSize?: number;
   readonly signal?: AbortSignal;
 }
 
 /** Reads the answer of any command that returns a cursor. A cursor lives as long as its session, so it needs no `noCursorTimeout`. */
-async function* rawBatchesOf(
+export async function* readRawCursorBatches(
   command: Document,
-  { client, database, orByName, batchSize, signal }: CursorOptions,
+  { client, database, orByName, batchSize, firstBatchSize, signal }: CursorOptions,
 ): AsyncGenerator<RawBsonBatch> {
   const db = client.db(database);
   const session = client.startSession({ causalConsistency: false });
@@ -106,7 +108,7 @@ async function* rawBatchesOf(
     trackBufferBytesForGc((cursor as Buffer).length);
     return parseReply(cursor as Buffer);
   };
-  let size = batchSize === undefined ? undefined : { batchSize };
+  let size = batchSize === undefined ? undefined : { batchSize: firstBatchSize ?? batchSize };
   try {
     const first = { ...command, ...('find' in command ? size : { cursor: { ...size } }) };
     let reply = await withCollectionNameFallback(first, orByName, ask);
@@ -164,7 +166,7 @@ export async function readRawCursorDocuments(
   command: Document,
 ): Promise<readonly Buffer[]> {
   const documents: Buffer[] = [];
-  for await (const { array } of rawBatchesOf(command, { client, database }))
+  for await (const { array } of readRawCursorBatches(command, { client, database }))
     eachBsonDocument(array, (from, to) => documents.push(array.subarray(from, to)));
   return documents;
 }

@@ -1,0 +1,29 @@
+// Compares the live data of two connections, and copies it from one to the other.
+
+export { compareConnections } from './between/compare.ts';
+export { parseFilter } from './between/mongo/compare-collections.ts';
+export { type CopiedCollection, copyCollectionFrom } from './between/mongo/copy-collection.ts';
+export { type StagedCopy, placeCopies, stagedNamespaceOf, tryViewOf } from './between/mongo/place-copies.ts';
+export {
+  collectionPatterns,
+  isCollectionChosen,
+  listChosenCollections,
+  patternsInDatabase,
+} from './between/mongo/read-documents.ts';
+export { type DatabasePair, chosenDatabases, readChosenDefinitions } from './between/redis/compare-keys.ts';
+export {
+  type KeysEstimate,
+  chosenKeysToRescue,
+  copyKeysFrom,
+  estimateKeys,
+  removeKeysNotInSource,
+  sumOfEstimates,
+} from './between/redis/copy-keys.ts';
+export { KeyReader, keyPatternsOf, keysMatching } from './between/redis/key-reader.ts';
+export { type Side, areSameServers, onMongoOf, requireSystem } from './between/side.ts';
+export { observeCutOver, recordedCutOverRenames, rollBackCutOver } from './mongo/in-place/cut-over.ts';
+export { shortRestoreId } from './mongo/in-place/restore-names.ts';
+export { registerRestoreId } from './mongo/in-place/restored-record.ts';
+export { dropCollection } from './mongo/restore/load-collection.ts';
+export { MemoryGuard } from './redis/restore/room-for-keys.ts';
+export { deniedRestoreCommands, readRestoreTargetLimits } from './redis/restore/target.ts';

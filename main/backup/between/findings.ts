@@ -1,0 +1,128 @@
+// What a comparison has found so far. It counts every difference, and keeps a bounded number of them to show.
+
+import {
+  DIFFERENCE_KINDS,
+  type ComparedPart,
+  type Comparison,
+  type ComparisonRequest,
+  type Difference,
+  type DifferenceKind,
+} from '../../../shared/contract/compare.ts';
+import type { Wording } from '../../../shared/text.ts';
+
+export type Part = { -readonly [Name in keyof ComparedPart]: ComparedPart[Name] };
+export type DifferenceDetails = Pick<Difference, 'what' | 'name' | 'here' | 'other'> &
+  Partial<Pick<Difference, 'fields'>>;
+
+/** After a copy that has left the target's own keys alone, those are no difference. */
+export interface KeptKeys {
+  readonly skipsExtra?: boolean;
+  readonly skipsValues?: boolean;
+}
+
+export interface CompareOptions
+  extends Pick<ComparisonRequest, 'fieldOrder' | 'settleMs' | 'expiryWithinMs'>, KeptKeys {
+  readonly findings: Findings;
+  readonly signal: AbortSignal;
+}
+
+const SHOWN_CHARACTERS = 20_000;
+/** Later differences are listed with the beginning of their values only. */
+const ALL_SHOWN_CHARACTERS = 8_000_000;
+const SHORT_CHARACTERS = 100;
+export const MAX_FIELDS_NAMED = 20;
+
+export class Findings {
+  readonly #limit: number;
+  readonly #onCompared: (compared: number) => void;
+  readonly #parts = new Map<string, Part>();
+  readonly #listed = new Map<Part, Difference[]>();
+  readonly #unread: Comparison['unread'][number][] = [];
+  #listedCount = 0;
+  #characters = 0;
+  #compared = 0;
+  /** The length of the longest list, or more. */
+  #longest = Infinity;
+  collections = 0;
+  reordered = 0;
+
+  constructor(limit: number, onCompared: (compared: number) => void) {
+    this.#limit = limit;
+    this.#onCompared = onCompared;
+  }
+
+  part(system: Part['system'], where: string, database: number | null = null): Part {
+    const id = `${system} ${database} ${where}`;
+    if (!this.#parts.has(id))
+      this.#parts.set(id, { system, where, database, compared: 0, missing: 0, extra: 0, different: 0, changing: 0 });
+    return this.#parts.get(id)!;
+  }
+
+  progress(compared: number): void {
+    this.#onCompared((this.#compared += compared));
+  }
+
+  /** `describe` is called only if the difference is listed. */
+  add(part: Part, kind: DifferenceKind, describe: () => DifferenceDetails): void {
+    part[kind] += 1;
+    const own = this.#listed.get(part) ?? [];
+    if (this.#listedCount >= this.#limit && !this.#makeRoom(own.length)) return;
+    const { what, name, fields = [], here, other } = describe();
+    const { system, where, database } = part;
+    own.push({ system, kind, what, where, database, name, fields, here: this.#cut(here), other: this.#cut(other) });
+    this.#listed.set(part, own);
+    this.#listedCount += 1;
+  }
+
+  unread(where: string, reason: Wording): void {
+    this.#unread.push({ where, reason });
+  }
+
+  result(): Omit<Comparison, 'here' | 'other' | 'sameServers' | 'oneSided'> {
+    const parts = [...this.#parts].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, part]) => part);
+    const sum = (name: DifferenceKind | 'compared', system?: Part['system']): number =>
+      parts.reduce((all, part) => all + ((system ?? part.system) === part.system ? part[name] : 0), 0);
+    const counts = Object.fromEntries(DIFFERENCE_KINDS.map((kind) => [kind, sum(kind)]));
+    const { missing, extra, different, changing } = counts as Record<DifferenceKind, number>;
+    const isWhole = changing === 0 && this.#unread.length === 0;
+    return {
+      verdict: missing + extra + different > 0 ? 'different' : isWhole ? 'equal' : 'unproven',
+      missing,
+      extra,
+      different,
+      changing,
+      collections: this.collections,
+      documents: sum('compared', 'mongo'),
+      keys: sum('compared', 'redis'),
+      parts,
+      differences: parts.flatMap((part) => this.#listed.get(part) ?? []),
+      unread: this.#unread,
+      reordered: this.reordered,
+    };
+  }
+
+  /** One collection with a million differences must not hide those of the others, so the longest list gives way. */
+  #makeRoom(ownLength: number): boolean {
+    if (this.#longest <= ownLength + 1) return false;
+    const longest = [...this.#listed.values()].reduce((a, b) => (b.length > a.length ? b : a), []);
+    this.#longest = longest.length;
+    if (longest.length <= ownLength + 1) return false;
+    const { here, other } = longest.pop()!;
+    this.#characters -= (here?.length ?? 0) + (other?.length ?? 0);
+    this.#listedCount -= 1;
+    return true;
+  }
+
+  #cut(value: string | null): string | null {
+    if (value === null) return null;
+    const most = this.#characters < ALL_SHOWN_CHARACTERS ? SHOWN_CHARACTERS : SHORT_CHARACTERS;
+    // A slice would keep the whole string alive.
+    const shown = value.length <= most ? value : `${Buffer.from(value.slice(0, most)).toString()}…`;
+    this.#characters += shown.length;
+    return shown;
+  }
+}
+
+/** `missing` and `extra` are seen from this connection. */
+export const differenceKindOf = (here: unknown, other: unknown): DifferenceKind =>
+  other === null ? 'missing' : here === null ? 'extra' : 'different';

@@ -1,0 +1,59 @@
+// Gives copied collections their names by the exchange of a restore. So `backup.cut-back` takes a copy back, and `backup.release` drops what it
+// has replaced.
+
+import { retry } from '../../../../shared/errors/retry.ts';
+import { readCollectionsByName } from '../../../servers/mongo/collections/list-collections.ts';
+import type { Namespace } from '../../../servers/mongo/collections/names.ts';
+import { afterElection } from '../../../servers/mongo/transient-errors.ts';
+import type { RunContext } from '../../context.ts';
+import { cutOverCollections, recordedCutOverRenames, saveRestoreRecord } from '../../mongo/in-place/cut-over.ts';
+import { viewDefinition, type CollectionIdentity } from '../../mongo/in-place/put-in-place.ts';
+import { preRestoreCollectionName, shortRestoreId, stagingCollectionName } from '../../mongo/in-place/restore-names.ts';
+import { createCollection, dropCollection } from '../../mongo/restore/load-collection.ts';
+import type { Side } from '../side.ts';
+import { readSourceCollection } from './copy-collection.ts';
+
+export interface StagedCopy extends Namespace {
+  readonly restored: CollectionIdentity;
+  readonly documents: number | null;
+}
+
+export const stagedNamespaceOf = ({ runId }: RunContext, { database, name }: Namespace): Namespace => ({
+  database,
+  name: stagingCollectionName(shortRestoreId(runId), { database, name }),
+});
+
+/** A view that the target refuses must not fail the exchange of all others, so it is tried under a temporary name. */
+export async function tryViewOf(
+  context: RunContext,
+  source: Side,
+  from: Namespace,
+  to: Namespace,
+): Promise<StagedCopy> {
+  const [client, staged] = [context.mongo!.client(), stagedNamespaceOf(context, to)];
+  const found = await readSourceCollection(source, from, context.signal);
+  await dropCollection(client, staged);
+  await createCollection(client, staged, found);
+  await dropCollection(client, staged);
+  return { ...to, restored: { type: 'view', definition: viewDefinition(found.options) }, documents: null };
+}
+
+/** Safe to repeat. Returns how many collections and views it has replaced. */
+export async function placeCopies(context: RunContext, from: string, collections: readonly StagedCopy[]) {
+  const [client, id, nowMs] = [context.mongo!.client(), shortRestoreId(context.runId), context.clock.now()];
+  const record = { id, set: from, momentMs: nowMs, restoredMs: nowMs, by: context.operator };
+  if (recordedCutOverRenames(context) === undefined)
+    await retry(() => saveRestoreRecord(context, { ...record, collections: [...collections] }), afterElection());
+  const { longestGapMs } = await cutOverCollections(context, () => undefined);
+  const replaced = recordedCutOverRenames(context)!.filter(
+    ({ was, restored }) => was !== null && JSON.stringify(was) !== JSON.stringify(restored),
+  );
+  // A cut-back finds a run by what it has kept. The record has an old view's definition, but only a name leads to the record.
+  const [view] = replaced.some(({ was }) => was?.type === 'collection') ? [] : replaced;
+  if (view) {
+    const name = preRestoreCollectionName(id, view);
+    if (!(await readCollectionsByName(client, view.database, name)).has(name))
+      await client.db(view.database).createCollection(name, { writeConcern: { w: 'majority' } });
+  }
+  return { replaced: replaced.length, longestGapMs };
+}

@@ -1,0 +1,30 @@
+// One of the two connections of a comparison or a copy.
+
+import type { ComparedSystem } from '../../../shared/contract/compare.ts';
+import { appError, errorPart } from '../../kit/app-error.ts';
+import { withMongoErrors } from '../../servers/mongo/errors.ts';
+import type { ServerContext } from '../../steps/step.ts';
+import { matchServers } from '../ownership/identity.ts';
+import { readMongoIds, readRedisIds } from '../ownership/read-servers.ts';
+
+export type Side = Pick<ServerContext, 'profile' | 'redis' | 'mongo'>;
+
+/** Errors name the connection, because either of the two may be the one that fails. */
+export const onMongoOf = <Result>({ profile }: Side, work: () => Promise<Result>): Promise<Result> =>
+  withMongoErrors(errorPart('between.primary-of', { name: profile.name }), work);
+
+/** It goes by the ids of the servers' processes, so other addresses, logins and tunnels make no difference. */
+export async function areSameServers(a: Side, b: Side, system: ComparedSystem): Promise<boolean> {
+  if (a.profile.id === b.profile.id) return true;
+  const idsOf = async (side: Side) =>
+    system === 'redis'
+      ? { redis: (await readRedisIds(side.redis!)).ids }
+      : { mongo: (await onMongoOf(side, () => readMongoIds(side.mongo!, undefined, []))).ids };
+  return matchServers(...(await Promise.all([idsOf(a), idsOf(b)])), system) === 'same-process';
+}
+
+export function requireSystem(system: ComparedSystem, ...sides: readonly Side[]): void {
+  const lacking = sides.find((side) => side[system] === null);
+  const key = system === 'redis' ? 'readings.profile-no-redis' : 'readings.profile-no-mongodb';
+  if (lacking) throw appError('bad_request', key, { name: lacking.profile.name });
+}

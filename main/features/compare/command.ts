@@ -1,0 +1,139 @@
+// `marsad compare`: what differs between the data of two connections.
+
+import { Option, type Command } from 'commander';
+import type { Comparison, ComparisonState } from '../../../shared/contract/compare.ts';
+import { parseDuration, parseInteger } from '../../../shared/input/numbers.ts';
+import {
+  COMPARED_PART_COLUMNS,
+  comparedPlace,
+  comparisonNotes,
+  comparisonVerdict,
+  differenceCount,
+  differenceText,
+} from '../../../shared/views/between/comparison.ts';
+import { appError } from '../../kit/app-error.ts';
+import { chooseProfile, connectOtherProfiles, connectProfile } from '../../terminal/choose-profile.ts';
+import type { TerminalRenderer } from '../../terminal/draw.ts';
+import { EXIT } from '../../terminal/exit-codes.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { parseDatabaseOption } from '../../terminal/redis/database-option.ts';
+import { awaitStreamState } from '../../terminal/session.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
+import { terminalWords } from '../../terminal/words.ts';
+import ar from './ar.json' with { type: 'json' };
+import en from './en.json' with { type: 'json' };
+
+const t = terminalWords(en, ar);
+
+interface CompareOptions extends ViewCommandOptions {
+  readonly what?: 'redis' | 'mongo';
+  readonly collections?: string;
+  readonly filter?: string;
+  readonly otherNamespace?: string;
+  readonly keys?: string;
+  readonly database?: string;
+  readonly otherDatabase?: string;
+  readonly fieldOrder?: boolean;
+  readonly settle: string;
+  readonly expiryWithin: string;
+  readonly limit?: string;
+}
+
+const LIMIT = { lines: 50, json: 1000 };
+const VALUE_CHARACTERS = 300;
+/** The longest wait of a timer. Each question to a server has its own limit. */
+const NO_LIMIT_MS = 2 ** 31 - 1;
+const EXIT_CODES = { equal: EXIT.done, different: EXIT.critical, unproven: EXIT.incomplete };
+
+function required<Value>(value: Value | undefined | null, option: string, given: string): Value {
+  if (value === undefined || value === null) throw appError('bad_request', 'between.bad-option', { option, given });
+  return value;
+}
+
+export function registerCompare(program: Command): void {
+  addView(program, {
+    name: 'compare <other>',
+    description: t('help.compare'),
+    help: t('help.compare.more'),
+    json: {
+      verdict: 'equal, different, unproven',
+      ...jsonOutputFields('here', 'other', 'collections', 'documents', 'keys'),
+      missing: t('json.missing'),
+      extra: t('json.extra'),
+      different: '',
+      changing: t('json.changing'),
+      reordered: t('json.reordered'),
+      parts: [jsonOutputFields('system', 'where', 'database', 'compared', 'missing', 'extra', 'different', 'changing')],
+      differences: [jsonOutputFields('system', 'kind', 'what', 'where', 'database', 'name', 'fields', 'here', 'other')],
+      unread: [jsonOutputFields('where', 'reason')],
+      ...jsonOutputFields('sameServers', 'oneSided'),
+    },
+    async read(session, options: CompareOptions, [wanted]) {
+      const { what, collections, filter, otherNamespace, keys, fieldOrder = false, settle, expiryWithin } = options;
+      const { limit = String(session.printer.isJson ? LIMIT.json : LIMIT.lines), otherDatabase } = options;
+      const asked = {
+        what,
+        collections,
+        filter,
+        otherNamespace,
+        keys,
+        fieldOrder,
+        database: parseDatabaseOption(options),
+        otherDatabase: otherDatabase === undefined ? undefined : parseDatabaseOption({ database: otherDatabase }),
+        settleMs: required(parseDuration(settle), '--settle', settle),
+        expiryWithinMs: required(parseDuration(expiryWithin), '--expiry-within', expiryWithin),
+        limit: required(parseInteger(limit, 0, 100_000), '--limit', limit),
+      };
+      const { profiles } = await awaitStreamState(session, 'profiles.watch', {});
+      const otherId = chooseProfile(Object.values(profiles), wanted).profile.id;
+      const profileId = (await connectProfile(session)).profile.id;
+      if (otherId !== profileId) await connectOtherProfiles(session, [otherId]);
+      const isDone = ({ compared, result }: ComparisonState): boolean => {
+        if (compared > 0) session.printer.progress(result ? null : t('progress', { compared }));
+        return result !== null;
+      };
+      const request = { profileId, otherId, ...asked };
+      return (await awaitStreamState(session, 'compare.watch', request, isDone, NO_LIMIT_MS)).result!;
+    },
+    lines: (comparison, draw) => [
+      draw.say(comparisonVerdict(comparison)),
+      ...comparisonNotes(comparison).map(draw.say),
+      ...differenceLines(comparison, draw),
+    ],
+    exitCode: ({ verdict }) => EXIT_CODES[verdict],
+  })
+    .addOption(new Option('--what <system>', t('help.compare.what')).choices(['mongo', 'redis']))
+    .option('--collections <patterns>', t('help.compare.collections'))
+    .option('--filter <document>', t('help.compare.filter'))
+    .option('--other-namespace <database>', t('help.compare.other-namespace'))
+    .option('--field-order', t('help.compare.field-order'))
+    .option('--keys <patterns>', t('help.compare.keys'))
+    .option('--database <number>', t('help.compare.database'))
+    .option('--other-database <number>', t('help.compare.other-database'))
+    .option('--expiry-within <duration>', t('help.compare.expiry-within'), '2s')
+    .option('--settle <duration>', t('help.compare.settle'), '1s')
+    .option('--limit <number>', t('help.compare.limit'));
+}
+
+function differenceLines(comparison: Comparison, draw: TerminalRenderer): readonly string[] {
+  const parts = comparison.parts.filter((part) => differenceCount(part) > 0);
+  if (parts.length === 0) return [];
+  const names = [comparison.here, comparison.other];
+  const width = Math.max(...names.map(({ length }) => length));
+  const lines = comparison.differences.flatMap((difference) => {
+    const { name, fields, here, other } = difference;
+    const subject = draw.cell({ value: [comparedPlace(difference), ...(name === null ? [] : [name])] });
+    const said = differenceText(difference, comparison).map(draw.say).join(': ');
+    const values = [here, other].flatMap((value, side) => {
+      const line = value?.replaceAll(/\n */g, ' ') ?? '';
+      const cut = line.length > VALUE_CHARACTERS ? `${line.slice(0, VALUE_CHARACTERS)}…` : line;
+      return value === null ? [] : [escapeForTerminal(`    ${names[side]!.padEnd(width)}  ${cut}`)];
+    });
+    return [
+      `${subject} · ${said}${fields.length > 0 ? ` (${draw.cell({ value: fields.join(', ') })})` : ''}`,
+      ...values,
+    ];
+  });
+  return ['', ...draw.table(COMPARED_PART_COLUMNS, parts), ...(lines.length > 0 ? ['', ...lines] : [])];
+}

@@ -1,0 +1,106 @@
+// What the copies from another connection share. They run on the target, so that its lease, rules and audit log guard the change. The source
+// is reached only through connections that cannot write.
+
+import { z } from 'zod';
+import { ComparisonRequest, type ComparedSystem } from '../../../shared/contract/compare.ts';
+import { AppError } from '../../../shared/errors.ts';
+import { parameter } from '../../../shared/input/parameter-form.ts';
+import { applicationLabel } from '../../../shared/model/apps/inventory.ts';
+import { someOf, textsOf, type Text } from '../../../shared/text.ts';
+import { comparedPlace, differenceCount } from '../../../shared/views/between/comparison.ts';
+import { areSameServers, compareConnections, requireSystem, type Side } from '../../backup/between.ts';
+import { readInventory } from '../../inventory/inventory.ts';
+import { appError } from '../../kit/app-error.ts';
+import { journalledAct, liveWarning } from '../../steps/make-steps.ts';
+import type { ActStep, RunbookContext, StepContext } from '../engine/runbook.ts';
+import type en from './en.json';
+
+const text = textsOf<typeof en>();
+
+export const FromParameter = parameter(z.string().min(1).max(100), { kind: 'connection' });
+export const CompareParameter = parameter(z.enum(['true', 'false']).default('true'), { rare: true });
+
+export interface CopyData {
+  /** The id of the source's connection, and its name. */
+  readonly from: string;
+  readonly source: string;
+  readonly compares: boolean;
+}
+
+export async function openSource(context: RunbookContext, from: string, system: ComparedSystem): Promise<Side> {
+  if (context.otherConnections === undefined) throw appError('not_found', 'fleet.no-profile', { profileId: from });
+  const source = await context.otherConnections.read(from, context.signal);
+  requireSystem(system, context, source);
+  return source;
+}
+
+/** Call it only if the copy keeps its database. A copy onto itself would change the source. */
+export async function requireOtherServers(
+  context: RunbookContext,
+  source: Side,
+  system: ComparedSystem,
+): Promise<void> {
+  if (await areSameServers(context, source, system))
+    throw appError('bad_request', 'between.same-servers', { here: context.profile.name, other: source.profile.name });
+}
+
+export async function copyWarnings(context: RunbookContext, source: Side, system: ComparedSystem): Promise<Text[]> {
+  const names = { source: source.profile.name, target: context.profile.name };
+  const users = async (): Promise<Text> => {
+    const { applications, gaps, unread } = await readInventory(context, { depth: 'applications', systems: [system] });
+    const labels = applications.filter(({ role }) => role === 'application').map(applicationLabel);
+    if (labels.length > 0) return text('warning.applications', { ...names, applications: someOf(labels, 8) });
+    const isUnknown = unread.length > 0 || gaps.some(({ part }) => part === 'applications');
+    return text(isUnknown ? 'warning.applications.unknown' : 'warning.applications.none', names);
+  };
+  const unknown = (error: unknown): Text => {
+    if (!(error instanceof AppError) || context.signal.aborted) throw error;
+    return text('warning.applications.unknown', names);
+  };
+  return [
+    text('warning.unmasked', names),
+    ...(context.isConfirmed ? [] : [liveWarning(await users().catch(unknown))]),
+    text('warning.live', names),
+  ];
+}
+
+type Selection = Partial<Parameters<typeof compareConnections>[2]>;
+
+/** `selections`: what the run has copied. A difference undoes nothing, and the run ends as incomplete. */
+export function compareCopyStep(
+  { from, source: name, compares }: CopyData,
+  system: ComparedSystem,
+  selections: (context: StepContext) => readonly Selection[],
+): ActStep {
+  return journalledAct<RunbookContext>('compared', {
+    id: 'compare',
+    title: text('act.compare', { source: name }),
+    cancellable: true,
+    isLeftOut: !compares,
+    when: async (context) => compares && selections(context).length > 0,
+    async act(context) {
+      const source = await openSource(context, from, system);
+      const usual = ComparisonRequest.parse({ profileId: from, otherId: context.profile.id, what: system, limit: 0 });
+      const unit = system === 'redis' ? 'keys' : 'documents';
+      const differing: string[] = [];
+      const counts = { compared: 0, missing: 0, extra: 0, different: 0 };
+      for (const selection of selections(context)) {
+        const found = await compareConnections(source, context, { ...usual, ...selection }, context.signal, (done) =>
+          context.progress({ done: counts.compared + done, total: null, unit, detail: null }),
+        );
+        counts.compared += found.documents + found.keys;
+        counts.missing += found.missing;
+        counts.extra += found.extra;
+        counts.different += found.different + found.changing;
+        differing.push(...found.parts.filter((part) => differenceCount(part) > 0).map(comparedPlace));
+        for (const each of found.unread) await context.missing(`unread ${each.where}`, text('compare.unread', each));
+      }
+      if (differing.length === 0) return text(`compare.equal.${system}`, counts);
+      await context.missing(
+        'differences',
+        text('compare.different', { ...counts, source: name, where: someOf(differing, 5) }),
+      );
+      return undefined;
+    },
+  });
+}

@@ -1,0 +1,190 @@
+// Copies collections from another connection. They are loaded under temporary names, and then exchanged with the old ones, which are kept.
+
+import { z } from 'zod';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
+import type { PlannedChange } from '../../../../shared/model/run.ts';
+import { someOf, textsOf } from '../../../../shared/text.ts';
+import {
+  collectionPatterns,
+  isCollectionChosen,
+  listChosenCollections,
+  onMongoOf,
+  parseFilter,
+  patternsInDatabase,
+  type Side,
+} from '../../../backup/between.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
+import { readCollectionTotals } from '../../../servers/mongo/collections/collection-totals.ts';
+import {
+  readCollectionsOfDatabases,
+  storageNamespaceOf,
+  type ListedCollection,
+} from '../../../servers/mongo/collections/list-collections.ts';
+import { collectionExpiryOf } from '../../../servers/mongo/collections/expiry.ts';
+import { namespaceOf } from '../../../servers/mongo/collections/names.ts';
+import { SYSTEM_DATABASES } from '../../../servers/mongo/mongo-access.ts';
+import { readRawCursorDocuments } from '../../../servers/mongo/raw/raw-batches.ts';
+import { runbookOffer } from '../../../steps/make-steps.ts';
+import { namingApplications } from '../../applications/affected-runbook.ts';
+import {
+  CompareParameter,
+  copyWarnings,
+  FromParameter,
+  openSource,
+  requireOtherServers,
+} from '../../copy-from/parts.ts';
+import type { RunbookContext } from '../../engine/runbook.ts';
+import { concludeWith, defineRunbook, wordsIn } from '../../parts.ts';
+import type en from './en.json';
+import { copySteps, type CollectionsCopyData, type CopyEntry } from './steps.ts';
+
+const text = textsOf<typeof en>();
+
+const READ_AT_ONCE = 8;
+
+const DatabaseName = z
+  .string()
+  .regex(/^[^\s/\\."$*\0]{1,63}$/)
+  .refine((name) => !SYSTEM_DATABASES.has(name));
+
+const targetsOf = ({ entries }: CollectionsCopyData): readonly string[] => entries.map(({ to }) => namespaceOf(to));
+
+const runbook = defineRunbook({
+  id: 'mongo.copy-from',
+  area: 'mongo',
+  effect: 'destroy',
+  mayOnlyAdd: true,
+  intends: () => ['changes-collections', 'removes-documents'],
+  collections: targetsOf,
+  texts: wordsIn(import.meta.dirname, '../../copy-from', '../../../steps'),
+  parameters: z.strictObject({
+    from: FromParameter,
+    collections: z.string().trim().min(1).max(10_000),
+    filter: z.string().max(100_000).optional(),
+    toDatabase: parameter(DatabaseName.optional(), { rare: true }),
+    timeSeries: parameter(z.enum(['keep', 'drop']).default('keep'), { rare: true }),
+    compare: CompareParameter,
+  }),
+  async plan(context, { from, collections, filter, toDatabase, timeSeries, compare }) {
+    const source = await openSource(context, from, 'mongo');
+    const chosen = await chooseCollections(source, collections, toDatabase, filter);
+    if (chosen.some(({ database }) => (toDatabase ?? database) === database))
+      await requireOtherServers(context, source, 'mongo');
+    const databases = chosen.map(({ database }) => toDatabase ?? database);
+    const there = await onMongoOf(context, () => readCollectionsOfDatabases(context.mongo!.client(), databases));
+    const all = chosen.map((found): CopyEntry => {
+      const { database, name, type, options } = found;
+      const to = { database: toDatabase ?? database, name };
+      const was = there.get(to.database)!.get(name)?.type ?? null;
+      const isDirect = type === 'timeseries' || was === 'timeseries' || name === 'system.js';
+      const [hasValidator, expires] = ['validator' in options, collectionExpiryOf({ options, indexes: [] }) !== null];
+      return { from: { database, name }, to, type, was, isDirect, needsDbAdmin: hasValidator || expires };
+    });
+    const isLeft = ({ isDirect, was }: CopyEntry): boolean => isDirect && was !== null && timeSeries === 'keep';
+    const entries = all.filter((entry) => !isLeft(entry));
+    const left = all.filter(isLeft).map(({ to }) => namespaceOf(to));
+    if (entries.length === 0) throw appError('blocked', 'between.only-time-series', { names: someOf(left, 5) });
+    const data: CollectionsCopyData = {
+      from,
+      source: source.profile.name,
+      compares: compare === 'true',
+      entries,
+      left,
+      filter: filter?.trim() || null,
+      toDatabase: toDatabase ?? null,
+    };
+    const copied = chosen.filter((_, index) => !isLeft(all[index]!));
+    const { changes, documents } = await describeChanges(context, source, data, copied);
+    const replaced = entries.filter(({ was }) => was !== null);
+    const dropped = replaced.filter(({ isDirect }) => isDirect).map(({ to }) => namespaceOf(to));
+    const names = { source: data.source, target: context.profile.name, names: someOf(targetsOf(data), 3) };
+    return {
+      title: text('plan.title', { collections: entries.length, source: data.source }),
+      outcome: {
+        sentence: text(data.filter ? 'outcome.filtered' : 'outcome', names),
+        figures: [
+          { value: documents, unit: 'count', label: text(data.filter ? 'figure.unfiltered' : 'figure.documents') },
+          { value: replaced.length, unit: 'count', label: text('figure.replaced') },
+        ],
+      },
+      changes,
+      warnings: [
+        ...(dropped.length > 0 ? [text('warning.dropped', { names: someOf(dropped, 5) })] : []),
+        ...(left.length > 0 ? [text('left.series', { names: someOf(left, 5) })] : []),
+        ...(await copyWarnings(context, source, 'mongo')),
+      ],
+      wayBack: text(replaced.length > dropped.length ? 'wayBack' : 'wayBack.new'),
+      onlyAdds: replaced.length === 0,
+      data,
+    };
+  },
+  about: (data: CollectionsCopyData) => ({ from: data.from, collections: targetsOf(data) }),
+  steps: copySteps,
+  conclude: concludeWith<CollectionsCopyData>('documents', {
+    more(data, { outputs: { restored } }) {
+      const replaced = data.entries.filter(({ was }) => was !== null).map(({ to }) => namespaceOf(to));
+      return {
+        views: [{ opens: 'documents', namespace: targetsOf(data)[0]! }],
+        ...(restored && {
+          next: [
+            runbookOffer('cutBack', 'backup.cut-back', { restored }),
+            runbookOffer('release', 'backup.release', { restored, typed: '' }),
+          ],
+          replaced: { collections: replaced, sinceMs: null },
+        }),
+      };
+    },
+  }),
+});
+
+async function chooseCollections(source: Side, list: string, toDatabase?: string, typedFilter?: string) {
+  const [client, patterns, filter] = [
+    source.mongo!.client(),
+    collectionPatterns(list),
+    parseFilter(typedFilter, Date.now()),
+  ];
+  patternsInDatabase(patterns, toDatabase);
+  const chosen = await onMongoOf(source, () => listChosenCollections(client, patterns));
+  const pattern = patterns.find((each) => !chosen.some((found) => isCollectionChosen(each, found)));
+  if (pattern !== undefined || chosen.length === 0)
+    throw appError('not_found', 'between.no-collection', { pattern: pattern ?? list, name: source.profile.name });
+  // The server judges the filter now, and not in the middle of the run.
+  const tried = { find: chosen[0]!.name, filter: { $and: [filter, { _id: { $in: [] } }] }, limit: 1 };
+  if (filter) await onMongoOf(source, () => readRawCursorDocuments(client, chosen[0]!.database, tried));
+  return chosen;
+}
+
+async function describeChanges(
+  context: RunbookContext,
+  source: Side,
+  { entries, filter }: CollectionsCopyData,
+  found: readonly ListedCollection[],
+): Promise<{ readonly changes: readonly PlannedChange[]; readonly documents: number }> {
+  let documents = 0;
+  const changes = await mapConcurrently([...entries.entries()], READ_AT_ONCE, async ([index, { to, type, was }]) => {
+    const change = {
+      where: namespaceOf(to),
+      now: text(`now.${was ?? 'absent'}`),
+      after: text(type === 'view' ? 'after.view' : filter ? 'after.filtered' : 'after.copy', { filter: filter ?? '' }),
+    };
+    if (type !== 'collection' || context.isConfirmed) return change;
+    const at = storageNamespaceOf(found[index]!);
+    const [comes, goes] = await Promise.all([
+      onMongoOf(source, () => readCollectionTotals(source.mongo!.client(), at)),
+      was === 'collection' ? onMongoOf(context, () => readCollectionTotals(context.mongo!.client(), to)) : null,
+    ]);
+    documents += comes.documents;
+    return { ...change, seen: text(goes ? 'seen.both' : 'seen', { ...comes, now: goes?.documents ?? 0 }) };
+  });
+  return { changes, documents };
+}
+
+export const mongoCopyFromRunbook = namingApplications<CollectionsCopyData>(runbook, {
+  system: 'mongo',
+  acts: { mongo: 'place' },
+  changeOf(_context, { entries }) {
+    const namespaces = entries.filter(({ was }) => was !== null).map(({ to }) => namespaceOf(to));
+    return namespaces.length === 0 ? null : { system: 'mongo', effect: 'replaces', namespaces };
+  },
+});
