@@ -7,7 +7,8 @@ import { limits } from '../../../shared/limits.ts';
 
 /** How many times faster than usual it is, at least. */
 const BULK_CHANGE_RATE_FACTOR = 3;
-const LEAST_PER_MS = 0.1;
+/** Overwrites of one shape that come more slowly are an application's traffic. */
+export const LEAST_PER_MS = 0.1;
 /** A server updates faster than this by itself. What is slower may be a client without retryable writes. */
 const COMMAND_PER_MS = 1;
 /** What lasts longer is the new usual. */

@@ -1,10 +1,15 @@
 // Tells the recorder what the commands of the replication streams do. A burst may be spread over the shards, and their bytes arrive in any
 // order, so the commands of all shards wait here and reach the recorder in the order of time.
 
-import type { DestructiveWriteKind, WriteActivity } from '../../../shared/timeline/activity.ts';
+import {
+  EVENT_MERGE_WINDOW_MS,
+  type DestructiveWriteKind,
+  type DestructiveWriteMark,
+  type WriteActivity,
+} from '../../../shared/timeline/activity.ts';
 import { KEY_FAMILY_BUFFER, writeKeyFamilyFastPath } from '../../servers/redis/keys/key-family.ts';
 import type { ScannedCommand, ScannedShard } from '../redis/decoder/command-scanner.ts';
-import { hashOfBytes } from './bulk-detector.ts';
+import { hashOfBytes, LEAST_PER_MS } from './bulk-detector.ts';
 import { WriteActivityRecorder, type MarkPlace } from './recorder.ts';
 import { OVERWRITING_COMMANDS } from './write-shapes.ts';
 
@@ -26,6 +31,13 @@ export class RedisWriteActivityRecorder extends WriteActivityRecorder {
   #arrivals: Arrival[] = [];
   /** These have waited for one slice already. */
   #held: Arrival[] = [];
+  #backlog: { readonly fromMs: number; readonly toMs: number } | null = null;
+
+  /** The commands that arrive at `toMs` were sent at unknown times since `fromMs`, as after a restart of the console. */
+  backlog(fromMs: number, toMs: number): void {
+    const isSame = this.#backlog !== null && toMs - this.#backlog.toMs <= EVENT_MERGE_WINDOW_MS;
+    this.#backlog = { fromMs: isSame ? Math.min(fromMs, this.#backlog!.fromMs) : fromMs, toMs };
+  }
 
   /** `parts` counts the name and its arguments. `key` begins with the first `keyBytes` bytes of the first argument. */
   command(
@@ -72,7 +84,15 @@ export class RedisWriteActivityRecorder extends WriteActivityRecorder {
       for (let at = 0; at < overwrites.length; at += 3)
         this.bulk.write(overwrites[at]!, 'unknown', overwrites[at + 1]!, atMs, overwrites[at + 2]!);
     }
-    return this.take();
+    const activity = this.take();
+    return { ...activity, marks: activity.marks.filter((mark) => !this.#isLateTraffic(mark)) };
+  }
+
+  /** Minutes of ordinary writes that arrive at once look like a bulk change, so they are judged by the time in which they were sent. */
+  #isLateTraffic({ kind, toMs, count }: DestructiveWriteMark): boolean {
+    const backlog = this.#backlog;
+    if (kind !== 'updates' || backlog === null || Math.abs(toMs - backlog.toMs) > EVENT_MERGE_WINDOW_MS) return false;
+    return count / (backlog.toMs - backlog.fromMs) < LEAST_PER_MS;
   }
 }
 

@@ -157,3 +157,14 @@ test('deletes that are spread over the shards are one burst, in whichever order 
   deleteAt(10_000);
   assert.deepEqual(activity.takeUpTo(15_000).marks, [{ kind: 'deletes', atMs: 10_000, toMs: 10_200, count: 1200 }]);
 });
+
+test('overwrites that arrive late are a bulk change only if they were fast for the time that was missed', () => {
+  const kindsAfter = (missedMs) => {
+    const activity = new RedisWriteActivityRecorder();
+    activity.backlog(400_000 - missedMs, 400_000);
+    const scanner = new ReplicationCommandScanner(0, activity);
+    scanner.push(encoded(...Array.from({ length: 1800 }, (_, n) => `set product:${n} x`), 'flushall'), 400_000);
+    return [401_000, 405_000, 410_000].flatMap((upToMs) => activity.takeUpTo(upToMs).marks.map(({ kind }) => kind));
+  };
+  assert.deepEqual([300_000, 3000].map(kindsAfter), [['flushall'], ['flushall', 'updates']]);
+});

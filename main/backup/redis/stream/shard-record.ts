@@ -193,6 +193,7 @@ export class ShardReplicationBuffer {
       const probe = this.#nextProbe();
       const part = bytes.subarray(at, probe && at + probe.offset - this.#scanner.offset);
       this.#stampMs = Math.max(this.#stampMs, probe?.answeredMs ?? nowMs);
+      if (this.#stampMs - this.confirmedMs > BLIND_MS) this.#activity.backlog(this.confirmedMs, this.#stampMs);
       this.#scanner.push(part, this.#stampMs);
       this.#open.frames.add(this.#stampMs, part);
       at += part.length;
