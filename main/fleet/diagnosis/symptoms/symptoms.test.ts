@@ -338,3 +338,23 @@ test('the alert of a dead member gives the first step of the board, and no rolli
   assert.ok(notice.text.en.includes(translateEngineText(cause.cure![0]!.text)), notice.text.en);
   assert.doesNotMatch(notice.text.en, /restart-members/);
 });
+
+test('updates that match nothing are no failures while the only errors are those of Marsad’s own $currentOp', () => {
+  const kindWith = (currentOps) => {
+    const traffic = new MemberTraffic();
+    const reports = [0, 1, 2, 3, 4].map((second) => {
+      const serverStatus = {
+        asserts: { user: second * 2 },
+        opcounters: { update: second * 4 },
+        metrics: {
+          aggStageCounters: { $currentOp: second * currentOps },
+          commands: { update: { total: second * 4 } },
+          document: { updated: second * 2 },
+        },
+      };
+      return traffic.read('a:1', { atMs: second * 1000, hello: { state: 'PRIMARY' }, serverStatus });
+    });
+    return reports.at(-1).symptoms?.[0]?.kind;
+  };
+  assert.deepEqual([0, 2].map(kindWith), ['mongo.client-errors', undefined]);
+});

@@ -109,8 +109,10 @@ const clientErrors: TrafficRule = (growth) => {
   const misdirected = Math.min(of('misdirected'), of('errors'));
   if (isFailing(misdirected, of('misdirected')))
     return { kind: 'mongo.writes-to-secondary', perSecond: misdirected / seconds };
+  // An update that matches nothing has not failed, so the errors that no client got say nothing about it.
+  const errorsOf = (name: string): number => of('errors') - (name === 'insert' ? 0 : of('unseen'));
   const failuresOf = (name: string): number =>
-    Math.max(of(`failures:${name}`), Math.min(of(`fruitless:${name}`), of('errors')));
+    Math.max(of(`failures:${name}`), Math.min(of(`fruitless:${name}`), errorsOf(name)));
   function isAffected(name: string): boolean {
     const [failures, calls] = [failuresOf(name), of(`calls:${name}`)];
     if (READS.includes(name)) return isCommandFailing(failures, 0, growth);
