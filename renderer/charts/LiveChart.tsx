@@ -110,8 +110,8 @@ type LongWindow = keyof typeof LONG_CHART_WINDOWS_MS;
 export type ChartTimeWindow = HistoryWindow | LongWindow;
 
 /** Every chart of the console offers these. */
-const WINDOWS_MS = { '5m': 300_000, '30m': 1_800_000, '2h': 7_200_000, ...LONG_CHART_WINDOWS_MS } as const;
-const WINDOWS = Object.keys(WINDOWS_MS) as readonly ChartTimeWindow[];
+export const CHART_WINDOWS_MS = { '5m': 300_000, '30m': 1_800_000, '2h': 7_200_000, ...LONG_CHART_WINDOWS_MS } as const;
+const WINDOWS = Object.keys(CHART_WINDOWS_MS) as readonly ChartTimeWindow[];
 
 export function isLongChartWindow(window: ChartTimeWindow): window is LongWindow {
   return window in LONG_CHART_WINDOWS_MS;
@@ -143,8 +143,8 @@ export interface TimeSpanPickerProps {
 export function TimeSpanPicker({ lengthMs, onChange }: TimeSpanPickerProps) {
   return (
     <TimeWindowPicker
-      value={WINDOWS.find((each) => WINDOWS_MS[each] === lengthMs)}
-      onChange={(window) => onChange(WINDOWS_MS[window])}
+      value={WINDOWS.find((each) => CHART_WINDOWS_MS[each] === lengthMs)}
+      onChange={(window) => onChange(CHART_WINDOWS_MS[window])}
     />
   );
 }

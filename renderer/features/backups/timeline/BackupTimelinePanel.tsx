@@ -21,10 +21,9 @@ import { useBackupTimeline } from './use-timeline.ts';
 import en from './en.json';
 import { TimelineCoverageText } from './TimelineCoverageText.tsx';
 import { ValueHistoryLookup } from '../history/ValueHistoryLookup.tsx';
+import { CHART_WINDOWS_MS, type ChartTimeWindow } from '../../../charts/LiveChart.tsx';
 
-const MINUTE_MS = 60_000;
-const ZOOMS = { '5m': 5, '1h': 60, '6h': 360, '1d': 1440, '7d': 7 * 1440, '30d': 30 * 1440 } as const;
-type Zoom = 'auto' | keyof typeof ZOOMS;
+type Zoom = 'auto' | ChartTimeWindow;
 
 interface View {
   readonly zoom: Zoom;
@@ -39,7 +38,7 @@ function viewAround(zoom: Zoom, lengthMs: number, atMs = Infinity): View {
 
 function moved({ zoom, toMs = Date.now() }: View, byMs: number): View {
   const movedMs = Math.max(1, toMs + byMs);
-  return movedMs >= Date.now() - MINUTE_MS ? { zoom } : { zoom, toMs: movedMs };
+  return movedMs >= Date.now() - 60_000 ? { zoom } : { zoom, toMs: movedMs };
 }
 
 interface BackupTimelinePanelProps {
@@ -56,7 +55,7 @@ export function BackupTimelinePanel({ sets, ownSets }: BackupTimelinePanelProps)
   const [chosen, setChosen] = useState<SelectedRestoreTime | null>(null);
   const startsMs = ownSets.map(({ startedMs }) => startedMs);
   const fittedMs = useNow((nowMs) => fittedHistoryLengthMs(startsMs, nowMs));
-  const lengthOf = (zoom: Zoom): number => (zoom === 'auto' ? fittedMs : ZOOMS[zoom] * MINUTE_MS);
+  const lengthOf = (zoom: Zoom): number => (zoom === 'auto' ? fittedMs : CHART_WINDOWS_MS[zoom]);
   const lengthMs = lengthOf(view.zoom);
   const timeline = useBackupTimeline(lengthMs, view.toMs);
   const choose = (next: SelectedRestoreTime | null): void => {
@@ -98,7 +97,7 @@ export function BackupTimelinePanel({ sets, ownSets }: BackupTimelinePanelProps)
               label={t('zoom')}
               value={view.zoom}
               onChange={zoomTo}
-              choices={(['auto', ...Object.keys(ZOOMS)] as Zoom[]).map((value) => ({
+              choices={(['auto', ...Object.keys(CHART_WINDOWS_MS)] as Zoom[]).map((value) => ({
                 value,
                 label: t(`zoom.${value}`),
               }))}
