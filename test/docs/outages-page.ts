@@ -9,23 +9,15 @@ import { withFleetProblems } from '../../main/fleet/state.ts';
 import { wellBackups } from '../fixtures/fleet-problems.ts';
 import { loadRecordings } from '../prove/outages/recordings.ts';
 
-/** The lab's ports mean nothing to a reader. */
-function withServerNames(words: string): string {
-  const addresses = [...new Set(words.match(/127\.0\.0\.1:\d+/g))];
-  return words
-    .replaceAll(/127\.0\.0\.1:\d+/g, (address) => `server${addresses.indexOf(address) + 1}`)
-    .replaceAll('|', '\\|');
-}
-
 function lineOf(problem: Problem): string {
   const [step] = cureStepsOf(problem);
   const first = step
     ? translateEngineText(step.text) + (step.runbook ? ` (\`${step.runbook.id}\`)` : '')
     : 'None is offered.';
-  const cells = withServerNames(
-    [translateEngineText(problem.title), translateEngineText(problem.cause), first].join('\t'),
+  const cells = [translateEngineText(problem.title), translateEngineText(problem.cause), first].map((cell) =>
+    cell.replaceAll('|', '\\|'),
   );
-  return `| ${cells.replaceAll('\t', ' | ')} |`;
+  return `| ${cells.join(' | ')} |`;
 }
 
 /** The first problem of each recorded outage, once for each variant. */
@@ -75,7 +67,7 @@ These checks have limits:
 
 - Servers keep no times of stalls, closed connections and Redis errors. Where these come only now and then, \`marsad fleet\` may miss them, unless a console
   with the same data folder is running. \`marsad fleet --watch\` finds them.
-- \`marsad fleet\` measures for two to four seconds if the counters show earlier failures, and for up to 15 after a stall.
+- \`marsad fleet\` measures for two to four seconds if the counters show failures that no earlier call has settled, and for up to 15 after a stall.
 - Redis counts an aborted EXEC and a WAIT that times out as successes. So other writes hide WATCH contention, and of a WAIT timeout the board shows
   only a lagging or lost replica. Check these replies in the application.
 - Timed-out cursors show only against an earlier reading of the last hour, and only on the primary. MongoDB does not count those that end with their session.
@@ -104,7 +96,7 @@ within the last hour. It leaves out what happened while one of its runs changed 
 
 ## Redis
 
-The examples in both tables were recorded on real servers.
+The examples in both tables were recorded on real servers, which all ran on one machine.
 
 ${tableOf('redis')}
 

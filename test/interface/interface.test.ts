@@ -33,8 +33,8 @@ test('nothing of a released interface has gone or changed, except what the chang
 
 test('the upgrade notes of both languages name every allowed change', () => {
   for (const [file, earlier] of [
-    ['CHANGELOG.md', 'docs/upgrading.md'],
-    ['docs/changelog.ar.md', 'docs/upgrading.ar.md'],
+    ['CHANGELOG.md', 'docs/upgrading-from-0.1.md'],
+    ['docs/changelog.ar.md', 'docs/upgrading-from-0.1.ar.md'],
   ] as const) {
     const notes = read(file) + read(earlier);
     assert.deepEqual(

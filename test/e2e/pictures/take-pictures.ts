@@ -74,7 +74,10 @@ test('the steps of the guide in both languages', async ({ demo, open }) => {
   expect(await requireReplicas(0)).toMatchObject({ code: 0 });
 });
 
-test('the Overview in both languages, and the timeline after an accident', async ({ demo, open }) => {
+test('the Overview in both languages, the applications, and the timeline and the revert of an accident', async ({
+  demo,
+  open,
+}) => {
   test.slow();
   const marsad = async (...words: string[]) => expect(await demo.marsad(...words)).toMatchObject({ code: 0 });
   const page = await open('#/fleet');
@@ -94,10 +97,18 @@ test('the Overview in both languages, and the timeline after an accident', async
   await saveOverview(page, 'assets/screenshot-ar');
   await page.getByRole('button', { name: 'English' }).click();
 
+  await page.goto(`${demo.origin}/#/applications`);
+  await settled(page);
+  await save('assets/screenshot-applications', await page.screenshot());
+
   await marsad('lab', 'accident');
   await page.goto(`${demo.origin}/#/backups`);
   const timeline = page.getByRole('region', { name: 'Timeline' });
   for (const mark of [/Bulk update/, /Collection dropped/, /FLUSHALL/])
     await expect(timeline.getByRole('listitem').filter({ hasText: mark }).first()).toBeVisible();
   await save('assets/screenshot-timeline', await timeline.screenshot());
+  await page.getByRole('link', { name: 'Revert all…' }).click();
+  await page.getByRole('region', { name: 'What will change in MongoDB' }).waitFor();
+  await settled(page);
+  await save('assets/screenshot-revert', await page.screenshot());
 });

@@ -107,13 +107,11 @@ for (const [from, to, source, target] of [
 
     // The source is slowed down, so that the kill comes after a checkpoint and before the end.
     const slow = (mode: string) =>
-      source.client
-        .db('admin')
-        .command({
-          configureFailPoint: 'failCommand',
-          mode,
-          data: { failCommands: ['getMore'], blockConnection: true, blockTimeMS: 300 },
-        });
+      source.client.db('admin').command({
+        configureFailPoint: 'failCommand',
+        mode,
+        data: { failCommands: ['getMore'], blockConnection: true, blockTimeMS: 300 },
+      });
     await slow('alwaysOn');
     const journal = () =>
       globSync(join(desk.root, 'data/**/*.{jsonl,ndjson}'))
