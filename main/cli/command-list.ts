@@ -57,6 +57,7 @@ const GROUPS: Readonly<Record<string, readonly CommandLoader[]>> = {
     async () => (await import('../features/mongo-data/data-commands.ts')).registerFields,
     async () => (await import('../features/mongo-data/query-commands.ts')).registerDocuments,
     async () => (await import('../features/mongo-data/query-commands.ts')).registerAggregate,
+    async () => (await import('../features/mongo-data/ask-command.ts')).registerMongoCommand,
     async () => (await import('../features/mongo-data/query-commands.ts')).registerSavedQueries,
     async () => (await import('../features/mongo-users/users-command.ts')).registerUsers,
     async () => (await import('../features/diagnostics/command.ts')).registerImport,

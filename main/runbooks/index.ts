@@ -51,6 +51,7 @@ import { rollingIndexBuildRunbook } from './mongo/roll-index/roll-index.ts';
 import { mongoFailoverRunbook } from './mongo/failover/failover.ts';
 import { mongoKillOperationRunbook } from './mongo/kill-operation/kill-operation.ts';
 import { mongoMeasureWritesRunbook } from './mongo/measure-writes/measure-writes.ts';
+import { mongoCommandRunbook } from './mongo/command/command.ts';
 import { mongoProfilerRunbook } from './mongo/profiler/profiler.ts';
 import { mongoReindexRunbook } from './mongo/reindex/reindex.ts';
 import { mongoRotatePasswordRunbook } from './mongo/rotate-password/rotate-password.ts';
@@ -183,4 +184,5 @@ export const coreRunbooks: readonly Runbook[] = [
   mongoKillOperationRunbook,
   mongoUnblockRunbook,
   mongoProfilerRunbook,
+  mongoCommandRunbook,
 ];

@@ -6,7 +6,10 @@ import { text, type Catalogue } from '../text.ts';
 
 /** What a schema cannot say. `initial` is only for a form that begins with another value than a command does. */
 export interface ParameterForm extends Partial<
-  Pick<ParameterField, 'kind' | 'required' | 'initial' | 'mayBeEmpty' | 'isMoment' | 'section' | 'rare' | 'when'>
+  Pick<
+    ParameterField,
+    'kind' | 'required' | 'initial' | 'mayBeEmpty' | 'isMoment' | 'isMongoCommand' | 'section' | 'rare' | 'when'
+  >
 > {
   /** The words of its choices are under `<words>.<value>`, and not under `choice.<name>.<value>`. */
   readonly words?: string;

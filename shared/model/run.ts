@@ -45,6 +45,8 @@ export interface ParameterField {
   readonly mayBeEmpty?: true;
   /** A date and time. Forms send it with its zone, because the engine may run in another one than the page. */
   readonly isMoment?: true;
+  /** It may hold a password, which `withoutPasswords` hides. A plan has only that form, so a run is started with what was typed. */
+  readonly isMongoCommand?: true;
   /** The heading that forms show it under. Sections follow their `position`, whatever the order of the fields. */
   readonly section?: { readonly position: number; readonly title: Text };
   /** Right as it starts for nearly everybody: forms show it behind “More options”. */

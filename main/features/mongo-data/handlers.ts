@@ -1,10 +1,11 @@
-import type { mongoDataContract } from '../../../shared/contract/mongo/data.ts';
+import type { ExportChunk, MongoCommandPage, mongoDataContract } from '../../../shared/contract/mongo/data.ts';
 import { DataImportFileStore } from '../../kit/files/import-files.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { readCollections } from './collections.ts';
 import { readDocuments } from './documents.ts';
 import { exportDocuments } from './export-documents.ts';
-import { ActiveDocumentExports } from './open-exports.ts';
+import { OpenCursors } from './open-cursors.ts';
+import { answerMongoCommand } from './ask.ts';
 import { parseMongoQuery } from './query.ts';
 import { sampleFieldNames, sampleCollection } from './sample.ts';
 import { SavedQueries } from './saved-queries.ts';
@@ -20,10 +21,23 @@ export function mongoDataHandlers({
   host,
   reportFile,
 }: MongoDataServices): Handlers<typeof mongoDataContract> {
-  const exports = new ActiveDocumentExports(lifetime);
+  const exports = new OpenCursors<ExportChunk>(lifetime, 'exports');
+  const replies = new OpenCursors<MongoCommandPage>(lifetime, 'replies');
+  const nextPage = async (cursorId: string, signal: AbortSignal): Promise<MongoCommandPage> => {
+    const page = (await replies.next(cursorId, signal))!;
+    if (!page.hasMore) await replies.close(cursorId);
+    return page;
+  };
   const queries = new SavedQueries(host.paths.data, reportFile);
   const imports = new DataImportFileStore(host);
   return {
+    async 'mongo.ask'(asked, { signal }) {
+      const session = fleet.session(asked.profileId);
+      const cursorId = replies.open((ended) => answerMongoCommand(session, asked, ended));
+      return { cursorId, page: await nextPage(cursorId, signal) };
+    },
+    'mongo.askMore': ({ cursorId }, { signal }) => nextPage(cursorId, signal),
+    'mongo.askClose': ({ cursorId }) => replies.close(cursorId).then(() => null),
     'mongo.collections': ({ profileId }) => readCollections(fleet.session(profileId), clock.now()),
     'mongo.documents': ({ profileId, ...query }, { signal }) =>
       readDocuments(fleet.session(profileId), { profileId, ...query }, clock.now(), signal),

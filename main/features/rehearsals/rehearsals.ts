@@ -86,7 +86,11 @@ export function createRehearsals(options: RehearsalsOptions): Rehearsals {
     const release = await takeTurn(folder);
     const id = randomUUID();
     const { profileId, runbookId, parameters } = order;
-    const stage = createRehearsalTracker({ id, profileId, runbookId, parameters }, targetPlan, clock);
+    const stage = createRehearsalTracker(
+      { id, profileId, runbookId, parameters: targetPlan.parameters },
+      targetPlan,
+      clock,
+    );
     const controller = new AbortController();
     remember(id, { stage, controller });
     await stage.during('shape', () => Promise.resolve());

@@ -140,7 +140,8 @@ async function withConsole(play: RehearsalContext, { profile, folder, start, res
     });
     signal.throwIfAborted();
     if (plan.blocked) return;
-    await stage.during('run', async () => void (await console.run(plan, stage.run)));
+    const typed = { ...plan, parameters: prepared.parameters }; // a plan has them without passwords
+    await stage.during('run', async () => void (await console.run(typed, stage.run)));
     signal.throwIfAborted();
   } finally {
     await console.dispose();

@@ -44,6 +44,8 @@ export function registerPlan(program: Command): void {
 }
 
 export interface CliPlanResult {
+  /** As they were typed. The plan has them without passwords. */
+  readonly parameters: Readonly<Record<string, string>>;
   readonly plan: Plan;
   readonly view: PlanView;
   readonly runbook: RunbookInfo;
@@ -95,5 +97,5 @@ export async function planRunbookFromArgs(
     { profileId: chosen.profile.id, runbookId, parameters, from },
     { signal },
   );
-  return { plan, view: planView(plan, runbook), runbook, chosen };
+  return { plan, view: planView(plan, runbook), runbook, chosen, parameters };
 }

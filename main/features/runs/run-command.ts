@@ -88,7 +88,11 @@ function refuseWhatCannotRun({ view }: CliPlanResult, { planHash }: RunOptions):
   }
 }
 
-async function start(session: AppSession, { plan, chosen }: CliPlanResult, options: RunOptions): Promise<string> {
+async function start(
+  session: AppSession,
+  { plan, chosen, parameters }: CliPlanResult,
+  options: RunOptions,
+): Promise<string> {
   const { app, signal } = session;
   const dryRun = options.dryRun ?? false;
   const approval = options.approval === undefined ? null : await readApproval(options.approval);
@@ -98,7 +102,7 @@ async function start(session: AppSession, { plan, chosen }: CliPlanResult, optio
     {
       profileId: chosen.profile.id,
       runbookId: plan.runbookId,
-      parameters: { ...plan.parameters },
+      parameters: { ...parameters },
       from: plan.from,
       planHash: plan.hash,
       ...confirmed,

@@ -1,6 +1,8 @@
 // Checks and carries out the calls about schedules. The scheduler runs them.
 
 import { randomBytes } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import { withoutPasswords } from '../../../shared/input/passwords.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import type { CronPreview, ScheduleChoices } from '../../../shared/contract/schedules.ts';
 import { AppError } from '../../../shared/errors.ts';
@@ -148,6 +150,8 @@ function checkParameters({ id, fields }: RunbookInfo, parameters: Readonly<Recor
   const unknown = Object.keys(parameters).find((name) => !fields.some((field) => field.name === name));
   if (unknown !== undefined)
     throw appError('bad_request', 'schedules.no-parameter', { id, unknown: unknown.slice(0, 60) });
+  if (!isDeepStrictEqual(withoutPasswords(fields, parameters), { ...parameters }))
+    throw appError('bad_request', 'schedules.holds-password');
   const missing = fields.find(({ name, required }) => required && !parameters[name]);
   if (missing)
     throw appError(

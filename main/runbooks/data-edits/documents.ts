@@ -8,7 +8,7 @@ import { appError } from '../../kit/app-error.ts';
 import { parseBsonElements, rawBsonDocument, rawBsonValue } from '../../servers/mongo/values/documents.ts';
 import { documentVersionHash } from '../../servers/mongo/values/edits.ts';
 import { parseMongoshValue } from '../../servers/mongo/values/parse.ts';
-import { formatMongosh } from '../../servers/mongo/values/print.ts';
+import { formatMongosh, formatWriteError } from '../../servers/mongo/values/print.ts';
 import { mongoOf } from '../../steps/shared-reading.ts';
 import type { RunbookContext } from '../engine/runbook.ts';
 import { mongoCollectionHandle, withNamespaceErrors, runMongoCommand, type Namespace } from '../mongo/indexes.ts';
@@ -91,12 +91,6 @@ export async function runMajorityWrite(
   if (fault)
     throw appError('conflict', 'mongo.document-refused', { reason: formatWriteError(fault) }, { retryable: false });
   return reply;
-}
-
-/** With the rule that a validator names. After many errors in one batch, the server sends only their codes. */
-export function formatWriteError({ errmsg, code, errInfo }: Document): string {
-  const rule = errInfo?.details === undefined ? '' : `: ${truncateWithEllipsis(formatMongosh(errInfo.details), 500)}`;
-  return `${errmsg || `E${code}`}${rule}`;
 }
 
 export async function collectionExists(context: RunbookContext, namespace: Namespace): Promise<boolean> {

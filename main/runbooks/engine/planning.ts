@@ -1,6 +1,7 @@
 // Makes the plan that an operator confirms: its steps, what every check reads now, and a hash over all of it. Changes nothing.
 
 import { machineNowMs } from '../../../shared/clock.ts';
+import { withoutPasswords } from '../../../shared/input/passwords.ts';
 import type { Plan, PlannedStep } from '../../../shared/model/run.ts';
 import { text, type Text } from '../../../shared/text.ts';
 import { engineText } from '../../../shared/texts/texts.ts';
@@ -71,13 +72,14 @@ async function planRun(
   list: RunList,
   runbook: Runbook,
   context: RunbookContext,
-  { parameters, from }: PlanRequest,
+  { parameters: typed, from }: PlanRequest,
 ): Promise<PlannedRun> {
+  const parameters = withoutPasswords(runbook.fields, typed);
   const { profile, clock } = context;
   if (runbook.area !== 'redis') context.mongo?.connectAhead(runbook.effect !== 'read');
   await requireRunbookAvailable(context, runbook);
   const earlier = earlierRuns(list, runbook, profile.id);
-  const draft = await runbook.plan(context, parseRunbookParameters(runbook, parameters), earlier);
+  const draft = await runbook.plan(context, parseRunbookParameters(runbook, typed), earlier);
   const { data } = draft;
   const own = [
     ...stepsFrom(runbook.steps(data), from).filter(({ isLeftOut }) => !isLeftOut),

@@ -26,11 +26,11 @@ interface Operation {
   readonly match: Document;
 }
 
-export async function withKillOpOnCancel(
+export async function withKillOpOnCancel<Reply>(
   signal: AbortSignal,
   operation: Operation,
-  send: () => Promise<Document>,
-): Promise<Document> {
+  send: () => Promise<Reply>,
+): Promise<Reply> {
   signal.throwIfAborted();
   const end = (): void => void endOnServer(operation).catch(() => undefined);
   signal.addEventListener('abort', end, { once: true });

@@ -40,7 +40,11 @@ export function isReadOnlyCommand(command: Document): boolean {
     case 'explain':
       return isPlain(command['explain']) && isReadOnlyCommand(command['explain']);
     case 'profile':
-      return Number(command['profile']) === -1;
+      // Level -1 keeps the level, and still takes the other settings.
+      return (
+        Number(command['profile']) === -1 &&
+        !['slowms', 'slowinprogms', 'sampleRate', 'filter'].some((each) => each in command)
+      );
     default:
       return READING.has(name) && isHarmless(command);
   }

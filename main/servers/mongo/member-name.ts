@@ -16,7 +16,7 @@ export function toMemberName({ key, host, port }: Pick<MongoMember, 'key' | 'hos
 }
 
 /** A member by its key or by `host:port`. Throws `not_found` with the names there are. */
-export function findMember({ members }: MongoReading, wanted: string): MongoMember {
+export function findMember({ members }: Pick<MongoReading, 'members'>, wanted: string): MongoMember {
   const member = members[wanted] ?? Object.values(members).find((other) => toMemberName(other).label === wanted);
   if (member) return member;
   throw appError('not_found', 'mongo.replica-set-no-member', {

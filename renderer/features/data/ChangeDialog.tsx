@@ -47,6 +47,8 @@ export interface ChangeDialogProps extends ChangeDialogCloseProps {
   /** In place of the differences. */
   readonly preview?: (plan: Plan) => ReactNode;
   readonly afterRun?: (state: RunState) => ReactNode;
+  /** In place of the toast. */
+  readonly onSuccess?: (state: RunState) => void;
   readonly children?: ReactNode;
 }
 
@@ -61,6 +63,7 @@ export function ChangeDialog({
   onReload,
   preview,
   afterRun,
+  onSuccess,
   children,
 }: ChangeDialogProps) {
   const t = useWords(en);
@@ -98,7 +101,7 @@ export function ChangeDialog({
       ...typed,
       profileId,
       runbookId,
-      parameters: plan.parameters,
+      parameters: parameters ?? plan.parameters,
       planHash: plan.hash,
       approval,
       takeOver,
@@ -168,7 +171,14 @@ export function ChangeDialog({
       footer={run.id === undefined ? footer : undefined}
     >
       {run.id !== undefined ? (
-        <DataChangeProgress runId={run.id} texts={texts} extra={afterRun} onDone={close} onBack={() => setRun({})} />
+        <DataChangeProgress
+          runId={run.id}
+          texts={texts}
+          extra={afterRun}
+          onSuccess={onSuccess}
+          onDone={close}
+          onBack={() => setRun({})}
+        />
       ) : (
         <div className="stack gap-14">
           {children}

@@ -18,17 +18,19 @@ interface ChangeRunProps {
   readonly runId: string;
   readonly texts: RunbookInfo['texts'];
   readonly extra: ((state: RunState) => ReactNode) | undefined;
+  readonly onSuccess?: ((state: RunState) => void) | undefined;
   readonly onDone: () => void;
   readonly onBack: () => void;
 }
 
-export function DataChangeProgress({ runId, texts, extra, onDone, onBack }: ChangeRunProps) {
+export function DataChangeProgress({ runId, texts, extra, onSuccess, onDone, onBack }: ChangeRunProps) {
   const t = useWords(en);
   const { data: state, error } = useStream('run.watch', { runId });
   const status = state?.run.status ?? 'running';
   const act = state?.steps[state.plan.steps.at(-1)!.id];
   const finish = useEffectEvent(() => {
-    showToast({ health: 'healthy', text: act?.reading ? sayText(act.reading, texts) : t('run.done') });
+    if (onSuccess) onSuccess(state!);
+    else showToast({ health: 'healthy', text: act?.reading ? sayText(act.reading, texts) : t('run.done') });
     onDone();
   });
   useEffect(() => {

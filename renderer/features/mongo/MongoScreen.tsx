@@ -19,6 +19,7 @@ const ROOMS = {
   indexes: IndexesTab,
   data: lazyComponent(async () => (await import('./DataTab.tsx')).DataTab),
   users: MongoUsersTab,
+  ask: lazyComponent(async () => (await import('./MongoCommandLineTab.tsx')).MongoCommandLineTab),
 } as const;
 type Tab = keyof typeof ROOMS;
 const TABS = Object.keys(ROOMS) as readonly Tab[];

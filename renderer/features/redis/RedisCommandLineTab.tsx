@@ -1,103 +1,50 @@
-// A command line to any node, for looking. What may change a server is not sent from here: the runbook does that, with a plan and a record.
+// A command line to any node.
 
-import { type KeyboardEvent, useEffect, useState } from 'react';
-import { create } from 'zustand';
-import type { CommandHelp, RedisCommandReply } from '../../../shared/contract/redis/insight.ts';
-import type { AppError } from '../../../shared/errors.ts';
+import { useEffect, useState } from 'react';
+import type { CommandHelp } from '../../../shared/contract/redis/insight.ts';
 import { redisNodeRows } from '../../../shared/views/redis/nodes.ts';
-import { Button, ButtonLink, CopyButton } from '../../components/Button.tsx';
-import { Code, CodeBlock } from '../../components/Code.tsx';
-import { SelectField, TextField } from '../../components/Field.tsx';
-import { Panel } from '../../components/Screen.tsx';
-import { ErrorNote } from '../../components/States.tsx';
+import { ButtonLink } from '../../components/Button.tsx';
+import { Code } from '../../components/Code.tsx';
+import { SelectField } from '../../components/Field.tsx';
 import { href } from '../../route.ts';
-import { call, toAppError } from '../../rpc/connection.ts';
+import { call } from '../../rpc/connection.ts';
 import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
+import { CommandLine, type SentCommand } from '../../views/command-line/CommandLine.tsx';
 import { useWords } from '../../words/words.ts';
 import { selectRedisDatabase, RedisDatabasePicker, useSelectedRedisDatabase } from './RedisDatabasePicker.tsx';
 import en from './en.json';
 
-interface Asked {
-  readonly profileId: string;
-  readonly command: string;
-  readonly node: string;
-  readonly database: number;
-  /** Is undefined while the command is under way. */
-  readonly answer?: RedisCommandReply;
-  readonly error?: AppError;
-}
-
-const MAX_KEPT = 50;
-/** The newest first. Kept while the window lives, and never on disk: a command may hold anything. */
-const useHistory = create<readonly Asked[]>()(() => []);
-const keep = (next: readonly Asked[]): void => useHistory.setState(next.slice(0, MAX_KEPT), true);
-
 export function RedisCommandLineTab() {
-  const t = useWords(en);
   const profileId = useShownProfileId();
   const database = useSelectedRedisDatabase();
   const [node, setNode] = useState('');
-  const [command, setCommand] = useState('');
-  /** How far back the arrow keys went; -1: not at all. */
-  const [back, setBack] = useState(-1);
-  const asked = useHistory().filter((each) => each.profileId === profileId);
-  const send = (): void => {
-    if (command.trim() === '') return;
-    const one: Asked = { profileId, command, node, database };
-    const settle = (more: Partial<Asked>): void =>
-      keep(useHistory.getState().map((each) => (each === one ? { ...one, ...more } : each)));
-    keep([one, ...useHistory.getState()]);
-    setCommand('');
-    setBack(-1);
-    call('redis.ask', { profileId, node, database, command }).then(
-      (answer) => {
-        settle({ answer });
-        // Every command has a connection of its own, so the page has to remember a SELECT.
-        const selected = /^\s*select\s+["']?(\d+)["']?\s*$/i.exec(command)?.[1];
-        if (selected !== undefined) selectRedisDatabase(profileId, Number(selected));
-      },
-      (error: unknown) => settle({ error: toAppError(error) }),
-    );
-  };
-  const onKeyDown = (event: KeyboardEvent): void => {
-    if (!(event.target instanceof HTMLInputElement)) return; // the choice of a node has keys of its own
-    if (event.key === 'Enter') return send();
-    const step = event.key === 'ArrowUp' ? 1 : event.key === 'ArrowDown' ? -1 : 0;
-    if (step === 0) return;
-    event.preventDefault();
-    const next = Math.min(asked.length - 1, Math.max(-1, back + step));
-    if (next === back) return;
-    setBack(next);
-    setCommand(asked[next]?.command ?? '');
-  };
+  const send = (command: string): SentCommand => ({
+    shown: command,
+    asChange: () => <RunbookLink parameters={{ command, database: String(database), ...(node !== '' && { node }) }} />,
+    answer: call('redis.ask', { profileId, node, database, command }).then((answer) => {
+      // Every command has a connection of its own, so the page has to remember a SELECT.
+      const selected = /^\s*select\s+["']?(\d+)["']?\s*$/i.exec(command)?.[1];
+      if (selected !== undefined) selectRedisDatabase(profileId, Number(selected));
+      return { ...answer, server: database === 0 ? answer.server : `${answer.server}/${database}` };
+    }),
+  });
   return (
     <>
       <RedisDatabasePicker />
-      <Panel>
-        <div
-          className="grid grid-cols-[minmax(0,1fr)_minmax(180px,260px)_auto] gap-12 items-end"
-          onKeyDownCapture={onKeyDown}
-        >
-          <TextField
-            code
-            autoFocus
-            label={t('command')}
-            value={command}
-            onChange={setCommand}
-            placeholder="TTL cart:118"
-          />
-          <NodeChoice node={node} onChange={setNode} />
-          <Button kind="primary" onPress={send}>
-            {t('send')}
-          </Button>
-        </div>
-        <Help profileId={profileId} command={command} />
-      </Panel>
-      {asked.map((each, index) => (
-        <Answer key={asked.length - index} asked={each} />
-      ))}
+      <CommandLine
+        history={`redis ${profileId}`}
+        placeholder="TTL cart:118"
+        help={(command) => <Help profileId={profileId} command={command} />}
+        onSend={send}
+      >
+        <NodeChoice node={node} onChange={setNode} />
+      </CommandLine>
     </>
   );
+}
+
+function RunbookLink({ parameters }: { readonly parameters: Readonly<Record<string, string>> }) {
+  return <ButtonLink href={href('runbooks', 'redis.command', parameters)}>{useWords(en)('asRunbook')}</ButtonLink>;
 }
 
 function NodeChoice({ node, onChange }: { readonly node: string; readonly onChange: (node: string) => void }) {
@@ -137,60 +84,11 @@ function Help({ profileId, command }: { readonly profileId: string; readonly com
     return () => clearTimeout(timer);
   }, [profileId, name]);
   const shown = help?.name === name ? help.help : null;
+  if (shown === null) return t('commandHint');
   return (
-    <div className="small min-h-40 mt-8">
-      {shown === null ? (
-        t('commandHint')
-      ) : (
-        <>
-          <Code className="whitespace-normal!">{shown.usage}</Code>
-          <p dir="ltr">{[shown.summary, shown.complexity].filter(Boolean).join(' · ')}</p>
-        </>
-      )}
-    </div>
-  );
-}
-
-function Answer({ asked: { command, node, database, answer, error } }: { readonly asked: Asked }) {
-  const t = useWords(en);
-  const isRefused = error?.code === 'denied' && error.details?.['command'] !== undefined;
-  return (
-    <Panel
-      title={<Code className="whitespace-normal! wrap-anywhere">{command}</Code>}
-      aside={
-        answer &&
-        t('answered', {
-          server: database === 0 ? answer.server : `${answer.server}/${database}`,
-          tookMs: answer.tookMs,
-        })
-      }
-    >
-      {error && <ErrorNote error={error} />}
-      {isRefused && (
-        <div className="mt-8">
-          <ButtonLink
-            href={href('runbooks', 'redis.command', {
-              command,
-              database: String(database),
-              ...(node !== '' && { node }),
-            })}
-          >
-            {t('asRunbook')}
-          </ButtonLink>
-        </div>
-      )}
-      {answer && (
-        <div className="stack gap-6">
-          <div className="max-h-480 overflow-auto">
-            <CodeBlock>{answer.text}</CodeBlock>
-          </div>
-          <div className="row justify-between small">
-            <span>{answer.isCut && t('answerCut')}</span>
-            <CopyButton kind="quiet" text={answer.text} />
-          </div>
-        </div>
-      )}
-      {!answer && !error && <p className="text-muted">…</p>}
-    </Panel>
+    <>
+      <Code className="whitespace-normal!">{shown.usage}</Code>
+      <p dir="ltr">{[shown.summary, shown.complexity].filter(Boolean).join(' · ')}</p>
+    </>
   );
 }

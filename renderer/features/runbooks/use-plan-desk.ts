@@ -2,6 +2,7 @@
 // what stands between it and the start.
 
 import { useCallback, useEffect, useEffectEvent, useRef, useState } from 'react';
+import { withoutPasswords } from '../../../shared/input/passwords.ts';
 import { CURES_PARAMETER, takesCuresParameter } from '../../../shared/views/cures.ts';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import {
@@ -100,7 +101,7 @@ export function usePlanScreenState(runbook: RunbookInfo, profile: ProfileRow, as
   const live = usePlan(profileId, runbook.id, missing.length === 0 ? parameters : null, asked.from, on);
   const starter = useStart(live.readAgain);
   const address = { ...asked, parameters, on };
-  useMirroredAddress(planHref(runbook.id, address));
+  useMirroredAddress(planHref(runbook.id, { ...address, parameters: withoutPasswords(runbook.fields, parameters) }));
 
   const plan = missing.length === 0 ? live.plan : null;
   const approval = plan !== null && given?.planHash === plan.hash ? given.approval : null;

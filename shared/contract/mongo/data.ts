@@ -190,7 +190,39 @@ export interface ExportChunk extends ExportSummary {
 
 const OnExport = z.strictObject({ exportId: z.string().max(100) });
 
+export const MongoCommandInput = ProfileIdInput.extend({
+  command: z.string().min(1).max(100_000),
+  /** Empty: `admin` for a command about the server, and otherwise the only database. */
+  database: z.string().max(64).default(''),
+  /** Its key or `host:port`. Empty: the primary, or another member while there is none. */
+  member: z.string().max(300).default(''),
+  pageSize: z.number().int().min(1).max(1_000).default(20),
+});
+
+export interface MongoCommandPage {
+  /** Empty if nothing was sent, as after `use`. */
+  readonly server: string;
+  readonly database: string;
+  /** The database for the next command, which `use` changes. */
+  readonly selected: string;
+  readonly tookMs: number;
+  /** In mongosh notation. */
+  readonly text: string;
+  /** Null: the reply is no cursor. */
+  readonly documents: number | null;
+  readonly hasMore: boolean;
+}
+
+const OnCursor = z.strictObject({ cursorId: z.string().max(100) });
+
 export const mongoDataContract = {
+  /** Throws `denied` for what may change a server. While a page `hasMore`, its cursor is open. */
+  'mongo.ask': defineRpcCall<z.infer<typeof OnCursor> & { readonly page: MongoCommandPage }>()(
+    'read',
+    MongoCommandInput,
+  ),
+  'mongo.askMore': defineRpcCall<MongoCommandPage>()('read', OnCursor),
+  'mongo.askClose': defineRpcCall<null>()('read', OnCursor),
   'mongo.collections': defineRpcCall<CollectionList>()('read', ProfileIdInput),
   'mongo.documents': defineRpcCall<DocumentPage>()('read', DocumentQuery),
   'mongo.export': defineRpcCall<z.infer<typeof OnExport>>()('read', ExportQuery),

@@ -10,7 +10,7 @@ import { readImportBatches, type ImportBatch, type ImportFile } from '../../../s
 import { MAJORITY_WRITE_CONCERN } from '../../../servers/mongo/majority.ts';
 import { BSONType, rawBsonValue } from '../../../servers/mongo/values/documents.ts';
 import type { StepContext } from '../../engine/runbook.ts';
-import { formatWriteError } from '../../data-edits/documents.ts';
+import { formatWriteError } from '../../../servers/mongo/values/print.ts';
 import { runMongoCommand, type Namespace } from '../indexes.ts';
 import { findStoredRows, newRowIdPrefix, withRowIds } from './row-ids.ts';
 import type en from './en.json';

@@ -13,6 +13,19 @@ export type MongoshSyntaxNode = { readonly source: string } & (
   | { readonly kind: 'string' | 'word' | 'expression' }
 );
 
+/** `.name`, `['name']` or `.name(…)`. `args` is null unless it is called. */
+export interface MongoshLink {
+  readonly name: string;
+  readonly args: readonly MongoshSyntaxNode[] | null;
+}
+
+export type MongoshStatement = { readonly source: string } & (
+  | { readonly kind: 'use'; readonly name: string }
+  | { readonly kind: 'show'; readonly name: string }
+  | { readonly kind: 'document'; readonly document: MongoshSyntaxNode }
+  | { readonly kind: 'chain'; readonly links: readonly MongoshLink[] }
+);
+
 export type MongoshParseErrorCode =
   | 'syntax'
   | 'too-deep'
@@ -56,6 +69,17 @@ export function parseMongoshSyntax(text: string): MongoshSyntaxNode {
   return new Reader(text).whole();
 }
 
+const HELPER = /(use|show)[ \t]+([^\s;]+)/y;
+const FIRST_LINK = /([\p{L}_$][\p{L}\p{N}_$]*)/uy;
+const NEXT_LINK = /\s*(?:\.\s*([\p{L}_$][\p{L}\p{N}_$]*)|\[\s*(?:(\d+)|'([^'\\]*)'|"([^"\\]*)")\s*\])/uy;
+/** A field of one line drops the line breaks of what is pasted into it. */
+const STATEMENT_END = /[ \t]*(?:;|\r?\n|$|\/\/|(?<=[)}]\s*)(?=(?:db|rs)[.[]))/y;
+
+/** Statements without any logic. For other JavaScript, it throws what `refuse` makes of the part that it cannot read. */
+export function parseMongoshStatements(text: string, refuse: (part: string) => Error): readonly MongoshStatement[] {
+  return new Reader(text).statements(refuse);
+}
+
 class Reader {
   readonly #text: string;
   #at = 0;
@@ -68,6 +92,31 @@ class Reader {
     const node = this.#value('', 0);
     if (this.#next() !== '') throw this.#unexpected();
     return node;
+  }
+
+  statements(refuse: (part: string) => Error): MongoshStatement[] {
+    const statements: MongoshStatement[] = [];
+    while (this.#next() !== '') {
+      if (this.#take(/;/y)) continue;
+      const from = this.#at;
+      const statement = this.#statement(() => this.#text.slice(from, this.#at));
+      STATEMENT_END.lastIndex = this.#at;
+      if (statement === null || !STATEMENT_END.test(this.#text)) throw refuse(this.#text.slice(from));
+      statements.push(statement);
+    }
+    return statements;
+  }
+
+  #statement(source: () => string): MongoshStatement | null {
+    if (this.#next() === '{') return { kind: 'document', document: this.#value('', 0), source: source() };
+    const helper = this.#take(HELPER);
+    if (helper) return { kind: helper[1] as 'use' | 'show', name: helper[2]!, source: source() };
+    const links: MongoshLink[] = [];
+    for (let link = this.#take(FIRST_LINK); link; link = this.#take(NEXT_LINK)) {
+      const args = this.#take(/[ \t]*\(/y) && this.#list(')', () => this.#value(')', 1));
+      links.push({ name: link.slice(1).find((name) => name !== undefined)!, args });
+    }
+    return links.length === 0 ? null : { kind: 'chain', links, source: source() };
   }
 
   /** `close` ends the document, array or call that the value is in. */

@@ -37,6 +37,12 @@ export const formatExtendedJsonIndented = (value: unknown): string => print(toBs
 /** Canonical extended JSON on one line, as MongoDB's tools write it. */
 export const formatCanonicalEjson = (value: unknown): string => print(toBsonElement(value), CANONICAL_JSON, null);
 
+/** With the rule that a validator names. After many errors in one batch, the server sends only their codes. */
+export function formatWriteError({ errmsg, code, errInfo }: BSON.Document): string {
+  const rule = errInfo?.details === undefined ? '' : `: ${formatMongosh(errInfo.details)}`;
+  return `${errmsg || `E${code}`}${rule.length > 500 ? `${rule.slice(0, 500).toWellFormed()}…` : rule}`;
+}
+
 interface Notation {
   readonly space: string;
   name(name: string): string;

@@ -1,7 +1,6 @@
-// The exports that are under way. The reader asks for each chunk, so a slow reader slows the export down instead of filling the memory.
+// The exports and replies that are being read. The reader asks for each chunk, so a slow reader slows the cursor down instead of filling the memory.
 
 import { randomUUID } from 'node:crypto';
-import type { ExportChunk } from '../../../shared/contract/mongo/data.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { appError } from '../../kit/app-error.ts';
 
@@ -9,23 +8,30 @@ const MAX_OPEN = 8;
 /** The server closes an idle cursor after the same time. */
 const IDLE_MS = 10 * 60_000;
 
-interface OpenExport {
-  readonly chunks: AsyncGenerator<ExportChunk, void>;
+const ERRORS = {
+  exports: { tooMany: 'mongo.too-many-exports', closed: 'mongo.export-closed' },
+  replies: { tooMany: 'mongo.too-many-cursors', closed: 'mongo.cursor-closed' },
+} as const;
+
+interface OpenCursor<Chunk> {
+  readonly chunks: AsyncGenerator<Chunk, void>;
   readonly idle: NodeJS.Timeout;
   readonly close: () => Promise<void>;
   isReading: boolean;
 }
 
-export class ActiveDocumentExports {
-  readonly #open = new Map<string, OpenExport>();
+export class OpenCursors<Chunk> {
+  readonly #open = new Map<string, OpenCursor<Chunk>>();
   readonly #lifetime: Lifetime;
+  readonly #kind: keyof typeof ERRORS;
 
-  constructor(lifetime: Lifetime) {
+  constructor(lifetime: Lifetime, kind: keyof typeof ERRORS) {
+    this.#kind = kind;
     this.#lifetime = lifetime;
   }
 
-  open(start: (signal: AbortSignal) => OpenExport['chunks']): string {
-    if (this.#open.size >= MAX_OPEN) throw appError('limited', 'mongo.too-many-exports', { max: MAX_OPEN });
+  open(start: (signal: AbortSignal) => OpenCursor<Chunk>['chunks']): string {
+    if (this.#open.size >= MAX_OPEN) throw appError('limited', ERRORS[this.#kind].tooMany, { max: MAX_OPEN });
     const id = randomUUID();
     const ended = new AbortController();
     const chunks = start(ended.signal);
@@ -37,18 +43,18 @@ export class ActiveDocumentExports {
       // Nobody waits for a server that may be gone to confirm that its cursor is closed.
       chunks.return().catch(() => undefined);
     });
-    const entry: OpenExport = { chunks, idle, close, isReading: false };
+    const entry: OpenCursor<Chunk> = { chunks, idle, close, isReading: false };
     this.#open.set(id, entry);
     return id;
   }
 
-  /** Null after the last chunk. The export is closed then, and also when reading fails or `signal` aborts. */
-  async next(id: string, signal: AbortSignal): Promise<ExportChunk | null> {
+  /** Null after the last chunk. The cursor is closed then, and also when reading fails or `signal` aborts. */
+  async next(id: string, signal: AbortSignal): Promise<Chunk | null> {
     const entry = this.#open.get(id);
-    if (entry === undefined) throw appError('timeout', 'mongo.export-closed', { idleMs: IDLE_MS });
+    if (entry === undefined) throw appError('timeout', ERRORS[this.#kind].closed, { idleMs: IDLE_MS });
     signal.addEventListener('abort', entry.close);
     entry.isReading = true;
-    let chunk: ExportChunk | null = null;
+    let chunk: Chunk | null = null;
     try {
       chunk = (await entry.chunks.next()).value ?? null;
       return chunk;

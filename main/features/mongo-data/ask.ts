@@ -1,0 +1,69 @@
+// Answers typed commands that only read. The guard of the connection would stop any other, too.
+
+import type { z } from 'zod';
+import type { MongoCommandInput, MongoCommandPage } from '../../../shared/contract/mongo/data.ts';
+import type { FleetState } from '../../../shared/model/fleet.ts';
+import { presentIn } from '../../../shared/model/health.ts';
+import { isReadableSecondary } from '../../../shared/model/mongo.ts';
+import type { Session } from '../../fleet/session.ts';
+import { appError } from '../../kit/app-error.ts';
+import { systemClock } from '../../kit/system-clock.ts';
+import { withMongoErrors } from '../../servers/mongo/errors.ts';
+import { isReadOnlyCommand, mongoCommandName } from '../../servers/mongo/guard.ts';
+import { findMember, toMemberName, type MemberName } from '../../servers/mongo/member-name.ts';
+import { resolveMongoScript, sendTypedCommand } from '../../servers/mongo/typed/send-command.ts';
+import { requireMongoWithState } from '../ask-members.ts';
+
+/** Unless the command has a `maxTimeMS` of its own. */
+const TIME_LIMIT_MS = 60_000;
+
+export async function* answerMongoCommand(
+  session: Session,
+  { command: typed, database: chosen, member: wanted, pageSize }: z.output<typeof MongoCommandInput>,
+  signal: AbortSignal,
+): AsyncGenerator<MongoCommandPage, void> {
+  let startMs = performance.now();
+  const { mongo, fleet } = await requireMongoWithState(session);
+  const first = () => mongo.member(receiverOf(fleet, wanted).key);
+  const script = await withMongoErrors(session.profile.name, () =>
+    resolveMongoScript(first, systemClock, typed, chosen),
+  );
+  const change = script.commands.find(({ command }) => !isReadOnlyCommand(command));
+  if (change) {
+    const name = mongoCommandName(change.command);
+    throw appError('denied', 'mongo.typed-only-reads', { name }, { details: { command: name } });
+  }
+  const selected = script.database;
+  if (script.commands.length === 0)
+    yield { server: '', database: selected, selected, tookMs: 0, text: selected, documents: null, hasMore: false };
+  for (const each of script.commands) {
+    const { key, label: server } = receiverOf(fleet, wanted, each.readPreference);
+    const client = mongo.member(key);
+    const command = { ...each.command, maxTimeMS: each.command['maxTimeMS'] ?? TIME_LIMIT_MS };
+    const own = client.startSession({ causalConsistency: false });
+    const pages = sendTypedCommand(client, { ...each, command }, { session: own, signal, pageSize });
+    try {
+      for (let page; (page = (await withMongoErrors(server, () => pages.next())).value); startMs = performance.now()) {
+        const hasMore = page.hasMore || each !== script.commands.at(-1);
+        yield { ...page, hasMore, server, database: each.database, selected, tookMs: performance.now() - startMs };
+      }
+    } finally {
+      await pages.return();
+      await own.endSession();
+    }
+  }
+}
+
+/** Without a primary, another member answers: that is when `rs.status()` is needed most. */
+function receiverOf({ mongo, mongoMembers: members }: FleetState, wanted: string, preference = ''): MemberName {
+  if (wanted !== '') return toMemberName(findMember({ members }, wanted));
+  const live = presentIn(members).filter(({ presence }) => presence === 'live');
+  const primary = live.find(({ key, state }) => key === mongo?.primary || state === 'STANDALONE');
+  const secondary = live.find(isReadableSecondary);
+  const exact = preference === 'primary' ? [primary] : preference === 'secondary' ? [secondary] : null;
+  const choices = exact ?? [preference === 'secondaryPreferred' ? secondary : primary, primary, secondary, ...live];
+  const member = choices.find((each) => each !== undefined);
+  if (member === undefined)
+    throw appError('unreachable', 'mongo.no-member-answers', { role: exact ? preference : 'mongod' });
+  return toMemberName(member);
+}

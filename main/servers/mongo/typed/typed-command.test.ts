@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { AppError } from '../../../../shared/errors.ts';
+import { hideMongoPasswords } from '../../../../shared/input/passwords.ts';
+import { isReadOnlyCommand } from '../guard.ts';
+import { formatMongosh } from '../values/print.ts';
+import { parseMongoScript } from './typed-command.ts';
+
+const sent = (typed: string, database = 'shop'): string =>
+  parseMongoScript(typed, database)
+    .commands.map(
+      (each) =>
+        `${isReadOnlyCommand(each.command) ? 'read' : 'change'} ${each.database} ${formatMongosh(each.command)}`,
+    )
+    .join('; ');
+
+test('a line of mongosh becomes the command that mongosh would send', () => {
+  const profile = "read shop { find: 'system.profile', filter: {}, sort: { ts: -1 }, limit: 5 }";
+  for (const [typed, expected] of [
+    ['rs.status()', 'read admin { replSetGetStatus: 1 }'],
+    ['{compact: orders}', "change shop { compact: 'orders' }"],
+    [`mongosh "$MONGO_URI" --eval "db.runCommand({ compact: 'orders' });"`, "change shop { compact: 'orders' }"],
+    ['docker exec db-1 mongosh --eval "db.currentOp()"', 'read admin { currentOp: 1 }'],
+    [`watch -n 1 'mongo --port 27018 --eval "rs.status().members"'`, 'read admin { replSetGetStatus: 1 }'],
+    [
+      'mongosh logs --quiet --eval "db.a.find({ n: { \\$gt: 1 } })"',
+      "read logs { find: 'a', filter: { n: { $gt: 1 } } }",
+    ],
+    [
+      'db.a.find({ n: { \\$gt: 1 }, s: ", \\\\$x:" })',
+      "read shop { find: 'a', filter: { n: { $gt: 1 }, s: ', \\\\$x:' } }",
+    ],
+    [
+      'db.setProfilingLevel(1, { slowms: 100 }); db.system.profile.find().sort({ ts: -1 })\n  .limit(5).pretty();',
+      `change shop { profile: 1, slowms: 100 }; ${profile}`,
+    ],
+    ['db.setProfilingLevel(-1, 5)', 'change shop { profile: -1, slowms: 5 }'],
+    ['use logs\ndb["a-b"].drop()', "change logs { drop: 'a-b' }"],
+    [
+      "db.getSiblingDB('x').طلبات.find().sort({ 2: 1, 1: -1 })",
+      "read x { find: 'طلبات', filter: {}, sort: { '2': 1, '1': -1 } }",
+    ],
+    [
+      "db.a.aggregate({ $match: {} }, { $out: 'b' })",
+      "change shop { aggregate: 'a', pipeline: [{ $match: {} }, { $out: 'b' }], cursor: {} }",
+    ],
+    ['mongosh -u a --quiet --eval "db.a.drop()" mongodb://db-1/logs?tls=true', "change logs { drop: 'a' }"],
+    ['db.a.explain().find()', "read shop { explain: { find: 'a', filter: {} }, verbosity: 'queryPlanner' }"],
+    [
+      'db.a.updateOne({}, { $set: { n: 1 } }, { upsert: true })',
+      "change shop { update: 'a', updates: [{ q: {}, u: { $set: { n: 1 } }, multi: false, upsert: true }] }",
+    ],
+    ['db.runCommand({ somethingNew: 1 })', 'change shop { somethingNew: 1 }'],
+  ] as const)
+    assert.equal(sent(typed), expected, typed);
+  assert.equal(sent('{ping: 1}', ''), 'read admin { ping: 1 }');
+  assert.equal(sent('{dropDatabase: 1}', ''), 'change  { dropDatabase: 1 }');
+});
+
+test('what would need JavaScript, or would do more than it says, is refused', () => {
+  for (const [id, lines] of Object.entries({
+    'mongo.needs-javascript': [
+      'db.getCollectionNames().forEach(function(c) { db[c].reIndex(); });',
+      'db.a.find().map(x => x.n)',
+      'for (const c of [1]) print(c)',
+      'const n = db.a.count()',
+      'db[name].drop()',
+      'db.a.deleteMany({ owner: { $ne: me } })',
+      'db.a.count() + 1',
+      'db.constructor()',
+      'db.a.drop',
+    ],
+    'mongo.wrong-arguments': [
+      'db.a.deleteMany()',
+      'db.a.updateOne({}, { n: 1 })',
+      'db.a.drop({}, 1)',
+      "db.a.dropIndex('*')",
+    ],
+    'mongo.command-of-session': ['{logout: 1}', '{ping: 1, $db: "other"}'],
+    'mongo.no-command': ['{}', '{drop: "a", 0: 1}'],
+  }))
+    for (const line of lines) assert.throws(() => sent(line), { id }, line);
+});
+
+test('a password is in neither the hidden text nor an error, wherever the line breaks off', () => {
+  for (const typed of [
+    'db.createUser({ user: "a", pwd: "hunter2", roles: [] })',
+    `{createUser: a, 'pwd':hunter2, roles: []}`,
+    `db.updateUser('a', { pwd: 'x},' + "hunter2" })`,
+    `db.changeUserPassword('a,b', 'hunter2')`,
+    `db.users.insertOne({ name: "it's", "smtp.password": 'hunter2' })`,
+    `mongosh -u a -p hunter2 --eval "db.updateUser(\\"a\\", {pwd: \\"hunter2\\"})"`,
+  ]) {
+    assert.match(sent(typed), /hunter2/);
+    assert.equal(sent(hideMongoPasswords(typed)), sent(typed).replace(/'(?:x\},)?hunter2'/, "'***'"));
+    for (let end = 1; end <= typed.length; end += 1) {
+      const part = typed.slice(0, end);
+      assert.doesNotMatch(hideMongoPasswords(part), /hunt/, part);
+      try {
+        sent(part);
+      } catch (error) {
+        assert.doesNotMatch(`${(error as AppError).message} ${(error as AppError).hint}`, /hunt/, part);
+      }
+    }
+  }
+  assert.throws(() => sent('{createUser: "a", "p\\u0077d": "hunter2"}'), { id: 'mongo.password-unreadable' });
+  const harmless = "db.a.find({ password: { $exists: true }, note: 'pwd: x' }, { password: 0 })";
+  assert.equal(hideMongoPasswords(harmless), harmless);
+});

@@ -1,0 +1,65 @@
+// Hides the passwords in a typed MongoDB command, also in one that cannot be read. Only the result may be shown, kept or logged.
+
+import type { ParameterField } from '../model/run.ts';
+
+export const HIDDEN_PASSWORD = '***';
+
+/** The names of fields whose text is a password, such as `pwd`, `newPassword` and `smtp.password`. */
+export const isPasswordField = (name: string): boolean =>
+  /(?:^|\W)pwd$|(?:passw(?:or)?d|passphrase|secret)$/i.test(name);
+
+const QUOTED = String.raw`"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'`;
+/** Text, also joined, unfinished or without quotes. A document, a pattern, a flag or a short number is a filter or a projection. */
+const VALUE = String.raw`(?![\s{[/]|(?:true|false|null|-?\d)\s*[,}]|(?:new\s+)?\w+\()(?:${QUOTED}|["'][^]*|[^,})"'])+`;
+const NAME_OR_TEXT = new RegExp(String.raw`(${QUOTED}|[\w$.]+)(\s*:\s*)?`, 'g');
+const SECOND_ARGUMENT = new RegExp(
+  String.raw`(\.(?:changeUserPassword|auth)\s*\((?:${QUOTED}|[^,)"'])+,\s*)${VALUE}`,
+  'g',
+);
+const SHELL_OPTION = new RegExp(String.raw`(\s(?:-p|--password)[\s=]*)(?!-)(?:${QUOTED}|\S+)`, 'g');
+
+export function hideMongoPasswords(typed: string): string {
+  const { before, quoted, script, after } = splitMongoshLine(typed);
+  const hidden = hideFields(script).replace(SECOND_ARGUMENT, `$1'${HIDDEN_PASSWORD}'`);
+  const middle = hidden === script ? quoted : before === '' ? hidden : `"${hidden.replaceAll(/["\\$`]/g, '\\$&')}"`;
+  const hideOption = (words: string): string => words.replace(SHELL_OPTION, `$1${HIDDEN_PASSWORD}`);
+  return hideAddressPasswords(hideOption(before) + middle + hideOption(after));
+}
+
+export const hideAddressPasswords = (text: string): string =>
+  text.replace(/(\w:\/\/[^\s:@/]*):[^\s@/]+@/g, `$1:${HIDDEN_PASSWORD}@`);
+
+function hideFields(script: string): string {
+  const [names, value] = [new RegExp(NAME_OR_TEXT), new RegExp(VALUE, 'y')];
+  let [result, from] = ['', 0];
+  for (let found; (found = names.exec(script));) {
+    if (found[2] === undefined || !isPasswordField(found[1]!.replaceAll(/['"]/g, ''))) continue;
+    value.lastIndex = names.lastIndex;
+    const password = value.exec(script)?.[0].trimEnd();
+    if (password === undefined) continue;
+    result += `${script.slice(from, names.lastIndex)}'${HIDDEN_PASSWORD}'`;
+    from = names.lastIndex += password.length;
+  }
+  return result + script.slice(from);
+}
+
+const MONGOSH_LINE =
+  /^((?!use\s)(?:[^(){}]*[\s'/])?mongo(?:sh)?\s[^]*?(?:(?<=\s)--eval[\s=]+|$))("((?:[^"\\]|\\[^])*)"?|'([^']*)'?|[^]*)([^]*)$/;
+
+/** Takes `mongosh shop --eval "…"` apart, and reads the script as a shell does. `before` is empty where there is only a script. */
+export function splitMongoshLine(typed: string): Readonly<Record<'before' | 'quoted' | 'script' | 'after', string>> {
+  const [, before = '', quoted = typed, double, single, after = ''] = MONGOSH_LINE.exec(typed) ?? [];
+  return { before, quoted, after, script: double?.replaceAll(/\\([$"`\\])/g, '$1') ?? single ?? quoted };
+}
+
+/** The parameters as a plan, an address or a log may hold them. */
+export function withoutPasswords(
+  fields: readonly ParameterField[],
+  parameters: Readonly<Record<string, string>>,
+): Readonly<Record<string, string>> {
+  const commands = fields.filter(({ name, isMongoCommand }) => isMongoCommand && parameters[name] !== undefined);
+  return {
+    ...parameters,
+    ...Object.fromEntries(commands.map(({ name }) => [name, hideMongoPasswords(parameters[name]!)])),
+  };
+}
