@@ -34,6 +34,9 @@ import { mongoCreateUsersRunbook } from './mongo/create-users/create-users.ts';
 import { mongoDropIndexRunbook } from './mongo/drop-index/drop-index.ts';
 import { mongoAggregateRunbook } from './mongo/aggregate/aggregate.ts';
 import { mongoDeleteDocumentsRunbook } from './mongo/delete-documents/delete-documents.ts';
+import { mongoCreateCollectionRunbook } from './mongo/create-collection/create-collection.ts';
+import { mongoRenameCollectionRunbook } from './mongo/rename-collection/rename-collection.ts';
+import { mongoDropCollectionRunbook } from './mongo/drop-collection/drop-collection.ts';
 import { mongoImportRunbook } from './mongo/import/import.ts';
 import { mongoInsertDocumentRunbook } from './mongo/insert-document/insert-document.ts';
 import { mongoUnblockRunbook } from './mongo/unblock/unblock.ts';
@@ -45,6 +48,7 @@ import { mongoRemoveMemberRunbook } from './mongo/remove-member/remove-member.ts
 import { mongoRequireLoginRunbook } from './mongo/require-login/require-login.ts';
 import { renewMongoCertsRunbook } from './mongo/renew-certificates/renew-certificates.ts';
 import { mongoResizeOplogRunbook } from './mongo/resize-oplog/resize-oplog.ts';
+import { mongoFinishUpgradeRunbook } from './mongo/finish-upgrade/finish-upgrade.ts';
 import { mongoRestartMembersRunbook } from './mongo/restart-members/restart-members.ts';
 import { mongoResyncMemberRunbook } from './mongo/resync-member/resync-member.ts';
 import { rollingIndexBuildRunbook } from './mongo/roll-index/roll-index.ts';
@@ -134,6 +138,7 @@ export const coreRunbooks: readonly Runbook[] = [
   mongoForceReconfigureRunbook,
   mongoChangeMemberRunbook,
   mongoRestartMembersRunbook,
+  mongoFinishUpgradeRunbook,
   mongoResyncMemberRunbook,
   mongoResizeOplogRunbook,
   renewMongoCertsRunbook,
@@ -176,6 +181,9 @@ export const coreRunbooks: readonly Runbook[] = [
   mongoAggregateRunbook,
   mongoImportRunbook,
   mongoCopyFromRunbook,
+  mongoCreateCollectionRunbook,
+  mongoRenameCollectionRunbook,
+  mongoDropCollectionRunbook,
   mongoCreateUsersRunbook,
   mongoChangeUserRunbook,
   mongoRotatePasswordRunbook,

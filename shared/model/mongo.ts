@@ -77,6 +77,8 @@ export interface MongoMember {
   readonly version: string;
   /** The following are absent where the member has none. */
   readonly tags?: Readonly<Record<string, string>>;
+  /** Its featureCompatibilityVersion. */
+  readonly compatibility?: { readonly version: string; readonly isChanging: boolean };
   /** db.fsyncLock() holds it: it neither writes nor replicates. */
   readonly isFsyncLocked?: true;
   /** setUserWriteBlockMode is on. */

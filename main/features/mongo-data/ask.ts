@@ -2,7 +2,7 @@
 
 import type { z } from 'zod';
 import type { MongoCommandInput, MongoCommandPage } from '../../../shared/contract/mongo/data.ts';
-import type { FleetState } from '../../../shared/model/fleet.ts';
+import { fleetReadErrorToAppError, type FleetState } from '../../../shared/model/fleet.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import { isReadableSecondary } from '../../../shared/model/mongo.ts';
 import type { Session } from '../../fleet/session.ts';
@@ -11,6 +11,7 @@ import { systemClock } from '../../kit/system-clock.ts';
 import { withMongoErrors } from '../../servers/mongo/errors.ts';
 import { isReadOnlyCommand, mongoCommandName } from '../../servers/mongo/guard.ts';
 import { findMember, toMemberName, type MemberName } from '../../servers/mongo/member-name.ts';
+import { movedMemberKey } from '../../servers/mongo/mongo-access.ts';
 import { resolveMongoScript, sendTypedCommand } from '../../servers/mongo/typed/send-command.ts';
 import { requireMongoWithState } from '../ask-members.ts';
 
@@ -22,9 +23,10 @@ export async function* answerMongoCommand(
   { command: typed, database: chosen, member: wanted, pageSize }: z.output<typeof MongoCommandInput>,
   signal: AbortSignal,
 ): AsyncGenerator<MongoCommandPage, void> {
-  let startMs = performance.now();
-  const { mongo, fleet } = await requireMongoWithState(session);
-  const first = () => mongo.member(receiverOf(fleet, wanted).key);
+  const { mongo } = await requireMongoWithState(session);
+  const fleet = await session.reading();
+  if (fleet.trouble.mongo?.code === 'denied') throw fleetReadErrorToAppError(fleet.trouble.mongo);
+  const first = () => mongo.member(receiverOf(session, fleet, wanted).key);
   const script = await withMongoErrors(session.profile.name, () =>
     resolveMongoScript(first, systemClock, typed, chosen),
   );
@@ -37,9 +39,10 @@ export async function* answerMongoCommand(
   if (script.commands.length === 0)
     yield { server: '', database: selected, selected, tookMs: 0, text: selected, documents: null, hasMore: false };
   for (const each of script.commands) {
-    const { key, label: server } = receiverOf(fleet, wanted, each.readPreference);
+    const { key, label: server } = receiverOf(session, fleet, wanted, each.readPreference);
     const client = mongo.member(key);
     const command = { ...each.command, maxTimeMS: each.command['maxTimeMS'] ?? TIME_LIMIT_MS };
+    let startMs = performance.now();
     const own = client.startSession({ causalConsistency: false });
     const pages = sendTypedCommand(client, { ...each, command }, { session: own, signal, pageSize });
     try {
@@ -55,7 +58,16 @@ export async function* answerMongoCommand(
 }
 
 /** Without a primary, another member answers: that is when `rs.status()` is needed most. */
-function receiverOf({ mongo, mongoMembers: members }: FleetState, wanted: string, preference = ''): MemberName {
+function receiverOf(
+  { profile }: Session,
+  { mongo, mongoMembers: members }: FleetState,
+  wanted: string,
+  preference = '',
+): MemberName {
+  const seed = wanted || profile.mongo?.seeds[0];
+  // A server that is in no set yet is no member.
+  if (presentIn(members).length === 0 && seed && profile.mongo!.seeds.includes(seed))
+    return { key: movedMemberKey(seed), label: seed };
   if (wanted !== '') return toMemberName(findMember({ members }, wanted));
   const live = presentIn(members).filter(({ presence }) => presence === 'live');
   const primary = live.find(({ key, state }) => key === mongo?.primary || state === 'STANDALONE');

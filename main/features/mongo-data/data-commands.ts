@@ -5,6 +5,8 @@ import type { CollectionSample } from '../../../shared/contract/mongo/data.ts';
 import {
   COLLECTION_COLUMNS,
   collectionsSummary,
+  DROPPED_COLUMNS,
+  VIEW_COLUMNS,
   SAMPLED_FIELD_COLUMNS,
   LARGEST_DOCUMENT_COLUMNS,
   collectionSampleSummary,
@@ -33,6 +35,8 @@ export function registerCollections(program: Command): void {
           grown: t('json.grown'),
         },
       ],
+      views: [jsonOutputFields('namespace', 'type', 'viewOn')],
+      dropped: [jsonOutputFields('namespace', 'was', 'documents', 'diskBytes')],
       grownSinceMs: '',
     },
     read: (session) => fetchRankedList(session, 'mongo.collections'),
@@ -43,6 +47,8 @@ export function registerCollections(program: Command): void {
         { title: 'mongo.collections', columns: COLLECTION_COLUMNS, none: 'mongo.noCollections' },
         draw,
       ),
+      ...draw.section('mongo.views', draw.table(VIEW_COLUMNS, list.views)),
+      ...draw.section('mongo.dropped', draw.table(DROPPED_COLUMNS, list.dropped)),
     ],
   });
 }

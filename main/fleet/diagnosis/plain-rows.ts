@@ -23,6 +23,7 @@ export const PLAIN_ROWS = {
   'mongo.missing-privilege': { priority: 'unknown', alert: null },
   'mongo.own-rule': { priority: 'worsening', alert: null },
   'mongo.versions-differ': { priority: 'advice', alert: null },
+  'mongo.upgrade-unfinished': { priority: 'advice', alert: null },
   'mongo.even-voters': { priority: 'advice', alert: null },
   'mongo.priority': { priority: 'advice', alert: null },
 

@@ -17,11 +17,13 @@ import type { Queue } from '../queues.ts';
  * - `reverts`, `undoes`: chosen writes are taken back.
  * - `removes`: keys are deleted, renamed or given an expiry.
  * - `deletes`: documents are deleted, each of which is a whole job.
+ * - `drops`: collections lose their names.
  * - `edits`: values are changed, and their keys or documents stay.
  */
 export type ChangeEffect =
   | 'replaces'
   | 'overwrites'
+  | 'drops'
   | 'fills'
   | 'mixes'
   | 'leaves'
@@ -94,7 +96,7 @@ export const queueId = ({ database, members }: Queue): string => `${database} ${
 
 /** Workers have to stop only where they could meet half of the change, or keep a job that it takes away. */
 export function needsWorkersStopped({ system, effect }: Pick<DataChange, 'system' | 'effect'>): boolean {
-  return system === 'redis' ? effect !== 'leaves' && effect !== 'edits' : effect === 'replaces';
+  return system === 'redis' ? effect !== 'leaves' && effect !== 'edits' : effect === 'replaces' || effect === 'drops';
 }
 
 /** Each key is written at once, so the workers of a plain queue meet no half of it while it stays. */

@@ -67,6 +67,7 @@ const RESULTS = {
   undoes: null,
   leaves: null,
   deletes: null,
+  drops: null,
   edits: null,
 } as const;
 

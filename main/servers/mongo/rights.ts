@@ -47,6 +47,7 @@ const RIGHTS: Readonly<Record<string, Right>> = {
   usersInfo: { action: 'viewUser', role: 'userAdminAnyDatabase' },
   rolesInfo: { action: 'viewRole', role: 'userAdminAnyDatabase' },
   _mergeAuthzCollections: { action: 'createUser', role: 'restore' },
+  setFeatureCompatibilityVersion: { action: 'setFeatureCompatibilityVersion', ...MANAGE },
   applyOps: { action: 'applyOps', role: 'restore' },
   listDatabases: { action: 'listDatabases', role: 'readAnyDatabase' },
   replSetGetStatus: { action: 'replSetGetStatus', ...MONITOR },

@@ -22,6 +22,7 @@ import { ViewTable } from '../../views/ViewTable.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import { AggregationEditor } from '../data/documents/AggregationEditor.tsx';
+import { CollectionMenu, NewCollectionButton, ViewsAndDropped } from '../data/documents/CollectionChanges.tsx';
 import { DocumentFinder } from '../data/documents/DocumentFinder.tsx';
 import { ImportDocumentsDialog } from '../data/documents/ImportDocumentsDialog.tsx';
 import en from './en.json';
@@ -48,7 +49,10 @@ function Collections() {
   return (
     <>
       <div className="row justify-between gap-12">
-        <p className="small">{answer.data && hasGrowth && collectionsSummary(answer.data).map(say).join(' ')}</p>
+        <p className="small me-auto">
+          {answer.data && hasGrowth && collectionsSummary(answer.data).map(say).join(' ')}
+        </p>
+        <NewCollectionButton onChanged={answer.ask} />
         <Button aria-haspopup="dialog" onPress={() => setIsImporting(true)}>
           {t('import')}
         </Button>
@@ -85,10 +89,12 @@ function Collections() {
               <ButtonLink kind="quiet" href={href('runbooks', 'mongo.archive', { namespace })}>
                 {t('archive')}
               </ButtonLink>
+              <CollectionMenu namespace={namespace} onChanged={answer.ask} />
             </span>
           ),
         }}
       />
+      <ViewsAndDropped list={answer.data} onChanged={answer.ask} />
     </>
   );
 }

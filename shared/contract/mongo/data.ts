@@ -21,7 +21,26 @@ export interface CollectionRow {
   readonly grown: number | null;
 }
 
+export interface ViewRow {
+  readonly namespace: string;
+  readonly type: 'view' | 'timeseries';
+  /** Null for a time series. */
+  readonly viewOn: string | null;
+}
+
+export interface DroppedRow {
+  /** The name under which it is kept. */
+  readonly namespace: string;
+  readonly was: string;
+  /** Both are null for a view. */
+  readonly documents: number | null;
+  readonly diskBytes: number | null;
+}
+
+/** Each collection and view is in one of `rows`, `views` and `dropped`. */
 export interface CollectionList extends MultiServerList<CollectionRow> {
+  readonly views: readonly ViewRow[];
+  readonly dropped: readonly DroppedRow[];
   /** The oldest backup of the last month that can be read is of this time. */
   readonly grownSinceMs: number | null;
 }

@@ -5,6 +5,8 @@ import type {
   CollectionRow,
   CollectionSample,
   DocumentPage,
+  DroppedRow,
+  ViewRow,
   SampledFieldStats,
   FilterTypeMismatches,
   SavedQuery,
@@ -33,6 +35,19 @@ export const COLLECTION_COLUMNS: readonly NamedColumn<CollectionRow>[] = [
   },
   { id: 'indexBytes', title: 'mongo.indexSize', as: 'bytes' },
   { id: 'indexes', title: 'mongo.indexCount', as: 'number' },
+];
+
+export const VIEW_COLUMNS: readonly NamedColumn<ViewRow>[] = [
+  { id: 'namespace', title: 'mongo.collection' },
+  { id: 'type', title: 'mongo.viewKind', value: ({ type }) => viewText(`mongo.kind.${type}`) },
+  { id: 'viewOn', title: 'mongo.viewOn' },
+];
+
+export const DROPPED_COLUMNS: readonly NamedColumn<DroppedRow>[] = [
+  { id: 'was', title: 'mongo.droppedName' },
+  { id: 'namespace', title: 'mongo.keptAs' },
+  { id: 'documents', title: 'mongo.documents', as: 'number' },
+  { id: 'diskBytes', title: 'mongo.onDisk', as: 'bytes' },
 ];
 
 const TONES: Readonly<Record<ShardKeyVerdict, CellColourTone>> = {

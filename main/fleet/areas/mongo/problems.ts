@@ -4,6 +4,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import { mongoFiguresByName, type MongoMember, type MongoSummary } from '../../../../shared/model/mongo.ts';
+import { isOlderVersion, seriesOf } from '../../../../shared/model/server-version.ts';
 import { MONGO_READINGS, MONGO_RATIO_READINGS } from '../../../../shared/readings/mongo.ts';
 import { REPLICA_SET_READINGS } from '../../../../shared/readings/totals.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
@@ -48,6 +49,7 @@ export const mongoProblems: ProblemRule = (view) => {
       ];
     }),
     ...versionMismatchProblem('mongo.versions-differ', members),
+    ...unfinishedUpgradeProblem(summary, members),
     ...summary.missing.map(({ isWithheld, ...missing }) =>
       problemFinding('unknown', 'mongo.missing-privilege', {
         subject: missing.privilege,
@@ -57,6 +59,22 @@ export const mongoProblems: ProblemRule = (view) => {
     ),
   ];
 };
+
+/** While the members run different versions, the upgrade is not yet at this step. The others take the value from the primary. */
+function unfinishedUpgradeProblem({ primary }: MongoSummary, members: readonly MongoMember[]): ProblemFinding[] {
+  const writer = members.find(({ key, state }) => key === primary || state === 'STANDALONE');
+  if (writer?.compatibility === undefined) return [];
+  const [version, { version: compatible, isChanging }] = [seriesOf(writer.version), writer.compatibility];
+  if (members.some((each) => each.version !== '' && seriesOf(each.version) !== version)) return [];
+  if (!isChanging && !isOlderVersion(compatible, version)) return [];
+  return [
+    problemFinding('attention', 'mongo.upgrade-unfinished', {
+      values: { version, compatible },
+      ...(isChanging && { cause: 'changing' }),
+      runbook: { id: 'mongo.finish-upgrade', parameters: {} },
+    }),
+  ];
+}
 
 function voteProblems(
   { name: set, primary, voters, votersUp, writeMajority }: MongoSummary,

@@ -10,7 +10,8 @@ import { textsOf, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { withMongoErrors } from '../../../servers/mongo/errors.ts';
 import { isReadOnlyCommand, mongoCommandName } from '../../../servers/mongo/guard.ts';
-import { toMemberName, type MemberName } from '../../../servers/mongo/member-name.ts';
+import type { MemberName } from '../../../servers/mongo/member-name.ts';
+import { movedMemberKey } from '../../../servers/mongo/mongo-access.ts';
 import { resolveMongoScript, sendTypedCommand } from '../../../servers/mongo/typed/send-command.ts';
 import {
   parseMongoScript,
@@ -22,7 +23,7 @@ import { documentFromBase64, documentToBase64 } from '../../../servers/mongo/val
 import { formatMongosh } from '../../../servers/mongo/values/print.ts';
 import type { DeclaredSideEffect } from '../../../steps/intents.ts';
 import { namedMemberOrPrimary } from '../../../steps/mongo-operations.ts';
-import { mongoOf, mongoReading } from '../../../steps/shared-reading.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
 import { namingApplications } from '../../applications/affected-runbook.ts';
 import { nonIdempotentStep, truncateWithEllipsis } from '../../data-edits/parts.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../engine/runbook.ts';
@@ -127,7 +128,7 @@ export const mongoCommandRunbook = namingApplications(runbook, {
     );
     const namespaces = changes.flatMap(({ namespace }) => namespace ?? []);
     const effect = changes.some(({ name }) => REMOVING.test(name))
-      ? 'replaces'
+      ? 'drops'
       : changes.some(({ name }) => name === 'delete')
         ? 'deletes'
         : 'edits';
@@ -135,16 +136,16 @@ export const mongoCommandRunbook = namingApplications(runbook, {
   },
 });
 
-/** A server that is in no set yet has no primary, and is the only one that can be meant. */
+/** A server that is in no set yet is no member, so only its address names it. */
 async function receiverOf(
   context: RunbookContext,
   wanted: string | undefined,
   commands: readonly TypedMongoCommand[],
 ): Promise<MemberName> {
-  const members = Object.values((await mongoReading(context)).members);
+  const address = wanted ?? context.profile.mongo?.seeds[0];
   const isInitiate = commands.some(({ command }) => 'replSetInitiate' in command);
-  return wanted === undefined && isInitiate && members.length === 1
-    ? toMemberName(members[0]!)
+  return isInitiate && address
+    ? { key: movedMemberKey(address), label: address }
     : namedMemberOrPrimary(context, wanted);
 }
 

@@ -2,6 +2,7 @@
 // restarts.
 
 import { z } from 'zod';
+import { seriesOf } from '../../../../shared/model/server-version.ts';
 import { textsOf } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { findMember } from '../../../servers/mongo/member-name.ts';
@@ -20,7 +21,7 @@ import {
 } from '../members/by-hand.ts';
 import { memberStopWarnings } from '../members/write-concern.ts';
 import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
-import { mongoUpgradeCheck, verifyMemberVersionStep } from './upgrade.ts';
+import { FINISH_UPGRADE, mongoUpgradeCheck, verifyMemberVersionStep } from './upgrade.ts';
 import { normaliseTypedInput } from '../../../../shared/input/typed-text.ts';
 import type en from './en.json';
 import type membersEn from '../members/en.json';
@@ -35,6 +36,8 @@ interface RestartData {
   readonly restarts: readonly MemberRestart[];
   /** None of them runs: starting them takes nothing from the set, and may be what gives it its majority back. */
   readonly areDown?: boolean;
+  /** Afterwards all members run a series that is new to the set. */
+  readonly endsUpgrade?: boolean;
 }
 
 export const mongoRestartMembersRunbook = defineRunbook({
@@ -69,6 +72,10 @@ export const mongoRestartMembersRunbook = defineRunbook({
       },
     });
     const restarts = turns.map((turn) => ({ ...turn, own: own.get(turn.member.label) }));
+    const older = Object.values(reading.members).filter(
+      (each) => version !== null && seriesOf(each.version) !== seriesOf(version),
+    );
+    const endsUpgrade = older.length > 0 && older.every((each) => wanted.includes(each));
     return {
       title: text('plan.restart', { count: restarts.length }),
       changes: restarts.map(({ member, stepDown }) => ({
@@ -85,7 +92,12 @@ export const mongoRestartMembersRunbook = defineRunbook({
         ),
       ],
       wayBack: text('wayBack.stop'),
-      data: { version, restarts, areDown: wanted.every(({ state }) => state === 'DOWN') } satisfies RestartData,
+      data: {
+        version,
+        restarts,
+        endsUpgrade,
+        areDown: wanted.every(({ state }) => state === 'DOWN'),
+      } satisfies RestartData,
     };
   },
   steps: ({ version, restarts, areDown }: RestartData): readonly Step[] => [
@@ -101,5 +113,7 @@ export const mongoRestartMembersRunbook = defineRunbook({
       ...(version === null ? [] : [verifyMemberVersionStep(turn.member, version, number)]),
     ]),
   ],
-  conclude: concludeWith('members'),
+  conclude: concludeWith('members', {
+    more: ({ endsUpgrade }: RestartData) => (endsUpgrade ? { next: [FINISH_UPGRADE] } : {}),
+  }),
 });

@@ -8,11 +8,23 @@ import { runMemberCommand } from '../../../steps/mongo-command.ts';
 import { askDataMembers } from '../../../steps/mongo-operations.ts';
 import { mongoReading } from '../../../steps/shared-reading.ts';
 import type { CheckStep, VerifyStep } from '../../engine/runbook.ts';
-import type { Reading } from '../../../steps/step.ts';
-import { check } from '../../../steps/make-steps.ts';
+import type { Reading, ServerContext } from '../../../steps/step.ts';
+import { check, runbookOffer } from '../../../steps/make-steps.ts';
 import type en from './en.json';
 
 const text = textsOf<typeof en>();
+
+export const FINISH_UPGRADE = runbookOffer('finish', 'mongo.finish-upgrade');
+
+/** `targetVersion`: a change has begun, and not ended. */
+export async function readCompatibility(
+  context: ServerContext,
+  member: MemberName,
+): Promise<{ readonly version: string; readonly targetVersion?: string }> {
+  const asked = { getParameter: 1, featureCompatibilityVersion: 1 };
+  const { featureCompatibilityVersion } = await runMemberCommand(context, member, asked, { timeoutMs: 5_000 });
+  return { ...featureCompatibilityVersion, version: String(featureCompatibilityVersion?.version) };
+}
 
 const majorOf = (version: string): number => Number.parseInt(version, 10);
 const minorOf = (version: string): number => Number(version.split('.')[1] ?? 0);
@@ -27,7 +39,8 @@ export function checkMongoUpgradePath(
   if (to < from || (to === from && minorOf(wanted) < minorOf(oldest)))
     return { ok: false, text: text('upgrade.older', values) };
   if (!opensMongoFiles(wanted, oldest)) return { ok: false, text: text('upgrade.leap', values) };
-  if (!opensMongoFiles(wanted, compatible)) return { ok: false, text: text('upgrade.marked', values) };
+  if (!opensMongoFiles(wanted, compatible))
+    return { ok: false, text: text('upgrade.marked', values), offers: [FINISH_UPGRADE] };
   return { ok: true, text: text('upgrade.ok', values) };
 }
 
@@ -44,16 +57,14 @@ export const mongoUpgradeCheck = (wanted: string): CheckStep =>
     const { members } = await mongoReading(context);
     const versions = Object.values(members).flatMap(({ version }) => (version === '' ? [] : [version]));
     const oldest = versions.toSorted((a, b) => majorOf(a) - majorOf(b) || minorOf(a) - minorOf(b))[0]!;
-    const asked = { getParameter: 1, featureCompatibilityVersion: 1 };
     // Another check blocks the run while a member does not answer.
     const { answers } = await askDataMembers(context, async (member) => {
-      const { featureCompatibilityVersion } = await runMemberCommand(context, member, asked, { timeoutMs: 5_000 });
-      const { version, targetVersion } = featureCompatibilityVersion ?? {};
+      const { version, targetVersion } = await readCompatibility(context, member);
       const node = member.label;
       if (targetVersion !== undefined && seriesOf(oldest) !== `${majorOf(wanted)}.${minorOf(wanted)}`)
-        return { ok: false, text: text('upgrade.changing', { node, targetVersion }) };
-      const { ok, text: said } = checkMongoUpgradePath(wanted, { oldest, compatible: String(version) });
-      return { ok, text: { ...said, values: { ...said.values, node } } };
+        return { ok: false, text: text('upgrade.changing', { node, targetVersion }), offers: [FINISH_UPGRADE] };
+      const { text: said, ...path } = checkMongoUpgradePath(wanted, { oldest, compatible: version });
+      return { ...path, text: { ...said, values: { ...said.values, node } } };
     });
     return answers.find(({ ok }) => !ok) ?? answers[0]!;
   });

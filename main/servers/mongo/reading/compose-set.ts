@@ -182,7 +182,14 @@ function rowOf(
     electionId: isPrimary ? (answer?.hello.electionId ?? null) : null,
     electedMs: isPrimary ? status.electedMs : null,
     version: answer?.version ?? '',
+    ...compatibilityIn(answer),
   };
+}
+
+function compatibilityIn(answer: MemberPollResult | null): Pick<MongoMember, 'compatibility'> {
+  const { major, minor, transitioning } = answer?.serverStatus?.['featureCompatibilityVersion'] ?? {};
+  if (major === undefined) return {};
+  return { compatibility: { version: `${major}.${minor}`, isChanging: Number(transitioning ?? 0) !== 0 } };
 }
 
 /** What keeps the member from serving its clients; empty where nothing does. */

@@ -15,7 +15,7 @@ import type { SettledCounterStore } from '../../connect/traffic/traffic-watch.ts
 // prettier-ignore
 const UNREAD_SECTIONS = [
   'activeIndexBuilds', 'batchedDeletes', 'bucketCatalog', 'catalogStats', 'collectionCatalog',
-  'electionMetrics', 'encryptionAtRest', 'extra_info', 'featureCompatibilityVersion', 'freeMonitoring', 'health', 'hedgingMetrics', 'indexBulkBuilder', 'indexStats', 'internalTransactions', 'ingressAdmission',
+  'electionMetrics', 'encryptionAtRest', 'extra_info', 'freeMonitoring', 'health', 'hedgingMetrics', 'indexBulkBuilder', 'indexStats', 'internalTransactions', 'ingressAdmission',
   'locks', 'logicalSessionRecordCache', 'mem', 'metrics', 'network', 'opReadConcernCounters',
   'opWorkingTime', 'opcountersRepl', 'oplogTruncation', 'planCache', 'profiler', 'queryAnalyzers', 'queryStats', 'queues',
   'readConcernCounters', 'readPreferenceCounters', 'scramCache', 'sharding', 'shardingStatistics', 'shardSplits',

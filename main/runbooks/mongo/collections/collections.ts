@@ -1,0 +1,145 @@
+// What the runbooks share that create, rename and drop collections and views.
+
+import type { Document } from 'mongodb';
+import { someOf, textsOf, type Text } from '../../../../shared/text.ts';
+import { appError } from '../../../kit/app-error.ts';
+import { readCollectionTotals } from '../../../servers/mongo/collections/collection-totals.ts';
+import {
+  readCollectionsByName,
+  type CollectionEntry,
+  type CollectionsByName,
+} from '../../../servers/mongo/collections/list-collections.ts';
+import { documentFromBase64, documentToBase64 } from '../../../servers/mongo/values/documents.ts';
+import { liveWarning } from '../../../steps/make-steps.ts';
+import { mongoOf } from '../../../steps/shared-reading.ts';
+import { runMajorityWrite } from '../../data-edits/documents.ts';
+import type { ActStep, RunbookContext } from '../../engine/runbook.ts';
+import { stepCompletionVerdict } from '../../parts.ts';
+import { formatMongoshCommand, withNamespaceErrors, type Namespace } from '../indexes.ts';
+import { namespaceText, parseNamespace } from '../reindex/plan.ts';
+import type en from './en.json';
+
+const text = textsOf<typeof en>();
+
+const MAX_NAMESPACE_BYTES = 255;
+
+/** A collection or view as the plan saw it. */
+export interface FoundCollection extends Namespace {
+  readonly type: CollectionEntry['type'];
+  /** Tells it from another that gets its name later: its UUID, or else its options as BSON. */
+  readonly identity: string;
+}
+
+const identityOf = (entry: CollectionEntry | undefined): string | undefined =>
+  entry && (entry.uuid ?? documentToBase64(entry.options));
+
+export const readDatabase = (context: RunbookContext, at: Namespace): Promise<CollectionsByName> =>
+  withNamespaceErrors(at, () => readCollectionsByName(mongoOf(context).client(), at.database));
+
+export function findCollection(all: CollectionsByName, at: Namespace): FoundCollection {
+  const entry = all.get(at.collection);
+  if (entry === undefined) throw appError('not_found', 'mongo.no-collection', { name: namespaceText(at) });
+  return { ...at, type: entry.type, identity: identityOf(entry)! };
+}
+
+export const isNameTooLong = (at: Namespace): boolean => Buffer.byteLength(namespaceText(at)) > MAX_NAMESPACE_BYTES;
+
+/** Throws unless MongoDB takes it as the name of something new. */
+export function parseNewNamespace(typed: string, field: string): Namespace {
+  const isValid = /^[^/\\. "$\0]{1,63}\.(?!\.)(?!.*\.system\.)[^$\0]+$/s.test(typed) && typed === typed.trim();
+  if (!isValid || Buffer.byteLength(typed) > MAX_NAMESPACE_BYTES)
+    throw appError('bad_request', 'mongo.no-new-name', { name: typed }, { details: { field } });
+  return parseNamespace(typed);
+}
+
+export function requireFreeName(all: CollectionsByName, at: Namespace, field: string): void {
+  if (all.has(at.collection))
+    throw appError(
+      'conflict',
+      'mongo.name-in-use',
+      { name: namespaceText(at) },
+      { retryable: false, details: { field } },
+    );
+}
+
+/** What it is, how much it holds, and what else notices that its name is gone. */
+export async function describeCollection(
+  context: RunbookContext,
+  all: CollectionsByName,
+  { database, collection: name, type }: FoundCollection,
+) {
+  const at = { database, collection: name };
+  const totals =
+    type === 'collection'
+      ? await withNamespaceErrors(at, () => readCollectionTotals(mongoOf(context).client(), { database, name }))
+      : null;
+  const views = [...all]
+    .filter(([, entry]) => entry.type === 'view' && readsFrom(entry.options, name))
+    .map(([view]) => view);
+  const warnings: Text[] =
+    views.length > 0 ? [liveWarning(text('warning.views', { views: someOf(views.sort()), name }))] : [];
+  return {
+    change: {
+      where: namespaceText(at),
+      now: text(`is.${type}`),
+      ...(totals && { seen: text('is.filled', { ...totals }) }),
+    },
+    figures: totals ? [{ label: text('figure.documents'), value: totals.documents, unit: 'count' } as const] : [],
+    warnings,
+  };
+}
+
+/** Also by `$lookup`, `$graphLookup` and `$unionWith`. */
+function readsFrom(value: unknown, name: string): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  const names = (key: string, inner: unknown): boolean =>
+    inner === name && ['viewOn', 'from', 'coll', '$unionWith'].includes(key);
+  return Object.entries(value).some(([key, inner]) => names(key, inner) || readsFrom(inner, name));
+}
+
+/** MongoDB renames no view, so one is made again under the new name. Nothing that has the new name is ever replaced. */
+function commandsOf(found: FoundCollection, to: string | null): readonly (readonly [Namespace, Document])[] {
+  const drop = [found, { drop: found.collection }] as const;
+  if (to === null) return [drop];
+  if (found.type === 'view') return [[found, { create: to, ...documentFromBase64(found.identity) }], drop];
+  return [
+    [
+      { ...found, database: 'admin' },
+      { renameCollection: namespaceText(found), to: `${found.database}.${to}` },
+    ],
+  ];
+}
+
+/** `to`: its new name in the same database. Null drops it. */
+export function moveCollectionStep(found: FoundCollection, to: string | null, title: Text): ActStep {
+  const commands = commandsOf(found, to);
+  const look = async (context: RunbookContext) => {
+    const all = await readDatabase(context, found);
+    const has = (name: string): boolean => identityOf(all.get(name)) === found.identity;
+    return { isThere: has(found.collection), hasArrived: to === null || has(to) };
+  };
+  return {
+    kind: 'act',
+    id: 'move',
+    title,
+    commands: commands.map(([at, command]) => ({ where: found.database, command: formatMongoshCommand(at, command) })),
+    cancellable: false,
+    goesOn: true,
+    observe: (context) =>
+      stepCompletionVerdict(() => look(context).then(({ isThere, hasArrived }) => hasArrived && !isThere)),
+    async act(context) {
+      if (!(await look(context)).isThere)
+        throw appError('conflict', 'mongo.collection-replaced', { name: namespaceText(found) }, { retryable: false });
+      for (const [at, command] of commands) await runMajorityWrite(context, at, command);
+      return undefined;
+    },
+  };
+}
+
+/** For `namingApplications`: whoever works with the name loses it. */
+export const LOSING_THE_NAME = {
+  system: 'mongo',
+  acts: { mongo: 'move' },
+  changeOf: (_context: RunbookContext, found: FoundCollection) =>
+    found.type === 'view' ? null : ({ system: 'mongo', effect: 'drops', namespaces: [namespaceText(found)] } as const),
+} as const;

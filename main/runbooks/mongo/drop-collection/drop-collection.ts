@@ -1,0 +1,117 @@
+// Drops a collection or a view by giving it another name, so that it can come back with its documents, indexes and options. Dropping
+// what was kept frees its space.
+
+import { z } from 'zod';
+import { parameter } from '../../../../shared/input/parameter-form.ts';
+import { droppedCollectionName, namespaceBeforeDrop } from '../../../../shared/model/data/dropped-names.ts';
+import { textsOf } from '../../../../shared/text.ts';
+import { check, runbookOffer } from '../../../steps/make-steps.ts';
+import { majorityWriteCheck } from '../../../steps/mongo-primary.ts';
+import { namingApplications } from '../../applications/affected-runbook.ts';
+import { COLLECTION_RUNBOOK_DEFAULTS } from '../../data-edits/documents.ts';
+import type { Step } from '../../engine/runbook.ts';
+import { concludeWith, defineRunbook, wordsIn } from '../../parts.ts';
+import {
+  describeCollection,
+  findCollection,
+  isNameTooLong,
+  LOSING_THE_NAME,
+  moveCollectionStep,
+  readDatabase,
+  type FoundCollection,
+} from '../collections/collections.ts';
+import { readyIndexes } from '../indexes.ts';
+import { namespaceText, parseNamespace } from '../reindex/plan.ts';
+import type collectionsEn from '../collections/en.json';
+import type en from './en.json';
+
+const text = textsOf<typeof en & typeof collectionsEn>();
+
+interface DropData extends FoundCollection {
+  /** Null: nothing is kept. */
+  readonly keptAs: string | null;
+}
+
+const keptNamespace = ({ database, keptAs }: DropData): readonly string[] => (keptAs ? [`${database}.${keptAs}`] : []);
+
+const runbook = defineRunbook({
+  ...COLLECTION_RUNBOOK_DEFAULTS,
+  id: 'mongo.drop-collection',
+  effect: 'destroy',
+  needs: { mongoCommands: ['drop'] },
+  intends: () => ['changes-collections', 'removes-documents'],
+  collections: (data: DropData) => [namespaceText(data), ...keptNamespace(data)],
+  texts: wordsIn(import.meta.dirname, '../../../steps', '../collections'),
+  parameters: z.strictObject({
+    namespace: parameter(z.string(), { kind: 'mongo-collection' }),
+    keep: parameter(z.enum(['true', 'false']).default('true'), { rare: true }),
+  }),
+  async plan(context, { namespace, keep }) {
+    const at = parseNamespace(namespace);
+    const all = await readDatabase(context, at);
+    const found = findCollection(all, at);
+    const { change, figures, warnings } = await describeCollection(context, all, found);
+    const wasDropped = namespaceBeforeDrop(namespace) !== null;
+    if (found.type !== 'view' && !wasDropped) warnings.push(text('warning.clients', { namespace }));
+    if (keep === 'false' || wasDropped)
+      return {
+        title: text('plan.delete', { namespace }),
+        outcome: {
+          sentence: text('outcome.delete'),
+          figures: figures.map((each) => ({ ...each, isLoss: true as const })),
+        },
+        changes: [{ ...change, after: text('after.gone') }],
+        warnings,
+        wayBack: text('wayBack.backup'),
+        data: { ...found, keptAs: null } as DropData,
+      };
+    // The highest number is the latest drop.
+    const numbers = [...all.keys()].map((name) =>
+      namespaceBeforeDrop(`${at.database}.${name}`) === namespace ? Number(/\d+/.exec(name)) : 0,
+    );
+    const keptAs = droppedCollectionName(at.collection, Math.max(...numbers) + 1);
+    const expires =
+      found.type === 'collection' &&
+      (all.get(at.collection)!.options['expireAfterSeconds'] !== undefined ||
+        (await readyIndexes(context, at)).some(({ ttlSeconds }) => ttlSeconds !== null));
+    const data: DropData = { ...found, keptAs };
+    return {
+      title: text('plan.drop', { namespace, keptAs }),
+      ...(obstacleTo(data) === null && {
+        outcome: { sentence: text('outcome.kept', { keptAs }), keepsData: true, figures },
+      }),
+      changes: [{ ...change, after: text('after.kept', { keptAs }) }],
+      warnings: [...warnings, ...(expires ? [text('warning.expires')] : [])],
+      wayBack: text('wayBack.kept'),
+      data,
+    };
+  },
+  steps(data: DropData): readonly Step[] {
+    const { keptAs } = data;
+    const obstacle = obstacleTo(data);
+    const offers = [
+      runbookOffer('backup', 'backup.take'),
+      { ...runbookOffer('delete', 'mongo.drop-collection', { keep: 'false' }), amendsPlan: true as const },
+    ];
+    return [
+      majorityWriteCheck(),
+      ...(obstacle === null
+        ? []
+        : [check('kept', async () => ({ ok: false, text: text(`kept.${obstacle}`), offers }))]),
+      moveCollectionStep(data, keptAs, keptAs === null ? text('act.delete') : text('act.keep', { keptAs })),
+    ];
+  },
+  conclude: concludeWith('documents', {
+    more: (data: DropData) => ({
+      views: [{ opens: 'documents', namespace: null }],
+      next: keptNamespace(data).map((namespace) => runbookOffer('back', 'mongo.rename-collection', { namespace })),
+    }),
+  }),
+});
+
+function obstacleTo({ type, database, keptAs }: DropData): 'series' | 'long' | null {
+  if (keptAs === null) return null;
+  return type === 'timeseries' ? 'series' : isNameTooLong({ database, collection: keptAs }) ? 'long' : null;
+}
+
+export const mongoDropCollectionRunbook = namingApplications(runbook, LOSING_THE_NAME);
