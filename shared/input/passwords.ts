@@ -21,7 +21,7 @@ const SHELL_OPTION = new RegExp(String.raw`(\s(?:-p|--password)[\s=]*)(?!-)(?:${
 export function hideMongoPasswords(typed: string): string {
   const { before, quoted, script, after } = splitMongoshLine(typed);
   const hidden = hideFields(script).replace(SECOND_ARGUMENT, `$1'${HIDDEN_PASSWORD}'`);
-  const middle = hidden === script ? quoted : before === '' ? hidden : `"${hidden.replaceAll(/["\\$`]/g, '\\$&')}"`;
+  const middle = hidden === script ? quoted : before === '' ? hidden : `"${hidden.replaceAll(/["\\$\x60]/g, '\\$&')}"`;
   const hideOption = (words: string): string => words.replace(SHELL_OPTION, `$1${HIDDEN_PASSWORD}`);
   return hideAddressPasswords(hideOption(before) + middle + hideOption(after));
 }
@@ -46,10 +46,10 @@ function hideFields(script: string): string {
 const MONGOSH_LINE =
   /^((?!use\s)(?:[^(){}]*[\s'/])?mongo(?:sh)?\s[^]*?(?:(?<=\s)--eval[\s=]+|$))("((?:[^"\\]|\\[^])*)"?|'([^']*)'?|[^]*)([^]*)$/;
 
-/** Takes `mongosh shop --eval "…"` apart, and reads the script as a shell does. `before` is empty where there is only a script. */
+// Takes a call of mongosh with --eval apart, and reads its script as a shell does. Where there is only a script, nothing is before it.
 export function splitMongoshLine(typed: string): Readonly<Record<'before' | 'quoted' | 'script' | 'after', string>> {
   const [, before = '', quoted = typed, double, single, after = ''] = MONGOSH_LINE.exec(typed) ?? [];
-  return { before, quoted, after, script: double?.replaceAll(/\\([$"`\\])/g, '$1') ?? single ?? quoted };
+  return { before, quoted, after, script: double?.replaceAll(/\\([$"\x60\\])/g, '$1') ?? single ?? quoted };
 }
 
 /** The parameters as a plan, an address or a log may hold them. */

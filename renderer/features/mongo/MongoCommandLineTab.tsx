@@ -78,12 +78,12 @@ export function MongoCommandLineTab() {
 }
 
 function answerOfRun({ run, plan, steps }: RunState): CommandAnswer {
-  const replies = plan.steps.map(({ id }) => steps[id]?.reading).filter((reading) => reading?.values?.['reply']);
+  const replies = plan.steps.flatMap(({ id }) => steps[id] ?? []);
   return {
-    server: String(plan.title.values?.['node']),
+    server: plan.steps.flatMap(({ commands }) => commands)[0]?.where.replace(' ', '/') ?? '',
     tookMs: run.endedMs! - run.startedMs,
-    text: replies.map((reading) => reading!.values!['reply']).join('\n'),
-    isCut: replies.some((reading) => reading!.key === 'send.cut'),
+    text: replies.flatMap(({ reading }) => reading?.values?.['reply'] ?? []).join('\n'),
+    isCut: replies.some(({ facts }) => facts?.['isCut']),
   };
 }
 

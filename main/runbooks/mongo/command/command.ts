@@ -24,6 +24,7 @@ import { formatMongosh } from '../../../servers/mongo/values/print.ts';
 import type { DeclaredSideEffect } from '../../../steps/intents.ts';
 import { namedMemberOrPrimary } from '../../../steps/mongo-operations.ts';
 import { mongoOf } from '../../../steps/shared-reading.ts';
+import type { StepOutcome } from '../../../steps/step.ts';
 import { namingApplications } from '../../applications/affected-runbook.ts';
 import { nonIdempotentStep, truncateWithEllipsis } from '../../data-edits/parts.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../engine/runbook.ts';
@@ -181,7 +182,7 @@ function sendStep(member: MemberName, sent: SentCommand, index: number): ActStep
   });
 }
 
-async function send(context: StepContext, member: MemberName, sent: SentCommand): Promise<Text> {
+async function send(context: StepContext, member: MemberName, sent: SentCommand): Promise<StepOutcome | Text> {
   const command = sent.heldAs === undefined ? documentFromBase64(sent.bson) : withPasswords.get(sent.heldAs);
   if (command === undefined) throw appError('bad_request', 'mongo.password-not-kept');
   withPasswords.delete(sent.heldAs ?? '');
@@ -196,9 +197,12 @@ async function send(context: StepContext, member: MemberName, sent: SentCommand)
     const operation = { client, allUsers: false, match: { 'lsid.id': session.id?.['id'] ?? '' } };
     const page = await withKillOpOnCancel(context.signal, operation, async () => (await pages.next()).value!);
     const isCut = page.hasMore || page.text.length > SHOWN_CHARACTERS;
-    return text(isCut ? 'send.cut' : 'send.answer', {
-      reply: truncateWithEllipsis(page.text || '[]', SHOWN_CHARACTERS),
-    });
+    const reply = truncateWithEllipsis(page.text || '[]', SHOWN_CHARACTERS);
+    return {
+      verdict: 'met',
+      facts: { isCut: Number(isCut) },
+      text: text(isCut ? 'send.cut' : 'send.answer', { reply }),
+    };
   } catch (error) {
     // A server that shuts down closes the connection in place of a reply.
     if (sent.name === 'shutdown' && error instanceof MongoNetworkError) return text('send.closed');

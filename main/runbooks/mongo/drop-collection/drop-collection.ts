@@ -76,7 +76,7 @@ const runbook = defineRunbook({
         (await readyIndexes(context, at)).some(({ ttlSeconds }) => ttlSeconds !== null));
     const data: DropData = { ...found, keptAs };
     return {
-      title: text('plan.drop', { namespace, keptAs }),
+      title: text('plan.drop', { namespace }),
       ...(obstacleTo(data) === null && {
         outcome: { sentence: text('outcome.kept', { keptAs }), keepsData: true, figures },
       }),

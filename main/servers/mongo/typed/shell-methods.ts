@@ -224,6 +224,7 @@ export const COLLECTION_METHODS: Readonly<Record<string, CollectionMethod>> = {
 };
 
 /** The methods of a cursor that set the field of the same name. */
-export const CURSOR_OPTIONS: ReadonlySet<string> = new Set(
-  'sort limit skip projection hint collation comment maxTimeMS min max allowDiskUse batchSize'.split(' '),
-);
+export const CURSOR_OPTIONS: ReadonlySet<string> = new Set([
+  ...['sort', 'limit', 'skip', 'projection', 'hint', 'collation'],
+  ...['comment', 'maxTimeMS', 'min', 'max', 'allowDiskUse', 'batchSize'],
+]);
