@@ -7,6 +7,9 @@ import { formatAddress } from '../../../shared/address.ts';
 import { hideMongoPasswords } from '../../../shared/input/passwords.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import type { RunState } from '../../../shared/model/run.ts';
+import { findRunbook } from '../../../shared/runbook-id.ts';
+import { say, type Catalogue } from '../../../shared/text.ts';
+import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { Button } from '../../components/Button.tsx';
 import { CodeBlock } from '../../components/Code.tsx';
 import { SelectField } from '../../components/Field.tsx';
@@ -77,12 +80,13 @@ export function MongoCommandLineTab() {
   );
 }
 
-function answerOfRun({ run, plan, steps }: RunState): CommandAnswer {
+/** A reply is the same in every language, and is copied without the marks that isolate it in Arabic. */
+function answerOfRun({ run, plan, steps }: RunState, words: Catalogue): CommandAnswer {
   const replies = plan.steps.flatMap(({ id }) => steps[id] ?? []);
   return {
     server: plan.steps.flatMap(({ commands }) => commands)[0]?.where.replace(' ', '/') ?? '',
     tookMs: run.endedMs! - run.startedMs,
-    text: replies.flatMap(({ reading }) => reading?.values?.['reply'] ?? []).join('\n'),
+    text: replies.flatMap(({ reading }) => (reading ? say(words, reading) : [])).join('\n'),
     isCut: replies.some(({ facts }) => facts?.['isCut']),
   };
 }
@@ -95,6 +99,7 @@ function ChangeButton({
   readonly onAnswer: (answer: CommandAnswer) => void;
 }) {
   const t = useWords(en);
+  const { runbooks } = useRunbooks();
   const [isOpen, setIsOpen] = useState(false);
   return (
     <>
@@ -108,7 +113,7 @@ function ChangeButton({
           parameters={change}
           action={t('sendCommand')}
           isDeletion
-          onSuccess={(state) => onAnswer(answerOfRun(state))}
+          onSuccess={(state) => onAnswer(answerOfRun(state, findRunbook(runbooks, 'mongo.command')?.texts.en ?? {}))}
           onClose={() => setIsOpen(false)}
           preview={({ steps }) => (
             <CodeBlock>
