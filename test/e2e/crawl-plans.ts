@@ -23,6 +23,10 @@ const FILLED: Readonly<Record<string, string>> = {
   'mongo.insert-document': `${PRODUCTS}&document={name:'Tea'}`,
   'mongo.update-documents': `${PRODUCTS}&filter={}&update={$set:{isNew:false}}`,
   'mongo.delete-documents': `${PRODUCTS}&filter={}`,
+  'mongo.create-collection': 'namespace=almashooq.coupons',
+  'mongo.rename-collection': `${PRODUCTS}&to=items`,
+  'mongo.drop-collection': PRODUCTS,
+  'mongo.command': `database=almashooq&command=db.runCommand({compact:'products'})`,
   'mongo.create-users': 'database=almashooq',
 };
 
