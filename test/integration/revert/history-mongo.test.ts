@@ -120,6 +120,9 @@ test('a search among deleted documents follows a drop, and says when it was cut 
   assert.deepEqual(found.map(({ id, operation }) => `${id} ${operation}`).sort(), ['2 drop', '4 drop']);
   assertDone(await bench.run('backup.revert', found.find(({ id }) => id === '4')!.revert));
   assert.deepEqual(await all('guests'), [{ _id: 4, room: 0 }]);
+  await guests.deleteOne({ _id: 4 });
+  const again = (await deletedOf('shop.guests', '{room: 0}')).found;
+  assert.deepEqual(again.map(({ id, operation }) => `${id} ${operation}`), ['4 delete', '2 drop']);
 
   const few = await deletedOf('shop.guests', '', { limit: 2 });
   assert.deepEqual([few.found.length, few.cutShort], [2, 'limit']);

@@ -11,7 +11,7 @@ import { RELATIVE_TTL_COMMANDS, withAbsoluteExpiry } from '../../redis/replay/ab
 import { readRdbSourceServer } from '../../redis/replay/history.ts';
 import { readRdbInPortions } from '../../redis/values/read-keys.ts';
 import { CLOCK_SLACK_MS } from '../redis/key-merge.ts';
-import { shapeOfCommand } from './redis-writes.ts';
+import { mayHoldExpiries, shapeOfCommand } from './redis-writes.ts';
 import { shapeKeyOf, type Cell, type Series } from './tally.ts';
 import { hullOf } from './traffic.ts';
 
@@ -21,7 +21,7 @@ export async function countExpiries(
   all: readonly Series[],
   signal: AbortSignal,
 ): Promise<void> {
-  const series = all.filter(({ shape }) => shape.origin === 'expiry');
+  const series = all.filter(({ shape }) => mayHoldExpiries(shape));
   const byShape = Map.groupBy(series, ({ shape }) => shapeKeyOf(shape));
   const { toMs } = hullOf(series.flatMap(({ cells }) => cells));
   // Only the keys that are due by the last of those deletes. One that finds no room here stays in doubt.

@@ -14,6 +14,7 @@ import type { GroupRule } from '../selection.ts';
 import type { RevertSummary } from '../undo/undo-log.ts';
 import { strangersOf, type CountedLog, type LoggedEvent } from './events.ts';
 import { isRemoval, judgeRest } from './doubts.ts';
+import { mayHoldExpiries } from './redis-writes.ts';
 import { suggestSelection, type Suggestion } from './suggestion.ts';
 import { isWithin, OTHER_WRITES, shapeIdOf, type Cell, type Series } from './tally.ts';
 import * as traffic from './traffic.ts';
@@ -94,7 +95,7 @@ export async function settleExpiries(
   signal: AbortSignal,
 ): Promise<void> {
   const isInDoubt = (series: Series): boolean =>
-    series.shape.origin === 'expiry' &&
+    mayHoldExpiries(series.shape) &&
     rowsOf(log, events, { ...choice, take: [], keep: [] }, series).some(({ verdict }) => verdict === 'unsure');
   if (log.series.some(isInDoubt)) await log.countExpiries?.(signal);
 }

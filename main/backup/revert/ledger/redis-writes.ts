@@ -32,6 +32,10 @@ export function shapeOfCommand(command: ReplicatedCommand, ofKey?: KeyWrite): Wr
   };
 }
 
+/** Since 7.0, the keys that one command finds expired are deleted in a transaction. */
+export const mayHoldExpiries = ({ kind, origin }: WriteShape): boolean =>
+  kind === 'delete' && (origin === 'expiry' || origin === 'transaction');
+
 export function loggedCommand(command: ReplicatedCommand, write: KeyWrite | undefined, isAsked: boolean): LoggedWrite {
   const { atMs, shard, transaction, offset, writes, name } = command;
   const set = write?.words[VALUE_AT[name] ?? -1];
