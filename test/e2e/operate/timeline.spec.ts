@@ -76,45 +76,6 @@ test('continuous backup is turned on, and two clicks undo a flush and a drop', a
   }
 });
 
-test('a deleted document and key are found from Data and Keys, and come back @full', async ({ demo, open }) => {
-  const page = await open('#/backups');
-  const users = demo.mongo.db('almashooq').collection<{ _id: number; email: string }>('guests');
-  const primaries = await primariesOf(demo);
-  const redis = (...command: [string, ...string[]]) =>
-    Promise.any(primaries.map((port) => demo.redis(port, ...command)));
-  const bringBack = async (route: string, search: string, value: string): Promise<void> => {
-    await page.goto(page.url().replace(/#.*/, route));
-    await page.getByRole('button', { name: search }).click();
-    await expect(page.getByRole('dialog').getByRole('listitem')).toContainText([value]);
-    expect(await violations(page)).toEqual([]);
-    await page.getByRole('link', { name: 'Bring back…' }).click();
-    await startPlan(page);
-    await expectDone(page);
-  };
-  await expect(answerOf(page).getByRole('checkbox')).toBeEnabled();
-  await answerOf(page).getByText('Continuous backup', { exact: true }).click();
-  try {
-    await expect(answerOf(page)).toContainText('to any second since');
-    await users.insertMany([1, 2].map((_id) => ({ _id, email: `guest${_id}@example.com` })));
-    await users.deleteMany({});
-    await redis('SET', 'wish:421', 'a kettle');
-    await redis('DEL', 'wish:421');
-    const filter = encodeURIComponent("{email: 'guest2@example.com'}");
-    await bringBack(
-      `#/mongo?tab=data&collection=almashooq.guests&filter=${filter}`,
-      'Search deleted documents…',
-      'guest2@',
-    );
-    expect(await users.distinct('_id')).toEqual([2]);
-    await bringBack('#/redis?tab=keys&pattern=wish:42*', 'Search deleted keys…', 'a kettle');
-    expect(await redis('GET', 'wish:421')).toBe('a kettle');
-  } finally {
-    await demo.marsad('backups', 'continuous', 'off');
-    await Promise.all([users.drop(), redis('DEL', 'wish:421')]);
-    await tidy(demo);
-  }
-});
-
 test('two clicks revert the accident, and keep what was written since @full', async ({ demo, open }) => {
   const page = await open('#/backups');
   await dismissEarlierLosses(page);
@@ -215,6 +176,45 @@ test('after an undo, the board repeats the revert of a flush @full', async ({ de
     expect(await cartAfter('Repeat the revert…')).toBe('a lamp');
   } finally {
     await demo.marsad('backups', 'continuous', 'off');
+    await tidy(demo);
+  }
+});
+
+test('a deleted document and key are found from Data and Keys, and come back @full', async ({ demo, open }) => {
+  const page = await open('#/backups');
+  const users = demo.mongo.db('almashooq').collection<{ _id: number; email: string }>('guests');
+  const primaries = await primariesOf(demo);
+  const redis = (...command: [string, ...string[]]) =>
+    Promise.any(primaries.map((port) => demo.redis(port, ...command)));
+  const bringBack = async (route: string, search: string, value: string): Promise<void> => {
+    await page.goto(page.url().replace(/#.*/, route));
+    await page.getByRole('button', { name: search }).click();
+    await expect(page.getByRole('dialog').getByRole('listitem')).toContainText([value]);
+    expect(await violations(page)).toEqual([]);
+    await page.getByRole('link', { name: 'Bring back…' }).click();
+    await startPlan(page);
+    await expectDone(page);
+  };
+  await expect(answerOf(page).getByRole('checkbox')).toBeEnabled();
+  await answerOf(page).getByText('Continuous backup', { exact: true }).click();
+  try {
+    await expect(answerOf(page)).toContainText('to any second since');
+    await users.insertMany([1, 2].map((_id) => ({ _id, email: `guest${_id}@example.com` })));
+    await users.deleteMany({});
+    await redis('SET', 'wish:421', 'a kettle');
+    await redis('DEL', 'wish:421');
+    const filter = encodeURIComponent("{email: 'guest2@example.com'}");
+    await bringBack(
+      `#/mongo?tab=data&collection=almashooq.guests&filter=${filter}`,
+      'Search deleted documents…',
+      'guest2@',
+    );
+    expect(await users.distinct('_id')).toEqual([2]);
+    await bringBack('#/redis?tab=keys&pattern=wish:42*', 'Search deleted keys…', 'a kettle');
+    expect(await redis('GET', 'wish:421')).toBe('a kettle');
+  } finally {
+    await demo.marsad('backups', 'continuous', 'off');
+    await Promise.all([users.drop(), redis('DEL', 'wish:421')]);
     await tidy(demo);
   }
 });
