@@ -122,7 +122,10 @@ test('a search among deleted documents follows a drop, and says when it was cut 
   assert.deepEqual(await all('guests'), [{ _id: 4, room: 0 }]);
   await guests.deleteOne({ _id: 4 });
   const again = (await deletedOf('shop.guests', '{room: 0}')).found;
-  assert.deepEqual(again.map(({ id, operation }) => `${id} ${operation}`), ['4 delete', '2 drop']);
+  assert.deepEqual(
+    again.map(({ id, operation }) => `${id} ${operation}`),
+    ['4 delete', '2 drop'],
+  );
 
   const few = await deletedOf('shop.guests', '', { limit: 2 });
   assert.deepEqual([few.found.length, few.cutShort], [2, 'limit']);
