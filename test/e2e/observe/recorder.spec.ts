@@ -29,7 +29,7 @@ test('from a failover on the board to the figures of that minute, and closer', a
   await expect(page).not.toHaveURL(before);
   await page.getByRole('button', { name: 'Zoom out' }).click();
   await pickRadio(page.getByRole('radio', { name: '2 h', exact: true }));
-  await expect(page).toHaveURL(/last=3600000/);
+  await expect(page).toHaveURL(/last=7200000/);
   await expect(line).toBeVisible();
 
   await page.getByText('Server logs', { exact: true }).click();
