@@ -11,11 +11,14 @@ const MOST_NAMES = 10;
 
 const figure = (label: Text, value: number) => ({ label, value, unit: 'count', isLoss: true }) as const;
 
-const namesOf = (groups: readonly WriteGroup[], parameter: 'take' | 'keep'): string =>
-  someOf(
+/** `names` has the argument that chooses each group. The screen has check boxes, so it shows `briefNames` instead. */
+const namesOf = (groups: readonly WriteGroup[], parameter: 'take' | 'keep') => ({
+  names: someOf(
     groups.map(({ container, count, id }) => `${container} (${count.toLocaleString('en')}, ${parameter}=${id})`),
     MOST_NAMES,
-  );
+  ),
+  briefNames: someOf([...new Set(groups.map(({ container }) => container))], 3),
+});
 
 export function selectionFigures(
   ofMarks: readonly WriteGroup[],
@@ -26,12 +29,12 @@ export function selectionFigures(
   const usualWrites = usual.reduce((sum, { count, usualCount }) => sum + Math.min(count, usualCount), 0);
   const outside = ofWindow.filter(({ verdict }) => verdict === 'unsure');
   return [
-    figure(text('figure.outsideWindow', { names: namesOf(outside, 'keep') }), outside.length),
+    figure(text('figure.outsideWindow', namesOf(outside, 'keep')), outside.length),
     figure(
       text('figure.unsure'),
       ofMarks.reduce((sum, { verdict, count }) => sum + (verdict === 'unsure' ? count : 0), 0),
     ),
-    figure(text('figure.unusualKept', { names: namesOf(unusual, 'take') }), unusual.length),
-    figure(text('figure.usualTaken', { names: namesOf(usual, 'keep') }), usualWrites),
+    figure(text('figure.unusualKept', namesOf(unusual, 'take')), unusual.length),
+    figure(text('figure.usualTaken', namesOf(usual, 'keep')), usualWrites),
   ].filter(({ value }) => value > 0);
 }

@@ -10,9 +10,12 @@ import { sayText, useWords } from '../../../words/words.ts';
 import { PlanRollbackNote } from '../PlanNotes.tsx';
 import en from '../en.json';
 import { DAILY_FORMS } from '../form/daily-forms.ts';
+import type { Text } from '../../../../shared/text.ts';
 
-/** How the command line chooses a group of a revert's writes. The screen has check boxes. */
-const GROUP_ARGUMENT = /, (?:take|keep)=\w+(?=\))/g;
+const withBriefNames = ({ key, values }: Text): Text => ({
+  key,
+  values: { ...values, ...(values?.['briefNames'] && { names: values['briefNames'] }) },
+});
 
 export interface PlanOutcomeProps {
   readonly plan: Plan;
@@ -44,7 +47,7 @@ export function PlanOutcome({ plan, runbook: { texts, guided, effect: usualEffec
           <MetricTile
             key={figure.label.key}
             parts={partsOf(figure)}
-            label={sayText(figure.label, texts).replaceAll(GROUP_ARGUMENT, '')}
+            label={sayText(withBriefNames(figure.label), texts)}
             tone={figure.isLoss ? 'attention' : 'plain'}
           />
         ))}
