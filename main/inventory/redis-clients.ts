@@ -33,7 +33,7 @@ export async function readRedisConnections(
 ): Promise<{ readonly connections: readonly RedisConnection[]; readonly holds: readonly Hold[] }> {
   const listing = redis.commandBuffer(node.id, ['CLIENT', 'LIST'], { signal });
   const lines = clientListLines(await gaps.unlessRefused('CLIENT LIST', 'applications', listing));
-  const connections = lines.map((line) => connectionOf(line, formatAddress(node)));
+  const connections = lines.map((line) => redisConnectionOf(line, formatAddress(node)));
   const ofApplications = connections.filter(({ role }) => role === 'application');
   const subscribers = ofApplications.filter(({ held }) => held.includes('subscription'));
   const asking = subscribers.length > 0 && redis.command(node.id, ['PUBSUB', 'CHANNELS'], { signal });
@@ -55,7 +55,8 @@ export async function readRedisConnections(
   return { connections, holds };
 }
 
-function connectionOf(line: string, server: string): RedisConnection {
+/** From a line of CLIENT LIST. */
+export function redisConnectionOf(line: string, server: string): RedisConnection {
   const field = (name: string): string => clientField(line, name);
   const [address, flags, command] = [field('addr'), field('flags'), field('cmd')];
   const name = printableBytes(Buffer.from(field('name')), 200);

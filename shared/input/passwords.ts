@@ -20,7 +20,7 @@ const SHELL_OPTION = new RegExp(String.raw`(\s(?:-p|--password)[\s=]*)(?!-)(?:${
 
 export function hideMongoPasswords(typed: string): string {
   const { before, quoted, script, after } = splitMongoshLine(typed);
-  const hidden = hideFields(script).replace(SECOND_ARGUMENT, `$1'${HIDDEN_PASSWORD}'`);
+  const hidden = hidePasswordFields(script).replace(SECOND_ARGUMENT, `$1'${HIDDEN_PASSWORD}'`);
   const middle = hidden === script ? quoted : before === '' ? hidden : `"${hidden.replaceAll(/["\\$\x60]/g, '\\$&')}"`;
   const hideOption = (words: string): string => words.replace(SHELL_OPTION, `$1${HIDDEN_PASSWORD}`);
   return hideAddressPasswords(hideOption(before) + middle + hideOption(after));
@@ -29,11 +29,11 @@ export function hideMongoPasswords(typed: string): string {
 export const hideAddressPasswords = (text: string): string =>
   text.replace(/(\w:\/\/[^\s:@/]*):[^\s@/]+@/g, `$1:${HIDDEN_PASSWORD}@`);
 
-function hideFields(script: string): string {
+export function hidePasswordFields(script: string, isSecret = isPasswordField): string {
   const [names, value] = [new RegExp(NAME_OR_TEXT), new RegExp(VALUE, 'y')];
   let [result, from] = ['', 0];
   for (let found; (found = names.exec(script));) {
-    if (found[2] === undefined || !isPasswordField(found[1]!.replaceAll(/['"]/g, ''))) continue;
+    if (found[2] === undefined || !isSecret(found[1]!.replaceAll(/['"]/g, ''))) continue;
     value.lastIndex = names.lastIndex;
     const password = value.exec(script)?.[0].trimEnd();
     if (password === undefined) continue;

@@ -53,6 +53,8 @@ import {
 import { appError } from '../../kit/app-error.ts';
 import { redisTallies, RedisTraffic } from './traffic/redis-traffic.ts';
 import { rowsOfTable } from '../../../shared/wire/table.ts';
+import { replyAsText } from './typed/reply-text.ts';
+import { sampleChannel } from './wire/subscribe.ts';
 import { sampleMonitor } from './wire/monitor.ts';
 import type { SettledCounterStore } from '../connect/traffic/traffic-watch.ts';
 
@@ -315,7 +317,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
       nodeId: string,
       argv: readonly (string | Buffer)[],
       options?: RedisCommandOptions,
-    ): Promise<RedisReply> => wordsText(await commandBuffer(nodeId, argv, options));
+    ): Promise<RedisReply> => replyAsText(await commandBuffer(nodeId, argv, options));
 
     const connect = async (nodeId: string): Promise<unknown> =>
       run && actors.use(nodeId, endpoint(nodeId), (node) => node.connect({ timeoutMs: COMMAND_TIMEOUT_MS }));
@@ -361,6 +363,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
       openKeyEvents: async (nodeId, onEvent) =>
         subscribeKeyspaceEvents(endpoint(nodeId), { ...login(), ...name, clock, safety }, onEvent, owner),
       monitor: async (nodeId, options) => sampleMonitor(placeOf(nodeId), owner, options),
+      subscribe: async (nodeId, options) => sampleChannel(placeOf(nodeId), owner, options),
       async openPipe(nodeId, options) {
         await pipeline(nodeId, []); // fences the pipe that this one replaces
         return openRedisCommandPipe(socketOptions(nodeId), guardOf(nodeId), owner, options);
@@ -392,9 +395,4 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
 
   const session: RedisAccess = accessOf(null);
   return session;
-}
-
-function wordsText(reply: RedisBufferReply): RedisReply {
-  if (Array.isArray(reply)) return reply.map(wordsText);
-  return Buffer.isBuffer(reply) ? reply.toString() : reply;
 }

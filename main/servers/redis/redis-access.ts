@@ -135,11 +135,29 @@ export interface MonitoredCommand {
   readonly args: readonly Buffer[];
 }
 
-export interface MonitorOptions {
+export interface ListeningOptions {
   readonly durationMs: number;
   readonly maxBytes: number;
   readonly signal: AbortSignal;
+  /** With it the server, too, is told when to end, if it lets this user. Called just before the listening begins. */
+  onReady?(connection: { readonly clientId: string | null; readonly endsOnServer: boolean }): Promise<void>;
+  onBytes?(total: number): void;
+}
+
+/** `full`: at `maxBytes`. `closed`: by the server or the network. */
+export type ListeningEnd = 'time' | 'full' | 'closed';
+
+export interface MonitorOptions extends ListeningOptions {
   onCommand(command: MonitoredCommand): void;
+}
+
+/** `start`: the first few kilobytes of a message of `bytes`. */
+export type ChannelMessage = Readonly<{ channel: Buffer; start: Buffer; bytes: number }>;
+
+export interface SubscribeOptions extends ListeningOptions {
+  readonly command: 'SUBSCRIBE' | 'PSUBSCRIBE' | 'SSUBSCRIBE';
+  readonly channel: Buffer;
+  onMessage(message: ChannelMessage): void;
 }
 
 export interface RedisCommandOptions {
@@ -225,7 +243,8 @@ export interface RedisAccess {
   /** Keyspace notifications of all databases, as far as `notify-keyspace-events` enables them. */
   openKeyEvents(nodeId: string, onEvent: OnKeyspaceEvent): Promise<KeyspaceSubscription>;
   /** Resolves when the time is over, or that many bytes were read. The server is slower meanwhile. */
-  monitor(nodeId: string, options: MonitorOptions): Promise<void>;
+  monitor(nodeId: string, options: MonitorOptions): Promise<ListeningEnd>;
+  subscribe(nodeId: string, options: SubscribeOptions): Promise<ListeningEnd>;
   /** Only for runs: a raw socket passes no guard. Throws `denied` otherwise. */
   socketOptions(nodeId: string): RedisSocketOptions;
   /** Only for runs: a connection of its own for very many commands. Throws `denied` otherwise. */

@@ -1,20 +1,47 @@
-// A command line to any node.
+// A command line to any node, and the watch of commands and channels.
 
 import { useEffect, useState } from 'react';
 import type { CommandHelp } from '../../../shared/contract/redis/insight.ts';
 import { redisNodeRows } from '../../../shared/views/redis/nodes.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
-import { SelectField } from '../../components/Field.tsx';
-import { href } from '../../route.ts';
+import { SegmentedControl, SelectField } from '../../components/Field.tsx';
+import { href, updateRouteParams, useRoute } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
 import { CommandLine, type SentCommand } from '../../views/command-line/CommandLine.tsx';
 import { useWords } from '../../words/words.ts';
 import { selectRedisDatabase, RedisDatabasePicker, useSelectedRedisDatabase } from './RedisDatabasePicker.tsx';
+import { RedisWatch } from './RedisWatch.tsx';
 import en from './en.json';
 
+const MODES = ['send', 'commands', 'messages'] as const;
+
 export function RedisCommandLineTab() {
+  const t = useWords(en);
+  const profileId = useShownProfileId();
+  const { watch } = useRoute().parameters;
+  const mode = MODES.find((each) => each === watch) ?? 'send';
+  return (
+    <>
+      <div>
+        <SegmentedControl
+          label={t('askMode')}
+          value={mode}
+          onChange={(next) => updateRouteParams({ watch: next }, true)}
+          choices={MODES.map((value) => ({ value, label: t(`askMode.${value}`) }))}
+        />
+      </div>
+      {mode === 'send' ? (
+        <SendCommand />
+      ) : (
+        <RedisWatch key={`${profileId} ${mode}`} profileId={profileId} watched={mode} />
+      )}
+    </>
+  );
+}
+
+function SendCommand() {
   const profileId = useShownProfileId();
   const database = useSelectedRedisDatabase();
   const [node, setNode] = useState('');

@@ -157,7 +157,7 @@ function Answer({ asked: { id, shown, asChange, isWaiting, answer, error } }: { 
       <div className="stack gap-6">
         {answer && (
           <>
-            <div className="max-h-480 overflow-auto">
+            <div className="max-h-480 overflow-auto" tabIndex={0}>
               <CodeBlock>{answer.text}</CodeBlock>
             </div>
             <div className="row justify-between small">

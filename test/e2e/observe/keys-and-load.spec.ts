@@ -100,7 +100,7 @@ test('a typed command finds its node, and what would change something becomes a 
 
   await line.fill('SET typed "good morning"');
   await line.press('Enter');
-  await expect(page.getByText('SET was not sent: only read commands are allowed here.')).toBeVisible();
+  await expect(page.getByText(/so it needs a plan. Nothing was sent/)).toBeVisible();
   await line.press('ArrowUp');
   await expect(line).toHaveValue('SET typed "good morning"');
   await page.getByRole('link', { name: 'Send it as a runbook…' }).click();

@@ -2,7 +2,7 @@
 // Passwords are taken out of replies here, too.
 
 import { printableBytes } from '../keys/key-name.ts';
-import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
+import type { RedisBufferReply, RedisCommand, RedisReply } from '../redis-access.ts';
 
 export const MAX_REPLY_CHARACTERS = 100_000;
 
@@ -71,4 +71,9 @@ function withoutHashes(reply: RedisBufferReply): RedisBufferReply {
   if (Array.isArray(reply)) return reply.map(withoutHashes);
   if (!Buffer.isBuffer(reply)) return reply;
   return Buffer.from(reply.toString('latin1').replaceAll(HASH, String(INSTEAD)), 'latin1');
+}
+
+export function replyAsText(reply: RedisBufferReply): RedisReply {
+  if (Array.isArray(reply)) return reply.map(replyAsText);
+  return Buffer.isBuffer(reply) ? reply.toString() : reply;
 }

@@ -53,7 +53,7 @@ export function openRedisCommandPipe(
 export async function openPipelineSocket<Reply>(
   options: RedisSocketOptions,
   { safety, lifetime, reader, silenceMs }: OpenPipelineSocketOptions<Reply>,
-): Promise<RedisPipelineSocket<Reply>> {
+): Promise<RedisPipelineSocket<Reply> & { readonly closed: Promise<void> }> {
   const { connectionName, database = 0 } = options;
   const login = await resolveCurrentLogin(options);
   const socket = await openSocket(options).catch((error: unknown) => {
@@ -61,6 +61,7 @@ export async function openPipelineSocket<Reply>(
   });
   const forget = lifetime.add(() => void socket.destroy());
   socket.once('close', () => void forget());
+  const whenClosed = new Promise<void>((resolve) => socket.once('close', () => resolve()));
   const waiting: Waiting<Reply>[] = [];
   let clientId: unknown;
   resetOnClose(socket, () => waiting.length > 0);
@@ -140,6 +141,7 @@ export async function openPipelineSocket<Reply>(
       return answer!;
     },
     close: () => void socket.destroy(),
+    closed: whenClosed,
   };
 }
 

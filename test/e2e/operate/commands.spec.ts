@@ -1,0 +1,109 @@
+// The work that used to need mongosh or redis-cli. MARSAD_PICTURES names a folder that gets a picture of each step.
+
+import { join } from 'node:path';
+import type { Locator, Page } from 'playwright/test';
+import documentsAr from '../../../renderer/features/data/documents/ar.json' with { type: 'json' };
+import documentsEn from '../../../renderer/features/data/documents/en.json' with { type: 'json' };
+import mongoAr from '../../../renderer/features/mongo/ar.json' with { type: 'json' };
+import mongoEn from '../../../renderer/features/mongo/en.json' with { type: 'json' };
+import redisAr from '../../../renderer/features/redis/ar.json' with { type: 'json' };
+import redisEn from '../../../renderer/features/redis/en.json' with { type: 'json' };
+import lineAr from '../../../renderer/views/command-line/ar.json' with { type: 'json' };
+import lineEn from '../../../renderer/views/command-line/en.json' with { type: 'json' };
+import { expect, test } from '../demo.ts';
+import { withOwnConsole } from '../own-console.ts';
+import { settled, violations } from '../page-checks.ts';
+
+const WORDS = {
+  en: { ...documentsEn, ...mongoEn, ...redisEn, ...lineEn },
+  ar: { ...documentsAr, ...mongoAr, ...redisAr, ...lineAr },
+};
+const button = (within: Page | Locator, name: string): Locator => within.getByRole('button', { name, exact: true });
+const field = (within: Page | Locator, name: string): Locator => within.getByRole('textbox', { name, exact: true });
+
+test.afterEach(async ({ demo }) => {
+  await demo.mongo.db('story').command({ dropAllUsersFromDatabase: 1 });
+  await demo.mongo.db('story').dropDatabase();
+});
+
+for (const language of ['en', 'ar'] as const)
+  test(`commands are sent, a drop is taken back, and Redis is watched (${language}) @full`, async ({ demo }) => {
+    const words = WORDS[language];
+    const story = demo.mongo.db('story');
+    await story.collection('orders').insertMany(
+      Array.from({ length: 30 }, (_, n) => ({ n })),
+      { writeConcern: { w: 3 } },
+    );
+    await withOwnConsole(
+      demo,
+      { settings: { 'settings.json': JSON.stringify({ language }) } },
+      async ({ page, open }) => {
+        const dialog = page.getByRole('dialog');
+        const checked = async (name: string): Promise<void> => {
+          await settled(page);
+          const pictures = process.env['MARSAD_PICTURES'];
+          if (pictures) await page.screenshot({ path: join(pictures, language, `${name}.png`) });
+          expect(await violations(page)).toEqual([]);
+        };
+        const send = async (command: string): Promise<void> => {
+          await field(page, words.command).fill(command);
+          await page.keyboard.press('Enter');
+        };
+
+        await open('#/mongo?tab=ask');
+        await send('use story');
+        await expect(page.getByRole('button', { name: /story/ })).toBeVisible();
+        await send('db.orders.find().sort({ n: 1 })');
+        await button(page, words.more).click();
+        await expect(page.getByText(/n: 0 [^]*n: 29 /)).toBeVisible();
+        await send("db.createUser({ user: 'typist', pwd: 'correct-horse', roles: [] })");
+        await button(page, words.planCommand).click();
+        await expect(dialog.getByText(/createUser: 'typist', pwd: '\*\*\*'/).first()).toBeVisible();
+        await checked('command-plan');
+        await button(dialog, words.sendCommand).click();
+        await expect(page.getByText('{ ok: Double(1) }')).toBeVisible();
+        await field(page, words.command).press('ArrowUp');
+        expect(await page.content()).not.toContain('correct-horse');
+        await checked('command');
+
+        await open('#/mongo?tab=data');
+        await button(page, words['collection.new']).click();
+        await dialog.getByText(words['collection.kind.view'], { exact: true }).click();
+        await field(dialog, words['collection.namespace']).fill('story.recent');
+        await field(dialog, words['collection.viewOn']).fill('orders');
+        await expect(button(dialog, words['collection.create'])).toBeEnabled();
+        await checked('create');
+        await button(dialog, words['collection.create']).click();
+        await expect(page.getByRole('link', { name: 'story.recent' })).toBeVisible();
+        await page.getByRole('button', { name: /story\.orders/ }).click();
+        await page.getByRole('menuitem', { name: words['collection.drop'] }).click();
+        await expect(button(dialog, words['collection.drop'])).toBeEnabled();
+        await checked('drop');
+        await button(dialog, words['collection.drop']).click();
+        await button(page, `${words['collection.back']}…`).scrollIntoViewIfNeeded();
+        await checked('dropped');
+        await button(page, `${words['collection.back']}…`).click();
+        await button(dialog, words['collection.back']).click();
+        await expect(page.getByRole('link', { name: 'story.orders' })).toBeVisible();
+        expect(await story.collection('orders').countDocuments()).toBe(30);
+
+        const nodes = (await demo.servers()).filter(({ kind }) => kind === 'redis');
+        const untilSeen = (text: string, ...command: [string, ...string[]]) =>
+          expect(async () => {
+            await Promise.any(nodes.map(({ port }) => demo.redis(port, ...command)));
+            await expect(page.getByText(text).first()).toBeVisible({ timeout: 1000 });
+          }).toPass();
+        await open('#/redis?tab=ask&watch=commands');
+        await button(page, words['watch.start']).click();
+        await untilSeen('DEL', 'DEL', 'story:1');
+        await expect(button(page, words['watch.start'])).toBeVisible({ timeout: 60_000 });
+        await checked('monitor');
+        await page.getByText(words['askMode.messages']).click();
+        await field(page, words['watch.channel']).fill('news');
+        await page.keyboard.press('Enter');
+        await untilSeen('good morning', 'PUBLISH', 'news', 'good morning');
+        await checked('channel');
+        await button(page, words['watch.stop']).click();
+      },
+    );
+  });
