@@ -3,7 +3,8 @@
 
 import type { Command } from 'commander';
 import type { RpcRequestOf } from '../../../shared/contract/index.ts';
-import { WATCH_LIMITS, type RedisWatchState } from '../../../shared/contract/redis/watch.ts';
+import type { RedisWatchState } from '../../../shared/contract/redis/watch.ts';
+import { WATCH_LIMITS } from '../../../shared/model/data/watch-limits.ts';
 import {
   WATCHED_LINE_COLUMNS,
   watchCost,

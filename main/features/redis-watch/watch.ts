@@ -3,12 +3,8 @@
 
 import type { z } from 'zod';
 import { formatAddress } from '../../../shared/address.ts';
-import {
-  WATCH_LIMITS,
-  type RedisWatchInput,
-  type RedisWatchState,
-  type WatchedServer,
-} from '../../../shared/contract/redis/watch.ts';
+import type { RedisWatchInput, RedisWatchState, WatchedServer } from '../../../shared/contract/redis/watch.ts';
+import { WATCH_LIMITS } from '../../../shared/model/data/watch-limits.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { fleetReadErrorToAppError } from '../../../shared/model/fleet.ts';
 import { presentIn } from '../../../shared/model/health.ts';
@@ -21,13 +17,15 @@ import { createLiveState } from '../../kit/live.ts';
 import { systemClock } from '../../kit/system-clock.ts';
 import { unescapeKeyName } from '../../servers/redis/keys/key-name.ts';
 import { keyPatternToBytes } from '../../servers/redis/keys/key-pattern.ts';
-import type { ListeningOptions, RedisAccess } from '../../servers/redis/redis-access.ts';
+import type { ListeningOptions, MonitoredCommand, RedisAccess } from '../../servers/redis/redis-access.ts';
 import { clientField, clientListLines } from '../../servers/redis/traffic/client-list.ts';
 import { WatchTally } from './tally.ts';
 
 type Input = z.output<typeof RedisWatchInput>;
 
 const LOOK_EVERY_MS = 250;
+/** A console that is this far behind a busy server is also late with its look at the buffer. */
+const BEHIND = { ms: 1_000, afterBytes: 1_000_000 };
 const SUBSCRIBE = { channel: 'SUBSCRIBE', pattern: 'PSUBSCRIBE', shard: 'SSUBSCRIBE' } as const;
 const KEYSPACE_CHANNEL = /^__key(?:space|event)@/;
 
@@ -142,6 +140,14 @@ async function watchNode({
     }
   }
 
+  let leastDelayMs = Infinity;
+  function onCommand(command: MonitoredCommand): void {
+    const delayMs = performance.now() - command.atMs;
+    leastDelayMs = Math.min(leastDelayMs, delayMs);
+    if (delayMs - leastDelayMs > BEHIND.ms && row.readBytes > BEHIND.afterBytes) done.abort();
+    if (!done.signal.aborted) tally.addCommand(server, command);
+  }
+
   let guarding: Promise<void> | undefined;
   const options: ListeningOptions = {
     durationMs: seconds * 1000,
@@ -157,7 +163,7 @@ async function watchNode({
   };
   try {
     const end = await (of === 'commands'
-      ? redis.monitor(node.id, { ...options, onCommand: (command) => tally.addCommand(server, command) })
+      ? redis.monitor(node.id, { ...options, onCommand })
       : redis.subscribe(node.id, {
           ...options,
           command: SUBSCRIBE[of],
@@ -173,5 +179,6 @@ async function watchNode({
     done.abort();
     await guarding;
   }
+  if (row.end === 'time' && (row.bufferBytes ?? 0) > WATCH_LIMITS.bufferBytes) change({ end: 'behind' });
   if (tally.hasUnnamedClients(server)) await nameClients();
 }

@@ -128,6 +128,8 @@ export interface KeyspaceSubscription {
 
 /** One line of MONITOR. `client` is the address, also for a command that a script of that client runs. */
 export interface MonitoredCommand {
+  /** By the server's clock. */
+  readonly atMs: number;
   readonly database: number;
   readonly client: string;
   /** In lower case. */

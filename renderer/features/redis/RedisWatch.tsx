@@ -1,7 +1,8 @@
 // Watches the commands of all primaries, or a channel. It starts only when it is asked to, and ends when it is left.
 
 import { useEffect, useRef, useState } from 'react';
-import { CHANNEL_KINDS, WATCH_LIMITS, type RedisWatchState } from '../../../shared/contract/redis/watch.ts';
+import { CHANNEL_KINDS, type RedisWatchState } from '../../../shared/contract/redis/watch.ts';
+import { WATCH_LIMITS } from '../../../shared/model/data/watch-limits.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import {
   WATCHED_LINE_COLUMNS,

@@ -1,17 +1,9 @@
 // A short look at the commands that the primaries run, or at the messages of a channel. It ends by itself, or when nobody watches.
 
 import { z } from 'zod';
+import { WATCH_LIMITS } from '../../model/data/watch-limits.ts';
 import { defineRpcStream, ProfileIdInput } from '../define.ts';
 import type { NodeReadFailure } from './insight.ts';
-
-export const WATCH_LIMITS = {
-  /** MONITOR slows a server down, and a subscriber hardly does. */
-  seconds: { commands: 60, channel: 300 },
-  /** Of one server. */
-  readBytes: 64 * 1024 * 1024,
-  bufferBytes: 16 * 1024 * 1024,
-  lines: 10_000,
-} as const;
 
 export const CHANNEL_KINDS = ['channel', 'pattern', 'shard'] as const;
 

@@ -1,6 +1,7 @@
 // What a watch of commands or of a channel costs, and what it has seen.
 
-import { WATCH_LIMITS, type RedisWatchState, type WatchedLine, type WatchTotal } from '../../contract/redis/watch.ts';
+import type { RedisWatchState, WatchedLine, WatchTotal } from '../../contract/redis/watch.ts';
+import { WATCH_LIMITS } from '../../model/data/watch-limits.ts';
 import type { Text } from '../../text.ts';
 import { viewText, type NamedColumn, type ViewTextKey } from '../view.ts';
 

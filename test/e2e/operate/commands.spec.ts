@@ -61,7 +61,7 @@ for (const language of ['en', 'ar'] as const)
         await expect(dialog.getByText(/createUser: 'typist', pwd: '\*\*\*'/).first()).toBeVisible();
         await checked('command-plan');
         await button(dialog, words.sendCommand).click();
-        await expect(page.getByText('{ ok: Double(1) }')).toBeVisible();
+        await expect(page.getByText('{ ok: 1 }')).toBeVisible();
         await field(page, words.command).press('ArrowUp');
         expect(await page.content()).not.toContain('correct-horse');
         await checked('command');
@@ -95,7 +95,7 @@ for (const language of ['en', 'ar'] as const)
           }).toPass();
         await open('#/redis?tab=ask&watch=commands');
         await button(page, words['watch.start']).click();
-        await untilSeen('DEL', 'DEL', 'story:1');
+        await untilSeen('story:*', 'DEL', 'story:1');
         await expect(button(page, words['watch.start'])).toBeVisible({ timeout: 60_000 });
         await checked('monitor');
         await page.getByText(words['askMode.messages']).click();

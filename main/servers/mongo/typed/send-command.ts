@@ -144,7 +144,9 @@ function withFirstBatch(command: Document, pageSize: number): Document {
 function exactReply({ $clusterTime: _gossip, operationTime: _time, ...reply }: Document): Document {
   const exact = (value: unknown): unknown =>
     Array.isArray(value) ? value.map(exact) : value instanceof Uint8Array ? decodeDocument(Buffer.from(value)) : value;
-  return Object.fromEntries(Object.entries(reply).map(([name, value]) => [name, exact(value)]));
+  return Object.fromEntries(
+    Object.entries(reply).map(([name, value]) => [name, name === 'ok' ? Number(value) : exact(value)]),
+  );
 }
 
 /** `*` stands for each item of a list. */

@@ -39,7 +39,7 @@ export async function listenForAWhile(
   const ended = new AbortController();
   let bytes: number | null = null;
   function push(portion: Buffer, onReply: (reply: FlatRespReply) => void): void {
-    if (ended.signal.aborted) return;
+    if (ended.signal.aborted || (bytes !== null && signal.aborted)) return;
     read(portion, onReply);
     if (bytes === null) return;
     bytes += portion.length;
@@ -106,12 +106,12 @@ const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', a
 
 /** `+1700000000.123456 [0 127.0.0.1:5000] "get" "k"`. An argument that the end of `line` cuts off is left out. */
 function parseMonitorLine(line: string): MonitoredCommand | null {
-  const [, database, client = '', rest = ''] = /^\+\d+\.\d+ \[(\d+) (.*?)\] (".*)/s.exec(line) ?? [];
+  const [, seconds, database, client = '', rest = ''] = /^\+(\d+\.\d+) \[(\d+) (.*?)\] (".*)/s.exec(line) ?? [];
   if (database === undefined) return null;
   const unescape = (_: string, hex: string | undefined, other: string): string =>
     hex === undefined ? (ESCAPES[other] ?? other) : String.fromCharCode(Number.parseInt(hex, 16));
   const [name = '', ...args] = Array.from(rest.matchAll(/"((?:[^"\\]|\\.)*)"(?: |\r|$)/gy), ([, word]) =>
     Buffer.from(word!.replaceAll(/\\(?:x([\da-f]{2})|(.))/g, unescape), 'latin1'),
   );
-  return { database: Number(database), client, name: String(name).toLowerCase(), args };
+  return { atMs: Number(seconds) * 1000, database: Number(database), client, name: String(name).toLowerCase(), args };
 }
