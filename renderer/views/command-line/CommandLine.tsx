@@ -157,6 +157,7 @@ function Answer({ asked: { id, shown, asChange, isWaiting, answer, error } }: { 
       <div className="stack gap-6">
         {answer && (
           <>
+            {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the keyboard scrolls it */}
             <div className="max-h-480 overflow-auto" tabIndex={0}>
               <CodeBlock>{answer.text}</CodeBlock>
             </div>

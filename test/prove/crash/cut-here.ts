@@ -31,6 +31,7 @@ const CUT_ELSEWHERE: ReadonlySet<string> = new Set([
   'backup.prove-replay', // it needs two backups with slices between them, and only reads the stores until its one verdict
   'backup.revert', // it needs saved writes and a mistake: test/prove/revert kills its console
   ...['apps.load', 'apps.soak', 'redis.benchmark'], // the load ends with its console, and leaves nothing that lasts
+  'mongo.finish-upgrade', // it needs upgraded members, and its one command may be sent twice
   'redis.command', // nobody can tell whether an unknown command has run: the run stops, and says so
 ]);
 

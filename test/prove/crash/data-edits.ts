@@ -26,7 +26,36 @@ export function editScenarios(
       assert.ok(documents.reduce((sum, { n }) => sum + n, 0) <= 1, 'the change was applied twice');
     },
   });
+  /** Wherever the run ends, the one document is under exactly one name. */
+  const onSpare = (parameters: Record<string, string>): Scenario => ({
+    async parameters({ client }) {
+      await client
+        .db('desk')
+        .collection('spare')
+        .insertOne({}, { writeConcern: { w: 'majority' } });
+      return { namespace: 'desk.spare', ...parameters };
+    },
+    victim: mongoPrimary,
+    async tidy({ client }) {
+      const spares = (await client.db('desk').collections()).filter(({ collectionName }) =>
+        /spare/.test(collectionName),
+      );
+      const counts = await Promise.all(spares.map((each) => each.countDocuments()));
+      for (const each of spares) await each.drop();
+      assert.deepEqual(counts.filter(Boolean), [1]);
+    },
+  });
   return {
+    'mongo.create-collection': onSpare({ namespace: 'desk.spare2' }),
+    'mongo.rename-collection': onSpare({ to: 'spare2' }),
+    'mongo.drop-collection': onSpare({}),
+    'mongo.command': {
+      ...onTally(async () => ({})),
+      async parameters(world) {
+        await onTally(async () => ({})).parameters(world);
+        return { database: 'desk', command: 'db.tally.updateOne({}, {$inc: {n: 1}})' };
+      },
+    },
     'redis.edit-key': {
       async parameters({ redis }) {
         await redis.del(LIST);
