@@ -16,7 +16,12 @@ export interface NavigationItem {
 }
 
 export const NAVIGATION_ITEMS: readonly NavigationItem[] = [
-  { group: 'observe', name: 'overview', screens: ['fleet', 'applications', 'topology', 'lag', 'connections'] },
+  {
+    group: 'observe',
+    name: 'overview',
+    screens: ['fleet', 'applications', 'topology', 'lag', 'connections', 'compare'],
+    untabbed: ['compare'],
+  },
   { group: 'observe', screens: ['redis', 'slots', 'cache'], hasOwnTabs: true },
   { group: 'observe', screens: ['mongo'] },
   { group: 'observe', name: 'history', screens: ['recorder', 'audit'] },

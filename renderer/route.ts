@@ -29,6 +29,7 @@ export const SCREENS = [
   'start',
   'connections',
   'applications',
+  'compare',
 ] as const;
 export type Screen = (typeof SCREENS)[number];
 

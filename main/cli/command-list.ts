@@ -9,7 +9,6 @@ const GROUPS: Readonly<Record<string, readonly CommandLoader[]>> = {
     async () => (await import('../features/fleet/command.ts')).registerFleet,
     async () => (await import('../features/fleet/lag-command.ts')).registerLag,
     async () => (await import('../features/applications/command.ts')).registerApplications,
-    async () => (await import('../features/compare/command.ts')).registerCompare,
     async () => (await import('../features/recorder/command.ts')).registerHistory,
     async () => (await import('../features/server-logs/command.ts')).registerLogs,
     async () => (await import('../features/incidents/command.ts')).registerIncident,
@@ -74,6 +73,7 @@ const GROUPS: Readonly<Record<string, readonly CommandLoader[]>> = {
   Production: [
     ...extensionCommands('Production'),
     async () => (await import('../features/monitoring/command.ts')).registerMonitoring,
+    async () => (await import('../features/compare/command.ts')).registerCompare,
   ],
   Web: extensionCommands('Web'),
   Training: [

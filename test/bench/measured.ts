@@ -7,6 +7,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { waitForStreamState } from '../../main/kit/within-time.ts';
+import type { Comparison } from '../../shared/contract/compare.ts';
+import type { RpcRequestOf } from '../../shared/contract/index.ts';
 import { programsFolder } from '../../main/lab/programs/programs.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import { connectTestProfile, runRunbook, type TestProfileOptions } from '../fixtures/console.ts';
@@ -29,6 +32,9 @@ export interface BenchEngine {
   saving(): Promise<{ readonly rpoMs: number | null } & Partial<Look>>;
   /** Makes these calls of the contract, one after the other. */
   ask(...calls: readonly string[]): Promise<Measured & { readonly answers: readonly unknown[] }>;
+  /** Connects a second deployment. */
+  connect(options: TestProfileOptions): Promise<void>;
+  compare(request: RpcRequestOf<'compare.watch'>): Promise<Measured & { readonly comparison: Comparison }>;
   run(
     runbookId: string,
     parameters?: Readonly<Record<string, string>>,
@@ -60,6 +66,16 @@ export async function openEngine(lifetime: Lifetime, options: TestProfileOptions
       const answers = [];
       for (const name of calls) answers.push(await app.call(name, { profileId }));
       return { ...(await measure()), answers };
+    },
+    connect: async (other) => void (await connectTestProfile(app, other)),
+    async compare(request) {
+      const measure = await beginMeasuring(pid);
+      const patience = { late: 'late.servers', timeoutMs: 3_600_000, signal: new AbortController().signal } as const;
+      const { result } = await waitForStreamState(app, 'compare.watch', request, {
+        ...patience,
+        holds: (state) => state.result !== null,
+      });
+      return { ...(await measure()), comparison: result! };
     },
     async run(runbookId, parameters = {}) {
       const measure = await beginMeasuring(pid);

@@ -15,7 +15,9 @@ export const onMongoOf = <Result>({ profile }: Side, work: () => Promise<Result>
 
 /** It goes by the ids of the servers' processes, so other addresses, logins and tunnels make no difference. */
 export async function areSameServers(a: Side, b: Side, system: ComparedSystem): Promise<boolean> {
-  if (a.profile.id === b.profile.id) return true;
+  // A managed service may tell no id.
+  const addressOf = ({ profile }: Side) => JSON.stringify([profile[system]?.seeds, profile.ssh, profile.kubernetes]);
+  if (addressOf(a) === addressOf(b)) return true;
   const idsOf = async (side: Side) =>
     system === 'redis'
       ? { redis: (await readRedisIds(side.redis!)).ids }

@@ -74,6 +74,8 @@ export function createRehearsals(options: RehearsalsOptions): Rehearsals {
     const runbook = library.get(order.runbookId);
     // It would reach for the real servers: the lab has none that stand for them.
     if (!canSubstituteLabServers(runbook)) throw appError('unsupported', 'rehearsals.needs-new-servers');
+    if (runbook.fields.some(({ kind, required }) => kind === 'connection' && required))
+      throw appError('unsupported', 'between.no-rehearsal');
     if (runbook.needsApps) throw appError('unsupported', 'apps.no-rehearsal');
     const session = options.sessionOf(order.profileId);
     const targetPlan = await options.runbooks.plan(order.profileId, order.runbookId, order.parameters);

@@ -6,6 +6,7 @@ import type { AppError } from '../../../shared/errors.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { CONNECTION_COLUMNS, connectionRow } from '../../../shared/views/connections.ts';
 import { cellForColumn, viewText } from '../../../shared/views/view.ts';
+import { ButtonLink } from '../../components/Button.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { href } from '../../route.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
@@ -27,7 +28,11 @@ export function ConnectionsScreen() {
   const headings = [name.title, health.title, 'connections.worst', lag.title, rpo.title] as const;
   return (
     <ScreenBody>
-      <ScreenHeader title={t('screen')} subtitle={t('subtitle')} />
+      <ScreenHeader
+        title={t('screen')}
+        subtitle={t('subtitle')}
+        actions={<ButtonLink href={href('compare')}>{t('compareOrCopy')}</ButtonLink>}
+      />
       <Panel>
         <table
           className="w-full table-fixed border-collapse [&_:is(th,td)]:px-8 [&_:is(th,td)]:py-10 [&_:is(th,td)]:text-start"

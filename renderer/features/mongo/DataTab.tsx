@@ -1,6 +1,7 @@
 // The collections with their sizes, and inside one its documents and fields. The address knows which one is open.
 
 import { useState } from 'react';
+import { exactNamePattern } from '../../../shared/name-patterns.ts';
 import {
   COLLECTION_COLUMNS,
   collectionsSummary,
@@ -125,6 +126,9 @@ function InsideCollection(address: { readonly profileId: string; readonly namesp
         <div className="row flex-wrap gap-8">
           <ButtonLink kind="quiet" href={href('mongo', undefined, { tab: 'data' })}>
             {t('allCollections')}
+          </ButtonLink>
+          <ButtonLink href={href('compare', undefined, { collections: exactNamePattern(namespace) })}>
+            {t('compareOrCopy')}
           </ButtonLink>
           <ButtonLink href={href('runbooks', 'mongo.archive', { namespace })}>{t('archive')}</ButtonLink>
           <ButtonLink href={href('runbooks', 'mongo.compact', { collections })}>{t('compact')}</ButtonLink>

@@ -112,7 +112,7 @@ function Connect({ row }: { readonly row: ProfileRow }) {
   );
 }
 
-function AskSecrets({ row }: { readonly row: ProfileRow }) {
+export function AskSecrets({ row }: { readonly row: ProfileRow }) {
   const t = useWords(en);
   const [error, setError] = useState<AppError>();
   const [isSent, setSent] = useState(false);

@@ -67,7 +67,7 @@ function FamilyActions({ family, database }: { readonly family: ScannedKeyFamily
   const t = useWords(en);
   const change = withoutExpiry.value > 0 || types.length === 0 ? 'missing' : 'all';
   const wildcards = pattern.replaceAll(/\\./g, '').replaceAll(/[^*?]/g, '');
-  const opens = (id: 'expire' | 'rename' | 'delete', address: string) => ({
+  const opens = (id: 'expire' | 'rename' | 'compareOrCopy' | 'delete', address: string) => ({
     id,
     label: t(id),
     onAction: () => window.location.assign(address),
@@ -81,6 +81,7 @@ function FamilyActions({ family, database }: { readonly family: ScannedKeyFamily
         ...(wildcards === '*'
           ? [opens('rename', href('runbooks', 'redis.rename-keys', { from: pattern, database }))]
           : []),
+        opens('compareOrCopy', href('compare', undefined, { keys: pattern.replaceAll(',', '\\,'), database })),
         opens('delete', href('runbooks', 'redis.delete-keys', { pattern, database })),
       ]}
     />

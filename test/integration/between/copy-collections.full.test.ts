@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Decimal128, Double, Long, MongoClient, Timestamp, type Document } from 'mongodb';
 import { commandLineWith, readDatabase } from '../../fixtures/data/two-sides.ts';
+import { sshHostWithShell } from '../../fixtures/network/ssh-host.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { findTestServer, type MongoVersion } from '../../fixtures/test-servers.ts';
 
@@ -189,7 +190,7 @@ test('a source under writes is copied, and the comparison says that it has moved
   assert.equal(await newer.client.db('live').collection('counters').countDocuments(), 2);
 });
 
-test('each side has its own login: the source may only read, and the plan names the target’s applications', async () => {
+test('each side has its own login: the source is behind SSH and may only read, and the plan names the target’s applications', async () => {
   const admin = { username: 'root', password: 'root-secret' };
   const sets = await Promise.all([0, 1].map(() => servers.mongoSet({ members: [{}], admin })));
   const [source, target] = await Promise.all(sets.map((set) => set.connect()));
@@ -209,11 +210,32 @@ test('each side has its own login: the source may only read, and the plan names 
     mongo: { seeds: [...sets[index]!.seeds], replicaSet: sets[index]!.name, username },
   });
   const passwords = { MARSAD_MONGO_PASSWORD_PROD: 'read-secret', MARSAD_MONGO_PASSWORD_STAGING: 'write-secret' };
-  const own = await commandLineWith(servers, { prod: on(0, 'reader'), staging: on(1, 'writer') }, passwords);
+  const ssh = await sshHostWithShell(await servers.newFolder(), servers.lifetime);
+  const own = await commandLineWith(
+    servers,
+    { prod: { ...on(0, 'reader'), ssh }, staging: on(1, 'writer') },
+    passwords,
+  );
   assert.match(
     await own.run(0, 'staging', 'mongo.copy-from', 'from=prod', 'collections=shop'),
     /use staging now: .*checkout/,
   );
   assert.equal((await own.compare(0, 'prod', 'staging', '--collections', 'shop')).documents, 1);
   assert.match(await own.ending(0, ['audit', '--profile', 'staging']), /mongo\.copy-from/);
+});
+
+test('MongoDB 6.0 and 8.3 are equal where only the servers have added something', async () => {
+  const oldest = await start('mongo-6.0');
+  const own = await commandLineWith(servers, { oldest: { mongo: oldest.mongo }, newer: { mongo: newer.mongo } });
+  for (const { client } of [oldest, newer]) {
+    const db = client.db('alike');
+    await db.createCollection('log', { capped: true, size: 10_000 });
+    const series = await db.createCollection('series', { timeseries: { timeField: 'at', metaField: 'meta' } });
+    await series.insertOne({ _id: 1 as never, at: new Date(0), meta: 1 });
+    await db.collection('places').createIndex({ at: '2dsphere', note: 1 });
+    await db.collection('people').createIndex({ name: 1 }, { collation: { locale: 'ar' } });
+  }
+  await own.compare(0, 'oldest', 'newer', '--collections', 'alike');
+  await own.run(0, 'oldest', 'mongo.copy-from', 'from=newer', 'collections=alike', 'toDatabase=down');
+  await own.run(0, 'newer', 'mongo.copy-from', 'from=oldest', 'collections=alike', 'toDatabase=up');
 });

@@ -8,8 +8,9 @@ import { test } from 'node:test';
 import { setSmallLimits } from '../../../shared/limits.ts';
 import { commandLineWith, keySpaceOf, readKeys, type KeySpace } from '../../fixtures/data/two-sides.ts';
 import { startRelay } from '../../fixtures/network/relay.ts';
+import { sshHostWithShell } from '../../fixtures/network/ssh-host.ts';
 import { STEADY_CLUSTER, testServers } from '../../fixtures/servers.ts';
-import type { ServerVersion } from '../../fixtures/test-servers.ts';
+import { findRedisModule, type ServerVersion } from '../../fixtures/test-servers.ts';
 
 // A page of the scan has three keys, so a few thousand keys take long enough to be interrupted.
 setSmallLimits(['scanPipelineKeys']);
@@ -165,4 +166,43 @@ test('mistakes are refused before anything is written', async () => {
   assert.deepEqual(Object.keys(await readKeys(target)).sort(), ['a:1', 'a:3', 'b:1']);
   await copy(0, 'alias', 'keys=a:*', 'database=3', 'toDatabase=5');
   await desk.compare(0, 'prod', 'prod', '--database', '3', '--other-database', '5');
+});
+
+test('search indexes and functions go with their keys, from a source behind SSH', async () => {
+  const settings = { loadmodule: await findRedisModule() };
+  const [source, target] = await Promise.all(
+    [0, 1].map(async () => keySpaceOf(servers, [await servers.redisNode({ settings })])),
+  );
+  const client = source!.clients[0]!;
+  for (const name of ['item', 'user']) {
+    await client.call('FT.CREATE', name, 'PREFIX', 1, `${name}:`, 'SCHEMA', 'name', 'TEXT');
+    await client.hset(`${name}:1`, 'name', 'tea');
+  }
+  await client.call('FUNCTION', 'LOAD', "#!lua name=shop\nredis.register_function('one', function() return 1 end)");
+  const ssh = await sshHostWithShell(await servers.newFolder(), servers.lifetime);
+  const desk = await commandLineWith(servers, { prod: { ...on(source!), ssh }, staging: on(target!) });
+  await desk.run(0, 'staging', 'redis.copy-from', 'from=prod', 'keys=item:*');
+  assert.deepEqual(await target!.clients[0]!.call('FT.SEARCH', 'item', 'tea', 'NOCONTENT'), [1, 'item:1']);
+  const { differences } = await desk.compare(8, 'prod', 'staging');
+  assert.deepEqual(differences.map(({ name }) => name).sort(), ['FT.CREATE user', 'FUNCTION LOAD shop', 'user:1']);
+  await desk.run(0, 'staging', 'redis.copy-from', 'from=prod', 'keys=*');
+  await desk.compare(0, 'prod', 'staging');
+});
+
+test('a half-migrated slot is read where each key is, and proves no equality', async () => {
+  const [source, target] = await Promise.all([cluster(), servers.redisSentinel()]);
+  for (const key of ['{a}1', '{a}2']) await source.of(key).set(key, key);
+  const [from, to] = [source.of('{a}'), source.clients.find((each) => each !== source.of('{a}'))!];
+  const slot = await from.cluster('KEYSLOT', '{a}');
+  await to.cluster('SETSLOT', slot, 'IMPORTING', await from.cluster('MYID'));
+  await from.cluster('SETSLOT', slot, 'MIGRATING', await to.cluster('MYID'));
+  await from.call('MIGRATE', '127.0.0.1', to.options.port!, '{a}1', 0, 5000);
+  const sentinels = { seeds: [...target.seeds], sentinel: { master: 'lab' } };
+  const desk = await commandLineWith(servers, { prod: on(source), staging: { redis: sentinels } });
+  assert.match(
+    await desk.run(7, 'staging', 'redis.copy-from', 'from=prod', 'keys=*'),
+    /Slots were migrating[^]*Copied 2 keys/,
+  );
+  const { verdict, keys } = await desk.compare(7, 'staging', 'prod');
+  assert.deepEqual([verdict, keys], ['unproven', 2]);
 });

@@ -47,6 +47,7 @@ export const PLACES: Readonly<Record<string, Place>> = {
   'redis-keys': { address: '#/redis?tab=keys' },
   'redis-slowlog': { address: '#/redis?tab=slowlog' },
   applications: { address: '#/applications' },
+  compare: { address: '#/compare' },
   'redis-clients': { address: '#/redis?tab=clients' },
   'redis-commands': { address: '#/redis?tab=commands' },
   'redis-settings': { address: '#/redis?tab=settings' },

@@ -51,7 +51,11 @@ export async function compareCollections(
       retry(() => listChosenCollections(side.mongo!.client(), chosen), afterTransientError(signal)),
     );
   const listPairs = async (): Promise<ReadonlyMap<string, Pair>> => {
-    const [own, others] = await Promise.all([list(here, patterns), list(other, otherPatterns)]);
+    const lists = await Promise.all([list(here, patterns), list(other, otherPatterns)]);
+    const isMixed =
+      lists.flat().some(({ type }) => type === 'timeseries') &&
+      (await hasSeriesIndex(here)) !== (await hasSeriesIndex(other));
+    const [own = [], others = []] = isMixed ? lists.map((each) => each.map(withoutSeriesIndex)) : lists;
     // A name that is mistyped would otherwise be equal on both sides.
     const unknown = patterns.find(
       (pattern, index) =>
@@ -94,6 +98,20 @@ export async function compareCollections(
   await suspects.settleAll();
 }
 
+const WIRE_VERSION_6_3 = 20;
+
+/** From MongoDB 6.3 a time series gets an index by itself. */
+const hasSeriesIndex = (side: Side): Promise<boolean> =>
+  onMongoOf(
+    side,
+    async () => (await side.mongo!.client().db('admin').command({ hello: 1 }))['maxWireVersion'] >= WIRE_VERSION_6_3,
+  );
+
+function withoutSeriesIndex(collection: ListedCollection): ListedCollection {
+  const { metaField, timeField } = collection.options['timeseries'] ?? {};
+  return { ...collection, indexes: collection.indexes.filter(({ name }) => name !== `${metaField}_1_${timeField}_1`) };
+}
+
 function definitionDifferences([here, other]: Pair): readonly DifferenceDetails[] {
   const described = (what: DifferenceDetails['what'], name: string | null, a?: Document, b?: Document) => ({
     what,
@@ -127,6 +145,8 @@ function chosenOptions(options: Document): Document {
   if (chosen['validationAction'] === 'error') delete chosen['validationAction'];
   if (chosen['changeStreamPreAndPostImages']?.enabled === false) delete chosen['changeStreamPreAndPostImages'];
   if (chosen['validator'] && documentEntries(chosen['validator']).length === 0) delete chosen['validator'];
+  // Before 6.2 a server rounds the size up.
+  if (chosen['size'] !== undefined) chosen['size'] = Math.ceil(Number(chosen['size']) / 256) * 256;
   if (chosen['timeseries']) {
     const { timeField, metaField, granularity, bucketMaxSpanSeconds } = chosen['timeseries'];
     const span = granularity ? { granularity } : { bucketMaxSpanSeconds };

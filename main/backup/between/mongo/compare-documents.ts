@@ -8,7 +8,12 @@ import { retry } from '../../../../shared/errors/retry.ts';
 import { limits } from '../../../../shared/limits.ts';
 import { expiresAtMs, ttlRulesOf } from '../../../servers/mongo/collections/expiry.ts';
 import type { ListedCollection } from '../../../servers/mongo/collections/list-collections.ts';
-import { parseBsonFields, type RawBsonField } from '../../../servers/mongo/raw/bson.ts';
+import {
+  buildBsonDocument,
+  eachBsonField,
+  parseBsonFields,
+  type RawBsonField,
+} from '../../../servers/mongo/raw/bson.ts';
 import { afterTransientError } from '../../../servers/mongo/transient-errors.ts';
 import { documentEntries, rawBsonDocument, rawBsonValue } from '../../../servers/mongo/values/documents.ts';
 import { formatMongosh, formatMongoshIndented } from '../../../servers/mongo/values/print.ts';
@@ -102,8 +107,17 @@ function countAndMakeRoom({ part, findings, suspects }: ComparedCollection) {
 
 const fingerprintOf = (document: Buffer | null | undefined): number => (document ? crc32(document) : -1);
 const ownCopyOf = ({ type, bytes }: RawBsonField): RawBsonField => ({ type, bytes: Buffer.from(bytes) });
-const textOf = (document: Buffer | null): string | null => document && formatMongoshIndented(rawBsonDocument(document));
 const narrowed = (filter: Document | undefined, only: Document): Document => (filter ? { $and: [filter, only] } : only);
+
+/** Each field begins a line, so that the screen can mark those that differ. */
+function textOf(document: Buffer | null): string | null {
+  const whole = document && formatMongoshIndented(rawBsonDocument(document));
+  if (whole === null || whole.includes('\n')) return whole;
+  const fields = Array.from(eachBsonField(document!), (field) =>
+    formatMongosh(rawBsonDocument(buildBsonDocument([field]))),
+  );
+  return `{\n${fields.map((field) => `  ${field.slice(2, -2)}`).join(',\n')}\n}`;
+}
 
 /** Each server deletes expired documents in its own time, so one that only the slower server still has is no difference. */
 function hasExpired({ collection }: CollectionOnSide, document: Buffer): boolean {

@@ -5,6 +5,7 @@ import type { Document, MongoClient } from 'mongodb';
 import { retry } from '../../../../shared/errors/retry.ts';
 import { journalKey } from '../../../../shared/model/runs/journal-key.ts';
 import { appError } from '../../../kit/app-error.ts';
+import { freeChunk } from '../../../kit/garbage.ts';
 import { readCollectionTotals } from '../../../servers/mongo/collections/collection-totals.ts';
 import { collectionExpiryOf, enableCollectionTtl } from '../../../servers/mongo/collections/expiry.ts';
 import { changeCollectionLimits, exceededCappedLimits } from '../../../servers/mongo/collections/limits.ts';
@@ -85,6 +86,8 @@ async function copyOnce(options: CopyCollectionOptions): Promise<CopiedCollectio
     await dropCollection(client, to);
     await createCollection(client, to, found);
   }
+  if (found.type === 'view')
+    return { documents: 0, refused: 0, reason: '', indexFaults: { refused: [], different: [] }, searchIndexes: [] };
   // The order of a capped collection is part of it, and measurements have no unique _id. Both begin anew after a break.
   const isCapped = found.options['capped'] === true;
   const isById = !isCapped && found.type !== 'timeseries';
@@ -161,6 +164,9 @@ async function insert(client: MongoClient, to: Namespace, found: ListedCollectio
     return (await sendWrites(client, at, 'insert', documents, { validates: true })).refused;
   // To bypass a validator takes a privilege, so it is asked only where there is one.
   const validates = found.options['validator'] === undefined;
-  const batch = { parts: [Buffer.concat(documents)], documents: documents.length, bytes: bytesOf(documents) };
-  return insertRawDocuments(client, at, batch, { validates });
+  const bytes = Buffer.concat(documents);
+  const batch = { parts: [bytes], documents: documents.length, bytes: bytes.length };
+  const refused = await insertRawDocuments(client, at, batch, { validates });
+  freeChunk(bytes);
+  return refused;
 }

@@ -18,6 +18,7 @@ import {
 import { listLibraries } from '../../redis/definitions/libraries.ts';
 import { describeSearchIndexes, readCompactionRules } from '../../redis/definitions/on-server.ts';
 import { getOrCreateKeyFamily } from '../../redis/restore/keys.ts';
+import { ScanDeduplicator } from '../../redis/scan/recent-keys.ts';
 import { readRestoreTargetLimits } from '../../redis/restore/target.ts';
 import { monotonicClock } from '../../../kit/system-clock.ts';
 import { differenceKindOf, type CompareOptions, type Part } from '../findings.ts';
@@ -156,7 +157,7 @@ async function compareDatabase(
     const scanNode = async (node: KeyReader['nodes'][number], stopped: AbortSignal): Promise<void> => {
       // The servers work on one page while the last one is compared.
       let last: Promise<void> | undefined;
-      for await (const { keys } of reader!.pages(node, databases[side]!, isChosen)) {
+      for await (const { keys } of reader!.pages(node, databases[side]!, isChosen, { mayRepeat: side === 1 })) {
         stopped.throwIfAborted();
         const before = last;
         last = keys.length > 0 ? onPage(keys) : undefined;
@@ -176,9 +177,10 @@ async function compareDatabase(
     findings.progress(keys.length);
   });
   if (skipsExtra) return;
+  const extra = new ScanDeduplicator();
   await scan(1, async (keys) => {
     const areHere = (await sides[0]?.exist(databases[0], keys)) ?? [];
-    for (const key of keys.filter((_, index) => !areHere[index]))
+    for (const key of keys.filter((each, index) => !areHere[index] && extra.add(each)))
       suspects.add(reread, Buffer.from(key), key.length, null);
   });
 }

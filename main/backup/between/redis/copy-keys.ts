@@ -134,7 +134,7 @@ async function copyNode(
 
   try {
     let savedMs = performance.now();
-    for await (const { keys, cursor } of source.pages(node, from, isChosen, checkpoint?.cursor)) {
+    for await (const { keys, cursor } of source.pages(node, from, isChosen, { from: checkpoint?.cursor })) {
       await context.untilContinued();
       for (const { batch, isLarge } of batchesBySize(keys, await source.sizes(from, keys)))
         for (const [index, stored] of (await source.read(from, batch, !isLarge)).entries()) {
@@ -171,7 +171,7 @@ export async function removeKeysNotInSource(
   });
   try {
     for (const node of target.nodes)
-      for await (const { keys } of target.pages(node, database, isChosen)) {
+      for await (const { keys } of target.pages(node, database, isChosen, { mayRepeat: true })) {
         await context.untilContinued();
         const areInSource = await source.exist(from, keys);
         for (const key of keys.filter((_, index) => !areInSource[index]))

@@ -17,7 +17,8 @@ import { SlotOwners } from '../../../servers/redis/keys/slot-owners.ts';
 import { readRedisWithRetry } from '../../../servers/redis/reading/read-with-retry.ts';
 import type { RedisAccess } from '../../../servers/redis/redis-access.ts';
 import type { KeyScanReply } from '../../../servers/redis/wire/key-replies.ts';
-import { RespErrorReply } from '../../../servers/redis/wire/resp.ts';
+import { RespCommandWriter } from '../../../servers/redis/wire/command-writer.ts';
+import { encodeRespCommand, RespErrorReply } from '../../../servers/redis/wire/resp.ts';
 import type { StreamedBulkReply } from '../../../servers/redis/wire/stream-reply.ts';
 import { limits } from '../../../../shared/limits.ts';
 import { ScanDeduplicator } from '../../redis/scan/recent-keys.ts';
@@ -35,8 +36,17 @@ export interface KeyPage {
   readonly cursor: string;
 }
 
-/** A command without its key. */
-type Question = readonly string[];
+/** Each is a command without its key, which comes last. */
+const question = (...words: readonly string[]): Buffer =>
+  encodeRespCommand([...words, '']).subarray(0, -'$0\r\n\r\n'.length);
+const [EXISTS, DUMP, EXPIRY_TIME, TTL] = [
+  question('EXISTS'),
+  question('DUMP'),
+  question('PEXPIRETIME'),
+  question('PTTL'),
+];
+const SIZE = question('MEMORY', 'USAGE');
+const ASKING = encodeRespCommand(['ASKING']);
 
 /** For a key whose size the server does not tell. */
 const ASSUMED_KEY_BYTES = 32 * 1024;
@@ -107,8 +117,13 @@ export class KeyReader {
     return layoutOf(now) !== layoutOf(this.nodes) || [...now, ...this.nodes].some(({ open }) => open.length > 0);
   }
 
-  /** Every chosen key that the node has from start to end, once. */
-  async *pages(node: RedisNode, database: number, isChosen: KeyPattern, from = '0'): AsyncGenerator<KeyPage> {
+  /** Every chosen key that the node has from start to end. With `mayRepeat` it saves the work of giving each only once. */
+  async *pages(
+    node: RedisNode,
+    database: number,
+    isChosen: KeyPattern,
+    { from = '0', mayRepeat = false }: { readonly from?: string | undefined; readonly mayRepeat?: boolean } = {},
+  ): AsyncGenerator<KeyPage> {
     const connection = this.#connection(node.id, database, 'scan');
     const recent = new ScanDeduplicator();
     const importing = new Set(node.open.map(({ slot }) => slot));
@@ -126,22 +141,30 @@ export class KeyReader {
         throw appError('unsupported', 'redis.server-answers-another-way-than');
       const cursor: string = page.at(0).toString();
       next = cursor === '0' ? null : ask(cursor);
-      const names = Array.from({ length: page.length - 1 }, (_, index) => page.at(index + 1));
-      yield { cursor, keys: names.filter((key) => isChosen(key) && isOwn(key) && recent.add(key)) };
+      const keys: Buffer[] = [];
+      for (let index = 1; index < page.length; index += 1) {
+        const key = page.bytes.subarray(page.starts[index], page.ends[index]);
+        if (isChosen(key) && isOwn(key) && (mayRepeat || recent.add(key))) keys.push(key);
+      }
+      yield { cursor, keys };
     }
   }
 
   async exist(database: number, keys: readonly Buffer[]): Promise<readonly boolean[]> {
-    const answers = await this.#ask(database, keys, [['EXISTS']]);
-    return answers.map(([reply]) => this.#accepted(reply) === 1);
+    // Outside a cluster, one command tells that all of them do.
+    if (!this.#owners.isCluster && keys.length > 0) {
+      const [count] = await this.#connection(this.#owners.of(keys[0]!), database, 'read').ask([['EXISTS', ...keys]]);
+      if (count === keys.length) return keys.map(() => true);
+    }
+    return (await this.#ask(database, keys, [EXISTS])).map((reply) => this.#accepted(reply) === 1);
   }
 
   /** About the memory that each takes in the server. */
   async sizes(database: number, keys: readonly Buffer[]): Promise<readonly number[]> {
-    const answers = this.#asksSizes ? await this.#ask(database, keys, [['MEMORY', 'USAGE']]) : [];
-    this.#asksSizes &&= !(answers[0]?.[0] instanceof RespErrorReply);
+    const replies = this.#asksSizes ? await this.#ask(database, keys, [SIZE]) : [];
+    this.#asksSizes &&= !(replies[0] instanceof RespErrorReply);
     return keys.map((_, index) => {
-      const size = answers[index]?.[0];
+      const size = replies[index];
       return size === null ? 0 : typeof size === 'number' ? size : ASSUMED_KEY_BYTES;
     });
   }
@@ -150,16 +173,16 @@ export class KeyReader {
   async read(database: number, keys: readonly Buffer[], withValues = true): Promise<readonly (StoredKey | null)[]> {
     // Before Redis 7 only the remaining time can be asked.
     const isAbsolute = this.#asksExpiryTime;
-    const expiry: Question = [isAbsolute ? 'PEXPIRETIME' : 'PTTL'];
+    const questions = [...(withValues ? [DUMP] : []), isAbsolute ? EXPIRY_TIME : TTL];
     const sinceMs = isAbsolute ? 0 : Math.round(this.redis.clock.now());
-    const answers = await this.#ask(database, keys, withValues ? [['DUMP'], expiry] : [expiry]);
-    if (isAbsolute && answers[0]?.at(-1) instanceof RespErrorReply) {
+    const replies = await this.#ask(database, keys, questions);
+    if (isAbsolute && replies[questions.length - 1] instanceof RespErrorReply) {
       this.#asksExpiryTime = false;
       return this.read(database, keys, withValues);
     }
-    return answers.map((own) => {
-      const ms = Number(this.#accepted(own.at(-1)));
-      const dump = withValues ? bulkStringBytes(this.#accepted(own[0])) : null;
+    return keys.map((_, index) => {
+      const ms = Number(this.#accepted(replies[(index + 1) * questions.length - 1]));
+      const dump = withValues ? bulkStringBytes(this.#accepted(replies[2 * index])) : null;
       if (ms === NO_KEY || (withValues && dump === null)) return null;
       return { dump, expiresAtMs: ms === NO_EXPIRY ? null : sinceMs + ms };
     });
@@ -179,25 +202,38 @@ export class KeyReader {
     return result;
   }
 
-  /** The answers about each key. It follows slots that move, and a replica that takes over. */
-  async #ask(database: number, keys: readonly Buffer[], questions: readonly Question[]) {
-    const answers = new Array<readonly KeyScanReply[]>(keys.length);
-    const askNode = async (node: string, indexes: readonly number[], use: 'read' | 'asking'): Promise<void> => {
-      const commands = indexes.flatMap((index) => questions.map((words) => [...words, keys[index]!]));
-      const replies = await this.#connection(node, database, use).ask(commands);
-      for (const [place, index] of indexes.entries())
-        answers[index] = replies.slice(place * questions.length, (place + 1) * questions.length);
+  /** The replies to all questions about each key, in one row. It follows slots that move, and a replica that takes over. */
+  async #ask(database: number, keys: readonly Buffer[], questions: readonly Buffer[]): Promise<KeyScanReply[]> {
+    const each = questions.length;
+    const answers = new Array<KeyScanReply>(keys.length * each);
+    let [left, redirected]: [readonly number[], Set<number>] = [keys.map((_, index) => index), new Set()];
+    const askNode = async (node: string, indexes: readonly number[], isAsking = false): Promise<void> => {
+      const [out, step] = [new RespCommandWriter(), isAsking ? 2 : 1];
+      for (const index of indexes)
+        for (const words of questions) {
+          if (isAsking) out.raw(ASKING);
+          out.raw(words);
+          out.argument(keys[index]!);
+        }
+      const replies = await this.#connection(node, database, 'read').askEncoded(
+        out.written(),
+        indexes.length * each * step,
+      );
+      for (let at = 0; at < indexes.length * each; at += 1) {
+        const [index, reply] = [indexes[Math.floor(at / each)]!, replies[(at + 1) * step - 1] ?? null];
+        answers[index * each + (at % each)] = reply;
+        if (isRedirect(reply)) redirected.add(index);
+      }
     };
-    let left = [...keys.keys()];
     const askOwners = async (): Promise<void> => {
       const homes = Map.groupBy(left, (index) => this.#owners.of(keys[index]!));
-      await Promise.all(Array.from(homes, ([node, indexes]) => askNode(node, indexes, 'read')));
-      const redirectOf = (index: number): RespErrorReply | undefined => answers[index]!.find(isRedirect);
-      for (const index of left.filter((each) => redirectOf(each)?.word === 'ASK')) {
+      await Promise.all(Array.from(homes, ([node, indexes]) => askNode(node, indexes)));
+      for (const index of Array.from(redirected)) {
+        if (answers.slice(index * each, (index + 1) * each).find(isRedirect)?.word !== 'ASK') continue;
         const importer = await this.#owners.importerOf(keys[index]!, this.#owners.of(keys[index]!));
-        if (importer !== undefined) await askNode(importer, [index], 'asking');
+        if (importer !== undefined && redirected.delete(index)) await askNode(importer, [index], true);
       }
-      left = left.filter(redirectOf);
+      [left, redirected] = [[...redirected], new Set()];
       if (left.length > 0) throw appError('unreachable', 'backup.slots-moved-between-shards-while');
     };
     await retry(askOwners, {
@@ -212,16 +248,17 @@ export class KeyReader {
   }
 
   #accepted(reply: KeyScanReply | undefined): Exclude<KeyScanReply, RespErrorReply> {
-    return this.#connection(this.nodes[0]!.id, 0, 'read').accepted(reply);
+    return reply instanceof RespErrorReply
+      ? this.#connection(this.nodes[0]!.id, 0, 'read').accepted(reply)
+      : (reply ?? null);
   }
 
-  #connection(node: string, database: number, use: 'scan' | 'read' | 'asking'): ScanConnection {
+  #connection(node: string, database: number, use: 'scan' | 'read'): ScanConnection {
     const name = `${node} ${database} ${use}`;
     if (!this.#connections.has(name)) {
       const connection = new ScanConnection({
         socket: this.redis.socketOptions(node),
         isCluster: this.#owners.isCluster,
-        isAsking: use === 'asking',
         lifetime: this.#lifetime,
         clock: monotonicClock,
         signal: this.#signal,

@@ -68,8 +68,8 @@ const largeAspect = (a: LargeValue, b: LargeValue): Aspect | null =>
   a.kind === b.kind ? (a.digest.equals(b.digest) ? null : 'key') : 'type';
 
 function valueAspect(here: Buffer, other: Buffer, withinMs: number): Aspect | null {
-  const [end, otherEnd] = [here.length - DUMP_PAYLOAD_FOOTER_BYTES, other.length - DUMP_PAYLOAD_FOOTER_BYTES];
-  if (end === otherEnd && here.compare(other, 0, end, 0, end) === 0) return null;
+  const end = here.length - DUMP_PAYLOAD_FOOTER_BYTES;
+  if (here.length === other.length && here.compare(other, 0, end, 0, end) === 0) return null;
   const nowMs = Date.now();
   const [a, b] = [new RedisValue(here).at(nowMs), new RedisValue(other).at(nowMs)];
   if (!a || !b) return a === b ? null : 'key';

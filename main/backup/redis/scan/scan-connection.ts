@@ -52,15 +52,21 @@ export class ScanConnection {
 
   /** Refusals and redirections come back in place. */
   async ask(commands: readonly RedisCommand[]): Promise<readonly KeyScanReply[]> {
-    const { clock, signal, isAsking } = this.#options;
     const sent = commands.flatMap((command) => this.#asking(command));
+    const replies = await this.askEncoded(encodeRespCommands(sent), sent.length);
+    return this.#options.isAsking ? replies.filter((_, index) => index % 2 === 1) : replies;
+  }
+
+  /** The same for commands that are encoded already. It adds no ASKING. */
+  async askEncoded(bytes: Buffer, count: number): Promise<readonly KeyScanReply[]> {
+    const { clock, signal } = this.#options;
     const exchange = async () => {
       signal.throwIfAborted();
       const pipe = this.#pipe ?? (await this.#open());
-      const replies = await pipe.exchange(encodeRespCommands(sent), sent.length);
+      const replies = await pipe.exchange(bytes, count);
       for (const reply of replies)
         if (reply instanceof RespErrorReply && TRANSIENT.test(reply.word)) this.accepted(reply);
-      return isAsking ? replies.filter((_, index) => index % 2 === 1) : replies;
+      return replies;
     };
     const closeAfter = (error: unknown): never => {
       signal.throwIfAborted();

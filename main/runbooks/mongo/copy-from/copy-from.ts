@@ -37,7 +37,7 @@ import {
 import type { RunbookContext } from '../../engine/runbook.ts';
 import { concludeWith, defineRunbook, wordsIn } from '../../parts.ts';
 import type en from './en.json';
-import { copySteps, type CollectionsCopyData, type CopyEntry } from './steps.ts';
+import { copySteps, LEFTOVERS, type CollectionsCopyData, type CopyEntry } from './steps.ts';
 
 const text = textsOf<typeof en>();
 
@@ -49,6 +49,9 @@ const DatabaseName = z
   .refine((name) => !SYSTEM_DATABASES.has(name));
 
 const targetsOf = ({ entries }: CollectionsCopyData): readonly string[] => entries.map(({ to }) => namespaceOf(to));
+
+const replacedBy = (data: CollectionsCopyData): readonly string[] =>
+  targetsOf({ ...data, entries: data.entries.filter(({ was }) => was !== null) });
 
 const runbook = defineRunbook({
   id: 'mongo.copy-from',
@@ -122,17 +125,15 @@ const runbook = defineRunbook({
   about: (data: CollectionsCopyData) => ({ from: data.from, collections: targetsOf(data) }),
   steps: copySteps,
   conclude: concludeWith<CollectionsCopyData>('documents', {
-    more(data, { outputs: { restored } }) {
-      const replaced = data.entries.filter(({ was }) => was !== null).map(({ to }) => namespaceOf(to));
+    more(data, run) {
+      const restored = run.recorded(LEFTOVERS);
+      if (restored === undefined) return {};
       return {
-        views: [{ opens: 'documents', namespace: targetsOf(data)[0]! }],
-        ...(restored && {
-          next: [
-            runbookOffer('cutBack', 'backup.cut-back', { restored }),
-            runbookOffer('release', 'backup.release', { restored, typed: '' }),
-          ],
-          replaced: { collections: replaced, sinceMs: null },
-        }),
+        next: [
+          runbookOffer('cutBack', 'backup.cut-back', { restored }),
+          runbookOffer('release', 'backup.release', { restored, typed: '' }),
+        ],
+        replaced: { collections: replacedBy(data), sinceMs: null },
       };
     },
   }),
@@ -165,7 +166,7 @@ async function describeChanges(
   const changes = await mapConcurrently([...entries.entries()], READ_AT_ONCE, async ([index, { to, type, was }]) => {
     const change = {
       where: namespaceOf(to),
-      now: text(`now.${was ?? 'absent'}`),
+      now: was === null ? text('now.absent') : text(`now.${was}`),
       after: text(type === 'view' ? 'after.view' : filter ? 'after.filtered' : 'after.copy', { filter: filter ?? '' }),
     };
     if (type !== 'collection' || context.isConfirmed) return change;
@@ -183,8 +184,8 @@ async function describeChanges(
 export const mongoCopyFromRunbook = namingApplications<CollectionsCopyData>(runbook, {
   system: 'mongo',
   acts: { mongo: 'place' },
-  changeOf(_context, { entries }) {
-    const namespaces = entries.filter(({ was }) => was !== null).map(({ to }) => namespaceOf(to));
+  changeOf(_context, data) {
+    const namespaces = replacedBy(data);
     return namespaces.length === 0 ? null : { system: 'mongo', effect: 'replaces', namespaces };
   },
 });

@@ -73,6 +73,8 @@ const COLLECTIONS_AT_ONCE = 4;
 
 /** The filter in which `new Date()` is the start of the run, also after a break. */
 const FILTER = journalKey<string>('copy-filter');
+/** The id under which the replaced collections are kept. */
+export const LEFTOVERS = journalKey<string>('copy-leftovers');
 /** Null if it was left out. */
 const copiedKey = ({ to }: CopyEntry) => journalKey<StagedCopy | null>(`copied ${namespaceOf(to)}`);
 const begunKey = ({ to }: CopyEntry): string => `making ${namespaceOf(to)}`;
@@ -198,7 +200,7 @@ async function copyAll(
       const restored = { type: 'collection', uuid: null } as const;
       await context.record(copiedKey(entry), { ...to, restored, documents: copied.documents });
     } catch (error) {
-      if (!isPerItemMongoError(error)) throw error;
+      if (signal.aborted || !isPerItemMongoError(error)) throw error;
       if (at) await dropCollection(context.mongo!.client(), at);
       await context.missing(where, text('left.collection', { where, reason: mongoErrorReason(error) }));
       await context.record(copiedKey(entry), null);
@@ -243,7 +245,7 @@ const placeStep = ({ source }: CollectionsCopyData, entries: readonly CopyEntry[
     const copies = entries.flatMap((entry) => context.recorded(copiedKey(entry)) ?? []);
     const { replaced } = await placeCopies(context, source, copies);
     const restored = shortRestoreId(context.runId);
-    if (replaced > 0) await context.output('restored', restored);
+    if (replaced > 0) await Promise.all([context.record(LEFTOVERS, restored), context.output('restored', restored)]);
     await context.record('placed', true);
     return text(replaced > 0 ? 'place.replaced' : 'place.done', { collections: copies.length, replaced, restored });
   }),

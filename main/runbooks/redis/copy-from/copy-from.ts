@@ -25,7 +25,7 @@ import {
 } from '../../copy-from/parts.ts';
 import { concludeWith, defineRunbook, wordsIn } from '../../parts.ts';
 import type en from './en.json';
-import { copySteps, estimateBothSides, EXISTING_KEYS, type KeysCopyData } from './steps.ts';
+import { copySteps, estimateBothSides, EXISTING_KEYS, SAVED_SET, type KeysCopyData } from './steps.ts';
 
 const text = textsOf<typeof en>();
 
@@ -106,7 +106,7 @@ const runbook = defineRunbook({
   about: ({ from, keys }: KeysCopyData) => ({ from, pattern: keys }),
   steps: copySteps,
   conclude: concludeWith<KeysCopyData>('keys', {
-    more: (data, { outputs: { rescued } }) => (rescued ? { next: waysBack(data, rescued) } : {}),
+    more: (data, run) => (run.recorded(SAVED_SET) ? { next: waysBack(data, run.recorded(SAVED_SET)!) } : {}),
   }),
 });
 

@@ -51,6 +51,9 @@ interface SeenDatabase {
   readonly isOnTarget: boolean;
 }
 
+/** The id of the backup that holds the target's old keys. */
+export const SAVED_SET = journalKey<string>('copy-saved-set');
+
 const estimates = new WeakMap<object, Promise<readonly SeenDatabase[]>>();
 const isChosenBy = ({ keys }: Pick<KeysCopyData, 'keys'>) => keysMatching(keyPatternsOf(keys));
 /** How many keys of that database were copied or left alone. */
@@ -161,7 +164,7 @@ function rescueStep(data: KeysCopyData): ActStep {
       if (store === null) throw appError('blocked', 'between.no-store');
       const set = await takeRescueBackup(context, chosenKeysToRescue(target, databases, data.keys), store, bytes);
       if (await target.haveSlotsMoved()) throw appError('conflict', 'backup.slots-moved-between-shards-while');
-      await context.output('rescued', set);
+      await Promise.all([context.record(SAVED_SET, set), context.output('rescued', set)]);
       return text('save.done', { set });
     },
   });

@@ -9,7 +9,13 @@ import { ProgressBar } from '../../../components/ProgressIndicator.tsx';
 import { engineConnectionStore, watchEngineStream } from '../../../rpc/connection.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 
-type PreviewName = 'timeline.preview' | 'timeline.history' | 'timeline.deleted' | 'timeline.revert' | 'timeline.ledger';
+type PreviewName =
+  | 'timeline.preview'
+  | 'timeline.history'
+  | 'timeline.deleted'
+  | 'timeline.revert'
+  | 'timeline.ledger'
+  | 'compare.watch';
 
 interface Previewed<State> {
   readonly state?: State;

@@ -1,0 +1,146 @@
+// Compares the shown connection with another, and opens the plan of a copy into that one.
+
+import { useState } from 'react';
+import type { ComparedSystem } from '../../../shared/contract/compare.ts';
+import type { ProfileRow } from '../../../shared/contract/fleet.ts';
+import type { RpcRequestOf } from '../../../shared/contract/index.ts';
+import { Button, ButtonLink } from '../../components/Button.tsx';
+import { SelectField, TextField } from '../../components/Field.tsx';
+import { ProgressBar } from '../../components/ProgressIndicator.tsx';
+import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { EmptyState, ErrorState } from '../../components/States.tsx';
+import { href, useMirroredAddress, useRoute } from '../../route.ts';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
+import { useStream } from '../../stores/use-stream.ts';
+import { useWords } from '../../words/words.ts';
+import { useBackupPreview } from '../backups/timeline/BackupPreviewProgress.tsx';
+import { profileDisplayName } from '../profiles/profile-name.ts';
+import { AskSecrets } from '../profiles/RequireConnection.tsx';
+import { selectAndRememberProfile } from '../profiles/use-chosen-profile.ts';
+import { planHref } from '../runbooks/plan-address.ts';
+import { ComparisonResult, type OpenCopy } from './ComparisonResult.tsx';
+import en from './en.json';
+
+const FIELDS = { mongo: ['collections', 'filter'], redis: ['keys', 'database'] } as const;
+const PLACEHOLDERS = {
+  collections: 'shop.orders, logs.*',
+  filter: '{ status: "paid" }',
+  keys: 'cart:*,user:*',
+  database: '0',
+};
+
+const withoutEmpty = (values: Readonly<Record<string, string | undefined>>): Record<string, string> =>
+  Object.fromEntries(Object.entries(values).flatMap(([name, value]) => (value?.trim() ? [[name, value.trim()]] : [])));
+
+export function CompareScreen() {
+  const t = useWords(en);
+  const { visit } = useRoute();
+  const here = useSelectedProfileRow();
+  const rows = useStream('profiles.watch', {}, ({ data }) => data?.profiles) ?? {};
+  const others = Object.values(rows).filter(({ profile }) => profile.id !== here?.profile.id);
+  return (
+    <ScreenBody>
+      <ScreenHeader title={t('screen')} subtitle={t('subtitle')} />
+      {here && others.length > 0 ? (
+        <CompareForm key={`${here.profile.id} ${visit}`} here={here} others={others} />
+      ) : (
+        <EmptyState
+          title={t('alone')}
+          action={<ButtonLink href={href('connections')}>{t('connections')}</ButtonLink>}
+        />
+      )}
+    </ScreenBody>
+  );
+}
+
+function CompareForm({ here, others }: { readonly here: ProfileRow; readonly others: readonly ProfileRow[] }) {
+  const t = useWords(en);
+  const [values, setValues] = useState(useRoute().parameters);
+  const [request, setRequest] = useState<RpcRequestOf<'compare.watch'> | null>(null);
+  const other =
+    others.find(({ profile }) => profile.id === values['other']) ?? (others.length === 1 ? others[0] : null);
+  const needsPassword = other?.connection === 'idle' && other.missingSecrets.length > 0;
+  const { state, error, retry } = useBackupPreview('compare.watch', needsPassword ? null : request);
+  useMirroredAddress(href('compare', undefined, withoutEmpty(values)));
+  const change = (name: string) => (value: string) => {
+    setValues({ ...values, [name]: value });
+    setRequest(null);
+  };
+  const systems = (['mongo', 'redis'] as const).filter((each) => here.profile[each] && (other ?? here).profile[each]);
+  const selectionOf = (system: ComparedSystem) =>
+    withoutEmpty(Object.fromEntries(FIELDS[system].map((name) => [name, values[name]])));
+  const compare = (): void => {
+    const { database, ...selection } = Object.assign({}, ...systems.map(selectionOf));
+    const ids = { profileId: here.profile.id, otherId: other!.profile.id };
+    setRequest({ ...ids, ...selection, ...(database && { database: Number(database) }) });
+  };
+  // A copy is a change of its target, so its plan opens on that connection.
+  const openCopy: OpenCopy = (system, narrower = {}) => {
+    const parameters = { from: here.profile.id, ...selectionOf(system), ...narrower };
+    selectAndRememberProfile(other!.profile.id);
+    window.location.assign(planHref(`${system}.copy-from`, { parameters }));
+  };
+  const isRunning = state !== undefined && state.result === null;
+  return (
+    <>
+      <Panel>
+        <form
+          className="stack gap-14"
+          onSubmit={(event) => {
+            event.preventDefault();
+            if (other) compare();
+          }}
+        >
+          <div className="grid gap-12 items-start grid-cols-[repeat(auto-fit,minmax(170px,1fr))]">
+            <SelectField
+              label={t('other')}
+              value={other?.profile.id ?? null}
+              onChange={change('other')}
+              choices={others.map(({ profile }) => ({ value: profile.id, label: profileDisplayName(profile) }))}
+            />
+            {systems
+              .flatMap((system) => FIELDS[system])
+              .map((name) => (
+                <TextField
+                  key={name}
+                  code
+                  label={t(name)}
+                  placeholder={PLACEHOLDERS[name]}
+                  type={name === 'database' ? 'number' : 'text'}
+                  value={values[name] ?? ''}
+                  onChange={change(name)}
+                />
+              ))}
+          </div>
+          <div className="row flex-wrap gap-8">
+            <p className="small me-auto">{t('selection')}</p>
+            {systems.map((system) => (
+              <Button key={system} isDisabled={!other} onPress={() => openCopy(system)}>
+                {t(`copy.${system}`)}
+              </Button>
+            ))}
+            {isRunning ? (
+              <Button onPress={() => setRequest(null)}>{t('stop')}</Button>
+            ) : (
+              <Button kind="primary" isDisabled={!other} onPress={compare}>
+                {t('compare')}
+              </Button>
+            )}
+          </div>
+          <button type="submit" hidden aria-hidden tabIndex={-1} />
+        </form>
+      </Panel>
+      {request && needsPassword && <AskSecrets row={other} />}
+      {error && <ErrorState error={error} onRetry={retry} />}
+      {isRunning && (
+        <Panel>
+          <p className="small mb-8">{t('progress', { compared: state.compared ?? 0 })}</p>
+          <ProgressBar share={null} label={t('compare')} />
+        </Panel>
+      )}
+      {state?.result && (
+        <ComparisonResult comparison={state.result} onCopy={openCopy} hasKeyPatterns={request?.keys !== undefined} />
+      )}
+    </>
+  );
+}

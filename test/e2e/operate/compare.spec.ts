@@ -1,0 +1,53 @@
+// Two connections are compared, and what differs is copied, from the screen.
+
+import { Lifetime } from '../../../shared/lifetime.ts';
+import { serversIn } from '../../fixtures/servers.ts';
+import { expect, test } from '../demo.ts';
+import { withOwnConsole } from '../own-console.ts';
+import { violations } from '../page-checks.ts';
+import { startAndFinish } from '../runbook-page.ts';
+
+test('a difference is shown side by side, and its collection is copied', async ({ demo }) => {
+  const lifetime = new Lifetime('compare');
+  const servers = await serversIn(lifetime);
+  const start = async (id: string, total: number) => {
+    const [set, node] = await Promise.all([servers.mongoSet({ members: [{}] }), servers.redisNode()]);
+    const [client, redis] = [await set.connect(), node.connect()];
+    const orders = [1, 2, total].map((_id) => ({
+      _id,
+      customer: 'ليلى',
+      total: _id === 1 ? total : 5,
+      items: ['tea'],
+    }));
+    await client.db('shop').collection<{ _id: number }>('orders').insertMany(orders);
+    await redis.hset('cart:1', { tea: 1, dates: total });
+    await Promise.all([client.close(), redis.quit()]);
+    const where = { mongo: { seeds: set.seeds, replicaSet: set.name }, redis: { seeds: [`127.0.0.1:${node.port}`] } };
+    return { id, name: id, environment: 'staging', colour: '#b48cf2', stores: [], ...where };
+  };
+  try {
+    const profiles = await Promise.all([start('shop', 30), start('staging', 40)]);
+    const settings = { 'profiles.json': JSON.stringify({ version: 1, profiles }) };
+    await withOwnConsole(demo, { settings, seesLab: false }, async ({ page, open, marsad }) => {
+      await open('#/mongo?tab=data&collection=shop.orders');
+      await page.getByRole('link', { name: 'Compare or copy' }).click();
+      await page.getByRole('textbox', { name: 'Collections' }).clear();
+      await page.getByRole('button', { name: 'Compare', exact: true }).click();
+      await expect(page.getByText('staging differs from shop: 1 missing, 1 extra, 2 different.')).toBeVisible();
+      await expect(page.getByRole('region', { name: 'shop', exact: true }).locator('mark')).toHaveText(/total: 30/);
+      await expect(page.getByRole('region', { name: 'staging' }).locator('mark')).toHaveText(/total: 40/);
+      expect(await violations(page)).toEqual([]);
+      await page.getByRole('row', { name: 'cart:*' }).getByRole('button', { name: 'Show' }).click();
+      await expect(page.getByRole('region', { name: 'staging' }).locator('mark')).toHaveText('dates: "40"');
+
+      await page.getByRole('row', { name: 'shop.orders' }).getByRole('button', { name: 'Copy…' }).click();
+      await expect(page.getByText('staging gets a copy of shop.orders from shop.')).toBeVisible();
+      await expect(page.getByText('The data is not masked.').first()).toBeVisible();
+      await startAndFinish(page);
+      await expect(page.getByRole('link', { name: 'Cut back' })).toBeVisible();
+      expect((await marsad('compare', 'staging', '--profile', 'shop', '--what', 'mongo')).code).toBe(0);
+    });
+  } finally {
+    await lifetime.dispose();
+  }
+});
