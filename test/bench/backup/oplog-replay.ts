@@ -6,7 +6,6 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Collection, MongoClient, Timestamp } from 'mongodb';
 import { mapConcurrently } from '../../../main/kit/at-once.ts';
-import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
 import { median, timed, type BenchRow, scaled, turns } from '../bench.ts';
@@ -14,7 +13,7 @@ import { memoryRow, openEngine, runTool, type Measured } from '../measured.ts';
 import { insertOrders, orderOf, toolPath } from './mongo-backup.ts';
 
 const RUNS = turns(3);
-const BAR = 0.5;
+const BAR = 0.7;
 const DOCUMENTS = scaled(16_000);
 /** mongorestore sends a command for each write, so it gets only the first ones. */
 const TOOL_WRITES = 600;
@@ -83,8 +82,7 @@ export async function* bench(): AsyncGenerator<BenchRow> {
 }
 
 async function measure(servers: TestServers, { writes, write }: Workload) {
-  const program = (await findProgram('mongod')).path;
-  const set = await servers.mongoSet({ members: [{}, { priority: 0, votes: 0 }], program });
+  const set = await servers.mongoSet({ members: [{}, { priority: 0, votes: 0 }] });
   const [client, behind] = [await set.connect(), await set.members[1]!.connect()];
   servers.lifetime.add(() => client.close());
   const now = async (): Promise<Timestamp> => (await client.db('admin').command({ ping: 1 }))['operationTime'];

@@ -3,7 +3,6 @@
 
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { runRunbook, startConsole, type ConsoleOptions } from '../../fixtures/console.ts';
-import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import type { BenchRow } from '../bench.ts';
@@ -73,7 +72,7 @@ async function measure({ lifetime, folder }: TestServers, { servers, fill, write
 }
 
 async function startMongo(servers: TestServers): Promise<Deployment> {
-  const set = await servers.mongoSet({ members: [{}], program: (await findProgram('mongod')).path });
+  const set = await servers.mongoSet({ members: [{}] });
   const client = await set.connect();
   servers.lifetime.add(() => client.close());
   const orders = client.db('bench').collection<{ _id: number }>('orders_0');

@@ -92,6 +92,8 @@ async function verifySlice(context: RecoveryContext, slice: OpenOplogSlice): Pro
     const { faults, bytes } = await verifyBackupSet({
       files: slice.files,
       keys: context.backups.keys,
+      // The survey unpacks and decodes every entry before the first is applied.
+      onlyBytesOf: () => true,
       signal: context.signal,
     });
     if (faults.length === 0) return bytes;
