@@ -2,7 +2,7 @@
 
 import type { z } from 'zod';
 import type { MongoCommandInput, MongoCommandPage } from '../../../shared/contract/mongo/data.ts';
-import { fleetReadErrorToAppError, type FleetState } from '../../../shared/model/fleet.ts';
+import { AppError } from '../../../shared/errors.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import { isReadableSecondary } from '../../../shared/model/mongo.ts';
 import type { Session } from '../../fleet/session.ts';
@@ -11,7 +11,7 @@ import { systemClock } from '../../kit/system-clock.ts';
 import { withMongoErrors } from '../../servers/mongo/errors.ts';
 import { isReadOnlyCommand, mongoCommandName } from '../../servers/mongo/guard.ts';
 import { findMember, toMemberName, type MemberName } from '../../servers/mongo/member-name.ts';
-import { movedMemberKey } from '../../servers/mongo/mongo-access.ts';
+import { movedMemberKey, type MongoReading } from '../../servers/mongo/mongo-access.ts';
 import { resolveMongoScript, sendTypedCommand } from '../../servers/mongo/typed/send-command.ts';
 import { requireMongoWithState } from '../ask-members.ts';
 
@@ -24,9 +24,12 @@ export async function* answerMongoCommand(
   signal: AbortSignal,
 ): AsyncGenerator<MongoCommandPage, void> {
   const { mongo } = await requireMongoWithState(session);
-  const fleet = await session.reading();
-  if (fleet.trouble.mongo?.code === 'denied') throw fleetReadErrorToAppError(fleet.trouble.mongo);
-  const first = () => mongo.member(receiverOf(session, fleet, wanted).key);
+  // The board's reading may be old, and its next one a second away. Where there is none, a seed gives its own answer or error.
+  const reading = await mongo.read({ allowsSplit: true }).catch((error: unknown) => {
+    if (error instanceof AppError && error.code !== 'denied') return null;
+    throw error;
+  });
+  const first = () => mongo.member(receiverOf(session, reading, wanted).key);
   const script = await withMongoErrors(session.profile.name, () =>
     resolveMongoScript(first, systemClock, typed, chosen),
   );
@@ -39,7 +42,7 @@ export async function* answerMongoCommand(
   if (script.commands.length === 0)
     yield { server: '', database: selected, selected, tookMs: 0, text: selected, documents: null, hasMore: false };
   for (const each of script.commands) {
-    const { key, label: server } = receiverOf(session, fleet, wanted, each.readPreference);
+    const { key, label: server } = receiverOf(session, reading, wanted, each.readPreference);
     const client = mongo.member(key);
     const command = { ...each.command, maxTimeMS: each.command['maxTimeMS'] ?? TIME_LIMIT_MS };
     let startMs = performance.now();
@@ -58,19 +61,15 @@ export async function* answerMongoCommand(
 }
 
 /** Without a primary, another member answers: that is when `rs.status()` is needed most. */
-function receiverOf(
-  { profile }: Session,
-  { mongo, mongoMembers: members }: FleetState,
-  wanted: string,
-  preference = '',
-): MemberName {
+function receiverOf({ profile }: Session, reading: MongoReading | null, wanted: string, preference = ''): MemberName {
+  const members = reading?.members ?? {};
   const seed = wanted || profile.mongo?.seeds[0];
   // A server that is in no set yet is no member.
   if (presentIn(members).length === 0 && seed && profile.mongo!.seeds.includes(seed))
     return { key: movedMemberKey(seed), label: seed };
   if (wanted !== '') return toMemberName(findMember({ members }, wanted));
   const live = presentIn(members).filter(({ presence }) => presence === 'live');
-  const primary = live.find(({ key, state }) => key === mongo?.primary || state === 'STANDALONE');
+  const primary = live.find(({ key, state }) => key === reading?.summary.primary || state === 'STANDALONE');
   const secondary = live.find(isReadableSecondary);
   const exact = preference === 'primary' ? [primary] : preference === 'secondary' ? [secondary] : null;
   const choices = exact ?? [preference === 'secondaryPreferred' ? secondary : primary, primary, secondary, ...live];
