@@ -107,3 +107,17 @@ for (const language of ['en', 'ar'] as const)
       },
     );
   });
+
+test('a password that is typed into the form of the runbook reaches the server, and not the address', async ({
+  demo,
+  open,
+}) => {
+  const page = await open('#/runbooks/mongo.command?database=story&form.open=true');
+  await page.getByRole('textbox', { name: 'Command' }).fill("db.logins.insertOne({ password: 'correct-horse' })");
+  await expect(page.getByRole('heading', { name: /^Send insert/ })).toBeVisible();
+  expect(page.url()).toMatch(/insertOne(?!.*correct-horse)/);
+  await button(page, 'Send the command').click();
+  await expect
+    .poll(() => demo.mongo.db('story').collection('logins').countDocuments({ password: 'correct-horse' }))
+    .toBe(1);
+});

@@ -70,7 +70,7 @@ test('6.0 → 7.0 → 8.0: the board names the unfinished upgrade, and no acknow
     }
   }
 
-  await assert.rejects(bench.plan('mongo.finish-upgrade'), { id: 'mongo.upgrade-finished' });
+  assert.equal(readingOf(await bench.plan('mongo.finish-upgrade'), 'check-behind').ok, false);
   await upgrade('7.0', set.seeds.slice(1));
   assert.equal(readingOf(await bench.plan('mongo.finish-upgrade'), 'check-members').key, 'members.older');
   assert.equal(problem?.runbook, undefined);

@@ -9,7 +9,6 @@ import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import { isOlderVersion, seriesOf } from '../../../../shared/model/server-version.ts';
 import { someOf, textsOf } from '../../../../shared/text.ts';
 import { readNewestBackups } from '../../../backup/status.ts';
-import { appError } from '../../../kit/app-error.ts';
 import { toMemberName } from '../../../servers/mongo/member-name.ts';
 import { check, runbookOffer } from '../../../steps/make-steps.ts';
 import { askDataMembers, requireMongoPrimary } from '../../../steps/mongo-operations.ts';
@@ -31,6 +30,7 @@ const WORKING = ['PRIMARY', 'SECONDARY', 'ARBITER', 'STANDALONE'];
 interface FinishData {
   readonly version: string;
   readonly backup: 'recent' | 'elsewhere';
+  readonly isFinished?: true;
 }
 
 export const mongoFinishUpgradeRunbook = defineRunbook({
@@ -48,11 +48,18 @@ export const mongoFinishUpgradeRunbook = defineRunbook({
       member,
       ...(await readCompatibility(context, member)),
     }));
-    const { version: previous, targetVersion } = answers[0]!;
-    if (previous === version && targetVersion === undefined)
-      throw appError('bad_request', 'mongo.upgrade-finished', { version });
+    const title = text('plan.title', { version });
+    if (isAt(answers[0]!, version))
+      return {
+        title,
+        changes: [],
+        warnings: [],
+        wayBack: null,
+        data: { version, backup, isFinished: true } as FinishData,
+      };
+    const { version: previous } = answers[0]!;
     return {
-      title: text('plan.title', { version }),
+      title,
       outcome: { sentence: text('outcome', { version, previous }), figures: [] },
       changes: answers.map(({ member, version: now, targetVersion: target }) => ({
         where: member.label,
@@ -65,7 +72,8 @@ export const mongoFinishUpgradeRunbook = defineRunbook({
       data: { version, backup } satisfies FinishData,
     };
   },
-  steps({ version, backup }: FinishData): readonly Step[] {
+  steps({ version, backup, isFinished }: FinishData): readonly Step[] {
+    if (isFinished) return [check('behind', async () => ({ ok: false, text: text('behind.not', { version }) }))];
     // From 7.0 on the server asks for a confirmation, which older ones reject.
     const confirms = !isOlderVersion(version, '7.0');
     const command = { setFeatureCompatibilityVersion: version, ...(confirms && { confirm: true }) };
