@@ -14,7 +14,7 @@ export interface ShareBarsProps<Row> {
   /** Owners that are no application come last, in grey. */
   readonly isAside?: (row: Row) => boolean;
   readonly labelOf: (row: Row) => ReactNode;
-  readonly detailOf: (row: Row) => ReactNode;
+  readonly detailOf?: (row: Row) => ReactNode;
   readonly actionsOf?: (row: Row) => ReactNode;
   /** The largest bars that each owner shows. Its total counts all of its rows. */
   readonly most?: number;
@@ -53,7 +53,7 @@ export function ShareBars<Row>({ rows, amountOf, format, ownerOf, isAside, most 
                       background: shardColour(aside ? null : place),
                     }}
                   />
-                  <p className="small">{bar.detailOf(row)}</p>
+                  {bar.detailOf && <p className="small">{bar.detailOf(row)}</p>}
                 </div>
                 {bar.actionsOf && <div className="row flex-none justify-end min-w-96">{bar.actionsOf(row)}</div>}
               </li>

@@ -30,6 +30,7 @@ interface Client {
   role: 'application' | 'other' | 'unknown';
   seen: number;
   matched: number;
+  commands?: Map<string, number>;
 }
 
 /** A line is written out only if it is still among the latest when somebody looks. */
@@ -44,7 +45,6 @@ export class WatchTally {
   readonly #clients = new Map<string, Client>();
   readonly #unnamedOn = new Set<string>();
   readonly #families = new Map<string, number>();
-  readonly #commands = new Map<string, number>();
   readonly #messages: Client = { label: '', role: 'application', seen: 0, matched: 0 };
   readonly #words: readonly { readonly text: string; readonly matches: (name: Buffer) => boolean }[];
   readonly #maxLines: number;
@@ -105,7 +105,7 @@ export class WatchTally {
     const label = client.label.toLowerCase();
     if (!this.#words.every(({ text, matches }) => text === name || label.includes(text) || keys.some(matches))) return;
     client.matched += 1;
-    count(this.#commands, name.toUpperCase());
+    count((client.commands ??= new Map()), name.toUpperCase());
     for (const family of new Set(keys.map(keyFamilyPattern))) count(this.#families, family);
     this.#keep({ server, source: client, database, bytes: null, write: () => commandText(command, keys) });
   }
@@ -124,7 +124,8 @@ export class WatchTally {
       this.#kept = this.#kept.slice(this.#kept.length - this.#maxLines);
   }
 
-  read(): Pick<RedisWatchState, 'seen' | 'matched' | 'lines' | 'applications' | 'families' | 'commands'> {
+  read(): Pick<RedisWatchState, 'seen' | 'matched' | 'lines' | 'applications' | 'families' | 'commands' | 'senders'> {
+    const [commands, senders] = [new Map<string, number>(), new Map<string, Map<string, number>>()];
     const applications = new Map<string, number>();
     let { seen, matched } = this.#messages;
     for (const client of this.#clients.values()) {
@@ -132,6 +133,10 @@ export class WatchTally {
       seen += client.seen;
       matched += client.matched;
       if (client.matched > 0) count(applications, client.label, client.matched);
+      for (const [name, calls] of client.commands ?? []) {
+        if (!senders.has(client.label)) senders.set(client.label, new Map());
+        for (const counts of [commands, senders.get(client.label)!]) count(counts, name, calls);
+      }
     }
     const kept = this.#kept.filter(({ source }) => source.role !== 'other');
     const lines = kept.slice(Math.max(0, kept.length - this.#maxLines)).map((line): WatchedLine => {
@@ -145,7 +150,12 @@ export class WatchTally {
       lines,
       applications: totals(applications),
       families: totals(this.#families),
-      commands: totals(this.#commands),
+      commands: totals(commands),
+      senders: totals(applications).flatMap(({ name: application, count: all }) =>
+        (application === '' ? [{ name: '', count: all, share: all / matched }] : totals(senders.get(application)!)).map(
+          (each) => ({ ...each, application }),
+        ),
+      ),
     };
   }
 }

@@ -101,6 +101,11 @@ function TimeByCommand({ answer }: { readonly answer: Answer<CommandStatsList> }
       fill={false}
       answer={answer}
       title="load.commands"
+      aside={
+        <ButtonLink kind="quiet" href={href('redis', undefined, { tab: 'ask', watch: 'commands' })}>
+          {t('whoSends')}
+        </ButtonLink>
+      }
       columns={COMMAND_STATS_COLUMNS.filter(({ id }) => !['sender', 'share', 'meanMs'].includes(id))}
       rowKey={({ command }) => command}
       chart={(rows) => (

@@ -22,6 +22,8 @@ import { useViewWords } from '../../views/view-words.ts';
 import { ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
+import { ShareBars } from '../../charts/ShareBars.tsx';
+import { formatNumber } from '../../words/format.ts';
 
 const SECONDS = [5, 10, 30, 60, 300];
 
@@ -62,7 +64,7 @@ export function RedisWatch({ profileId, watched }: { readonly profileId: string;
       },
     );
   };
-  const totals = state ? watchTotals(watched, state) : [];
+  const totals = state ? watchTotals(watched, { ...state, applications: [] }) : [];
   return (
     <>
       <Panel>
@@ -130,6 +132,19 @@ export function RedisWatch({ profileId, watched }: { readonly profileId: string;
               <Notice key={warning} health="attention" title={warning} />
             ))}
           <div className="grid grid-cols-[repeat(auto-fit,minmax(320px,1fr))] gap-12 items-start">
+            {state.senders.length > 0 && (
+              <Panel title={say('watch.byApplication')}>
+                <ShareBars
+                  rows={state.senders}
+                  rowKey={({ name }) => name}
+                  amountOf={({ count }) => count}
+                  format={(count) => formatNumber(count, 0)}
+                  ownerOf={({ application }) => application || say('watch.others')}
+                  isAside={({ application }) => application === ''}
+                  labelOf={({ name }) => (name ? <Code>{name}</Code> : say('watch.others'))}
+                />
+              </Panel>
+            )}
             {totals.map(({ title, columns, rows }) => (
               <Panel key={title} title={say(title)}>
                 <ViewTable title={title} columns={columns} rows={rows} rowKey={({ name }) => name} />

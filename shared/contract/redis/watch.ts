@@ -65,6 +65,8 @@ export interface RedisWatchState {
   readonly applications: readonly WatchTotal[];
   readonly families: readonly WatchTotal[];
   readonly commands: readonly WatchTotal[];
+  /** The commands of each of `applications`. */
+  readonly senders: readonly (WatchTotal & { readonly application: string })[];
   readonly servers: readonly WatchedServer[];
   readonly unread: readonly NodeReadFailure[];
 }
