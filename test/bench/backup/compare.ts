@@ -16,6 +16,8 @@ const SYSTEMS = { mongo: 'MongoDB', redis: 'Redis' } as const;
 type System = keyof typeof SYSTEMS;
 
 const seconds = (runs: readonly Measured[]): number => median(runs.map(({ ms }) => ms)) / 1000;
+const processor = (runs: readonly Measured[]): string =>
+  `${median(runs.map(({ cpuSeconds }) => cpuSeconds ?? Number.NaN)).toFixed(1)} s`;
 const load = (): string => `load average ${loadavg()[0]!.toFixed(1)}`;
 
 /** `share`: of the usual amount of data. The target is emptied before each copy. */
@@ -129,7 +131,14 @@ export async function* tenfold(): AsyncGenerator<BenchRow> {
         });
         const name = `${SYSTEMS[system]}, ${work}, ten times the data`;
         const peer = { name: 'a tenth', value: seconds(runs.small!) };
-        yield { name, ours: seconds(runs.large!), peer, unit: 's', bar: '≤ 11×', note: load() };
+        yield {
+          name,
+          ours: seconds(runs.large!),
+          peer,
+          unit: 's',
+          bar: '≤ 11×',
+          note: `processor ${processor(runs.large!)} against ${processor(runs.small!)}; ${load()}`,
+        };
         yield memoryRow(`Memory of ${name}`, runs.large!);
       }
   } finally {

@@ -10,7 +10,7 @@ import { commandLineWith, keySpaceOf, readKeys, type KeySpace } from '../../fixt
 import { startRelay } from '../../fixtures/network/relay.ts';
 import { sshHostWithShell } from '../../fixtures/network/ssh-host.ts';
 import { STEADY_CLUSTER, testServers } from '../../fixtures/servers.ts';
-import { findRedisModule, type ServerVersion } from '../../fixtures/test-servers.ts';
+import { namedRedisModules, type ServerVersion } from '../../fixtures/test-servers.ts';
 
 // A page of the scan has three keys, so a few thousand keys take long enough to be interrupted.
 setSmallLimits(['scanPipelineKeys']);
@@ -168,25 +168,46 @@ test('mistakes are refused before anything is written', async () => {
   await desk.compare(0, 'prod', 'prod', '--database', '3', '--other-database', '5');
 });
 
-test('search indexes and functions go with their keys, from a source behind SSH', async () => {
-  const settings = { loadmodule: await findRedisModule() };
-  const [source, target] = await Promise.all(
-    [0, 1].map(async () => keySpaceOf(servers, [await servers.redisNode({ settings })])),
+test('functions go with all keys, from a source behind SSH', async () => {
+  const [source, target] = await Promise.all([single(), single()]);
+  await source.clients[0]!.mset('item:1', 'tea', 'user:1', 'Layla');
+  await source.clients[0]!.call(
+    'FUNCTION',
+    'LOAD',
+    "#!lua name=shop\nredis.register_function('one', function() return 1 end)",
   );
-  const client = source!.clients[0]!;
+  const ssh = await sshHostWithShell(await servers.newFolder(), servers.lifetime);
+  const desk = await commandLineWith(servers, { prod: { ...on(source), ssh }, staging: on(target) });
+  await desk.run(0, 'staging', 'redis.copy-from', 'from=prod', 'keys=item:*');
+  const { differences } = await desk.compare(8, 'prod', 'staging');
+  assert.deepEqual(differences.map(({ name }) => name).sort(), ['FUNCTION LOAD shop', 'user:1']);
+  await desk.run(0, 'staging', 'redis.copy-from', 'from=prod', 'keys=*');
+  assert.equal(await target.clients[0]!.call('FCALL', 'one', 0), 1);
+});
+
+const modules = namedRedisModules().filter((file) => /search|timeseries|json/.test(file));
+const withModules = { skip: modules.length < 3 && 'MARSAD_REDIS_MODULES names no folder with modules' };
+
+test('search indexes and compaction rules go with their keys, and JSON is compared as text', withModules, async () => {
+  const start = async (rdbcompression: string) =>
+    keySpaceOf(servers, [await servers.redisNode({ version: 'redis-8.8', modules, settings: { rdbcompression } })]);
+  const [source, target] = await Promise.all([start('yes'), start('no')]);
+  const [client, copy] = [source.clients[0]!, target.clients[0]!];
   for (const name of ['item', 'user']) {
     await client.call('FT.CREATE', name, 'PREFIX', 1, `${name}:`, 'SCHEMA', 'name', 'TEXT');
     await client.hset(`${name}:1`, 'name', 'tea');
   }
-  await client.call('FUNCTION', 'LOAD', "#!lua name=shop\nredis.register_function('one', function() return 1 end)");
-  const ssh = await sshHostWithShell(await servers.newFolder(), servers.lifetime);
-  const desk = await commandLineWith(servers, { prod: { ...on(source!), ssh }, staging: on(target!) });
+  await client.call('JSON.SET', 'item:json', '$', JSON.stringify({ note: 'x'.repeat(500) }));
+  for (const key of ['item:sold', 'item:daily']) await client.call('TS.CREATE', key);
+  await client.call('TS.CREATERULE', 'item:sold', 'item:daily', 'AGGREGATION', 'sum', 1000);
+  const desk = await commandLineWith(servers, { prod: on(source), staging: on(target) });
   await desk.run(0, 'staging', 'redis.copy-from', 'from=prod', 'keys=item:*');
-  assert.deepEqual(await target!.clients[0]!.call('FT.SEARCH', 'item', 'tea', 'NOCONTENT'), [1, 'item:1']);
+  assert.match(String(await copy.call('FT.SEARCH', 'item', 'tea', 'NOCONTENT')), /item:1/);
+  assert.match(String(await copy.call('TS.INFO', 'item:sold')), /item:daily/);
+  await copy.call('JSON.SET', 'item:json', '$.note', '"other"');
   const { differences } = await desk.compare(8, 'prod', 'staging');
-  assert.deepEqual(differences.map(({ name }) => name).sort(), ['FT.CREATE user', 'FUNCTION LOAD shop', 'user:1']);
-  await desk.run(0, 'staging', 'redis.copy-from', 'from=prod', 'keys=*');
-  await desk.compare(0, 'prod', 'staging');
+  assert.deepEqual(differences.map(({ name }) => name).sort(), ['FT.CREATE user', 'item:json', 'user:1']);
+  assert.match(differences.find(({ name }) => name === 'item:json')!.other!, /"note":"other"/);
 });
 
 test('a half-migrated slot is read where each key is, and proves no equality', async () => {

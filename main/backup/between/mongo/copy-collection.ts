@@ -108,11 +108,17 @@ async function copyOnce(options: CopyCollectionOptions): Promise<CopiedCollectio
   // A cursor that is opened again would end early on a collection that was dropped meanwhile.
   if ((await readSourceCollection(source, from, signal)).storedUuid !== found.storedUuid)
     throw appError('conflict', 'between.source-collection-gone', { namespace: namespaceOf(from) });
-  const indexFaults = await buildIndexes(client, to, found, signal);
+  const indexFaults = await buildIndexes(client, to, { ...found, indexes: found.indexes.map(forAnyVersion) }, signal);
   const expiry = collectionExpiryOf(found);
   if (expiry) await enableCollectionTtl(client, to, { ...expiry, indexes: {} });
   const searchSpecs = found.type === 'collection' ? await readSearchIndexSpecs(origin, from) : [];
   return { ...tally, indexFaults, searchIndexes: searchSpecs.map(({ name }) => String(name)) };
+}
+
+/** MongoDB 8.3 builds 2dsphere indexes in a version that older servers refuse. Without a version, a server takes its own. */
+function forAnyVersion(spec: Document): Document {
+  const { '2dsphereIndexVersion': version, ...rest } = spec;
+  return Number(version) > 3 ? rest : spec;
 }
 
 /** `onConfirmed` is called in the order of the batches, each time with the last document that is safe. */
