@@ -11,8 +11,10 @@ export interface ShareBarsProps<Row> {
   readonly amountOf: (row: Row) => number;
   readonly format: (amount: number) => string;
   readonly ownerOf: (row: Row) => string;
-  /** Owners that are no application come last, in grey. */
+  /** Owners that are no application are grey. */
   readonly isAside?: (row: Row) => boolean;
+  /** False: they stand among the others, by their size. */
+  readonly asideIsLast?: boolean;
   readonly labelOf: (row: Row) => ReactNode;
   readonly detailOf?: (row: Row) => ReactNode;
   readonly actionsOf?: (row: Row) => ReactNode;
@@ -20,13 +22,22 @@ export interface ShareBarsProps<Row> {
   readonly most?: number;
 }
 
-export function ShareBars<Row>({ rows, amountOf, format, ownerOf, isAside, most = 5, ...bar }: ShareBarsProps<Row>) {
+export function ShareBars<Row>({
+  rows,
+  amountOf,
+  format,
+  ownerOf,
+  isAside,
+  asideIsLast = true,
+  most = 5,
+  ...bar
+}: ShareBarsProps<Row>) {
   const sum = (some: readonly Row[]): number => some.reduce((total, row) => total + amountOf(row), 0);
   const sorted = [...rows].sort((a, b) => amountOf(b) - amountOf(a));
   const [whole, largest] = [sum(rows) || 1, sum(sorted.slice(0, 1)) || 1];
   const owners = [...groupBy(sorted, ownerOf)]
     .map(([name, own]) => ({ name, own, total: sum(own), aside: isAside?.(own[0]!) ?? false }))
-    .sort((a, b) => Number(a.aside) - Number(b.aside) || b.total - a.total);
+    .sort((a, b) => (asideIsLast ? Number(a.aside) - Number(b.aside) : 0) || b.total - a.total);
   return (
     <div className="stack gap-16">
       {owners.map(({ name, own, total, aside }, place) => (

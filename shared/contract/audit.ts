@@ -24,6 +24,8 @@ export const auditContract = {
     Filter.extend({
       limit: z.number().int().min(1).max(500).default(100),
       cursor: z.number().int().min(0).nullable().default(null),
+      /** Adds the end of each run whose start matches, because only that has its result. */
+      withEnds: z.boolean().default(false),
     }),
   ),
   /** Reads the whole log again. */

@@ -5,11 +5,12 @@ import { watchAudit } from '../../kit/audit/audit-watch.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Services } from '../feature.ts';
 
-export type AuditServices = Services<'clock' | 'lifetime' | 'report' | 'operator' | 'audit'>;
+export type AuditServices = Services<'clock' | 'lifetime' | 'report' | 'operator' | 'audit' | 'library'>;
 
 export function auditHandlers({
   audit,
   clock,
+  library,
   lifetime,
   operator,
   report,
@@ -17,13 +18,15 @@ export function auditHandlers({
   const watch = watchAudit(audit, clock, lifetime, report);
   return {
     'audit.watch': () => ({ live: watch.state }),
-    'audit.search': ({ limit, cursor, ...filter }, { signal }) => audit.search(filter, { limit, cursor }, signal),
+    'audit.search': ({ limit, cursor, withEnds, ...filter }, { signal }) =>
+      audit.search(filter, { limit, cursor, withEnds }, signal),
     'audit.verify': () => watch.verify(),
     'audit.export': async ({ format, language, ...filter }, { signal }) =>
       (await import('../../kit/audit/export-log.ts')).exportAuditLog(audit, {
         format,
         language,
         filter,
+        runbooks: format === 'pdf' ? library.infos() : [],
         verdict: await watch.verify(),
         nowMs: clock.now(),
         signal,

@@ -3,11 +3,12 @@
 
 import {
   formatAuditDetail,
+  type AuditDetail,
   type AuditEntry,
   type AuditFilter,
   type AuditVerificationResult,
 } from '../../../shared/model/audit.ts';
-import type { ExportedDocument } from '../../../shared/model/run.ts';
+import type { ExportedDocument, RunbookInfo } from '../../../shared/model/run.ts';
 import { say, type Language, type Text } from '../../../shared/text.ts';
 import { pdfOfMarkdown } from '../documents/pdf-of-markdown.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -16,6 +17,17 @@ import en from './en.json' with { type: 'json' };
 import { engineTextToWording } from '../../../shared/texts/say-server.ts';
 import { csvFile } from '../../../shared/writers/csv.ts';
 import * as md from '../../../shared/writers/markdown.ts';
+import { actionsOf } from '../../../shared/views/audit/actions.ts';
+import {
+  auditChoices,
+  auditResult,
+  auditSentence,
+  isAuditRecord,
+  joinAuditChoices,
+  type AuditWords,
+} from '../../../shared/views/audit/sentences.ts';
+import viewsAr from '../../../shared/views/ar.json' with { type: 'json' };
+import viewsEn from '../../../shared/views/en.json' with { type: 'json' };
 
 /** What fits into one message of a wire. Older entries are left out, and the document says so. */
 const MAX_CHARACTERS = 2_000_000;
@@ -31,6 +43,8 @@ export interface AuditExportOptions {
   readonly filter: Partial<AuditFilter>;
   readonly verdict: AuditVerificationResult;
   readonly nowMs: number;
+  /** The PDF names them by their titles. */
+  readonly runbooks?: readonly RunbookInfo[];
 }
 
 interface Search {
@@ -73,7 +87,7 @@ async function collect(
   const entries: AuditEntry[] = [];
   let characters = 0;
   for (let cursor: number | null = null; ;) {
-    const page = await log.search(filter, { limit: PAGE, cursor }, signal);
+    const page = await log.search(filter, { limit: PAGE, cursor, withEnds: format === 'pdf' }, signal);
     for (const entry of page.entries) {
       characters += JSON.stringify(entry).length;
       if (characters > MAX_CHARACTERS || (format === 'pdf' && entries.length >= MAX_IN_PDF))
@@ -120,31 +134,39 @@ function valueOf(entry: AuditEntry, field: (typeof CSV_FIELDS)[number]): string 
 }
 
 const WORDS = { en, ar } as const;
-const COLUMNS = ['number', 'at', 'who', 'action', 'target', 'why', 'change', 'result'] as const;
+const VIEWS = { en: viewsEn, ar: viewsAr } as const;
+const COLUMNS = ['number', 'at', 'action', 'why', 'change', 'result'] as const;
 
 function tell(language: Language, key: keyof typeof en, values: Text['values'] = {}): string {
   return say(WORDS[language], { key, values }, language);
 }
 
+const inWords = (detail: AuditDetail): string =>
+  isAuditRecord(detail)
+    ? joinAuditChoices(Object.entries(detail).map(([name, value]) => [name, formatAuditDetail(value)]))
+    : formatAuditDetail(detail);
+
 function markdownOf(
   { entries, leftOut }: MatchingAuditEntries,
-  { verdict, language, nowMs }: AuditExportOptions,
+  { verdict, language, nowMs, runbooks = [] }: AuditExportOptions,
 ): string {
   const words = (key: keyof typeof en, values: Text['values'] = {}): string => tell(language, key, values);
   const { fault, head } = verdict;
-  const rows = entries.map((entry) => {
-    const change = [formatAuditDetail(entry.before), formatAuditDetail(entry.after)];
+  const sayOf: AuditWords['say'] = (text, runbook) => say(runbook?.texts[language] ?? VIEWS[language], text, language);
+  const rows = actionsOf(entries).map(({ entry, result, numbers }) => {
+    const ofEntry = { runbook: runbooks.find(({ id }) => id === entry.subject), say: sayOf };
+    const who = entry.approvedBy ? words('approvedBy', { who: entry.who, approver: entry.approvedBy }) : entry.who;
+    const about = ofEntry.runbook ? joinAuditChoices(auditChoices(entry, ofEntry)) : inWords(entry.about ?? null);
+    const change = [inWords(entry.before), inWords(entry.after)];
     return [
-      String(entry.number),
+      numbers.join(', '),
       entry.at.slice(0, 19).replace('T', ' '),
-      entry.approvedBy ? words('approvedBy', { who: entry.who, approver: entry.approvedBy }) : entry.who,
-      `${entry.action} ${entry.subject} ${formatAuditDetail(entry.about ?? null).slice(0, 300)}`.trimEnd(),
-      entry.target,
+      [auditSentence({ ...entry, who }, entry.target, ofEntry), about.slice(0, 300)].filter(Boolean).join('. '),
       entry.why,
       change.every((part) => part === '')
         ? ''
         : change.map((part) => part.slice(0, 300)).join(language === 'ar' ? ' ← ' : ' → '),
-      entry.result,
+      auditResult(result, sayOf),
     ];
   });
   return md.renderMarkdown([

@@ -15,31 +15,44 @@ export interface AuditPageRequest {
   readonly limit: number;
   /** Of the page before; null: the newest. */
   readonly cursor: number | null;
+  /** Adds the end of each run whose start matches. */
+  readonly withEnds?: boolean;
 }
 
 export async function searchAuditLog(
   logFile: string,
   filter: Partial<AuditFilter>,
-  { limit, cursor }: AuditPageRequest,
+  { limit, cursor, withEnds = false }: AuditPageRequest,
   signal?: AbortSignal,
 ): Promise<AuditPage> {
   const whole = { ...EMPTY_AUDIT_FILTER, ...filter };
   const matches = matcher(whole);
   const mayMatch = rawMatcher(whole);
   const entries: AuditEntry[] = [];
+  /** By run. They did not match, and their starts are still to come. */
+  const ends = new Map<string | null, AuditEntry>();
+  const page = (next: number | null): AuditPage => ({
+    entries: withEnds ? entries.sort((a, b) => b.number - a.number) : entries,
+    cursor: next,
+  });
   for await (const lines of readLinesBackwards(logFile, cursor ?? undefined)) {
     signal?.throwIfAborted();
     for (const { line, start } of lines) {
-      const entry = mayMatch(line) ? parseAuditLine(line) : null;
+      const entry = mayMatch(line) || (withEnds && line.includes('.end"')) ? parseAuditLine(line) : null;
       if (entry === null) continue;
       const verdict = matches(entry);
-      if (verdict === 'past') return { entries, cursor: null };
+      if (verdict === 'past') return page(null);
+      if (verdict === 'no' && withEnds && entry.runId !== null && entry.action.endsWith('.end'))
+        ends.set(entry.runId, entry);
+      const end = entry.action === 'run.start' || entry.action === 'run.dry' ? ends.get(entry.runId) : undefined;
+      if (end) ends.delete(entry.runId);
       if (verdict === 'no') continue;
+      if (end) entries.push(end);
       entries.push(entry);
-      if (entries.length >= limit) return { entries, cursor: start > 0 ? start : null };
+      if (entries.length >= limit) return page(start > 0 ? start : null);
     }
   }
-  return { entries, cursor: null };
+  return page(null);
 }
 
 /** Most lines are told without being parsed: words that JSON writes as they are must stand in the line. */

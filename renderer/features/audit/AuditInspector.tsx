@@ -7,15 +7,18 @@ import { NameValueList } from '../../components/MetricTile.tsx';
 import { Disclosure, Panel } from '../../components/Screen.tsx';
 import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
-import { AuditResultTag } from './AuditTable.tsx';
+import { AuditResultTag, useAuditWords, useConnectionName } from './AuditTable.tsx';
 import en from './en.json';
 import { formatZonedTime } from '../../words/format.ts';
+import { auditChoices, isAuditRecord } from '../../../shared/views/audit/sentences.ts';
 
-export function AuditInspector({ entry }: { readonly entry: AuditEntry }) {
+export function AuditInspector({ entry, result }: { readonly entry: AuditEntry; readonly result: string }) {
   const t = useWords(en);
-  const { number, at, who, action, target, subject, why, runId, planHash, before, after, result, hash, prevHash } =
-    entry;
+  const { number, at, who, action, target, subject, why, runId, planHash, before, after, hash, prevHash } = entry;
   const { approvedBy = null, about = null } = entry;
+  const words = useAuditWords(subject);
+  const connection = useConnectionName(target);
+  const details = about !== null && <Detail title={t('entry.about')} detail={about} />;
   return (
     <Panel title={t('entry.title', { number })} aside={<AuditResultTag result={result} />}>
       <div className="stack gap-14">
@@ -23,12 +26,13 @@ export function AuditInspector({ entry }: { readonly entry: AuditEntry }) {
           facts={[
             [t('column.when'), formatZonedTime(Date.parse(at))],
             [t('column.who'), who],
-            ...(target === '' ? [] : [[t('column.where'), <Code key="target">{target}</Code>] as const]),
+            ...(target === '' ? [] : [[t('column.where'), connection] as const]),
             [t('column.why'), why === '' ? t('entry.noReason') : why],
             ...(approvedBy === null ? [] : [[t('entry.approvedBy'), approvedBy] as const]),
+            ...auditChoices(entry, words),
           ]}
         />
-        {about !== null && <Detail title={t('entry.about')} detail={about} />}
+        {words.runbook === undefined && details}
         {(before !== null || after !== null) && (
           <div className="stack gap-10 [&_pre]:max-h-240 [&_pre]:overflow-auto">
             <Detail title={t('entry.before')} detail={before} />
@@ -57,6 +61,7 @@ export function AuditInspector({ entry }: { readonly entry: AuditEntry }) {
               ],
             ]}
           />
+          {words.runbook !== undefined && details}
         </Disclosure>
         <div className="flex flex-wrap gap-8">
           {runId !== null && <ButtonLink href={href('runs', runId)}>{t('entry.openRun')}</ButtonLink>}
@@ -68,9 +73,7 @@ export function AuditInspector({ entry }: { readonly entry: AuditEntry }) {
 }
 
 const isFlat = (detail: AuditDetail): detail is Readonly<Record<string, string | number | boolean>> =>
-  typeof detail === 'object' &&
-  !Array.isArray(detail) &&
-  Object.values(detail!).every((value) => typeof value !== 'object');
+  isAuditRecord(detail) && Object.values(detail).every((value) => typeof value !== 'object');
 
 function Detail({ title, detail }: { readonly title: string; readonly detail: AuditDetail }) {
   const t = useWords(en);

@@ -21,7 +21,7 @@ import { AuditInspector } from './AuditInspector.tsx';
 import { AuditTable } from './AuditTable.tsx';
 import { useAuditEntries } from './use-entries.ts';
 import en from './en.json';
-import { actionsOf } from './actions.ts';
+import { actionsOf } from '../../../shared/views/audit/actions.ts';
 
 export function AuditScreen() {
   const t = useWords(en);
@@ -60,6 +60,7 @@ function Entries({ state, filter, onAll }: EntriesProps) {
   const { entries, hasMore, isLoading, error, more, retry } = useAuditEntries(state.entries, filter);
   const actions = actionsOf(entries);
   const selected = entries.find(({ number }) => String(number) === id) ?? actions[0]?.entry;
+  const action = actions.find(({ numbers }) => numbers.includes(selected?.number ?? 0));
   if (error !== undefined && entries.length === 0) return <ErrorState error={error} onRetry={retry} />;
   if (entries.length === 0 && isLoading) return <Skeleton lines={8} height={20} />;
   if (entries.length === 0) {
@@ -80,7 +81,7 @@ function Entries({ state, filter, onAll }: EntriesProps) {
       <Panel title={t('entries')} className="min-h-240 [&>button]:self-start [&>button]:mt-10">
         <AuditTable
           actions={actions}
-          selected={actions.find(({ numbers }) => numbers.includes(selected?.number ?? 0))?.entry.number}
+          selected={action?.entry.number}
           onSelect={(number) => goTo('audit', String(number))}
         />
         {hasMore && (
@@ -90,7 +91,7 @@ function Entries({ state, filter, onAll }: EntriesProps) {
         )}
       </Panel>
       <div className="sticky top-20 self-start min-w-0 @max-[960px]/screen:static">
-        {selected && <AuditInspector entry={selected} />}
+        {selected && <AuditInspector entry={selected} result={action?.result ?? selected.result} />}
       </div>
     </LayoutColumns>
   );

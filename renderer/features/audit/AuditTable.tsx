@@ -9,7 +9,15 @@ import en from './en.json';
 import { useRunbook } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { profileDisplayName } from '../profiles/profile-name.ts';
-import type { LoggedAction } from './actions.ts';
+import type { LoggedAction } from '../../../shared/views/audit/actions.ts';
+import {
+  auditChoices,
+  auditResult,
+  auditSentence,
+  joinAuditChoices,
+  type AuditWords,
+} from '../../../shared/views/audit/sentences.ts';
+import { useViewWords } from '../../views/view-words.ts';
 
 export interface AuditTableProps {
   readonly actions: readonly LoggedAction[];
@@ -49,40 +57,10 @@ export function AuditTable({ actions, selected, onSelect }: AuditTableProps) {
   );
 }
 
-/** An action of a later release has no sentence, and is shown as the log names it. */
-function Sentence({ entry: { action, who, target, subject, why } }: { readonly entry: AuditEntry }) {
-  const t = useWords(en);
-  const profile = useStream('profiles.watch', {}, ({ data }) => data?.profiles[target]?.profile);
-  const runbook = useRunbook(subject);
-  const values = {
-    who,
-    action,
-    connection: profile ? profileDisplayName(profile) : target,
-    subject: runbook ? sayText({ key: 'title' }, runbook.texts) : subject,
-  };
-  const key = `did.${action}`;
-  return (
-    <span className="stack items-start">
-      <span>{t(Object.hasOwn(en, key) ? (key as 'did.other') : 'did.other', values)}</span>
-      {why !== '' && <bdi className="small line-clamp-2">{why}</bdi>}
-    </span>
-  );
-}
-
-const KNOWN = [
-  'started',
-  'done',
-  'incomplete',
-  'failed',
-  'blocked',
-  'cancelled',
-  'stopped',
-  'denied',
-  'conflict',
-  'interrupted',
-] as const;
-
-const TONES: Readonly<Partial<Record<(typeof KNOWN)[number], ColourTone>>> = {
+const TONES: Readonly<Record<string, ColourTone>> = {
+  started: 'plain',
+  cancelled: 'plain',
+  stopped: 'plain',
   done: 'healthy',
   incomplete: 'attention',
   failed: 'critical',
@@ -92,13 +70,31 @@ const TONES: Readonly<Partial<Record<(typeof KNOWN)[number], ColourTone>>> = {
   interrupted: 'attention',
 };
 
-/** How it ended, as a word on a ground. Results are the log's own words; what is not known here is shown as it stands. */
-export function AuditResultTag({ result }: { readonly result: string }) {
-  const t = useWords(en);
-  const [first = ''] = result.split(':', 1);
-  const known = KNOWN.find((each) => each === first);
-  const rest = result.slice(first.length);
+export function useAuditWords(subject: string): AuditWords {
+  const sayView = useViewWords();
+  return {
+    runbook: useRunbook(subject),
+    say: (text, runbook) => (runbook ? sayText(text, runbook.texts) : sayView(text)),
+  };
+}
+
+export function useConnectionName(id: string): string {
+  const profile = useStream('profiles.watch', {}, ({ data }) => data?.profiles[id]?.profile);
+  return profile ? profileDisplayName(profile) : id;
+}
+
+function Sentence({ entry }: { readonly entry: AuditEntry }) {
+  const words = useAuditWords(entry.subject);
   return (
-    <Tag tone={known ? (TONES[known] ?? 'plain') : 'critical'}>{known ? t(`result.${known}`) + rest : result}</Tag>
+    <span className="stack items-start whitespace-normal wrap-anywhere">
+      <span>{auditSentence(entry, useConnectionName(entry.target), words)}</span>
+      <span className="small line-clamp-2">{joinAuditChoices(auditChoices(entry, words))}</span>
+      {entry.why !== '' && <bdi className="small line-clamp-2 italic">{entry.why}</bdi>}
+    </span>
   );
+}
+
+export function AuditResultTag({ result }: { readonly result: string }) {
+  const say = useViewWords();
+  return <Tag tone={TONES[result.split(':', 1)[0]!] ?? 'critical'}>{auditResult(result, (text) => say(text))}</Tag>;
 }

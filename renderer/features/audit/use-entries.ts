@@ -37,7 +37,7 @@ export function useAuditEntries(newest: Readonly<Record<string, AuditEntry>>, fi
     const over = new AbortController();
     const { filter: wanted } = JSON.parse(asked) as { readonly filter: AuditFilter };
     const timer = setTimeout(() => {
-      call('audit.search', { ...wanted, limit: PAGE }, { signal: over.signal }).then(
+      call('audit.search', { ...wanted, limit: PAGE, withEnds: true }, { signal: over.signal }).then(
         (page) => {
           setError(undefined);
           setIsLoading(false);
@@ -59,7 +59,7 @@ export function useAuditEntries(newest: Readonly<Record<string, AuditEntry>>, fi
   const more = (): void => {
     if (found.cursor === null) return;
     setIsLoading(true);
-    call('audit.search', { ...filter, limit: PAGE, cursor: found.cursor }).then(
+    call('audit.search', { ...filter, limit: PAGE, withEnds: true, cursor: found.cursor }).then(
       (page) => {
         setIsLoading(false);
         setFound(({ entries }) => ({ entries: [...entries, ...page.entries], cursor: page.cursor }));

@@ -113,11 +113,12 @@ export function SlowQueriesTab() {
                 <Code className="whitespace-normal!">{`${query.operation} ${query.shape}`}</Code>
               </span>
             )}
-            detailOf={({ count, meanMs, examined, returned, plans }) =>
+            detailOf={({ count, meanMs, examined, returned, plans, indexNow }) =>
               [
                 t('slow.runs', { count, meanMs }),
-                ...(examined === null || returned === null ? [] : [t('slow.reads', { examined, returned })]),
+                ...(!examined || returned === null ? [] : [t('slow.reads', { examined, returned })]),
                 ...plans.map((value) => say({ key: 'value.name', values: { value } })),
+                ...(indexNow === null ? [] : [t('slow.indexed', { index: indexNow })]),
               ].join(' · ')
             }
             actionsOf={explain}

@@ -43,6 +43,7 @@ export function KeyFamilies({ view, profileId }: { readonly view: KeyScanView; r
         format={isSized ? formatSize : (keys) => formatNumber(keys, 0)}
         ownerOf={(family) => usersOf(family).join(', ') || nobody}
         isAside={(family) => usersOf(family).length === 0}
+        asideIsLast={false}
         labelOf={link}
         detailOf={(family) => keyFamilyFacts(family).map(say).join(' · ')}
         actionsOf={actions}

@@ -35,6 +35,10 @@ test('a run is found in the audit log with what was before and after, and taken 
     await expect(entry.getByRole('link', { name: 'Open the run' })).toHaveAttribute('href', new URL(run).hash);
     expect(await violations(page)).toEqual([]);
 
+    // Only the run's start has this value, and only its end has the result.
+    await page.getByLabel('Words').fill('noon run.start');
+    await expect(entries.getByRole('row')).toHaveCount(2);
+    await expect(ofRun).toContainText(/250.*done/);
     await page.getByLabel('Words').fill('no entry says this');
     await expect(page.getByText('No entry matches')).toBeVisible();
     await page.getByRole('button', { name: 'Show everything' }).click();

@@ -47,7 +47,11 @@ export const raiseMemory: FindCure = (problem, evidence) => {
   if (view === undefined) return [];
   const limitOf = (each?: RedisServerView): number => infoFigure(each, 'maxmemory');
   const ofPrimary = limitOf(primaryViewOf(view, all));
-  const bytes = ofPrimary > limitOf(view) ? ofPrimary : infoFigure(view, 'used_memory') * HEADROOM;
+  const needed = infoFigure(view, 'used_memory') * HEADROOM;
+  // Where all other nodes allow more, this one is the exception, and gets their limit.
+  const ofOthers = Math.min(...all.filter((each) => each !== view).map(limitOf));
+  const isException = ofOthers > needed && Number.isFinite(ofOthers) && fitsMachines(evidence, [view], ofOthers);
+  const bytes = ofPrimary > limitOf(view) ? ofPrimary : isException ? ofOthers : needed;
   const growing = [view, ...all.filter((each) => primaryViewOf(each, all) === view)].filter(
     (each) => limitOf(each) > 0 && limitOf(each) < bytes,
   );

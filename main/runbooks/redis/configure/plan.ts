@@ -110,18 +110,37 @@ export async function planRedisConfigure(
   // A server without a limit evicts nothing, whatever its policy.
   const dormant = limit ? settings.find((own) => own.get('maxmemory') === '0')?.get('maxmemory-policy') : undefined;
   const evictable = await evictableDataLines(context, setting === 'maxmemory-policy' ? value.toLowerCase() : dormant);
+  const wanted = isNumericSetting(setting) ? String(parseRedisConfigNumber(value) ?? value) : value;
+  const changing = nodes.filter(({ before }) => before.toLowerCase() !== wanted.toLowerCase());
+  const shown = (each: string): string =>
+    (setting.endsWith('memory') || setting.endsWith('-size')) && Number(each) > 0 && Number(each) % 2 ** 20 === 0
+      ? `${Number(each) / 2 ** 20}mb`
+      : formatSettingValue(each);
+  const oldValues = [...Map.groupBy(changing.length > 0 ? changing : nodes, ({ before }) => before)].map(
+    ([before, own]) =>
+      old.length === 1
+        ? shown(before)
+        : `${shown(before)} (${someOf(
+            own.map(({ label }) => label),
+            6,
+          )})`,
+  );
   const data: RedisConfigurePlanData = { setting, value, nodes, impact, origins };
   return {
     title: text(chosen.size > 0 ? 'plan.title.named' : looser.length > 0 ? 'plan.title.tighter' : 'plan.title', {
       nodes: someOf(nodes.map(({ label }) => label)),
       setting,
-      value: formatSettingValue(value),
+      value: shown(value),
     }),
+    outcome: {
+      sentence: text(changing.length > 0 ? 'outcome' : 'outcome.same', { setting, value: shown(value) }),
+      figures: [{ label: text('figure'), value: changing.length, unit: 'count' }],
+    },
     changes: [
       ...nodes.map(({ label, before }) => ({
         where: label,
-        now: text('setting.is', { setting, value: formatSettingValue(before) }),
-        after: text('setting.is', { setting, value: formatSettingValue(value) }),
+        now: text('setting.is', { setting, value: shown(before) }),
+        after: text('setting.is', { setting, value: shown(value) }),
       })),
       ...evictable.changes,
     ],
@@ -129,14 +148,14 @@ export async function planRedisConfigure(
       ...evictable.warnings,
       ...(fuller.length > 0 ? [text('warning.evicts', { nodes: someOf(fuller.map(({ label }) => label)) })] : []),
       ...(await configSetClientImpact.warnings(context, data)),
-      ...(old.length > 1 ? [text('warning.differs', { setting, values: someOf(old.map(formatSettingValue), 5) })] : []),
+      ...(old.length > 1 ? [text('warning.differs', { setting, values: someOf(old.map(shown), 5) })] : []),
       ...(looser.length > 0 ? [text('warning.looser', { nodes: someOf(looser.map(({ label }) => label)) })] : []),
       ...(fileless.length > 0 ? [text('warning.noFile', { nodes: someOf(fileless) })] : []),
       ...startCommandWarnings(origins),
       ...(silent.length > 0 ? [text('warning.silent', { nodes: someOf(silent.map(formatAddress)) })] : []),
       ...(drift.length > 0 ? [text('warning.drift', { settings: someOf(drift) })] : []),
     ],
-    wayBack: text('wayBack', { setting, values: someOf(old.map(formatSettingValue), 5) }),
+    wayBack: text('wayBack', { setting, values: someOf(oldValues, 5) }),
     data,
   };
 }

@@ -1,6 +1,6 @@
 // The log has two entries for most actions: one before the work, and one with its result. The feed has one row for both.
 
-import type { AuditEntry } from '../../../shared/model/audit.ts';
+import type { AuditEntry } from '../../model/audit.ts';
 
 export interface LoggedAction {
   /** The entry that says most about it: a run's first, and otherwise the last. */
