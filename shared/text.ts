@@ -144,7 +144,8 @@ export function findTextTemplate(
 ): string | undefined {
   if (Object.hasOwn(catalogue, key)) return catalogue[key];
   const { count } = values;
-  if (typeof count !== 'number') return undefined;
+  // The journal of an earlier release has no count for a text that has got its plural forms since.
+  if (typeof count !== 'number') return catalogue[`${key}_other`];
   const forms = [count === 0 ? 'zero' : PLURALS[language].select(count), 'other'].map((form) => `${key}_${form}`);
   return catalogue[forms.find((form) => Object.hasOwn(catalogue, form)) ?? ''];
 }

@@ -70,7 +70,10 @@ export async function startLabServers(context: LabStartContext): Promise<LabServ
   const shape = options.shape ?? demoShape(options);
   report('programs', 'start', labWords('looking'));
   // A restore drill takes the mongod that its plan has checked.
-  const findMongod: Find = options.scratch === null ? findLabMongod : (finding) => findProgram('mongod', finding);
+  const findMongod: Find =
+    options.scratch === null
+      ? findLabMongod
+      : (finding) => findProgram('mongod', { ...finding, path: options.scratch?.mongoProgram });
   const path = options.scratch?.redisProgram;
   const [redisProgram, mongoProgram] = await Promise.all([
     shape.redis ? find((finding) => findProgram('redis-server', { ...finding, path }), report) : null,

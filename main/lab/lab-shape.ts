@@ -70,6 +70,7 @@ export const SupervisorOptions = z.strictObject({
       redisMemoryBytes: z.number().int().positive(),
       enablesDebug: z.boolean().optional(),
       redisProgram: z.string().optional(),
+      mongoProgram: z.string().optional(),
       redisModules: z.array(z.string()).optional(),
     })
     .nullable(),

@@ -126,6 +126,12 @@ export function formatExactTime(ms: number): string {
   return formatLocalisedList([day.format(ms), formatTime(ms)]);
 }
 
+/** Names a backup by its start, as its id and the titles of plans do. Continuous backup takes two within a minute, hence the seconds. */
+export function formatBackupTime({ startedMs }: { readonly startedMs: number }): string {
+  const isThisYear = new Date(startedMs).getFullYear() === new Date().getFullYear();
+  return isThisYear ? formatExactTime(startedMs) : formatDateTime(startedMs);
+}
+
 /** `UTC+03:00`: the zone of every time on the screens. */
 export function formatUtcOffset(ms: number = Date.now()): string {
   const minutes = -new Date(ms).getTimezoneOffset();

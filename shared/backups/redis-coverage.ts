@@ -24,6 +24,14 @@ import {
 /** A blind period up to this length makes a restore less exact. A longer one is a gap. */
 const MAX_UNTIMED_STREAM_MS = 10_000;
 
+/** Long enough for the alert of a gap to be sent. */
+const LATE_GAP_REPORT_MS = 15 * 60_000;
+
+/** A gap that has lost no write leaves nothing to repair, so it soon stops being a problem. The timeline keeps it. */
+export function isRedisGapSettled({ reason, toMs }: RedisPitrGap, nowMs: number): boolean {
+  return reason === 'late' && nowMs - toMs > LATE_GAP_REPORT_MS;
+}
+
 /** The sets of a profile that a stream can be replayed on, and that are not known to be damaged. */
 export function redisBaseBackups(sets: readonly BackupSet[], profileId: string): readonly RedisBaseBackup[] {
   return sets.flatMap(({ id, positions, verified, profileId: of }) =>
@@ -58,7 +66,12 @@ export function computeRedisPitrCoverage(
   const covered = united(spans);
   const gaps = covered.slice(1).map(({ fromMs: toMs }, index): RedisPitrGap => {
     const gap = { fromMs: covered[index]!.toMs, toMs };
-    return { ...gap, reason: reasonOf(gap, reaches, runs) };
+    const reason = reasonOf(gap, reaches, runs);
+    return {
+      ...gap,
+      reason,
+      ...(reason === 'late' && runs.some((run) => failsOverIn(gap, run)) && { hasFailover: true }),
+    };
   });
   return { spans, gaps, forks, reaches };
 }
@@ -215,6 +228,14 @@ function reasonOf(
   const reported = begun.map(({ pieces }) => pieces[0]!.gap).find((reason) => reason !== null);
   const isResumed = begun.some((run) => runs.some((other) => other.to < run.from && isSameShard(run, other)));
   return reported ?? (isResumed ? 'missing' : 'not-saved');
+}
+
+function failsOverIn(gap: TimePeriod, { pieces }: ContiguousReplStream): boolean {
+  return pieces
+    .slice(1)
+    .some(
+      ({ replicationId, fromMs }, index) => replicationId !== pieces[index]!.replicationId && isWithin(fromMs, gap),
+    );
 }
 
 function isWithin(atMs: number, { fromMs, toMs }: TimePeriod): boolean {

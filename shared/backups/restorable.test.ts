@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BackupSet } from '../model/backup.ts';
-import { databaseOnlyInOlderBackup, restorability, restorableFacts } from './restorable.ts';
+import { backupToTestNext, databaseOnlyInOlderBackup, restorability, restorableFacts } from './restorable.ts';
 
 const DAY_MS = 24 * 3_600_000;
 const mongo = { momentMs: 7_000 } as never;
@@ -52,4 +52,27 @@ test('what the newest set lacks and an older one holds is no part of the promise
   const found = databaseOnlyInOlderBackup([both, of('new', 3, { mongo }), of('middle', 2, { redis })]);
   assert.deepEqual([found?.part, found?.last.id], ['redis', 'middle']);
   assert.equal(databaseOnlyInOlderBackup([both, of('new', 3, { redis })])?.part, 'mongo');
+});
+
+test('the restore test turns to the database whose newest backup is untested, or was tested longest ago', () => {
+  const of = (id: string, atMs: number, tested: object) =>
+    ({
+      ...set,
+      mongo: null,
+      redis: null,
+      [id]: {},
+      id,
+      startedMs: atMs,
+      finishedMs: atMs,
+      proven: null,
+      drill: null,
+      ...tested,
+    }) as BackupSet;
+  const next = (ofMongo: object, ofRedis: object) =>
+    backupToTestNext([of('mongo', 1, ofMongo), of('redis', 2, ofRedis)])?.id;
+  assert.equal(next({}, {}), 'redis');
+  assert.equal(next({}, { proven: { atMs: 5 } }), 'mongo');
+  assert.equal(next({}, { drill: { ok: false, endedMs: 5 } }), 'mongo');
+  assert.equal(next({ proven: { atMs: 6 } }, { proven: { atMs: 5 } }), 'redis');
+  assert.equal(backupToTestNext([]), undefined);
 });

@@ -45,6 +45,20 @@ export function restorability(
   return nowMs - provenMs > proofDays * 24 * 3_600_000 ? 'stale' : 'proven';
 }
 
+/** Of the newest backups of MongoDB and Redis, the one whose restore was tested longest ago, or never. */
+export function backupToTestNext(sets: readonly BackupSet[]): BackupSet | undefined {
+  const [newest] = sortBackupsNewestFirst(sets);
+  const other = databaseOnlyInOlderBackup(sets)?.last;
+  // A failed test counts, so that a damaged backup does not keep the other one from its turn.
+  const testedMs = ({ proven, drill }: BackupSet): number => Math.max(proven?.atMs ?? 0, drill?.endedMs ?? 0);
+  return newest && other && testedMs(other) < testedMs(newest) ? other : newest;
+}
+
+/** The end of the key of a text that has a form for a backup of one database. */
+export function heldDatabaseSuffix({ mongo, redis }: Readonly<Record<'mongo' | 'redis', unknown>>) {
+  return mongo && !redis ? '.mongo' : redis && !mongo ? '.redis' : '';
+}
+
 /** What the newest set does not hold although others do, with the newest that does: no promise of the newest is about that. */
 export function databaseOnlyInOlderBackup(
   sets: readonly BackupSet[],

@@ -132,6 +132,8 @@ export const REDIS_PITR_GAP_REASONS = [
  */
 export interface RedisPitrGap extends TimePeriod {
   readonly reason: (typeof REDIS_PITR_GAP_REASONS)[number];
+  /** Only with `late`: the stream of a shard went on from a new primary within it. */
+  readonly hasFailover?: boolean | undefined;
 }
 
 /** `lostMs`: the last time of the parent that can be restored. */

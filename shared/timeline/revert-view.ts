@@ -11,10 +11,14 @@ export function revertFacts({ database, counts, laterWrites }: RevertPreview): r
     { title: viewText('revert.refused'), value: counts.refused, tone: 'attention' },
     { title: viewText('revert.deleted'), value: counts.deleted },
     { title: viewText('revert.unchanged'), value: counts.unchanged },
-    { title: viewText('revert.laterWrites'), value: laterWrites },
+    { title: viewText('revert.laterWrites', { count: laterWrites }), value: laterWrites },
   ];
   return [
-    { title: viewText(`revert.reverted.${database}`), value: counts.reverted, tone: 'healthy' },
+    {
+      title: viewText(`revert.reverted.${database}`, { count: counts.reverted }),
+      value: counts.reverted,
+      tone: 'healthy',
+    },
     ...others.filter(({ value }) => value !== 0),
   ];
 }

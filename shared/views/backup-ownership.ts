@@ -8,7 +8,7 @@ import { viewText } from './view.ts';
 /** `sets`: those of one deployment, newest first. */
 export function describeOwnershipDoubt(sets: readonly BackupSet[]): Text {
   const servers = [...new Set(sets.flatMap(({ sources = [] }) => sources))];
-  const values = { backups: sets.length, last: sets[0]!.finishedMs, servers: someOf(servers) };
+  const values = { backups: sets.length, last: sets[0]!.startedMs, servers: someOf(servers) };
   return viewText(servers.length > 0 ? 'owner.doubt' : 'owner.doubt.unnamed', values);
 }
 

@@ -123,7 +123,7 @@ function describeNewest(sets: readonly BackupSet[], nowMs: number, proofDays: nu
   );
   const sentence =
     state === 'never' && tested !== undefined
-      ? viewText('promise.neverNewest', { moment, proven: tested.finishedMs })
+      ? viewText('promise.neverNewest', { moment, proven: tested.startedMs })
       : viewText(`promise.${state}`, { age, took: tookMs ?? 0, moment });
   const remarks = [
     ...(newest.mongo?.unconfirmed ? [viewText('promise.unconfirmed')] : []),
@@ -325,7 +325,7 @@ export function backupTableRows(sets: readonly BackupSet[], retention: readonly 
 const COLUMNS: ViewColumnsByField<BackupTableRow> = {
   id: { title: 'backup' },
   stores: { title: 'backup.stores' },
-  finishedMs: { title: 'backup.finished', as: 'when' },
+  startedMs: { title: 'backup.started', as: 'when' },
   ageMs: {
     title: 'backup.age',
     value: ({ ageMs, isOver }) => [viewText('ago', { age: ageMs }), ...(isOver ? [viewText('backup.isOver')] : [])],
@@ -348,7 +348,7 @@ const COLUMNS: ViewColumnsByField<BackupTableRow> = {
   },
 };
 
-export const BACKUP_COLUMNS = pickColumns(COLUMNS, 'finishedMs', 'ageMs', 'sizeBytes', 'mongo', 'redis', 'trust');
+export const BACKUP_COLUMNS = pickColumns(COLUMNS, 'startedMs', 'ageMs', 'sizeBytes', 'mongo', 'redis', 'trust');
 /** In a terminal a set is named to do something with it. */
 export const BACKUP_COLUMNS_WITH_ID = [...pickColumns(COLUMNS, 'id', 'stores'), ...BACKUP_COLUMNS];
 

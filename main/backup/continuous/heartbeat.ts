@@ -21,7 +21,14 @@ const Side = z.object({
   /** No full backup can keep the connection's RTO. Every side says the same. */
   unreachableRto: z.object({ objectiveMs: z.number(), leastMs: z.number() }).optional(),
   /** Redis' newest. MongoDB's gaps are read from its slices, which a schedule may save too. */
-  gap: z.object({ fromMs: z.number(), toMs: z.number(), reason: z.enum(REDIS_PITR_GAP_REASONS) }).optional(),
+  gap: z
+    .object({
+      fromMs: z.number(),
+      toMs: z.number(),
+      reason: z.enum(REDIS_PITR_GAP_REASONS),
+      hasFailover: z.boolean().optional(),
+    })
+    .optional(),
   forks: z
     .array(ReplicationBranchSchema.extend({ lostMs: z.number() }))
     .readonly()

@@ -25,7 +25,7 @@ export async function drillRedisProgram(
 /** `stop` is aborted with the reason if the disk runs short. */
 export async function openDrillServers(
   context: RunContext,
-  kinds: Pick<OpenScratchOptions, 'redis' | 'mongo' | 'redisProgram'>,
+  kinds: Pick<OpenScratchOptions, 'redis' | 'mongo' | 'mongoVersion' | 'redisProgram'>,
   stop: AbortController,
   onWaiting: () => void,
 ): Promise<DrillServers & ScratchTarget> {

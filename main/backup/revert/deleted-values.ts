@@ -35,6 +35,11 @@ const PERIODS_MS = [HOUR_MS, DAY_MS, 7 * DAY_MS, 30 * DAY_MS];
 /** A key also goes with its last member, or to another name. */
 const REMOVING_COMMANDS = /DEL|UNLINK|FLUSH|REM|POP|LTRIM|RENAME|MOVE/;
 
+/** The commands that a revert counts as a delete or drop. Reverting another one, such as RENAME, may delete a key. */
+const WHOLE_KEY_REMOVAL = /^(?:DEL|UNLINK|FLUSHDB|FLUSHALL)$/;
+/** Tells the plan that the revert only brings data back. */
+const ONLY_REMOVALS = { kinds: 'delete,drop' };
+
 interface Found extends Omit<DeletedValue, 'existsNow'> {
   readonly subject: RevertSubject<never>;
 }
@@ -167,7 +172,7 @@ async function findDocuments(
             atMs: write.atMs,
             operation: write.operation,
             value: cutValueText(model.valueText(before, ROOT_FIELD_PATH))!,
-            revert: documentRevert(write, collection, id),
+            revert: { ...documentRevert(write, collection, id), ...ONLY_REMOVALS },
             subject: { ...subject, changes: [] },
           });
         }
@@ -215,7 +220,13 @@ async function findKeys(
           atMs: change.atMs,
           operation: isExpiry ? 'expiry' : change.command,
           value: cutValueText(model.valueText(change.before, ROOT_FIELD_PATH))!,
-          revert: isExpiry || expiresAtMs <= source.clock.now() ? {} : keyRevert(change, subject.id, database),
+          revert:
+            isExpiry || expiresAtMs <= source.clock.now()
+              ? {}
+              : {
+                  ...keyRevert(change, subject.id, database),
+                  ...(WHOLE_KEY_REMOVAL.test(change.command) && ONLY_REMOVALS),
+                },
           subject: { ...subject, changes: [] },
         });
       }

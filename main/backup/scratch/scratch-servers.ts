@@ -8,6 +8,8 @@ import type { RedisAccess } from '../../servers/redis/redis-access.ts';
 export interface ScratchServerKinds {
   readonly redis: boolean;
   readonly mongo: boolean;
+  /** A mongod of this version's release series is preferred, if one is installed and the user has named none. */
+  readonly mongoVersion?: string | undefined;
 }
 
 export interface ScratchCapacity {

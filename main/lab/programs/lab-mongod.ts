@@ -51,6 +51,13 @@ export async function findMongodForData(version: string, options: Options = {}):
   }
 }
 
+/** The installed mongod that tests a backup of `version`: the one that the user named, else one of that release series, else the usual one. */
+export async function findMongodForBackup(version: string | undefined): Promise<InstalledProgram> {
+  const usual = await findProgram('mongod', { mayFetch: false });
+  if (version === undefined || usual.source === 'setting') return usual;
+  return findProgram('mongod', { mayFetch: false, series: seriesOf(version) }).catch(() => usual);
+}
+
 /** The mongod that Marsad can fetch for a backup of `version`, if the one that it fetched before is too old. Null if it needs or has none. */
 export async function findNewerMongod(
   version: string,

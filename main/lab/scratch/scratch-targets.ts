@@ -49,6 +49,7 @@ export function createScratchTargets({
   async function start({
     redis,
     mongo,
+    mongoVersion,
     allowsDebug,
     redisProgram,
     signal,
@@ -66,6 +67,7 @@ export function createScratchTargets({
       scratch: {
         redisMemoryBytes: Math.floor(process.availableMemory() * REDIS_SHARE),
         enablesDebug,
+        ...(mongo && mongoVersion && { mongoProgram: (await installedMongod(mongoVersion)).path }),
         ...(redisProgram && { redisProgram: redisProgram.path, redisModules: [...(redisProgram.moduleFiles ?? [])] }),
       },
       load: 'off',
@@ -84,10 +86,11 @@ export function createScratchTargets({
   }
 
   return {
-    async versions({ redis, mongo }) {
-      const versionOf = async (name: 'redis-server' | 'mongod'): Promise<string> =>
-        (await findProgram(name, { mayFetch: false })).version;
-      return { redis: redis ? await versionOf('redis-server') : null, mongo: mongo ? await versionOf('mongod') : null };
+    async versions({ redis, mongo, mongoVersion }) {
+      return {
+        redis: redis ? (await findProgram('redis-server', { mayFetch: false })).version : null,
+        mongo: mongo ? (await installedMongod(mongoVersion)).version : null,
+      };
     },
     async room() {
       await mkdir(folder, { recursive: true, mode: 0o700 }).catch(explainFileError);
@@ -131,6 +134,10 @@ export function createScratchTargets({
       await removeLeftovers(folder).finally(release);
     },
   };
+}
+
+async function installedMongod(version: string | undefined) {
+  return (await import('../programs/lab-mongod.ts')).findMongodForBackup(version);
 }
 
 async function connect(lab: Lab, clock: Clock): Promise<Omit<ScratchTarget, 'causeOf'>> {

@@ -1,9 +1,10 @@
 // The top of Backups: what can be restored and what would be lost now, and below it the three things that decide this.
 
 import type { ReactNode } from 'react';
+import { backupToTestNext } from '../../../shared/backups/restorable.ts';
 import { profileDatabaseKinds, RPO_WARNING_MS } from '../../../shared/backups/rpo.ts';
 import { isKnownOwn } from '../../../shared/backups/stores/own-sets.ts';
-import { sortBackupsNewestFirst, type BackupsState } from '../../../shared/model/backup.ts';
+import type { BackupsState } from '../../../shared/model/backup.ts';
 import { restoreAnswer, type RestoreAnswer } from '../../../shared/timeline/restore-answer.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { HealthIcon } from '../../components/Health.tsx';
@@ -50,18 +51,18 @@ function useRestoreAnswer(state: BackupsState): RestoreAnswer | undefined {
 export function RestoreAnswerPanel({ state }: { readonly state: BackupsState }) {
   const t = useWords(en);
   const answer = useRestoreAnswer(state);
-  const [newest] = sortBackupsNewestFirst(Object.values(state.sets).filter(isKnownOwn));
+  const toTest = backupToTestNext(Object.values(state.sets).filter(isKnownOwn));
   return (
     <AnswerFrame answer={answer}>
       <ContinuousBackupSwitch />
       <BackupSchedules />
-      {newest && (
+      {toTest && (
         <div className="row flex-wrap gap-x-16 gap-y-6">
           <p className="flex-[1_1_320px] min-w-0">
             <BackupReliabilityLine state={state} />
           </p>
           <HelpLink task="prove-backup">{t('promise.help')}</HelpLink>
-          <ButtonLink href={href('runbooks', 'backup.drill', { set: newest.id })}>{t('promise.drill')}</ButtonLink>
+          <ButtonLink href={href('runbooks', 'backup.drill', { set: toTest.id })}>{t('promise.drill')}</ButtonLink>
         </div>
       )}
     </AnswerFrame>

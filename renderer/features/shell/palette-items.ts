@@ -72,7 +72,7 @@ export function commandPaletteItems(
       id: `set ${set.id}`,
       group: words.group('sets'),
       label: set.id,
-      detail: words.when(set.finishedMs),
+      detail: words.when(set.startedMs),
       isCode: true,
       href: href('backups', undefined, { set: set.id }),
     })),

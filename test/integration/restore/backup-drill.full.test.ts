@@ -69,6 +69,7 @@ test('a drill proves a set: everything back, compared, timed, and nothing of it 
   assert.ok(drill.restoredMs > 0 && drill.restoredMs <= drill.endedMs - drill.startedMs);
   assert.equal(proven.tookMs, drill.restoredMs);
   assert.equal(state.measures['restore']?.value, drill.restoredMs);
+  assert.equal(state.measures['documents']?.value, drill.compared.documents);
   assert.deepEqual(await leftOf(bench), []);
 });
 

@@ -107,6 +107,8 @@ test('a deleted document is found by a field that it got after the backup, and c
     [cutShort, gaps, ...found.map(({ id, operation, value, existsNow }) => [id, operation, value, existsNow])],
     [null, [], ['7', 'delete', "{ _id: 7, price: 'secret-7', stock: 10, email: 'x' }", false]],
   );
+  const { title, effect } = await bench.engine.plan('bench', 'backup.revert', found[0]!.revert);
+  assert.deepEqual([title.key, title.values?.['name'], effect], ['plan.bringBack.document', '7', 'write']);
   assertDone(await bench.run('backup.revert', found[0]!.revert));
   assert.deepEqual(await products.distinct('_id', { _id: { $in: [7, 8, 9] } }), [7]);
   assert.equal((await deletedOf('shop.products', "{email: 'x'}")).found[0]!.existsNow, true);

@@ -216,6 +216,17 @@ test('deleted keys are found by a pattern with their last values, and an expired
       ['bag:423', 'expiry', '"brief"', false],
     ],
   );
+  for (const [key, ...expected] of [
+    ['bag:420', 'plan.bringBack.key', 'write'],
+    ['bag:422', 'plan.oneChange.key', 'destroy'],
+  ]) {
+    const { title, effect } = await bench.engine.plan(
+      'bench',
+      'backup.revert',
+      found.find(({ id }) => id === key)!.revert,
+    );
+    assert.deepEqual([title.key, effect], expected);
+  }
   assertDone(await bench.run('backup.revert', found.find(({ id }) => id === 'bag:420')!.revert));
   assert.deepEqual(await redis.mget('bag:420', 'bag:5'), ['first!', null]);
 });

@@ -5,7 +5,8 @@ import { withRescueBackups } from '../../../../shared/model/backup.ts';
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import type { RestoreDrillVerdict } from '../../../../shared/model/backup.ts';
-import { restorableFacts } from '../../../../shared/backups/restorable.ts';
+import { seriesOf } from '../../../../shared/model/server-version.ts';
+import { heldDatabaseSuffix, restorableFacts } from '../../../../shared/backups/restorable.ts';
 import { type KeyAfter, joinWordings, textsOf, type Text, type Wording } from '../../../../shared/text.ts';
 import { unlessAborted } from '../../../kit/within-time.ts';
 import { planPointInTimeDrill } from '../../drill/choose-time.ts';
@@ -70,6 +71,7 @@ export const drillJob = defineJob({
       ...(asked.into !== undefined && { into: await connectionNamed(context, asked.into) }),
       ...(await planPointInTimeDrill(context, asked)),
     };
+    const held = heldDatabaseSuffix(data);
     const counts = {
       documents: mongo?.collections.reduce((sum, { documents }) => sum + documents, 0) ?? 0,
       keys: redis?.shards.reduce((sum, { keys }) => sum + keys, 0) ?? 0,
@@ -78,7 +80,7 @@ export const drillJob = defineJob({
       const { name } = data.into;
       return {
         title: text('drill.into.plan', { set, name }),
-        changes: [{ where: name, now: text('drill.into.now'), after: text('drill.into.after', counts) }],
+        changes: [{ where: name, now: text('drill.into.now'), after: text(`drill.into.after${held}`, counts) }],
         warnings: [text('drill.into.exposed', { name }), ...(mongo ? [text('drill.into.noAccounts')] : [])],
         wayBack: text('drill.into.wayBack', { name }),
         writesElsewhere: true,
@@ -87,7 +89,9 @@ export const drillJob = defineJob({
     }
     return {
       title: text('drill.plan', { set }),
-      changes: [{ where: '127.0.0.1', now: text('drill.change.now'), after: text('drill.change.after', counts) }],
+      changes: [
+        { where: '127.0.0.1', now: text('drill.change.now'), after: text(`drill.change.after${held}`, counts) },
+      ],
       warnings: [],
       wayBack: text('drill.wayBack'),
       data,
@@ -104,7 +108,7 @@ export const drillJob = defineJob({
           roomCheck(data),
           drill(data),
           drillUsersStep(data),
-          ...(data.until ? [pointInTimeDrillStep(data.until)] : []),
+          ...(data.until ? [pointInTimeDrillStep(data.until, data.mongo?.version)] : []),
         ],
 });
 
@@ -133,7 +137,11 @@ const programsCheck = (data: RestoreDrillPlanData): CheckStep =>
   check('programs', async (context) => {
     const { mongo, redis } = data;
     const fitting = await drillRedisProgram(context, data);
-    const found = await context.scratch.versions({ redis: redis !== null && !fitting, mongo: mongo !== null });
+    const found = await context.scratch.versions({
+      redis: redis !== null && !fitting,
+      mongo: mongo !== null,
+      mongoVersion: mongo?.version,
+    });
     const newer = mongo && (await context.scratch.newerMongod(mongo.version));
     const programs: string[] = [];
     const older: { kind: string; here: string; inSet: string; setting: string }[] = [];
@@ -151,6 +159,14 @@ const programsCheck = (data: RestoreDrillPlanData): CheckStep =>
       const wanted = older.map(({ kind, inSet, setting }) => `${kind} ${inSet} (${setting})`).join(', ');
       return { ok: false, text: text('drill.programs.bothOlder', { programs: programs.join(', '), wanted }) };
     }
+    if (
+      !newer &&
+      mongo &&
+      found.mongo &&
+      /^\d/.test(mongo.version) &&
+      seriesOf(found.mongo) !== seriesOf(mongo.version)
+    )
+      return { ok: true, text: text('drill.programs.newer', { programs: programs.join(', '), inSet: mongo.version }) };
     return {
       ok: true,
       text: text(newer ? 'drill.programs.fetches' : 'drill.programs.ok', { programs: programs.join(', ') }),
@@ -233,6 +249,12 @@ const drill = (data: RestoreDrillPlanData): ActStep =>
       const count = { label: text('drill.measure.differences'), value: differences.length, unit: 'count' } as const;
       context.measure('restore', { label: text('drill.measure.restore'), value: restoredMs, unit: 'ms' });
       context.measure('differences', count);
+      for (const [database, name] of [
+        ['mongo', 'documents'],
+        ['redis', 'keys'],
+      ] as const)
+        if (data[database])
+          context.measure(name, { label: text(`drill.measure.${name}`), value: compared[name], unit: 'count' });
       const proven = { atMs: verdict.endedMs, by: `backup.drill · ${context.operator}`, tookMs: restoredMs };
       const written = store.recordVerification(data.set, { drill: verdict, ...(verdict.ok && isWhole && { proven }) });
       if (!verdict.ok) {
@@ -243,7 +265,10 @@ const drill = (data: RestoreDrillPlanData): ActStep =>
       const figures = { ...compared, took: restoredMs };
       if (uncompared)
         return text('drill.done.uncompared', { ...figures, keys: compared.keys - uncompared, uncompared });
-      return data.into ? text('drill.into.done', { ...figures, name: data.into.name }) : text('drill.done', figures);
+      const held = heldDatabaseSuffix(data);
+      return data.into
+        ? text(`drill.into.done${held}`, { ...figures, name: data.into.name })
+        : text(`drill.done${held}`, figures);
     },
   });
 
@@ -265,7 +290,12 @@ async function restoreAndCompare(
     named ??
     (await startDrillServers(
       context,
-      { redis: data.redis !== null, mongo: data.mongo !== null, redisProgram: await drillRedisProgram(context, data) },
+      {
+        redis: data.redis !== null,
+        mongo: data.mongo !== null,
+        mongoVersion: data.mongo?.version,
+        redisProgram: await drillRedisProgram(context, data),
+      },
       stop,
     ));
   const inside = scratchStepContext(context, servers, signal);

@@ -50,6 +50,8 @@ export function scratchStepContext(context: StepContext, scratch: DrillServers, 
     mongo: scratch.mongo,
     ...journalInMemory(records),
     output: () => Promise.resolve(),
+    // What an inner restore counts is not about the tested backup: one to a point in time has both databases.
+    measure: () => undefined,
     async missing(name, what) {
       records.set(IN_PART, true);
       await context.missing(name, what);

@@ -20,7 +20,7 @@ import type { DrillWords } from '../word-keys.ts';
 
 const text = textsOf<DrillWords>();
 
-export const pointInTimeDrillStep = (until: string): ActStep =>
+export const pointInTimeDrillStep = (until: string, mongoVersion: string | undefined): ActStep =>
   journalledAct('drilled-to-time', {
     id: 'drill-time',
     title: text('drill.time.act'),
@@ -35,7 +35,9 @@ export const pointInTimeDrillStep = (until: string): ActStep =>
       if (atMs === undefined) throw appError('bad_request', 'drill.no-covered-second');
       await context.output('until', new Date(atMs).toISOString());
       await removeReplayedBackup(context, context.runId); // an interrupted attempt drew another second
-      const keys = await restoreTo(context, atMs, kinds).finally(() => removeReplayedBackup(context, context.runId));
+      const keys = await restoreTo(context, atMs, { ...kinds, mongoVersion }).finally(() =>
+        removeReplayedBackup(context, context.runId),
+      );
       const databases = [kinds.mongo && 'MongoDB', kinds.redis && 'Redis'].filter(Boolean).join(', ');
       return text('drill.time.done', {
         moment: formatUtcTime(atMs),

@@ -9,7 +9,8 @@ const text = textsOf<RevertWords>();
 
 const MOST_NAMES = 10;
 
-const figure = (label: Text, value: number) => ({ label, value, unit: 'count', isLoss: true }) as const;
+const figure = (label: Text, value: number) =>
+  ({ label: { ...label, values: { ...label.values, count: value } }, value, unit: 'count', isLoss: true }) as const;
 
 /** `names` has the argument that chooses each group. The screen has check boxes, so it shows `briefNames` instead. */
 const namesOf = (groups: readonly WriteGroup[], parameter: 'take' | 'keep') => ({

@@ -29,6 +29,7 @@ import { readRevertSummaries } from '../../revert/undo/undo-log.ts';
 import { selectionFigures } from './figures.ts';
 import type { RevertWords } from '../word-keys.ts';
 import { splitCommaList } from '../../../../shared/name-patterns.ts';
+import { literalKeyOfPattern } from '../../../servers/redis/keys/key-pattern.ts';
 import { addedCollectionsWarnings, affectedWords } from '../../../inventory/affected/words.ts';
 import { isFileList, type SampledCollection } from '../../../inventory/collection-groups.ts';
 import { amendRevert, collectionsOfLedger } from '../../affected/reverted-collections.ts';
@@ -96,8 +97,19 @@ export async function planRevert(context: JobContext, typed: RevertRequest): Pro
     ? runningWriteText(running[0], context.profile.id)
     : ledgers.some(({ mayGoOn }) => mayGoOn) && inViewWords(viewText('ledger.mayGoOn'));
   const undos = asked.conflict === 'old' ? [] : await undosOfTakenWrites(context, [...ledgers, ...windowLedgers]);
+  const one = oneValueOf(asked, parts);
+  const bringsBack =
+    one && asked.conflict === 'newer' && asked.kinds?.every((kind) => kind === 'delete' || kind === 'drop');
   return {
-    title: asked.undo ? await titleOfUndo(context, asked.undo, parts) : titleOf(asked, marks, values.where),
+    title: asked.undo
+      ? await titleOfUndo(context, asked.undo, parts)
+      : one
+        ? text(`plan.${bringsBack ? 'bringBack' : 'oneChange'}.${one.kind}`, {
+            name: one.name,
+            where: values.where,
+            at: formatExactUtcTime(parseRevertTime(asked, 'to').atMs),
+          })
+        : titleOf(asked, marks, values.where),
     outcome: {
       sentence:
         stopFirst ||
@@ -105,6 +117,7 @@ export async function planRevert(context: JobContext, typed: RevertRequest): Pro
           text('outcome.undone', {
             command: runbookCommand('run', 'backup.revert', { undo: undos[0] }, context.profile.id),
           })) ||
+        (bringsBack && text(`outcome.bringBack.${one.kind}`)) ||
         text(
           asked.conflict === 'old'
             ? 'outcome.old'
@@ -137,6 +150,7 @@ export async function planRevert(context: JobContext, typed: RevertRequest): Pro
       asked.undo ? text('warning.undo') : generalWarning(text('warning.limits')),
     ],
     wayBack: text('wayBack'),
+    onlyAdds: bringsBack === true,
     data: {
       asked,
       changed: changedBy(asked, [...ledgers, ...windowLedgers]),
@@ -159,6 +173,13 @@ export async function planRevert(context: JobContext, typed: RevertRequest): Pro
       mongoDatabases: [...new Set(collections.flatMap((name) => /^[^*.]+(?=\.)/.exec(name) ?? []))],
     },
   };
+}
+
+/** The document or key of a request for one write to it, as its history and the search for deleted values make them. */
+function oneValueOf({ offset, mark, take, undo, id, redisKeys }: RevertRequest, parts: readonly RevertPart[]) {
+  if (offset === undefined || mark || take || undo) return null;
+  if (parts[0]?.database === 'mongo') return id ? ({ kind: 'document', name: id } as const) : null;
+  return redisKeys && literalKeyOfPattern(redisKeys) ? ({ kind: 'key', name: redisKeys } as const) : null;
 }
 
 function changedBy(asked: RevertRequest, ledgers: readonly PlannedLedger[]): NonNullable<RevertPlanData['changed']> {

@@ -3,7 +3,11 @@
 
 import { hash } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
-import { redisBaseBackups, computeRedisPitrCoverage } from '../../../../shared/backups/redis-coverage.ts';
+import {
+  isRedisGapSettled,
+  redisBaseBackups,
+  computeRedisPitrCoverage,
+} from '../../../../shared/backups/redis-coverage.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import { readOnlySessionError } from '../../../servers/connect/server-error.ts';
 import { unlessAborted } from '../../../kit/within-time.ts';
@@ -274,7 +278,7 @@ class Capture {
       const { bases, gaps, forks, isReached } = coverage;
       checkedMs = clock.now();
       onGap?.(
-        gaps.findLast(({ reason }) => reason !== 'not-saved'),
+        gaps.findLast((gap) => gap.reason !== 'not-saved' && !isRedisGapSettled(gap, checkedMs)),
         forks.slice(-REPORTED_FORKS),
       );
       if (isReached) {

@@ -104,3 +104,36 @@ test('a slice without bytes is kept, since it may hold the mark of the deletes i
   assert.deepEqual(idsOf([...parts, slice('merged', [0, 900], [0, 10])]), ['merged']);
   assert.deepEqual(idsOf([...parts, slice('of another console', [900, 900], [6, 9])]), ['deletes', 'idle']);
 });
+
+test('a period without times is put down to a failover only if the stream has a new primary in it', () => {
+  const gapWith = (replicationId: string) => {
+    const plain = {
+      fork: null,
+      lagMs: 1,
+      blind: [],
+      emptyAt: null,
+      gap: null,
+      isLast: false,
+      slots: [{ fromMs: 0, ranges: [] }],
+    };
+    const fork = replicationId === OLD ? null : { replicationId: OLD, offset: 4 };
+    const pieces = [
+      { ...plain, replicationId: OLD, from: 0, to: 4, resumeAt: 4, fromMs: 0, toMs: 5000 },
+      {
+        ...plain,
+        replicationId,
+        fork,
+        from: 4,
+        to: 8,
+        resumeAt: 8,
+        fromMs: 5000,
+        toMs: 30_000,
+        blind: [{ fromMs: 5000, toMs: 16_000 }],
+      },
+    ];
+    const base = { id: 'base', atMs: 0, shards: [{ replicationId: OLD, offset: 0 }] };
+    return computeRedisPitrCoverage([base], [{ id: 'slice', upToMs: 30_000, pieces } as never]).gaps;
+  };
+  assert.deepEqual(gapWith(OLD), [{ fromMs: 5000, toMs: 16_000, reason: 'late' }]);
+  assert.deepEqual(gapWith(NEW), [{ fromMs: 5000, toMs: 16_000, reason: 'late', hasFailover: true }]);
+});

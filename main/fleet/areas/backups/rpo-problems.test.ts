@@ -40,14 +40,19 @@ test('the first full backup may take its time, but only while somebody takes it'
   assert.deepEqual(told(40_000, { phase: 'base' }), ['attention rpo.cause.base']);
 });
 
-test('a gap in the stream of Redis is a problem for a day', () => {
-  const causes = (agoMs: number): string[] => {
-    const gap = { fromMs: NOW_MS - agoMs - 9000, toMs: NOW_MS - agoMs, reason: 'outrun' };
+test('a gap in the stream of Redis is a problem for a day, or briefly if it has lost no write', () => {
+  const causes = (agoMs: number, more: object = {}): string[] => {
+    const gap = { fromMs: NOW_MS - agoMs - 9000, toMs: NOW_MS - agoMs, reason: 'outrun', ...more };
     const view = { heartbeat: { on: true, sides: { redis: { gap } } }, nowMs: NOW_MS } as ProblemRuleContext;
     return redisPitrGapProblems(view).map(({ cause }) => cause.key);
   };
   assert.deepEqual(causes(23 * 3_600_000), ['problem.backup.stream-gap.cause.outrun']);
   assert.deepEqual(causes(25 * 3_600_000), []);
+  assert.deepEqual(causes(600_000, { reason: 'late' }), ['problem.backup.stream-gap.cause.late']);
+  assert.deepEqual(causes(600_000, { reason: 'late', hasFailover: true }), [
+    'problem.backup.stream-gap.cause.failover',
+  ]);
+  assert.deepEqual(causes(1_200_000, { reason: 'late' }), []);
 });
 
 test('a proof that failed is critical for a day, or for as long as it is the newest', () => {

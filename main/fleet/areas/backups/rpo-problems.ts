@@ -2,6 +2,7 @@
 
 import { databaseKindLabel, isRpoLate, RPO_CRITICAL_MS, RPO_WARNING_MS } from '../../../../shared/backups/rpo.ts';
 import { roundUpEstimateMs } from '../../../../shared/backups/rto/restore-time.ts';
+import { isRedisGapSettled } from '../../../../shared/backups/redis-coverage.ts';
 import { DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
 import { problemFinding, floorToStepMs, type ProblemFinding, type ProblemRule } from '../finding.ts';
 import { PITR_GAP_REPORT_WINDOW_MS } from './oplog-problems.ts';
@@ -58,11 +59,17 @@ export const redisPitrGapProblems: ProblemRule = ({ heartbeat, nowMs }) => {
   const isOfFork = forks.some(({ lostMs }) => lostMs === gap?.fromMs);
   const ofForks = forks.filter(({ atMs }) => nowMs - atMs < PITR_GAP_REPORT_WINDOW_MS).map(forkProblem);
   if (gap === undefined || isOfFork || nowMs - gap.toMs > PITR_GAP_REPORT_WINDOW_MS) return ofForks;
-  const { fromMs, toMs, reason: cause } = gap;
+  if (isRedisGapSettled(gap, nowMs)) return ofForks;
+  const { fromMs, toMs, reason, hasFailover } = gap;
   return [
     ...ofForks,
     {
-      ...problemFinding('attention', 'backup.stream-gap', { subject: String(fromMs), cause, values: { fromMs, toMs } }),
+      ...problemFinding('attention', 'backup.stream-gap', {
+        subject: String(fromMs),
+        cause: reason,
+        values: { fromMs, toMs },
+      }),
+      ...(hasFailover && { cause: { key: 'problem.backup.stream-gap.cause.failover' } }),
       isDismissible: true,
     },
   ];

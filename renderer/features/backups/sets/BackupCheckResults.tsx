@@ -1,5 +1,6 @@
 // Who checked a set, when, and what was found; every file at fault by name.
 
+import { heldDatabaseSuffix } from '../../../../shared/backups/restorable.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import { RelativeTime } from '../../../components/RelativeTime.tsx';
 import { Code } from '../../../components/Code.tsx';
@@ -9,7 +10,7 @@ import { href } from '../../../route.ts';
 import en from '../en.json';
 import styles from './BackupCheckResults.module.css';
 
-export function BackupCheckResults({ set: { verified, proven, drill } }: { readonly set: BackupSet }) {
+export function BackupCheckResults({ set: { verified, proven, drill, mongo, redis } }: { readonly set: BackupSet }) {
   const t = useWords(en);
   return (
     <section>
@@ -54,7 +55,11 @@ export function BackupCheckResults({ set: { verified, proven, drill } }: { reado
             <HealthIcon health={drill.ok ? 'healthy' : 'critical'} />
             <span>
               {drill.ok
-                ? t('set.drilled', { ...drill.compared, took: drill.restoredMs, by: drill.by })
+                ? t(`set.drilled${heldDatabaseSuffix({ mongo, redis })}`, {
+                    ...drill.compared,
+                    took: drill.restoredMs,
+                    by: drill.by,
+                  })
                 : t('set.drillFailed', { count: drill.differences, by: drill.by })}{' '}
               {drill.into !== undefined && `${t('set.drilledInto', { name: drill.into })} `}
               <a href={href('runs', drill.runId)}>{t('set.drillRun')}</a>{' '}

@@ -9,6 +9,7 @@ import { Code } from '../../../components/Code.tsx';
 import { EmptyState } from '../../../components/States.tsx';
 import { Disclosure, Panel } from '../../../components/Screen.tsx';
 import {
+  formatBackupTime,
   formatDateTime,
   formatLocalisedDuration,
   formatNumber,
@@ -40,7 +41,7 @@ export function BackupInspector({ set, retention }: BackupInspectorProps) {
     );
   }
   return (
-    <Panel title={formatDateTime(set.finishedMs)} aside={<BackupStatusLabel set={set} />} className="py-10!">
+    <Panel title={formatBackupTime(set)} aside={<BackupStatusLabel set={set} />} className="py-10!">
       <div className={styles.set}>
         <div className={styles.actions}>
           <ButtonLink href={href('runbooks', 'backup.verify', { set: set.id })}>{t('sets.verify')}</ButtonLink>

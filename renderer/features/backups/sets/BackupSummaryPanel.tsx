@@ -6,7 +6,7 @@ import { backupFacts, countBackupsByTrust } from '../../../../shared/views/backu
 import { useNow } from '../../../stores/now-store.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { ViewMetricTile } from '../../../views/ViewTable.tsx';
-import { formatDateTime } from '../../../words/format.ts';
+import { formatBackupTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import { backupChartBars, type BackupChartBar } from './set-strip.ts';
 import en from '../en.json';
@@ -53,8 +53,8 @@ function Strip({ sets, selectedId, onSelect }: Omit<BackupSummaryPanelProps, 'st
             tabIndex={-1}
             className={`${styles.bar} ${styles[bar.trust]}`}
             data-selected={bar.id === selectedId || undefined}
-            title={formatDateTime(bar.finishedMs)}
-            aria-label={formatDateTime(bar.finishedMs)}
+            title={formatBackupTime(bar)}
+            aria-label={formatBackupTime(bar)}
             onClick={() => onSelect(bar.id)}
           >
             <span style={{ blockSize: `${bar.height * 100}%` }} />

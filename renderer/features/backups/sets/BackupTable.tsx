@@ -32,15 +32,15 @@ export function BackupTable({ sets, retention, selectedId, onSelect, showsIds = 
       selectedKey={selectedId}
       columns={BACKUP_COLUMNS}
       around={{
-        finishedMs: ({ id, finishedMs }, finished) => (
+        startedMs: ({ id, startedMs }, started) => (
           <button
             type="button"
             className={styles.select}
-            aria-label={t('sets.show', { when: formatTimeOrDateTime(finishedMs) })}
+            aria-label={t('sets.show', { when: formatTimeOrDateTime(startedMs) })}
             aria-pressed={id === selectedId}
             onClick={() => onSelect(id)}
           >
-            {showsIds ? <Code>{id}</Code> : finished}
+            {showsIds ? <Code>{id}</Code> : started}
           </button>
         ),
         trust: (set) => <BackupStatusLabel set={set} />,

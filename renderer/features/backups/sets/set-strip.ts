@@ -5,7 +5,7 @@ import { backupStatusSummary, backupTrustLevel, type BackupTrustLevel } from '..
 
 export interface BackupChartBar {
   readonly id: string;
-  readonly finishedMs: number;
+  readonly startedMs: number;
   /** 0 … 1 of the largest set; never so low that it cannot be seen. */
   readonly height: number;
   /** `marked`: not consistent, or shrunk. */
@@ -20,7 +20,7 @@ export function backupChartBars(sets: readonly BackupSet[], limit = 60): BackupC
   const largest = Math.max(1, ...shown.map((set) => set.sizeBytes));
   return shown.map((set) => ({
     id: set.id,
-    finishedMs: set.finishedMs,
+    startedMs: set.startedMs,
     height: Math.max(LOWEST, set.sizeBytes / largest),
     trust: barTrust(set),
   }));

@@ -7,7 +7,7 @@ import { useWords } from '../../../words/words.ts';
 import en from '../en.json';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useSelectedProfileRow, useFleet } from '../../../stores/profile-store.ts';
-import { formatDateTime, formatSize } from '../../../words/format.ts';
+import { formatBackupTime, formatSize } from '../../../words/format.ts';
 import { databasesOfBackup } from './TargetFields.tsx';
 import { SelectField, CheckboxField } from '../../../components/Field.tsx';
 import { splitCommaList } from '../../../../shared/name-patterns.ts';
@@ -39,7 +39,7 @@ export function RestoreFields({ values, onChange, offers: { sets }, control }: D
   };
   const backups = (sets ?? []).map((each) => ({
     value: each.value,
-    label: formatDateTime(each.finishedMs),
+    label: formatBackupTime(each),
     description: [
       t(`form.holds.${databasesOfBackup(each)}`),
       formatSize(each.sizeBytes),

@@ -6,7 +6,7 @@ import { ButtonLink } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { HealthIcon } from '../../../components/Health.tsx';
 import { Skeleton } from '../../../components/States.tsx';
-import { formatDateTime, formatSize } from '../../../words/format.ts';
+import { formatBackupTime, formatDateTime, formatSize } from '../../../words/format.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords, type UiTranslator } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
@@ -153,8 +153,8 @@ export function BackupPickerField({ offered, ...field }: TargetFieldProps<Backup
   if (offered === null) return <Skeleton lines={3} height={30} />;
   const rows: RadioListRow[] = offered.map((set) => ({
     value: set.value,
-    name: formatDateTime(set.finishedMs),
-    search: `${set.value} ${formatDateTime(set.finishedMs)}`,
+    name: formatBackupTime(set),
+    search: `${set.value} ${formatBackupTime(set)}`,
     facts: [
       <RelativeTime key="age" atMs={set.finishedMs} />,
       formatSize(set.sizeBytes),

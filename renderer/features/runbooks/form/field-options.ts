@@ -161,6 +161,7 @@ export function collectionSelectOptions(fleet: Pick<FleetState, 'mongoCollection
 
 export interface BackupSelectOption {
   readonly value: string;
+  readonly startedMs: number;
   readonly finishedMs: number;
   readonly sizeBytes: number;
   readonly verification: 'ok' | 'failed' | 'never';
@@ -176,6 +177,7 @@ export interface BackupSelectOption {
 export function backupSelectOptions(sets: Readonly<Record<string, BackupSet>>): BackupSelectOption[] {
   return sortBackupsNewestFirst(Object.values(sets)).map((set) => ({
     value: set.id,
+    startedMs: set.startedMs,
     finishedMs: set.finishedMs,
     sizeBytes: set.sizeBytes,
     verification: set.verified === null ? ('never' as const) : set.verified.ok ? ('ok' as const) : ('failed' as const),

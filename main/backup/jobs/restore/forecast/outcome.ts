@@ -77,7 +77,7 @@ function sentenceOf(context: JobContext, { mongo, redis }: RestorePlanData, isTi
 }
 
 const count = (name: KeyAfter<RestoreWords, 'outcome.'>, value: number): Figures[number] => ({
-  label: text(`outcome.${name}`),
+  label: text(`outcome.${name}`, { count: value }),
   value,
   unit: 'count',
 });
